@@ -73,8 +73,9 @@ static uint32_t rank_of(const struct outcome_claim *claim)
     }
     if (claim->kind == OUTCOME_RUNS) {
         /* The message of this claim is the stored reason of a run, which is an identifier. */
-        const bool is_limit =
-            strcmp(claim->message, "event-limit") == 0 || strcmp(claim->message, "cpu-limit") == 0;
+        const bool is_limit = strcmp(claim->message, "event-limit") == 0 ||
+                              strcmp(claim->message, "cpu-limit") == 0 ||
+                              strcmp(claim->message, "recording-limit") == 0;
         return claim->status == EXIT_CHECK_FAILED || is_limit ? 2 : 0;
     }
     return 1;

@@ -83,7 +83,8 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
     const long long count = values[3].integer;
     const long long runs = values[4].integer;
     const long long all = judging->outcome->cells[cell].runs;
-    const bool is_limit = kind == INTERFERENCE_CPU_LIMIT || kind == INTERFERENCE_EVENT_LIMIT;
+    const bool is_limit = kind == INTERFERENCE_CPU_LIMIT || kind == INTERFERENCE_EVENT_LIMIT ||
+                          kind == INTERFERENCE_RECORDING_LIMIT;
     if (kind == INTERFERENCE_KIND_COUNT || part_of_interference(kind) != PART_KIND_COUNT) {
         return; /* judge_notes and judge_tested read these */
     }

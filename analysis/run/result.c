@@ -4,6 +4,7 @@
 #include "analysis/run/result.h"
 
 #include "sim/base/base.h"
+#include "sim/base/cpu_recording.h"
 #include "sim/spec/interference.h"
 
 #include <math.h>
@@ -30,6 +31,7 @@ void result_init(struct run_result *result)
 #include "analysis/run/result.def"
 #undef VECTOR
     vec_init(&result->inputs, 1, RESULT_INPUT_BYTES_MAX);
+    vec_init(&result->recording, 1, CPU_RECORDING_BYTES_MAX);
     result_clear(result);
 }
 
@@ -40,6 +42,7 @@ void result_release(struct run_result *result)
 #include "analysis/run/result.def"
 #undef VECTOR
     vec_release(&result->inputs);
+    vec_release(&result->recording);
 }
 
 void result_clear(struct run_result *result)
@@ -52,6 +55,7 @@ void result_clear(struct run_result *result)
 #include "analysis/run/result.def"
 #undef VECTOR
     vec_clear(&result->inputs);
+    vec_clear(&result->recording);
     histogram_clear(&result->latency);
     histogram_clear(&result->visibility);
 }

@@ -417,6 +417,9 @@ struct run_result {
     struct vec regions; /* struct result_region, those with clients, in order of the spec */
     struct vec notes;   /* struct result_note, in order of appearance */
     struct vec inputs;  /* bytes, see result_add_input; they depend on the host */
+    /* Bytes: the recording of measured CPU time (sim/base/cpu_recording.h), also for the arms and
+     * episodes. It is empty without `system.cpuTime: measured`. */
+    struct vec recording;
     struct histogram latency;    /* of OK operations that count, ns */
     struct histogram visibility; /* by how much reads came too early, ns (visibility.h) */
 };

@@ -3,7 +3,7 @@
  * The flat form of a run_result, for pipes between a campaign and its workers:
  *
  *     u32 magic, u32 version, u64 size of the whole message in bytes
- *     the scalar fields, each vector of result.def, and the inputs
+ *     the scalar fields, each vector of result.def, the inputs and the recording
  *     u64 XXH3 of all preceding bytes
  *
  * A number takes 8 bytes, little-endian. A text is its length and its bytes. A vector is its count
@@ -21,7 +21,7 @@
 #include <string.h>
 
 #define MAGIC         0x6c757173u /* "squl" */
-#define VERSION       16
+#define VERSION       17
 #define CHECKSUM_SIZE 8
 #define BYTES_MAX     (UINT32_C(1) << 30)
 
@@ -284,6 +284,14 @@ static void put_record(struct vec *out, const struct field *fields, const void *
     }
 }
 
+static void put_byte_vector(struct vec *out, const struct vec *bytes)
+{
+    put_u64(out, bytes->count);
+    if (bytes->count > 0) {
+        put_bytes(out, bytes->items, bytes->count);
+    }
+}
+
 static void put_result(struct vec *out, const struct run_result *result)
 {
     put_record(out, scalar_fields, result);
@@ -294,10 +302,8 @@ static void put_result(struct vec *out, const struct run_result *result)
             put_record(out, vectors[i].fields, vec_at(items, k));
         }
     }
-    put_u64(out, result->inputs.count);
-    if (result->inputs.count > 0) {
-        put_bytes(out, result->inputs.items, result->inputs.count);
-    }
+    put_byte_vector(out, &result->inputs);
+    put_byte_vector(out, &result->recording);
 }
 
 void result_encode(const struct run_result *result, struct vec *out)
@@ -425,6 +431,16 @@ static void get_record(struct reader *reader, const struct field *fields, void *
     }
 }
 
+static void get_byte_vector(struct reader *reader, struct vec *bytes)
+{
+    const uint64_t size = get_up_to(reader, bytes->limit);
+    reader->is_bad = reader->is_bad || size > reader->size - reader->at;
+    if (!reader->is_bad && size > 0) {
+        vec_append_all(bytes, reader->data + reader->at, (uint32_t)size);
+        reader->at += size;
+    }
+}
+
 static void get_result(struct reader *reader, struct run_result *result)
 {
     get_record(reader, scalar_fields, result);
@@ -439,12 +455,8 @@ static void get_result(struct reader *reader, struct run_result *result)
         const struct result_gauge_window *window = vec_at(&result->gauge_windows, i);
         reader->is_bad = reader->is_bad || window->gauge >= result->gauges.count;
     }
-    const uint64_t size = get_up_to(reader, result->inputs.limit);
-    reader->is_bad = reader->is_bad || size > reader->size - reader->at;
-    if (!reader->is_bad && size > 0) {
-        vec_append_all(&result->inputs, reader->data + reader->at, (uint32_t)size);
-        reader->at += size;
-    }
+    get_byte_vector(reader, &result->inputs);
+    get_byte_vector(reader, &result->recording);
 }
 
 size_t result_encoded_size(const void *header)

@@ -7,6 +7,7 @@
 #include "sim/base/diagnostics.h"
 #include "sim/cli/cost_file.h"
 #include "sim/input/cpu_costs.h"
+#include "sim/spec/program.h"
 #include "sim/worker/calibrate/calibration.h"
 #include "sim/worker/calibrate/kernel_costs.h"
 
@@ -167,12 +168,27 @@ static enum cost_state print_group(const struct calibration *calibration,
     return COST_STATE_MEASURED;
 }
 
+static int save(const struct cost_file *file, const struct cost_result *results, bool is_complete)
+{
+    struct err err = {0};
+    if (file->path == NULL) {
+        printf(
+            "\nTo have the costs written to a file, add 'cpuCosts: ./costs.yaml' to 'system'.\n");
+    } else if (cost_file_write(file, results, &err)) {
+        printf("\nWrote %s%s\n", file->path,
+               is_complete ? "" : ", without new costs for some groups");
+    } else {
+        diagnostics_error(err_kind_or(&err, MISTAKE_NOT_CALIBRATED), "%s", err.text);
+        return err.code == ERR_INPUT ? EXIT_USAGE : EXIT_INTERNAL;
+    }
+    return is_complete ? EXIT_HELD : EXIT_UNKNOWN;
+}
+
 static int report(const struct calibration *calibration, const struct cost_file *file)
 {
     const struct run_spec *spec = file->spec;
     struct cost_result *results =
         arena_alloc_array(file->arena, spec->group_count, sizeof(*results));
-    struct err err = {0};
     bool has_costs = false;
     bool is_complete = true;
     printf("The load '%s' completed %" PRIu64 " operations, of which %" PRIu64 " failed.\n"
@@ -189,17 +205,7 @@ static int report(const struct calibration *calibration, const struct cost_file 
         has_costs |= result->state == COST_STATE_MEASURED;
         is_complete &= result->state != COST_STATE_REJECTED || !is_needed;
     }
-    if (has_costs && file->path == NULL) {
-        printf(
-            "\nTo have the costs written to a file, add 'cpuCosts: ./costs.yaml' to 'system'.\n");
-    } else if (has_costs && cost_file_write(file, results, &err)) {
-        printf("\nWrote %s%s\n", file->path,
-               is_complete ? "" : ", without new costs for some groups");
-    } else if (has_costs) {
-        diagnostics_error(err_kind_or(&err, MISTAKE_NOT_CALIBRATED), "%s", err.text);
-        return err.code == ERR_INPUT ? EXIT_USAGE : EXIT_INTERNAL;
-    }
-    return has_costs && is_complete ? EXIT_HELD : EXIT_UNKNOWN;
+    return has_costs ? save(file, results, is_complete) : EXIT_UNKNOWN;
 }
 
 /* --------------------------------------------------------------------------------- the command */
@@ -239,6 +245,26 @@ static bool measure(struct calibration *calibration, const struct cost_file *fil
     return is_fine;
 }
 
+/* With measured CPU time, only the kernel's work needs costs. */
+static int calibrate_kernel(const struct cost_file *file)
+{
+    struct cost_result *results =
+        arena_alloc_array(file->arena, file->spec->group_count, sizeof(*results));
+    struct cost_result result = {.state = COST_STATE_MEASURED};
+    struct err err = {0};
+    if (!kernel_costs_measure(result.fit.cost_ns, &err)) {
+        diagnostics_error(err_kind_or(&err, MISTAKE_NOT_CALIBRATED),
+                          "the costs were not measured: %s", err.text);
+        return EXIT_UNKNOWN;
+    }
+    for (uint32_t i = 0; i < file->spec->group_count; i++) {
+        results[i] = result;
+    }
+    printf("Each run measures the programs' own CPU time, so only the kernel is calibrated.\n");
+    print_costs(&result.fit, file->path != NULL);
+    return save(file, results, true);
+}
+
 /* `rounds` is 0 without --rounds. */
 static int calibrate(const struct run_spec *spec, uint32_t rounds)
 {
@@ -247,7 +273,8 @@ static int calibrate(const struct run_spec *spec, uint32_t rounds)
     struct arena arena;
     struct err err = {0};
     int status = EXIT_UNKNOWN;
-    if (!catalog_runs_programs(spec) || calibration_load(spec) == NULL) {
+    if (!catalog_runs_programs(spec) ||
+        (calibration_load(spec) == NULL && !spec_measures_cpu(spec))) {
         diagnostics_error(
             catalog_runs_programs(spec) ? MISTAKE_MISSING_LOAD : MISTAKE_UNSUPPORTED_SCENARIO, "%s",
             catalog_runs_programs(spec)
@@ -259,6 +286,8 @@ static int calibrate(const struct run_spec *spec, uint32_t rounds)
     if (!cost_file_init(&file, spec, &arena, &err)) {
         diagnostics_error(err_kind_or(&err, MISTAKE_NOT_CALIBRATED), "%s", err.text);
         status = EXIT_USAGE;
+    } else if (spec_measures_cpu(spec)) {
+        status = calibrate_kernel(&file);
     } else if (measure(&calibration, &file, rounds == 0 && file.path != NULL, &err)) {
         status = report(&calibration, &file);
     } else {

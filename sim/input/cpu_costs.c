@@ -11,6 +11,7 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -68,11 +69,11 @@ static uint64_t hash_word(const char *word, const char *folder, struct arena *ar
 }
 
 /* An empty option counts as absent, so that defaults do not change the result. */
-static const char *fingerprint(const struct yaml_node *options, const char *folder,
-                               struct arena *arena)
+static const char *fingerprint(const struct yaml_node *options, bool is_measured,
+                               const char *folder, struct arena *arena)
 {
     static const char *const keys[] = {"image", "entrypoint", "command"};
-    uint64_t hash = 0;
+    uint64_t hash = is_measured ? 1 : 0;
     for (uint32_t i = 0; i < ARRAY_COUNT(keys); i++) {
         const struct yaml_node *node = yaml_find(options, keys[i]);
         for (uint32_t k = 0; node != NULL && k < (node->kind == YAML_SCALAR ? 1 : node->count);
@@ -93,6 +94,7 @@ const struct cpu_costs_group *cpu_costs_groups(const struct yaml_node *tree, con
     const struct yaml_node *list = yaml_find(system, "groups");
     const uint32_t total = list == NULL ? 1 : list->kind == YAML_SEQUENCE ? list->count : 0;
     struct cpu_costs_group *groups = arena_alloc_array(arena, total + 1, sizeof(*groups));
+    const bool is_measured = strcasecmp(yaml_text_at(system, "cpuTime"), "measured") == 0;
     *count = 0;
     for (uint32_t i = 0; i < total; i++) {
         const struct yaml_node *node = list == NULL ? system : list->items[i];
@@ -100,11 +102,12 @@ const struct cpu_costs_group *cpu_costs_groups(const struct yaml_node *tree, con
         if (spec_is_process_model(yaml_text_at(node, "model")) && options != NULL &&
             options->kind == YAML_MAPPING &&
             strcmp(yaml_text_at(options, "protocol"), "client") != 0) {
-            groups[(*count)++] =
-                (struct cpu_costs_group){.name = list == NULL ? "main" : yaml_text_at(node, "name"),
-                                         .fingerprint = fingerprint(options, folder, arena),
-                                         .index = i,
-                                         .node = node};
+            groups[(*count)++] = (struct cpu_costs_group){
+                .name = list == NULL ? "main" : yaml_text_at(node, "name"),
+                .fingerprint = fingerprint(options, is_measured, folder, arena),
+                .is_measured = is_measured,
+                .index = i,
+                .node = node};
         }
     }
     return groups;
@@ -145,7 +148,7 @@ static void check_group(const struct cpu_costs_group *group, const struct yaml_n
 {
     const char *measured = yaml_text_at(entry, CPU_COSTS_PROGRAM);
     const char *problem = NULL;
-    bool has_costs = entry != NULL;
+    bool has_costs = entry != NULL || group->is_measured;
     for (int cost = 0; cost < COST_COUNT; cost++) {
         has_costs |= yaml_find(yaml_find(group->node, "options"), program_cost_name(cost)) != NULL;
     }
@@ -155,10 +158,11 @@ static void check_group(const struct cpu_costs_group *group, const struct yaml_n
                                "uses no CPU time. Run 'squall calibrate' again",
                                name->text, group->name);
     } else if (*measured != '\0' && strcmp(measured, group->fingerprint) != 0) {
-        problem = arena_printf(arena,
-                               "the CPU costs of the group '%s' are stale, because its command, "
-                               "image or program has changed. Run 'squall calibrate' again",
-                               group->name);
+        problem =
+            arena_printf(arena,
+                         "the CPU costs of the group '%s' are stale, because its command, "
+                         "image, program or 'cpuTime' has changed. Run 'squall calibrate' again",
+                         group->name);
     }
     const struct yaml_node *at = *measured != '\0' ? yaml_find(entry, CPU_COSTS_PROGRAM) : name;
     diag_effect(diag, at->place, at->width, MISTAKE_STALE_CPU_COSTS, group->name, problem);
@@ -182,17 +186,27 @@ static void check_unused(const struct yaml_node *file, const struct cpu_costs_gr
     }
 }
 
-static const struct yaml_node *with_costs(const struct yaml_node *group,
+/* These calibrated costs stand for the program's own code, so a measurement replaces them. */
+static bool is_replaced(const struct cpu_costs_group *group, const struct yaml_node *entry,
+                        const char *cost)
+{
+    return group->is_measured && yaml_find(entry, CPU_COSTS_PROGRAM) != NULL &&
+           (strcmp(cost, program_cost_name(COST_REQUEST)) == 0 ||
+            strcmp(cost, program_cost_name(COST_PROCESS)) == 0);
+}
+
+static const struct yaml_node *with_costs(const struct cpu_costs_group *group,
                                           const struct yaml_node *entry, struct arena *arena)
 {
-    const struct yaml_node *options = yaml_find(group, "options");
+    const struct yaml_node *options = yaml_find(group->node, "options");
     for (uint32_t i = 0; entry != NULL && i < entry->count; i++) {
         const struct yaml_node *key = entry->keys[i];
-        if (program_is_cost(key->text) && yaml_find(options, key->text) == NULL) {
+        if (program_is_cost(key->text) && yaml_find(options, key->text) == NULL &&
+            !is_replaced(group, entry, key->text)) {
             options = yaml_with(arena, options, key, entry->items[i]);
         }
     }
-    return yaml_with(arena, group, yaml_find_key(group, "options"), options);
+    return yaml_with(arena, group->node, yaml_find_key(group->node, "options"), options);
 }
 
 const struct yaml_node *cpu_costs_expand(const struct yaml_node *tree, const char *folder,
@@ -226,7 +240,7 @@ const struct yaml_node *cpu_costs_expand(const struct yaml_node *tree, const cha
     check_unused(file, groups, count, arena, diag);
     for (uint32_t i = 0; i < count; i++) {
         const struct yaml_node *entry = yaml_find(file, groups[i].name);
-        const struct yaml_node *node = with_costs(groups[i].node, entry, arena);
+        const struct yaml_node *node = with_costs(&groups[i], entry, arena);
         const struct yaml_node *list = yaml_find(system, "groups");
         check_group(&groups[i], entry, name, arena, diag);
         system = list == NULL ? node

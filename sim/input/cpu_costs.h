@@ -17,6 +17,7 @@
 struct cpu_costs_group {
     const char *name;
     const char *fingerprint; /* of its command, its image's name, and the files in its command */
+    bool is_measured;        /* the scenario has `cpuTime: measured` */
     uint32_t index;          /* in `system.groups` */
     const struct yaml_node *node;
 };

@@ -5,6 +5,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/spec/cluster.h"
 
 /* "|first|second|...": the choices begin after the first bar. */
 static const char protocol_names[] =
@@ -150,9 +151,26 @@ const struct spec_program *spec_program_of(const struct spec_group *group)
     return group->program != NULL ? group->program : &empty;
 }
 
+int64_t spec_cost_ns(const struct spec_program *program, int cost)
+{
+    const int64_t ns = program->cost_ns[cost];
+    return program->measures_cpu ? (int64_t)((__int128)ns * SPEC_SPEED_ONE / program->cpu_speed)
+                                 : ns;
+}
+
+bool spec_measures_cpu(const struct run_spec *spec)
+{
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        if (spec_program_of(at.part)->measures_cpu) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool spec_has_cpu_costs(const struct spec_program *program)
 {
-    bool has_costs = false;
+    bool has_costs = program->measures_cpu;
     for (int cost = 0; cost < COST_COUNT; cost++) {
         has_costs = has_costs || program->cost_ns[cost] > 0;
     }
@@ -248,6 +266,7 @@ struct spec_program *spec_program_for_setup(const struct spec_program *program, 
     }
     copy->settle_ns = 0;
     copy->tolerates_healed_exits = false;
+    copy->measures_cpu = false;
     return copy;
 }
 

@@ -124,6 +124,8 @@ enum spec_option_trait {
     SPEC_NOT_IN_SETUP = 1 << 5, /* a cached first boot depends on it, but `setup` does not */
 };
 
+#define SPEC_SPEED_ONE 1000000
+
 /* An unset text is "". */
 struct spec_program {
 #define OPTION(type, member, ...) spec_member_##type member;
@@ -132,6 +134,10 @@ struct spec_program {
     /* The keys `settle` and `healedExits` of `system`, which are the same for all programs. */
     int64_t settle_ns;
     bool tolerates_healed_exits;
+    /* The keys `cpuTime`, `cpuSpeed` and `cpuReference` of `system`. Clients are never measured. */
+    bool measures_cpu;
+    uint64_t cpu_speed;       /* out of SPEC_SPEED_ONE; it applies only with `measures_cpu` */
+    int64_t cpu_reference_ns; /* 0: production machines are as fast as the host */
 };
 
 enum {
@@ -188,7 +194,12 @@ static inline bool spec_is_job(const struct spec_program *program)
     return program->one_shot == SPEC_ONE_SHOT_TRUE || program->one_shot == SPEC_ONE_SHOT_SETUP;
 }
 
+/* The cost at the program's CPU speed. */
+int64_t spec_cost_ns(const struct spec_program *program, int cost);
+/* Measured CPU time counts as a cost. */
 bool spec_has_cpu_costs(const struct spec_program *program);
+/* True if any program of the run has measured CPU time. */
+bool spec_measures_cpu(const struct run_spec *spec);
 /* The text of the first entry with this name, or NULL. */
 const char *spec_find_entry(struct spec_entries entries, const char *name);
 

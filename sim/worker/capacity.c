@@ -204,6 +204,11 @@ bool capacity_measure(const struct run_spec *spec, uint32_t load, int64_t *per_1
                        "real programs have no finite capacity without CPU costs, which 'squall "
                        "calibrate' measures and writes to the file in 'system.cpuCosts'");
     }
+    if (spec_measures_cpu(spec)) {
+        return err_set(err, ERR_INPUT,
+                       "with 'cpuTime: measured', the capacity differs in each measurement, so no "
+                       "run could be replayed. Give the load a 'rate'");
+    }
     struct run_spec copy = *spec;
     struct run_result result;
     result_init(&result);

@@ -92,9 +92,16 @@ static void doubt_checks(struct run_result *result)
     }
 }
 
+bool limit_note_has_full_recording(const struct world *world)
+{
+    return notes_has(&world->notes, interference_note(INTERFERENCE_RECORDING_LIMIT), SQ_NODE_NONE,
+                     "");
+}
+
 void limit_note_add(const struct world *world, struct run_result *result)
 {
-    if (world->end != WORLD_CPU_LIMIT && world->end != WORLD_EVENT_LIMIT) {
+    if ((world->end != WORLD_CPU_LIMIT && world->end != WORLD_EVENT_LIMIT) ||
+        limit_note_has_full_recording(world)) {
         return;
     }
     char now[32];
@@ -186,6 +193,7 @@ void limit_note_adopt(const struct run_result *from, struct run_result *result)
         const struct result_note *note = vec_at(&from->notes, i);
         if (note->kind == interference_note(INTERFERENCE_CPU_LIMIT) ||
             note->kind == interference_note(INTERFERENCE_INCOMPLETE_BUNDLE) ||
+            note->kind == interference_note(INTERFERENCE_RECORDING_LIMIT) ||
             note->kind == interference_note(INTERFERENCE_EVENT_LIMIT)) {
             result_add_note(result, note);
         }

@@ -32,5 +32,7 @@ void limit_note_set_killed(struct run_result *result, const struct run_spec *spe
 uint32_t limit_note_kind_of(const struct world *world, const struct notes_item *note);
 /* True if a refusal by squall has made a program fail, or if its clients could not log in. */
 bool limit_note_has_lost_program(const struct world *world);
+/* True if the run has ended because its recording of CPU time is full. */
+bool limit_note_has_full_recording(const struct world *world);
 
 #endif

@@ -46,6 +46,12 @@ sq_time program_now(struct sq_env *env)
     return world_now(node_of(env)->world);
 }
 
+uint64_t program_boot_seed(struct sq_env *env)
+{
+    const struct world *world = node_of(env)->world;
+    return spec_boot_seed(world->spec, world->own_seed);
+}
+
 uint32_t program_pauses(struct sq_env *env)
 {
     return node_of(env)->pauses;

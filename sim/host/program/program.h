@@ -24,6 +24,8 @@ void program_work(struct sq_env *env, int64_t ns, uint32_t slot, int32_t id);
 int64_t program_message_cost_ns(struct sq_env *env);
 /* The virtual time of the run, which no clock fault changes. */
 sq_time program_now(struct sq_env *env);
+/* The seed of the run until time 0. */
+uint64_t program_boot_seed(struct sq_env *env);
 /* How often the node has been paused in this run. */
 uint32_t program_pauses(struct sq_env *env);
 /* The name of any node of the system; NULL: there is no such node. */

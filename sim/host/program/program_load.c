@@ -118,6 +118,15 @@ void program_reach_file_limit(struct sq_env *env)
                       "a program reached squall's limit on open files and sockets, in the group");
 }
 
+void program_reach_recording_limit(struct sq_env *env)
+{
+    struct world *world = node_of(env)->world;
+    notes_add(&world->notes, interference_note(INTERFERENCE_RECORDING_LIMIT), SQ_NODE_NONE, "",
+              "the recording of measured CPU time reached its limit of 128 MiB");
+    world->is_cpu_spent = true;
+    world->stop_asked = true;
+}
+
 struct signature program_sign_refusal(const char *failure, const char *refusal)
 {
     struct signature signature = {.text = ""};

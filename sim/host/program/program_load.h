@@ -36,6 +36,8 @@ void program_interfere(struct sq_env *env, enum interference_kind kind, const ch
 void program_reach_thread_limit(struct sq_env *env);
 /* Records that squall's limit on open files or sockets has refused one. */
 void program_reach_file_limit(struct sq_env *env);
+/* The recording of CPU time is full. The run ends after the current event, as at time.cpuLimit. */
+void program_reach_recording_limit(struct sq_env *env);
 /* The signature for a violation of process.runs whose likely cause is a refusal. It reads as
  * "NODE `failure` after `refusal`". Unlike a flag, it also stays with a failure that is reported
  * later, such as that of a cached `setup`. */

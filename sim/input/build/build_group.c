@@ -642,6 +642,14 @@ static void check_healed_exits(struct build *build, struct view system)
     }
 }
 
+static void check_needs_measuring(struct build *build, struct view system, const char *key)
+{
+    if (view_has(system, key) && view_number(system, "cpuTime", 0) == 0) {
+        build_complain(build, system, key, MISTAKE_MISSING_PREREQUISITE,
+                       "'%s' needs 'cpuTime: measured'", key);
+    }
+}
+
 void build_groups(struct build *build, struct view system)
 {
     if (view_has(system, "groups")) {
@@ -654,7 +662,9 @@ void build_groups(struct build *build, struct view system)
     check_program_key(build, system, "programPath");
     check_program_key(build, system, "settle");
     check_program_key(build, system, "healedExits");
+    check_program_key(build, system, "cpuTime");
     check_healed_exits(build, system);
+    check_needs_measuring(build, system, "cpuSpeed");
     for (uint32_t i = 0; i < build->entry_count; i++) { /* its copies have the same options */
         const struct spec_group *group = &build->spec->groups[build->entries[i].first];
         for (uint32_t part = 0; part < spec_part_count(group); part++) {

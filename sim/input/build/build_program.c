@@ -447,6 +447,25 @@ static void check_image(struct build *build, struct view view, const struct spec
     }
 }
 
+/* The kernel's work is simulated, so it cannot be measured. The defaults are rounded results of
+ * `squall calibrate` on a virtual machine with Linux 6. */
+static void read_cpu_time(struct view system, struct spec_program *program)
+{
+    static const int64_t kernel_ns[COST_COUNT] = {
+        [COST_CALL] = 500, [COST_SEND] = 2500,       [COST_WAKEUP] = 5000,
+        [COST_KIB] = 70,   [COST_CONNECTION] = 5000,
+    };
+    if (view_number(system, "cpuTime", 0) == 0 || program->protocol == SPEC_PROTOCOL_CLIENT) {
+        return;
+    }
+    program->measures_cpu = true;
+    program->cpu_speed = (uint64_t)view_number(system, "cpuSpeed", SPEC_SPEED_ONE);
+    for (int cost = 0; cost < COST_COUNT; cost++) {
+        program->cost_ns[cost] =
+            program->cost_ns[cost] > 0 ? program->cost_ns[cost] : kernel_ns[cost];
+    }
+}
+
 void build_program(struct build *build, const struct yaml_node *options, struct spec_group *group)
 {
     const struct view view = view_of(build_program_object(), options);
@@ -489,6 +508,7 @@ void build_program(struct build *build, const struct yaml_node *options, struct 
     vec_release(&entries);
     program->settle_ns = view_number(system, "settle", 0);
     program->tolerates_healed_exits = view_number(system, "healedExits", 0) != 0;
+    read_cpu_time(system, program);
     if (build->diag->count == errors && !options->is_bad) {
         check_health(build, view, program);
         check_image(build, view, program);

@@ -410,6 +410,21 @@ static const struct schema_key system_keys[] = {
                     "'squall calibrate' measures the costs and writes this file. An option such "
                     "as 'cpuPerRequest' in the scenario overrides the file's value",
      .example = "./costs.yaml"},
+    {.name = "cpuTime",
+     .type = SCHEMA_CHOICE,
+     .choices = "declared|measured",
+     .description = "How much virtual time the computation of real programs takes. By default, it "
+                    "takes only the declared costs, such as 'cpuPerRequest'. With 'measured', it "
+                    "takes the CPU time that the programs really use. Each run then has a "
+                    "recording of that time, from which it replays",
+     .example = "measured"},
+    {.name = "cpuSpeed",
+     .type = SCHEMA_RATIO,
+     .min = SPEC_SPEED_ONE / 100,
+     .max = INT64_C(100) * SPEC_SPEED_ONE,
+     .description = "With 'cpuTime: measured', the speed of a production CPU relative to the "
+                    "host's. At 50%, all computation takes twice as long. The default is 100%",
+     .example = "150%"},
     {.name = "host",
      .form = SCHEMA_OBJECT,
      .object = &host_object,

@@ -3,16 +3,19 @@
 
 #include "sim/host/program/backlog.h"
 #include "sim/host/program/program.h"
+#include "sim/process/host/recording.h"
 
 void compute_begin(struct process *process)
 {
+    const struct spec_program *program = program_options(process->env);
     struct shm_compute *compute = &process->shm->compute;
     SHM_ASSERT(!compute->has_costs && compute->threads == 0);
     backlog_on_boot(process->env);
     for (int cost = 0; cost < COST_COUNT; cost++) {
-        compute->cost_ns[cost] = program_options(process->env)->cost_ns[cost];
-        compute->has_costs = compute->has_costs || compute->cost_ns[cost] > 0;
+        compute->cost_ns[cost] = spec_cost_ns(program, cost);
     }
+    compute->has_costs = spec_has_cpu_costs(program);
+    recording_begin(process);
 }
 
 static void finish(struct sq_env *env, void *argument)

@@ -14,6 +14,7 @@
 #include "sim/process/host/stack/deadlock.h"
 #include "sim/process/host/stack/inspect.h"
 #include "sim/process/host/memory.h"
+#include "sim/process/host/recording.h"
 #include "sim/host/program/backlog.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/lookahead.h"
@@ -121,9 +122,6 @@ static void read_last_output(struct process *process);
 _Noreturn static void cut_run(struct process *process)
 {
     if (__atomic_load_n(&process->shm->holder, __ATOMIC_SEQ_CST) != SHM_THREADS) {
-        inspect_running(process);
-    }
-    if (__atomic_load_n(&process->shm->holder, __ATOMIC_SEQ_CST) != SHM_THREADS) {
         kill(-process->pid, SIGKILL);
         process->is_killed = true;
     }
@@ -147,6 +145,9 @@ static int64_t meter_cpu(struct process *process)
     process->cpu_ns += used_ns;
     const bool counts = run_watcher == NULL || run_watcher->counts_cpu();
     if (!program_charge_cpu(process->env, counts ? used_ns : 0)) {
+        if (__atomic_load_n(&process->shm->holder, __ATOMIC_SEQ_CST) != SHM_THREADS) {
+            inspect_running(process);
+        }
         cut_run(process);
     }
     return used_ns;
@@ -182,6 +183,12 @@ static bool take_turn(struct process *process)
             break;
         case REQUEST_CODE:
             coverage_hits_answer(process);
+            break;
+        case REQUEST_SEGMENT:
+            if (!recording_change_segment(process)) {
+                program_reach_recording_limit(process->env);
+                cut_run(process);
+            }
             break;
         }
         shm->request = REQUEST_NONE;
@@ -570,7 +577,9 @@ static void run(struct process *process, enum run_cause cause)
             set_horizon(process, now);
         }
         stopwatch_before_turn(process);
+        recording_before_turn(process);
         const bool is_long = give_turn(process, next);
+        recording_after_turn(process);
         shm->horizon_ns = 0;
         check_host(process);
         shm->holder = SHM_THREADS; /* also if the holder has died */

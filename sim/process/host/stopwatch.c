@@ -82,7 +82,7 @@ void stopwatch_before_turn(struct process *process)
 {
     struct stopwatch *watch = &process->stopwatch;
     watch->turn_began_ns = process->shm->now_ns;
-    if (!watch->is_started && backlog_is_measured(process->env)) {
+    if (!watch->is_started && !process->shm->recording.is_on && backlog_is_measured(process->env)) {
         read_all_clocks(process);
         begin_reading(process);
         watch->user_left_ns = 0;

@@ -21,13 +21,14 @@
 #include "sim/process/shm/shm_net.h"
 #include "sim/process/shm/shm_pause.h"
 #include "sim/process/shm/shm_record.h"
+#include "sim/process/shm/shm_recording.h"
 #include "sim/process/shm/shm_scan.h"
 #include "sim/process/shm/shm_task.h"
 #include "sim/process/shm/shm_terminal.h"
 
 #include <string.h>
 
-#define SHM_VERSION       15
+#define SHM_VERSION       16
 #define SHM_FILE_NAME     "squall-node" /* of the memfd */
 #define SHM_FILE_LIMIT    4096          /* RLIMIT_NOFILE, without the option `openFiles` */
 #define SHM_STACK_LIMIT   (8 << 20)     /* RLIMIT_STACK */
@@ -147,6 +148,7 @@ struct shm {
     struct shm_container container;
     struct shm_scans scans;
     struct shm_pauses pauses;
+    struct shm_recording recording;
     /* The keys of the futexes of mutexes that another thread than the owner has unlocked, each at
      * its remainder. Nothing in a run depends on them. */
     uint64_t handover[SHM_HANDOVERS];

@@ -38,9 +38,10 @@ struct shm_fault {
 /* Why a process wakes squall and waits for it, without passing the turn. */
 enum shm_request {
     REQUEST_NONE,
-    REQUEST_CRASH, /* it dies of a signal such as SIGSEGV (struct shm_crash) */
-    REQUEST_EXIT,  /* it ends while some of its threads may be deadlocked */
-    REQUEST_CODE,  /* it has mapped code (shm_coverage.h) */
+    REQUEST_CRASH,   /* it dies of a signal such as SIGSEGV (struct shm_crash) */
+    REQUEST_EXIT,    /* it ends while some of its threads may be deadlocked */
+    REQUEST_CODE,    /* it has mapped code (shm_coverage.h) */
+    REQUEST_SEGMENT, /* of the recording (shm_recording.h) */
 };
 
 #define SHM_STUCK_NS INT64_C(1000000000) /* a healthy wait for a lock is shorter */

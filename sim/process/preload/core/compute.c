@@ -3,7 +3,7 @@
  * Charges the CPU costs of a program to its threads. shm_compute.h explains them. */
 #include "sim/process/preload/core/kernel.h"
 
-#define SLICE_NS 3000000 /* CPU time after which a thread lets others run */
+#define TIME_SLICE_NS 3000000 /* CPU time after which a thread lets others run */
 
 void compute_add(enum program_cost cost, int64_t count)
 {
@@ -56,7 +56,7 @@ void compute_pay(void)
     if (thread->owed_ns < COMPUTE_PAYMENT_NS) {
         return;
     }
-    const bool ends_slice = thread->cpu_ns % SLICE_NS < thread->owed_ns;
+    const bool ends_slice = thread->cpu_ns % TIME_SLICE_NS < thread->owed_ns;
     outbox_add(&(struct shm_record){.kind = RECORD_COMPUTE, .compute = {(uint32_t)self}}, NULL);
     SHM_ASSERT(!compute->is_full);
     SHM_ASSERT(compute->threads < shm->files.cpus);
@@ -66,5 +66,29 @@ void compute_pay(void)
     thread->counted_ns = 0;
     if (ends_slice) {
         scheduler_yield();
+    }
+}
+
+void compute_count(int64_t ns)
+{
+    struct shm_process *process = own_process();
+    thread_self()->cpu_ns += ns;
+    process->cpu_ns += ns;
+    if (process->cpu_ns >= process->cpu_timer_ns) {
+        shm_timers_update(shm);
+    }
+}
+
+/* Other threads get the CPU between the pieces. */
+void compute_spend(int64_t ns)
+{
+    struct shm_thread *thread = thread_self();
+    while (ns > 0) {
+        const int64_t piece_ns = ns < TIME_SLICE_NS ? ns : TIME_SLICE_NS;
+        ns -= piece_ns;
+        thread->owed_ns += piece_ns;
+        thread->counted_ns += piece_ns;
+        compute_count(piece_ns);
+        compute_pay();
     }
 }

@@ -131,8 +131,14 @@ long syscall_run(long number, const struct syscall_args *args)
     shm->call = (uint32_t)number;
     own->is_uncounted = false;
     own->unlocks = 0;
-    thread_self()->blocked_ns = SHM_NEVER;
     syscall_entries++;
+    if (shm->recording.is_on) {
+        slice_suspend(false);
+        if (!linker_is_starting) { /* before the call has any effect */
+            slice_pay();
+        }
+    }
+    thread_self()->blocked_ns = SHM_NEVER;
     if (linker_is_starting) {
         return run_handler(number, args->arg);
     }
@@ -178,7 +184,7 @@ long syscall_dispatch(long number, const struct syscall_args *args)
     if (private_self()->has_result) { /* a signal handler needs the registers from a trap */
         return arch_trapped_syscall(number, args);
     }
-    shm->running = (uint32_t)self + 1;
+    thread_enter_program();
     return result;
 }
 
@@ -205,7 +211,9 @@ void syscall_count_trap(long number, const ucontext_t *context)
     linker_is_starting = linker_is_starting && linker_is_caller();
     if (may_bypass_trap(number) && !shm->debug.avoids_patches &&
         ++traps[site % SITE_COUNTERS] % TRAPS_PER_PATCH == 0) {
+        slice_suspend(true);
         breakpoint_patch_call(context);
+        slice_resume();
     }
 }
 
@@ -224,6 +232,6 @@ bool syscall_run_patched(long number, const struct syscall_args *args, long *res
     if (private_self()->has_result) {
         return false;
     }
-    shm->running = (uint32_t)self + 1;
+    thread_enter_program();
     return true;
 }

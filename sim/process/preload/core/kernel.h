@@ -8,6 +8,7 @@
 #include "sim/process/loader/loader.h"
 #include "sim/process/shm/shm_signal.h"
 #include "sim/process/preload/core/preload.h"
+#include "sim/process/preload/core/slice.h"
 
 #include <elf.h>
 #include <sys/stat.h>
@@ -128,10 +129,30 @@ static inline bool is_clock_call(void)
     return shm->call == SYS_clock_gettime || shm->call == SYS_gettimeofday || shm->call == SYS_time;
 }
 
+/* Every return from the node's kernel to the program's code passes through here. */
+static inline void thread_enter_program(void)
+{
+    if (shm->recording.is_on) {
+        slice_resume();
+    }
+    shm->running = (uint32_t)self + 1;
+}
+
+/* The same for a signal that enters the node's kernel between two system calls. */
+static inline void thread_leave_program(void)
+{
+    shm->running = 0;
+    slice_suspend(true);
+}
+
 /* Charges the call itself, and returns the thread's costs since its previous call. */
 int64_t compute_end_call(void);
 /* Waits until the simulated CPU has spent the thread's costs, unless they are still small. */
 void compute_pay(void);
+/* Waits until the simulated CPU has done this much more work for the thread. */
+void compute_spend(int64_t ns);
+/* Adds to the CPU clocks of the thread and its process. */
+void compute_count(int64_t ns);
 
 /* ------------------------------------------------------------------------------------ memory.c */
 

@@ -10,7 +10,7 @@ static int64_t resumed_ns;
 int64_t meter_clock(void)
 {
     struct timespec used = {0, 0};
-    if (shm->meter.is_on) {
+    if (shm->meter.is_on || shm->recording.is_on) {
         REAL(SYS_clock_gettime, CLOCK_THREAD_CPUTIME_ID, ARG(&used));
     }
     return time_add(0, &used);

@@ -186,11 +186,11 @@ static void pause_thread(ucontext_t *context, uint64_t address)
         return;
     }
     thread_self()->entry = (struct shm_entry){ENTRY_CONTEXT, ENTRY_NO_CALL, (uintptr_t)context};
-    shm->running = 0;
+    thread_leave_program();
     syscall_entries++;
     sleep_at(address);
     signal_deliver(context, -1);
-    shm->running = (uint32_t)self + 1;
+    thread_enter_program();
 }
 
 /* The wait repeats while others are paused, or they would rarely get anywhere. */

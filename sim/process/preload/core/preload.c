@@ -138,7 +138,7 @@ void loader_main(long *stack)
     loader_load();
     join();
     if (resident->handoff.program < 0) {
-        shm->running = (uint32_t)self + 1;
+        thread_enter_program();
         arch_enter_program(resident->stack, (uintptr_t)container_enter);
     }
     const bool is_static = resident->program.interpreter == NULL;
@@ -146,6 +146,6 @@ void loader_main(long *stack)
     own_process()->auxiliary_vector = (uintptr_t)resident->vector;
     coverage_update();
     report_send((struct shm_report){REPORT_START, (uint32_t)self, entry});
-    shm->running = (uint32_t)self + 1;
+    thread_enter_program();
     arch_enter_program(resident->stack, entry);
 }

@@ -256,14 +256,8 @@ static bool is_tick_due(void)
 void scheduler_account(bool may_switch)
 {
     struct shm_thread *thread = thread_self();
-    struct shm_process *process = own_process();
     const bool has_costs = shm->compute.has_costs;
-    const int64_t cpu_ns = has_costs ? compute_end_call() : CALL_NS;
-    thread->cpu_ns += cpu_ns;
-    process->cpu_ns += cpu_ns;
-    if (process->cpu_ns >= process->cpu_timer_ns) {
-        shm_timers_update(shm);
-    }
+    compute_count(has_costs ? compute_end_call() : CALL_NS);
     shm->calls++;
     shm->busy_calls++;
     const int64_t stall_ns = may_switch ? draw_stall() : 0;

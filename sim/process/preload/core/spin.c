@@ -155,6 +155,7 @@ void spin_on_sample(ucontext_t *context)
         return;
     }
     update_stretch();
+    slice_on_sample(arch_instruction_pointer(&context->uc_mcontext));
     stretch.samples++;
     stretch.credit += repeats_state(context) ? CREDIT_REPEAT : CREDIT;
     if (stretch.credit >= STEPS_MAX || stretch.credit >= 2 * stretch.spent + STEPS_MIN) {
@@ -225,12 +226,13 @@ static void fall_asleep(ucontext_t *context)
     shm->compute.spins++;
     thread_self()->entry = (struct shm_entry){ENTRY_CONTEXT, ENTRY_NO_CALL, (uintptr_t)context};
     shm->running = 0;
+    slice_suspend_in_loop(&probe.loop);
     scheduler_sleep(shm->threads == 1 ? shm->timer_ns : shm->now_ns + ns);
     signal_deliver(context, -1);
     update_stretch();
     stretch.credit = stretch.spent = 0;
     begin_probe(context, steps, true);
-    shm->running = (uint32_t)self + 1;
+    thread_enter_program();
 }
 
 /* The step at which a thread sleeps varies, because a loop may hold a lock at most of them. */

@@ -47,12 +47,12 @@ static int64_t find_resumption(void)
 static void sleep_until(ucontext_t *context, int64_t until_ns)
 {
     thread_self()->entry = (struct shm_entry){ENTRY_CONTEXT, ENTRY_NO_CALL, (uintptr_t)context};
-    shm->running = 0;
+    thread_leave_program();
     shm->compute.spins++;
     syscall_entries++;
     scheduler_sleep(until_ns);
     signal_deliver(context, -1);
-    shm->running = (uint32_t)self + 1;
+    thread_enter_program();
 }
 
 void spin_hint_at_breakpoint(ucontext_t *context)

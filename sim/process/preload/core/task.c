@@ -238,6 +238,9 @@ static long create(const struct clone_args *request)
         report_send((struct shm_report){REPORT_FORK, (uint32_t)self, 0});
     }
     const int64_t before_ns = meter_clock();
+    if (!is_thread) { /* the time of a fork grows with the memory of the process */
+        slice_resume();
+    }
     const long real_pid = trap_clone(&(struct trap_clone){
         .slot = slot,
         .is_thread = is_thread,
@@ -246,6 +249,7 @@ static long create(const struct clone_args *request)
         .tls = (long)request->tls,
         .stack = (long)request->stack,
         .child_tid = (request->flags & CLONE_CHILD_SETTID) != 0 ? (long)request->child_tid : 0});
+    slice_suspend(false);
     if (real_pid < 0) { /* a host error: squall ends the run, and never returns the turn */
         shm->host_errno = (int32_t)-real_pid;
         scheduler_flush_outbox();

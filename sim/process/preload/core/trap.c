@@ -101,7 +101,7 @@ static void run_new(struct arch_start *top, uint32_t next)
         trap_guarded(store_tid, &request->child_tid);
     }
     signal_deliver((ucontext_t *)&start->context, -1);
-    shm->running = (uint32_t)self + 1;
+    thread_enter_program();
     arch_resume(&start->context);
 }
 
@@ -189,6 +189,7 @@ static void on_trap(int signal, siginfo_t *info, void *argument)
         arch_return_quickly(context);
         return;
     }
+    slice_suspend(true);
     result = own->has_result ? own->result : syscall_run(number, &args);
     own->has_result = false;
     if (number != SYS_rt_sigreturn) {
@@ -198,7 +199,7 @@ static void on_trap(int signal, siginfo_t *info, void *argument)
     if (has_signal) {
         signal_deliver(context, result == RESTART_CALL ? number : -1);
     }
-    shm->running = (uint32_t)self + 1;
+    thread_enter_program();
     if (!has_signal && number != SYS_rt_sigreturn) {
         arch_return_quickly(context);
     }
@@ -308,7 +309,7 @@ static void on_fault(int signal, siginfo_t *info, void *argument)
                                      (shm->running == 0 && !is_counter);
     SHM_ASSERT(!library_has_crashed);
     thread_self()->entry = entry_at(context, ENTRY_NO_CALL);
-    shm->running = 0;
+    thread_leave_program();
     if (is_counter) {
         emulate_counter(&context->uc_mcontext);
     } else if (arch_reads_entropy(&context->uc_mcontext, info)) {
@@ -318,7 +319,7 @@ static void on_fault(int signal, siginfo_t *info, void *argument)
         signal_fault(context, info);
     }
     signal_deliver(context, -1);
-    shm->running = (uint32_t)self + 1;
+    thread_enter_program();
 }
 
 /* The threads of a process share one signal stack, so that a switch needs no sigaltstack(2). A

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/process/host/recording.h"
+
+#include "sim/base/cpu_recording.h"
+#include "sim/base/hash.h"
+#include "sim/host/program/program.h"
+
+#define READING_GUESS_NS 300
+
+/* The segment at the start counts as full, so the first slice asks for a real one. */
+void recording_begin(struct process *process)
+{
+    const struct spec_program *program = program_options(process->env);
+    struct shm_recording *recording = &process->shm->recording;
+    if (!program->measures_cpu) {
+        return;
+    }
+    SHM_ASSERT(process->segment == NULL && program->cpu_speed > 0);
+    recording->is_on = true;
+    recording->scale = (uint64_t)RECORDING_SCALE_ONE * SPEC_SPEED_ONE / program->cpu_speed;
+    recording->reading_ns = READING_GUESS_NS;
+    recording->segment.size = CPU_SEGMENT_BYTES;
+    recording->segment.key =
+        hash_mix(hash_mix(hash_text(process->env->name), process->env->incarnation),
+                 hash_mix(program_boot_seed(process->env), program->cpu_speed));
+}
+
+/* Another run from the same snapshot may have extended the segment. */
+void recording_before_turn(struct process *process)
+{
+    struct cpu_segment *copy = &process->shm->recording.segment;
+    if (process->segment != NULL && process->segment->slices != copy->slices) {
+        SHM_ASSERT(process->segment->key == copy->key && process->segment->slices > copy->slices);
+        *copy = *process->segment;
+    }
+}
+
+void recording_after_turn(struct process *process)
+{
+    if (process->segment != NULL) {
+        cpu_recording_extend(process->segment, &process->shm->recording.segment);
+    }
+}
+
+bool recording_change_segment(struct process *process)
+{
+    struct shm_recording *recording = &process->shm->recording;
+    recording_after_turn(process);
+    process->segment = cpu_recording_segment(recording->next_key);
+    if (process->segment == NULL) {
+        return false;
+    }
+    recording->segment = *process->segment;
+    recording->slice = recording->gap = recording->at = 0;
+    return true;
+}

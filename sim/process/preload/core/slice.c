@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The threads of a process share one kernel thread, and thus one CPU clock. At most one of them is
+ * being timed.
+ *
+ * A run measures even while it follows the recording. It notices a different history only at the
+ * next entry, and then still charges the time in between. */
+#include "sim/process/preload/core/slice.h"
+
+#include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/loop.h"
+
+#define TRAP_NS         1000 /* about what Linux needs to deliver a signal */
+#define READING_STEP_NS 2
+#define READING_STRIDE  32 /* slices between two measurements of a clock reading */
+#define SAMPLES         1024
+
+static int64_t resumed_ns; /* the CPU clock when the program's code was resumed; 0: it is not */
+
+/* The latest samples since then. */
+static struct {
+    uint64_t instruction;
+    int64_t clock_ns;
+} samples[SAMPLES];
+static uint32_t sample_count;
+
+void slice_resume(void)
+{
+    static uint32_t resumptions;
+    struct shm_recording *recording = &shm->recording;
+    if (!recording->is_on) {
+        return;
+    }
+    sample_count = 0;
+    if (resumptions++ % READING_STRIDE != 0) {
+        resumed_ns = meter_clock();
+        return;
+    }
+    const int64_t before_ns = meter_clock();
+    resumed_ns = meter_clock();
+    recording->reading_ns +=
+        resumed_ns - before_ns > recording->reading_ns ? READING_STEP_NS : -READING_STEP_NS;
+}
+
+static void suspend_at(int64_t clock_ns)
+{
+    struct shm_recording *recording = &shm->recording;
+    const int64_t ns = clock_ns - resumed_ns - recording->reading_ns;
+    if (resumed_ns != 0 && ns > 0) {
+        recording->unpaid_ns[self] +=
+            (int64_t)((unsigned __int128)ns * recording->scale / RECORDING_SCALE_ONE);
+    }
+    resumed_ns = 0;
+}
+
+void slice_suspend(bool has_trapped)
+{
+    if (resumed_ns != 0) {
+        suspend_at(meter_clock() - (has_trapped ? TRAP_NS : 0));
+    }
+}
+
+void slice_on_sample(uint64_t instruction)
+{
+    if (resumed_ns != 0) {
+        samples[sample_count % SAMPLES].instruction = instruction;
+        samples[sample_count++ % SAMPLES].clock_ns = meter_clock();
+    }
+}
+
+static bool is_in_loop(const struct loop *loop, uint64_t instruction)
+{
+    uint32_t step = 0;
+    while (step < loop->period && loop->steps[step].instruction != instruction) {
+        step++;
+    }
+    return step < loop->period;
+}
+
+/* The thread has worked at least until the last sample outside the loop. */
+void slice_suspend_in_loop(const struct loop *loop)
+{
+    for (uint32_t age = 1; resumed_ns != 0 && age <= sample_count && age <= SAMPLES; age++) {
+        const uint32_t index = (sample_count - age) % SAMPLES;
+        if (!is_in_loop(loop, samples[index].instruction)) {
+            suspend_at(samples[index].clock_ns);
+        }
+    }
+    resumed_ns = 0;
+}
+
+/* ------------------------------------------------------------------------------- the recording */
+
+static uint64_t hash_state(uint64_t start)
+{
+    uint64_t state = start ^ shm->history;
+    state = shm_random(&state) ^ (uint64_t)shm->now_ns;
+    return shm_random(&state);
+}
+
+static uint32_t check_of_state(void)
+{
+    return (uint32_t)(hash_state(0) & 127);
+}
+
+static void change_segment(void)
+{
+    struct shm_recording *recording = &shm->recording;
+    recording->next_key = hash_state(recording->segment.key + recording->slice);
+    scheduler_request(REQUEST_SEGMENT);
+    SHM_ASSERT(recording->segment.key == recording->next_key && recording->slice == 0);
+}
+
+/* False: the entry belongs to a run with another history. */
+static bool follow(uint32_t *quanta)
+{
+    struct shm_recording *recording = &shm->recording;
+    struct cpu_entry entry;
+    uint32_t at = recording->at;
+    if (!cpu_segment_get(&recording->segment, &at, &entry) || entry.gap != recording->gap) {
+        return true;
+    }
+    if (entry.check != check_of_state()) {
+        return false;
+    }
+    recording->at = at;
+    recording->unpaid_ns[self] = 0;
+    *quanta = entry.quanta;
+    return true;
+}
+
+/* False: the segment is full. The rest of a quantum stays unpaid until a later slice. */
+static bool extend(uint32_t *quanta)
+{
+    struct shm_recording *recording = &shm->recording;
+    if (cpu_segment_is_full(&recording->segment)) {
+        return false;
+    }
+    SHM_ASSERT(recording->at == recording->segment.size);
+    recording->segment.slices++;
+    if (recording->unpaid_ns[self] >= CPU_QUANTUM_NS) {
+        *quanta = (uint32_t)(recording->unpaid_ns[self] / CPU_QUANTUM_NS);
+        recording->unpaid_ns[self] %= CPU_QUANTUM_NS;
+        cpu_segment_put(&recording->segment,
+                        (struct cpu_entry){recording->gap, *quanta, check_of_state()});
+        recording->at = recording->segment.size;
+    }
+    return true;
+}
+
+void slice_pay(void)
+{
+    struct shm_recording *recording = &shm->recording;
+    uint32_t quanta = 0;
+    if (!recording->is_on) {
+        return;
+    }
+    SHM_ASSERT(resumed_ns == 0);
+    const uint32_t call = shm->call;
+    while (!(recording->slice < recording->segment.slices ? follow(&quanta) : extend(&quanta))) {
+        change_segment();
+    }
+    recording->slice++;
+    recording->gap = quanta > 0 ? 0 : recording->gap + 1;
+    compute_spend((int64_t)quanta * CPU_QUANTUM_NS);
+    shm->call = call; /* other threads may have run */
+}
