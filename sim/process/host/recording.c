@@ -5,8 +5,6 @@
 #include "sim/base/hash.h"
 #include "sim/host/program/program.h"
 
-#define READING_GUESS_NS 300
-
 /* The segment at the start counts as full, so the first slice asks for a real one. */
 void recording_begin(struct process *process)
 {
@@ -18,7 +16,6 @@ void recording_begin(struct process *process)
     SHM_ASSERT(process->segment == NULL && program->cpu_speed > 0);
     recording->is_on = true;
     recording->scale = (uint64_t)RECORDING_SCALE_ONE * SPEC_SPEED_ONE / program->cpu_speed;
-    recording->reading_ns = READING_GUESS_NS;
     recording->segment.size = CPU_SEGMENT_BYTES;
     recording->segment.key =
         hash_mix(hash_mix(hash_text(process->env->name), process->env->incarnation),

@@ -21,7 +21,7 @@ struct shm_recording {
     uint64_t next_key; /* for REQUEST_SEGMENT */
     struct cpu_segment segment;
     /* These depend on the host. They affect a run only through new entries. */
-    int64_t reading_ns;             /* the running median of the time that a clock reading takes */
+    int64_t reading_ns;             /* the moving mean of the time that a clock reading takes */
     int64_t unpaid_ns[SHM_THREADS]; /* of the node's time, by slot */
 };
 

@@ -10,53 +10,75 @@
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/loop.h"
 
-#define TRAP_NS         1000 /* about what Linux needs to deliver a signal */
-#define READING_STEP_NS 2
-#define READING_STRIDE  32 /* slices between two measurements of a clock reading */
-#define SAMPLES         1024
+#define TRAP_NS        1000 /* about what Linux needs to deliver a signal */
+#define READING_STRIDE 32   /* slices between two measurements of a clock reading */
+#define READING_WEIGHT 32   /* of the earlier measurements in the mean */
+#define SAMPLES        1024
 
 static int64_t resumed_ns; /* the CPU clock when the program's code was resumed; 0: it is not */
 
-/* The latest samples since then. */
+/* The end of the latest slice, if a clock call has ended it. */
+static struct lap {
+    int64_t clock_ns; /* 0: there is none */
+    int64_t now_ns;
+    uint64_t calls;
+} lap;
+
+/* The latest samples of this slice. */
 static struct {
     uint64_t instruction;
     int64_t clock_ns;
 } samples[SAMPLES];
 static uint32_t sample_count;
 
+/* An interrupt must not distort the mean. */
+static void time_reading(void)
+{
+    int64_t *mean_ns = &shm->recording.reading_ns;
+    const int64_t before_ns = meter_clock();
+    resumed_ns = meter_clock();
+    const int64_t ns = resumed_ns - before_ns;
+    const int64_t capped_ns = ns < 4 * *mean_ns || *mean_ns == 0 ? ns : 4 * *mean_ns;
+    *mean_ns += (capped_ns - *mean_ns) / (*mean_ns == 0 ? 1 : READING_WEIGHT);
+}
+
+/* Programs read the clock very often, and squall answers about as fast as Linux. The next slice
+ * therefore begins with the reading that has ended the previous one, unless the thread has waited.
+ */
 void slice_resume(void)
 {
     static uint32_t resumptions;
-    struct shm_recording *recording = &shm->recording;
-    if (!recording->is_on) {
+    if (!shm->recording.is_on) {
         return;
     }
-    sample_count = 0;
-    if (resumptions++ % READING_STRIDE != 0) {
+    if (resumptions++ % READING_STRIDE == 0) {
+        time_reading();
+    } else if (lap.clock_ns != 0 && lap.now_ns == shm->now_ns && lap.calls + 1 == shm->calls) {
+        resumed_ns = lap.clock_ns;
+    } else {
         resumed_ns = meter_clock();
-        return;
     }
-    const int64_t before_ns = meter_clock();
-    resumed_ns = meter_clock();
-    recording->reading_ns +=
-        resumed_ns - before_ns > recording->reading_ns ? READING_STEP_NS : -READING_STEP_NS;
+    lap.clock_ns = 0;
+    sample_count = 0;
 }
 
+/* Negative times are noise of the readings. They count, so that the sum has no bias. */
 static void suspend_at(int64_t clock_ns)
 {
     struct shm_recording *recording = &shm->recording;
+    int64_t *unpaid_ns = &recording->unpaid_ns[self];
     const int64_t ns = clock_ns - resumed_ns - recording->reading_ns;
-    if (resumed_ns != 0 && ns > 0) {
-        recording->unpaid_ns[self] +=
-            (int64_t)((unsigned __int128)ns * recording->scale / RECORDING_SCALE_ONE);
-    }
+    *unpaid_ns += (int64_t)((__int128)ns * recording->scale / RECORDING_SCALE_ONE);
+    *unpaid_ns = *unpaid_ns > -CPU_QUANTUM_NS ? *unpaid_ns : -CPU_QUANTUM_NS;
     resumed_ns = 0;
 }
 
 void slice_suspend(bool has_trapped)
 {
     if (resumed_ns != 0) {
-        suspend_at(meter_clock() - (has_trapped ? TRAP_NS : 0));
+        const int64_t clock_ns = meter_clock();
+        suspend_at(clock_ns - (has_trapped ? TRAP_NS : 0));
+        lap = (struct lap){is_clock_call() && !has_trapped ? clock_ns : 0, shm->now_ns, shm->calls};
     }
 }
 
