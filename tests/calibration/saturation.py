@@ -49,8 +49,7 @@ def load(path):
         return list(csv.DictReader(file))
 
 
-def append(path, rows):
-    rows = load(path) + rows
+def save(path: str, rows: list[dict]) -> None:
     with open(path, 'w', encoding='utf-8') as file:
         writer = csv.DictWriter(file, list(rows[0]), lineterminator='\n')
         writer.writeheader()
@@ -84,7 +83,7 @@ def predict(squall):
         costs = ' '.join(map('='.join, re.findall(r'^ +(cpuPer\w+): (\S+)$', output, re.MULTILINE)))
         rows.append({'prediction': number, 'server': server, 'requests_per_s': simulate(squall, server, costs),
                      'load_average': f'{os.getloadavg()[0]:.0f}', 'costs': costs})
-    append(PREDICTED, rows)
+    save(PREDICTED, load(PREDICTED) + rows)
 
 
 def request(server, key, size):
@@ -97,19 +96,30 @@ def request(server, key, size):
     return f'POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: {len(body)}\r\n\r\n{body}'
 
 
-def run_trial(server, generator):
-    """Runs the scenario's own command. Returns the requests per second and the server's CPU share."""
+def read_scenario(name: str) -> dict:
     import yaml
-    with open(f'{HERE}/{server}.yaml', encoding='utf-8') as file:
-        scenario = yaml.safe_load(file)
+    with open(f'{HERE}/{name}.yaml', encoding='utf-8') as file:
+        return yaml.safe_load(file)
+
+
+def build_generator(directory: str) -> str:
+    subprocess.run(['cc', '-O2', '-o', f'{directory}/generator', f'{HERE}/generator.c'], check=True)
+    return f'{directory}/generator'
+
+
+def run_trial(server: str, scenario: dict, generator: str, times_ms: tuple[int, int]) -> tuple[int, float]:
+    """Runs the scenario's own command for a warm-up and a duration. Returns the requests per second and the
+    server's CPU share."""
     options, clients = scenario['system']['options'], scenario['load']['clients']
-    size = int(clients['workload']['valueSize'].rstrip('B'))
-    requests = ''.join(request(server, key, size) + '\0' for key in range(clients['workload']['recordCount']))
+    requests = 'GET / HTTP/1.1\r\nHost: localhost\r\n\r\n\0'
+    if 'workload' in clients:
+        size = int(clients['workload']['valueSize'].rstrip('B'))
+        requests = ''.join(request(server, key, size) + '\0' for key in range(clients['workload']['recordCount']))
     server_cpu, generator_cpu = map(str, sorted(os.sched_getaffinity(0))[:2])
     with Cluster(['server']) as cluster:
         pid = cluster.start('server', ['taskset', '-c', server_cpu, *options['command']])
         cluster.wait_for_log('server', options['ready']['log'])
-        numbers = (PORTS[server], clients['vus'], WARMUP_MS, DURATION_MS, pid)
+        numbers = (options.get('port') or PORTS[server], clients['vus'], *times_ms, pid)
         with cluster.popen('server', ['taskset', '-c', generator_cpu, generator, *map(str, numbers)],
                            stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
             per_s, busy = process.communicate(requests.encode())[0].split()
@@ -119,14 +129,14 @@ def run_trial(server, generator):
 def measure():
     rows = []
     with tempfile.TemporaryDirectory() as directory:
-        subprocess.run(['cc', '-O2', '-o', f'{directory}/generator', f'{HERE}/generator.c'], check=True)
+        generator = build_generator(directory)
         for server in list(PROGRAMS) * TRIALS:
-            per_s, busy = run_trial(server, f'{directory}/generator')
+            per_s, busy = run_trial(server, read_scenario(server), generator, (WARMUP_MS, DURATION_MS))
             version = subprocess.check_output([PROGRAMS[server], '--version'], text=True)
             rows.append({'prediction': latest_prediction(), 'server': server,
                          'version': re.search(r'\d+\.\d+\.\d+', version)[0], 'requests_per_s': per_s,
                          'server_cpu_share': busy, 'load_average': f'{os.getloadavg()[0]:.0f}'})
-    append(MEASURED, rows)
+    save(MEASURED, load(MEASURED) + rows)
 
 
 def check(squall):
