@@ -162,8 +162,30 @@ static const char conflicts_sql[] =
     " FROM other.run_input b CROSS JOIN other.run o ON o.run_id=b.run_id JOIN main.run m ON "
     "m.cell_id=o.cell_id AND m.seed=o.seed JOIN main.run_input a ON a.run_id=m.run_id WHERE "
     "m.trace_hash<>o.trace_hash AND EXISTS (SELECT 1 FROM main.input x JOIN other.input y "
-    "USING(kind, path) WHERE x.set_id=a.set_id AND y.set_id=b.set_id AND x.state<>y.state);"
-    "INSERT INTO temp.outdated SELECT there FROM temp.conflict WHERE is_older";
+    "USING(kind, path) WHERE x.set_id=a.set_id AND y.set_id=b.set_id AND x.state<>y.state)";
+
+#define RANK(RUN) "CASE " RUN ".verdict WHEN 'pass' THEN 0 WHEN 'unknown' THEN 1 ELSE 2 END"
+
+/* The recording of CPU time is an input too. Both samples are valid, so no failure may be lost. */
+static const char samples_sql[] =
+    "INSERT INTO temp.conflict SELECT m.cell_id, m.run_id, o.run_id, " RANK("o") "<=" RANK("m") //
+    " FROM other.run o JOIN main.run m ON m.cell_id=o.cell_id AND m.seed=o.seed LEFT JOIN "
+    "main.run_recording a ON a.run_id=m.run_id LEFT JOIN other.run_recording b ON "
+    "b.run_id=o.run_id WHERE a.recording IS NOT b.recording AND o.run_id NOT IN (SELECT there FROM "
+    "temp.conflict)";
+
+static bool find_conflicts(struct results *results, struct err *err)
+{
+    int64_t has_table = 0;
+    return store_execute(results, conflicts_sql, "write", err) &&
+           store_integer(results,
+                         "SELECT count(*) FROM other.sqlite_schema WHERE name='run_recording'",
+                         &has_table, err) &&
+           (has_table == 0 || store_execute(results, samples_sql, "write", err)) &&
+           store_execute(results,
+                         "INSERT INTO temp.outdated SELECT there FROM temp.conflict WHERE is_older",
+                         "write", err);
+}
 
 static const char other_cpus_sql[] =
     "SELECT count(*) FROM temp.conflict JOIN main.run_input a ON a.run_id=here JOIN "
@@ -187,8 +209,8 @@ bool input_rows_merge(struct results *results, uint64_t *of_other_cpus, struct e
     if (has_table == 0) {
         return true;
     }
-    bool is_fine = store_execute(results, conflicts_sql, "write", err) &&
-                   store_integer(results, other_cpus_sql, &count, err);
+    bool is_fine =
+        find_conflicts(results, err) && store_integer(results, other_cpus_sql, &count, err);
     *of_other_cpus = (uint64_t)count;
     for (int64_t cell_id = 0; is_fine;) {
         char sql[128];

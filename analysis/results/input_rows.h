@@ -29,7 +29,8 @@ bool input_rows_drop(struct results *results, int64_t cell_id, const struct inpu
                      bool needs_inputs, uint64_t *dropped, struct err *err);
 /* Copies the sets of the attached file `other`, before its runs are merged. If both files have a
  * run, and its digests differ because an input does, only the later run is kept: the earlier one
- * is deleted here, or listed in temp.outdated if it is the other file's.
+ * is deleted here, or listed in temp.outdated if it is the other file's. Of two runs with
+ * different recordings of CPU time, the one with the worse verdict is kept, or else this file's.
  * `of_other_cpus` gets the number of those runs whose CPU features differ. */
 bool input_rows_merge(struct results *results, uint64_t *of_other_cpus, struct err *err);
 

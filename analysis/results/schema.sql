@@ -350,3 +350,6 @@ CREATE TABLE IF NOT EXISTS computation(
 -- the seed that a run used until time 0, only in configurations with seedsPerBoot. Never hashed
 CREATE TABLE IF NOT EXISTS run_boot(
   run_id INTEGER PRIMARY KEY REFERENCES run ON DELETE CASCADE, boot_seed TEXT NOT NULL) STRICT;
+-- the compressed recording of a run with measured CPU time (sim/worker/software/cpu_file.h). Never hashed
+CREATE TABLE IF NOT EXISTS run_recording(
+  run_id INTEGER PRIMARY KEY REFERENCES run ON DELETE CASCADE, recording BLOB NOT NULL) STRICT;

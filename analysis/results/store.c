@@ -279,6 +279,7 @@ bool store_stand_in(struct results *results, struct err *err)
         {"cell_image", "cell_id, ord, group_name, kind, name, digest"},
         {"run_boot", "run_id, boot_seed"},
         {"computation", "run_id, group_name, figure, level, value"},
+        {"run_recording", "run_id, recording"},
         {"shard_host", "shard_id, name, version"},
         {"hop", "run_id, ord, is_load, caller, callee, port, protocol, dur_ns, " HOP_COLUMNS},
         {"hop_window", "run_id, ord, t_ns, dur_ns, " HOP_COLUMNS},

@@ -11,6 +11,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/base/mistakes.h"
 
 #include <string.h>
 #include <sys/mman.h>
@@ -28,36 +29,48 @@ struct recording {
     uint64_t measurements;
     uint32_t count;
     uint64_t keys[CPU_RECORDING_SEGMENTS]; /* a search then touches few pages */
+    bool is_used[CPU_RECORDING_SEGMENTS];
     struct cpu_segment segments[CPU_RECORDING_SEGMENTS];
 };
 
 static struct recording *recording; /* NULL: it has never been used */
 
-static struct recording *map(void)
+void cpu_recording_share(void)
 {
-    struct recording *mapped = mmap(NULL, sizeof(*mapped), PROT_READ | PROT_WRITE,
-                                    MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-    ASSERT(mapped != MAP_FAILED);
-    return mapped;
+    if (recording == NULL) {
+        recording = mmap(NULL, sizeof(*recording), PROT_READ | PROT_WRITE,
+                         MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+        ASSERT(recording != MAP_FAILED);
+    }
 }
 
 static struct cpu_segment *add(uint64_t key)
 {
-    recording = recording != NULL ? recording : map();
+    cpu_recording_share();
     if (recording->count == CPU_RECORDING_SEGMENTS) {
         return NULL;
     }
     struct cpu_segment *segment = &recording->segments[recording->count];
+    recording->is_used[recording->count] = true;
     recording->keys[recording->count++] = key;
     segment->key = key;
     segment->slices = segment->size = 0;
     return segment;
 }
 
+static void add_copy(const struct cpu_segment *segment, bool is_used)
+{
+    struct cpu_segment *copy = add(segment->key);
+    ASSERT(copy != NULL);
+    memcpy(copy, segment, SEGMENT_HEAD + segment->size);
+    recording->is_used[recording->count - 1] = is_used;
+}
+
 struct cpu_segment *cpu_recording_segment(uint64_t key)
 {
     for (uint32_t i = 0; i < cpu_recording_count(); i++) {
         if (recording->keys[i] == key) {
+            recording->is_used[i] = true;
             return &recording->segments[i];
         }
     }
@@ -100,27 +113,41 @@ void cpu_recording_detach(void)
         return;
     }
     for (uint32_t i = 0; i < shared->count; i++) {
-        const struct cpu_segment *segment = &shared->segments[i];
-        memcpy(add(segment->key), segment, SEGMENT_HEAD + segment->size);
+        add_copy(&shared->segments[i], shared->is_used[i]);
     }
     munmap(shared, sizeof(*shared));
 }
 
-void cpu_recording_save(struct vec *bytes)
+static void save(struct vec *bytes, bool skips_unused)
 {
-    const uint32_t numbers[] = {VERSION, cpu_recording_count()};
+    uint32_t numbers[] = {VERSION, 0};
     vec_clear(bytes);
-    if (cpu_recording_count() == 0) {
+    for (uint32_t i = 0; i < cpu_recording_count(); i++) {
+        numbers[1] += recording->is_used[i] || !skips_unused ? 1 : 0;
+    }
+    if (numbers[1] == 0) {
         return;
     }
     vec_append_all(bytes, MAGIC, MAGIC_SIZE);
     vec_append_all(bytes, numbers, sizeof(numbers));
     for (uint32_t i = 0; i < recording->count; i++) {
         const struct cpu_segment *segment = &recording->segments[i];
-        vec_append_all(bytes, segment, (uint32_t)SEGMENT_HEAD + segment->size);
+        if (recording->is_used[i] || !skips_unused) {
+            vec_append_all(bytes, segment, (uint32_t)SEGMENT_HEAD + segment->size);
+        }
     }
     const uint64_t checksum = hash_bytes(bytes->items, bytes->count);
     vec_append_all(bytes, &checksum, sizeof(checksum));
+}
+
+void cpu_recording_save(struct vec *bytes)
+{
+    save(bytes, false);
+}
+
+void cpu_recording_save_used(struct vec *bytes)
+{
+    save(bytes, true);
 }
 
 static bool has_valid_entries(const struct cpu_segment *segment)
@@ -135,30 +162,33 @@ static bool has_valid_entries(const struct cpu_segment *segment)
     return slices <= segment->slices;
 }
 
-static bool load_segments(const uint8_t *at, const uint8_t *end, uint32_t count)
+/* Returns the end of the segment, or NULL if it is malformed. */
+static const uint8_t *read_segment(const uint8_t *at, const uint8_t *end,
+                                   struct cpu_segment *segment)
 {
-    for (uint32_t i = 0; i < count; i++) {
-        struct cpu_segment head;
-        if ((size_t)(end - at) < SEGMENT_HEAD) {
-            return false;
-        }
-        memcpy(&head, at, SEGMENT_HEAD);
-        const size_t size = SEGMENT_HEAD + head.size;
-        struct cpu_segment *segment = add(head.key);
-        if (segment == NULL || head.size > CPU_SEGMENT_BYTES || (size_t)(end - at) < size) {
-            return false;
-        }
-        memcpy(segment, at, size);
-        at += size;
-        if (!has_valid_entries(segment)) {
-            return false;
-        }
+    if ((size_t)(end - at) < SEGMENT_HEAD) {
+        return NULL;
     }
-    return at == end;
+    memcpy(segment, at, SEGMENT_HEAD);
+    const size_t size = SEGMENT_HEAD + segment->size;
+    if (segment->size > CPU_SEGMENT_BYTES || (size_t)(end - at) < size) {
+        return NULL;
+    }
+    memcpy(segment, at, size);
+    return has_valid_entries(segment) ? at + size : NULL;
+}
+
+static bool has_valid_segments(const uint8_t *at, const uint8_t *end, uint32_t count)
+{
+    struct cpu_segment segment;
+    for (uint32_t i = 0; i < count && at != NULL; i++) {
+        at = read_segment(at, end, &segment);
+    }
+    return at == end && count <= CPU_RECORDING_SEGMENTS;
 }
 
 /* Returns NULL, or what is wrong. */
-static const char *load(const uint8_t *bytes, size_t size)
+static const char *find_problem(const uint8_t *bytes, size_t size)
 {
     uint32_t numbers[2];
     uint64_t checksum = 0;
@@ -177,18 +207,30 @@ static const char *load(const uint8_t *bytes, size_t size)
     if (numbers[0] != VERSION) {
         return "has the format of a newer release of squall";
     }
-    return load_segments(bytes + HEADER_SIZE, bytes + checked, numbers[1])
+    return has_valid_segments(bytes + HEADER_SIZE, bytes + checked, numbers[1])
                ? NULL
                : "is damaged: a segment is malformed";
 }
 
+bool cpu_recording_verify(const void *bytes, size_t size, struct err *err)
+{
+    const char *problem = find_problem(bytes, size);
+    return problem == NULL ||
+           err_input(err, MISTAKE_DAMAGED_RECORDING, "the recording of CPU time %s", problem);
+}
+
 bool cpu_recording_load(const void *bytes, size_t size, struct err *err)
 {
+    struct cpu_segment segment;
     cpu_recording_truncate(0);
-    const char *problem = load(bytes, size);
-    if (problem != NULL) {
-        cpu_recording_truncate(0);
-        return err_set(err, ERR_INPUT, "the recording of CPU time %s", problem);
+    if (size == 0 || !cpu_recording_verify(bytes, size, err)) {
+        return size == 0;
+    }
+    const uint8_t *end = (const uint8_t *)bytes + size - CHECKSUM_SIZE;
+    for (const uint8_t *at = (const uint8_t *)bytes + HEADER_SIZE; at != end;) {
+        at = read_segment(at, end, &segment);
+        ASSERT(at != NULL);
+        add_copy(&segment, false);
     }
     return true;
 }

@@ -34,12 +34,18 @@ uint32_t cpu_recording_count(void);
 void cpu_recording_truncate(uint32_t count);
 /* Grows whenever a run measures. It stays the same in a run that only follows the recording. */
 uint64_t cpu_recording_measurements(void);
+/* Shares the recording with later forks, even if it has not been used yet. */
+void cpu_recording_share(void);
 /* Gives a fork its own copy. No run may be in progress. */
 void cpu_recording_detach(void);
 
 /* Replaces `bytes` with the stored form, which is empty for an empty recording. */
 void cpu_recording_save(struct vec *bytes);
-/* Replaces the recording. After a failure it is empty, and the error names the damage. */
+/* The same without the loaded segments that no run has used. */
+void cpu_recording_save_used(struct vec *bytes);
+/* False: the stored form is damaged, and the error says how. */
+bool cpu_recording_verify(const void *bytes, size_t size, struct err *err);
+/* Replaces the recording. It is empty after a failure, and without bytes. */
 bool cpu_recording_load(const void *bytes, size_t size, struct err *err);
 
 #endif

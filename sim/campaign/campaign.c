@@ -8,6 +8,7 @@
 
 #include "analysis/fleet/fleet_store.h"
 #include "analysis/results/boot_rows.h"
+#include "analysis/results/recording_rows.h"
 #include "analysis/theory/predict_scenario.h"
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
@@ -16,6 +17,7 @@
 #include "sim/campaign/identity.h"
 #include "sim/campaign/progress.h"
 #include "sim/campaign/question.h"
+#include "sim/campaign/recordings.h"
 #include "sim/campaign/reuse_check.h"
 #include "sim/campaign/software.h"
 #include "sim/campaign/stopping.h"
@@ -366,6 +368,26 @@ static bool next_order(void *context, struct order *order)
     return false;
 }
 
+static bool find_recording(void *context, const struct order *order, struct vec *bytes,
+                           struct err *err)
+{
+    const struct campaign *campaign = context;
+    return recordings_find_own(&campaign->plan->cells[order->cell], order->seed, bytes, err);
+}
+
+static bool add_recording(struct campaign *campaign, const struct run_spec *spec, int64_t cell_id,
+                          const struct run_result *result)
+{
+    struct vec kept;
+    vec_init(&kept, 1, UINT32_MAX);
+    recordings_pack(spec, result, &kept);
+    const bool is_added =
+        recording_rows_add(campaign->results, results_run_id(campaign->results, cell_id, result->seed),
+                           &kept, campaign->err);
+    vec_release(&kept);
+    return is_added;
+}
+
 static enum arm_outcome doubled_of(const struct run_result *result)
 {
     const struct result_arm *doubled = result_arm_find(result, ARM_DOUBLED);
@@ -394,6 +416,9 @@ static void on_delivery(void *context, const struct delivery *delivery)
         is_fine = boot_rows_add(campaign->results,
                                 results_run_id(campaign->results, cell_id, result->seed),
                                 spec_boot_seed(spec, result->seed), campaign->err);
+    }
+    if (is_fine && result->recording.count > 0) {
+        is_fine = add_recording(campaign, spec, cell_id, result);
     }
     boot_cost_add(&campaign->outcome->boot_cost, spec, result);
     if (is_fine && delivery->order.is_recheck && result->verdict != VERDICT_ERROR) {
@@ -552,6 +577,7 @@ bool campaign_run(struct results *results, struct plan *plan,
         .trusts_forks = options->trusts_forks,
         .ahead = options->source != NULL ? SOURCE_AHEAD : 0,
         .next = next_order,
+        .find_recording = find_recording,
         .on_delivery = on_delivery,
         .on_idle = on_idle,
         .is_cancelled = is_cancelled,

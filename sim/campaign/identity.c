@@ -264,6 +264,11 @@ void identity_code(const struct run_spec *spec, char hex[IDENTITY_HASH_SIZE])
     codes_release(&codes);
 }
 
+uint64_t identity_scenario(const struct run_spec *spec)
+{
+    return hash_relevant_lines(spec->canonical);
+}
+
 bool identity_has_same_runs(const struct run_spec *left, const struct run_spec *right)
 {
     return hash_relevant_lines(left->canonical) == hash_relevant_lines(right->canonical);

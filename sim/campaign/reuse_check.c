@@ -3,13 +3,16 @@
  * Reruns a sample of stored runs. The engine number claims that two builds give the same runs, but
  * developers may forget to raise it, and a library may differ where no golden digest covers it. The
  * sample depends only on (cell, seed), so every user repeats the same runs. Runs that died or were
- * cut short have no digest. */
+ * cut short have no digest. Those with measured CPU time need their recording. */
 #include "sim/campaign/reuse_check.h"
 
+#include "analysis/results/recording_rows.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/spec/program.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/runner.h"
+#include "sim/worker/software/cpu_file.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -21,6 +24,7 @@ struct candidate {
 };
 
 struct proof {
+    struct results *results;
     const struct pool_options *pool;
     const struct results_found *found;
     uint32_t cell;        /* the cell whose runs are being read */
@@ -32,6 +36,11 @@ struct proof {
     char *difference; /* "": none */
 };
 
+static int64_t run_id_of(const struct proof *proof, const struct order *order)
+{
+    return results_run_id(proof->results, proof->found[order->cell].cell_id, order->seed);
+}
+
 static bool on_run(void *context, const struct results_row *row)
 {
     struct proof *proof = context;
@@ -39,6 +48,8 @@ static bool on_run(void *context, const struct results_row *row)
         .order = {.seed = strtoull(row->values[0].text, NULL, 16), .cell = proof->cell},
         .digest = strtoull(row->values[1].text, NULL, 16)};
     if (candidate.digest == RUNNER_NO_DIGEST ||
+        (spec_measures_cpu(&proof->pool->plan->cells[proof->cell].spec) &&
+         !recording_rows_have(proof->results, run_id_of(proof, &candidate.order))) ||
         !plan_find_seed(proof->pool->plan, candidate.order.seed, &candidate.order.seed_index)) {
         return true;
     }
@@ -86,6 +97,13 @@ static bool next_order(void *context, struct order *order)
     return true;
 }
 
+static bool find_recording(void *context, const struct order *order, struct vec *bytes,
+                           struct err *err)
+{
+    const struct proof *proof = context;
+    return cpu_file_read_stored(proof->results, run_id_of(proof, order), bytes, err);
+}
+
 static void on_delivery(void *context, const struct delivery *delivery)
 {
     struct proof *proof = context;
@@ -119,14 +137,18 @@ bool reuse_check_run(struct results *results, const struct pool_options *pool,
                      char difference[REUSE_CHECK_DIFFERENCE_SIZE], struct err *err)
 {
     ASSERT(pool->is_cancelled != NULL);
-    struct proof proof = {
-        .pool = pool, .found = found, .one_draw = UINT64_MAX, .difference = difference};
+    struct proof proof = {.results = results,
+                          .pool = pool,
+                          .found = found,
+                          .one_draw = UINT64_MAX,
+                          .difference = difference};
     struct pool_options own = *pool;
     difference[0] = '\0';
     vec_init(&proof.chosen, sizeof(struct candidate), UINT32_MAX);
     own.ahead = 0;
     own.is_in_order = false;
     own.next = next_order;
+    own.find_recording = find_recording;
     own.on_delivery = on_delivery;
     own.on_idle = on_idle;
     own.is_cancelled = is_cancelled;

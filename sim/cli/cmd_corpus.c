@@ -3,13 +3,17 @@
  * squall corpus: maintains regressions.txt, the seeds that `squall run` runs first. */
 #include "sim/cli/cli.h"
 
+#include "analysis/results/recording_rows.h"
 #include "analysis/results/results.h"
 #include "models/models.h"
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
+#include "sim/base/outfile.h"
 #include "sim/campaign/folder.h"
 #include "sim/campaign/identity.h"
+#include "sim/campaign/recordings.h"
 #include "sim/search/corpus.h"
+#include "sim/spec/program.h"
 #include "sim/worker/interrupt.h"
 #include "sim/worker/pool.h"
 #include "sim/worker/runner.h"
@@ -83,6 +87,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 struct runs {
     const struct vec *orders; /* struct order */
     uint32_t next;
+    const struct plan *plan;
     void (*on_delivery)(void *context, const struct delivery *delivery);
     void *context;
 };
@@ -97,6 +102,13 @@ static bool next_order(void *context, struct order *order)
     return true;
 }
 
+static bool find_recording(void *context, const struct order *order, struct vec *bytes,
+                           struct err *err)
+{
+    const struct runs *runs = context;
+    return recordings_find_own(&runs->plan->cells[order->cell], order->seed, bytes, err);
+}
+
 static void pass_delivery(void *context, const struct delivery *delivery)
 {
     const struct runs *runs = context;
@@ -109,13 +121,14 @@ static bool is_cancelled(void *context)
     return interrupt_seen();
 }
 
-static int make_runs(const struct plan *plan, struct runs *runs)
+static int make_runs(struct runs *runs)
 {
-    const struct pool_options pool = {.plan = plan,
+    const struct pool_options pool = {.plan = runs->plan,
                                       .jobs = shared_options.jobs,
                                       .windows = JUDGE_WINDOWS_NONE,
                                       .is_in_order = true,
                                       .next = next_order,
+                                      .find_recording = find_recording,
                                       .on_delivery = pass_delivery,
                                       .is_cancelled = is_cancelled,
                                       .context = runs};
@@ -130,11 +143,17 @@ static int make_runs(const struct plan *plan, struct runs *runs)
 
 /* ------------------------------------------------------------------------------------------ add */
 
+struct found_run {
+    uint64_t events;
+    int64_t run_id;       /* in the results; 0: it was made now */
+    struct vec recording; /* bytes: the kept form; empty: it has none */
+};
+
 /* Failing runs, the shortest of each check and cell. */
 struct findings {
     struct arena arena;
     struct vec seeds; /* struct corpus_seed; `scenario` is not set */
-    struct vec sizes; /* uint64_t, events of each */
+    struct vec runs;  /* struct found_run, of each */
     const struct plan *plan;
     const struct arguments *arguments;
     struct seed_range *ranges; /* wanted seeds; none: all */
@@ -143,7 +162,9 @@ struct findings {
     const char *yaml;
 };
 
-static void keep(struct findings *findings, const struct corpus_seed *seed, uint64_t events)
+/* Returns the run to fill in, or NULL if a shorter one is kept. */
+static struct found_run *keep(struct findings *findings, const struct corpus_seed *seed,
+                              uint64_t events)
 {
     uint32_t place = 0;
     for (; place < findings->seeds.count; place++) {
@@ -154,17 +175,32 @@ static void keep(struct findings *findings, const struct corpus_seed *seed, uint
     }
     if (place == findings->seeds.count) {
         vec_push(&findings->seeds);
-        vec_append(&findings->sizes, &(uint64_t){UINT64_MAX});
+        struct found_run *first = vec_push(&findings->runs);
+        first->events = UINT64_MAX;
+        vec_init(&first->recording, 1, UINT32_MAX);
     }
-    uint64_t *size = vec_at(&findings->sizes, place);
-    if (events < *size) {
-        *size = events;
-        *(struct corpus_seed *)vec_at(&findings->seeds, place) = (struct corpus_seed){
-            .cell = arena_strdup(&findings->arena, seed->cell),
-            .check = arena_strdup(&findings->arena, seed->check),
-            .seed = seed->seed,
-            .why = arena_strdup(&findings->arena, seed->why),
-        };
+    struct found_run *run = vec_at(&findings->runs, place);
+    if (events >= run->events) {
+        return NULL;
+    }
+    run->events = events;
+    vec_clear(&run->recording);
+    *(struct corpus_seed *)vec_at(&findings->seeds, place) = (struct corpus_seed){
+        .cell = arena_strdup(&findings->arena, seed->cell),
+        .check = arena_strdup(&findings->arena, seed->check),
+        .seed = seed->seed,
+        .why = arena_strdup(&findings->arena, seed->why),
+    };
+    return run;
+}
+
+static void keep_delivered(struct findings *findings, const struct corpus_seed *seed,
+                           const struct delivery *delivery)
+{
+    struct found_run *run = keep(findings, seed, delivery->result->events);
+    if (run != NULL && delivery->result->recording.count > 0) {
+        recordings_pack(&findings->plan->cells[delivery->order.cell].spec, delivery->result,
+                        &run->recording);
     }
 }
 
@@ -181,13 +217,13 @@ static void keep_failing(void *context, const struct delivery *delivery)
         seed.check = violation->check;
         seed.why = violation->message;
         if (!violation->is_known) {
-            keep(findings, &seed, result->events);
+            keep_delivered(findings, &seed, delivery);
         }
     }
     if (result->verdict == VERDICT_ERROR && !has_reason) {
         seed.check = result->reason;
         seed.why = "";
-        keep(findings, &seed, result->events);
+        keep_delivered(findings, &seed, delivery);
     }
 }
 
@@ -212,13 +248,13 @@ static int find_by_running(struct findings *findings, const struct plan *plan)
         }
     }
     findings->plan = plan;
-    struct runs runs = {&orders, 0, keep_failing, findings};
-    const int status = make_runs(plan, &runs);
+    struct runs runs = {&orders, 0, plan, keep_failing, findings};
+    const int status = make_runs(&runs);
     vec_release(&orders);
     return status;
 }
 
-/* file, yaml, label, check, seed, message, events */
+/* file, yaml, label, check, seed, message, events, run */
 static bool take_run(void *context, const struct results_row *row)
 {
     struct findings *findings = context;
@@ -236,8 +272,9 @@ static bool take_run(void *context, const struct results_row *row)
         findings->file = arena_strdup(&findings->arena, values[0].text);
         findings->yaml = arena_strdup(&findings->arena, values[1].text);
     }
-    if (is_wanted) {
-        keep(findings, &seed, (uint64_t)values[6].integer);
+    struct found_run *run = is_wanted ? keep(findings, &seed, (uint64_t)values[6].integer) : NULL;
+    if (run != NULL) {
+        run->run_id = values[7].integer;
     }
     return true;
 }
@@ -245,10 +282,13 @@ static bool take_run(void *context, const struct results_row *row)
 static bool read_results(struct findings *findings, struct err *err)
 {
     static const char sql[] =
-        "SELECT o.file, o.yaml, c.label, f.name, f.seed, f.message, f.events FROM outcome o, "
-        "outcome_cell p JOIN cell c USING(cell_id) JOIN (SELECT r.cell_id, r.seed, r.events, "
+        "SELECT o.file, o.yaml, c.label, f.name, f.seed, f.message, f.events, f.run_id FROM "
+        "outcome o, "
+        "outcome_cell p JOIN cell c USING(cell_id) JOIN (SELECT r.run_id, r.cell_id, r.seed, "
+        "r.events, "
         "v.invariant AS name, v.message FROM run r JOIN violation v USING(run_id) WHERE NOT "
-        "v.known UNION ALL SELECT r.cell_id, r.seed, r.events, r.reason, '' FROM run r WHERE "
+        "v.known UNION ALL SELECT r.run_id, r.cell_id, r.seed, r.events, r.reason, '' FROM run r "
+        "WHERE "
         "r.verdict='error' AND NOT EXISTS (SELECT 1 FROM violation v WHERE v.run_id=r.run_id AND "
         "v.invariant=r.reason)) f USING(cell_id) WHERE (?1='' OR c.label=?1) ORDER BY p.ord, "
         "f.name, f.events, f.seed";
@@ -259,13 +299,17 @@ static bool read_results(struct findings *findings, struct err *err)
     text_init(&path);
     model_sqlite_single.prepare(); /* configures SQLite before its first use */
     struct results *results = NULL;
-    const bool is_fine = (arguments->seeds == NULL ||
-                          seeds_parse(arguments->seeds, &findings->arena, &findings->ranges,
-                                      &findings->range_count, &count, err)) &&
-                         find_results(arguments->name, &path, err) &&
-                         (results = results_open(text_of(&path), RESULTS_READ, err)) != NULL &&
-                         results_know_asked(results, err) &&
-                         results_query(results, sql, parameters, 1, take_run, findings, err);
+    bool is_fine = (arguments->seeds == NULL ||
+                    seeds_parse(arguments->seeds, &findings->arena, &findings->ranges,
+                                &findings->range_count, &count, err)) &&
+                   find_results(arguments->name, &path, err) &&
+                   (results = results_open(text_of(&path), RESULTS_READ, err)) != NULL &&
+                   results_know_asked(results, err) &&
+                   results_query(results, sql, parameters, 1, take_run, findings, err);
+    for (uint32_t i = 0; i < findings->runs.count && is_fine; i++) {
+        struct found_run *run = vec_at(&findings->runs, i);
+        is_fine = recording_rows_read(results, run->run_id, &run->recording, err);
+    }
     results_close(results, NULL);
     if (findings->file != NULL) {
         findings->file = find_origin(text_of(&path), findings->file, &findings->arena);
@@ -316,9 +360,42 @@ static int open_file(const struct findings *findings, struct opened *opened)
     return status;
 }
 
-/* Writes the findings to the corpus in the scenario's directory. */
-static int add_to_file(const struct findings *findings, const char *file)
+/* Writes the recording of a finding beside the scenario, if it still applies. */
+static bool save_recording(const struct plan *plan, const struct corpus_seed *seed,
+                           const struct vec *kept, const char *source, struct err *err)
 {
+    uint32_t cell = 0;
+    struct text path;
+    struct vec recording;
+    if (corpus_find(plan, seed, &cell) == CORPUS_NO_CELL ||
+        !spec_measures_cpu(&plan->cells[cell].spec)) {
+        return true;
+    }
+    if (kept->count == 0) {
+        diagnostics_warn(MISTAKE_MISSING_RECORDING,
+                         "seed 0x%llx has no recording of CPU time, so each run measures it anew",
+                         (unsigned long long)seed->seed);
+        return true;
+    }
+    text_init(&path);
+    vec_init(&recording, 1, UINT32_MAX);
+    recordings_add_path(&path, scenario_file(plan->scenario), seed->cell, seed->seed);
+    const bool is_fine =
+        recordings_unpack(&plan->cells[cell], seed->seed, kept, source, &recording, err) &&
+        (recording.count == 0 ||
+         outfile_write(text_of(&path), OUTFILE_EDIT, kept->items, kept->count, err));
+    if (is_fine && recording.count > 0) {
+        printf("%s: the recording of CPU time; commit it too\n", text_of(&path));
+    }
+    vec_release(&recording);
+    text_release(&path);
+    return is_fine;
+}
+
+/* Writes the findings to the corpus in the scenario's directory. */
+static int add_to_file(const struct findings *findings, const struct plan *plan)
+{
+    const char *file = scenario_file(plan->scenario);
     const char *slash = strrchr(file, '/');
     struct corpus corpus;
     struct err err = {0};
@@ -326,12 +403,15 @@ static int add_to_file(const struct findings *findings, const char *file)
     if (!corpus_open_alone(&corpus, file, &err)) {
         return fail(&err);
     }
-    for (uint32_t i = 0; i < findings->seeds.count; i++) {
+    bool is_written = true;
+    for (uint32_t i = 0; i < findings->seeds.count && is_written; i++) {
+        const struct found_run *run = vec_at(&findings->runs, i);
         struct corpus_seed seed = *(const struct corpus_seed *)vec_at(&findings->seeds, i);
         seed.scenario = slash == NULL ? file : slash + 1;
         added += corpus_add(&corpus, &seed) ? 1 : 0;
+        is_written = save_recording(plan, &seed, &run->recording, findings->arguments->name, &err);
     }
-    const bool is_written = added == 0 || corpus_write(&corpus, &err);
+    is_written = is_written && (added == 0 || corpus_write(&corpus, &err));
     if (is_written) {
         printf("%s: %u failing %s added, %u already saved\n", corpus.path, added,
                added == 1 ? "seed" : "seeds", findings->seeds.count - added);
@@ -365,8 +445,7 @@ static int add_findings(struct findings *findings)
         status = EXIT_USAGE;
     }
     if (is_open) {
-        status =
-            status == EXIT_HELD ? add_to_file(findings, scenario_file(opened.scenario)) : status;
+        status = status == EXIT_HELD ? add_to_file(findings, &opened.plan) : status;
         close_plan(&opened);
     }
     return status;
@@ -382,9 +461,12 @@ static int add(const struct arguments *arguments)
     struct findings findings = {.arguments = arguments};
     arena_init(&findings.arena);
     vec_init(&findings.seeds, sizeof(struct corpus_seed), UINT32_MAX);
-    vec_init(&findings.sizes, sizeof(uint64_t), UINT32_MAX);
+    vec_init(&findings.runs, sizeof(struct found_run), UINT32_MAX);
     const int status = add_findings(&findings);
-    vec_release(&findings.sizes);
+    for (uint32_t i = 0; i < findings.runs.count; i++) {
+        vec_release(&((struct found_run *)vec_at(&findings.runs, i))->recording);
+    }
+    vec_release(&findings.runs);
     vec_release(&findings.seeds);
     arena_release(&findings.arena);
     return status;
@@ -466,8 +548,8 @@ static int judge_lines(const struct pruning *pruning, const char *path, const st
             vec_append(&orders, &order);
         }
     }
-    struct runs runs = {&orders, 0, note_passing, (void *)(uintptr_t)pruning};
-    const int status = orders.count > 0 ? make_runs(plan, &runs) : EXIT_HELD;
+    struct runs runs = {&orders, 0, plan, note_passing, (void *)(uintptr_t)pruning};
+    const int status = orders.count > 0 ? make_runs(&runs) : EXIT_HELD;
     vec_release(&orders);
     return status;
 }
@@ -499,6 +581,26 @@ static const char *reason_of(const struct pruning *pruning, const char *text)
     return reason;
 }
 
+/* Deletes the recording of a removed line, unless a remaining line has the same run. */
+static void delete_recording(struct corpus *corpus, const struct corpus_seed *seed)
+{
+    struct text path;
+    for (uint32_t i = 0; i < corpus->lines.count; i++) {
+        const struct corpus_line *line = vec_at(&corpus->lines, i);
+        if (line->is_seed && line->seed.seed == seed->seed &&
+            strcmp(line->seed.scenario, seed->scenario) == 0 &&
+            strcmp(line->seed.cell, seed->cell) == 0) {
+            return;
+        }
+    }
+    text_init(&path);
+    recordings_add_path(&path, path_of(corpus, seed), seed->cell, seed->seed);
+    if (unlink(text_of(&path)) == 0) {
+        printf("%s: deleted\n", text_of(&path));
+    }
+    text_release(&path);
+}
+
 /* Takes out the lines that have a reason to go, of the file as it is now. */
 static int take_out(const struct pruning *pruning)
 {
@@ -524,6 +626,12 @@ static int take_out(const struct pruning *pruning)
     const bool is_written = gone == 0 || corpus_write(&corpus, &err);
     if (is_written) {
         printf("%s: removed %u of %u\n", corpus.path, gone, seeds);
+    }
+    for (uint32_t i = 0; i < pruning->corpus->lines.count && is_written; i++) {
+        const struct corpus_line *line = vec_at(&pruning->corpus->lines, i);
+        if (pruning->reasons[i] != NULL) {
+            delete_recording(&corpus, &line->seed);
+        }
     }
     corpus_close(&corpus);
     return is_written ? EXIT_HELD : fail(&err);

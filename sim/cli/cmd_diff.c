@@ -4,6 +4,7 @@
  * run is a recording, or is made now. Recordings contain only numbers. Descriptions come from a
  * rerun, and are printed only if the rerun matches the recording up to that event. */
 #include "sim/cli/cli.h"
+#include "sim/base/cpu_recording.h"
 #include "sim/base/diagnostics.h"
 #include "sim/cli/failure.h"
 #include "sim/cli/open_bundle.h"
@@ -106,6 +107,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
  */
 
 struct side {
+    struct vec cpu_recording; /* bytes; the sides may have different programs */
     const char *name;
     FILE *records;
     struct failure failure; /* the run, when it can be made here */
@@ -213,7 +215,9 @@ static struct trace_record make_run(struct side *side, struct trace_text *reader
     reader->world = runner.world;
     trace_sink_add(&runner.world->trace, &gate.sink);
     crash_watch(&runner, side->failure.cell->spec.cpu_limit_ns);
+    (void)cpu_recording_load(side->cpu_recording.items, side->cpu_recording.count, NULL);
     runner_run(&runner, side->failure.cell, side->failure.seed, &result);
+    cpu_recording_save(&side->cpu_recording);
     crash_unwatch();
     trace_sink_remove(&runner.world->trace, &gate.sink);
     result_release(&result);
@@ -400,6 +404,8 @@ static int diff(struct arguments *arguments, bool are_chosen, struct arena *aren
         asked.has_seed = arguments->seed_count > 0;
         trace_text_init(&sides[i].lines, NULL);
         status = status == EXIT_HELD ? open_side(&sides[i], &asked, arena) : status;
+        vec_init(&sides[i].cpu_recording, 1, UINT32_MAX);
+        cpu_recording_save(&sides[i].cpu_recording);
     }
     status = status == EXIT_HELD ? compare(sides) : status;
     if (are_chosen && status == EXIT_HELD) {
@@ -413,6 +419,7 @@ static int diff(struct arguments *arguments, bool are_chosen, struct arena *aren
     }
     for (uint32_t i = 0; i < 2; i++) {
         trace_text_release(&sides[i].lines);
+        vec_release(&sides[i].cpu_recording);
         if (sides[i].records != NULL) {
             fclose(sides[i].records);
         }

@@ -3,6 +3,7 @@
  * squall shrink: the smallest scenario that still breaks the same check as a run. */
 #include "sim/base/file_type.h"
 #include "sim/base/diagnostics.h"
+#include "sim/campaign/recordings.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"
 #include "sim/cli/open_bundle.h"
@@ -11,12 +12,14 @@
 #include "sim/base/units.h"
 #include "sim/search/episode_scenario.h"
 #include "sim/search/shrink.h"
+#include "sim/spec/program.h"
 #include "sim/worker/episodes.h"
 #include "sim/worker/interrupt.h"
 
 #include <argp.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #define RUNS_USUAL 10000
 
@@ -83,15 +86,45 @@ static void on_step(uint64_t runs, const struct shrink_size *size)
             units_format_duration(size->length_ns, length, sizeof(length)));
 }
 
-static int write_found(const struct arguments *arguments, const struct shrink_found *found)
+/* A scenario that goes to a pipe or a device has no place for its recording. */
+static int write_recording(const struct arguments *arguments, const struct shrink_found *found)
+{
+    const char *file = arguments->failure.output;
+    struct err err = {0};
+    struct text path;
+    struct stat status;
+    if (file == NULL || stat(file, &status) != 0 || text_glob("/dev/std*", file) ||
+        !S_ISREG(status.st_mode) || found->recording.count == 0) {
+        diagnostics_warn(MISTAKE_MISSING_RECORDING,
+                         "this scenario will measure its CPU time anew, and may not fail. To keep "
+                         "its recording, write it to a file with -o");
+        return EXIT_HELD;
+    }
+    text_init(&path);
+    recordings_add_path(&path, file, "", found->seed);
+    const bool is_written = outfile_write(text_of(&path), OUTFILE_EDIT, found->recording.items,
+                                          found->recording.count, &err);
+    if (is_written && !arguments->is_quiet) {
+        (void)fprintf(stderr, "Wrote %s. Keep this recording beside the scenario.\n",
+                      text_of(&path));
+    }
+    text_release(&path);
+    return is_written ? EXIT_HELD : fail(&err);
+}
+
+static int write_found(const struct arguments *arguments, const struct failure *failure,
+                       const struct shrink_found *found)
 {
     const char *file = arguments->failure.output;
     struct text scenario;
     text_init(&scenario);
     bundle_add_line(&scenario);
     text_add(&scenario, text_of(&found->scenario));
-    const int status = failure_write(&arguments->failure, &scenario);
+    int status = failure_write(&arguments->failure, &scenario);
     text_release(&scenario);
+    if (status == EXIT_HELD && spec_measures_cpu(&failure->cell->spec)) {
+        status = write_recording(arguments, found);
+    }
     if (status == EXIT_HELD && file != NULL && !arguments->is_quiet) {
         fprintf(stderr, "Wrote %s. To reproduce its failure:\nsquall replay %s%s --seed %llu\n",
                 file, file, catalog_allows_programs() ? " --allow-processes" : "",
@@ -129,7 +162,7 @@ static int shrink(const struct arguments *arguments, const struct failure *failu
     } else if (!is_fine) {
         status = fail(&err);
     } else if (found.check[0] != '\0') {
-        status = write_found(arguments, &found);
+        status = write_found(arguments, failure, &found);
     } else if (found.is_whole) {
         status = failure_is_none(failure, &arguments->failure, "shrink");
     } else {

@@ -6,6 +6,7 @@
 
 #include "reports/text/time_chart.h"
 #include "reports/text/text.h"
+#include "sim/base/cpu_recording.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/units.h"
 #include "sim/worker/crash/crash.h"
@@ -145,6 +146,7 @@ static int run_side(struct arguments *arguments, const struct settings *side,
         runner_init(&runner, (const char *const *)side->sets, side->count);
         judge_keep_windows(runner.judge, JUDGE_WINDOWS_ALL);
         crash_watch(&runner, opened.plan.cells[cell].spec.cpu_limit_ns);
+        cpu_recording_truncate(0);
         runner_run(&runner, &opened.plan.cells[cell], arguments->seed, result);
         crash_unwatch();
         runner_release(&runner);

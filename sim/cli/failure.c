@@ -13,6 +13,7 @@
 #include "sim/base/file_type.h"
 #include "sim/base/units.h"
 #include "sim/campaign/folder.h"
+#include "sim/cli/given_recording.h"
 #include "sim/cli/open_bundle.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/crash/crash.h"
@@ -73,7 +74,10 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     }
 }
 
-const struct argp failure_argp = {options, parse, NULL, NULL, scenario_options, NULL, NULL};
+static const struct argp shared_argp = {.children = scenario_options};
+static const struct argp_child children[] = {
+    {.argp = &shared_argp}, {.argp = &given_recording_argp}, {0}};
+const struct argp failure_argp = {options, parse, NULL, NULL, children, NULL, NULL};
 
 static error_t parse_check(int key, char *argument, struct argp_state *state)
 {
@@ -489,6 +493,23 @@ int failure_check_run(struct plan *plan, const struct cell *cell, uint64_t seed,
     return status;
 }
 
+static int check_run(struct failure *failure, const struct failure_options *asked,
+                     bool has_own_seed)
+{
+    struct plan *plan = &failure->opened.plan;
+    const struct stored_question run = {
+        .cell = failure->cell,
+        .cell_id = failure->cell_id,
+        .sets = asked->sets,
+        .set_count = asked->set_count,
+        .seed = failure->seed,
+        .digest = bundle_expected_digest(asked->expected, has_own_seed && asked->set_count == 0)};
+    const int status = given_recording_load(
+        plan, &run, are_results(asked->scenario) ? asked->scenario : asked->out);
+    return status == EXIT_HELD ? failure_check_run(plan, failure->cell, failure->seed, run.digest)
+                               : status;
+}
+
 int failure_open(struct failure *failure, const struct failure_options *asked)
 {
     const struct plan_options plan_options = {.sets = asked->sets, .set_count = asked->set_count};
@@ -527,9 +548,7 @@ int failure_open(struct failure *failure, const struct failure_options *asked)
         status = status == EXIT_HELD ? take_cell(failure, asked, choice.label) : status;
         status = status == EXIT_HELD ? check_output(asked) : status;
         if (status == EXIT_HELD && !asked->is_replay) {
-            status = failure_check_run(
-                &failure->opened.plan, failure->cell, failure->seed,
-                bundle_expected_digest(asked->expected, has_own_seed && asked->set_count == 0));
+            status = check_run(failure, asked, has_own_seed);
         }
         if (status != EXIT_HELD) {
             close_plan(&failure->opened);

@@ -50,7 +50,8 @@ struct failure {
     const char *episode;   /* the label of the episode that shows the stored failure, or NULL */
 };
 
-/* Returns EXIT_HELD on success. Otherwise the error was printed and nothing needs closing. */
+/* Returns EXIT_HELD on success. Otherwise the error was printed and nothing needs closing.
+ * It also loads the recording of measured CPU time, except for a replay. */
 int failure_open(struct failure *failure, const struct failure_options *asked);
 void failure_close(struct failure *failure);
 /* Makes the run if it must have the digest `expected`, which may be NULL, or if its bundle may lack

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/cli/import_survey.h"
 
+#include "sim/base/cpu_recording.h"
 #include "sim/base/order.h"
 #include "sim/cli/cli.h"
 #include "sim/host/node.h"
@@ -187,6 +188,7 @@ bool import_survey(const char *scenario, uint64_t seed, struct arena *arena, str
     const int64_t started_ns = real_cpu_ns();
     runner_init(&runner, NULL, 0);
     result_init(&result);
+    cpu_recording_truncate(0);
     runner_begin(&runner, &opened.plan.cells[0], seed);
     world_run(runner.world, INT64_MAX, UINT64_MAX);
     add_nodes(runner.world, arena, survey);

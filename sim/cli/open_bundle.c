@@ -6,6 +6,7 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/file_type.h"
 #include "sim/base/outfile.h"
+#include "sim/campaign/recordings.h"
 #include "sim/core/engine.h"
 #include "sim/input/source.h"
 #include "sim/spec/cluster.h"
@@ -184,6 +185,8 @@ int open_input(struct opened *opened, const char *path, const char *yaml,
         (void)fail(&opened->error);
         return EXIT_UNKNOWN;
     }
+    const bool is_as_packed = yaml == NULL && options->set_count == 0;
+    recordings_set_bundled(own.seed, own.recording, is_as_packed ? own.recording_size : 0);
     if (status == EXIT_HELD && is_first) {
         compare_machine(&own, &opened->plan);
     }

@@ -9,6 +9,7 @@
 #include "sim/cli/stand.h"
 
 #include "sim/base/base.h"
+#include "sim/base/cpu_recording.h"
 #include "sim/base/units.h"
 #include "sim/worker/catalog.h"
 #include "analysis/recovery/window_sum.h"
@@ -230,6 +231,7 @@ bool stand_run(struct stand *stand, const struct stand_run *run)
     struct run_spec *kept = arena_alloc(&stand->arena, sizeof(*kept));
     *kept = spec;
     stand->runs++;
+    cpu_recording_truncate(0);
     runner_begin_spec(&stand->runner, stand->cell, kept, run->seed);
     world_run(stand->runner.world, INT64_MAX, UINT64_MAX);
     runner_finish(&stand->runner, 0, &stand->result);
@@ -239,6 +241,7 @@ bool stand_run(struct stand *stand, const struct stand_run *run)
 bool stand_run_as_is(struct stand *stand, uint64_t seed)
 {
     stand->runs++;
+    cpu_recording_truncate(0);
     runner_run(&stand->runner, stand->cell, seed, &stand->result);
     return !stand->result.is_cut;
 }

@@ -22,6 +22,8 @@ struct run_bundle {
     const char *verdict;
     const char *reason;
     uint64_t cpu_features;
+    const void *recording; /* of CPU time (sim/base/cpu_recording.h) */
+    size_t recording_size; /* 0: the run measures none */
     struct host_view view;
 };
 

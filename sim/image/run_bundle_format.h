@@ -5,14 +5,15 @@
  *   squall-bundle.json   struct run_bundle, the total size, and in `omitted` the sorted hashes
  *                        of the host's entries that were left out, with 16 digits each
  *   scenario.yaml
- *   files/PATH           a directory, a link, or a file that the run has used
- *   listed/PATH          a file of which only the status was seen; it contains the size in decimal
- *   images/KEY           the pack of a container image, for the store's request with this key
- *   checksum             SHA-256 of all earlier members
+ *   cpu-recording        the recording of measured CPU time; exactly the bundles of format 2 have
+ * it files/PATH           a directory, a link, or a file that the run has used listed/PATH a file
+ * of which only the status was seen; it contains the size in decimal images/KEY           the pack
+ * of a container image, for the store's request with this key checksum             SHA-256 of all
+ * earlier members
  *
  * The entries of files/ and listed/ are sorted by PATH, so a directory precedes its entries.
  *
- * Every later release must read this format. That fixes hash_text, the keys of the store and the
+ * Every later release must read these formats. That fixes hash_text, the keys of the store and the
  * layout of packs too. A new member of the manifest must be optional. */
 #ifndef SQUALL_IMAGE_RUN_BUNDLE_FORMAT_H
 #define SQUALL_IMAGE_RUN_BUNDLE_FORMAT_H
@@ -22,12 +23,14 @@
 
 #include <string.h>
 
-#define RUN_BUNDLE_FORMAT   1
-#define RUN_BUNDLE_SCENARIO "scenario.yaml"
-#define RUN_BUNDLE_FILES    "files/"
-#define RUN_BUNDLE_LISTED   "listed/"
-#define RUN_BUNDLE_IMAGES   "images/"
-#define RUN_BUNDLE_CHECKSUM "checksum"
+#define RUN_BUNDLE_FORMAT          1
+#define RUN_BUNDLE_FORMAT_RECORDED 2
+#define RUN_BUNDLE_RECORDING       "cpu-recording"
+#define RUN_BUNDLE_SCENARIO        "scenario.yaml"
+#define RUN_BUNDLE_FILES           "files/"
+#define RUN_BUNDLE_LISTED          "listed/"
+#define RUN_BUNDLE_IMAGES          "images/"
+#define RUN_BUNDLE_CHECKSUM        "checksum"
 
 #define RUN_BUNDLE_GIB_MAX     64
 #define RUN_BUNDLE_BYTES_MAX   ((uint64_t)RUN_BUNDLE_GIB_MAX << 30)

@@ -2,6 +2,7 @@
  *
  * Unpacks a bundle. libarchive only parses it. Each member is created exclusively, in a directory
  * that was reached without following a link, so no member can change anything outside. */
+#include "sim/base/cpu_recording.h"
 #include "sim/base/json.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/rooted_path.h"
@@ -30,6 +31,7 @@ struct reader {
     struct image_digest hash;
     struct sha256 checksum; /* of the members before the current one */
     struct import_meter meter;
+    uint64_t format;
     int directory;
     struct vec images;   /* const char *: their members */
     struct map *lacking; /* of the view */
@@ -149,17 +151,16 @@ static bool read_number(const char *json, const char *key, uint64_t *number)
 /* Every format has these members, so that any squall can name the one that it needs. */
 static bool check_version(struct reader *reader, const char *json, struct run_bundle *bundle)
 {
-    uint64_t format = 0;
-    if (!json_is_valid(json) || !read_number(json, "format", &format) ||
+    if (!json_is_valid(json) || !read_number(json, "format", &reader->format) ||
         !read_number(json, "engine", &bundle->engine) ||
         !read_string(reader, json_find(json, "squall"), &bundle->version)) {
         return refuse(reader, "is invalid");
     }
-    return format == RUN_BUNDLE_FORMAT ||
+    return reader->format == RUN_BUNDLE_FORMAT || reader->format == RUN_BUNDLE_FORMAT_RECORDED ||
            err_input(reader->err, MISTAKE_BUNDLE_VERSION,
-                     "the bundle has format %" PRIu64 ", and this squall reads only format %d. "
+                     "the bundle has format %" PRIu64 ", and this squall reads formats up to %d. "
                      "Install squall %.60s or a later version",
-                     format, RUN_BUNDLE_FORMAT, bundle->version);
+                     reader->format, RUN_BUNDLE_FORMAT_RECORDED, bundle->version);
 }
 
 static uint64_t key_at(const char *digits)
@@ -225,6 +226,25 @@ static bool read_scenario(struct reader *reader, struct run_bundle *bundle)
     }
     bundle->scenario = read_text(reader, TEXT_BYTES_MAX);
     return bundle->scenario != NULL;
+}
+
+static bool read_recording(struct reader *reader, struct run_bundle *bundle)
+{
+    bundle->recording = NULL;
+    bundle->recording_size = 0;
+    if (reader->format != RUN_BUNDLE_FORMAT_RECORDED) {
+        return true;
+    }
+    if (!next_member(reader)) {
+        return false;
+    }
+    if (strcmp(reader->member.name, RUN_BUNDLE_RECORDING) != 0) {
+        return refuse(reader, "is in the place of " RUN_BUNDLE_RECORDING);
+    }
+    bundle->recording = read_text(reader, CPU_RECORDING_BYTES_MAX);
+    bundle->recording_size = reader->member.size;
+    return bundle->recording != NULL &&
+           cpu_recording_verify(bundle->recording, bundle->recording_size, reader->err);
 }
 
 /* --------------------------------------------------------------------------------------- files */
@@ -476,8 +496,8 @@ bool run_bundle_read(const char *path, struct arena *arena, struct run_bundle *b
     vec_init(&reader.images, sizeof(const char *), RUN_BUNDLE_MEMBERS_MAX);
     (void)libarchive.read_support_filter_gzip(reader.archive);
     const bool is_read = read_manifest(&reader, file, bundle) && read_scenario(&reader, bundle) &&
-                         open_directory(&reader, bundle) && unpack_members(&reader) &&
-                         adopt_images(&reader);
+                         read_recording(&reader, bundle) && open_directory(&reader, bundle) &&
+                         unpack_members(&reader) && adopt_images(&reader);
     bundle->view.checksum = hash_text(reader.checksum.hex);
     (void)libarchive.read_free(reader.archive);
     vec_release(&reader.images);

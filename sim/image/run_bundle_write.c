@@ -210,7 +210,8 @@ static bool put_manifest(struct writer *writer, const struct run_bundle *bundle)
     struct text out;
     text_init(&out);
     text_add(&out, "{");
-    json_add_count(&out, "format", RUN_BUNDLE_FORMAT);
+    json_add_count(&out, "format",
+                   bundle->recording_size > 0 ? RUN_BUNDLE_FORMAT_RECORDED : RUN_BUNDLE_FORMAT);
     json_add_count(&out, "engine", bundle->engine);
     json_add_count(&out, "seed", bundle->seed);
     json_add_count(&out, "cpu_features", bundle->cpu_features);
@@ -258,7 +259,9 @@ static bool put_all(struct writer *writer, int file, const struct run_bundle *bu
                     libarchive.write_open_fd(writer->archive, file) == ARCHIVE_OK) ||
                    fail(writer);
     is_fine = is_fine && put_manifest(writer, bundle) &&
-              put_bytes(writer, RUN_BUNDLE_SCENARIO, bundle->scenario, strlen(bundle->scenario));
+              put_bytes(writer, RUN_BUNDLE_SCENARIO, bundle->scenario, strlen(bundle->scenario)) &&
+              (bundle->recording_size == 0 ||
+               put_bytes(writer, RUN_BUNDLE_RECORDING, bundle->recording, bundle->recording_size));
     for (uint32_t i = 0; i < writer->seen.files.count && is_fine; i++) {
         is_fine = put_file(writer, i);
     }

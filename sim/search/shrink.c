@@ -12,7 +12,9 @@
 
 #include "analysis/check/check.h"
 #include "sim/base/base.h"
+#include "sim/base/cpu_recording.h"
 #include "sim/base/units.h"
+#include "sim/campaign/recordings.h"
 #include "sim/input/base_paths.h"
 #include "sim/input/outages.h"
 #include "sim/search/ddmin.h"
@@ -46,11 +48,24 @@ static bool fails_without_faults(struct shrink *shrink, const struct yaml_node *
                                              .tree_count = 1,
                                              .seeds = &seed,
                                              .seed_count = 1,
-                                             .operations_max = UINT64_MAX};
+                                             .operations_max = UINT64_MAX,
+                                             .recording = &shrink->run.recording};
     trials_run_init(&run);
     const bool fails = trials_find(&shrink->trials, &question, &run);
     trials_run_release(&run);
     return fails || shrink->trials.is_over;
+}
+
+/* Other options may change a program's computation, and keep all its system calls. */
+static bool keeps_programs(const struct shrink *shrink, const struct yaml_node *const *trees,
+                           uint32_t count)
+{
+    const struct yaml_node *options = tree_edit_at(shrink->tree, "system.options");
+    bool keeps = true;
+    for (uint32_t i = 0; i < count; i++) {
+        keeps = keeps && (trees[i] == NULL || tree_edit_at(trees[i], "system.options") == options);
+    }
+    return keeps;
 }
 
 bool shrink_attempt(struct shrink *shrink, const struct yaml_node *const *trees, uint32_t count,
@@ -77,6 +92,7 @@ bool shrink_attempt(struct shrink *shrink, const struct yaml_node *const *trees,
         /* A repaired system would be UNKNOWN, for example if a rolling fault no longer fits. */
         .like = shrink->is_unspecific ? shrink->original : NULL,
         .needs_success = shrink->is_unspecific && shrink->run.has_success,
+        .recording = keeps_programs(shrink, trees, count) ? &shrink->run.recording : NULL,
     };
     struct trials_run run;
     trials_run_init(&run);
@@ -541,6 +557,19 @@ static void add_counts(struct text *out, const struct shrink_found *found)
                 found->is_whole ? "" : ", stopped before the search was complete");
 }
 
+/* The recording names the scenario as it is written, with its paths adjusted to `file`. */
+static void keep_recording(const struct shrink *shrink, const struct yaml_node *tree,
+                           const char *file, struct shrink_found *found)
+{
+    const struct run_result result = {
+        .seed = shrink->run.seed, .recording = shrink->run.recording, .inputs = shrink->run.inputs};
+    struct trials_plan opened;
+    if (result.recording.count > 0 && trials_open(file, tree, &opened, NULL)) {
+        recordings_pack(&opened.plan.cells[0].spec, &result, &found->recording);
+        trials_close(&opened);
+    }
+}
+
 /* Writes the smallest scenario as a file. */
 static void write_scenario(struct shrink *shrink, const struct shrink_options *options,
                            struct shrink_found *found)
@@ -565,6 +594,7 @@ static void write_scenario(struct shrink *shrink, const struct shrink_options *o
         tree = base_paths_move(tree, spec->file, options->output, arena);
     }
     yaml_write(tree, &found->scenario);
+    keep_recording(shrink, tree, options->output != NULL ? options->output : spec->file, found);
 }
 
 /* Makes the original run, and finds out what it fails. */
@@ -606,8 +636,10 @@ bool shrink_run(const struct shrink_options *options, struct shrink_found *found
     struct trials_plan opened;
     *found = (struct shrink_found){.is_whole = true};
     text_init(&found->scenario);
+    vec_init(&found->recording, 1, UINT32_MAX);
     arena_init(&shrink.arena);
     trials_run_init(&shrink.run);
+    cpu_recording_save(&shrink.run.recording);
     shrink.run.seed = options->seed;
     shrink.run.operations = UINT64_MAX;
     snprintf(shrink.trials.check, sizeof(shrink.trials.check), "%s",
@@ -646,4 +678,5 @@ bool shrink_run(const struct shrink_options *options, struct shrink_found *found
 void shrink_found_release(struct shrink_found *found)
 {
     text_release(&found->scenario);
+    vec_release(&found->recording);
 }

@@ -42,9 +42,11 @@ struct shrink_found {
     uint64_t runs;
     bool is_whole; /* false: it was interrupted, or out of runs or time */
     struct text scenario;
+    struct vec recording; /* with measured CPU time: the file that the scenario needs beside it */
 };
 
-/* Returns false on a host error, or if the scenario cannot be written in the newest format; `diag`
+/* The run follows this process's recording of CPU time, which is then lost.
+ * Returns false on a host error, or if the scenario cannot be written in the newest format; `diag`
  * or `err` has the reason. Release `found` in either case. */
 bool shrink_run(const struct shrink_options *options, struct shrink_found *found, struct diag *diag,
                 struct err *err);

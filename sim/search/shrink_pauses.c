@@ -9,6 +9,7 @@
 #include "sim/search/shrink_pauses.h"
 
 #include "sim/base/base.h"
+#include "sim/base/cpu_recording.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/host/program/pauses.h"
@@ -107,6 +108,7 @@ static void list_pauses(struct stall *stall)
     result_init(&result);
     runner_init(&runner, NULL, 0);
     crash_watch(&runner, opened.plan.cells[0].spec.cpu_limit_ns);
+    (void)cpu_recording_load(shrink->run.recording.items, shrink->run.recording.count, NULL);
     runner_run(&runner, &opened.plan.cells[0], shrink->run.seed, &result);
     crash_unwatch();
     keep_pauses(stall, pauses_log(runner.world)->latest);

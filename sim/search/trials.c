@@ -6,6 +6,7 @@
 
 #include "analysis/outcome/crossing.h"
 #include "sim/base/base.h"
+#include "sim/base/cpu_recording.h"
 #include "sim/worker/capacity.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/interrupt.h"
@@ -33,11 +34,15 @@ void trials_run_init(struct trials_run *run)
 {
     *run = (struct trials_run){0};
     vec_init(&run->faults, sizeof(struct result_fault), RESULT_FAULTS_MAX);
+    vec_init(&run->recording, 1, UINT32_MAX);
+    vec_init(&run->inputs, 1, UINT32_MAX);
 }
 
 void trials_run_release(struct trials_run *run)
 {
     vec_release(&run->faults);
+    vec_release(&run->recording);
+    vec_release(&run->inputs);
 }
 
 bool trials_open(const char *file, const struct yaml_node *tree, struct trials_plan *opened,
@@ -163,6 +168,23 @@ static void on_delivery(void *context, const struct delivery *delivery)
     for (uint32_t i = 0; i < result->faults.count; i++) {
         vec_append(&run->faults, vec_at(&result->faults, i));
     }
+    vec_clear(&run->recording);
+    vec_clear(&run->inputs);
+    if (result->recording.count > 0) {
+        vec_append_all(&run->recording, result->recording.items, result->recording.count);
+        vec_append_all(&run->inputs, result->inputs.items, result->inputs.count);
+    }
+}
+
+static bool find_recording(void *context, const struct order *order, struct vec *bytes,
+                           struct err *err)
+{
+    const struct vec *recording = ((const struct batch *)context)->question->recording;
+    (void)order, (void)err;
+    if (recording != NULL) {
+        vec_append_all(bytes, recording->items, recording->count);
+    }
+    return true;
 }
 
 static bool is_cancelled(void *context)
@@ -185,6 +207,7 @@ static void run_batch(struct batch *batch)
         .is_in_order = true,
         .trusts_forks = true, /* the failure is known already */
         .next = next_order,
+        .find_recording = find_recording,
         .on_delivery = on_delivery,
         .is_cancelled = is_cancelled,
         .context = batch,
@@ -242,6 +265,7 @@ bool trials_find(struct trials *trials, const struct trials_question *question,
         }
     }
     if (batch.cell_count > 0) {
+        cpu_recording_truncate(0); /* the workers would inherit it */
         run_batch(&batch);
     }
     for (uint32_t i = 0; i < batch.cell_count; i++) {

@@ -34,6 +34,8 @@ struct trials_question {
     uint64_t operations_max;     /* runs with more operations do not count; UINT64_MAX: any */
     const struct run_spec *like; /* scenarios with more unmet requests are skipped; NULL: none */
     bool needs_success;          /* nor do runs without a successful operation */
+    /* Bytes: the recording of CPU time that the runs follow until they differ. NULL: none. */
+    const struct vec *recording;
 };
 
 struct trials_run {
@@ -45,6 +47,8 @@ struct trials_run {
     bool has_success;
     struct vec faults; /* struct result_fault */
     struct result_violation violation;
+    struct vec recording; /* these two are as in struct run_result, with measured CPU time */
+    struct vec inputs;
 };
 
 void trials_run_init(struct trials_run *run);
@@ -53,8 +57,8 @@ void trials_run_release(struct trials_run *run);
  * unchanged. */
 bool trials_find(struct trials *trials, const struct trials_question *question,
                  struct trials_run *run);
-/* Runs each cell once with the seed, and sets `breaks` for those that violate the check. Returns
- * false if the trials ended early (is_over). */
+/* Runs each cell once with the seed, and sets `breaks` for those that violate the check. They
+ * follow the recording of this process. Returns false if the trials ended early (is_over). */
 bool trials_each(struct trials *trials, const struct cell *cells, uint32_t count, uint64_t seed,
                  bool *breaks);
 /* Returns the wanted violation, or NULL if the run has none. */

@@ -72,6 +72,8 @@ struct pool {
     struct reorder_buffer held; /* with options->is_in_order */
     uint64_t next_order;        /* its number */
     struct run_result result;
+    struct vec recording; /* bytes, of the latest order */
+    bool sends_recordings;
     bool is_exhausted;
     int64_t order_ns;  /* what a long order takes, of those lately done; INT64_MAX: none is done */
     int64_t looked_ns; /* when the workers were looked at */
@@ -141,12 +143,21 @@ static bool has_order(struct pool *pool)
     return pool->waiting.orders.count > 0;
 }
 
-static void give_order(struct pool *pool, struct worker *worker)
+static bool give_order(struct pool *pool, struct worker *worker, struct err *err)
 {
+    const struct pool_options *options = pool->options;
     struct order order = order_queue_take(&pool->waiting, (uint32_t)(worker - pool->workers));
+    vec_clear(&pool->recording);
+    if (pool->sends_recordings && spec_measures_cpu(&options->plan->cells[order.cell].spec) &&
+        !options->find_recording(options->context, &order, &pool->recording, err)) {
+        return false;
+    }
+    order.recording_size = pool->recording.count;
     worker->orders[worker->order_count++] = order;
-    socket_write(worker->socket, &order,
-                 sizeof(order)); /* if it died, its end of file comes next */
+    /* If it died, its end of file comes next. */
+    socket_write(worker->socket, &order, sizeof(order));
+    socket_write(worker->socket, pool->recording.items, pool->recording.count);
+    return true;
 }
 
 /* Is the worker there, now at least? A machine that gives fewer processes than --jobs says is no
@@ -166,9 +177,13 @@ static bool is_there(struct pool *pool, struct worker *worker, struct err *err)
     return false;
 }
 
-/* How many orders a worker may have, with the one under way. */
+/* How many orders a worker may have, with the one under way. A busy worker would not read a
+ * recording, which may not fit into its socket. */
 static uint32_t orders_ahead(const struct pool *pool)
 {
+    if (pool->sends_recordings) {
+        return 1;
+    }
     uint32_t most = pool->options->ahead == 0 ? AHEAD_MAX : pool->options->ahead;
     int64_t ahead = 1 + AHEAD_NS / pool->order_ns;
     return ahead < most ? (uint32_t)ahead : most;
@@ -187,9 +202,8 @@ static bool feed(struct pool *pool, struct err *err)
             if (!has_order(pool)) {
                 return true;
             }
-            if (is_there(pool, worker, err)) {
-                give_order(pool, worker);
-            } else if (err->code != ERR_NONE) {
+            if (is_there(pool, worker, err) ? !give_order(pool, worker, err)
+                                            : err->code != ERR_NONE) {
                 return false;
             }
         }
@@ -513,6 +527,10 @@ bool pool_run(const struct pool_options *options, struct err *err)
     order_queue_init(&pool->waiting, options->plan, options->jobs);
     reorder_buffer_init(&pool->held);
     result_init(&pool->result);
+    vec_init(&pool->recording, 1, UINT32_MAX);
+    for (uint32_t i = 0; i < options->plan->cell_count && options->find_recording != NULL; i++) {
+        pool->sends_recordings |= spec_measures_cpu(&options->plan->cells[i].spec);
+    }
     for (uint32_t i = 0; i < options->jobs; i++) {
         text_init(&pool->workers[i].input);
         vec_init(&pool->workers[i].seen, sizeof(struct result_violation), RESULT_VIOLATIONS_MAX);
@@ -542,6 +560,7 @@ bool pool_run(const struct pool_options *options, struct err *err)
     order_queue_release(&pool->waiting);
     reorder_buffer_release(&pool->held);
     result_release(&pool->result);
+    vec_release(&pool->recording);
     free(pool);
     return is_fine;
 }

@@ -21,6 +21,7 @@ struct order {
     uint32_t is_repeated;  /* the machine has failed it once; the pool knows */
     uint16_t is_told;      /* say what led to its first violation (result->moments) */
     uint16_t told_threshold; /* else to the crossing of this threshold: its index + 1; 0: none */
+    uint64_t recording_size; /* the bytes that follow the order; the pool knows */
 };
 
 struct delivery {
@@ -43,6 +44,10 @@ struct pool_options {
     /* False: no more orders for now. It is asked again after each delivery; the pool ends when all
      * are delivered. */
     bool (*next)(void *context, struct order *order);
+    /* Replaces `bytes` with the recording of CPU time for an order that measures it. If it is NULL
+     * or gives none, the order follows the recording of the pool's process. False ends the pool. */
+    bool (*find_recording)(void *context, const struct order *order, struct vec *bytes,
+                           struct err *err);
     void (*on_delivery)(void *context, const struct delivery *delivery);
     void (*on_idle)(void *context); /* called at least ten times a second; may be NULL */
     bool (*is_cancelled)(void *context);

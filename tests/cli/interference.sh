@@ -33,6 +33,7 @@ while read -r word key rule <&3; do
     [ "$word" != visible-breakpoints ] || continue # pauses.sh tests it
     [ "$word" != unchecked-leaks ] || continue # programs_sanitizers.sh tests it
     [ "$word" != unkept-coverage ] || continue # programs_coverage.sh tests it
+    [ "$word" != recording-limit ] || continue # recordings.sh tests it
     [ ! -e "$root/tests/cli/tested/$word.yaml" ] || continue # tested.sh tests it
     if [ "$rule" = RULE_NEVER ]; then
         expect_outcome 0 "$(warns "$word")" "$(found "$word") | .message | contains(\"$key\")" -- run "$word"

@@ -88,7 +88,7 @@ for extra in (
         [member('files/' + 'n' * 300)], [member('files/\x1b[2J/new')], [member('other')]):
     save('invalid-bundle', build(members + extra))
 save('bundle-too-large', edited(0, b'"bytes":', b'"bytes":9999999999'))
-save('bundle-version', edited(0, b'"format":1', b'"format":2'))
+save('bundle-version', edited(0, b'"format":1', b'"format":9'))
 save('invalid-bundle', edited(0, b'"digest":"', b'"digest":"x'))
 for base in f'{victim}/precious', f'{up}/precious', f'/proc/self/root{victim}/precious', '/link/precious':
     save('unreadable-file', build([members[0], member('scenario.yaml', data=f'squall: 2\nextends: {base}\n'.encode()),

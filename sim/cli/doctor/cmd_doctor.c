@@ -17,6 +17,7 @@
 #include "sim/cli/open_bundle.h"
 #include "sim/debug/recording.h"
 #include "sim/debug/trace_text.h"
+#include "sim/spec/program.h"
 
 #include <argp.h>
 #include <errno.h>
@@ -52,6 +53,7 @@ struct arguments {
     const char *seed;
     uint32_t jobs;
     struct doctor_host host; /* `scenario` is NULL unless it has programs */
+    const char *recording;   /* the file with the baseline's CPU times; NULL: none are measured */
 };
 
 /* A way in which a process can differ. Variables are "NAME=VALUE". */
@@ -217,6 +219,10 @@ static int record_variant(const struct arguments *arguments, const struct varian
     uint32_t count = 7;
     words[count++] = "--record";
     words[count++] = path;
+    if (arguments->recording != NULL) {
+        words[count++] = variant == variants ? "--save-cpu-recording" : "--cpu-recording";
+        words[count++] = arguments->recording;
+    }
     count = add_settings(words, count);
     for (uint32_t i = 0; variant->flags[i] != NULL; i++) {
         words[count++] = variant->flags[i];
@@ -265,6 +271,10 @@ static void show_call(const struct arguments *arguments, const struct variant *v
             "--out",  "/nonexistent", "--log=all",
             "--seed", arguments->seed};
         uint32_t count = add_settings(words, 8);
+        if (arguments->recording != NULL) {
+            words[count++] = "--cpu-recording";
+            words[count++] = arguments->recording;
+        }
         for (uint32_t k = 0; sides[i]->flags[k] != NULL; k++) {
             words[count++] = sides[i]->flags[k];
         }
@@ -340,6 +350,9 @@ static struct replayed replay_variant(const struct arguments *arguments,
     renew_directory(arguments, variant, folder);
     struct replayed replayed = {.status = record_variant(arguments, variant, path, output)};
     replayed.is_same = has_run(replayed.status) && compare_files(base, path, &replayed.parting);
+    if (arguments->recording != NULL) {
+        (void)chmod(arguments->recording, 0644); /* for another user */
+    }
     FILE *file = replayed.status == NOT_VARIED ? fopen(output, "r") : NULL;
     if (file != NULL) {
         replayed.obstacle[fread(replayed.obstacle, 1, sizeof(replayed.obstacle) - 1, file)] = '\0';
@@ -509,6 +522,9 @@ int cmd_doctor(int argc, char **argv)
     snprintf(directory, sizeof(directory), "%.4000s/variant",
              realpath(folder, absolute) != NULL ? absolute : folder);
     arguments.host.directory = directory;
+    if (spec_measures_cpu(&opened.plan.cells[0].spec)) {
+        arguments.recording = arena_printf(&opened.plan.arena, "%s.cpu", directory);
+    }
     uint32_t not_varied = 0;
     status = examine(&arguments, &opened, folder, &not_varied);
     close_plan(&opened);

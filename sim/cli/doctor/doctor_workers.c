@@ -26,6 +26,7 @@ struct batch {
     uint32_t started;
     bool is_cut; /* time.cpuLimit ended a run */
     uint64_t hashes[SEEDS_OF_MODELS];
+    struct vec *recordings; /* of CPU time, by seed; the first batch makes them for the second */
 };
 
 static bool next_order(void *context, struct order *order)
@@ -42,6 +43,15 @@ static bool next_order(void *context, struct order *order)
     return true;
 }
 
+static bool find_recording(void *context, const struct order *order, struct vec *bytes,
+                           struct err *err)
+{
+    const struct vec *recording = &((const struct batch *)context)->recordings[order->seed_index];
+    (void)err;
+    vec_append_all(bytes, recording->items, recording->count);
+    return true;
+}
+
 /* Hashes the whole result, except for what depends on the host. */
 static void on_delivery(void *context, const struct delivery *delivery)
 {
@@ -52,6 +62,11 @@ static void on_delivery(void *context, const struct delivery *delivery)
     result.boot_cpu_ns = 0;
     result.inputs.count = 0;
     result.notes.count = 0;
+    if (!batch->is_reversed) {
+        vec_append_all(&batch->recordings[delivery->order.seed_index], result.recording.items,
+                       result.recording.count);
+    }
+    result.recording.count = 0;
     vec_init(&result.metrics, sizeof(struct result_metric), RESULT_METRICS_MAX);
     for (uint32_t i = 0; i < delivery->result->metrics.count; i++) {
         const struct result_metric *metric = vec_at(&delivery->result->metrics, i);
@@ -85,6 +100,7 @@ static int run_batch(struct pool_options pool, struct batch *batch)
     pool.jobs = batch->jobs;
     pool.windows = JUDGE_WINDOWS_ALL;
     pool.next = next_order;
+    pool.find_recording = find_recording;
     pool.on_delivery = on_delivery;
     pool.is_cancelled = is_cancelled;
     pool.context = batch;
@@ -122,16 +138,24 @@ int doctor_workers_compare(const struct pool_options *options, uint64_t seed)
     struct pool_options pool = *options;
     pool.plan = &plan;
 
+    struct vec recordings[SEEDS_OF_MODELS];
+    for (uint32_t i = 0; i < SEEDS_OF_MODELS; i++) {
+        vec_init(&recordings[i], 1, UINT32_MAX);
+    }
     struct batch serial = {.first_seed = choose_first_seed(&cell.spec, seed),
                            .count = catalog_runs_programs(&cell.spec) ? SEEDS_OF_PROGRAMS
                                                                       : SEEDS_OF_MODELS,
-                           .jobs = 1};
+                           .jobs = 1,
+                           .recordings = recordings};
     struct batch parallel = serial;
     parallel.jobs = options->jobs;
     parallel.is_reversed = true;
     serial.rechecks = spec_shares_boots(&cell.spec);
     int status = run_batch(pool, &serial);
     status = status == EXIT_HELD ? run_batch(pool, &parallel) : status;
+    for (uint32_t i = 0; i < SEEDS_OF_MODELS; i++) {
+        vec_release(&recordings[i]);
+    }
     if (status != EXIT_HELD) {
         return status;
     }

@@ -12,6 +12,7 @@
 #include "sim/cli/replay/replay_comparison.h"
 #include "sim/cli/replay/replay_failure.h"
 #include "sim/cli/replay/replay_gdb.h"
+#include "sim/cli/replay/replay_recording.h"
 #include "sim/cli/replay/replay_stacks.h"
 #include "sim/cli/replay/replay_stories.h"
 #include "sim/cli/replay/replay_thresholds.h"
@@ -481,6 +482,7 @@ static void finish_run(struct runner *runner, struct replay_arguments *arguments
 {
     replay_stacks_collect(runner->world, arguments->wants_stacks);
     runner_finish(runner, 0, result);
+    replay_recording_review(arguments, runner->world, result);
     log_lines_end(&readers->log, runner->world); /* the end of the run prints incomplete lines */
     text_init(stacks);
     replay_stacks_write(runner->world, result, stacks, &arguments->stacks);
@@ -574,6 +576,7 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     print_and_release(&swarm);
     status = end_trace(&readers, status);
     status = is_written ? status : err.code == ERR_NONE ? EXIT_INTERRUPTED : fail(&err);
+    status = replay_recording_save(arguments, spec, &result, status);
     status = replay_inspect(&run, arguments, digest, status);
     result_release(&result);
     runner_release(&runner);
@@ -689,6 +692,13 @@ static int replay_seed(int argc, char **argv, bool is_bisecting)
     int status = is_bundle(arguments.scenario)          ? replay_bundle_open(&arguments, &opened)
                  : are_only_results(arguments.scenario) ? open_results(&arguments, &opened)
                                                         : open_scenario(&arguments, &opened);
+    if (status != EXIT_HELD) {
+        return status;
+    }
+    status = replay_recording_load(&arguments, &opened.plan);
+    if (status != EXIT_HELD) {
+        close_plan(&opened);
+    }
     if (status != EXIT_HELD || replay_bundle_pack(&arguments, &opened, &status)) {
         return status;
     }

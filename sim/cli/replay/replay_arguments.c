@@ -6,6 +6,7 @@
 #include "sim/base/outfile.h"
 #include "sim/base/units.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/given_recording.h"
 #include "sim/cli/replay/replay_stories.h"
 #include "sim/cli/replay/replay_bundle.h"
 #include "sim/debug/disk_history.h"
@@ -47,6 +48,7 @@ enum {
     KEY_RERUNS,
     KEY_PACK,
     KEY_NODE,
+    KEY_SAVE,
     KEY_FORMAT
 };
 
@@ -117,6 +119,8 @@ static const struct argp_option options[] = {
      "replays it with `squall replay FILE`",
      0},
     {"record", KEY_RECORD, "FILE", 0, "write all trace records to FILE", 0},
+    {"save-cpu-recording", KEY_SAVE, "FILE", 0,
+     "with `cpuTime: measured`: write the run's CPU times to FILE, for --cpu-recording", 0},
     {"heap-slot", KEY_SLOT, "N", OPTION_HIDDEN, "address range of node memory", 0},
     {"heap-fill", KEY_FILL, "BYTE", OPTION_HIDDEN, "the byte that fills node memory", 0},
     {0},
@@ -197,6 +201,13 @@ static void parse_json(struct argp_state *state, const char *text)
     }
 }
 
+bool replay_is_partial(const struct replay_arguments *arguments)
+{
+    return arguments->until_ns != INT64_MAX || arguments->until_event != UINT64_MAX ||
+           arguments->is_stopping || arguments->is_debugged || arguments->has_arm ||
+           arguments->has_episode || arguments->order != 0 || arguments->path != NULL;
+}
+
 /* A trajectory simulates only failure and repair times, so options for the parts of a run do not
  * apply. */
 static void check_together(struct argp_state *state, const struct replay_arguments *arguments)
@@ -212,6 +223,11 @@ static void check_together(struct argp_state *state, const struct replay_argumen
     if (arguments->json != NULL && (arguments->is_debugged || arguments->path != NULL)) {
         usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
                     "--format cannot be combined with --gdb or a trajectory");
+    }
+    if (arguments->saved_recording != NULL && replay_is_partial(arguments)) {
+        usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
+                    "--save-cpu-recording takes the whole run. To stop it or select a part, pass "
+                    "those options together with --cpu-recording");
     }
     const char *other = arguments->has_episode      ? "--episode"
                         : arguments->has_arm        ? "--arm"
@@ -281,6 +297,9 @@ static error_t parse_end(int key, char *argument, struct argp_state *state)
         return 0;
     case KEY_PACK:
         replay_bundle_parse(state, argument);
+        return 0;
+    case KEY_SAVE:
+        arguments->saved_recording = argument;
         return 0;
     case KEY_ORDER:
         arguments->order = parse_number(state, argument);
@@ -369,11 +388,9 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 
 void replay_parse(int argc, char **argv, struct replay_arguments *arguments)
 {
-    const struct argp_child children[] = {{.argp = &replay_inspect_argp},
-                                          {.argp = &replay_gdb_argp},
-                                          {.argp = &set_argp},
-                                          {.argp = &trust_argp},
-                                          {0}};
+    const struct argp_child children[] = {
+        {.argp = &replay_inspect_argp}, {.argp = &replay_gdb_argp},      {.argp = &set_argp},
+        {.argp = &trust_argp},          {.argp = &given_recording_argp}, {0}};
     const struct argp argp = {options, parse, "SCENARIO|RESULTS|BUNDLE", doc, children, NULL, NULL};
     *arguments = (struct replay_arguments){.until_ns = INT64_MAX,
                                            .until_event = UINT64_MAX,

@@ -51,7 +51,9 @@ struct replay_arguments {
     const char *out;     /* where the results are; NULL: out/NAME */
     const char *command; /* with results: replays the cell from its scenario file; NULL: unknown */
     const char *record;
-    const char *git; /* directory */
+    const char *saved_recording; /* the file for the recording of CPU time; NULL: none */
+    const char *recording_use;   /* "followed", "left" or "missing"; NULL: nothing is measured */
+    const char *git;             /* directory */
     struct result_violation failure;
     bool has_failure;
     uint32_t reruns;          /* that look for the cause on disk */
@@ -63,6 +65,8 @@ struct replay_arguments {
     int heap_fill;
 };
 
+/* True if the options stop the run, or select something else than the scenario's own run. */
+bool replay_is_partial(const struct replay_arguments *arguments);
 /* Parses the command line. An error ends the process. */
 void replay_parse(int argc, char **argv, struct replay_arguments *arguments);
 

@@ -5,11 +5,13 @@
 #include "sim/cli/replay/replay_bundle.h"
 
 #include "analysis/results/software_rows.h"
+#include "sim/base/cpu_recording.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/json.h"
 #include "sim/base/outfile.h"
 #include "sim/cache/cache.h"
 #include "sim/core/engine.h"
+#include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/software/cpu_features.h"
 #include "sim/worker/machine.h"
@@ -113,10 +115,7 @@ void replay_bundle_parse(struct argp_state *state, const char *path)
 void replay_bundle_check(struct argp_state *state, const struct replay_arguments *arguments)
 {
     if (destination != NULL &&
-        (needs_bundle(arguments->scenario) || arguments->until_ns != INT64_MAX ||
-         arguments->until_event != UINT64_MAX || arguments->is_stopping || arguments->is_debugged ||
-         arguments->has_arm || arguments->has_episode || arguments->order != 0 ||
-         arguments->path != NULL)) {
+        (needs_bundle(arguments->scenario) || replay_is_partial(arguments))) {
         usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
                     "--pack takes the whole run of a scenario or of results. To stop it or "
                     "select a part, pass those options when you replay the bundle");
@@ -403,7 +402,13 @@ static int pack(struct replay_arguments *arguments, struct opened *opened, pid_t
     int status = await_original(&packing, pid, json);
     if (packing.bundle.verdict[0] != '\0' &&
         (status == EXIT_HELD || status == EXIT_CHECK_FAILED || status == EXIT_UNKNOWN)) {
+        struct vec recording;
+        vec_init(&recording, 1, UINT32_MAX);
+        cpu_recording_save(&recording);
+        packing.bundle.recording = recording.items;
+        packing.bundle.recording_size = recording.count;
         status = write_bundle(&packing);
+        vec_release(&recording);
     } else {
         (void)fputs("squall: no bundle was written\n", stderr);
         status = status == EXIT_HELD ? EXIT_INTERNAL : status;
@@ -427,6 +432,9 @@ bool replay_bundle_pack(struct replay_arguments *arguments, struct opened *opene
         *status = EXIT_USAGE;
         close_plan(opened);
         return true;
+    }
+    if (spec_measures_cpu(&opened->plan.cells[arguments->cell].spec)) {
+        cpu_recording_share(); /* the bundle gets what the child measures */
     }
     const int json = create_memory_file(MFD_CLOEXEC);
     const pid_t pid = start_child();

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A different digest is called nondeterminism only if the stored run had the same code and inputs.
+ * A different digest is called nondeterminism only if the stored run had the same code and inputs,
+ * including the recording of measured CPU time.
  * A digest from --expect-hash alone cannot show that. */
 #include "sim/cli/replay/replay_comparison.h"
 
@@ -9,7 +10,9 @@
 #include "sim/base/outfile.h"
 #include "sim/campaign/differences.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/given_recording.h"
 #include "sim/cli/replay/replay_bundle.h"
+#include "sim/cli/replay/replay_recording.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -66,7 +69,9 @@ static enum answer has_recurred(const struct comparison *comparison)
 
 static bool is_nondeterministic(const struct comparison *comparison)
 {
-    return differs(comparison, &comparison->newest) && comparison->newest.is_ours;
+    return differs(comparison, &comparison->newest) && comparison->newest.is_ours &&
+           (comparison->arguments->recording_use == NULL ||
+            given_recording_run_id() == comparison->newest.run_id);
 }
 
 static bool read_results(struct comparison *comparison, struct plan *plan, struct results *results,
@@ -74,16 +79,7 @@ static bool read_results(struct comparison *comparison, struct plan *plan, struc
 {
     const struct replay_arguments *arguments = comparison->arguments;
     char episode[EPISODE_LABEL_SIZE];
-    episodes_label(&arguments->episode, arguments->episode_number, episode);
-    struct stored_question question = {
-        .cell = &plan->cells[arguments->cell],
-        .cell_id = arguments->cell_id,
-        .sets = arguments->sets,
-        .set_count = arguments->set_count,
-        .seed = arguments->seed,
-        .arm = arguments->arm != ARM_TRIGGER ? arm_name(arguments->arm) : NULL,
-        .episode = arguments->has_episode ? episode : NULL,
-    };
+    struct stored_question question = replay_stored_question(arguments, plan, episode);
     struct stored_digest *original = &comparison->original;
     if (!stored_digest_find(results, &question, &comparison->newest, err)) {
         return false;
@@ -319,6 +315,9 @@ static int write_json(const struct comparison *comparison, const struct plan *pl
     json_add_nonempty(&out, "digest", comparison->hex);
     json_add_nonempty(&out, "expected_digest", arguments->expected);
     add_comparison(&out, comparison);
+    if (arguments->recording_use != NULL) {
+        json_add_string(&out, "cpu_recording", arguments->recording_use);
+    }
     const char *cause = text_of(&arguments->disk_cause);
     json_add_line(&out, "disk_cause", cause[0] != '\0' ? cause : "null");
     json_add_line(&out, "crossed_thresholds", "[");

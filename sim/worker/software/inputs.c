@@ -237,6 +237,22 @@ bool inputs_seem_same(struct map *hashes, const struct result_input *stored)
     return host_view_is_rooted() || stored->state == state.whole || stored->state == state.contents;
 }
 
+uint64_t inputs_contents(struct map *hashes, const char *path)
+{
+    return state_of(hashes, SQ_INPUT_FILE, path, NULL, NULL).contents;
+}
+
+bool inputs_find_contents(struct map *hashes, const struct result_input *input, uint64_t *contents)
+{
+    if (host_view_is_rooted() || input->kind != SQ_INPUT_FILE || inputs_is_missing(input->state) ||
+        strcmp(input->path, INPUT_CPU_FEATURES) == 0) {
+        return false;
+    }
+    const struct state state = state_of(hashes, input->kind, input->path, NULL, NULL);
+    *contents = state.whole == input->state ? state.contents : STATE_UNSTABLE;
+    return state.contents != STATE_DIRECTORY && state.contents != STATE_SPECIAL;
+}
+
 bool inputs_is_missing(uint64_t state)
 {
     return state == STATE_MISSING || (state & MISSING_TAG) == MISSING_TAG;

@@ -28,6 +28,11 @@ uint64_t inputs_state(struct map *hashes, enum sq_input kind, const char *path,
 /* True if the input has this state, or had it by the rules of squall 0.3.0. That is enough for a
  * message, but not for reuse. */
 bool inputs_seem_same(struct map *hashes, const struct result_input *stored);
+/* A number that changes with the contents of a file, but not with its status or place. */
+uint64_t inputs_contents(struct map *hashes, const char *path);
+/* That number for the input of a new run, or one that never matches if the file has changed since.
+ * False: the input is no file of the host with contents. */
+bool inputs_find_contents(struct map *hashes, const struct result_input *input, uint64_t *contents);
 bool inputs_is_missing(uint64_t state);
 
 /* The struct lives as long as its worker. */

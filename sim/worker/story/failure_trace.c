@@ -6,11 +6,14 @@
 #include "sim/worker/story/failure_trace.h"
 
 #include "analysis/outcome/crossing.h"
+#include "analysis/results/recording_rows.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/order.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
+#include "sim/worker/software/cpu_file.h"
 #include "sim/worker/story/disk_cause_text.h"
 #include "sim/worker/story/pause_story.h"
 #include "sim/worker/story/recorder.h"
@@ -266,20 +269,36 @@ static bool choose_crossing(struct teller *teller)
     return true;
 }
 
+static int64_t run_id_of(const struct teller *teller, const struct order *order)
+{
+    return results_run_id(teller->results, teller->outcome->cells[order->seed_index].id,
+                          order->seed);
+}
+
+/* Without its recording, a measured run would give the story of another run. */
 static bool next_order(void *context, struct order *order)
 {
     struct teller *teller = context;
-    if (teller->given == teller->count) {
-        return false;
+    while (teller->given < teller->count) {
+        *order = teller->orders[teller->given++];
+        if (!spec_measures_cpu(&teller->pool->plan->cells[order->cell].spec) ||
+            recording_rows_have(teller->results, run_id_of(teller, order))) {
+            return true;
+        }
     }
-    *order = teller->orders[teller->given++];
-    return true;
+    return false;
+}
+
+static bool find_recording(void *context, const struct order *order, struct vec *bytes,
+                           struct err *err)
+{
+    const struct teller *teller = context;
+    return cpu_file_read_stored(teller->results, run_id_of(teller, order), bytes, err);
 }
 
 static void on_delivery(void *context, const struct delivery *delivery)
 {
     struct teller *teller = context;
-    const int64_t cell_id = teller->outcome->cells[delivery->order.seed_index].id;
     const struct run_spec *spec = &teller->pool->plan->cells[delivery->order.cell].spec;
     if (spec_shares_boots(spec) && delivery->order.told_threshold == 0 &&
         delivery->result->verdict == VERDICT_PASS) {
@@ -290,9 +309,8 @@ static void on_delivery(void *context, const struct delivery *delivery)
                          delivery->order.seed, spec->name);
     }
     if (!teller->is_failed && delivery->result->moments.count > 0) {
-        teller->is_failed = !results_set_story(
-            teller->results, results_run_id(teller->results, cell_id, delivery->order.seed),
-            &delivery->result->moments, teller->err);
+        teller->is_failed = !results_set_story(teller->results, run_id_of(teller, &delivery->order),
+                                               &delivery->result->moments, teller->err);
     }
 }
 
@@ -323,6 +341,7 @@ bool failure_trace_store(struct results *results, const struct pool_options *poo
     own.jobs = own.jobs < teller.count ? own.jobs : teller.count;
     own.windows = JUDGE_WINDOWS_NONE;
     own.next = next_order;
+    own.find_recording = find_recording;
     own.on_delivery = on_delivery;
     own.on_idle = on_idle;
     own.is_cancelled = is_cancelled;

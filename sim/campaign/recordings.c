@@ -1,0 +1,179 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Unlike the identity of a cell, the origin of a recording leaves out squall's own build and the
+ * place of the project. A recording in version control thus applies in every checkout. */
+#include "sim/campaign/recordings.h"
+
+#include "analysis/results/software_rows.h"
+#include "sim/base/diagnostics.h"
+#include "sim/base/host_view.h"
+#include "sim/base/mistakes.h"
+#include "sim/base/outfile.h"
+#include "sim/campaign/identity.h"
+#include "sim/worker/software/cpu_file.h"
+#include "sim/worker/software/inputs.h"
+#include "sim/worker/software/programs.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <libgen.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+static struct {
+    uint64_t seed;
+    const void *bytes;
+    size_t size;
+} bundled;
+
+/* Each large program is read only once in a process. */
+static struct map *file_hashes(void)
+{
+    static struct map hashes;
+    if (hashes.slots == NULL) {
+        map_init(&hashes);
+    }
+    return &hashes;
+}
+
+/* A name in the scenario may resolve to another program, while the old one still exists. */
+static uint64_t hash_programs(const struct run_spec *spec)
+{
+    uint64_t hash = host_view_checksum();
+    struct arena arena;
+    struct vec programs;
+    struct vec images;
+    if (host_view_is_rooted()) {
+        return hash;
+    }
+    arena_init(&arena);
+    vec_init(&programs, sizeof(struct named_program), UINT32_MAX);
+    vec_init(&images, sizeof(struct software_image), UINT32_MAX);
+    programs_list(spec, &programs, &arena);
+    programs_list_images(spec, &images);
+    for (uint32_t i = 0; i < programs.count; i++) {
+        const struct named_program *program = vec_at(&programs, i);
+        hash = hash_mix(hash, inputs_contents(file_hashes(), program->path));
+    }
+    for (uint32_t i = 0; i < images.count; i++) {
+        const struct software_image *image = vec_at(&images, i);
+        hash = hash_mix(hash, hash_text(image->digest));
+    }
+    vec_release(&images);
+    vec_release(&programs);
+    arena_release(&arena);
+    return hash;
+}
+
+static const char *directory_of(const struct run_spec *spec, char directory[PATH_MAX])
+{
+    char file[PATH_MAX];
+    (void)snprintf(file, sizeof(file), "%s", spec->file);
+    return realpath(dirname(file), directory) != NULL ? directory : "";
+}
+
+void recordings_pack(const struct run_spec *spec, const struct run_result *result, struct vec *kept)
+{
+    char directory[PATH_MAX];
+    const struct cpu_origin origin = {identity_scenario(spec), hash_programs(spec), result->seed};
+    cpu_file_pack(&origin, directory_of(spec, directory), result, file_hashes(), kept);
+}
+
+/* Returns why the file does not apply, or NULL. The text may be in `room`. */
+static const char *find_change(const struct cpu_file *file, const struct run_spec *spec,
+                               uint64_t seed, struct text *room)
+{
+    char directory[PATH_MAX];
+    if (file->origin.seed != seed) {
+        return "it is of another seed";
+    }
+    if (file->origin.scenario != identity_scenario(spec)) {
+        return "the scenario or its settings have changed";
+    }
+    if (cpu_file_find_change(file, directory_of(spec, directory), file_hashes(), room)) {
+        text_add(room, " has changed");
+        return text_of(room);
+    }
+    return file->origin.programs != hash_programs(spec) ? "a program or image has changed" : NULL;
+}
+
+bool recordings_unpack(const struct cell *cell, uint64_t seed, const struct vec *kept,
+                       const char *name, struct vec *recording, struct err *err)
+{
+    struct cpu_file file;
+    struct text room;
+    cpu_file_init(&file);
+    text_init(&room);
+    vec_clear(recording);
+    const bool is_whole = cpu_file_unpack(&file, kept, err) || err_wrap(err, "'%.300s'", name);
+    const char *change = is_whole ? find_change(&file, &cell->spec, seed, &room) : NULL;
+    if (change != NULL) {
+        diagnostics_warn(MISTAKE_OUTDATED_RECORDING,
+                         "the recording in '%s' does not apply, because %s. The CPU time of seed "
+                         "0x%" PRIx64 " is measured anew",
+                         name, change, seed);
+    } else if (is_whole) {
+        vec_append_all(recording, file.recording.items, file.recording.count);
+    }
+    text_release(&room);
+    cpu_file_release(&file);
+    return is_whole;
+}
+
+void recordings_add_path(struct text *path, const char *scenario, const char *label, uint64_t seed)
+{
+    text_add(path, scenario);
+    if (label[0] != '\0') {
+        text_printf(path, ".%08" PRIx32, (uint32_t)hash_text(label));
+    }
+    text_printf(path, ".0x%" PRIx64 ".cpu", seed);
+}
+
+bool recordings_read(const char *path, struct vec *kept, struct err *err)
+{
+    char chunk[16384];
+    size_t got = 0;
+    vec_clear(kept);
+    outfile_protect(path);
+    FILE *file = fopen(path, "rb");
+    while (file != NULL && kept->count <= CPU_FILE_BYTES_MAX &&
+           (got = fread(chunk, 1, sizeof(chunk), file)) > 0) {
+        vec_append_all(kept, chunk, (uint32_t)got);
+    }
+    const bool is_read =
+        (file != NULL && ferror(file) == 0) ||
+        err_input(err, MISTAKE_UNREADABLE_FILE, "cannot read '%.300s': %s", path, strerror(errno));
+    if (file != NULL) {
+        (void)fclose(file);
+    }
+    return is_read;
+}
+
+void recordings_set_bundled(uint64_t seed, const void *bytes, size_t size)
+{
+    bundled.seed = seed;
+    bundled.bytes = bytes;
+    bundled.size = size;
+}
+
+bool recordings_find_own(const struct cell *cell, uint64_t seed, struct vec *recording,
+                         struct err *err)
+{
+    vec_clear(recording);
+    if (bundled.size > 0 && bundled.seed == seed) {
+        vec_append_all(recording, bundled.bytes, (uint32_t)bundled.size);
+        return true;
+    }
+    struct text path;
+    struct vec kept;
+    text_init(&path);
+    vec_init(&kept, 1, UINT32_MAX);
+    recordings_add_path(&path, host_view_name(cell->spec.file), cell->label, seed);
+    const bool is_fine = access(text_of(&path), F_OK) != 0 ||
+                         (recordings_read(text_of(&path), &kept, err) &&
+                          recordings_unpack(cell, seed, &kept, text_of(&path), recording, err));
+    vec_release(&kept);
+    text_release(&path);
+    return is_fine;
+}

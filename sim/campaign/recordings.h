@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Keeps recordings of CPU time for a scenario, and decides whether a kept one still applies. They
+ * are kept in results, or in a file beside the scenario. */
+#ifndef SQUALL_CAMPAIGN_RECORDINGS_H
+#define SQUALL_CAMPAIGN_RECORDINGS_H
+
+#include "analysis/run/result.h"
+#include "sim/base/text.h"
+#include "sim/input/plan.h"
+
+/* Replaces `kept` with the kept form of result->recording, which must not be empty. */
+void recordings_pack(const struct run_spec *spec, const struct run_result *result,
+                     struct vec *kept);
+/* Replaces `recording` with the bytes for cpu_recording_load. If `kept` is outdated, it warns and
+ * leaves them empty. `name` says where it is from. False: it is damaged. */
+bool recordings_unpack(const struct cell *cell, uint64_t seed, const struct vec *kept,
+                       const char *name, struct vec *recording, struct err *err);
+
+/* Appends the path of the file for this run beside `scenario`. `label` is that of the cell. */
+void recordings_add_path(struct text *path, const char *scenario, const char *label, uint64_t seed);
+/* Replaces `kept` with the contents of a file. */
+bool recordings_read(const char *path, struct vec *kept, struct err *err);
+/* Names the recording of a bundle's run. The bytes are verified, and outlive the process. */
+void recordings_set_bundled(uint64_t seed, const void *bytes, size_t size);
+/* As recordings_unpack for the recording that comes with the scenario: that of its bundle, or the
+ * file beside it. Without one, `recording` is empty. */
+bool recordings_find_own(const struct cell *cell, uint64_t seed, struct vec *recording,
+                         struct err *err);
+
+#endif
