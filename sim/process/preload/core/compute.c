@@ -5,6 +5,10 @@
 
 #define TIME_SLICE_NS 3000000 /* CPU time after which a thread lets others run */
 
+#define CREDIT_DIVISOR 32 /* a thread may owe this part of the time for which it has been busy */
+#define CREDIT_MAX_NS  1000000
+#define WATCHING_READS 32 /* consecutive readings of the clock */
+
 void compute_add(enum program_cost cost, int64_t count)
 {
     SHM_ASSERT(cost < COST_COUNT && count >= 0);
@@ -43,17 +47,29 @@ int64_t compute_end_call(void)
         thread->owed_ns = before_ns + COMPUTE_CALL_MIN_NS;
     }
     compute_add(COST_WAKEUP, thread->has_waited ? 1 : 0);
+    if (thread->has_waited || private_self()->clock_reads >= WATCHING_READS) {
+        thread->rested_ns = thread->cpu_ns;
+    }
     thread->has_waited = false;
     const int64_t ns = thread->owed_ns - thread->counted_ns;
     thread->counted_ns = thread->owed_ns;
     return ns;
 }
 
+/* A payment lets squall run, which leaves the host's caches cold and so inflates measured time. A
+ * thread that has been busy for long therefore pays less often, unless it watches the clock. */
+static int64_t least_payment_ns(const struct shm_thread *thread)
+{
+    const int64_t ns =
+        shm->recording.is_on ? (thread->cpu_ns - thread->rested_ns) / CREDIT_DIVISOR : 0;
+    return ns < COMPUTE_PAYMENT_NS ? COMPUTE_PAYMENT_NS : ns < CREDIT_MAX_NS ? ns : CREDIT_MAX_NS;
+}
+
 void compute_pay(void)
 {
     struct shm_thread *thread = thread_self();
     struct shm_compute *compute = &shm->compute;
-    if (thread->owed_ns < COMPUTE_PAYMENT_NS) {
+    if (thread->owed_ns < least_payment_ns(thread)) {
         return;
     }
     const bool ends_slice = thread->cpu_ns % TIME_SLICE_NS < thread->owed_ns;
