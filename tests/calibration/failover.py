@@ -37,7 +37,10 @@ DATA = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'failover')
 DISK = '/var/tmp'
 TRIALS = 20
 SEED_COUNTS = (3, 7, TRIALS)
-PARALLEL_CLUSTERS = 4
+PARALLEL_CLUSTERS = 4  # it divides TRIALS
+STAGGER_S = 1.5
+BATCH_WAIT_S = 120
+STEADY_WRITES = 50
 FAULT_BETWEEN_S = (2, 4)  # the range covers the longest periodic timer, Sentinel's 2 s hello
 # A Sentinel election without a winner is repeated after 10 s. ZooKeeper suspects its leader after 10 s.
 OBSERVED_S = {'etcd': 16, 'redis': 16, 'zookeeper': 20}
@@ -195,7 +198,19 @@ def find_leader(cluster):
                for term in re.findall(r'became leader at term (\d+)', cluster.log(node)))[1]
 
 
-def run_trial(system, fault, archive):
+def observe(cluster: Cluster, system: str) -> float:
+    """Stops early once the client has failed, and has then written for a second or more."""
+    start = len(cluster.log('app-1'))
+    for _ in range(OBSERVED_S[system]):
+        time.sleep(1)
+        _, failure, later = cluster.log('app-1')[start:].rpartition('write failed')
+        if failure and later.count('write ok') >= STEADY_WRITES:
+            break
+    return time_without_service(cluster.log('app-1'))
+
+
+def run_trial(system, fault, archive, batch):
+    """The clusters of a batch start and end together, and fail in turn, so that they do not compete for the CPUs."""
     groups = ['redis', 'sentinel'] if system == 'redis' else [system]
     servers = [f'{group}-{number}' for group in groups for number in (1, 2, 3)]
     with Cluster([*servers, 'app-1'], DISK) as cluster:
@@ -208,14 +223,14 @@ def run_trial(system, fault, archive):
         cluster.start('app-1', ['/usr/bin/python3', '-IS', f'{DATA}/writer.py', system])
         for node in cluster.nodes:
             cluster.wait_for_log(node, READY[node.partition('-')[0]])
-        time.sleep(random.uniform(*FAULT_BETWEEN_S))
+        time.sleep(STAGGER_S * batch.wait(BATCH_WAIT_S) + random.uniform(*FAULT_BETWEEN_S))
         leader = find_leader(cluster)
         if fault == 'partition':
             cluster.partition([leader])
         else:
             getattr(cluster, fault)(leader)
-        time.sleep(OBSERVED_S[system])
-        seconds = time_without_service(cluster.log('app-1'))
+        seconds = observe(cluster, system)
+        batch.wait(BATCH_WAIT_S)
     print(f'{system}, {fault}: {seconds:.3f} s', flush=True)
     return system, fault, seconds
 
@@ -228,13 +243,15 @@ def measure(cases):
     else:
         use_real_time_priority()
     pool = concurrent.futures.ThreadPoolExecutor(PARALLEL_CLUSTERS)
+    batch = threading.Barrier(PARALLEL_CLUSTERS)
     with Cluster(['setup'], DISK) as setup:
         if is_zookeeper:
             setup.output('setup', [f'{DATA}/node.sh', 'class-archive'])
         archive = f'{setup.directory("setup")}/classes.jsa'
         try:
-            rows = list(pool.map(lambda case: run_trial(*case, archive), cases * TRIALS))
+            rows = list(pool.map(lambda case: run_trial(*case, archive, batch), sorted(cases * TRIALS)))
         finally:
+            batch.abort()
             pool.shutdown(cancel_futures=True)
     host = f'Linux {os.uname().release.split("-")[0]}, {os.cpu_count()} cores'
     save('measured', f'Measured by `failover.py measure`: {versions(cases)}, {host}, '
