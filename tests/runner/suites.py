@@ -20,6 +20,7 @@ TOO_LONG = {
     'servers/rabbitmq', 'servers/rabbitmq-transient-messages', 'servers/rabbitmq-first-boot-power-loss',
     'servers/rabbitmq-find-bugs', 'servers/consul-find-bugs', 'servers/consul-corrupt-raft-log',
     'servers/alertmanager-silences', 'servers/corosync-quorum', 'servers/aspnet-power-loss',
+    'servers/cold-cache', 'servers/jvm-gc-spiral', 'servers/liveness-restart-loop',
     'servers/redis-cluster-torn-config', 'servers/redis-cluster-interrupted-migration',
     'servers/patroni-failover', 'servers/zookeeper-2332-empty-log', 'servers/zookeeper-4409-log-gap',
     'servers/zookeeper-4643', 'metastable/election-storm', 'metastable/policies-by-store', 'storage/every-crash-raft',
