@@ -305,6 +305,7 @@ static void say_all(struct answering *answering)
         say_checks(answering);
     } else {
         say_results(answering, decisive);
+        answer_saturation(answering);
         if (outcome->missing > 0 && (decisive == NULL || decisive->kind != OUTCOME_SEEDS)) {
             answer_say(answering, "only %lld of %s were completed", (long long)outcome->runs,
                        answer_total(answering, (int64_t)outcome->asked));

@@ -16,6 +16,7 @@ struct answering {
     struct text text;
     bool has_subject;         /* `answer` has its question, cell and claim */
     bool is_status_explained; /* a sentence gives the reason for the exit status */
+    bool has_saturation;      /* a sentence names a saturated resource */
     struct outcome_answer answer;
 };
 
@@ -76,6 +77,11 @@ bool answer_known_bug(struct answering *answering);
 bool answer_passed_checks(struct answering *answering);
 /* answer_feedback.c: why real programs did not recover in this cell, if they have hops. */
 void answer_feedback(struct answering *answering, uint32_t cell);
+/* answer_saturation.c: names the busiest resource if the answer so far is a timing failure. */
+void answer_saturation(struct answering *answering);
+/* "The CPU of db was saturated (AMOUNT)". */
+void answer_saturated(struct answering *answering, const char *group, const char *resource,
+                      const char *amount);
 /* answer_status.c: states a claim that did not pass. */
 void answer_claim(struct answering *answering, const struct outcome_claim *claim);
 

@@ -101,9 +101,9 @@ static void say_saturated(struct answering *answering, const struct hops *hops)
         const char *subject = busy[FEEDBACK_COLUMN_RESOURCE].text;
         const size_t group = strcspn(subject, " ");
         const char *resource = subject + group + (subject[group] == ' ' ? 1 : 0);
-        answer_say(answering, "the %s of %.*s was saturated (%.0f%% busy)",
-                   strstr(resource, "thread") != NULL ? "busiest thread" : resource, (int)group,
-                   subject, 100 * busy[FEEDBACK_COLUMN_UTILIZATION].number);
+        answer_saturated(answering, arena_strndup(answering->arena, subject, group), resource,
+                         arena_printf(answering->arena, "%.0f%% busy",
+                                      100 * busy[FEEDBACK_COLUMN_UTILIZATION].number));
     }
     if (pinned != NULL) {
         answer_say(answering,

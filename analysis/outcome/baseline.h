@@ -7,6 +7,7 @@
 #define SQUALL_ANALYSIS_BASELINE_H
 
 #include "analysis/outcome/asked.h"
+#include "analysis/outcome/host_speed.h"
 #include "analysis/results/results.h"
 #include "sim/base/arena.h"
 #include "sim/base/vec.h"
@@ -72,9 +73,10 @@ struct baseline {
     struct baseline_runs runs;
     /* Per cell, the reason why its runs cannot be compared, or "" if they can. */
     const char **obstacles;
-    bool *is_sequential; /* per cell: it ran seeds until a stopping rule was met */
-    const char *alone;   /* labels of cells that only the baseline has, "nodes=7, nodes=9"; "" */
-    bool is_chosen;      /* the user selected the seeds, so the baseline may have others */
+    bool *is_sequential;      /* per cell: it ran seeds until a stopping rule was met */
+    struct host_speed *hosts; /* per cell */
+    const char *alone; /* labels of cells that only the baseline has, "nodes=7, nodes=9"; "" */
+    bool is_chosen;    /* the user selected the seeds, so the baseline may have others */
 };
 
 #endif

@@ -27,6 +27,11 @@ void judging_interference(struct judging *judging, uint32_t cell,
 
 /* interference_cpu.c: adds the claims and the observation on uncharged CPU time. */
 void judge_computation(struct judging *judging);
+/* interference_speed.c: withdraws the verdicts that depend on the CPU's speed. It needs the claims
+ * of checks, thresholds, expectations and findings. */
+void judge_speed(struct judging *judging);
+/* host_speed.c: adds the warnings and the observation on the hosts of measured runs. */
+void judge_host_speed(struct judging *judging);
 /* Names the recovery test if the cell has a wanted verdict `stable`; else NULL. */
 const char *interference_doubted_recovery_test(const struct judging *judging, uint32_t cell);
 

@@ -274,4 +274,5 @@ void judge_interference(struct judging *judging)
                     take_first_boots);
     }
     judge_computation(judging);
+    judge_host_speed(judging);
 }

@@ -2,6 +2,7 @@
  *
  * Evaluates a campaign from the results file alone, so a resumed campaign is evaluated in full.
  * Each query covers all cells together, because a sweep may have ten thousand. */
+#include "analysis/outcome/interference.h"
 #include "analysis/outcome/judging.h"
 
 #include "analysis/outcome/late_faults.h"
@@ -709,6 +710,7 @@ bool judging_evaluate(struct judging *judging)
     judge_baseline(judging);
     judge_explored(judging);
     judge_findings(judging);
+    judge_speed(judging);
     judge_reach(judging);
     judge_software(judging);
     judge_filesystems(judging);

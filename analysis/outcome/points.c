@@ -19,6 +19,13 @@ static const struct run_spec *recovery_question(const struct run_spec *spec, str
     /* Runs that missed the expected verdict were stored as failures, which must not hide doubts. */
     copy->verdicts_expected = spec->verdicts_expected != 0 ? 1U << OUTCOME_STABLE : 0;
     copy->metastability.is_asked = true;
+    /* An experiment looks for close verdicts, so its runs have no variants at other speeds. */
+    copy->accepted = arena_alloc_array(arena, spec->accepted_count + 1, sizeof(*copy->accepted));
+    for (uint32_t i = 0; i < spec->accepted_count; i++) {
+        copy->accepted[i] = spec->accepted[i];
+    }
+    copy->accepted[copy->accepted_count++] =
+        (struct spec_accept){interference_row_of(INTERFERENCE_SPEED_DEPENDENT)->word, "*"};
     return copy;
 }
 

@@ -7,6 +7,7 @@
 #include "analysis/outcome/reach.h"
 #include "sim/spec/boot.h"
 #include "sim/spec/lifecycle.h"
+#include "sim/spec/program.h"
 
 #include <string.h>
 
@@ -63,6 +64,26 @@ void observe_workload(struct testing *testing, struct part *part, const struct r
     if (testing_explain(testing, part) == NULL &&
         (lowest_of(testing, part) > 0 || !testing_has_observations(testing, part->cell))) {
         part->state = PART_CLEARED;
+    }
+}
+
+/* --------------------------------------------------------------------------- measured CPU time */
+
+void list_measurement(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+{
+    (void)cell;
+    if (spec_measures_cpu(spec)) {
+        testing_add(testing, (struct part){.name = "", .is_shared = true});
+    }
+}
+
+void observe_measurement(struct testing *testing, struct part *part, const struct run_spec *spec)
+{
+    (void)spec;
+    if (testing_observation(testing, part) != NULL) {
+        part->state = PART_CLEARED;
+    } else {
+        part->gap = "no program with measured CPU time ran after time 0";
     }
 }
 

@@ -21,5 +21,7 @@
 /* Gauges in thousandths. Their node is "GROUP RESOURCE" or "CALLER -> GROUP". */
 #define USAGE_GAUGE_UTILIZATION "squall.utilization"
 #define USAGE_GAUGE_ATTEMPTS    "squall.attempts-per-request"
+/* A gauge in nanoseconds, for programs with CPU costs. Its node is the group. */
+#define USAGE_GAUGE_CPU "squall.cpu-per-request"
 
 #endif

@@ -151,7 +151,8 @@ static bool write_lines(struct sheet *sheet, struct report_data *data, struct er
     static const char sql[] =
         "SELECT name, node, kind, 1.0*t_ns, 1.0*dur_ns, 1.0*n, 1.0*sum, 1.0*min, 1.0*max"
         " FROM gauge WHERE run_id = ?1 AND name NOT LIKE 'client.answered.%'"
-        " AND name NOT IN ('" USAGE_GAUGE_UTILIZATION "', '" USAGE_GAUGE_ATTEMPTS "')"
+        " AND name NOT IN ('" USAGE_GAUGE_UTILIZATION "', '" USAGE_GAUGE_ATTEMPTS
+        "', '" USAGE_GAUGE_CPU "')"
         " ORDER BY name, node, kind, t_ns";
     text_init(&sheet->csv);
     sheet->is_fine = true;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Two charts of one run per configuration: the utilization of each group, and the attempts per
- * request of each tier, over time. */
+ * Charts of one run per configuration: the utilization and the CPU time per request of each group,
+ * and the attempts per request of each tier, over time. */
 #include "reports/plot/plot.h"
 
 #include "analysis/run/usage_names.h"
@@ -26,7 +26,7 @@ struct chart_kind {
     const char *title;
     const char *axis;
     const char *caption;
-    double scale;   /* from thousandths to the unit of the axis */
+    double scale;   /* from the unit of the gauge to the unit of the axis */
     double top_min; /* of the axis */
 };
 
@@ -177,6 +177,22 @@ bool plot_utilization(struct plot_context *context, struct err *err)
         .caption = "Each line shows the busiest node of a group in one run.",
         .scale = 0.1,
         .top_min = 105,
+    };
+    return draw_all(context, &kind, err);
+}
+
+bool plot_cpu_per_request(struct plot_context *context, struct err *err)
+{
+    static const struct chart_kind kind = {
+        .name = "cpu-per-request",
+        .gauge = USAGE_GAUGE_CPU,
+        .title = "CPU time per request",
+        .axis = "CPU time per request (ms)",
+        .caption = "Each line divides a group's CPU time by the requests that it finished in one "
+                   "run, including those whose caller had given up. Time without a finished "
+                   "request counts for the next ones.",
+        .scale = 1e-6,
+        .top_min = 0.001,
     };
     return draw_all(context, &kind, err);
 }

@@ -34,6 +34,7 @@ struct recording {
 };
 
 static struct recording *recording; /* NULL: it has never been used */
+static int64_t host_ns;
 
 void cpu_recording_share(void)
 {
@@ -116,6 +117,16 @@ void cpu_recording_detach(void)
         add_copy(&shared->segments[i], shared->is_used[i]);
     }
     munmap(shared, sizeof(*shared));
+}
+
+int64_t cpu_recording_host_ns(void)
+{
+    return host_ns;
+}
+
+void cpu_recording_set_host_ns(int64_t ns)
+{
+    host_ns = ns;
 }
 
 static void save(struct vec *bytes, bool skips_unused)

@@ -39,6 +39,10 @@ void cpu_recording_share(void);
 /* Gives a fork its own copy. No run may be in progress. */
 void cpu_recording_detach(void);
 
+/* The host's latest time for the reference benchmark. It may affect only what a run measures. */
+int64_t cpu_recording_host_ns(void);
+void cpu_recording_set_host_ns(int64_t ns);
+
 /* Replaces `bytes` with the stored form, which is empty for an empty recording. */
 void cpu_recording_save(struct vec *bytes);
 /* The same without the loaded segments that no run has used. */

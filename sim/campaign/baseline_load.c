@@ -12,6 +12,7 @@
 #include "sim/campaign/freshness.h"
 #include "sim/campaign/identity.h"
 #include "sim/campaign/stored.h"
+#include "sim/spec/program.h"
 
 #include <string.h>
 
@@ -86,8 +87,12 @@ static bool read(struct matching *matching, struct results *results, struct err 
     }
     matching->stored = &stored;
     match_cells(matching);
-    const bool is_fine = results_choose_all(results, err) &&
-                         baseline_runs_load(&baseline->runs, results, matching->ids, count, err);
+    bool is_fine = results_choose_all(results, err);
+    for (uint32_t i = 0; i < count && is_fine; i++) {
+        is_fine = !spec_measures_cpu(&matching->plan->cells[i].spec) ||
+                  host_speed_load(results, matching->ids[i], &baseline->hosts[i], err);
+    }
+    is_fine = is_fine && baseline_runs_load(&baseline->runs, results, matching->ids, count, err);
     if (is_fine) {
         baseline_runs_mark(&baseline->runs, &stored.asked.seeds);
     }
@@ -112,6 +117,7 @@ bool baseline_load_open(struct baseline *baseline, const struct baseline_load_op
         .is_chosen = options->is_chosen,
         .obstacles = arena_alloc_array(arena, plan->cell_count, sizeof(const char *)),
         .is_sequential = arena_alloc_array(arena, plan->cell_count, sizeof(bool)),
+        .hosts = arena_alloc_array(arena, plan->cell_count, sizeof(struct host_speed)),
     };
     if (options->path == NULL) {
         for (uint32_t i = 0; i < plan->cell_count; i++) {

@@ -30,6 +30,7 @@
 #include "analysis/run/judge.h"
 #include "analysis/measure/threshold.h"
 #include "analysis/outcome/asked.h"
+#include "analysis/outcome/speed_question.h"
 #include "models/models.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
@@ -185,9 +186,16 @@ bool identity_asks_otherwise(const struct run_spec *left, const struct run_spec 
     return has_one || has_other;
 }
 
-/* Metrics that the runs of this cell have for its thresholds only, a line each. */
+/* Metrics that the runs of this cell have only for its thresholds or speed variants, a line each.
+ */
 static void add_asks(const struct run_spec *spec, struct text *asks)
 {
+    for (struct speed_question at = {.spec = spec};
+         speed_is_confirmed(spec) && speed_next_question(&at);) {
+        char name[RESULT_METRIC_SIZE];
+        speed_metric_name(&at, SPEED_OWN, name);
+        text_printf(asks, "%s\n", name);
+    }
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
         const struct spec_threshold *asked = &spec->thresholds[i];
         char name[RESULT_METRIC_SIZE];

@@ -146,6 +146,7 @@ bool reuse_check_run(struct results *results, const struct pool_options *pool,
     difference[0] = '\0';
     vec_init(&proof.chosen, sizeof(struct candidate), UINT32_MAX);
     own.ahead = 0;
+    own.confirms_speed = false;
     own.is_in_order = false;
     own.next = next_order;
     own.find_recording = find_recording;

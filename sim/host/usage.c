@@ -86,6 +86,7 @@ static void list_groups(struct world *world, uint32_t windows)
         for (uint32_t i = 0; i < USAGE_RESOURCE_COUNT; i++) {
             group->busiest[i] = arena_alloc_array(&world->arena, windows, sizeof(uint32_t));
         }
+        group->cpu_ns = arena_alloc_array(&world->arena, windows, sizeof(uint64_t));
         index += copies;
     }
 }
@@ -210,8 +211,14 @@ static void sample(struct world *world, int64_t at_ns)
     for (uint32_t i = 0; i < usage->group_count; i++) {
         const struct usage_group *group = &usage->groups[i];
         uint64_t longest_ns[USAGE_RESOURCE_COUNT] = {0};
-        for (uint32_t k = 0; k < group->count; k++) {
-            sample_node(world, group->first + k, longest_ns, at_ns);
+        for (sq_node node = group->first; node < group->first + group->count; node++) {
+            const uint64_t *busy_ns = &usage->nodes[node].sampled_ns[USAGE_CPU];
+            const uint64_t before_ns = *busy_ns;
+            sample_node(world, node, longest_ns, at_ns);
+            if (boundary > 0 &&
+                (node == group->first || world->nodes[node].host != world->nodes[node - 1].host)) {
+                group->cpu_ns[boundary - 1] += *busy_ns - before_ns;
+            }
         }
         for (uint32_t k = 0; k < USAGE_RESOURCE_COUNT && boundary > 0; k++) {
             group->busiest[k][boundary - 1] = share_of(longest_ns[k], at_ns - usage->sampled_ns);

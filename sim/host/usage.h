@@ -32,6 +32,7 @@ struct usage_group {
     uint32_t count;
     /* By window: the utilization of the busiest node. */
     uint32_t *busiest[USAGE_RESOURCE_COUNT];
+    uint64_t *cpu_ns; /* by window: the busy time of all cores */
 };
 
 /* One caller and the group that it calls. */
@@ -66,6 +67,7 @@ struct usage {
     struct usage_node *nodes;
     struct traffic *traffic;  /* NULL: no real program has had any */
     struct backlog *backlogs; /* by node (program/backlog.h); NULL: no real program has booted */
+    bool has_measured_cpu;    /* a program with measured CPU time has run since time 0 */
 };
 
 /* Utilization after the warm-up, out of USAGE_FULL. */

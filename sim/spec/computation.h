@@ -33,6 +33,18 @@ enum computation_figure {
     COMPUTATION_FIGURES
 };
 
+/* Runs with measured CPU time have the following figures instead. This one is what a group's nodes
+ * were charged after the warm-up, including the costs of the kernel. */
+#define COMPUTATION_CHARGED "charged_ns"
+/* These are the members of struct cpu_reference, and have no group. The level is 0 before the run,
+ * and 1 after it. */
+#define COMPUTATION_REFERENCE "reference_ns"
+#define COMPUTATION_SPREAD    "spread_thousandths"
+#define COMPUTATION_MACHINE   "machine"
+
+/* A host whose benchmark varies by more is noisy. */
+#define COMPUTATION_NOISE_THOUSANDTHS 250
+
 struct computation {
     int64_t values[COMPUTATION_FIGURES][COMPUTATION_LEVELS];
 };

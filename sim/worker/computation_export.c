@@ -2,12 +2,23 @@
 #include "sim/worker/computation_export.h"
 
 #include "sim/core/world.h"
+#include "sim/host/node.h"
 #include "sim/host/program/backlog.h"
+#include "sim/host/usage.h"
 #include "sim/spec/cluster.h"
+#include "sim/spec/part.h"
 #include "sim/spec/program.h"
 
 #include <stdio.h>
 #include <string.h>
+
+static void add_figure(struct run_result *result, const char *figure, uint32_t level,
+                       const char *group, int64_t value)
+{
+    char name[RESULT_METRIC_SIZE];
+    (void)snprintf(name, sizeof(name), COMPUTATION_METRIC "%s %u %s", figure, level, group);
+    result_add_metric(result, name, (double)value);
+}
 
 static void add_group(const struct world *world, const struct spec_group *group,
                       struct run_result *result)
@@ -21,21 +32,50 @@ static void add_group(const struct world *world, const struct spec_group *group,
             if (value == 0 && (level > 0 || !is_always)) {
                 break;
             }
-            char name[RESULT_METRIC_SIZE];
-            (void)snprintf(name, sizeof(name), COMPUTATION_METRIC "%s %u %s",
-                           computation_figure_name(figure), level, group->name);
-            result_add_metric(result, name, (double)value);
+            add_figure(result, computation_figure_name(figure), level, group->name, value);
         }
+    }
+}
+
+static void add_charges(const struct world *world, struct run_result *result)
+{
+    const struct usage *usage = world->usage;
+    for (uint32_t i = 0; i < usage->group_count; i++) {
+        const struct usage_group *group = &usage->groups[i];
+        uint64_t ns = 0;
+        for (uint32_t k = usage_first_measured(usage); k + 1 < usage->sample_count; k++) {
+            ns += group->cpu_ns[k];
+        }
+        if (spec_program_of(world->nodes[group->first].group)->measures_cpu) {
+            add_figure(result, COMPUTATION_CHARGED, 0, group->name, (int64_t)ns);
+        }
+    }
+    if (usage->has_measured_cpu) {
+        char metric[PART_METRIC_SIZE];
+        part_metric(PART_UNTESTED_MEASUREMENT, "", metric);
+        result_add_metric(result, metric, 1);
     }
 }
 
 void computation_export(const struct world *world, struct run_result *result)
 {
     for (struct spec_parts at = {.spec = world->spec}; spec_next_part(&at);) {
-        if (spec_runs_programs(at.part)) {
+        if (spec_runs_programs(at.part) && !spec_program_of(at.part)->measures_cpu) {
             add_group(world, at.part, result);
         }
     }
+    if (spec_measures_cpu(world->spec)) {
+        add_charges(world, result);
+    }
+}
+
+void computation_add_references(const struct cpu_reference references[2], struct run_result *result)
+{
+    for (uint32_t i = 0; i < 2; i++) {
+        add_figure(result, COMPUTATION_REFERENCE, i, "", references[i].median_ns);
+        add_figure(result, COMPUTATION_SPREAD, i, "", references[i].spread_thousandths);
+    }
+    add_figure(result, COMPUTATION_MACHINE, 0, "", references[0].machine);
 }
 
 void computation_adopt(const struct run_result *arm, struct run_result *result)

@@ -5,11 +5,15 @@
 #define SQUALL_WORKER_COMPUTATION_EXPORT_H
 
 #include "analysis/run/result.h"
+#include "sim/worker/cpu_reference.h"
 
 struct world;
 
 void computation_export(const struct world *world, struct run_result *result);
 /* Raises the peak utilization of each group to that in another arm of the recovery test. */
 void computation_adopt(const struct run_result *arm, struct run_result *result);
+/* Adds the reference benchmarks from before and after a run with measured CPU time. */
+void computation_add_references(const struct cpu_reference references[2],
+                                struct run_result *result);
 
 #endif

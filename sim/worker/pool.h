@@ -40,6 +40,7 @@ struct pool_options {
     enum judge_windows windows;
     bool is_in_order;  /* deliver in the order of the orders, whatever takes long */
     bool trusts_forks; /* no unforked run confirms the failure of a forked run */
+    bool confirms_speed; /* see speed_variants.h */
     uint32_t ahead;    /* orders at a worker, at most; 1 .. 8; 0: 8 */
     /* False: no more orders for now. It is asked again after each delivery; the pool ends when all
      * are delivered. */

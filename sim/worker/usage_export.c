@@ -6,9 +6,11 @@
 
 #include "analysis/run/usage_names.h"
 #include "sim/base/base.h"
+#include "sim/host/node.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/traffic/traffic.h"
 #include "sim/host/usage.h"
+#include "sim/spec/program.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -140,6 +142,46 @@ static void add_hop(const struct world *world, const struct traffic_hop *hop,
     vec_append(&result->hops, &row);
 }
 
+/* The requests to the group that left the in-flight ones in a window. Traffic within a group, and
+ * traffic that could not be parsed, has none. */
+static int64_t finished_in(const struct world *world, const struct usage_group *group,
+                           const struct traffic_hop *hop, uint32_t window)
+{
+    const struct traffic_counts *counts = &hop->windows[window];
+    const int64_t before = window > 0 ? hop->windows[window - 1].in_flight : 0;
+    if (world->spec->groups[hop->callee].first - group->first >= group->count ||
+        (!hop->is_load && hop->caller == hop->callee) || counts->requests == TRAFFIC_UNKNOWN ||
+        before == TRAFFIC_UNKNOWN) {
+        return 0;
+    }
+    return counts->requests + before - counts->in_flight;
+}
+
+static void add_cpu_per_request(const struct world *world, const struct usage_group *group,
+                                const struct traffic_hop *const *hops, uint32_t hop_count,
+                                struct run_result *result)
+{
+    const struct usage *usage = world->usage;
+    bool has_gauge = false;
+    uint64_t ns = 0;
+    for (uint32_t i = 0; i < usage_full_windows(usage); i++) {
+        int64_t finished = 0;
+        for (uint32_t k = 0; k < hop_count; k++) {
+            finished += finished_in(world, group, hops[k], i);
+        }
+        ns += group->cpu_ns[i];
+        if (finished <= 0) {
+            continue;
+        }
+        if (!has_gauge && !add_gauge(usage, USAGE_GAUGE_CPU, group->name, result)) {
+            return;
+        }
+        has_gauge = true;
+        add_window(usage, i, result, (int64_t)ns / finished);
+        ns = 0;
+    }
+}
+
 void usage_export(const struct world *world, struct run_result *result)
 {
     const struct usage *usage = world->usage;
@@ -164,5 +206,11 @@ void usage_export(const struct world *world, struct run_result *result)
     const uint32_t hop_count = traffic_finish(world, hops);
     for (uint32_t i = 0; i < hop_count; i++) {
         add_hop(world, hops[i], result);
+    }
+    for (uint32_t i = 0; i < usage->group_count; i++) {
+        const struct usage_group *group = &usage->groups[i];
+        if (spec_has_cpu_costs(spec_program_of(world->nodes[group->first].group))) {
+            add_cpu_per_request(world, group, hops, hop_count, result);
+        }
     }
 }

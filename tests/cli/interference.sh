@@ -34,6 +34,7 @@ while read -r word key rule <&3; do
     [ "$word" != unchecked-leaks ] || continue # programs_sanitizers.sh tests it
     [ "$word" != unkept-coverage ] || continue # programs_coverage.sh tests it
     [ "$word" != recording-limit ] || continue # recordings.sh tests it
+    [[ $word != noisy-host && $word != other-machine ]] || continue # cpu_speed.sh tests them
     [ ! -e "$root/tests/cli/tested/$word.yaml" ] || continue # tested.sh tests it
     if [ "$rule" = RULE_NEVER ]; then
         expect_outcome 0 "$(warns "$word")" "$(found "$word") | .message | contains(\"$key\")" -- run "$word"

@@ -926,6 +926,9 @@ exceptions:
   - keys: "system.healedExits model.process.optionalAfter"
     kinds: anywhere
     reason: They need services that fail, which tests/cli/restarts.sh has.
+  - keys: "system.{cpuSpeed,cpuReference}"
+    kinds: anywhere
+    reason: They need measured CPU time, with which no two runs are equal. tests/cli/cpu_speed.sh tests them.
   - keys: "system.compose*"
     kinds: anywhere
     reason: They need Compose files and images, which tests/cli/compose.sh has.

@@ -17,7 +17,9 @@
 #include "sim/cli/open_bundle.h"
 #include "sim/debug/recording.h"
 #include "sim/debug/trace_text.h"
+#include "sim/spec/computation.h"
 #include "sim/spec/program.h"
+#include "sim/worker/cpu_reference.h"
 
 #include <argp.h>
 #include <errno.h>
@@ -38,13 +40,18 @@ static const char doc[] =
     "Exit status: 0 if all replays are identical, 4 if one differs. The first event that differs "
     "is shown. The status is 3 if a run did not finish, so that workers could not be compared.";
 
-#define JOBS_DEFAULT 4
+#define JOBS_DEFAULT          4
+#define REFERENCE_REPETITIONS 41
+
+enum { OPTION_CPU_REFERENCE = 0x1000 };
 #define NOT_VARIED   125 /* the exit status of a child that could not change its host */
 
 static const struct argp_option options[] = {
     {"seed", 's', "SEED", 0, "the seed (default: that of a bundle, else 1)", 0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
     {"jobs", 'j', "N", 0, "number of worker processes to compare with one (default 4)", 0},
+    {"cpu-reference", OPTION_CPU_REFERENCE, NULL, 0,
+     "instead, run the reference benchmark and print this machine's system.cpuReference", 0},
     {0},
 };
 
@@ -52,6 +59,7 @@ struct arguments {
     const char *scenario;
     const char *seed;
     uint32_t jobs;
+    bool is_reference;
     struct doctor_host host; /* `scenario` is NULL unless it has programs */
     const char *recording;   /* the file with the baseline's CPU times; NULL: none are measured */
 };
@@ -117,14 +125,21 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     case 'j':
         arguments->jobs = parse_jobs(state, argument);
         return 0;
+    case OPTION_CPU_REFERENCE:
+        arguments->is_reference = true;
+        return 0;
     case ARGP_KEY_ARG:
         if (state->arg_num > 0) {
             argp_usage(state);
         }
         arguments->scenario = argument;
         return 0;
-    case ARGP_KEY_NO_ARGS:
-        usage_error(state, MISTAKE_MISSING_ARGUMENT, "no scenario given");
+    case ARGP_KEY_END:
+        if (arguments->is_reference && arguments->scenario != NULL) {
+            usage_error(state, MISTAKE_CONFLICTING_OPTIONS, "--cpu-reference takes no scenario");
+        } else if (!arguments->is_reference && arguments->scenario == NULL) {
+            usage_error(state, MISTAKE_MISSING_ARGUMENT, "no scenario given");
+        }
         return 0;
     default:
         return ARGP_ERR_UNKNOWN;
@@ -481,12 +496,28 @@ static bool choose_seed(struct arguments *arguments, struct plan *plan)
            failure_check_run(plan, &plan->cells[0], seed, NULL) == EXIT_HELD;
 }
 
+/* The output is YAML. */
+static int print_reference(void)
+{
+    const struct cpu_reference reference = cpu_reference_measure(REFERENCE_REPETITIONS);
+    printf("cpuReference: %.2fms  # the median of %d runs, which varied by %.0f%%\n",
+           (double)reference.median_ns / NS_PER_MS, REFERENCE_REPETITIONS,
+           (double)reference.spread_thousandths / 10);
+    if (reference.spread_thousandths > COMPUTATION_NOISE_THOUSANDTHS) {
+        printf("# This machine is noisy. Measure again when it is idle.\n");
+    }
+    return EXIT_HELD;
+}
+
 int cmd_doctor(int argc, char **argv)
 {
     static const struct argp argp = {
-        options, parse, "SCENARIO|BUNDLE", doc, scenario_options, NULL, NULL};
+        options, parse, "SCENARIO|BUNDLE\n--cpu-reference", doc, scenario_options, NULL, NULL};
     struct arguments arguments = {.jobs = JOBS_DEFAULT};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
+    if (arguments.is_reference) {
+        return print_reference();
+    }
     if (are_only_results(arguments.scenario)) { /* replay takes them, and the rest does not */
         diagnostics_error(MISTAKE_WRONG_FILE_KIND,
                           "'%s' holds results; pass the scenario file instead", arguments.scenario);

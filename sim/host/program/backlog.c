@@ -129,6 +129,11 @@ void backlog_on_listen(struct sq_env *env)
     backlog->is_starting = false;
 }
 
+void backlog_on_measured_turn(struct sq_env *env)
+{
+    node_of(env)->world->usage->has_measured_cpu |= backlog_is_measured(env);
+}
+
 void backlog_add(struct sq_env *env, const struct backlog_work *work)
 {
     ASSERT(work->jobs > 0 && work->cores > 0 && work->real_ns >= 0 && work->charged_ns >= 0);

@@ -26,6 +26,8 @@ bool backlog_is_measured(struct sq_env *env);
 /* The node boots. If it has listened before, it counts as starting until it listens again. */
 void backlog_on_boot(struct sq_env *env);
 void backlog_on_listen(struct sq_env *env);
+/* A program with measured CPU time has had a turn. It has no backlog. */
+void backlog_on_measured_turn(struct sq_env *env);
 void backlog_add(struct sq_env *env, const struct backlog_work *work);
 /* The figures of a group's nodes, at the end of the run. */
 void backlog_summarize(const struct world *world, const struct spec_group *group,

@@ -665,6 +665,7 @@ void build_groups(struct build *build, struct view system)
     check_program_key(build, system, "cpuTime");
     check_healed_exits(build, system);
     check_needs_measuring(build, system, "cpuSpeed");
+    check_needs_measuring(build, system, "cpuReference");
     for (uint32_t i = 0; i < build->entry_count; i++) { /* its copies have the same options */
         const struct spec_group *group = &build->spec->groups[build->entries[i].first];
         for (uint32_t part = 0; part < spec_part_count(group); part++) {

@@ -460,6 +460,7 @@ static void read_cpu_time(struct view system, struct spec_program *program)
     }
     program->measures_cpu = true;
     program->cpu_speed = (uint64_t)view_number(system, "cpuSpeed", SPEC_SPEED_ONE);
+    program->cpu_reference_ns = view_number(system, "cpuReference", 0);
     for (int cost = 0; cost < COST_COUNT; cost++) {
         program->cost_ns[cost] =
             program->cost_ns[cost] > 0 ? program->cost_ns[cost] : kernel_ns[cost];

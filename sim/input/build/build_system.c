@@ -425,6 +425,14 @@ static const struct schema_key system_keys[] = {
      .description = "With 'cpuTime: measured', the speed of a production CPU relative to the "
                     "host's. At 50%, all computation takes twice as long. The default is 100%",
      .example = "150%"},
+    {.name = "cpuReference",
+     .type = SCHEMA_DURATION,
+     .min = 100 * NS_PER_US,
+     .max = NS_PER_S,
+     .description = "With 'cpuTime: measured', the time of the reference benchmark on a production "
+                    "machine, which 'squall doctor --cpu-reference' prints there. squall scales "
+                    "the measured time to that machine. By default, it is as fast as the host",
+     .example = "8.5ms"},
     {.name = "host",
      .form = SCHEMA_OBJECT,
      .object = &host_object,

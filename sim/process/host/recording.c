@@ -3,6 +3,7 @@
 
 #include "sim/base/cpu_recording.h"
 #include "sim/base/hash.h"
+#include "sim/host/program/backlog.h"
 #include "sim/host/program/program.h"
 
 /* The segment at the start counts as full, so the first slice asks for a real one. */
@@ -16,6 +17,11 @@ void recording_begin(struct process *process)
     SHM_ASSERT(process->segment == NULL && program->cpu_speed > 0);
     recording->is_on = true;
     recording->scale = (uint64_t)RECORDING_SCALE_ONE * SPEC_SPEED_ONE / program->cpu_speed;
+    if (program->cpu_reference_ns > 0) {
+        SHM_ASSERT(cpu_recording_host_ns() > 0);
+        recording->scale = recording->scale * (uint64_t)program->cpu_reference_ns /
+                           (uint64_t)cpu_recording_host_ns();
+    }
     recording->segment.size = CPU_SEGMENT_BYTES;
     recording->segment.key =
         hash_mix(hash_mix(hash_text(process->env->name), process->env->incarnation),
@@ -36,6 +42,7 @@ void recording_after_turn(struct process *process)
 {
     if (process->segment != NULL) {
         cpu_recording_extend(process->segment, &process->shm->recording.segment);
+        backlog_on_measured_turn(process->env);
     }
 }
 

@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "analysis/outcome/speed_question.h"
+
+#include "analysis/outcome/crossing.h"
+#include "analysis/recovery/metastability.h"
+#include "sim/spec/interference.h"
+#include "sim/spec/program.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+bool speed_is_confirmed(const struct run_spec *spec)
+{
+    return spec_measures_cpu(spec) &&
+           !spec_accepts(spec, interference_row_of(INTERFERENCE_SPEED_DEPENDENT)->word, "");
+}
+
+static bool is_about_timing(const struct spec_threshold *threshold)
+{
+    return crossing_applies(threshold) && threshold->limit.metric != THRESHOLD_VIOLATIONS &&
+           strstr(threshold->text, "lost-writes") == NULL;
+}
+
+/* The order is: the recovery test, checks, thresholds. An availability estimate has no question. */
+bool speed_next_question(struct speed_question *at)
+{
+    const struct run_spec *spec = at->spec;
+    while (!spec->fleet.is_asked && at->next <= spec->check_count + spec->threshold_count) {
+        const uint32_t index = at->next++;
+        at->check = index > 0 && index <= spec->check_count ? &spec->checks[index - 1] : NULL;
+        at->threshold =
+            index > spec->check_count ? &spec->thresholds[index - 1 - spec->check_count] : NULL;
+        if ((index == 0 && spec->metastability.is_asked) ||
+            (at->check != NULL && at->check->word == SPEC_EVENTUALLY) ||
+            (at->threshold != NULL && is_about_timing(at->threshold))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void speed_metric_name(const struct speed_question *question, enum speed speed,
+                       char name[RESULT_METRIC_SIZE])
+{
+    const int length = snprintf(name, RESULT_METRIC_SIZE, "speed.%d ", (int)speed);
+    const size_t room = RESULT_METRIC_SIZE - strlen("speed.100 "); /* the same for all speeds */
+    if (question->threshold != NULL) {
+        threshold_metric_name(&question->threshold->limit, question->threshold->text, name + length,
+                              room);
+    } else if (question->check != NULL) {
+        (void)snprintf(name + length, room, "check %s", question->check->name);
+    } else {
+        (void)snprintf(name + length, room, "metastability");
+    }
+}
+
+static double value_of_check(const struct spec_check *check, const struct run_result *result)
+{
+    for (uint32_t i = 0; i < result->checks.count; i++) {
+        const struct result_check *row = vec_at(&result->checks, i);
+        if (strncmp(row->name, check->name, sizeof(row->name) - 1) == 0 &&
+            (row->is_violated || (!row->is_unknown && row->comparisons > 0))) {
+            return row->is_violated ? 1 : 0;
+        }
+    }
+    return NAN;
+}
+
+static double value_of_recovery_test(const struct run_result *result)
+{
+    const struct result_arm *doubled = result_arm_find(result, ARM_DOUBLED);
+    const enum tally_class class_ =
+        tally_class(metastability_name(result->metastability),
+                    doubled == NULL ? "" : arm_outcome_name(doubled->outcome));
+    if (class_ == TALLY_UNDECIDED) {
+        return NAN;
+    }
+    return class_ == TALLY_STABLE ? 0 : 1;
+}
+
+double speed_value(const struct speed_question *question, const struct run_result *result)
+{
+    double observed = NAN;
+    if (question->threshold != NULL) {
+        (void)crossing_is_in(question->threshold, result, &observed);
+        return isinf(observed) ? SPEED_NEVER : observed;
+    }
+    return question->check != NULL ? value_of_check(question->check, result)
+                                   : value_of_recovery_test(result);
+}
+
+bool speed_is_answered(const struct speed_question *question, const struct run_result *result)
+{
+    return !isnan(speed_value(question, result));
+}
+
+bool speed_passes(const struct speed_question *question, double value)
+{
+    return question->threshold != NULL ? threshold_holds(&question->threshold->limit, value)
+                                       : value == 0;
+}
+
+bool speed_is_safety_check(const struct run_spec *spec, const char *name)
+{
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        if (strncmp(spec->checks[i].name, name, RESULT_NAME_SIZE - 1) == 0) {
+            return spec->checks[i].word != SPEC_EVENTUALLY;
+        }
+    }
+    return metastability_description(name) == NULL;
+}

@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The verdicts of a scenario that may depend on the speed of the CPU. With measured CPU time, some
+ * runs are repeated at half or double speed (sim/worker/speed_variants.h). A run stores one value
+ * per question and speed as a metric, and judge_speed compares them. The values do not depend on
+ * the limits of thresholds, so those can be edited. */
+#ifndef SQUALL_ANALYSIS_SPEED_QUESTION_H
+#define SQUALL_ANALYSIS_SPEED_QUESTION_H
+
+#include "analysis/run/result.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/run.h"
+#include "sim/spec/threshold.h"
+
+#define SPEED_NEVER 1e30 /* stands for an infinite recovery time */
+
+/* In percent of the scenario's speed. */
+enum speed { SPEED_HALF = 50, SPEED_OWN = 100, SPEED_DOUBLE = 200 };
+
+/* An iterator, and its current question. A threshold's value is the one that the run has by itself.
+ * Other values are 1 for a failure and 0 for a pass.
+ *
+ *     for (struct speed_question at = {.spec = spec}; speed_next_question(&at);) { ... } */
+struct speed_question {
+    const struct run_spec *spec;
+    uint32_t next;
+    /* Both are NULL for the recovery test. */
+    const struct spec_threshold *threshold;
+    const struct spec_check *check; /* an `eventually` */
+};
+
+/* The metric of a run whose variant at half speed violates a safety check. */
+#define SPEED_METRIC_UNSAFE "speed.50 safety"
+
+/* True if the scenario measures CPU time, and does not accept verdicts that depend on its speed. */
+bool speed_is_confirmed(const struct run_spec *spec);
+bool speed_next_question(struct speed_question *at);
+void speed_metric_name(const struct speed_question *question, enum speed speed,
+                       char name[RESULT_METRIC_SIZE]);
+/* NaN: the run does not answer the question. */
+double speed_value(const struct speed_question *question, const struct run_result *result);
+bool speed_is_answered(const struct speed_question *question, const struct run_result *result);
+bool speed_passes(const struct speed_question *question, double value);
+/* False for `eventually` checks and for the checks of the recovery test. */
+bool speed_is_safety_check(const struct run_spec *spec, const char *name);
+
+#endif

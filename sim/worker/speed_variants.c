@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A worker needs few variants for each cell and question:
+ *
+ *   passing runs   the first PASSES at half speed
+ *   failing runs   at double speed, until one still fails there
+ *                  for a threshold also one at half speed, because an edited limit may let it pass
+ */
+#include "sim/worker/speed_variants.h"
+
+#include "analysis/outcome/speed_question.h"
+#include "sim/base/hash.h"
+#include "sim/spec/program.h"
+
+#define PASSES 2
+
+void speed_variants_init(struct speed_variants *variants, speed_variants_run_fn *run, void *context)
+{
+    *variants = (struct speed_variants){.run = run, .context = context};
+    map_init(&variants->counts);
+    arena_init(&variants->arenas[0]);
+    arena_init(&variants->arenas[1]);
+    result_init(&variants->result);
+}
+
+static void scale_program(struct spec_group *group, enum speed speed, struct arena *arena)
+{
+    if (spec_program_of(group)->measures_cpu) {
+        struct spec_program *program = arena_memdup(arena, group->program, sizeof(*program));
+        program->cpu_speed = program->cpu_speed * speed / SPEED_OWN;
+        group->program = program;
+    }
+}
+
+static struct cell *derive(const struct cell *cell, enum speed speed, struct arena *arena)
+{
+    struct cell *variant = arena_memdup(arena, cell, sizeof(*cell));
+    struct run_spec *spec = &variant->spec;
+    struct spec_group *groups =
+        arena_memdup(arena, spec->groups, spec->group_count * sizeof(*groups));
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        scale_program(&groups[i], speed, arena);
+        if (groups[i].part_count > 0) {
+            struct spec_group *parts =
+                arena_memdup(arena, groups[i].parts, groups[i].part_count * sizeof(*parts));
+            for (uint32_t k = 0; k < groups[i].part_count; k++) {
+                scale_program(&parts[k], speed, arena);
+            }
+            groups[i].parts = parts;
+        }
+    }
+    spec->groups = groups;
+    spec->metastability.probe = SPEC_PROBE_NONE; /* the kind of failure does not matter */
+    if (speed == SPEED_DOUBLE && spec->cpu_limit_ns < INT64_MAX / 4) {
+        spec->cpu_limit_ns *= 2; /* a saturated CPU does twice the work */
+    }
+    return variant;
+}
+
+static bool is_unsafe(const struct run_spec *spec, const struct run_result *result)
+{
+    for (uint32_t i = 0; i < result->violations.count; i++) {
+        const struct result_violation *violation = vec_at(&result->violations, i);
+        if (!violation->is_known && speed_is_safety_check(spec, violation->check)) {
+            return true;
+        }
+    }
+    return result->verdict == VERDICT_ERROR;
+}
+
+static bool needs_arms(const struct speed_question *question)
+{
+    return question->threshold != NULL ? question->threshold->limit.metric == THRESHOLD_METASTABLE
+                                       : question->check == NULL;
+}
+
+static uint64_t key_of(const struct speed_question *question, enum speed speed, bool passes)
+{
+    const uint64_t cell = hash_mix((uintptr_t)question->spec, question->next);
+    return hash_mix(cell, ((uint64_t)speed * 2) + (passes ? 1 : 0));
+}
+
+static uint64_t count_of(const struct speed_variants *variants, uint64_t key)
+{
+    const uint64_t *count = map_find(&variants->counts, key);
+    return count != NULL ? *count : 0;
+}
+
+static bool is_wanted(const struct speed_variants *variants, const struct speed_question *question,
+                      enum speed speed, const struct run_result *result)
+{
+    if (!speed_is_answered(question, result)) {
+        return false;
+    }
+    const bool passes = speed_passes(question, speed_value(question, result));
+    const uint64_t count = count_of(variants, key_of(question, speed, passes));
+    if (passes) {
+        return speed == SPEED_HALF && count < PASSES;
+    }
+    return count == 0 && (speed == SPEED_DOUBLE || question->threshold != NULL);
+}
+
+/* Several thresholds may differ only in their limits, and then share their metrics. */
+static void add_values(const struct run_spec *spec, enum speed speed, const struct run_result *run,
+                       struct run_result *result)
+{
+    for (struct speed_question at = {.spec = spec}; speed_next_question(&at);) {
+        char name[RESULT_METRIC_SIZE];
+        speed_metric_name(&at, speed, name);
+        result_add_metric(result, name, speed_value(&at, run));
+    }
+}
+
+static void run_variant(struct speed_variants *variants, const struct cell *cell, enum speed speed,
+                        struct run_result *result)
+{
+    const struct run_spec *spec = &cell->spec;
+    bool is_needed = false;
+    bool has_arms = false;
+    for (struct speed_question at = {.spec = spec}; speed_next_question(&at);) {
+        if (is_wanted(variants, &at, speed, result)) {
+            is_needed = true;
+            has_arms = has_arms || needs_arms(&at);
+        }
+    }
+    if (!is_needed) {
+        return;
+    }
+    struct arena *arena = &variants->arenas[variants->turn++ % 2];
+    arena_reset(arena);
+    struct cell *variant = derive(cell, speed, arena);
+    variant->spec.metastability.is_asked = spec->metastability.is_asked && has_arms;
+    variants->run(variants->context, variant, &variants->result);
+    add_values(spec, speed, &variants->result, result);
+    if (speed == SPEED_HALF && is_unsafe(spec, &variants->result)) {
+        result_add_metric(result, SPEED_METRIC_UNSAFE, 1);
+    }
+    for (struct speed_question at = {.spec = spec}; speed_next_question(&at);) {
+        if (is_wanted(variants, &at, speed, result) &&
+            (speed == SPEED_HALF || !speed_passes(&at, speed_value(&at, &variants->result)))) {
+            const uint64_t key = key_of(&at, speed, speed_passes(&at, speed_value(&at, result)));
+            map_put(&variants->counts, key, count_of(variants, key) + 1);
+        }
+    }
+}
+
+void speed_variants_run(struct speed_variants *variants, const struct cell *cell,
+                        struct run_result *result)
+{
+    if (speed_is_confirmed(&cell->spec) && !is_unsafe(&cell->spec, result)) {
+        add_values(&cell->spec, SPEED_OWN, result, result);
+        run_variant(variants, cell, SPEED_HALF, result);
+        run_variant(variants, cell, SPEED_DOUBLE, result);
+    }
+}
