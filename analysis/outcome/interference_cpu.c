@@ -3,7 +3,7 @@
  * Decides whether the programs' uncharged CPU time (sim/spec/computation.h) could have changed a
  * verdict. The stored delays are turned into lost requests, latency and downtime, which are added
  * to the observed value of each threshold. Any request may pass through every group, so the delays
- * of the groups add up. */
+ * of the groups add up. Locks that squall cannot see are judged in the same way. */
 #include "analysis/outcome/interference.h"
 
 #include "analysis/outcome/threshold_data.h"
@@ -19,6 +19,9 @@
  * utilizations leave room for a factor of 5 in a recovery test, and of 2 in other scenarios. */
 #define PEAK_OF_RECOVERY_TEST (COMPUTATION_FULL / 5.0)
 #define PEAK_OF_RECOVERY      (COMPUTATION_FULL / 2.0)
+
+/* From this delay under a lock on, a process has needed more than one CPU for a lasting time. */
+#define SATURATED_LOCK_NS (100.0 * NS_PER_MS)
 
 /* One run, with the figures of its groups together. */
 struct sample {
@@ -218,9 +221,8 @@ static void take_figure(struct judging *judging, uint32_t cell, const struct res
     }
 }
 
-static void load_harm(struct judging *judging, uint32_t cell, struct harm *harm)
+static void read_loads(const struct run_spec *spec, struct harm *harm)
 {
-    const struct run_spec *spec = judging->asked->cells[cell].spec;
     harm->timeout_ns = (double)spec->limit_ns;
     harm->users = spec->load_count > 0 ? 0 : (double)INFINITY;
     for (uint32_t i = 0; i < spec->load_count; i++) {
@@ -228,6 +230,12 @@ static void load_harm(struct judging *judging, uint32_t cell, struct harm *harm)
         harm->timeout_ns = fmin(harm->timeout_ns, (double)load->client.timeout_ns);
         harm->users += load->executor == SPEC_CONSTANT_VUS ? load->vus : (double)INFINITY;
     }
+}
+
+static void load_harm(struct judging *judging, uint32_t cell, struct harm *harm)
+{
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    read_loads(spec, harm);
     judging->context = harm;
     judging_ask_cell(judging,
                      "SELECT r.run_id, r.seed, r.offered, r.ok, r.attempts, r.measured_ns, "
@@ -368,6 +376,51 @@ static bool claim_harm(struct judging *judging, uint32_t cell, bool has_accepted
     return true;
 }
 
+/* A saturated lock can lose any number of requests. Shorter delays only add latency, and Markov's
+ * inequality bounds the share of the requests that each length affects. */
+static void add_lock_harm(struct harm *harm, double mean_ns)
+{
+    harm->runs = harm->measured_ns = 1;
+    harm->service_ns = mean_ns;
+    for (uint32_t i = 0; (double)computation_level_ns(i) < harm->delay_ns && i < COMPUTATION_LEVELS;
+         i++) {
+        harm->delayed[i] = fmin(mean_ns / (double)computation_level_ns(i), 1);
+    }
+    if (harm->delay_ns >= fmin(SATURATED_LOCK_NS, harm->timeout_ns / 2)) {
+        harm->offered = harm->lost = (double)INT64_MAX;
+        harm->lost_share = harm->down_ns = 1;
+        harm->late_ns = harm->delay_ns;
+        harm->peak = COMPUTATION_FULL;
+    }
+}
+
+/* cell, group, the longest delay, its seed, its mean delay, whether the group is in a hop */
+static void take_locks(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const struct results_value *values = row->values;
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    const struct spec_group *group = spec_find_part(spec, values[1].text);
+    struct harm harm = {.delay_ns = (double)values[2].integer};
+    if (group == NULL || !is_reachable(spec, group, values[5].integer != 0)) {
+        return;
+    }
+    read_loads(spec, &harm);
+    add_lock_harm(&harm, values[4].real);
+    const char *doubted = doubted_by(judging, cell, &harm);
+    if (doubted != NULL) {
+        const char *text = arena_printf(&judging->outcome->arena,
+                                        "threads in the group '%s' computed in parallel, and a "
+                                        "lock would delay them by up to %.1f ms",
+                                        group->name, harm.delay_ns / NS_PER_MS);
+        judging_interference(judging, cell,
+                             &(struct interference){.kind = INTERFERENCE_IGNORED_LOCKS,
+                                                    .subject = group->name,
+                                                    .text = text,
+                                                    .seed = values[3].text,
+                                                    .doubted = doubted});
+    }
+}
+
 static bool has_timing_verdict(const struct run_spec *spec)
 {
     bool has = spec->threshold_count > 0 || spec->metastability.is_asked;
@@ -409,6 +462,15 @@ void judge_computation(struct judging *judging)
             claim_harm(judging, i, true);
         }
     }
+    /* With max() as the only aggregate, SQLite takes the other values from the row of that maximum.
+     */
+    judging_ask(judging,
+                "SELECT r.cell_id, c.group_name, max(c.value), r.seed, (SELECT total(m.value) FROM "
+                "computation m WHERE m.run_id=c.run_id AND m.group_name=c.group_name AND "
+                "m.figure='lock_ns_mean'), EXISTS (SELECT 1 FROM hop h WHERE h.run_id=c.run_id AND "
+                "c.group_name IN (h.caller, h.callee)) FROM computation c CROSS JOIN run r "
+                "USING(run_id) WHERE c.figure='lock_ns_max' GROUP BY 1, 2 ORDER BY 1, 2",
+                take_locks);
     if (totals.runs > 0) {
         judging_observation(judging, "cpu",
                             arena_printf(arena, "%.2f s of CPU time per run took no virtual time",

@@ -5,9 +5,11 @@
 #include "sim/host/usage.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/host/traffic/traffic.h"
+#include "sim/spec/cpu_quota.h"
 
 #define WINDOWS_MAX      300
 #define NODE_WINDOWS_MAX (INT64_C(1) << 17) /* nodes times windows, to bound the cost */
@@ -30,6 +32,7 @@ struct usage_node {
     int64_t workers_since_ns;
     uint64_t workers_busy;
     uint64_t workers_total;
+    uint64_t quota_ns;
 };
 
 /* One second, unless the run is very short, long or large. */
@@ -189,16 +192,20 @@ static void sample_node(struct world *world, sq_node index, uint64_t *longest_ns
     const struct node *node = &world->nodes[index];
     struct usage_node *own = &usage->nodes[index];
     const uint64_t length_ns = (uint64_t)(at_ns - usage->sampled_ns);
-    const uint64_t busy_ns[] = {cpu_busy_ns(&node->host->cpu, at_ns),
-                                close_threads(node, own->threads, at_ns),
-                                disk_busy_ns(node->disk, at_ns), workers_busy_ns(own, at_ns)};
-    const uint64_t units[] = {node->host->cpu.cores, 1, 1, own->workers_total};
+    const uint64_t busy_ns[] = {
+        cpu_busy_ns(&node->host->cpu, at_ns), close_threads(node, own->threads, at_ns),
+        disk_busy_ns(node->disk, at_ns), workers_busy_ns(own, at_ns), own->quota_ns};
+    const uint64_t units[] = {node->host->cpu.cores, 1, 1, own->workers_total, 1};
     const bool is_measured = usage->sample_count > 0 && usage->sampled_ns >= usage->warmup_ns;
     for (uint32_t i = 0; i < USAGE_RESOURCE_COUNT; i++) {
         uint64_t ns = busy_ns[i] - own->sampled_ns[i];
         ns = units[i] > 1 ? ns / units[i] : ns;
+        /* A quota is used in bursts, so up to one period of it counts in the next window. */
+        const uint64_t carried_ns = i == USAGE_QUOTA && usage->sample_count > 0 && ns > length_ns
+                                        ? min_u64(ns - length_ns, CPU_QUOTA_PERIOD_NS)
+                                        : 0;
         ns = ns < length_ns ? ns : length_ns; /* a wiped disk forgets its queue */
-        own->sampled_ns[i] = busy_ns[i];
+        own->sampled_ns[i] = busy_ns[i] - carried_ns;
         own->measured_ns[i] += is_measured ? ns : 0;
         longest_ns[i] = ns > longest_ns[i] ? ns : longest_ns[i];
     }
@@ -267,6 +274,12 @@ void usage_set_workers(struct world *world, sq_node node, uint64_t busy, uint64_
     own->workers_since_ns = world_now(world);
     own->workers_busy = busy;
     own->workers_total = total > 0 ? total : own->workers_total;
+}
+
+void usage_add_quota(struct world *world, sq_node node, int64_t ns)
+{
+    ASSERT(ns >= 0);
+    world->usage->nodes[node].quota_ns += (uint64_t)ns;
 }
 
 int64_t *usage_thread_account(struct world *world, sq_node node, struct usage_thread thread)

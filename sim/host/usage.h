@@ -18,8 +18,16 @@
 #define USAGE_THREADS_MAX 256 /* per node */
 
 /* USAGE_THREAD is the thread of a real program that used a core longest in a window. It is measured
- * only on hosts with several cores, where the mean of the cores hides a saturated thread. */
-enum usage_resource { USAGE_CPU, USAGE_THREAD, USAGE_DISK, USAGE_WORKERS, USAGE_RESOURCE_COUNT };
+ * only on hosts with several cores, where the mean of the cores hides a saturated thread.
+ * USAGE_QUOTA is the CPU time of a real program, relative to its option `cpuQuota`. */
+enum usage_resource {
+    USAGE_CPU,
+    USAGE_THREAD,
+    USAGE_DISK,
+    USAGE_WORKERS,
+    USAGE_QUOTA,
+    USAGE_RESOURCE_COUNT
+};
 
 struct usage_thread {
     uint32_t slot; /* below USAGE_THREADS_MAX; a later thread may reuse it */
@@ -85,6 +93,8 @@ void usage_advance(struct world *world, int64_t until_ns);
 void usage_stop(struct world *world, int64_t end_ns);
 /* The node has `busy` of its `total` workers in use from now on. */
 void usage_set_workers(struct world *world, sq_node node, uint64_t busy, uint64_t total);
+/* The node has used as much of its CPU quota as it gets in this time. */
+void usage_add_quota(struct world *world, sq_node node, int64_t ns);
 /* The account for the thread's next job (struct cpu_job). NULL: threads are not measured. */
 int64_t *usage_thread_account(struct world *world, sq_node node, struct usage_thread thread);
 /* After usage_stop. False: the group never used the resource after the warm-up. */

@@ -61,7 +61,7 @@ static void add_group(const struct usage *usage, const struct usage_group *group
                       enum usage_resource resource, struct run_result *result)
 {
     static const char *const names[USAGE_RESOURCE_COUNT] = {"CPU", "busiest-thread", "disk",
-                                                            "workers"};
+                                                            "workers", "CPU-quota"};
     struct usage_summary summary;
     char subject[SUBJECT_SIZE];
     const bool is_used = usage_summarize(usage, group, resource, &summary);

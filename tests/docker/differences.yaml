@@ -53,8 +53,8 @@
   facts:
     defaults/names/keepalive-time: (failed)
 
-- reason: Nodes have no control groups, so a CPU limit slows nothing. It sets the number of CPUs that a program sees, whereas on Docker a
-    runtime reads it from /sys/fs/cgroup.
+- reason: Only a node with a CPU limit has a control group. The limit also sets the number of CPUs that a program sees, whereas on Docker
+    it sees those of the host.
   facts:
     defaults/files/has-sys-fs-cgroup: 'no'
     process/cpus/one-cpu: 'yes'

@@ -812,6 +812,7 @@ contexts:
   - keys: model.process.openFiles
     with: {system.options.command: [sh, -c, 'ulimit -n >&2; exec "$0"', ./node]}
     values: [64]
+  - {keys: model.process.cpuQuota, with: {system.options.cpuPerSystemCall: 100us}, values: [2ms]}
   - {keys: model.process.hostname, values: [more]}
   - {keys: model.process.containerName, values: [more]}
   - {keys: model.process.aliases, values: [[more]]}

@@ -9,6 +9,7 @@
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/host/usage.h"
+#include "sim/spec/cpu_quota.h"
 
 #define SLOTS       10 /* of the sliding second */
 #define SLOT_NS     (NS_PER_S / SLOTS)
@@ -20,6 +21,10 @@ struct backlog {
     int64_t charged_ns;      /* the same with the charged work alone */
     int64_t credit_ns;       /* charged in advance, for the part of the real time */
     int64_t whole_credit_ns; /* the same for all of it */
+    int64_t debt_ns;         /* until the quota would have covered all work */
+    int64_t charged_debt_ns; /* the same with the charged work alone */
+    int64_t locked_ns;       /* the work of backlog_add_lock_delay */
+    cpu_amount lock_delays;  /* the sum of that work times its delay */
     bool has_listened;
     bool is_starting;
     int64_t start_ns; /* of the latest start */
@@ -59,6 +64,8 @@ static void drain(const struct world *world, struct backlog *backlog, int64_t un
     }
     backlog->total_ns = max_i64(backlog->total_ns - (until_ns - backlog->at_ns), 0);
     backlog->charged_ns = max_i64(backlog->charged_ns - (until_ns - backlog->at_ns), 0);
+    backlog->debt_ns = max_i64(backlog->debt_ns - (until_ns - backlog->at_ns), 0);
+    backlog->charged_debt_ns = max_i64(backlog->charged_debt_ns - (until_ns - backlog->at_ns), 0);
     backlog->at_ns = until_ns;
 }
 
@@ -104,10 +111,30 @@ static int64_t uncharged_ns(int64_t *credit_ns, int64_t ns, const struct backlog
     return max_i64(left_ns, 0);
 }
 
+/* The time in which the quota covers this work; 0: there is no quota. */
+static int64_t quota_time_ns(const struct backlog_work *work, int64_t ns)
+{
+    return work->quota_ns > 0
+               ? (int64_t)((cpu_amount)ns * CPU_QUOTA_PERIOD_NS / (uint64_t)work->quota_ns)
+               : 0;
+}
+
+/* How long the uncharged work would wait for the quota. That of one period is available at once. */
+static int64_t throttled_ns(const struct backlog *backlog)
+{
+    return max_i64(backlog->debt_ns - max_i64(backlog->charged_debt_ns, CPU_QUOTA_PERIOD_NS), 0);
+}
+
 bool backlog_is_measured(struct sq_env *env)
 {
     const struct world *world = node_of(env)->world;
     return world->startup == NULL && !world->is_at_start && !world->is_auditing;
+}
+
+bool backlog_is_after_warmup(struct sq_env *env)
+{
+    const struct world *world = node_of(env)->world;
+    return backlog_is_measured(env) && world_now(world) >= world->spec->warmup_ns;
 }
 
 void backlog_on_boot(struct sq_env *env)
@@ -118,6 +145,7 @@ void backlog_on_boot(struct sq_env *env)
         drain(world, backlog, max_i64(world_now(world), backlog->at_ns));
         backlog->total_ns = backlog->charged_ns = backlog->start_ns = 0;
         backlog->credit_ns = backlog->whole_credit_ns = 0;
+        backlog->debt_ns = backlog->charged_debt_ns = 0;
         backlog->is_starting = backlog->has_listened;
     }
 }
@@ -146,12 +174,17 @@ void backlog_add(struct sq_env *env, const struct backlog_work *work)
     const int64_t charged_ns = slowed_ns(&node->host->cpu, work->charged_ns) / work->jobs;
     const int64_t part_ns =
         uncharged_ns(&backlog->credit_ns, work->real_ns / COMPUTATION_DIVISOR, work);
-    const int64_t job_ns = slowed_ns(&node->host->cpu, part_ns) / work->jobs;
+    const int64_t cpu_ns = slowed_ns(&node->host->cpu, part_ns) / work->jobs;
+    const int64_t covered_ns = quota_time_ns(work, part_ns / work->jobs);
+    const int64_t charged_covered_ns = quota_time_ns(work, work->charged_ns / work->jobs);
     backlog->figures.values[COMPUTATION_CPU][0] +=
         uncharged_ns(&backlog->whole_credit_ns, work->real_ns, work);
     for (uint32_t i = work->jobs; i-- > 0;) {
         drain(world, backlog, now_ns - ((now_ns - since_ns) / work->jobs * i));
         const bool counts = backlog->at_ns >= world->spec->warmup_ns;
+        backlog->charged_debt_ns += charged_covered_ns;
+        backlog->debt_ns += charged_covered_ns + covered_ns;
+        const int64_t job_ns = max_i64(cpu_ns, min_i64(throttled_ns(backlog), covered_ns));
         if (backlog->is_starting) {
             backlog->start_ns += counts ? job_ns : 0;
             backlog->figures.values[COMPUTATION_DOWN][0] += counts ? job_ns : 0;
@@ -159,11 +192,23 @@ void backlog_add(struct sq_env *env, const struct backlog_work *work)
             continue;
         }
         backlog->charged_ns += charged_ns / work->cores;
-        backlog->total_ns += (charged_ns + job_ns) / work->cores;
+        backlog->total_ns += (charged_ns + cpu_ns) / work->cores;
+        backlog->total_ns = max_i64(backlog->total_ns, backlog->charged_ns + throttled_ns(backlog));
         if (counts && job_ns > 0) {
             count_job(backlog, job_ns);
-            count_utilization(backlog, job_ns / work->cores);
+            count_utilization(backlog, max_i64(cpu_ns / work->cores, covered_ns));
         }
+    }
+}
+
+void backlog_add_lock_delay(struct sq_env *env, struct backlog_lock lock)
+{
+    ASSERT(lock.work_ns > 0 && lock.delay_ns >= 0);
+    struct backlog *backlog = backlog_of(env);
+    if (backlog_is_after_warmup(env)) {
+        backlog->locked_ns += lock.work_ns;
+        backlog->lock_delays += (cpu_amount)lock.work_ns * (uint64_t)lock.delay_ns;
+        raise_to(&backlog->figures, COMPUTATION_LOCK_MAX, lock.delay_ns);
     }
 }
 
@@ -178,6 +223,8 @@ void backlog_summarize(const struct world *world, const struct spec_group *group
         struct backlog backlog = world->usage->backlogs[node];
         drain(world, &backlog, max_i64(world->limit_ns, backlog.at_ns));
         backlog.figures.values[COMPUTATION_DOWN][0] /= group->count;
+        backlog.figures.values[COMPUTATION_LOCK_MEAN][0] =
+            (int64_t)(backlog.lock_delays / (uint64_t)max_i64(backlog.locked_ns, 1));
         for (uint32_t figure = 0; figure < COMPUTATION_FIGURES; figure++) {
             const bool is_sum = figure == COMPUTATION_CPU || figure == COMPUTATION_WORK ||
                                 figure == COMPUTATION_DOWN || figure == COMPUTATION_JOBS;

@@ -19,16 +19,25 @@ struct backlog_work {
     int64_t ahead_ns;   /* how far the node has run ahead of the virtual time */
     uint32_t jobs;      /* equal parts, evenly spaced since the previous report; at least 1 */
     uint32_t cores;     /* that the programs can use; at least 1 */
+    int64_t quota_ns;   /* the option `cpuQuota` */
+};
+
+/* Charged work of a thread, and how much later it would have ended under a lock. */
+struct backlog_lock {
+    int64_t work_ns;
+    int64_t delay_ns;
 };
 
 /* False before time 0 and after the time limit. */
 bool backlog_is_measured(struct sq_env *env);
+bool backlog_is_after_warmup(struct sq_env *env);
 /* The node boots. If it has listened before, it counts as starting until it listens again. */
 void backlog_on_boot(struct sq_env *env);
 void backlog_on_listen(struct sq_env *env);
 /* A program with measured CPU time has had a turn. It has no backlog. */
 void backlog_on_measured_turn(struct sq_env *env);
 void backlog_add(struct sq_env *env, const struct backlog_work *work);
+void backlog_add_lock_delay(struct sq_env *env, struct backlog_lock lock);
 /* The figures of a group's nodes, at the end of the run. */
 void backlog_summarize(const struct world *world, const struct spec_group *group,
                        struct computation *summary);

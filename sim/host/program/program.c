@@ -36,6 +36,11 @@ void program_work(struct sq_env *env, int64_t ns, uint32_t slot, int32_t id)
     task_work_on_account(node->running, ns, usage_thread_account(node->world, node->index, thread));
 }
 
+void program_use_quota(struct sq_env *env, int64_t ns)
+{
+    usage_add_quota(node_of(env)->world, env->self, ns);
+}
+
 int64_t program_message_cost_ns(struct sq_env *env)
 {
     return node_of(env)->group->host.per_message_ns;

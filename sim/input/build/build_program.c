@@ -7,6 +7,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
+#include "sim/spec/cpu_quota.h"
 #include "sim/base/vec.h"
 #include "sim/input/option.h"
 
@@ -447,6 +448,21 @@ static void check_image(struct build *build, struct view view, const struct spec
     }
 }
 
+static void check_quota(struct build *build, struct view view, const struct spec_program *program)
+{
+    const int64_t ns = program->cpu_quota_ns;
+    if (ns != 0 && (ns < CPU_QUOTA_NS_MIN || ns > CPU_QUOTA_NS_MAX)) {
+        build_complain(build, view, "cpuQuota", MISTAKE_INVALID_OPTION,
+                       "cpuQuota: write the CPU time per 100 ms, from 1ms to 6.4s; for example, "
+                       "half a CPU is 50ms");
+    } else if (ns > program->cpus * CPU_QUOTA_PERIOD_NS) {
+        const struct yaml_node *node = view_node(view, "cpuQuota");
+        diag_warn(build->diag, node->place, node->width, MISTAKE_NO_EFFECT,
+                  "'cpuQuota' never throttles this program, because its CPUs cannot use that much "
+                  "in 100 ms; raise 'cpus'");
+    }
+}
+
 /* The kernel's work is simulated, so it cannot be measured. The defaults are rounded results of
  * `squall calibrate` on a virtual machine with Linux 6. */
 static void read_cpu_time(struct view system, struct spec_program *program)
@@ -513,6 +529,7 @@ void build_program(struct build *build, const struct yaml_node *options, struct 
     if (build->diag->count == errors && !options->is_bad) {
         check_health(build, view, program);
         check_image(build, view, program);
+        check_quota(build, view, program);
     }
     group->program = program;
 }

@@ -55,6 +55,12 @@ const struct yaml_node *compose_literal(struct compose_map *map, const struct ya
 uint64_t compose_replicas(const struct yaml_node *service);
 const struct yaml_node *compose_group(struct compose_map *map, uint32_t index);
 
+/* ---------------------------------------------------------------------------------- map_cpus.c */
+
+/* Adds the options `cpus` and `cpuQuota` for the service's CPU limits. */
+const struct yaml_node *compose_add_cpus(struct compose_map *map, const struct yaml_node *service,
+                                         const struct yaml_node *options);
+
 /* ------------------------------------------------------------------- map_mounts.c, map_names.c */
 
 /* Initializes and fills map->mounts. */

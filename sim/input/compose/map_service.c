@@ -10,7 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CPUS_MAX        64 /* of the option `cpus` */
 #define DOCKER_GRACE_NS (10 * NS_PER_S)
 /* Docker's backoff. */
 #define RESTART_DELAYS "{delay: 100ms, maxDelay: 1m, resetAfter: 10s, limit: unlimited}"
@@ -144,21 +143,6 @@ static const struct yaml_node *environment_of(struct compose_map *map,
     return compose_literal(map, set);
 }
 
-/* The CPU quota, rounded up. */
-static const struct yaml_node *cpus_of(struct compose_map *map, const struct yaml_node *service)
-{
-    const struct yaml_node *quota = compose_at(service, "deploy.resources.limits.cpus");
-    quota = quota != NULL ? quota : compose_at(service, "cpus");
-    char *end = NULL;
-    uint64_t count = strtoull(compose_text(quota, ""), &end, 10);
-    if (quota == NULL || end[strspn(end, ".0123456789")] != '\0') {
-        return quota; /* the option's type reports it */
-    }
-    count = count >= CPUS_MAX ? CPUS_MAX : count + (end[strspn(end, ".0")] != '\0');
-    return count == 0 ? NULL
-                      : compose_scalar(map, quota, arena_printf(map->arena, "%" PRIu64, count));
-}
-
 static const struct yaml_node *image_of(struct compose_map *map, const struct yaml_node *name,
                                         const struct yaml_node *service)
 {
@@ -210,7 +194,7 @@ static const struct yaml_node *program_options(struct compose_map *map,
         options = compose_with(map, options, "stdinOpen", compose_scalar(map, name, "true"));
     }
     options = compose_with(map, options, "environment", environment_of(map, service));
-    return compose_with(map, options, "cpus", cpus_of(map, service));
+    return compose_add_cpus(map, service, options);
 }
 
 /* ---------------------------------------------------------------------------------- life cycle */

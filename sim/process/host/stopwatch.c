@@ -104,6 +104,22 @@ void stopwatch_on_end(struct process *process, pid_t real_pid)
     }
 }
 
+/* The threads of a process with a global lock can use one core together. */
+static uint32_t usable_cores(const struct process *process)
+{
+    const struct shm *shm = process->shm;
+    uint32_t count = shm->threads;
+    if (process->is_client) { /* its processes stand for many machines */
+        return count;
+    }
+    for (uint32_t i = 0; shm->files.cpus > 1 && i < shm->threads; i++) {
+        const struct shm_thread *thread = &shm->thread[i];
+        count -= shm->compute.process[thread->process].locks == LOCKS_GLOBAL &&
+                 thread->tid != shm->process[thread->process].pid;
+    }
+    return count < shm->files.cpus ? count : shm->files.cpus;
+}
+
 static void report(struct process *process, bool is_long)
 {
     struct stopwatch *watch = &process->stopwatch;
@@ -112,9 +128,7 @@ static void report(struct process *process, bool is_long)
         watch->total_ns < watch->user_left_ns ? watch->total_ns : watch->user_left_ns;
     const uint32_t jobs = 1 + ((watch->steps + (is_long ? 0 : watch->turns - 1)) / TURNS_PER_JOB);
     const int64_t messages_ns = watch->turns * program_message_cost_ns(process->env);
-    /* A client's processes stand for many machines. */
-    const uint32_t cores =
-        process->is_client || shm->threads < shm->files.cpus ? shm->threads : shm->files.cpus;
+    const uint32_t cores = usable_cores(process);
     watch->user_left_ns -= user_ns;
     /* The time that it takes to detect a spin loop is squall's. */
     backlog_add(process->env,
@@ -122,7 +136,8 @@ static void report(struct process *process, bool is_long)
                                        .charged_ns = watch->charged_ns + messages_ns,
                                        .ahead_ns = shm->now_ns - watch->turn_began_ns,
                                        .jobs = jobs < JOBS_MAX ? jobs : JOBS_MAX,
-                                       .cores = cores > 0 ? cores : 1});
+                                       .cores = cores > 0 ? cores : 1,
+                                       .quota_ns = shm->compute.quota.ns});
 }
 
 void stopwatch_after_turn(struct process *process, bool is_long)

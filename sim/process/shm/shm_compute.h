@@ -5,10 +5,13 @@
  * A thread adds the cost of its work to `owed_ns`. Once that reaches a minimum, the thread sends
  * RECORD_COMPUTE at the end of a system call, and waits until the host's simulated CPU has done the
  * work. It then continues before any other thread. While as many threads compute as the node has
- * CPUs, no thread runs, so input waits in sockets and accept queues. */
+ * CPUs, or while its quota throttles one, no thread runs. Input then waits in sockets and accept
+ * queues. */
 #ifndef SQUALL_PROCESS_SHM_COMPUTE_H
 #define SQUALL_PROCESS_SHM_COMPUTE_H
 
+#include "sim/process/shm/shm_base.h"
+#include "sim/spec/cpu_quota.h"
 #include "sim/spec/program_cost.h"
 
 /* Each payment costs the simulation two context switches, so a thread collects smaller costs. */
@@ -16,12 +19,47 @@
 /* The least cost of a call. It is the time of a clock reading on Linux, and it ends busy loops. */
 #define COMPUTE_CALL_MIN_NS 25
 
+/* What squall knows of the locks of a process with several threads. */
+enum shm_locks {
+    LOCKS_UNKNOWN, /* a lock may serialize work that the simulation does in parallel */
+    LOCKS_TIMED,   /* measured time is paid at its calls of libc's lock functions */
+    LOCKS_GLOBAL,  /* an interpreter's global lock lets one thread compute at a time */
+};
+
+struct shm_parallelism {
+    uint32_t locks;   /* enum shm_locks */
+    uint32_t threads; /* that are on the simulated CPU */
+    uint32_t pauses;  /* of the node, at since_ns */
+    int64_t since_ns;
+    int64_t delay_ns; /* the work that one CPU would have left undone by then */
+};
+
+/* CFS bandwidth control. The counters are those of cpu.stat. */
+struct shm_quota {
+    int64_t ns;         /* per period; 0: there is no limit */
+    int64_t left_ns;    /* in the current period */
+    int64_t end_ns;     /* of that period, on the node's monotonic clock */
+    bool has_throttled; /* in that period */
+    uint32_t threads;   /* that wait for the next period */
+    int64_t used_ns;
+    int64_t periods;
+    int64_t throttled_periods;
+    int64_t throttled_ns;
+};
+
 struct shm_compute {
     int64_t cost_ns[COST_COUNT];
     bool has_costs;
-    bool is_full;     /* every CPU of the node has a computing thread */
+    bool is_full;     /* every CPU of the node has a computing thread, or the node is throttled */
     uint16_t spins;   /* counts the interrupted spin loops, and wraps around */
     uint32_t threads; /* that are computing */
+    struct shm_quota quota;
+    struct shm_parallelism process[SHM_PROCESSES];
 };
+
+static inline void shm_compute_update(struct shm_compute *compute, uint32_t cpus)
+{
+    compute->is_full = compute->threads == cpus || compute->quota.threads > 0;
+}
 
 #endif

@@ -85,6 +85,7 @@ struct shm_thread {
     int64_t owed_ns;    /* CPU costs that it has not spent yet (shm_compute.h) */
     int64_t counted_ns; /* the part of them that cpu_ns includes */
     int64_t rested_ns;  /* cpu_ns when it last waited */
+    uint64_t ticket;    /* position in the queue for a global lock: the lowest pays; 0: none */
     bool is_computing;  /* it waits until the simulated CPU has spent them */
     bool has_waited;    /* in the current system call */
     bool polls_console; /* its current poll(2) or select(2) includes the input of a console */

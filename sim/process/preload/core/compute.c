@@ -2,6 +2,7 @@
  *
  * Charges the CPU costs of a program to its threads. shm_compute.h explains them. */
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/locks.h"
 
 #define TIME_SLICE_NS 3000000 /* CPU time after which a thread lets others run */
 
@@ -73,12 +74,14 @@ void compute_pay(void)
         return;
     }
     const bool ends_slice = thread->cpu_ns % TIME_SLICE_NS < thread->owed_ns;
+    locks_begin_payment();
     outbox_add(&(struct shm_record){.kind = RECORD_COMPUTE, .compute = {(uint32_t)self}}, NULL);
-    SHM_ASSERT(!compute->is_full);
     SHM_ASSERT(compute->threads < shm->files.cpus);
     thread->is_computing = true;
-    compute->is_full = ++compute->threads == shm->files.cpus;
+    compute->threads++;
+    shm_compute_update(compute, shm->files.cpus);
     scheduler_delay(SHM_NEVER - shm->now_ns);
+    locks_end_payment();
     thread->counted_ns = 0;
     if (ends_slice) {
         scheduler_yield();

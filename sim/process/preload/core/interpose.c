@@ -4,6 +4,7 @@
  * changes their entries in the symbol table of the first library that defines them, before the
  * dynamic linker resolves any symbol. The wrappers run on the program's stack. */
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/locks.h"
 #include "sim/process/preload/core/pause.h"
 
 #include <sys/mman.h>
@@ -14,11 +15,16 @@ enum wrapped {
     WRAPPED_MUTEX_LOCK,
     WRAPPED_READ_LOCK,
     WRAPPED_WRITE_LOCK,
+    WRAPPED_TRY_LOCK,
+    WRAPPED_WAIT,
+    WRAPPED_TIMED_WAIT,
+    WRAPPED_CLOCK_WAIT,
     WRAPPED_MALLCTL,
     WRAPPED_COUNT,
 };
 
 typedef int lock_function(void *lock);
+typedef int wait_function(void *condition, void *lock, long third, long fourth);
 typedef int mallctl_function(const char *name, void *old, size_t *old_size, void *new, size_t size);
 
 struct interpose_found interpose_found;
@@ -28,17 +34,27 @@ static uintptr_t originals[WRAPPED_COUNT];
 
 #define CALLER ((uintptr_t)__builtin_return_address(0))
 
+static void pay_before(const void *lock)
+{
+    if (locks_are_timed) {
+        locks_on_call(lock);
+    }
+}
+
 __attribute__((noinline)) static int count_and_take(enum wrapped kind, void *lock, uintptr_t caller)
 {
-    pause_count_lock(arch_find_call(caller));
+    pay_before(lock);
+    if (pause_locks_left != 0) {
+        pause_count_lock(arch_find_call(caller));
+    }
     return POINTER(lock_function, originals[kind])(lock);
 }
 
-/* Without a planned pause, this is only a jump. */
+/* Without a planned pause or measured time, this is only a jump. */
 static int take(enum wrapped kind, void *lock, uintptr_t caller)
 {
-    return pause_locks_left != 0 ? count_and_take(kind, lock, caller)
-                                 : POINTER(lock_function, originals[kind])(lock);
+    return pause_locks_left != 0 || locks_are_timed ? count_and_take(kind, lock, caller)
+                                                    : POINTER(lock_function, originals[kind])(lock);
 }
 
 static int lock_mutex(void *lock)
@@ -59,6 +75,7 @@ static int lock_for_writing(void *lock)
 /* Unlocks reveal polling loops. */
 static int unlock(enum wrapped kind, void *lock, uintptr_t caller)
 {
+    pay_before(lock);
     const int error = POINTER(lock_function, originals[kind])(lock);
     if (pause_locks_left != 0) {
         pause_count_lock(caller);
@@ -77,6 +94,39 @@ static int unlock_rwlock(void *lock)
     return unlock(WRAPPED_RWLOCK, lock, CALLER);
 }
 
+/* Samples cannot prove a loop through a wrapper, so failures count like unlocks. */
+static int try_mutex(void *lock)
+{
+    pay_before(lock);
+    const int error = POINTER(lock_function, originals[WRAPPED_TRY_LOCK])(lock);
+    if (error != 0) {
+        scheduler_count_unlock();
+    }
+    return error;
+}
+
+/* A wait releases the mutex. The tail call lets pthread_cancel unwind the stack. */
+static int wait_for(void *condition, void *lock, long third, long fourth, enum wrapped kind)
+{
+    pay_before(lock);
+    return POINTER(wait_function, originals[kind])(condition, lock, third, fourth);
+}
+
+static int wait_forever(void *condition, void *lock)
+{
+    return wait_for(condition, lock, 0, 0, WRAPPED_WAIT);
+}
+
+static int wait_until(void *condition, void *lock, long time)
+{
+    return wait_for(condition, lock, time, 0, WRAPPED_TIMED_WAIT);
+}
+
+static int wait_on_clock(void *condition, void *lock, long clock, long time)
+{
+    return wait_for(condition, lock, clock, time, WRAPPED_CLOCK_WAIT);
+}
+
 /* jemalloc's background thread only returns memory to the system earlier. It stays disabled,
  * because its wakeups would slow the simulation. */
 static int control_jemalloc(const char *name, void *old, size_t *old_size, void *new, size_t size)
@@ -88,11 +138,15 @@ static int control_jemalloc(const char *name, void *old, size_t *old_size, void 
 
 /* ------------------------------------------------------------------------------- symbol tables */
 
+#define VERSION_HIDDEN 0x8000 /* the symbol is not the default version */
+
 struct library {
     uintptr_t base;
     const Elf64_Phdr *segments;
     size_t segment_count;
+    const Elf64_Dyn *dynamic;
     Elf64_Sym *symbols;
+    const Elf64_Half *versions; /* by symbol; may be NULL */
     const char *names;
     const struct {
         uint32_t bucket_count;
@@ -106,11 +160,13 @@ struct library {
 /* Some versions of glibc's dynamic linker have already added the base to the addresses. */
 static void read_dynamic(struct library *library, const Elf64_Dyn *entry)
 {
+    library->dynamic = entry;
     for (; entry->d_tag != DT_NULL; entry++) {
         const uintptr_t value = entry->d_un.d_ptr;
         void *table = POINTER(void, value < library->base ? library->base + value : value);
         library->symbols = entry->d_tag == DT_SYMTAB ? table : library->symbols;
         library->names = entry->d_tag == DT_STRTAB ? table : library->names;
+        library->versions = entry->d_tag == DT_VERSYM ? table : library->versions;
         library->hash = entry->d_tag == DT_GNU_HASH ? table : library->hash;
     }
 }
@@ -157,8 +213,11 @@ static void wrap(const struct library *library, enum wrapped kind, const char *n
 {
     Elf64_Sym *symbol = originals[kind] == 0 ? find_function(library, name, NULL) : NULL;
     const uint64_t value = wrapper - library->base;
-    if (symbol != NULL) {
-        originals[kind] = library->base + symbol->st_value;
+    for (const Elf64_Sym *at = symbol; at != NULL; at = find_function(library, name, at)) {
+        if (at == symbol || (library->versions != NULL &&
+                             (library->versions[at - library->symbols] & VERSION_HIDDEN) == 0)) {
+            originals[kind] = library->base + at->st_value;
+        }
     }
     for (; symbol != NULL; symbol = find_function(library, name, symbol)) {
         if (library->base + symbol->st_value == originals[kind]) {
@@ -166,6 +225,76 @@ static void wrap(const struct library *library, enum wrapped kind, const char *n
                              protection_at(library, symbol));
         }
     }
+}
+
+static bool has_symbols(const struct library *library)
+{
+    return library->hash != NULL && library->hash->bucket_count != 0 && library->symbols != NULL &&
+           library->names != NULL;
+}
+
+static bool defines(const struct library *library, const char *name)
+{
+    return find_function(library, name, NULL) != NULL;
+}
+
+static void find_runtimes(const struct library *library)
+{
+    interpose_found.has_virtual_machine |=
+        defines(library, "JNI_CreateJavaVM") || defines(library, "coreclr_initialize");
+    interpose_found.has_interpreter |=
+        defines(library, "PyEval_SaveThread") || defines(library, "rb_thread_call_without_gvl");
+    interpose_found.is_free_threaded |= defines(library, "_Py_DecRefShared");
+}
+
+/* squall does not see the libraries that musl loads, so their names must suffice. */
+static void find_needed_runtimes(const struct library *library)
+{
+    for (const Elf64_Dyn *entry = library->dynamic; entry->d_tag != DT_NULL; entry++) {
+        const char *name = entry->d_tag == DT_NEEDED ? library->names + entry->d_un.d_val : "";
+        const bool is_python = path_begins(name, "libpython");
+        interpose_found.has_virtual_machine |= path_begins(name, "libjli.");
+        interpose_found.has_interpreter |= is_python || path_begins(name, "libruby");
+        interpose_found.is_free_threaded |=
+            is_python && strchr(name + strlen("libpython"), 't') != NULL;
+    }
+}
+
+void interpose_examine_program(void)
+{
+    const struct elf_image *program = &RESIDENT->program;
+    struct library library = {.base = program->base};
+    const Elf64_Phdr *segments = POINTER(const Elf64_Phdr, program->segments);
+    for (size_t i = 0; segments != NULL && i < program->segment_count; i++) {
+        if (segments[i].p_type == PT_DYNAMIC) {
+            read_dynamic(&library, POINTER(const Elf64_Dyn, library.base + segments[i].p_vaddr));
+        }
+    }
+    if (library.names != NULL) {
+        find_needed_runtimes(&library);
+    }
+    if (has_symbols(&library)) {
+        find_runtimes(&library);
+    }
+}
+
+bool interpose_program_contains(const char *text)
+{
+    const struct elf_image *program = &RESIDENT->program;
+    const Elf64_Phdr *segments = POINTER(const Elf64_Phdr, program->segments);
+    const size_t length = strlen(text);
+    for (size_t i = 0; segments != NULL && i < program->segment_count; i++) {
+        if (segments[i].p_type != PT_LOAD || (segments[i].p_flags & (PF_R | PF_W)) != PF_R) {
+            continue;
+        }
+        const char *data = POINTER(const char, program->base + segments[i].p_vaddr);
+        for (size_t at = 0; at + length <= segments[i].p_filesz; at++) {
+            if (data[at] == text[0] && memcmp(data + at, text, length) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 void interpose_library(uintptr_t base)
@@ -183,8 +312,7 @@ void interpose_library(uintptr_t base)
             read_dynamic(&library, POINTER(const Elf64_Dyn, base + segment->p_vaddr));
         }
     }
-    if (library.hash == NULL || library.hash->bucket_count == 0 || library.symbols == NULL ||
-        library.names == NULL) {
+    if (!has_symbols(&library)) {
         return;
     }
     wrap(&library, WRAPPED_MUTEX, "pthread_mutex_unlock", (uintptr_t)unlock_mutex);
@@ -193,11 +321,17 @@ void interpose_library(uintptr_t base)
     wrap(&library, WRAPPED_READ_LOCK, "pthread_rwlock_rdlock", (uintptr_t)lock_for_reading);
     wrap(&library, WRAPPED_WRITE_LOCK, "pthread_rwlock_wrlock", (uintptr_t)lock_for_writing);
     wrap(&library, WRAPPED_MALLCTL, "mallctl", (uintptr_t)control_jemalloc);
-    interpose_found.has_sanitizer |=
-        find_function(&library, "__sanitizer_set_report_path", NULL) != NULL;
-    interpose_found.has_leak_checker |=
-        find_function(&library, "__lsan_do_leak_check", NULL) != NULL;
-    if (find_function(&library, "__errno_location", NULL) != NULL) { /* libc is never unloaded */
+    if (shm->recording.is_on && shm->files.cpus > 1) {
+        wrap(&library, WRAPPED_TRY_LOCK, "pthread_mutex_trylock", (uintptr_t)try_mutex);
+        wrap(&library, WRAPPED_WAIT, "pthread_cond_wait", (uintptr_t)wait_forever);
+        wrap(&library, WRAPPED_TIMED_WAIT, "pthread_cond_timedwait", (uintptr_t)wait_until);
+        wrap(&library, WRAPPED_CLOCK_WAIT, "pthread_cond_clockwait", (uintptr_t)wait_on_clock);
+    }
+    find_runtimes(&library);
+    interpose_found.has_lock_functions = originals[WRAPPED_MUTEX] != 0;
+    interpose_found.has_sanitizer |= defines(&library, "__sanitizer_set_report_path");
+    interpose_found.has_leak_checker |= defines(&library, "__lsan_do_leak_check");
+    if (defines(&library, "__errno_location")) { /* libc is never unloaded */
         arch_patch_add_object(base, library.segments, library.segment_count);
     }
 }

@@ -183,10 +183,18 @@ void entropy_replace(const long *arg);
 void entropy_report(long descriptor);
 /* Call it for each library before it is relocated. It faults if the library is damaged. */
 void interpose_library(uintptr_t base);
+/* Adds the executable to interpose_found. It faults if the executable is damaged. */
+void interpose_examine_program(void);
+/* Searches the constants of the executable, which may lack symbols. */
+bool interpose_program_contains(const char *text);
 /* What those libraries contain. */
 extern struct interpose_found {
     bool has_sanitizer;
     bool has_leak_checker;
+    bool has_lock_functions;  /* of libc, which are now wrapped */
+    bool has_virtual_machine; /* the JVM or .NET */
+    bool has_interpreter;     /* CPython or Ruby's MRI */
+    bool is_free_threaded;    /* a build of CPython without the global lock */
 } interpose_found;
 /* True while glibc's dynamic linker has made all system calls of the program. These calls depend on
  * the installed libraries, so they are not counted or traced. */

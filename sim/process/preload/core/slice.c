@@ -187,3 +187,13 @@ void slice_pay(void)
     compute_spend((int64_t)quanta * CPU_QUANTUM_NS);
     shm->call = call; /* other threads may have run */
 }
+
+void slice_split(void)
+{
+    const int64_t clock_ns = meter_clock();
+    if (resumed_ns != 0) {
+        suspend_at(clock_ns);
+    }
+    lap = (struct lap){clock_ns, shm->now_ns, shm->calls - 1};
+    slice_pay();
+}

@@ -17,6 +17,8 @@ void slice_suspend(bool has_trapped);
 /* After slice_suspend: waits until the simulated CPU has done the slice's work. Every run of a seed
  * must call it at the same points. */
 void slice_pay(void);
+/* Suspends and pays between two system calls. The same rule applies. */
+void slice_split(void);
 
 /* A sample has found the running thread at this instruction. */
 void slice_on_sample(uint64_t instruction);

@@ -5,6 +5,7 @@
  * that has the turn, also when a signal kills it. */
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/locks.h"
 #include "sim/process/preload/core/pause.h"
 #include "sim/process/preload/core/stores.h"
 
@@ -233,9 +234,9 @@ static long create(const struct clone_args *request)
     if (!is_thread) {
         start_process(&shm->process[index], request);
         shm->thread[slot].owed_ns = shm->compute.cost_ns[COST_PROCESS];
-    }
-    if (!is_thread) {
         report_send((struct shm_report){REPORT_FORK, (uint32_t)self, 0});
+    } else {
+        locks_on_thread();
     }
     const int64_t before_ns = meter_clock();
     if (!is_thread) { /* the time of a fork grows with the memory of the process */

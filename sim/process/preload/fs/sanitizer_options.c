@@ -25,33 +25,13 @@ static const struct {
 
 static bool is_redirected;
 
-/* Searches the constants of the executable, which may lack symbols. */
-static bool program_contains(const char *text)
-{
-    const struct elf_image *program = &RESIDENT->program;
-    const Elf64_Phdr *segments = POINTER(const Elf64_Phdr, program->segments);
-    const size_t length = strlen(text);
-    for (size_t i = 0; segments != NULL && i < program->segment_count; i++) {
-        if (segments[i].p_type != PT_LOAD || (segments[i].p_flags & (PF_R | PF_W)) != PF_R) {
-            continue;
-        }
-        const char *data = POINTER(const char, program->base + segments[i].p_vaddr);
-        for (size_t at = 0; at + length <= segments[i].p_filesz; at++) {
-            if (data[at] == text[0] && memcmp(data + at, text, length) == 0) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
 /* The texts are from the descriptions of the options. */
 static bool has_runtime(void)
 {
     static bool is_searched;
     static bool is_linked;
     if (!is_searched) {
-        is_linked = program_contains("Write logs to \"log_path.pid\"");
+        is_linked = interpose_program_contains("Write logs to \"log_path.pid\"");
         is_searched = true;
     }
     return is_linked || interpose_found.has_sanitizer;
@@ -59,7 +39,8 @@ static bool has_runtime(void)
 
 static bool has_leak_checker(void)
 {
-    return interpose_found.has_leak_checker || program_contains("Root set: include thread stacks");
+    return interpose_found.has_leak_checker ||
+           interpose_program_contains("Root set: include thread stacks");
 }
 
 /* The value of the variable with which the program has started, or "". */

@@ -8,6 +8,8 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <linux/magic.h>
+#include <sys/statfs.h>
 #include <unistd.h>
 
 #define NAME_SIZE      MOUNT_NAME_SIZE /* a longer path is no system file */
@@ -54,10 +56,14 @@ static bool is_read_only(const struct entry *entry)
            (path_begins(path, "/proc/sys/") || path_begins(path, "/sys/"));
 }
 
-/* Only a node with an image has /sys/class. */
+/* Only a node with an image has /sys/class, and only one with a CPU quota has a control group. */
 static bool is_hidden(uint16_t row)
 {
-    return !shm->has_image && path_begins(system_rows[row].path, "/sys/class/");
+    const char *path = system_rows[row].path;
+    if (path_begins(path, SYSTEM_CGROUP) || strcmp(path, "/proc/cgroups") == 0) {
+        return shm->compute.quota.ns == 0 && system_rows[row].type != SYSTEM_ABSENT;
+    }
+    return !shm->has_image && path_begins(path, "/sys/class/");
 }
 
 static bool is_wildcard(char character)
@@ -571,10 +577,22 @@ static long enter_system(struct path *path, const struct fs_call *call)
     return result;
 }
 
+/* Recent JVMs recognize cgroup v2 by the type of its file system. */
+static long statfs_system(struct path *path, const struct fs_call *call)
+{
+    struct entry entry;
+    const long error = file_statfs_fixed(path, call);
+    if (error == 0 && look_up(path, &entry) == 0 && entry.length >= strlen(SYSTEM_CGROUP) &&
+        path_begins(system_rows[entry.row].path, SYSTEM_CGROUP)) {
+        ((struct statfs *)call->data)->f_type = CGROUP2_SUPER_MAGIC;
+    }
+    return error;
+}
+
 const struct mount_ops system_mount_ops = {.handler = {[MOUNT_ENTER] = enter_system,
                                                        [MOUNT_OPEN] = open_system,
                                                        [MOUNT_STAT] = stat_path,
-                                                       [MOUNT_STATFS] = file_statfs_fixed,
+                                                       [MOUNT_STATFS] = statfs_system,
                                                        [MOUNT_ACCESS] = access_system,
                                                        [MOUNT_READLINK] = readlink_system,
                                                        [MOUNT_CHANGE] = host_refuse_change}};

@@ -9,6 +9,7 @@
 #include "sim/process/preload/fs/file.h"
 
 #define SYSTEM_DEVICE 0x16
+#define SYSTEM_CGROUP "/sys/fs/cgroup"
 
 /* The content of a file while it is generated. */
 struct system_text {
@@ -40,7 +41,7 @@ struct system_row {
     void (*write)(struct system_text *text);
 };
 
-/* Sorted, so that the rows of a directory are adjacent. A row without a path ends it. */
+/* The rows of each subdirectory of /proc and /sys are adjacent. A row without a path ends it. */
 extern const struct system_row system_rows[];
 
 void system_append(struct system_text *text, const char *data, size_t size);

@@ -70,12 +70,19 @@ static void put_all(struct listing *listing)
 {
     if (shm->has_image) {
         put_container(listing);
-        return;
     }
-    for (const struct mount *mount = mounts; mount < mounts + MOUNTS; mount++) {
+    for (const struct mount *mount = mounts; !shm->has_image && mount < mounts + MOUNTS; mount++) {
         if (mount->type != NULL) {
             put_mount(listing, mount, false);
         }
+    }
+    if (shm->compute.quota.ns > 0) {
+        put_mount(listing,
+                  &(struct mount){.point = SYSTEM_CGROUP,
+                                  .type = "cgroup2",
+                                  .source = "cgroup",
+                                  .device = mounts[MOUNT_SYS].device},
+                  true);
     }
 }
 

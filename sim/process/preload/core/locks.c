@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Measured time is paid before a lock is taken and before it is released. The work of a critical
+ * section, and no other, thus keeps the lock. Flat costs have no place in the code, so only an
+ * interpreter's global lock is known to cover them. */
+#include "sim/process/preload/core/locks.h"
+
+#include "sim/process/preload/core/kernel.h"
+
+#define TRACKED_LOCKS 1021
+#define SHARED_CALLS  64 /* by one thread in a row, after which a lock counts as its own */
+
+bool locks_are_timed;
+
+/* A reading of the CPU clock costs as much as 20 calls of a lock function, and most locks are never
+ * contended. Locks that collide in this table are only timed more often. */
+static struct tracked_lock {
+    uintptr_t address;
+    uint32_t slot; /* of the latest caller */
+    uint32_t calls;
+} tracked[TRACKED_LOCKS];
+
+/* Rust, Go and static programs take locks without libc's shared library. */
+static bool has_own_locks(void)
+{
+    return !interpose_found.has_lock_functions || interpose_found.has_virtual_machine ||
+           interpose_program_contains("RUST_BACKTRACE") || interpose_program_contains("GOMAXPROCS");
+}
+
+void locks_on_thread(void)
+{
+    static bool is_examined;
+    static bool uses_libc;
+    if (shm->files.cpus == 1) {
+        return;
+    }
+    if (!is_examined) {
+        is_examined = true;
+        interpose_examine_program();
+        uses_libc = shm->recording.is_on && !has_own_locks();
+    }
+    const bool is_global = interpose_found.has_interpreter && !interpose_found.is_free_threaded;
+    const bool is_all_measured = shm->recording.is_on && shm->compute.cost_ns[COST_REQUEST] == 0;
+    locks_are_timed =
+        shm->recording.is_on && (uses_libc || is_global) && interpose_found.has_lock_functions;
+    shm->compute.process[process_self()].locks = locks_are_timed && is_all_measured ? LOCKS_TIMED
+                                                 : is_global                        ? LOCKS_GLOBAL
+                                                                                    : LOCKS_UNKNOWN;
+}
+
+/* ------------------------------------------------------------------------------- measured time */
+
+static long pay(long number, const struct syscall_args *args)
+{
+    (void)number;
+    (void)args;
+    shm->running = 0;
+    thread_self()->entry = (struct shm_entry){ENTRY_CALLED, ENTRY_NO_CALL, arch_call_stack};
+    private_self()->context = NULL; /* this call has overwritten it */
+    slice_split();
+    thread_self()->rested_ns = thread_self()->cpu_ns; /* no debt may pass this point */
+    compute_pay();
+    thread_enter_program();
+    return 0;
+}
+
+void locks_on_call(const void *lock)
+{
+    struct tracked_lock *entry = &tracked[(uintptr_t)lock % TRACKED_LOCKS];
+    if (shm->running == 0) {
+        return;
+    }
+    if (entry->address != (uintptr_t)lock || entry->slot != (uint32_t)self) {
+        *entry = (struct tracked_lock){(uintptr_t)lock, (uint32_t)self, 0};
+    }
+    if (entry->calls < SHARED_CALLS) {
+        entry->calls++;
+        arch_call_on_stack(0, NULL, pay);
+    }
+}
+
+/* ---------------------------------------------------------------------------------- flat costs */
+
+/* The thread of this process with the lowest ticket, or NULL. */
+static struct shm_thread *first_in_line(void)
+{
+    struct shm_thread *first = NULL;
+    for (uint32_t i = 0; i < shm->threads; i++) {
+        struct shm_thread *thread = &shm->thread[i];
+        if (thread->state != THREAD_FREE && thread->ticket != 0 &&
+            thread->process == process_self() &&
+            (first == NULL || thread->ticket < first->ticket)) {
+            first = thread;
+        }
+    }
+    return first;
+}
+
+/* A waiting thread leaves its CPU to other processes. */
+void locks_begin_payment(void)
+{
+    struct shm_thread *thread = thread_self();
+    SHM_ASSERT(thread->ticket == 0);
+    if (shm->compute.process[process_self()].locks == LOCKS_GLOBAL) {
+        thread->ticket = ++shm->queued;
+        while (first_in_line() != thread) {
+            scheduler_delay(SHM_NEVER - shm->now_ns);
+        }
+    }
+}
+
+void locks_end_payment(void)
+{
+    if (thread_self()->ticket == 0) {
+        return;
+    }
+    thread_self()->ticket = 0;
+    struct shm_thread *next = first_in_line();
+    if (next != NULL) {
+        SHM_ASSERT(next->state == THREAD_DELAYED && !next->is_computing);
+        next->until_ns = shm->now_ns;
+    }
+}
