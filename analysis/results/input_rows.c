@@ -97,8 +97,8 @@ bool input_rows_test(struct results *results, int64_t run_id, const struct input
     return is_fine;
 }
 
-/* Deletes the runs that `runs` selects, and what only they needed. */
-static bool drop_runs(struct results *results, int64_t cell_id, const char *runs, struct err *err)
+bool input_rows_drop_runs(struct results *results, int64_t cell_id, const char *runs,
+                          struct err *err)
 {
     static const char *const sums[] = {"check_count", "probe", "call_count"};
     struct text sql;
@@ -141,7 +141,7 @@ bool input_rows_drop(struct results *results, int64_t cell_id, const struct inpu
                     cell_id, text_of(&testing.stale), needs_inputs);
         text_printf(&counting, "SELECT count(*) FROM (%s)", text_of(&runs));
         is_fine = is_fine && store_integer(results, text_of(&counting), &count, err) &&
-                  (count == 0 || drop_runs(results, cell_id, text_of(&runs), err));
+                  (count == 0 || input_rows_drop_runs(results, cell_id, text_of(&runs), err));
     }
     *dropped = (uint64_t)count;
     text_release(&counting);
@@ -225,7 +225,7 @@ bool input_rows_merge(struct results *results, uint64_t *of_other_cpus, struct e
         (void)snprintf(sql, sizeof(sql),
                        "SELECT here FROM temp.conflict WHERE NOT is_older AND cell_id=%" PRId64,
                        cell_id);
-        is_fine = drop_runs(results, cell_id, sql, err);
+        is_fine = input_rows_drop_runs(results, cell_id, sql, err);
     }
     return is_fine &&
            store_execute(results, "INSERT OR IGNORE INTO main.input SELECT * FROM other.input",

@@ -23,6 +23,9 @@ bool input_rows_add(struct results *results, int64_t run_id, const struct run_re
 /* Has an input of the run changed? */
 bool input_rows_test(struct results *results, int64_t run_id, const struct input_test *test,
                      bool *has_changed, struct err *err);
+/* Deletes the runs of a cell that the query `runs` selects, and what only they needed. */
+bool input_rows_drop_runs(struct results *results, int64_t cell_id, const char *runs,
+                          struct err *err);
 /* Deletes the runs of a cell that have a changed input. With `needs_inputs`, it also deletes runs
  * whose worker died before it could report them. */
 bool input_rows_drop(struct results *results, int64_t cell_id, const struct input_test *test,

@@ -199,7 +199,9 @@ static bool find_cells(struct campaign *campaign, struct err *err)
     bool is_fine = true;
     for (uint32_t i = 0; i < campaign->plan->cell_count && is_fine; i++) {
         is_fine = results_find_cell(campaign->results, &campaign->identities[i],
-                                    &campaign->found[i], err);
+                                    &campaign->found[i], err) &&
+                  recordings_drop_other_samples(campaign->results, &campaign->plan->cells[i],
+                                                campaign->found[i].cell_id, err);
     }
     return is_fine;
 }

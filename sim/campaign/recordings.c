@@ -4,12 +4,14 @@
  * place of the project. A recording in version control thus applies in every checkout. */
 #include "sim/campaign/recordings.h"
 
+#include "analysis/results/input_rows.h"
 #include "analysis/results/software_rows.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/host_view.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/outfile.h"
 #include "sim/campaign/identity.h"
+#include "sim/spec/program.h"
 #include "sim/worker/software/cpu_file.h"
 #include "sim/worker/software/inputs.h"
 #include "sim/worker/software/programs.h"
@@ -76,7 +78,8 @@ static const char *directory_of(const struct run_spec *spec, char directory[PATH
 void recordings_pack(const struct run_spec *spec, const struct run_result *result, struct vec *kept)
 {
     char directory[PATH_MAX];
-    const struct cpu_origin origin = {identity_scenario(spec), hash_programs(spec), result->seed};
+    const struct cpu_origin origin = {identity_scenario(spec), hash_programs(spec), result->seed,
+                                      result->digest};
     cpu_file_pack(&origin, directory_of(spec, directory), result, file_hashes(), kept);
 }
 
@@ -175,5 +178,58 @@ bool recordings_find_own(const struct cell *cell, uint64_t seed, struct vec *rec
                           recordings_unpack(cell, seed, &kept, text_of(&path), recording, err));
     vec_release(&kept);
     text_release(&path);
+    return is_fine;
+}
+
+struct samples {
+    const struct cell *cell;
+    struct text others; /* ",ID" for each run */
+};
+
+/* run_id, seed, digest. An unusable file is reported when its seed runs again. */
+static bool take_sample(void *context, const struct results_row *row)
+{
+    struct samples *samples = context;
+    const struct cell *cell = samples->cell;
+    const uint64_t seed = strtoull(row->values[1].text, NULL, 16);
+    struct cpu_file file;
+    struct text path;
+    struct vec kept;
+    cpu_file_init(&file);
+    text_init(&path);
+    vec_init(&kept, 1, UINT32_MAX);
+    recordings_add_path(&path, host_view_name(cell->spec.file), cell->label, seed);
+    if (access(text_of(&path), F_OK) == 0 &&
+        (!recordings_read(text_of(&path), &kept, NULL) || !cpu_file_unpack(&file, &kept, NULL) ||
+         (file.origin.digest != strtoull(row->values[2].text, NULL, 16) &&
+          find_change(&file, &cell->spec, seed, &path) == NULL))) {
+        text_printf(&samples->others, ",%" PRId64, row->values[0].integer);
+    }
+    vec_release(&kept);
+    text_release(&path);
+    cpu_file_release(&file);
+    return true;
+}
+
+bool recordings_drop_other_samples(struct results *results, const struct cell *cell,
+                                   int64_t cell_id, struct err *err)
+{
+    static const char sql[] =
+        "SELECT run_id, seed, trace_hash FROM run WHERE cell_id=CAST(?1 AS INTEGER)";
+    struct samples samples = {.cell = cell};
+    struct text runs;
+    if (cell_id == 0 || !spec_measures_cpu(&cell->spec)) {
+        return true;
+    }
+    text_init(&samples.others);
+    text_init(&runs);
+    bool is_fine = results_query_id(results, sql, cell_id, take_sample, &samples, err);
+    if (is_fine && samples.others.length > 0) {
+        text_printf(&runs, "SELECT run_id FROM main.run WHERE run_id IN (%s)",
+                    text_of(&samples.others) + 1);
+        is_fine = input_rows_drop_runs(results, cell_id, text_of(&runs), err);
+    }
+    text_release(&runs);
+    text_release(&samples.others);
     return is_fine;
 }

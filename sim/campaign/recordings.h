@@ -5,6 +5,7 @@
 #ifndef SQUALL_CAMPAIGN_RECORDINGS_H
 #define SQUALL_CAMPAIGN_RECORDINGS_H
 
+#include "analysis/results/results.h"
 #include "analysis/run/result.h"
 #include "sim/base/text.h"
 #include "sim/input/plan.h"
@@ -27,5 +28,9 @@ void recordings_set_bundled(uint64_t seed, const void *bytes, size_t size);
  * file beside it. Without one, `recording` is empty. */
 bool recordings_find_own(const struct cell *cell, uint64_t seed, struct vec *recording,
                          struct err *err);
+/* Deletes each stored run of a cell that is another sample than the file beside the scenario. It
+ * would otherwise be reused in place of a saved failure. */
+bool recordings_drop_other_samples(struct results *results, const struct cell *cell,
+                                   int64_t cell_id, struct err *err);
 
 #endif

@@ -111,13 +111,12 @@ static bool find(struct search *search)
 static void warn_of_missing(const struct search *search)
 {
     const char *cause =
-        search->stored.run_id == 0
-            ? "no results have this run. To replay a stored run, name its results with --out"
+        search->stored.run_id == 0 ? "squall found no stored run with this seed and these settings"
         : search->stored.hex[0] == '\0' ? "its worker has crashed or hung, and lost the recording"
                                         : "the results do not contain it";
     diagnostics_warn(MISTAKE_MISSING_RECORDING,
-                     "seed 0x%" PRIx64 " is measured anew and differs from earlier runs. It has no "
-                     "recording of CPU time, because %s",
+                     "seed 0x%" PRIx64 " has no recording of CPU time, because %s. It is measured "
+                     "anew, so it differs from earlier runs",
                      search->run->seed, cause);
 }
 

@@ -561,8 +561,10 @@ static void add_counts(struct text *out, const struct shrink_found *found)
 static void keep_recording(const struct shrink *shrink, const struct yaml_node *tree,
                            const char *file, struct shrink_found *found)
 {
-    const struct run_result result = {
-        .seed = shrink->run.seed, .recording = shrink->run.recording, .inputs = shrink->run.inputs};
+    const struct run_result result = {.seed = shrink->run.seed,
+                                      .digest = shrink->run.digest,
+                                      .recording = shrink->run.recording,
+                                      .inputs = shrink->run.inputs};
     struct trials_plan opened;
     if (result.recording.count > 0 && trials_open(file, tree, &opened, NULL)) {
         recordings_pack(&opened.plan.cells[0].spec, &result, &found->recording);

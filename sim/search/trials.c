@@ -155,6 +155,7 @@ static void on_delivery(void *context, const struct delivery *delivery)
     batch->is_found = true;
     run->tree = batch->origins[delivery->order.cell];
     run->seed = delivery->order.seed;
+    run->digest = result->digest;
     run->node_count = spec->node_count;
     run->limit_ns = spec->limit_ns;
     run->operations = operations;

@@ -19,6 +19,7 @@ struct cpu_origin {
     uint64_t scenario;
     uint64_t programs;
     uint64_t seed;
+    uint64_t digest; /* of the measured run */
 };
 
 struct cpu_file {
