@@ -383,9 +383,8 @@ static bool add_recording(struct campaign *campaign, const struct run_spec *spec
     struct vec kept;
     vec_init(&kept, 1, UINT32_MAX);
     recordings_pack(spec, result, &kept);
-    const bool is_added =
-        recording_rows_add(campaign->results, results_run_id(campaign->results, cell_id, result->seed),
-                           &kept, campaign->err);
+    const int64_t run_id = results_run_id(campaign->results, cell_id, result->seed);
+    const bool is_added = recording_rows_add(campaign->results, run_id, &kept, campaign->err);
     vec_release(&kept);
     return is_added;
 }

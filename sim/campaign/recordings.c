@@ -4,6 +4,7 @@
  * place of the project. A recording in version control thus applies in every checkout. */
 #include "sim/campaign/recordings.h"
 
+#include "analysis/outcome/asked.h"
 #include "analysis/results/input_rows.h"
 #include "analysis/results/software_rows.h"
 #include "sim/base/diagnostics.h"
@@ -28,6 +29,11 @@ static struct {
     const void *bytes;
     size_t size;
 } bundled;
+
+bool recordings_are_needed(const struct run_spec *spec)
+{
+    return spec_measures_cpu(spec) && !asked_is_estimate(spec);
+}
 
 /* Each large program is read only once in a process. */
 static struct map *file_hashes(void)
@@ -114,7 +120,7 @@ bool recordings_unpack(const struct cell *cell, uint64_t seed, const struct vec 
     if (change != NULL) {
         diagnostics_warn(MISTAKE_OUTDATED_RECORDING,
                          "the recording in '%s' does not apply, because %s. The CPU time of seed "
-                         "0x%" PRIx64 " is measured anew",
+                         "0x%" PRIx64 " is measured again",
                          name, change, seed);
     } else if (is_whole) {
         vec_append_all(recording, file.recording.items, file.recording.count);
@@ -218,7 +224,7 @@ bool recordings_drop_other_samples(struct results *results, const struct cell *c
         "SELECT run_id, seed, trace_hash FROM run WHERE cell_id=CAST(?1 AS INTEGER)";
     struct samples samples = {.cell = cell};
     struct text runs;
-    if (cell_id == 0 || !spec_measures_cpu(&cell->spec)) {
+    if (cell_id == 0 || !recordings_are_needed(&cell->spec)) {
         return true;
     }
     text_init(&samples.others);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Keeps recordings of CPU time for a scenario, and decides whether a kept one still applies. They
- * are kept in results, or in a file beside the scenario. */
+ * are kept in results, or in a file next to the scenario. */
 #ifndef SQUALL_CAMPAIGN_RECORDINGS_H
 #define SQUALL_CAMPAIGN_RECORDINGS_H
 
@@ -10,7 +10,10 @@
 #include "sim/base/text.h"
 #include "sim/input/plan.h"
 
-/* Replaces `kept` with the kept form of result->recording, which must not be empty. */
+/* True if the runs of this spec start programs with measured CPU time. */
+bool recordings_are_needed(const struct run_spec *spec);
+
+/* Replaces `kept` with the kept form of result->recording. */
 void recordings_pack(const struct run_spec *spec, const struct run_result *result,
                      struct vec *kept);
 /* Replaces `recording` with the bytes for cpu_recording_load. If `kept` is outdated, it warns and
@@ -18,17 +21,17 @@ void recordings_pack(const struct run_spec *spec, const struct run_result *resul
 bool recordings_unpack(const struct cell *cell, uint64_t seed, const struct vec *kept,
                        const char *name, struct vec *recording, struct err *err);
 
-/* Appends the path of the file for this run beside `scenario`. `label` is that of the cell. */
+/* Appends the path of the file for this run next to `scenario`. `label` is that of the cell. */
 void recordings_add_path(struct text *path, const char *scenario, const char *label, uint64_t seed);
 /* Replaces `kept` with the contents of a file. */
 bool recordings_read(const char *path, struct vec *kept, struct err *err);
 /* Names the recording of a bundle's run. The bytes are verified, and outlive the process. */
 void recordings_set_bundled(uint64_t seed, const void *bytes, size_t size);
 /* As recordings_unpack for the recording that comes with the scenario: that of its bundle, or the
- * file beside it. Without one, `recording` is empty. */
+ * file next to it. Without one, `recording` is empty. */
 bool recordings_find_own(const struct cell *cell, uint64_t seed, struct vec *recording,
                          struct err *err);
-/* Deletes each stored run of a cell that is another sample than the file beside the scenario. It
+/* Deletes each stored run of a cell that is another sample than the file next to the scenario. It
  * would otherwise be reused in place of a saved failure. */
 bool recordings_drop_other_samples(struct results *results, const struct cell *cell,
                                    int64_t cell_id, struct err *err);

@@ -360,7 +360,7 @@ static int open_file(const struct findings *findings, struct opened *opened)
     return status;
 }
 
-/* Writes the recording of a finding beside the scenario, if it still applies. */
+/* Writes the recording of a finding next to the scenario, if it still applies. */
 static bool save_recording(const struct plan *plan, const struct corpus_seed *seed,
                            const struct vec *kept, const char *source, struct err *err)
 {
@@ -373,7 +373,7 @@ static bool save_recording(const struct plan *plan, const struct corpus_seed *se
     }
     if (kept->count == 0) {
         diagnostics_warn(MISTAKE_MISSING_RECORDING,
-                         "seed 0x%llx has no recording of CPU time, so each run measures it anew",
+                         "seed 0x%llx has no recording of CPU time, so each run measures it again",
                          (unsigned long long)seed->seed);
         return true;
     }

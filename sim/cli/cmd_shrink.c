@@ -96,7 +96,7 @@ static int write_recording(const struct arguments *arguments, const struct shrin
     if (file == NULL || stat(file, &status) != 0 || text_glob("/dev/std*", file) ||
         !S_ISREG(status.st_mode) || found->recording.count == 0) {
         diagnostics_warn(MISTAKE_MISSING_RECORDING,
-                         "this scenario will measure its CPU time anew, and may not fail. To keep "
+                         "this scenario will measure its CPU time again, and may not fail. To keep "
                          "its recording, write it to a file with -o");
         return EXIT_HELD;
     }
@@ -105,7 +105,7 @@ static int write_recording(const struct arguments *arguments, const struct shrin
     const bool is_written = outfile_write(text_of(&path), OUTFILE_EDIT, found->recording.items,
                                           found->recording.count, &err);
     if (is_written && !arguments->is_quiet) {
-        (void)fprintf(stderr, "Wrote %s. Keep this recording beside the scenario.\n",
+        (void)fprintf(stderr, "Wrote %s. Keep this recording next to the scenario.\n",
                       text_of(&path));
     }
     text_release(&path);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A file beside the scenario belongs to a saved failure, so it comes before the results. It comes
+ * A file next to the scenario belongs to a saved failure, so it comes before the results. It comes
  * after them if the user has named the results or one of their digests. */
 #include "sim/cli/given_recording.h"
 
@@ -10,7 +10,6 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/host_view.h"
 #include "sim/campaign/recordings.h"
-#include "sim/spec/program.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -116,7 +115,7 @@ static void warn_of_missing(const struct search *search)
                                         : "the results do not contain it";
     diagnostics_warn(MISTAKE_MISSING_RECORDING,
                      "seed 0x%" PRIx64 " has no recording of CPU time, because %s. It is measured "
-                     "anew, so it differs from earlier runs",
+                     "again, so it differs from earlier runs",
                      search->run->seed, cause);
 }
 
@@ -127,7 +126,7 @@ int given_recording_load(const struct plan *plan, const struct stored_question *
     cpu_recording_truncate(0);
     is_loaded = false;
     run_id = 0;
-    if (!spec_measures_cpu(&run->cell->spec)) {
+    if (!recordings_are_needed(&run->cell->spec)) {
         if (named_file != NULL) {
             diagnostics_warn(MISTAKE_NO_EFFECT,
                              "--cpu-recording has no effect without `system.cpuTime: measured`");

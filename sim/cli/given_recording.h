@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Gives a command that reruns a seed the recording of its CPU time: from a named file, a bundle,
- * results, or the file beside the scenario. */
+ * results, or the file next to the scenario. */
 #ifndef SQUALL_CLI_GIVEN_RECORDING_H
 #define SQUALL_CLI_GIVEN_RECORDING_H
 

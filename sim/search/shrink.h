@@ -42,7 +42,7 @@ struct shrink_found {
     uint64_t runs;
     bool is_whole; /* false: it was interrupted, or out of runs or time */
     struct text scenario;
-    struct vec recording; /* with measured CPU time: the file that the scenario needs beside it */
+    struct vec recording; /* with measured CPU time: the file that the scenario needs next to it */
 };
 
 /* The run follows this process's recording of CPU time, which is then lost.

@@ -43,8 +43,8 @@ exact()
 {
     expect_replay "$1" '.cpu_recording == "followed"' .identical -- replay "${@:2}"
 }
-# anew STATUS ID ARGUMENT...: the replay measures anew and warns of that.
-anew()
+# measures STATUS ID ARGUMENT...: the replay measures anew and warns of that.
+measures()
 {
     expect "$1" "@$2" -- replay "${@:3}" --format "json=$json"
     json "$json" '.cpu_recording == "missing"' '.nondeterministic == false'
@@ -78,15 +78,15 @@ else
 fi
 
 # The controls: without the recording, the run is another one. With it, another digest is nondeterminism.
-anew 4 missing-recording web.yaml --seed 1 --out elsewhere --expect-hash "$one"
-anew 0 missing-recording web.yaml --seed 3
+measures 4 missing-recording web.yaml --seed 1 --out elsewhere --expect-hash "$one"
+measures 0 missing-recording web.yaml --seed 3
 cp -r out/web lost
 sqlite3 lost/results.sqlite 'DELETE FROM run_recording'
-anew 0 missing-recording lost --seed 1
+measures 0 missing-recording lost --seed 1
 json "$json" '.identical == false'
 cp -r lost crashed
 sqlite3 crashed/results.sqlite "UPDATE run SET verdict='error', reason='crash:SIGSEGV'"
-anew 0 missing-recording crashed --seed 1
+measures 0 missing-recording crashed --seed 1
 cp -r out/web forged
 sqlite3 forged/results.sqlite "UPDATE run SET trace_hash='0123456789abcdef'"
 expect_replay 4 .nondeterministic -- replay forged --seed 1
@@ -101,15 +101,15 @@ expect 0 @changed-build -- "$work/squall" run web.yaml --allow-processes --jobs 
 
 # Results of earlier releases lack the table.
 sqlite3 lost/results.sqlite 'DROP TABLE run_recording'
-anew 0 missing-recording lost --seed 1
+measures 0 missing-recording lost --seed 1
 expect 0 -- run web.yaml --seeds 1..3 --out lost
 exact 0 lost --seed 3
 
 # ---------------------------------------------------------------------------------------------- files
 exact 0 web.yaml --seed 1 --save-cpu-recording one.cpu
 exact 0 web.yaml --seed 1 --out elsewhere --cpu-recording one.cpu --expect-hash "$one"
-anew 0 outdated-recording web.yaml --seed 2 --cpu-recording one.cpu
-anew 0 outdated-recording web.yaml --seed 1 --cpu-recording one.cpu --set system.options.environment.MODE=fast
+measures 0 outdated-recording web.yaml --seed 2 --cpu-recording one.cpu
+measures 0 outdated-recording web.yaml --seed 1 --cpu-recording one.cpu --set system.options.environment.MODE=fast
 expect 2 @conflicting-options -- replay web.yaml --seed 1 --save-cpu-recording part.cpu --until 1ms
 expect 2 @unsupported-scenario -- squall replay ../tiny.yaml --save-cpu-recording none.cpu
 expect 2 @unreadable-file -- replay web.yaml --seed 1 --cpu-recording absent.cpu
@@ -206,11 +206,11 @@ cd "$work/checkout" || exit 2
 expect 1 '!@missing-recording' -- replay slow.yaml --seed 1 --format "json=$json"
 json "$json" '.cpu_recording != "missing"'
 cp ../project/light heavy
-anew 0 outdated-recording slow.yaml --seed 1
+measures 0 outdated-recording slow.yaml --seed 1
 
 cd ../project || exit 2
 cp fixed server
-anew 0 outdated-recording out/slow --seed 2
+measures 0 outdated-recording out/slow --seed 2
 expect 0 @outdated-recording -- run slow.yaml
 expect 0 -- squall corpus prune --passing --allow-processes
 holds 'the recording goes with its seed' [ ! -e slow.yaml.0x1.cpu ]

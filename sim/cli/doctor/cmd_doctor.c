@@ -11,6 +11,7 @@
 #include "sim/base/directory.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
+#include "sim/campaign/recordings.h"
 #include "sim/cli/doctor/doctor_host.h"
 #include "sim/cli/doctor/doctor_workers.h"
 #include "sim/cli/failure.h"
@@ -18,7 +19,6 @@
 #include "sim/debug/recording.h"
 #include "sim/debug/trace_text.h"
 #include "sim/spec/computation.h"
-#include "sim/spec/program.h"
 #include "sim/worker/cpu_reference.h"
 
 #include <argp.h>
@@ -553,7 +553,7 @@ int cmd_doctor(int argc, char **argv)
     snprintf(directory, sizeof(directory), "%.4000s/variant",
              realpath(folder, absolute) != NULL ? absolute : folder);
     arguments.host.directory = directory;
-    if (spec_measures_cpu(&opened.plan.cells[0].spec)) {
+    if (recordings_are_needed(&opened.plan.cells[0].spec)) {
         arguments.recording = arena_printf(&opened.plan.arena, "%s.cpu", directory);
     }
     uint32_t not_varied = 0;

@@ -6,7 +6,6 @@
 #include "sim/base/outfile.h"
 #include "sim/campaign/recordings.h"
 #include "sim/cli/given_recording.h"
-#include "sim/spec/program.h"
 #include "sim/worker/arms.h"
 #include "sim/worker/software/inputs.h"
 
@@ -34,7 +33,7 @@ int replay_recording_load(struct replay_arguments *arguments, const struct plan 
     char episode[EPISODE_LABEL_SIZE];
     struct err err = {0};
     struct stored_question run = replay_stored_question(arguments, plan, episode);
-    const bool is_measured = spec_measures_cpu(&run.cell->spec);
+    const bool is_measured = recordings_are_needed(&run.cell->spec);
     run.digest = arguments->expected;
     const int status = given_recording_load(plan, &run, arguments->out);
     if (is_measured) {
@@ -61,7 +60,7 @@ void replay_recording_review(struct replay_arguments *arguments, const struct wo
         arguments->recording_use = "left";
         diagnostics_warn(MISTAKE_OUTDATED_RECORDING,
                          "the recording of CPU time does not cover all of this run, so the rest "
-                         "was measured anew");
+                         "was measured again");
     }
     if (arguments->saved_recording != NULL) {
         inputs_add(&inputs, &world->notes.inputs);

@@ -40,7 +40,6 @@ void cpu_file_pack(const struct cpu_origin *origin, const char *directory,
     struct head head = {.version = VERSION, .recording_size = result->recording.count};
     struct result_input input;
     struct text plain;
-    ASSERT(result->recording.count > 0);
     text_init(&plain);
     text_add_bytes(&plain, origin, sizeof(*origin));
     text_add_bytes(&plain, result->recording.items, result->recording.count);
@@ -133,7 +132,8 @@ bool cpu_file_unpack(struct cpu_file *file, const struct vec *bytes, struct err 
                          head.version, VERSION);
     }
     return inflate_parts(file, &head, bytes, err) &&
-           cpu_recording_verify(file->recording.items, file->recording.count, err);
+           (file->recording.count == 0 ||
+            cpu_recording_verify(file->recording.items, file->recording.count, err));
 }
 
 bool cpu_file_read_stored(struct results *results, int64_t run_id, struct vec *recording,
@@ -193,6 +193,10 @@ bool cpu_file_find_change(const struct cpu_file *file, const char *directory, st
         text_add_bytes(path, directory, is_inside ? now_length : 0);
         text_add(path, name + (is_inside ? then_length : 0));
         if (inputs_contents(hashes, text_of(path)) != contents) {
+            static const struct text_escape breaks[] = {{'\n', " "}, {'\r', " "}, {'\0', NULL}};
+            text_clear(path);
+            text_add_bytes(path, directory, is_inside ? now_length : 0);
+            text_add_escaped(path, name + (is_inside ? then_length : 0), breaks);
             return true;
         }
         at = name + strlen(name) + 1;

@@ -41,8 +41,9 @@ bool cpu_file_unpack(struct cpu_file *file, const struct vec *bytes, struct err 
  * must have one. */
 bool cpu_file_read_stored(struct results *results, int64_t run_id, struct vec *recording,
                           struct err *err);
-/* True if a file that the programs read has other contents now. `path` then names it. If the
- * scenario has moved to `directory`, the files of its project are looked for there. */
+/* True if a file that the programs read has other contents now. `path` then names it in text that
+ * is safe to print. If the scenario has moved to `directory`, the files of its project are looked
+ * for there. */
 bool cpu_file_find_change(const struct cpu_file *file, const char *directory, struct map *hashes,
                           struct text *path);
 
