@@ -462,8 +462,7 @@ void judge_computation(struct judging *judging)
             claim_harm(judging, i, true);
         }
     }
-    /* With max() as the only aggregate, SQLite takes the other values from the row of that maximum.
-     */
+    /* SQLite takes the other values from the row of the maximum. */
     judging_ask(judging,
                 "SELECT r.cell_id, c.group_name, max(c.value), r.seed, (SELECT total(m.value) FROM "
                 "computation m WHERE m.run_id=c.run_id AND m.group_name=c.group_name AND "

@@ -20,6 +20,7 @@ static void add_figure(struct run_result *result, const char *figure, uint32_t l
     result_add_metric(result, name, (double)value);
 }
 
+/* With measured time, only the figures on locks can be above 0. */
 static void add_group(const struct world *world, const struct spec_group *group,
                       struct run_result *result)
 {
@@ -28,7 +29,8 @@ static void add_group(const struct world *world, const struct spec_group *group,
     for (enum computation_figure figure = 0; figure < COMPUTATION_FIGURES; figure++) {
         for (uint32_t level = 0; level < COMPUTATION_LEVELS; level++) {
             const int64_t value = summary.values[figure][level];
-            const bool is_always = figure == COMPUTATION_CPU || figure == COMPUTATION_PEAK;
+            const bool is_always = !spec_program_of(group)->measures_cpu &&
+                                   (figure == COMPUTATION_CPU || figure == COMPUTATION_PEAK);
             if (value == 0 && (level > 0 || !is_always)) {
                 break;
             }
@@ -60,7 +62,7 @@ static void add_charges(const struct world *world, struct run_result *result)
 void computation_export(const struct world *world, struct run_result *result)
 {
     for (struct spec_parts at = {.spec = world->spec}; spec_next_part(&at);) {
-        if (spec_runs_programs(at.part) && !spec_program_of(at.part)->measures_cpu) {
+        if (spec_runs_programs(at.part)) {
             add_group(world, at.part, result);
         }
     }
