@@ -122,10 +122,18 @@ static bool is_claim_of(struct judging *judging, const struct answers *answers,
                                     : metastability_description(claim->name) != NULL);
 }
 
-static void withdraw(struct outcome_claim *claim)
+static void withdraw(struct judging *judging, struct outcome_claim *claim)
 {
     claim->status = EXIT_UNKNOWN;
     claim->is_open = true;
+    for (uint32_t i = 0; claim->kind == OUTCOME_THRESHOLD && i < judging->thresholds.count; i++) {
+        struct results_threshold *row = vec_at(&judging->thresholds, i);
+        if (row->cell_id == judging->asked->cells[claim->cell].id &&
+            strcmp(row->expression, claim->name) == 0) {
+            row->judgement = RESULTS_UNSETTLED;
+            claim->message = "it depends on the CPU's speed";
+        }
+    }
 }
 
 static struct doubt unconfirmed(struct judging *judging, const char *verdict, const char *speed)
@@ -227,8 +235,7 @@ static struct doubt judge_question(struct judging *judging, uint32_t cell,
     for (uint32_t i = 0; i < judging->claims.count && doubt.text != NULL; i++) {
         struct outcome_claim *claim = vec_at(&judging->claims, i);
         if (is_failed(claim) && is_claim_of(judging, &answers, claim)) {
-            withdraw(claim);
-            claim->message = doubt.text;
+            withdraw(judging, claim);
         }
     }
     return doubt;
@@ -293,7 +300,7 @@ static void judge_cell(struct judging *judging, uint32_t cell)
     for (uint32_t i = 0; i < judging->claims.count && !has_failed_check; i++) {
         struct outcome_claim *claim = vec_at(&judging->claims, i);
         if (claim->cell == cell && claim->kind == OUTCOME_FINDING && is_failed(claim)) {
-            withdraw(claim);
+            withdraw(judging, claim);
         }
     }
     judging_interference(judging, cell,
