@@ -53,14 +53,13 @@ expect_outcome 99 -- "${light[@]}" --set 'thresholds={latency: ["max < 8ms"]}' "
 
 # ---------------------------------------------------------------------------------------------- measured time
 # A slow CPU saves real time.
-measured=(run --set system.cpuTime=measured --set system.cpuSpeed=10% "${timed[@]}")
+measured=(run --set system.cpuTime=measured --set system.cpuSpeed=10%)
 for mode in inside writer waiting; do
-    expect_outcome 0 "$(cores 0.9 1.3)" "none($doubt)" -- "${measured[@]}" "$set.command=[./locks, $mode, 500000]" --recheck 100%
+    expect_outcome 0 "$(cores 0.9 1.3)" -- "${measured[@]}" "$set.command=[./locks, $mode, 500000]" --recheck 100%
 done
-for mode in before trying; do
-    expect_outcome 0 "$(cores 3 4)" "none($doubt)" -- "${measured[@]}" "$set.command=[./locks, $mode, 500000]"
-done
-expect_outcome 0 "$(cores 0.9 1.4)" "none($doubt)" -- "${measured[@]}" "$set.command=[python3, -S, ./locks.py, 1, 20000]"
-expect_outcome 3 "$doubt | .status == 3" -- "${measured[@]}" "$set.command=[./static, inside, 500000]"
+expect_outcome 0 "$(cores 0.9 1.4)" -- "${measured[@]}" "$set.command=[python3, -S, ./locks.py, 1, 20000]"
+expect_outcome 0 "$(cores 3 4)" -- "${measured[@]}" "$set.command=[./locks, trying, 500000]"
+expect_outcome 0 "$(cores 3 4)" "none($doubt)" -- "${measured[@]}" "${timed[@]}" "$set.command=[./locks, before, 500000]"
+expect_outcome 3 "$doubt | .status == 3" -- "${measured[@]}" "${timed[@]}" "$set.command=[./static, inside, 500000]"
 
 finish

@@ -73,7 +73,6 @@ services:
   cpu_quota: [150000, options.cpus, '2']
   cpu_period: [{cpu_quota: 50000, cpu_period: 200000}, error, unsupported-compose-key]
   cpuset: ['0-2,5', options.cpus, '4']
-  cpu_count: [3, options.cpus, '3']
   depends_on.*.condition: [service_completed_successfully, options.after, {other: [completed]}]
   depends_on.*.required: [{depends_on: {absent: {condition: service_started, required: false}}}, options.after, {}]
   healthcheck.test: [a | b, options.healthcheck.test, [CMD-SHELL, a | b]]
@@ -134,7 +133,7 @@ VALUES = yaml.safe_load('''
 {expose: [80], labels: {a: b}, label_file: [./file], annotations: {a: b}, logging: {driver: none},
  pull_policy: always, pull_refresh_after: 1h, develop: {watch: []},
  cap_drop: [ALL], mem_reservation: 1g, mem_swappiness: 1, memswap_limit: 1g, oom_score_adj: 1, cpu_shares: 1,
- cgroup_parent: a, mode: '0440', placement: {constraints: [a]}, endpoint_mode: vip,
+ cpu_count: 2, cgroup_parent: a, mode: '0440', placement: {constraints: [a]}, endpoint_mode: vip,
  update_config: {parallelism: 1}, pid: host, ipc: host,
  rollback_config: {parallelism: 1}, delay: 1s, window: 1s, cpus: '1', memory: 1g, priority: 1, gw_priority: 1,
  consistency: cached, bind: {propagation: shared}, mem_limit: 1g, pids_limit: 9, pids: 9, ulimits: {nofile: 9},

@@ -83,12 +83,11 @@ static int64_t count_cpus(const char *text)
 static int64_t read_cpus(struct compose_map *map, const struct yaml_node *service)
 {
     const int64_t listed = count_cpus(compose_text(service, "cpuset"));
-    const int64_t count = read_integer(map, service, "cpu_count");
     if (listed < 0) {
         compose_warn(map, compose_at(service, "cpuset"), "cpuset",
                      "It must be a list of CPUs, such as 0-3,8.");
     }
-    return min_i64(listed > 0 && (count == 0 || listed < count) ? listed : count, CPUS_MAX);
+    return min_i64(max_i64(listed, 0), CPUS_MAX);
 }
 
 const struct yaml_node *compose_add_cpus(struct compose_map *map, const struct yaml_node *service,
