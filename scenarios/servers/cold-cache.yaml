@@ -11,6 +11,7 @@ time: {warmup: 0s, limit: 6s, window: 500ms}
 
 system:
   cpuTime: measured
+  cpuReference: 20ms  # scales the time of any host to a machine with this benchmark result
   groups:
     - name: web
       model: process

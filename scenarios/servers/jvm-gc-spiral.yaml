@@ -12,6 +12,7 @@ time: {warmup: 0s, limit: 7s, window: 500ms}
 
 system:
   cpuTime: measured
+  cpuReference: 20ms  # scales the time of any host to a machine with this benchmark result
   groups:
     - name: web
       model: process
