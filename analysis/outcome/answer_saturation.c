@@ -19,8 +19,10 @@ void answer_saturated(struct answering *answering, const char *group, const char
                       const char *amount)
 {
     answering->has_saturation = true;
-    answer_say(answering, "the %s of %s was saturated (%s)",
-               strstr(resource, "thread") != NULL ? "busiest thread" : resource, group, amount);
+    const char *name = strstr(resource, "thread") != NULL  ? "busiest thread"
+                       : strstr(resource, "quota") != NULL ? "CPU quota"
+                                                           : resource;
+    answer_say(answering, "the %s of %s was saturated (%s)", name, group, amount);
 }
 
 /* Of the saturated resources, the one with the highest mean is the likeliest bottleneck. */

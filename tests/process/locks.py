@@ -1,4 +1,4 @@
-"""An HTTP server with one thread per connection: `locks.py PROCESSES ROUNDS`. Each request runs that many rounds of a loop."""
+"""An HTTP server with one thread per connection: `locks.py PROCESSES ROUNDS`. Each request loops ROUNDS times."""
 import _thread
 import os
 import socket

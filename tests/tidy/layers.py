@@ -20,6 +20,7 @@ LAYERS = {
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
              'sim/spec/cluster.h', 'sim/spec/node_names.h', 'sim/spec/lifecycle.h', 'sim/spec/traffic.h',
              'sim/spec/readiness.h', 'sim/spec/part.h', 'sim/spec/computation.h', 'sim/spec/outage.h',
+             'sim/spec/cpu_quota.h',
              'sim/spec/client_group.h', 'sim/spec/coordination.h', 'sim/spec/dns.h',
              'sim/spec/mix.h', 'sim/spec/templates.h', 'sim/spec/interference.', 'sim/image/pack.h',
              'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/include/'],
@@ -99,7 +100,8 @@ PARTS = {
 ENGINE = ['sim/base/', 'sim/spec/program', 'sim/spec/protocols.def', 'sim/spec/readiness.h',
           'sim/spec/interference.', 'sim/spec/templates.h',
           'sim/host/', 'models/models.h', 'sim/spec/http.h', 'sim/image/pack.h', 'sim/include/squall.h']
-SHARED = ['sim/spec/program_cost.', 'sim/host/fs/fs_call.h', 'sim/host/fs/credentials.h',  # with programs
+SHARED = ['sim/spec/program_cost.', 'sim/spec/cpu_quota.h',
+          'sim/host/fs/fs_call.h', 'sim/host/fs/credentials.h',  # with programs
           'sim/host/program/assertions_names.h', 'sim/host/fs/host_status.h', 'sim/base/node_address.h',
           'sim/base/rooted_path.h', 'sim/host/fs/fs_guard.h', 'sim/base/cpu_segment.h']
 for part, used in PARTS.items():
