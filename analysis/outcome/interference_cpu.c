@@ -3,7 +3,7 @@
  * Decides whether the programs' uncharged CPU time (sim/spec/computation.h) could have changed a
  * verdict. The stored delays are turned into lost requests, latency and downtime, which are added
  * to the observed value of each threshold. Any request may pass through every group, so the delays
- * of the groups add up. Locks that squall cannot see are judged in the same way. */
+ * of the groups add up. Locks that squall cannot see are evaluated in the same way. */
 #include "analysis/outcome/interference.h"
 
 #include "analysis/outcome/threshold_data.h"
