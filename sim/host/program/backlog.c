@@ -119,7 +119,7 @@ static int64_t quota_time_ns(const struct backlog_work *work, int64_t ns)
                : 0;
 }
 
-/* How long the uncharged work would wait for the quota. That of one period is available at once. */
+/* How long the uncharged work would wait for the quota. The first period has no wait. */
 static int64_t throttled_ns(const struct backlog *backlog)
 {
     return max_i64(backlog->debt_ns - max_i64(backlog->charged_debt_ns, CPU_QUOTA_PERIOD_NS), 0);

@@ -6,7 +6,7 @@
 #include "sim/host/program/program.h"
 #include "sim/process/host/recording.h"
 
-#define QUOTA_SLICE_NS 5000000 /* what a CPU takes from the quota at once, as in Linux */
+#define QUOTA_SLICE_NS 5000000 /* what a CPU takes from the quota in one step, as in Linux */
 
 void compute_begin(struct process *process)
 {
