@@ -116,6 +116,22 @@ static bool is_expected(const struct outcome *outcome, const struct outcome_chec
     return strcmp(check->name, "verdict") != 0; /* its failures are compared with a share */
 }
 
+/* Has the check failed only where its verdict depends on the CPU's speed? */
+static bool is_withdrawn(const struct outcome *outcome, const struct outcome_check *check)
+{
+    bool is_unknown = false;
+    for (uint32_t i = 0; i < outcome->claim_count && check->violated > 0; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind == OUTCOME_CHECK && strcmp(claim->name, check->name) == 0) {
+            if (claim->status == EXIT_CHECK_FAILED || claim->is_expected) {
+                return false;
+            }
+            is_unknown = is_unknown || claim->status == EXIT_UNKNOWN;
+        }
+    }
+    return is_unknown;
+}
+
 static void print_counts(const struct page *page, const struct outcome_check *check)
 {
     /* A model's own invariant has counts only for the runs that violate it. */
@@ -153,8 +169,9 @@ static void print_counts(const struct page *page, const struct outcome_check *ch
 
 static void print_check(const struct page *page, const struct outcome_check *check)
 {
-    const bool is_bad = check->violated > 0;
-    const bool is_open = check->unknown > 0 || check->runs == 0 || check->idle > 0;
+    const bool is_close = is_withdrawn(page->outcome, check);
+    const bool is_bad = check->violated > 0 && !is_close;
+    const bool is_open = is_close || check->unknown > 0 || check->runs == 0 || check->idle > 0;
     const enum mark result = is_bad ? MARK_BAD : is_open ? MARK_OPEN : MARK_GOOD;
     if (is_hidden(page, result)) {
         return;
@@ -168,7 +185,10 @@ static void print_check(const struct page *page, const struct outcome_check *che
         strcmp(check->name, EPISODE_CHECK_LASTING) == 0 ||
         (metastability_description(check->name) != NULL && strcmp(check->name, "verdict") != 0);
     dotted(page, is_never ? "never" : check->topic, check->name);
-    if (check->missing != NULL && !is_bad) {
+    if (is_close) {
+        fprintf(page->out, "failed in %lld %s, but not at double CPU speed\n",
+                (long long)check->violated, runs_word(check->violated));
+    } else if (check->missing != NULL && !is_bad) {
         fprintf(page->out, "not evaluated in %lld of %lld runs\n      %s\n",
                 (long long)check->unknown, (long long)check->runs, check->missing);
     } else if (check->runs == 0 && !is_bad) {
