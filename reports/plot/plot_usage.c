@@ -26,8 +26,9 @@ struct chart_kind {
     const char *title;
     const char *axis;
     const char *caption;
-    double scale;   /* from the unit of the gauge to the unit of the axis */
-    double top_min; /* of the axis */
+    double scale;      /* from the unit of the gauge to the unit of the axis */
+    double top_min;    /* of the axis */
+    bool marks_faults; /* also those without a duration, which have no shade */
 };
 
 struct chart {
@@ -58,6 +59,16 @@ static bool on_window(void *context, const struct results_row *row)
     const double value = row->values[2].real * chart->kind->scale;
     text_printf(&chart->lines[chart->line_count - 1], "%.9g,%.9g\n", row->values[1].real, value);
     chart->high = fmax(chart->high, value);
+    return true;
+}
+
+static bool on_fault(void *context, const struct results_row *row)
+{
+    struct chart *chart = context;
+    text_printf(&chart->figure.script,
+                "set arrow from first %.9g, graph 0 to first %.9g, graph 1 nohead dashtype 2 "
+                "linecolor rgb '#555555'\n",
+                row->values[0].real, row->values[0].real);
     return true;
 }
 
@@ -106,6 +117,11 @@ static bool finish(struct plot_context *context, struct chart *chart,
                                      is_swept ? ", " : "", plot_short_seed(data, run->seed));
     plot_label_add(&chart->figure, LEFT, 20, 15, "left", chart->kind->title);
     plot_label_add(&chart->figure, LEFT, 40, 12, "left textcolor rgb '#555555'", which);
+    is_fine = is_fine && (!chart->kind->marks_faults ||
+                          results_query_id(data->results,
+                                           "SELECT min(start_ns)/1e9 FROM fault WHERE "
+                                           "run_id=CAST(?1 AS INTEGER) GROUP BY name ORDER BY 1",
+                                           run->run_id, on_fault, chart, err));
     add_script(chart, series.end_s, has_shade);
     report_series_release(&series);
     const struct plot_figure about = {
@@ -190,9 +206,11 @@ bool plot_cpu_per_request(struct plot_context *context, struct err *err)
         .axis = "CPU time per request (ms)",
         .caption = "Each line divides a group's CPU time by the requests that it finished in one "
                    "run, including those whose caller had given up. Time without a finished "
-                   "request counts for the next ones.",
+                   "request counts for the next ones. A dashed line marks the first start of each "
+                   "fault.",
         .scale = 1e-6,
         .top_min = 0.001,
+        .marks_faults = true,
     };
     return draw_all(context, &kind, err);
 }
