@@ -8,6 +8,7 @@
 #include "analysis/outcome/answer.h"
 #include "analysis/outcome/baseline.h"
 #include "analysis/outcome/judging.h"
+#include "reports/text/check_failure.h"
 #include "reports/text/clients.h"
 #include "reports/text/recovery_summary.h"
 #include "reports/text/compare.h"
@@ -103,42 +104,13 @@ static void print_probe(const struct page *page, const struct outcome_check *che
     }
 }
 
-/* Does the scenario expect every failure of this check? */
-static bool is_expected(const struct outcome *outcome, const struct outcome_check *check)
-{
-    for (uint32_t i = 0; i < outcome->claim_count; i++) {
-        const struct outcome_claim *claim = &outcome->claims[i];
-        if (claim->kind == OUTCOME_CHECK && claim->status == EXIT_CHECK_FAILED &&
-            strcmp(claim->name, check->name) == 0) {
-            return false;
-        }
-    }
-    return strcmp(check->name, "verdict") != 0; /* its failures are compared with a share */
-}
-
-/* Has the check failed only where its verdict depends on the CPU's speed? */
-static bool is_withdrawn(const struct outcome *outcome, const struct outcome_check *check)
-{
-    bool is_unknown = false;
-    for (uint32_t i = 0; i < outcome->claim_count && check->violated > 0; i++) {
-        const struct outcome_claim *claim = &outcome->claims[i];
-        if (claim->kind == OUTCOME_CHECK && strcmp(claim->name, check->name) == 0) {
-            if (claim->status == EXIT_CHECK_FAILED || claim->is_expected) {
-                return false;
-            }
-            is_unknown = is_unknown || claim->status == EXIT_UNKNOWN;
-        }
-    }
-    return is_unknown;
-}
-
 static void print_counts(const struct page *page, const struct outcome_check *check)
 {
     /* A model's own invariant has counts only for the runs that violate it. */
     const long long runs = check->is_asked ? check->runs : page->outcome->runs;
     if (check->violated > 0) {
         fprintf(page->out, "failed in %lld of %lld runs", (long long)check->violated, runs);
-        fputs(is_expected(page->outcome, check) ? ", as expected" : "", page->out);
+        fputs(check_failure_is_expected(page->outcome, check) ? ", as expected" : "", page->out);
         if (metastability_description(check->name) != NULL) {
             fprintf(page->out, ": %s", metastability_description(check->name));
         }
@@ -169,7 +141,7 @@ static void print_counts(const struct page *page, const struct outcome_check *ch
 
 static void print_check(const struct page *page, const struct outcome_check *check)
 {
-    const bool is_close = is_withdrawn(page->outcome, check);
+    const bool is_close = check_failure_is_withdrawn(page->outcome, check);
     const bool is_bad = check->violated > 0 && !is_close;
     const bool is_open = is_close || check->unknown > 0 || check->runs == 0 || check->idle > 0;
     const enum mark result = is_bad ? MARK_BAD : is_open ? MARK_OPEN : MARK_GOOD;
