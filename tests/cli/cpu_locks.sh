@@ -61,5 +61,6 @@ expect_outcome 0 "$(cores 0.9 1.4)" -- "${measured[@]}" "$set.command=[python3, 
 expect_outcome 0 "$(cores 3 4)" -- "${measured[@]}" "$set.command=[./locks, trying, 500000]"
 expect_outcome 0 "$(cores 3 4)" "none($doubt)" -- "${measured[@]}" "${timed[@]}" "$set.command=[./locks, before, 500000]"
 expect_outcome 3 "$doubt | .status == 3" -- "${measured[@]}" "${timed[@]}" "$set.command=[./static, inside, 500000]"
+expect_outcome 3 "$doubt | .status == 3" -- "${measured[@]}" "${timed[@]}" "$set.command=[./locks, atomic, 500000]"
 
 finish

@@ -6,6 +6,7 @@
  *   inside    while it holds a mutex
  *   writer    while it holds a read-write lock
  *   waiting   while it holds the mutex, which a condition variable then releases
+ *   atomic    while it holds a lock of its own
  *   before    and then takes the mutex briefly
  *   trying    and then tries to take it */
 #include <netinet/in.h>
@@ -38,6 +39,13 @@ static void handle(void)
         pthread_rwlock_wrlock(&rwlock);
         compute();
         pthread_rwlock_unlock(&rwlock);
+    } else if (is_mode("atomic")) {
+        static bool is_held;
+        while (__atomic_test_and_set(&is_held, __ATOMIC_ACQUIRE)) {
+            usleep(100);
+        }
+        compute();
+        __atomic_clear(&is_held, __ATOMIC_RELEASE);
     } else if (is_mode("before") || is_mode("trying")) {
         compute();
         if ((is_mode("before") ? pthread_mutex_lock(&mutex) : pthread_mutex_trylock(&mutex)) == 0) {

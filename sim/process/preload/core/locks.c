@@ -11,6 +11,7 @@
 #define SHARED_CALLS  64 /* by one thread in a row, after which a lock counts as its own */
 
 bool locks_are_timed;
+static bool has_shared_lock;
 
 /* A reading of the CPU clock costs as much as 20 calls of a lock function, and most locks are never
  * contended. Locks that collide in this table are only timed more often. */
@@ -27,6 +28,21 @@ static bool has_own_locks(void)
            interpose_program_contains("RUST_BACKTRACE") || interpose_program_contains("GOMAXPROCS");
 }
 
+static bool has_global_lock(void)
+{
+    return interpose_found.has_interpreter && !interpose_found.is_free_threaded;
+}
+
+/* Until two threads have used one of libc's locks, the program may be using locks of its own. */
+static void classify(void)
+{
+    const bool is_seen = locks_are_timed && shm->compute.cost_ns[COST_REQUEST] == 0 &&
+                         (has_shared_lock || has_global_lock());
+    shm->compute.process[process_self()].locks = is_seen             ? LOCKS_TIMED
+                                                 : has_global_lock() ? LOCKS_GLOBAL
+                                                                     : LOCKS_UNKNOWN;
+}
+
 void locks_on_thread(void)
 {
     static bool is_examined;
@@ -39,13 +55,9 @@ void locks_on_thread(void)
         interpose_examine_program();
         uses_libc = shm->recording.is_on && !has_own_locks();
     }
-    const bool is_global = interpose_found.has_interpreter && !interpose_found.is_free_threaded;
-    const bool is_all_measured = shm->recording.is_on && shm->compute.cost_ns[COST_REQUEST] == 0;
-    locks_are_timed =
-        shm->recording.is_on && (uses_libc || is_global) && interpose_found.has_lock_functions;
-    shm->compute.process[process_self()].locks = locks_are_timed && is_all_measured ? LOCKS_TIMED
-                                                 : is_global                        ? LOCKS_GLOBAL
-                                                                                    : LOCKS_UNKNOWN;
+    locks_are_timed = shm->recording.is_on && (uses_libc || has_global_lock()) &&
+                      interpose_found.has_lock_functions;
+    classify();
 }
 
 /* ------------------------------------------------------------------------------- measured time */
@@ -69,6 +81,10 @@ void locks_on_call(const void *lock)
     struct tracked_lock *entry = &tracked[(uintptr_t)lock % TRACKED_LOCKS];
     if (shm->running == 0) {
         return;
+    }
+    if (!has_shared_lock && entry->address == (uintptr_t)lock && entry->slot != (uint32_t)self) {
+        has_shared_lock = true;
+        classify();
     }
     if (entry->address != (uintptr_t)lock || entry->slot != (uint32_t)self) {
         *entry = (struct tracked_lock){(uintptr_t)lock, (uint32_t)self, 0};
