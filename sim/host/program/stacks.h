@@ -87,6 +87,7 @@ struct stack_report {
     uint64_t failure_event;
     struct stack_signal signal;
     uint32_t unserved; /* TCP connections that the programs have not accepted, read or closed */
+    bool is_computing; /* a thread waits for the simulated CPU or for its quota */
     struct stack_thread *threads;
     uint32_t thread_count;
     const char *problem; /* why frames are missing, or "" */

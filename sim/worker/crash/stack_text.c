@@ -208,7 +208,9 @@ static void add_heading(const struct stack_report *report, struct text *out)
         text_add(out, "the threads of a node that is not ready");
         return;
     case STACK_HANG:
-        text_add(out, stacks_is_deadlock(report) ? "a deadlock" : "the node may be hung");
+        text_add(out, stacks_is_deadlock(report) ? "a deadlock"
+                      : report->is_computing     ? "the node is computing, and may be overloaded"
+                                                 : "the node may be hung");
         if (report->unserved > 0) {
             text_printf(out, ". It has not accepted, read or closed %" PRIu32 " connection%s",
                         report->unserved, report->unserved == 1 ? "" : "s");

@@ -238,6 +238,7 @@ static void list_threads(const struct job *job, struct stack_report *report,
         threads_close(&threads);
     }
     report->unserved = waits_count_unserved(shm);
+    report->is_computing = shm->compute.threads > 0;
     if (job->slot == SHM_THREADS) {
         waits_find_deadlocks(shm, report, shm->now_ns + idle_ns);
     }
