@@ -199,10 +199,14 @@ def bisect(recovers: Callable[[int], bool], lowest: int, highest: int) -> None:
         bisect(recovers, high, high * 3 // 2)
 
 
-def search(run: Callable[[Trial], Counts], path: str, seeds: int, brackets: dict[str, tuple[int, int]]) -> None:
-    with open(path, 'w', encoding='utf-8', buffering=1) as file:
+def search(run: Callable[[Trial], Counts], path: str, arguments: argparse.Namespace) -> None:
+    services = [arguments.add] if arguments.add else list(LENGTHS_S)
+    done = len(summarize(path, arguments.add).tipping_loads) if arguments.add else 0
+    with open(path, 'a' if done else 'w', encoding='utf-8', buffering=1) as file:
         writer = csv.writer(file, lineterminator='\n')
-        writer.writerow([*Trial._fields, 'recovered', 'load_average', 'lateness_ms_max', 'successes_in_each_second'])
+        if not done:
+            writer.writerow([*Trial._fields, 'recovered', 'load_average', 'lateness_ms_max',
+                             'successes_in_each_second'])
 
         @functools.cache
         def recovers(trial: Trial) -> bool:
@@ -213,12 +217,12 @@ def search(run: Callable[[Trial], Counts], path: str, seeds: int, brackets: dict
             print(*row, sep=',', flush=True)
             return counts.has_recovered()
 
-        for service in LENGTHS_S:
+        for service in [] if done else services:
             rate = int(read_scenario(service)['load']['users']['rate'].removesuffix('/s'))
             recovers(Trial(service, 1, rate, is_fixed=True))
-        for seed in range(1, seeds + 1):
-            for service in LENGTHS_S:
-                bisect(lambda rate: recovers(Trial(service, seed, rate)), *brackets[service])
+        for seed in range(done + 1, done + arguments.seeds + 1):
+            for service in services:
+                bisect(lambda rate: recovers(Trial(service, seed, rate)), *getattr(arguments, service))
     for service in LENGTHS_S:
         print(f'{service}: {summarize(path, service)}')
 
@@ -261,18 +265,18 @@ def main() -> int:
     predict.add_argument('squall')
     for command in (predict, real):
         command.add_argument('--seeds', type=int, default=3, help='the number of bisections for each service')
+        command.add_argument('--add', choices=LENGTHS_S, help='append further seeds of this service to the file')
         for service in LENGTHS_S:
             command.add_argument(f'--{service}', dest=service, type=int, nargs=2, default=BRACKET,
                                  metavar=('LOW', 'HIGH'), help='the request rates between which the search starts')
     arguments = parser.parse_args()
     if arguments.command == 'compare':
         return compare()
-    brackets = {service: getattr(arguments, service) for service in LENGTHS_S}
     if arguments.command == 'predict':
-        search(functools.partial(simulate, arguments.squall), PREDICTED, arguments.seeds, brackets)
+        search(functools.partial(simulate, arguments.squall), PREDICTED, arguments)
     else:
         with real_runner() as run:
-            search(run, MEASURED, arguments.seeds, brackets)
+            search(run, MEASURED, arguments)
     return 0
 
 
