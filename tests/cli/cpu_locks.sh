@@ -42,6 +42,7 @@ expect_outcome 0 "$(cores 1.9 2.02)" "none($doubt)" -- "${python[@]}" "$set.comm
 # Only a passing timing verdict is in doubt.
 expect_outcome 0 "$(cores 3.9 4)" "none($doubt)" -- "${flat[@]}"
 expect_outcome 3 "$doubt | .status == 3" -- "${flat[@]}" "${timed[@]}"
+expect_outcome 3 "$doubt | .status == 3" -- "${flat[@]}" "${timed[@]}" "$set.command=[./locks, processes, 0]"
 expect_outcome 99 "none($doubt)" -- "${flat[@]}" --set 'thresholds={goodput: ["rate > 900/s"]}'
 expect_outcome 0 "none($doubt)" -- "${flat[@]}" "${timed[@]}" "$set.cpus=1"
 
@@ -54,13 +55,17 @@ expect_outcome 99 -- "${light[@]}" --set 'thresholds={latency: ["max < 8ms"]}' "
 # ---------------------------------------------------------------------------------------------- measured time
 # A slow CPU saves real time.
 measured=(run --set system.cpuTime=measured --set system.cpuSpeed=10%)
-for mode in inside writer waiting; do
+for mode in inside writer waiting semaphore standard batch; do
     expect_outcome 0 "$(cores 0.9 1.3)" -- "${measured[@]}" "$set.command=[./locks, $mode, 500000]" --recheck 100%
 done
 expect_outcome 0 "$(cores 0.9 1.4)" -- "${measured[@]}" "$set.command=[python3, -S, ./locks.py, 1, 20000]"
 expect_outcome 0 "$(cores 3 4)" -- "${measured[@]}" "$set.command=[./locks, trying, 500000]"
 expect_outcome 0 "$(cores 3 4)" "none($doubt)" -- "${measured[@]}" "${timed[@]}" "$set.command=[./locks, before, 500000]"
 expect_outcome 3 "$doubt | .status == 3" -- "${measured[@]}" "${timed[@]}" "$set.command=[./static, inside, 500000]"
-expect_outcome 3 "$doubt | .status == 3" -- "${measured[@]}" "${timed[@]}" "$set.command=[./locks, atomic, 500000]"
+for mode in atomic spinning processes; do
+    expect_outcome 3 "$doubt | .status == 3" -- "${measured[@]}" "${timed[@]}" "$set.command=[./locks, $mode, 500000]"
+done
+expect_outcome 0 "$(cores 3.6 4)" -- "${measured[@]}" "$set.command=[./locks, logging, 500000]"
+expect 0 'served 1 2 3 4 5 0\.25$' -- squall replay out/server --allow-processes --seed 1 --program-log
 
 finish

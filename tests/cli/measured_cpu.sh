@@ -38,6 +38,7 @@ holds 'the work takes no time' [ "$once" -gt 5000 ]
 for pattern in cputime pieces threads pipe exec; do
     near one $pattern "$once" 25 600
 done
+near one killed "$once" 0 100
 near one workspin "$once" 50 2000
 near one spin 1000 100 600
 near one clock 20000 100 250
@@ -53,6 +54,37 @@ expect 0 "$declared" -- squall replay probe.yaml --allow-processes --seed 1 --se
 
 # A recheck repeats threads, processes and spin loops exactly.
 expect_outcome 0 '.status == 0' -- squall run probe.yaml --allow-processes -j1 --recheck 100% --set system.options.cpus=2
+
+# ---------------------------------------------------------------------------------------------- interrupts
+cp "$root/tests/process/interrupted.py" .
+cat >web.yaml <<'END'
+squall: 2
+name: web
+time: {warmup: 0s, limit: 20s}
+system:
+  model: process
+  nodes: 1
+  cpuTime: measured
+  cpuSpeed: 5%
+  options: {protocol: http, port: 8080, command: [python3], ready: {port: 8080}}
+load: {ops: {rate: 10/s, arrivals: uniform, duration: 1s}}
+client: {timeout: 60s, deadline: none, retry: {maxAttempts: 1}}
+thresholds: {latency: ["max < 250ms"]}
+accept: [speed-dependent]
+seeds: 1
+END
+# web MODE OPTION...
+web()
+{
+    squall run web.yaml --allow-processes -j1 --recheck 0% --set "system.options.command=[python3, -S, ./interrupted.py, $1, 5000000]" "${@:2}"
+}
+late='claims("interference") | select(.topic == "late-interrupt")'
+once=--set=load.ops.rate=1/s
+expect_outcome 3 "$late | .status == 3" -- web thread
+expect_outcome 99 "$late | .expected" -- web thread --set 'accept=[speed-dependent, late-interrupt]'
+expect_outcome 0 "none($late)" -- web clock
+expect_outcome 3 "$late | .status == 3" -- web signal $once
+expect_outcome 99 "none($late)" -- web plain $once
 
 # ---------------------------------------------------------------------------------------------- costs
 probe costly --set system.options.cpuPerSystemCall=10ms

@@ -6,19 +6,32 @@
  *   inside    while it holds a mutex
  *   writer    while it holds a read-write lock
  *   waiting   while it holds the mutex, which a condition variable then releases
+ *   semaphore, standard, spinning
+ *             while it holds a semaphore, a mutex of C11 or a spin lock
+ *   batch     while it holds the mutex, after it has taken that many times
  *   atomic    while it holds a lock of its own
+ *   processes while it holds a mutex in shared memory, with one process per connection
+ *   logging   and then prints a line
  *   before    and then takes the mutex briefly
  *   trying    and then tries to take it */
 #include <netinet/in.h>
 #include <pthread.h>
+#include <semaphore.h>
 #include <stdbool.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <threads.h>
 #include <unistd.h>
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static pthread_rwlock_t rwlock = PTHREAD_RWLOCK_INITIALIZER;
 static pthread_cond_t condition = PTHREAD_COND_INITIALIZER;
+static pthread_mutex_t *shared;
+static pthread_spinlock_t spin_lock;
+static sem_t semaphore;
+static mtx_t standard;
 static const char *mode;
 static long rounds;
 
@@ -33,8 +46,59 @@ static void compute(void)
     }
 }
 
+static void init_locks(void)
+{
+    pthread_mutexattr_t attributes;
+    pthread_mutexattr_init(&attributes);
+    pthread_mutexattr_setpshared(&attributes, PTHREAD_PROCESS_SHARED);
+    if (is_mode("processes")) {
+        shared =
+            mmap(NULL, sizeof(mutex), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+        pthread_mutex_init(shared, &attributes);
+    }
+    pthread_spin_init(&spin_lock, PTHREAD_PROCESS_PRIVATE);
+    sem_init(&semaphore, 0, 1);
+    (void)mtx_init(&standard, mtx_plain);
+}
+
+/* False: it is another mode. A brief use of the mutex must not vouch for these locks. */
+static bool handle_other_locks(void)
+{
+    const int uses = is_mode("batch") ? 100 : 1;
+    for (int i = 0; i < uses && !is_mode("atomic"); i++) {
+        pthread_mutex_lock(&mutex);
+        pthread_mutex_unlock(&mutex);
+    }
+    if (is_mode("semaphore")) {
+        sem_wait(&semaphore);
+        compute();
+        sem_post(&semaphore);
+    } else if (is_mode("standard")) {
+        (void)mtx_lock(&standard);
+        compute();
+        (void)mtx_unlock(&standard);
+    } else if (is_mode("spinning")) {
+        pthread_spin_lock(&spin_lock);
+        compute();
+        pthread_spin_unlock(&spin_lock);
+    } else if (is_mode("processes")) {
+        pthread_mutex_lock(shared);
+        compute();
+        pthread_mutex_unlock(shared);
+    } else if (is_mode("logging")) {
+        compute();
+        (void)fprintf(stderr, "%s %d %d %d %d %d %.2f\n", "served", 1, 2, 3, 4, 5, 0.25);
+    } else {
+        return false;
+    }
+    return true;
+}
+
 static void handle(void)
 {
+    if (handle_other_locks()) {
+        return;
+    }
     if (is_mode("writer")) {
         pthread_rwlock_wrlock(&rwlock);
         compute();
@@ -89,6 +153,7 @@ int main(int argc, char **argv)
     }
     mode = argv[1];
     rounds = strtol(argv[2], NULL, 10);
+    init_locks();
     for (;;) {
         pthread_t thread;
         int *connection = malloc(sizeof(*connection));
@@ -96,6 +161,14 @@ int main(int argc, char **argv)
             return 1;
         }
         *connection = accept(listener, NULL, NULL);
+        if (is_mode("processes")) {
+            if (fork() == 0) {
+                return serve(connection) != NULL;
+            }
+            close(*connection);
+            free(connection);
+            continue;
+        }
         if (pthread_create(&thread, NULL, serve, connection) != 0) {
             free(connection);
             return 1;

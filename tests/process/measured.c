@@ -4,6 +4,7 @@
  * and microseconds. Every pattern does the same work, so that its time can be compared. */
 #include <err.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdatomic.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -79,6 +80,18 @@ static void piped(void)
     }
 }
 
+static void killed(void)
+{
+    const pid_t child = fork();
+    if (child == 0) {
+        work(4L * STEPS);
+        _exit(0);
+    }
+    usleep(1000);
+    kill(child, SIGTERM);
+    waitpid(child, NULL, 0);
+}
+
 static void executed(void)
 {
     const pid_t child = fork();
@@ -150,6 +163,7 @@ int main(int argc, char **argv)
     report("pieces", CLOCK_MONOTONIC, pieces);
     report("threads", CLOCK_MONOTONIC, threads);
     report("pipe", CLOCK_MONOTONIC, piped);
+    report("killed", CLOCK_MONOTONIC, killed);
     report("exec", CLOCK_MONOTONIC, executed);
     report("spin", CLOCK_MONOTONIC, spin);
     report("workspin", CLOCK_MONOTONIC, work_and_spin);

@@ -157,8 +157,11 @@ void backlog_on_listen(struct sq_env *env)
     backlog->is_starting = false;
 }
 
-void backlog_on_measured_turn(struct sq_env *env)
+void backlog_on_measured_turn(struct sq_env *env, int64_t late_ns)
 {
+    if (late_ns > 0 && backlog_is_after_warmup(env)) {
+        raise_to(&backlog_of(env)->figures, COMPUTATION_INTERRUPT_MAX, late_ns);
+    }
     node_of(env)->world->usage->has_measured_cpu |= backlog_is_measured(env);
 }
 

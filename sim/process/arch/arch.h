@@ -56,6 +56,14 @@ void arch_stub(void);
 extern uintptr_t arch_call_stack;
 /* Makes a system call outside the stub, so that the filter traps it. */
 long arch_trapped_syscall(long number, const struct syscall_args *args);
+#define ARCH_HOOKS 48
+/* Gets the first two arguments of a wrapped function, and returns the address at which the call
+ * continues with all its arguments. It runs on the program's stack. */
+typedef uintptr_t arch_hook_function(void *first, void *second, uint32_t index);
+extern arch_hook_function *arch_hook;
+/* The wrapper that calls arch_hook with this index. */
+uintptr_t arch_hook_stub(uint32_t index);
+
 /* Calls a function on arch_call_stack. It leaves nothing on the program's stack and in the scratch
  * registers, because the program may write such leftovers to files. */
 long arch_call_on_stack(long number, const struct syscall_args *args,

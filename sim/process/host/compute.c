@@ -93,21 +93,36 @@ static void update_delay(struct sq_env *env, struct shm_parallelism *own)
     own->pauses = pauses;
 }
 
+/* Processes that share memory may have locks in it, which squall never sees. */
+static void count_thread(struct sq_env *env, struct shm_process_compute *own, int change)
+{
+    struct shm_parallelism *sharing = &process_of(env)->shm->compute.sharing;
+    update_delay(env, &own->parallelism);
+    update_delay(env, sharing);
+    own->parallelism.threads += (uint32_t)change;
+    sharing->threads -= own->counts_as_sharing;
+    own->counts_as_sharing = own->shares_memory && own->parallelism.threads > 0;
+    sharing->threads += own->counts_as_sharing;
+}
+
 static void spend(struct sq_env *env, const struct shm_thread *thread, int64_t ns)
 {
     struct shm *shm = process_of(env)->shm;
-    struct shm_parallelism *own = &shm->compute.process[thread->process];
+    struct shm_process_compute *own = &shm->compute.process[thread->process];
     const uint32_t slot = (uint32_t)(thread - shm->thread);
-    if (shm->files.cpus == 1 || own->locks != LOCKS_UNKNOWN) {
+    if (shm->files.cpus == 1) {
         program_work(env, ns, slot, thread->tid);
         return;
     }
-    update_delay(env, own);
-    own->threads++;
+    count_thread(env, own, 1);
     program_work(env, ns, slot, thread->tid);
-    update_delay(env, own);
-    own->threads--;
-    backlog_add_lock_delay(env, (struct backlog_lock){.work_ns = ns, .delay_ns = own->delay_ns});
+    count_thread(env, own, -1);
+    if (own->locks == LOCKS_UNKNOWN || own->shares_memory) {
+        const int64_t delay_ns =
+            max_i64(own->locks == LOCKS_UNKNOWN ? own->parallelism.delay_ns : 0,
+                    own->shares_memory ? shm->compute.sharing.delay_ns : 0);
+        backlog_add_lock_delay(env, (struct backlog_lock){.work_ns = ns, .delay_ns = delay_ns});
+    }
 }
 
 static void finish(struct sq_env *env, void *argument)

@@ -26,12 +26,20 @@ enum shm_locks {
     LOCKS_GLOBAL,  /* an interpreter's global lock lets one thread compute at a time */
 };
 
+/* What one lock around the work of several threads would do. */
 struct shm_parallelism {
-    uint32_t locks;   /* enum shm_locks */
     uint32_t threads; /* that are on the simulated CPU */
     uint32_t pauses;  /* of the node, at since_ns */
     int64_t since_ns;
     int64_t delay_ns; /* the work that one CPU would have left undone by then */
+};
+
+struct shm_process_compute {
+    uint32_t locks;           /* enum shm_locks */
+    uint32_t switch_requests; /* counts the requests for its interpreter's global lock */
+    bool shares_memory;       /* it has mapped writable memory that other processes may map */
+    bool counts_as_sharing;   /* in shm_compute.sharing, while any of its threads computes */
+    struct shm_parallelism parallelism;
 };
 
 /* CFS bandwidth control. The counters are those of cpu.stat. */
@@ -54,7 +62,11 @@ struct shm_compute {
     uint16_t spins;   /* counts the interrupted spin loops, and wraps around */
     uint32_t threads; /* that are computing */
     struct shm_quota quota;
-    struct shm_parallelism process[SHM_PROCESSES];
+    /* The longest time for which a signal or a thread has had to wait until measured time was
+     * paid. squall collects and clears it. */
+    int64_t late_ns;
+    struct shm_parallelism sharing; /* each process that shares memory counts as one thread */
+    struct shm_process_compute process[SHM_PROCESSES];
 };
 
 static inline void shm_compute_update(struct shm_compute *compute, uint32_t cpus)

@@ -4,6 +4,7 @@
  * are futexes, so they need no interposed symbols. */
 #include "sim/process/preload/core/mappings.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/locks.h"
 
 #include <linux/futex.h>
 #include <time.h>
@@ -126,8 +127,12 @@ static long futex_wait(const long *arg, uint32_t bits)
     if (was_woken && needs_handover) {
         shm->handover[key % SHM_HANDOVERS] = key;
     }
-    if (was_woken || result == 0) {
-        return was_woken ? 0 : -ETIMEDOUT;
+    if (was_woken) {
+        return 0;
+    }
+    if (result == 0) {
+        locks_on_timeout(until_ns - thread->blocked_ns);
+        return -ETIMEDOUT;
     }
     return timeout == NULL ? RESTART_CALL : -EINTR;
 }

@@ -15,20 +15,74 @@ enum wrapped {
     WRAPPED_MUTEX_LOCK,
     WRAPPED_READ_LOCK,
     WRAPPED_WRITE_LOCK,
-    WRAPPED_TRY_LOCK,
-    WRAPPED_WAIT,
-    WRAPPED_TIMED_WAIT,
-    WRAPPED_CLOCK_WAIT,
     WRAPPED_MALLCTL,
     WRAPPED_COUNT,
 };
 
 typedef int lock_function(void *lock);
-typedef int wait_function(void *condition, void *lock, long third, long fourth);
 typedef int mallctl_function(const char *name, void *old, size_t *old_size, void *new, size_t size);
 
+enum hook_kind {
+    HOOK_LOCK,   /* it takes or releases its first argument */
+    HOOK_WAIT,   /* it releases its second argument */
+    HOOK_OUTPUT, /* it holds a lock of its own while it writes */
+    HOOK_SPIN,
+};
+
+/* These are wrapped only for measured time on several CPUs (locks.h). */
+static const struct {
+    const char *name;
+    enum hook_kind kind;
+} hooked[] = {
+    {"pthread_mutex_trylock", HOOK_LOCK},
+    {"pthread_mutex_timedlock", HOOK_LOCK},
+    {"pthread_mutex_clocklock", HOOK_LOCK},
+    {"pthread_rwlock_tryrdlock", HOOK_LOCK},
+    {"pthread_rwlock_trywrlock", HOOK_LOCK},
+    {"pthread_rwlock_timedrdlock", HOOK_LOCK},
+    {"pthread_rwlock_timedwrlock", HOOK_LOCK},
+    {"pthread_rwlock_clockrdlock", HOOK_LOCK},
+    {"pthread_rwlock_clockwrlock", HOOK_LOCK},
+    {"sem_wait", HOOK_LOCK},
+    {"sem_trywait", HOOK_LOCK},
+    {"sem_timedwait", HOOK_LOCK},
+    {"sem_clockwait", HOOK_LOCK},
+    {"sem_post", HOOK_LOCK},
+    {"mtx_lock", HOOK_LOCK},
+    {"mtx_trylock", HOOK_LOCK},
+    {"mtx_timedlock", HOOK_LOCK},
+    {"mtx_unlock", HOOK_LOCK},
+    {"flockfile", HOOK_LOCK},
+    {"ftrylockfile", HOOK_LOCK},
+    {"funlockfile", HOOK_LOCK},
+    {"pthread_cond_wait", HOOK_WAIT},
+    {"pthread_cond_timedwait", HOOK_WAIT},
+    {"pthread_cond_clockwait", HOOK_WAIT},
+    {"cnd_wait", HOOK_WAIT},
+    {"cnd_timedwait", HOOK_WAIT},
+    {"fputs", HOOK_OUTPUT},
+    {"puts", HOOK_OUTPUT},
+    {"fwrite", HOOK_OUTPUT},
+    {"fflush", HOOK_OUTPUT},
+    {"printf", HOOK_OUTPUT},
+    {"fprintf", HOOK_OUTPUT},
+    {"vprintf", HOOK_OUTPUT},
+    {"vfprintf", HOOK_OUTPUT},
+    {"__printf_chk", HOOK_OUTPUT},
+    {"__fprintf_chk", HOOK_OUTPUT},
+    {"__vprintf_chk", HOOK_OUTPUT},
+    {"__vfprintf_chk", HOOK_OUTPUT},
+    {"syslog", HOOK_OUTPUT},
+    {"__syslog_chk", HOOK_OUTPUT},
+    {"pthread_spin_lock", HOOK_SPIN},
+    {"pthread_spin_trylock", HOOK_SPIN},
+};
+
+#define HOOKED_COUNT (sizeof(hooked) / sizeof(hooked[0]))
+_Static_assert(HOOKED_COUNT <= ARCH_HOOKS, "each needs a stub");
+
 struct interpose_found interpose_found;
-static uintptr_t originals[WRAPPED_COUNT];
+static uintptr_t originals[WRAPPED_COUNT + HOOKED_COUNT];
 
 /* ------------------------------------------------------------------------------------ wrappers */
 
@@ -94,37 +148,26 @@ static int unlock_rwlock(void *lock)
     return unlock(WRAPPED_RWLOCK, lock, CALLER);
 }
 
-/* Samples cannot prove a loop through a wrapper, so failures count like unlocks. */
-static int try_mutex(void *lock)
+/* Samples cannot prove a loop through a wrapper, so these calls count like unlocks. */
+static uintptr_t on_hooked_call(void *first, void *second, uint32_t index)
 {
-    pay_before(lock);
-    const int error = POINTER(lock_function, originals[WRAPPED_TRY_LOCK])(lock);
-    if (error != 0) {
+    switch (hooked[index].kind) {
+    case HOOK_LOCK:
+        pay_before(first);
         scheduler_count_unlock();
+        break;
+    case HOOK_WAIT:
+        pay_before(second);
+        break;
+    case HOOK_OUTPUT:
+        pay_before(NULL);
+        break;
+    case HOOK_SPIN:
+        locks_on_spin_lock();
+        scheduler_count_unlock();
+        break;
     }
-    return error;
-}
-
-/* A wait releases the mutex. The tail call lets pthread_cancel unwind the stack. */
-static int wait_for(void *condition, void *lock, long third, long fourth, enum wrapped kind)
-{
-    pay_before(lock);
-    return POINTER(wait_function, originals[kind])(condition, lock, third, fourth);
-}
-
-static int wait_forever(void *condition, void *lock)
-{
-    return wait_for(condition, lock, 0, 0, WRAPPED_WAIT);
-}
-
-static int wait_until(void *condition, void *lock, long time)
-{
-    return wait_for(condition, lock, time, 0, WRAPPED_TIMED_WAIT);
-}
-
-static int wait_on_clock(void *condition, void *lock, long clock, long time)
-{
-    return wait_for(condition, lock, clock, time, WRAPPED_CLOCK_WAIT);
+    return originals[WRAPPED_COUNT + index];
 }
 
 /* jemalloc's background thread only returns memory to the system earlier. It stays disabled,
@@ -208,8 +251,7 @@ static long protection_at(const struct library *library, const void *address)
     return PROT_READ;
 }
 
-static void wrap(const struct library *library, enum wrapped kind, const char *name,
-                 uintptr_t wrapper)
+static void wrap(const struct library *library, uint32_t kind, const char *name, uintptr_t wrapper)
 {
     Elf64_Sym *symbol = originals[kind] == 0 ? find_function(library, name, NULL) : NULL;
     const uint64_t value = wrapper - library->base;
@@ -322,10 +364,10 @@ void interpose_library(uintptr_t base)
     wrap(&library, WRAPPED_WRITE_LOCK, "pthread_rwlock_wrlock", (uintptr_t)lock_for_writing);
     wrap(&library, WRAPPED_MALLCTL, "mallctl", (uintptr_t)control_jemalloc);
     if (shm->recording.is_on && shm->files.cpus > 1) {
-        wrap(&library, WRAPPED_TRY_LOCK, "pthread_mutex_trylock", (uintptr_t)try_mutex);
-        wrap(&library, WRAPPED_WAIT, "pthread_cond_wait", (uintptr_t)wait_forever);
-        wrap(&library, WRAPPED_TIMED_WAIT, "pthread_cond_timedwait", (uintptr_t)wait_until);
-        wrap(&library, WRAPPED_CLOCK_WAIT, "pthread_cond_clockwait", (uintptr_t)wait_on_clock);
+        arch_hook = on_hooked_call;
+        for (uint32_t i = 0; i < HOOKED_COUNT; i++) {
+            wrap(&library, WRAPPED_COUNT + i, hooked[i].name, arch_hook_stub(i));
+        }
     }
     find_runtimes(&library);
     interpose_found.has_lock_functions = originals[WRAPPED_MUTEX] != 0;

@@ -8,17 +8,21 @@
 #include "sim/process/preload/core/kernel.h"
 
 #define TRACKED_LOCKS 1021
-#define SHARED_CALLS  64 /* by one thread in a row, after which a lock counts as its own */
+#define OWN_CALLS     64 /* after which a lock that only one thread has used is no longer timed */
+
+#define SWITCH_INTERVAL_MAX_NS 100000000 /* Ruby's; CPython's is 5 ms */
 
 bool locks_are_timed;
 static bool has_shared_lock;
+static bool has_spin_lock;
 
 /* A reading of the CPU clock costs as much as 20 calls of a lock function, and most locks are never
  * contended. Locks that collide in this table are only timed more often. */
 static struct tracked_lock {
     uintptr_t address;
-    uint32_t slot; /* of the latest caller */
+    uint32_t slot; /* of the first caller */
     uint32_t calls;
+    bool is_shared;
 } tracked[TRACKED_LOCKS];
 
 /* Rust, Go and static programs take locks without libc's shared library. */
@@ -33,31 +37,47 @@ static bool has_global_lock(void)
     return interpose_found.has_interpreter && !interpose_found.is_free_threaded;
 }
 
-/* Until two threads have used one of libc's locks, the program may be using locks of its own. */
+/* Until two threads have used one of libc's locks, the program may be using locks of its own. A
+ * cost per request has no place in the code, so it may belong under any lock. */
 static void classify(void)
 {
-    const bool is_seen = locks_are_timed && shm->compute.cost_ns[COST_REQUEST] == 0 &&
-                         (has_shared_lock || has_global_lock());
-    shm->compute.process[process_self()].locks = is_seen             ? LOCKS_TIMED
-                                                 : has_global_lock() ? LOCKS_GLOBAL
-                                                                     : LOCKS_UNKNOWN;
+    const bool is_seen = (has_shared_lock || has_global_lock()) && !has_spin_lock &&
+                         shm->compute.cost_ns[COST_REQUEST] == 0;
+    const enum shm_locks timed = is_seen ? LOCKS_TIMED : LOCKS_UNKNOWN;
+    const enum shm_locks untimed = has_global_lock() ? LOCKS_GLOBAL : LOCKS_UNKNOWN;
+    shm->compute.process[process_self()].locks = locks_are_timed ? timed : untimed;
 }
 
 void locks_on_thread(void)
 {
     static bool is_examined;
     static bool uses_libc;
-    if (shm->files.cpus == 1) {
-        return;
-    }
-    if (!is_examined) {
+    const bool is_parallel = shm->files.cpus > 1;
+    if (!is_examined && (is_parallel || shm->recording.is_on)) {
         is_examined = true;
         interpose_examine_program();
-        uses_libc = shm->recording.is_on && !has_own_locks();
+        uses_libc = shm->recording.is_on && is_parallel && !has_own_locks();
     }
-    locks_are_timed = shm->recording.is_on && (uses_libc || has_global_lock()) &&
-                      interpose_found.has_lock_functions;
-    classify();
+    if (is_parallel) {
+        locks_are_timed = shm->recording.is_on && (uses_libc || has_global_lock()) &&
+                          interpose_found.has_lock_functions;
+        classify();
+    }
+}
+
+void locks_on_spin_lock(void)
+{
+    if (!has_spin_lock && shm->running != 0) {
+        has_spin_lock = true;
+        classify();
+    }
+}
+
+void locks_on_timeout(int64_t waited_ns)
+{
+    if (has_global_lock() && waited_ns <= SWITCH_INTERVAL_MAX_NS) {
+        shm->compute.process[process_self()].switch_requests++;
+    }
 }
 
 /* ------------------------------------------------------------------------------- measured time */
@@ -82,14 +102,15 @@ void locks_on_call(const void *lock)
     if (shm->running == 0) {
         return;
     }
-    if (!has_shared_lock && entry->address == (uintptr_t)lock && entry->slot != (uint32_t)self) {
+    if (entry->address != (uintptr_t)lock) {
+        *entry = (struct tracked_lock){.address = (uintptr_t)lock, .slot = (uint32_t)self};
+    }
+    entry->is_shared = entry->is_shared || entry->slot != (uint32_t)self;
+    if (entry->is_shared && lock != NULL && !has_shared_lock) {
         has_shared_lock = true;
         classify();
     }
-    if (entry->address != (uintptr_t)lock || entry->slot != (uint32_t)self) {
-        *entry = (struct tracked_lock){(uintptr_t)lock, (uint32_t)self, 0};
-    }
-    if (entry->calls < SHARED_CALLS) {
+    if (entry->is_shared || entry->calls < OWN_CALLS) {
         entry->calls++;
         arch_call_on_stack(0, NULL, pay);
     }

@@ -6,14 +6,20 @@
 #define SQUALL_PRELOAD_LOCKS_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 /* True if the process pays its measured time in locks_on_call. */
 extern bool locks_are_timed;
 
 /* The process creates a thread. Sets its enum shm_locks. */
 void locks_on_thread(void);
-/* Call it on the program's stack before a lock is taken or released, if locks_are_timed. */
+/* Call it on the program's stack before a lock is taken or released, if locks_are_timed. NULL
+ * stands for the locks inside libc's output functions. */
 void locks_on_call(const void *lock);
+/* Others would spin while the holder pays, so a spin lock is not timed. */
+void locks_on_spin_lock(void);
+/* A wait for a futex has timed out. An interpreter's thread then asks for the global lock. */
+void locks_on_timeout(int64_t waited_ns);
 /* Call these around each payment. Under a global lock, the first waits for the earlier threads. */
 void locks_begin_payment(void);
 void locks_end_payment(void);
