@@ -2,12 +2,15 @@
  *
  * Decides whether a timing verdict changes at half or double CPU speed (speed_question.h). Such a
  * verdict is unknown, even if it was a failure. A pass also needs a run at half speed, whereas a
- * failure stands until runs at double speed contradict it. */
+ * failure stands until runs at double speed contradict it.
+ *
+ * A failure is also unknown if it may come from a computation that squall could not interrupt. */
 #include "analysis/outcome/interference.h"
 
 #include "analysis/outcome/speed_question.h"
 #include "analysis/outcome/threshold_data.h"
 #include "analysis/recovery/metastability.h"
+#include "sim/base/units.h"
 #include "sim/spec/program.h"
 
 #include <math.h>
@@ -132,6 +135,17 @@ static void withdraw(struct judging *judging, struct outcome_claim *claim)
             strcmp(row->expression, claim->name) == 0) {
             row->judgement = RESULTS_UNSETTLED;
             claim->message = "it depends on the CPU's speed";
+        }
+    }
+}
+
+static void withdraw_findings(struct judging *judging, uint32_t cell)
+{
+    const bool has_failed_check = has_failed_claim(judging, cell, OUTCOME_CHECK);
+    for (uint32_t i = 0; i < judging->claims.count && !has_failed_check; i++) {
+        struct outcome_claim *claim = vec_at(&judging->claims, i);
+        if (claim->cell == cell && claim->kind == OUTCOME_FINDING && is_failed(claim)) {
+            withdraw(judging, claim);
         }
     }
 }
@@ -296,17 +310,66 @@ static void judge_cell(struct judging *judging, uint32_t cell)
     if (first.text == NULL) {
         return;
     }
-    const bool has_failed_check = has_failed_claim(judging, cell, OUTCOME_CHECK);
-    for (uint32_t i = 0; i < judging->claims.count && !has_failed_check; i++) {
-        struct outcome_claim *claim = vec_at(&judging->claims, i);
-        if (claim->cell == cell && claim->kind == OUTCOME_FINDING && is_failed(claim)) {
-            withdraw(judging, claim);
-        }
-    }
+    withdraw_findings(judging, cell);
     judging_interference(judging, cell,
                          &(struct interference){.kind = INTERFERENCE_SPEED_DEPENDENT,
                                                 .text = first.text,
                                                 .remedy = first.remedy});
+}
+
+/* From half of a timeout on, a delay and the queue behind it can make requests fail. */
+static bool may_explain(const struct speed_question *question, const struct outcome_claim *claim,
+                        int64_t delay_ns)
+{
+    for (uint32_t i = 0; i < question->spec->load_count; i++) {
+        if (delay_ns >= question->spec->loads[i].client.timeout_ns / 2) {
+            return true;
+        }
+    }
+    const struct threshold *limit =
+        question->threshold != NULL ? &question->threshold->limit : NULL;
+    return limit != NULL &&
+           (limit->metric == THRESHOLD_LATENCY || limit->metric == THRESHOLD_OUTAGE) &&
+           threshold_holds(limit, claim->value - (double)delay_ns);
+}
+
+/* group, its longest delay of an interrupt, and the seed of that */
+static void take_interrupt(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const struct results_value *values = row->values;
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    const char *text =
+        arena_printf(&judging->outcome->arena,
+                     "a signal or a thread switch in the group '%s' was %.0f ms late, "
+                     "because squall cannot interrupt code between system calls",
+                     values[0].text, (double)values[1].integer / NS_PER_MS);
+    const bool is_accepted =
+        spec_accepts(spec, interference_row_of(INTERFERENCE_LATE_INTERRUPT)->word, values[0].text);
+    bool is_doubted = false;
+    for (struct speed_question at = {.spec = spec}; speed_next_question(&at);) {
+        for (uint32_t i = 0; i < judging->claims.count; i++) {
+            struct outcome_claim *claim = vec_at(&judging->claims, i);
+            if (!is_failed(claim) || !may_explain(&at, claim, values[1].integer) ||
+                !is_claim_of(judging, &(struct answers){.question = &at, .cell = cell}, claim)) {
+                continue;
+            }
+            is_doubted = true;
+            if (!is_accepted) {
+                withdraw(judging, claim);
+                claim->message = text;
+            }
+        }
+    }
+    if (is_doubted && !is_accepted) {
+        withdraw_findings(judging, cell);
+    }
+    if (is_doubted) {
+        judging_interference(judging, cell,
+                             &(struct interference){.kind = INTERFERENCE_LATE_INTERRUPT,
+                                                    .subject = values[0].text,
+                                                    .text = text,
+                                                    .seed = values[2].text});
+    }
 }
 
 void judge_speed(struct judging *judging)
@@ -314,6 +377,11 @@ void judge_speed(struct judging *judging)
     for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
         if (spec_measures_cpu(judging->asked->cells[i].spec) &&
             judging->outcome->cells[i].runs > 0 && !has_safety_violation(judging, i)) {
+            judging_ask_cell(judging,
+                             "SELECT c.group_name, max(c.value), r.seed FROM run r CROSS JOIN "
+                             "computation c USING(run_id) WHERE r.cell_id=?1 AND "
+                             "c.figure='interrupt_ns_max' GROUP BY 1 ORDER BY 1",
+                             i, take_interrupt);
             judge_cell(judging, i);
         }
     }
