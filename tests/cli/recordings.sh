@@ -199,6 +199,13 @@ expect 1 -- run slow.yaml
 simulated 1 out/slow
 holds 'the recording replaces another sample' [ "$(digest out/slow 1)" = "$failing" ]
 
+# A file that the program looked for in vain counts too.
+looks="--set=system.options.command=[sh, -c, 'test -e $PWD/flag; exec $PWD/server $PWD/light']"
+expect 0 -- run web.yaml "$looks" --seed 1 --out looks
+exact 0 looks --seed 1
+touch flag
+measures 0 outdated-recording looks --seed 1
+
 # A fix in another checkout counts, though the original files still exist.
 mkdir "$work/checkout"
 cp server heavy slow.yaml slow.yaml.0x1.cpu regressions.txt "$work/checkout"

@@ -244,9 +244,13 @@ uint64_t inputs_contents(struct map *hashes, const char *path)
 
 bool inputs_find_contents(struct map *hashes, const struct result_input *input, uint64_t *contents)
 {
-    if (host_view_is_rooted() || input->kind != SQ_INPUT_FILE || inputs_is_missing(input->state) ||
+    if (host_view_is_rooted() || input->kind != SQ_INPUT_FILE ||
         strcmp(input->path, INPUT_CPU_FEATURES) == 0) {
         return false;
+    }
+    if (inputs_is_missing(input->state)) {
+        *contents = STATE_MISSING;
+        return true;
     }
     const struct state state = state_of(hashes, input->kind, input->path, NULL, NULL);
     *contents = state.whole == input->state ? state.contents : STATE_UNSTABLE;
