@@ -338,11 +338,11 @@ static void take_interrupt(struct judging *judging, uint32_t cell, const struct 
 {
     const struct results_value *values = row->values;
     const struct run_spec *spec = judging->asked->cells[cell].spec;
-    const char *text =
-        arena_printf(&judging->outcome->arena,
-                     "a signal or a thread switch in the group '%s' was %.0f ms late, "
-                     "because squall cannot interrupt code between system calls",
-                     values[0].text, (double)values[1].integer / NS_PER_MS);
+    const char *text = arena_printf(
+        &judging->outcome->arena,
+        "a computation in the group '%s' delayed a signal or a thread switch by %.0f ms, "
+        "which Linux would not do",
+        values[0].text, (double)values[1].integer / NS_PER_MS);
     const bool is_accepted =
         spec_accepts(spec, interference_row_of(INTERFERENCE_LATE_INTERRUPT)->word, values[0].text);
     bool is_doubted = false;
