@@ -463,8 +463,8 @@ static void check_quota(struct build *build, struct view view, const struct spec
     }
 }
 
-/* The kernel's work is simulated, so it cannot be measured. The defaults are rounded results of
- * `squall calibrate` on a virtual machine with Linux 6. */
+/* The kernel's work is simulated, so it cannot be measured. The defaults describe a machine with
+ * cheap system calls. `squall calibrate` measures the host's. */
 static void read_cpu_time(struct view system, struct spec_program *program)
 {
     static const int64_t kernel_ns[COST_COUNT] = {
