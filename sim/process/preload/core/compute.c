@@ -6,9 +6,10 @@
 
 #define TIME_SLICE_NS 3000000 /* CPU time after which a thread lets others run */
 
-#define CREDIT_DIVISOR 32 /* a thread may owe this part of the time for which it has been busy */
-#define CREDIT_MAX_NS  1000000
-#define WATCHING_READS 32 /* consecutive readings of the clock */
+#define CREDIT_DIVISOR  32 /* a thread may owe this part of the time for which it has been busy */
+#define CREDIT_MAX_NS   1000000
+#define CLOCK_CREDIT_NS 250000
+#define WATCHING_READS  32 /* consecutive readings of the clock */
 
 void compute_add(enum program_cost cost, int64_t count)
 {
@@ -58,12 +59,16 @@ int64_t compute_end_call(void)
 }
 
 /* A payment lets squall run, which leaves the host's caches cold and so inflates measured time. A
- * thread that has been busy for long therefore pays less often, unless it watches the clock. */
+ * thread therefore pays less often if it has been busy for long, or if its call only reads the
+ * clock. Neither applies while it watches the clock. */
 static int64_t least_payment_ns(const struct shm_thread *thread)
 {
-    const int64_t ns =
-        shm->recording.is_on ? (thread->cpu_ns - thread->rested_ns) / CREDIT_DIVISOR : 0;
-    return ns < COMPUTE_PAYMENT_NS ? COMPUTE_PAYMENT_NS : ns < CREDIT_MAX_NS ? ns : CREDIT_MAX_NS;
+    if (!shm->recording.is_on || private_self()->clock_reads >= WATCHING_READS) {
+        return COMPUTE_PAYMENT_NS;
+    }
+    const int64_t least_ns = is_clock_call() ? CLOCK_CREDIT_NS : COMPUTE_PAYMENT_NS;
+    const int64_t ns = (thread->cpu_ns - thread->rested_ns) / CREDIT_DIVISOR;
+    return ns < least_ns ? least_ns : ns < CREDIT_MAX_NS ? ns : CREDIT_MAX_NS;
 }
 
 void compute_pay(void)

@@ -89,6 +89,7 @@ static long pay(long number, const struct syscall_args *args)
     shm->running = 0;
     thread_self()->entry = (struct shm_entry){ENTRY_CALLED, ENTRY_NO_CALL, arch_call_stack};
     private_self()->context = NULL; /* this call has overwritten it */
+    shm->call = SYS_futex;          /* which is no reading of the clock */
     slice_split();
     thread_self()->rested_ns = thread_self()->cpu_ns; /* no debt may pass this point */
     compute_pay();
