@@ -19,6 +19,12 @@ faults: [{name: outage, kind: NodeChaos, action: power-loss, at: 500ms, duration
 checks: [{always: {invariant: no-lost-acked-write}}]
 seeds: 1
 END
+cat >mine/measured.yaml <<'END'
+squall: 2
+name: measured
+time: {warmup: 0s, limit: 1s}
+system: {model: process, nodes: 1, cpuTime: measured, options: {protocol: none, command: [sleep, 10]}}
+END
 cp tiny.yaml mine/other.yaml
 cp mine.so mine/plugin.so
 printf '{\n  "name": "x",\n  "squall": 1\n}\n' >mine/other.json
@@ -61,7 +67,7 @@ for known in 'run file --format' 'trace file --output' 'replay file --record' 'r
 done
 
 # Options whose FILE is only read, as "COMMAND OPTION=" separated by '|'.
-readers='|'
+readers="|$(printf '%s --cpu-recording=|' replay trace history diff pinpoint shrink)"
 while read -r command kind option; do
     # shellcheck disable=SC2046
     set -- squall "$command" $(arguments_of "$command")
@@ -71,6 +77,10 @@ while read -r command kind option; do
         continue
     fi
     case $readers in *"|$command $option|"*) continue ;; esac
+    if [ "$option" = --save-cpu-recording= ]; then
+        has_programs || continue
+        set -- squall replay mine/measured.yaml --seed 1 --allow-processes
+    fi
     [ "$command" != run ] || set -- "$@" --out scratch -j1
     rm -f written
     "$@" "${option}written" >"$log" 2>&1
