@@ -177,7 +177,7 @@ static bool is_there(struct pool *pool, struct worker *worker, struct err *err)
     return false;
 }
 
-/* How many orders a worker may have, with the one under way. A busy worker would not read a
+/* How many orders a worker may have, including the current one. A busy worker would not read a
  * recording, which may not fit into its socket. */
 static uint32_t orders_ahead(const struct pool *pool)
 {
