@@ -8,7 +8,7 @@
 
 /* Does the scenario expect every failure of this check? */
 bool check_failure_is_expected(const struct outcome *outcome, const struct outcome_check *check);
-/* Has the check failed only where its verdict depends on the CPU's speed? */
+/* Has the check failed only where the CPU's speed or a late interrupt may be the cause? */
 bool check_failure_is_withdrawn(const struct outcome *outcome, const struct outcome_check *check);
 
 #endif

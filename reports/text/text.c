@@ -158,7 +158,7 @@ static void print_check(const struct page *page, const struct outcome_check *che
         (metastability_description(check->name) != NULL && strcmp(check->name, "verdict") != 0);
     dotted(page, is_never ? "never" : check->topic, check->name);
     if (is_close) {
-        fprintf(page->out, "failed in %lld %s, but not at double CPU speed\n",
+        fprintf(page->out, "failed in %lld %s, but measured CPU time leaves a doubt\n",
                 (long long)check->violated, runs_word(check->violated));
     } else if (check->missing != NULL && !is_bad) {
         fprintf(page->out, "not evaluated in %lld of %lld runs\n      %s\n",
