@@ -134,6 +134,7 @@ const char *answer_action_noun(const char *action)
         {"join", "node join"},
         {"leave", "node removal"},
         {"stall", "thread stall"},
+        {"short-io", "short socket I/O"},
         {"partition", "network partition"},
         {"clog", "network stall"},
         {"delay", "network delay"},

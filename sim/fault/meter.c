@@ -7,6 +7,7 @@
 
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
+#include "sim/host/program/short_io.h"
 
 /* A clock jump affects only reads of the wall clock. A changed speed affects every use of the
  * clock. */
@@ -38,6 +39,19 @@ static void read_cpu(const struct fault_process *process, const struct node *nod
     if (is_first(process, node)) {
         sum->passed += is_capacity ? cpu->held : cpu->met;
         sum->changed += is_capacity ? cpu->held : cpu->slowed;
+    }
+}
+
+static void read_short_io(const struct spec_fault *fault, const struct short_io *io,
+                          struct fault_count *sum)
+{
+    if ((fault->methods & SPEC_IO_READ) != 0) {
+        sum->passed += io->reads.calls;
+        sum->changed += io->reads.shortened;
+    }
+    if ((fault->methods & SPEC_IO_WRITE) != 0) {
+        sum->passed += io->writes.calls;
+        sum->changed += io->writes.shortened;
     }
 }
 
@@ -104,6 +118,8 @@ void fault_read_meter(const struct fault_process *process, struct fault_count *s
             const struct operator_stalls *stalls = operator_stalls(&world->nodes[i]);
             sum->passed += stalls->calls;
             sum->changed += stalls->stalled;
+        } else if (action == SPEC_ACTION_SHORT_IO) {
+            read_short_io(process->fault, operator_short_io(&world->nodes[i]), sum);
         } else if (process->fault->kind == SPEC_TIME_CHAOS) {
             read_clock(process, &world->nodes[i], sum);
         } else if (action == SPEC_ACTION_CPU || action == SPEC_ACTION_CAPACITY) {

@@ -40,7 +40,8 @@ static bool can_block(const struct spec_fault *fault, const struct spec_load *lo
     if (action == SPEC_ACTION_CPU) {
         return fault->slowdown_milli > MILD_SLOWDOWN_MILLI;
     }
-    return action != SPEC_ACTION_CLOCK && action != SPEC_ACTION_DUPLICATE;
+    return action != SPEC_ACTION_CLOCK && action != SPEC_ACTION_DUPLICATE &&
+           action != SPEC_ACTION_SHORT_IO;
 }
 
 struct faults {

@@ -55,7 +55,8 @@ static void check_row(const struct fault_row *row)
         row->kind == SPEC_DNS_CHAOS || row->action == SPEC_ACTION_UPGRADE ||
         row->action == SPEC_ACTION_DOWNGRADE || row->action == SPEC_ACTION_IDLE_DROP ||
         spec_changes_members(row->action) || row->action == SPEC_ACTION_STALL ||
-        row->action == SPEC_ACTION_MEMORY || row->action == SPEC_ACTION_OOM_KILL;
+        row->action == SPEC_ACTION_MEMORY || row->action == SPEC_ACTION_OOM_KILL ||
+        row->action == SPEC_ACTION_SHORT_IO;
     struct text text;
     text_init(&text);
     text_printf(&text,

@@ -16,6 +16,7 @@
 #include "sim/host/program/operator_ready.h"
 #include "sim/host/program/program_options.h"
 #include "sim/host/program/services.h"
+#include "sim/host/program/short_io.h"
 #include "sim/spec/outage.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
@@ -29,6 +30,7 @@ struct operator_node {
     const struct spec_program *boot_options;     /* node->program at its latest boot */
     const struct spec_program *previous_options; /* the same, one boot earlier */
     struct operator_stalls stalls;
+    struct short_io short_io;
     struct program_memory memory;
     struct ready_watch watch;
 };
@@ -170,6 +172,16 @@ bool operator_set_upgraded(struct node *node, bool is_upgraded)
 struct operator_stalls *operator_stalls(struct node *node)
 {
     return &state_of(node)->stalls;
+}
+
+struct short_io *operator_short_io(struct node *node)
+{
+    return &state_of(node)->short_io;
+}
+
+struct short_io *operator_short_io_of(struct sq_env *env)
+{
+    return operator_short_io(node_of(env));
 }
 
 /* -------------------------------------------------------------------------------------- memory */

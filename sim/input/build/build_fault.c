@@ -573,6 +573,7 @@ static void read_program_fault(struct build *build, struct view view, struct spe
     const bool is_upgrade = spec_is_restart(fault->action) && fault->action != SPEC_ACTION_RESTART;
     const bool needs_program = is_upgrade || fault->action == SPEC_ACTION_STALL ||
                                fault->action == SPEC_ACTION_MEMORY ||
+                               fault->action == SPEC_ACTION_SHORT_IO ||
                                fault->action == SPEC_ACTION_OOM_KILL;
     const char *key = needs_program ? "action" : "gracePeriod";
     if (is_upgrade && !view_has(view, "gracePeriod")) {
@@ -603,6 +604,17 @@ static void read_program_fault(struct build *build, struct view view, struct spe
     }
 }
 
+static void read_short_io(struct build *build, struct view view, struct spec_fault *fault)
+{
+    const uint32_t both = SPEC_IO_READ | SPEC_IO_WRITE;
+    read_disk(view, fault);
+    if (view_has(view, "methods") && (fault->methods & ~both) != 0) {
+        build_complain(build, view, "methods", MISTAKE_INVALID_VALUE,
+                       "the action 'short-io' has only the methods 'read' and 'write'");
+    }
+    fault->methods &= both;
+}
+
 static void read_others(struct build *build, struct view view, struct spec_fault *fault)
 {
     fault->factor = (uint32_t)view_number(view, "factor", UNITS_RATIO_ONE);
@@ -616,6 +628,8 @@ static void read_others(struct build *build, struct view view, struct spec_fault
         build_memory_fault(build, view, fault);
     } else if (fault->action == SPEC_ACTION_STALL) {
         build_stall_fault(build, view, fault);
+    } else if (fault->action == SPEC_ACTION_SHORT_IO) {
+        read_short_io(build, view, fault);
     } else if (fault->action == SPEC_ACTION_SCALE) {
         build_scale(build, view, fault);
     } else if (fault->action == SPEC_ACTION_POLICY) {

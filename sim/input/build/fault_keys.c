@@ -242,7 +242,8 @@ static const struct schema_key fault_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "read|write|fsync|open|directory",
      .example = "[write, fsync]",
-     .description = "Affected I/O calls (IOChaos). Default: read, write and fsync"},
+     .description = "Affected I/O calls (IOChaos). Default: read, write and fsync. The action "
+                    "'short-io' has only read and write"},
     {.name = "path",
      .type = SCHEMA_TEXT,
      .description =
@@ -267,7 +268,8 @@ static const struct schema_key fault_keys[] = {
          "percentage of disk calls, and a DNSChaos fault this percentage of queries. "
          "With the action 'malloc', this percentage of memory "
          "allocations fails. With 'stall', a thread is delayed after this percentage of system "
-         "calls. The action 'reset' closes this percentage of connections with a TCP reset, like "
+         "calls. The action 'short-io' cuts this percentage of socket calls short. "
+         "The action 'reset' closes this percentage of connections with a TCP reset, like "
          "the setting 'toxicity' of Toxiproxy's reset_peer. Default: 100%",
      .example = "0.1%"},
     {.name = "pauses",
