@@ -110,6 +110,7 @@ services:
   shm_size: [1gb, options.mountOptions, {/dev/shm: [size=1gb]}]
   stdin_open: [true, options.stdinOpen, 'true']
   tty: [true, options.stdinOpen, 'true']
+  security_opt: [['seccomp:unconfined'], options.unconfined, 'true']
   cap_add: [[IPC_LOCK], options.extraCapabilities, [IPC_LOCK]]
   configs.source: [{configs: []}, options.readOnly, [/run/secrets/x]]
   configs.target: [/c, options.mounts./c, [./file]]
@@ -137,7 +138,7 @@ VALUES = yaml.safe_load('''
  update_config: {parallelism: 1}, pid: host, ipc: host,
  rollback_config: {parallelism: 1}, delay: 1s, window: 1s, cpus: '1', memory: 1g, priority: 1, gw_priority: 1,
  consistency: cached, bind: {propagation: shared}, mem_limit: 1g, pids_limit: 9, pids: 9, ulimits: {nofile: 9},
- sysctls: {a: b}, security_opt: [a], uid: '1', gid: '1', devices: [/dev/a], gpus: all,
+ sysctls: {a: b}, uid: '1', gid: '1', devices: [/dev/a], gpus: all,
  uts: host, cgroup: host, userns_mode: host, external_links: [a], provider: {type: a}, dns: [10.1.1.1], dns_opt: [a],
  dns_search: [a], mac_address: a, ipv6_address: '::2', subpath: a,
  blkio_config: {weight: 10}, storage_opt: {size: 1g}, driver: bridge, driver_opts: {a: b}, name: n}
@@ -222,6 +223,11 @@ def main():
         report.check(found == expected, f'{section} {match[2]}: {str(found)[:300]} instead of {str(expected)[:300]}')
     for key, error in (('imagee', 'unknown-key'), ('deploy.teleport', 'unsupported-compose-key')):
         report.check(compile_project(project_with('services', key, 'a'))[1] == [('error', error)], f'{key} is refused')
+    groups, messages = compile_project(project_with('services', 'security_opt', ['seccomp=own.json']))
+    report.check((lookup(groups, 'options.unconfined'), messages) == (None, [('warning', 'unenforced-compose-key')]),
+                 'another seccomp profile is reported')
+    groups = compile_project(project_with('services', 'privileged', True), 'privileged')[0]
+    report.check(lookup(groups, 'options.unconfined') == 'true', 'a privileged service has no seccomp profile')
     project = project_with('services', 'environment', [f'A{index}' for index in range(2001)])
     report.check(compile_project(project)[1] == [('error', 'too-many')], 'a long list is refused')
     project = project_with('services', 'volumes_from', ['other'] * 100)

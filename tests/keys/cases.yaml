@@ -942,6 +942,9 @@ exceptions:
   - keys: "model.process.{mounts,readOnly,mountOptions,hostPermissions,stdinOpen,extraCapabilities} faults[].recreate"
     kinds: anywhere
     reason: They need an image, which tests/cli/container_files.sh and container_mounts.sh have.
+  - keys: "model.process.unconfined"
+    kinds: anywhere
+    reason: It needs an image, which tests/cli/async_io.sh has.
   - keys: "load.*.requests* client.retry.retryOnStatus"
     kinds: anywhere
     reason: They need an HTTP server, which tests/cli/http.sh has.

@@ -164,6 +164,23 @@ static const struct yaml_node *image_of(struct compose_map *map, const struct ya
         arena_printf(map->arena, "%s-%s", compose_text(map->project, "name"), name->text));
 }
 
+/* True if the service runs without Docker's seccomp profile. Warns of other security options. */
+static bool is_unconfined(struct compose_map *map, const struct yaml_node *service)
+{
+    const struct yaml_node *entries = compose_at(service, "security_opt");
+    bool is_lifted = strcmp(compose_text(service, "privileged"), "true") == 0;
+    for (uint32_t i = 0; entries != NULL && i < entries->count; i++) {
+        const char *text = entries->items[i]->text;
+        if (strcmp(text, "seccomp=unconfined") == 0 || strcmp(text, "seccomp:unconfined") == 0) {
+            is_lifted = true;
+        } else {
+            compose_warn(map, entries->items[i], "security_opt",
+                         "Only 'seccomp=unconfined' has an effect.");
+        }
+    }
+    return is_lifted;
+}
+
 static const struct yaml_node *program_options(struct compose_map *map,
                                                const struct yaml_node *name,
                                                const struct yaml_node *service)
@@ -192,6 +209,9 @@ static const struct yaml_node *program_options(struct compose_map *map,
     if (strcmp(compose_text(service, "tty"), "true") == 0 ||
         strcmp(compose_text(service, "stdin_open"), "true") == 0) {
         options = compose_with(map, options, "stdinOpen", compose_scalar(map, name, "true"));
+    }
+    if (is_unconfined(map, service)) {
+        options = compose_with(map, options, "unconfined", compose_scalar(map, name, "true"));
     }
     options = compose_with(map, options, "environment", environment_of(map, service));
     return compose_add_cpus(map, service, options);

@@ -186,6 +186,7 @@ void container_begin(struct process *process)
         return;
     }
     settings->is_stdin_open = options->is_stdin_open;
+    settings->is_confined = !options->is_unconfined;
     settings->capabilities = CONTAINER_CAPABILITIES;
     for (uint32_t i = 0; i < options->extra_capabilities.count; i++) {
         settings->capabilities |= parse_capability(options->extra_capabilities.items[i]);

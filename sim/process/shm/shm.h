@@ -33,6 +33,7 @@
 #define SHM_FILE_LIMIT    4096          /* RLIMIT_NOFILE, without the option `openFiles` */
 #define SHM_STACK_LIMIT   (8 << 20)     /* RLIMIT_STACK */
 #define SHM_OUTBOX        (1U << 20)
+#define SHM_ASYNC_BYTES   (56U << 20)
 #define SHM_HANDOVERS     251
 #define SHM_SAMPLE_SIGNAL SIGSTKFLT /* the real signal with which squall samples a thread */
 
@@ -157,6 +158,8 @@ struct shm {
     struct shm_files files;
     struct shm_inotify inotify;
     struct shm_net net;
+    /* For asynchronous I/O. Only the node's kernel knows the layout (preload/async/async.h). */
+    uint64_t async[SHM_ASYNC_BYTES / sizeof(uint64_t)];
 };
 
 /* The address of this node. */

@@ -27,6 +27,7 @@ struct shm_container {
     char directory[4096];
     uint64_t capabilities; /* of root */
     bool is_stdin_open;
+    bool is_confined; /* by Docker's default seccomp profile */
     /* The pipes behind the standard output and error of the main program. */
     struct shm_container_pipe {
         uint32_t description; /* 0: there is none yet */

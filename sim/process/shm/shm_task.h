@@ -88,6 +88,7 @@ struct shm_thread {
     uint64_t ticket;    /* position in the queue for a global lock: the lowest pays; 0: none */
     bool is_computing;  /* it waits until the simulated CPU has spent them */
     bool has_waited;    /* in the current system call */
+    bool is_worker;     /* it runs only in the node's kernel, and programs do not see it */
     bool polls_console; /* its current poll(2) or select(2) includes the input of a console */
 
     struct shm_entry entry;
