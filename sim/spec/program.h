@@ -107,6 +107,8 @@ struct spec_health {
     ROW(DEPENDENCIES, struct spec_entries, SQ_OPTION_MAP)                                          \
     ROW(CONDITIONS, struct spec_entries, SQ_OPTION_MAP)                                            \
     ROW(CREDENTIALS, struct spec_entries, SQ_OPTION_MAP)                                           \
+    ROW(SYSCTLS, struct spec_entries, SQ_OPTION_MAP)                                               \
+    ROW(ULIMITS, struct spec_entries, SQ_OPTION_MAP)                                               \
     ROW(ROLES, struct spec_entries, SQ_OPTION_MAP)                                                 \
     ROW(EXITS, struct spec_entries, SQ_OPTION_MAP)
 

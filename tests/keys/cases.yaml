@@ -812,6 +812,12 @@ contexts:
   - keys: model.process.openFiles
     with: {system.options.command: [sh, -c, 'ulimit -n >&2; exec "$0"', ./node]}
     values: [64]
+  - keys: model.process.ulimits
+    with: {system.options.command: [sh, -c, 'ulimit -n >&2; exec "$0"', ./node]}
+    values: [{nofile: 64}]
+  - keys: model.process.sysctls
+    with: {system.options.command: [sh, -c, 'cat /proc/sys/net/core/somaxconn >&2; exec "$0"', ./node]}
+    values: [{net.core.somaxconn: 64}]
   - {keys: model.process.cpuQuota, with: {system.options.cpuPerSystemCall: 100us}, values: [2ms]}
   - {keys: model.process.hostname, values: [more]}
   - {keys: model.process.containerName, values: [more]}

@@ -98,9 +98,9 @@ PARTS = {
     'preload/net/': ['shm/', 'arch/', 'loader/', 'preload/core/', 'preload/fs/'],
 }
 ENGINE = ['sim/base/', 'sim/spec/program', 'sim/spec/protocols.def', 'sim/spec/readiness.h',
-          'sim/spec/interference.', 'sim/spec/templates.h',
+          'sim/spec/interference.', 'sim/spec/templates.h', 'sim/spec/ulimit.h', 'sim/spec/sysctl.',
           'sim/host/', 'models/models.h', 'sim/spec/http.h', 'sim/image/pack.h', 'sim/include/squall.h']
-SHARED = ['sim/spec/program_cost.', 'sim/spec/cpu_quota.h',
+SHARED = ['sim/spec/program_cost.', 'sim/spec/cpu_quota.h', 'sim/spec/sysctl.',
           'sim/host/fs/fs_call.h', 'sim/host/fs/credentials.h',  # with programs
           'sim/host/program/assertions_names.h', 'sim/host/fs/host_status.h', 'sim/base/node_address.h',
           'sim/base/rooted_path.h', 'sim/host/fs/fs_guard.h', 'sim/base/cpu_segment.h']

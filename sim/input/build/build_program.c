@@ -9,7 +9,9 @@
 #include "sim/base/units.h"
 #include "sim/spec/cpu_quota.h"
 #include "sim/base/vec.h"
+#include "sim/input/kernel_settings.h"
 #include "sim/input/option.h"
+#include "sim/spec/ulimit.h"
 
 #include <regex.h>
 #include <signal.h>
@@ -283,6 +285,23 @@ static const char *read_exit(const struct schema_key *key, struct spec_entry *en
     return entry->number >= 0 ? NULL : "write a number from 0 to 255, or a signal such as SIGABRT";
 }
 
+static const char *read_sysctl(const struct schema_key *key, struct spec_entry *entry,
+                               struct arena *arena)
+{
+    struct sysctls settings;
+    (void)key;
+    sysctl_init(&settings);
+    return kernel_settings_apply(&settings, entry->name, entry->text, arena);
+}
+
+static const char *read_ulimit(const struct schema_key *key, struct spec_entry *entry,
+                               struct arena *arena)
+{
+    struct ulimit limit;
+    (void)key, (void)arena;
+    return ulimit_read(entry->name, entry->text, &limit);
+}
+
 /* A type of map without a row has any names, and a list of any texts for each. */
 static const struct map_type {
     const struct schema_object *object; /* its keys; NULL: the user chooses the names */
@@ -297,6 +316,8 @@ static const struct map_type {
     [SPEC_OPTION_CONDITIONS] = {.object = &condition_object, .read = read_condition},
     [SPEC_OPTION_HEALTH] = {.object = &health_object, .read = read_health},
     [SPEC_OPTION_CREDENTIALS] = {.object = &credential_object},
+    [SPEC_OPTION_SYSCTLS] = {.has_single_values = true, .read = read_sysctl},
+    [SPEC_OPTION_ULIMITS] = {.has_single_values = true, .read = read_ulimit},
     [SPEC_OPTION_ROLES] = {.object = &role_object, .read = read_pattern},
     [SPEC_OPTION_EXITS] = {.object = &exit_object, .read = read_exit},
 };
@@ -463,6 +484,24 @@ static void check_quota(struct build *build, struct view view, const struct spec
     }
 }
 
+/* Each entry is valid alone, but one can contradict another. */
+static void check_sysctls(struct build *build, struct view view, const struct spec_program *program)
+{
+    struct sysctls settings;
+    sysctl_init(&settings);
+    for (uint32_t i = 0; i < program->sysctls.count; i++) {
+        const struct spec_entry *entry = &program->sysctls.items[i];
+        const char *wrong =
+            settings.is_set[sysctl_find(entry->name)]
+                ? "it is also set with another spelling"
+                : kernel_settings_apply(&settings, entry->name, entry->text, build->arena);
+        if (wrong != NULL) {
+            build_complain(build, view, "sysctls", MISTAKE_INVALID_OPTION,
+                           "sysctls: '%.100s' is invalid: %s", entry->name, wrong);
+        }
+    }
+}
+
 /* The kernel's work is simulated, so it cannot be measured. The defaults describe a machine with
  * cheap system calls. `squall calibrate` measures the host's. */
 static void read_cpu_time(struct view system, struct spec_program *program)
@@ -530,6 +569,7 @@ void build_program(struct build *build, const struct yaml_node *options, struct 
         check_health(build, view, program);
         check_image(build, view, program);
         check_quota(build, view, program);
+        check_sysctls(build, view, program);
     }
     group->program = program;
 }

@@ -12,6 +12,7 @@
 #include "sim/process/host/cpu_pin.h"
 #include "sim/process/host/process.h"
 #include "sim/process/host/requires.h"
+#include "sim/process/host/settings.h"
 #include "sim/process/shm/shm_handoff.h"
 #include "sim/host/fs/fs.h"
 #include "sim/host/env_notes.h"
@@ -240,7 +241,10 @@ static void add_handoff(struct process *process, struct start *start,
 {
     static char variable[HANDOFF_SIZE];
     const struct shm_process *own = &process->shm->process[process->shm->thread[slot].process];
-    struct handoff handoff = {.stack_limit = SHM_STACK_LIMIT,
+    const struct shm_ulimits *ulimits = &process->shm->ulimits;
+    struct handoff handoff = {.stack_limit = ulimits->is_set[RLIMIT_STACK]
+                                                 ? ulimits->limit[RLIMIT_STACK].soft
+                                                 : SHM_STACK_LIMIT,
                               .squall = (int32_t)syscall(SYS_getpid),
                               .memory = process->shm->memory,
                               .program = process->shm->has_image ? -1 : PROGRAM_DESCRIPTOR,
@@ -394,9 +398,7 @@ static void fill_shm(struct process *process, struct shm *shm)
     shm->entropy = env->rand->u64(process->env);
     shm->files.boot_id = fs_boot_id(process->env, shm->entropy ^ shm->sched_rng);
     shm->files.cpus = program_options(env)->cpus;
-    const uint32_t open_files = program_options(env)->open_files;
-    shm->file_limit = open_files != 0 ? open_files : SHM_FILE_LIMIT;
-    shm->is_file_limit_own = open_files == 0 || open_files == SHM_FILES;
+    settings_begin(process);
     shm->holder = SHM_THREADS;
     shm->has_console = process->has_console;
     fill_hosts(process, &shm->hosts);

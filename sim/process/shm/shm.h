@@ -23,6 +23,7 @@
 #include "sim/process/shm/shm_record.h"
 #include "sim/process/shm/shm_recording.h"
 #include "sim/process/shm/shm_scan.h"
+#include "sim/process/shm/shm_settings.h"
 #include "sim/process/shm/shm_task.h"
 #include "sim/process/shm/shm_terminal.h"
 
@@ -153,6 +154,8 @@ struct shm {
     /* The keys of the futexes of mutexes that another thread than the owner has unlocked, each at
      * its remainder. Nothing in a run depends on them. */
     uint64_t handover[SHM_HANDOVERS];
+    struct sysctls settings;
+    struct shm_ulimits ulimits;
     struct shm_dns dns;
     struct shm_hosts hosts;
     struct shm_files files;

@@ -31,6 +31,25 @@ struct scheduling {
 #define FLAG_KEEP_POLICY   8
 #define FLAG_KEEP_PARAMS   16
 
+/* The real hard limit stays, so that the program can raise the soft limit again. */
+static void enforce(struct shm_process *process, int resource, uint64_t soft)
+{
+    SHM_ASSERT(process->real_pid > 0);
+    struct shm_limit real = {0, 0};
+    REAL(SYS_prlimit64, process->real_pid, resource, 0, ARG(&real));
+    real.soft = soft < real.hard ? soft : real.hard;
+    REAL(SYS_prlimit64, process->real_pid, resource, ARG(&real));
+}
+
+static void apply(struct shm_process *process, int resource, struct shm_limit new)
+{
+    if (flag_class(FLAGS_RLIMIT, resource) == CLASS_PASSED) {
+        const bool is_capped = resource == RLIMIT_NOFILE && new.soft > shm->file_limit;
+        enforce(process, resource, is_capped ? shm->file_limit : new.soft);
+    }
+    process->limit[resource] = new;
+}
+
 void limits_begin(void)
 {
     struct shm_limit *limit = own_process()->limit;
@@ -43,16 +62,11 @@ void limits_begin(void)
         (struct shm_limit){shm->file_limit, shm->has_image ? IMAGE_FILES : shm->file_limit};
     limit[RLIMIT_SIGPENDING] = (struct shm_limit){SHM_SIGNAL_QUEUE, SHM_SIGNAL_QUEUE};
     limit[RLIMIT_NICE] = limit[RLIMIT_RTPRIO] = (struct shm_limit){0, 0};
-}
-
-/* The real hard limit stays, so that the program can raise the soft limit again. */
-static void enforce(struct shm_process *process, int resource, uint64_t soft)
-{
-    SHM_ASSERT(process->real_pid > 0);
-    struct shm_limit real = {0, 0};
-    REAL(SYS_prlimit64, process->real_pid, resource, 0, ARG(&real));
-    real.soft = soft < real.hard ? soft : real.hard;
-    REAL(SYS_prlimit64, process->real_pid, resource, ARG(&real));
+    for (int resource = 0; resource < SHM_LIMITS; resource++) {
+        if (shm->ulimits.is_set[resource]) {
+            apply(own_process(), resource, shm->ulimits.limit[resource]);
+        }
+    }
 }
 
 long limits_open(const char *path, int flags)
@@ -69,22 +83,20 @@ long limits_open(const char *path, int flags)
 
 static long set_limit(struct shm_process *process, int resource, struct shm_limit new)
 {
-    struct shm_limit *limit = &process->limit[resource];
+    const struct shm_limit *limit = &process->limit[resource];
     SHM_ASSERT(limit->soft <= limit->hard);
     if (new.soft > new.hard) {
         return -EINVAL;
     }
     const bool is_files = resource == RLIMIT_NOFILE;
-    if (new.hard > (is_files && shm->has_image ? IMAGE_FILES_MAX : limit->hard)) {
+    const bool can_grow = is_files && shm->has_image && !shm->ulimits.is_set[resource];
+    if (new.hard > (can_grow ? IMAGE_FILES_MAX : limit->hard)) {
         return -EPERM;
     }
-    if (flag_class(FLAGS_RLIMIT, resource) == CLASS_PASSED) {
-        enforce(process, resource,
-                is_files && new.soft > shm->file_limit ? shm->file_limit : new.soft);
-    } else if (new.soft != RLIM_INFINITY && flag_class(FLAGS_RLIMIT, resource) == CLASS_REFUSED) {
+    if (new.soft != RLIM_INFINITY && flag_class(FLAGS_RLIMIT, resource) == CLASS_REFUSED) {
         outbox_refuse(REFUSAL_NO_EFFECT, flag_name(FLAGS_RLIMIT, resource), 0);
     }
-    *limit = new;
+    apply(process, resource, new);
     return 0;
 }
 

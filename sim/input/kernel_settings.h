@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Checks and documents the entries of the option `sysctls`. */
+#ifndef SQUALL_INPUT_KERNEL_SETTINGS_H
+#define SQUALL_INPUT_KERNEL_SETTINGS_H
+
+#include "sim/base/arena.h"
+#include "sim/spec/sysctl.h"
+
+/* Applies an entry. Returns NULL, or the reason why squall cannot apply it. */
+const char *kernel_settings_apply(struct sysctls *settings, const char *name, const char *text,
+                                  struct arena *arena);
+
+#endif

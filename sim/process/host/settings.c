@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The kernel settings and resource limits with which a node starts. The scenario's parser has
+ * checked them. */
+#include "sim/process/host/settings.h"
+
+#include "sim/spec/ulimit.h"
+
+#include <sys/resource.h>
+
+static void apply_sysctls(struct sysctls *settings, struct spec_entries entries)
+{
+    sysctl_init(settings);
+    for (uint32_t i = 0; i < entries.count; i++) {
+        const uint32_t row = sysctl_find(entries.items[i].name);
+        const bool is_valid =
+            row < SYSCTL_ROWS && sysctl_write(settings, row, entries.items[i].text);
+        SHM_ASSERT(is_valid);
+    }
+}
+
+static void apply_ulimits(struct shm_ulimits *ulimits, struct spec_entries entries)
+{
+    for (uint32_t i = 0; i < entries.count; i++) {
+        struct ulimit limit;
+        const char *wrong = ulimit_read(entries.items[i].name, entries.items[i].text, &limit);
+        SHM_ASSERT(wrong == NULL && limit.resource < SHM_LIMITS);
+        ulimits->is_set[limit.resource] = true;
+        ulimits->limit[limit.resource] = (struct shm_limit){limit.soft, limit.hard};
+    }
+}
+
+void settings_begin(struct process *process)
+{
+    struct shm *shm = process->shm;
+    const struct spec_program *options = program_options(process->env);
+    apply_sysctls(&shm->settings, options->sysctls);
+    apply_ulimits(&shm->ulimits, options->ulimits);
+    const uint64_t hard = shm->ulimits.limit[RLIMIT_NOFILE].hard; /* 0: it is not set */
+    const uint64_t chosen = options->open_files != 0 ? options->open_files : hard;
+    shm->file_limit = chosen == 0          ? SHM_FILE_LIMIT
+                      : chosen < SHM_FILES ? (uint32_t)chosen
+                                           : SHM_FILES;
+    shm->is_file_limit_own = chosen == 0 || chosen >= SHM_FILES;
+}

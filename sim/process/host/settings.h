@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Applies the options `sysctls`, `ulimits` and `openFiles` to a node's shared memory. */
+#ifndef SQUALL_PROCESS_SETTINGS_H
+#define SQUALL_PROCESS_SETTINGS_H
+
+#include "sim/process/host/process.h"
+
+void settings_begin(struct process *process);
+
+#endif
