@@ -101,7 +101,7 @@ static void count_thread(struct sq_env *env, struct shm_process_compute *own, in
     update_delay(env, sharing);
     own->parallelism.threads += (uint32_t)change;
     sharing->threads -= own->counts_as_sharing;
-    own->counts_as_sharing = own->shares_memory && own->parallelism.threads > 0;
+    own->counts_as_sharing = own->shares_locks && own->parallelism.threads > 0;
     sharing->threads += own->counts_as_sharing;
 }
 
@@ -117,10 +117,10 @@ static void spend(struct sq_env *env, const struct shm_thread *thread, int64_t n
     count_thread(env, own, 1);
     program_work(env, ns, slot, thread->tid);
     count_thread(env, own, -1);
-    if (own->locks == LOCKS_UNKNOWN || own->shares_memory) {
+    if (own->locks == LOCKS_UNKNOWN || own->shares_locks) {
         const int64_t delay_ns =
             max_i64(own->locks == LOCKS_UNKNOWN ? own->parallelism.delay_ns : 0,
-                    own->shares_memory ? shm->compute.sharing.delay_ns : 0);
+                    own->shares_locks ? shm->compute.sharing.delay_ns : 0);
         backlog_add_lock_delay(env, (struct backlog_lock){.work_ns = ns, .delay_ns = delay_ns});
     }
 }

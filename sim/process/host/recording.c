@@ -42,8 +42,8 @@ void recording_after_turn(struct process *process)
 {
     if (process->segment != NULL) {
         cpu_recording_extend(process->segment, &process->shm->recording.segment);
-        backlog_on_measured_turn(process->env, process->shm->compute.late_ns);
-        process->shm->compute.late_ns = 0;
+        backlog_on_measured_turn(process->env, process->shm->compute.misorder.late_ns);
+        process->shm->compute.misorder.late_ns = 0;
     }
 }
 

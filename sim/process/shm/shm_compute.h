@@ -37,7 +37,7 @@ struct shm_parallelism {
 struct shm_process_compute {
     uint32_t locks;           /* enum shm_locks */
     uint32_t switch_requests; /* counts the requests for its interpreter's global lock */
-    bool shares_memory;       /* it has mapped writable memory that other processes may map */
+    bool shares_locks;        /* with other processes, possibly, and squall does not time them */
     bool counts_as_sharing;   /* in shm_compute.sharing, while any of its threads computes */
     struct shm_parallelism parallelism;
 };
@@ -55,6 +55,14 @@ struct shm_quota {
     int64_t throttled_ns;
 };
 
+/* What has happened out of order, because measured code runs before its time is paid. */
+struct shm_misorder {
+    int64_t late_ns;      /* the longest wait of a signal, a timeout or a thread switch */
+    int64_t deadlines;    /* the computations that an alarm or a timeout may have cancelled */
+    int64_t early_ns_max; /* the longest time by which a result may have been sent too early */
+    int64_t early_ns;     /* the sum of that time over all sends */
+};
+
 struct shm_compute {
     int64_t cost_ns[COST_COUNT];
     bool has_costs;
@@ -62,10 +70,8 @@ struct shm_compute {
     uint16_t spins;   /* counts the interrupted spin loops, and wraps around */
     uint32_t threads; /* that are computing */
     struct shm_quota quota;
-    /* The longest time for which a signal or a thread has had to wait until measured time was
-     * paid. squall collects and clears it. */
-    int64_t late_ns;
-    struct shm_parallelism sharing; /* each process that shares memory counts as one thread */
+    struct shm_misorder misorder;   /* squall collects and clears it */
+    struct shm_parallelism sharing; /* each process that shares locks counts as one thread */
     struct shm_process_compute process[SHM_PROCESSES];
 };
 

@@ -16,7 +16,8 @@
 enum breakpoint_user {
     BREAKPOINT_PAUSE = 1,
     BREAKPOINT_COVERAGE = 2,
-    BREAKPOINT_SPIN = 4, /* it stays after a hit, because its instruction can be skipped */
+    BREAKPOINT_SPIN = 4,  /* it stays after a hit, because its instruction can be skipped */
+    BREAKPOINT_LOCKS = 8, /* it only reads the code */
 };
 
 /* Changes are collected between these calls, which do not nest. gdb's breakpoints are absent

@@ -131,8 +131,8 @@ void compute_spend(int64_t ns)
             since_ns = SHM_NEVER;
         } else if (since_ns == SHM_NEVER) {
             since_ns = shm->now_ns - piece_ns;
-        } else if (shm->now_ns - since_ns > shm->compute.late_ns) {
-            shm->compute.late_ns = shm->now_ns - since_ns;
+        } else if (shm->now_ns - since_ns > shm->compute.misorder.late_ns) {
+            shm->compute.misorder.late_ns = shm->now_ns - since_ns;
         }
     }
 }

@@ -162,7 +162,7 @@ long memory_map(enum space_part part, const long *arg)
     }
     if (address >= 0 && (arg[3] & MAP_TYPE) != MAP_PRIVATE && (arg[2] & PROT_WRITE) != 0) {
         pause_on_shared((uint64_t)address, (uint64_t)arg[1]);
-        shm->compute.process[process_self()].shares_memory |= part == SPACE_PROGRAM;
+        shm->compute.process[process_self()].shares_locks |= part == SPACE_PROGRAM;
     }
     return address;
 }

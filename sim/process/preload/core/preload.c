@@ -119,7 +119,7 @@ static void join(void)
     auxv_vector = vector;
     task_begin();
     memory_begin();
-    shm->compute.process[process_self()].shares_memory = false;
+    shm->compute.process[process_self()].shares_locks = false;
     entropy_report(-1);
     /* Programs seed generators with the time and their pid. If nodes started at one instant, their
      * randomized timeouts would be equal, and elections would always end in split votes. */
