@@ -16,6 +16,8 @@ enum flow_protocol {
     FLOW_NONE, /* a message of a built-in model, or a request or response of a simulated client */
     FLOW_TCP,
     FLOW_UDP,
+    FLOW_IP, /* another protocol, such as ICMP, which has no ports */
+    FLOW_ARP,
 };
 
 enum flow_purpose {
@@ -32,6 +34,8 @@ struct flow {
     uint16_t destination_port;
     uint16_t packet_bytes; /* of the largest IP packet of the message */
     uint16_t mtu; /* TCP: the largest IP packet that the connection uses, after TCP_MAXSEG */
+    uint32_t source_address; /* IPv4, in host order; 0: unknown. ARP: the sender and the target. */
+    uint32_t destination_address;
 };
 
 /* The largest IP packet of a message. `size` includes the headers. */
@@ -58,7 +62,9 @@ static inline struct flow flow_reply(const struct flow *flow)
                          .source_port = flow->destination_port,
                          .destination_port = flow->source_port,
                          .packet_bytes = FLOW_TCP_HEADER_BYTES,
-                         .mtu = flow->mtu};
+                         .mtu = flow->mtu,
+                         .source_address = flow->destination_address,
+                         .destination_address = flow->source_address};
 }
 
 /* True if two headers on the same link belong to one connection. */

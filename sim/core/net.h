@@ -233,6 +233,9 @@ int64_t net_carry(struct net *net, struct link *link, const struct packet *packe
  * and takes no bandwidth. It responds to a message with the header `flow`. */
 int64_t net_carry_signal(struct net *net, struct link *there, struct net_way back,
                          const struct flow *flow, struct rng *chance);
+/* The time that a signal and its response take; -1: one of them is lost. */
+int64_t net_round_trip_ns(struct net *net, struct net_way way, const struct flow *flow,
+                          struct rng *chance);
 void net_hand_over(struct net *net, struct packet *packet);
 
 #endif

@@ -37,7 +37,7 @@ static struct firewall_entry *entry_of(const struct fault_process *process, stru
 
 bool firewall_passes(struct fault_process *process, struct net_way way, const struct flow *flow)
 {
-    if (flow->protocol == FLOW_NONE) {
+    if (flow->protocol != FLOW_TCP && flow->protocol != FLOW_UDP) {
         return true;
     }
     const int64_t now = world_now(process->set->world);

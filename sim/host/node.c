@@ -13,6 +13,7 @@
 #include "sim/base/time.h"
 #include "sim/fault/fault.h"
 #include "sim/host/plugin/plugin.h"
+#include "sim/host/program/arp.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/program/program_load.h"
 #include "sim/spec/model.h"
@@ -558,7 +559,8 @@ static bool is_for_old_address(const struct node *node, const struct packet *pac
 {
     return (node->state == NODE_DOWN && node->needs_new_address) ||
            (packet->address != 0 && !networks_has_address(node, packet->address)) ||
-           (is_for_kernel(packet) && networks_is_vacant(node, packet->address));
+           (is_for_kernel(packet) && networks_is_vacant(node, packet->address)) ||
+           (node->world->arp != NULL && arp_discards(node, packet));
 }
 
 enum net_port node_port(const struct node *node, const struct packet *packet)

@@ -8,6 +8,7 @@
 #include "sim/client/read_back.h"
 #include "sim/fault/fault.h"
 #include "sim/host/fs/fs.h"
+#include "sim/host/program/arp.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/plugin/plugin.h"
@@ -117,12 +118,13 @@ static void announce_restart(const struct node *node)
     node_happen(node, SPEC_EVENT_RESTART, 0, NULL);
 }
 
-/* The ports in TIME_WAIT belong to the old address. */
+/* The ports in TIME_WAIT and the virtual addresses belong to the old address. */
 static void take_new_address(struct node *node)
 {
     node->needs_new_address = false;
     node->address_generation++;
     node->kernel.memory = NULL;
+    arp_forget(node);
     operator_refresh(node->world);
 }
 

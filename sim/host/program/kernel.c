@@ -7,14 +7,17 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/core/tcp.h"
+#include "sim/host/program/arp.h"
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
 #include "sim/host/program/neighbors.h"
+#include "sim/host/program/networks.h"
 
 #include <string.h>
 
-#define CONTACT "the node contacted another node"
+#define CONTACT     "the node contacted another node"
+#define STRAY_BYTES 40 /* the headers of IPv4 and TCP */
 
 /* Makes the node current for a callback, and returns the node that was current before. */
 static struct node *enter(struct node *node)
@@ -156,10 +159,24 @@ void kernel_send_datagram(struct sq_env *env, struct kernel_peer to,
                           const struct sq_buffer parts[2])
 {
     const struct node *node = node_of(env);
-    ASSERT(to.node < node->world->node_count && to.node != node->index);
     first_boot_decline(env, CONTACT);
     lifecycle_on_contact(env);
-    net_send_datagram(node->world->net, packet_to(node, to, parts));
+    if (to.flow.protocol != FLOW_ARP && arp_is_virtual(node->world, to.flow.destination_address)) {
+        to.node = arp_resolve(env, to.flow.destination_address);
+    }
+    if (to.node != SQ_NODE_NONE) {
+        ASSERT(to.node < node->world->node_count);
+        net_send_datagram(node->world->net, packet_to(node, to, parts));
+    }
+}
+
+void kernel_send_stray(struct sq_env *env, sq_node receiver, const struct flow *flow)
+{
+    const struct node *node = node_of(env);
+    const uint8_t message[STRAY_BYTES] = {KERNEL_STRAY};
+    net_send_datagram(node->world->net,
+                      packet_to(node, (struct kernel_peer){.node = receiver, .flow = *flow},
+                                (const struct sq_buffer[]){{message, sizeof(message)}, {NULL, 0}}));
 }
 
 struct flow kernel_reply_flow(struct sq_env *env)
@@ -199,10 +216,31 @@ int64_t kernel_waited_ns(struct tcp *tcp)
     return tcp != NULL ? tcp_waited_ns(tcp) : -1;
 }
 
+/* What the host does with a packet whether it has a process or not. */
+static void answer(struct node *node, const struct packet *packet)
+{
+    const uint8_t kind = packet->size > 0 ? packet->data[0] : 0;
+    node->kernel.reply_flow = flow_reply(&packet->flow);
+    if (node->world->arp != NULL) {
+        arp_hear(node, packet);
+    }
+    if (kind != KERNEL_ECHO && kind != KERNEL_STRAY &&
+        (kind != KERNEL_ARP_REQUEST ||
+         !networks_has_address(node, packet->flow.destination_address))) {
+        return;
+    }
+    const uint8_t reply = kind + 1;
+    struct kernel_peer to = {.node = packet->from, .flow = node->kernel.reply_flow};
+    to.flow.packet_bytes = flow_packet_bytes(packet->size);
+    kernel_send_datagram(
+        &node->env, to,
+        (const struct sq_buffer[]){{&reply, 1}, {packet->data + 1, packet->size - 1}});
+}
+
 bool kernel_receive(struct node *node, const struct packet *packet)
 {
     struct node *before = enter(node);
-    node->kernel.reply_flow = flow_reply(&packet->flow);
+    answer(node, packet);
     neighbors_hear(node, packet->from);
     const bool has_work =
         node->kernel.ops->on_message(&node->env, packet->from, packet->data, packet->size);
@@ -212,7 +250,7 @@ bool kernel_receive(struct node *node, const struct packet *packet)
 
 void kernel_refuse(struct node *node, const struct packet *packet)
 {
-    node->kernel.reply_flow = flow_reply(&packet->flow);
+    answer(node, packet);
     kernel_return_datagram(&node->env, packet->from,
                            (struct sq_buffer){packet->data, packet->size});
 }
@@ -227,6 +265,9 @@ void kernel_stop(struct node *node, bool has_power)
     }
     if (kernel->timer != 0) {
         sched_cancel(&node->world->sched, kernel->timer);
+    }
+    if (!has_power) {
+        arp_forget(node);
     }
     *kernel = (struct kernel){.memory = has_power ? kernel->memory : NULL};
 }

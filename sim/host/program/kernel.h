@@ -15,11 +15,20 @@ struct node;
 struct packet;
 struct tcp; /* one direction of a connection */
 
-/* The first byte of a datagram. No other message of a network stack may start with one of these. */
+/* The first byte of a datagram. No other message of a network stack may start with one of these.
+ * A host that has power answers KERNEL_ECHO, KERNEL_ARP_REQUEST and KERNEL_STRAY itself. The answer
+ * is the same message with the next kind. */
 enum kernel_datagram {
     KERNEL_UNICAST = 0x40,
     KERNEL_MULTICAST,   /* one copy of a broadcast or multicast, which is never returned */
     KERNEL_UNREACHABLE, /* the start of a returned unicast, as in ICMP's "port unreachable" */
+    KERNEL_PACKET,      /* another IP packet or ARP frame that needs no response */
+    KERNEL_ECHO,        /* an ICMP echo request */
+    KERNEL_ECHO_REPLY,
+    KERNEL_ARP_REQUEST,
+    KERNEL_ARP_REPLY,
+    KERNEL_STRAY, /* a TCP segment that has reached another holder of a virtual address (arp.h) */
+    KERNEL_RESET,
 };
 
 #define KERNEL_RETURNED_MAX 548 /* bytes of a datagram that an ICMP error quotes (RFC 1812) */
@@ -71,9 +80,12 @@ struct tcp *kernel_connect(struct sq_env *env, struct kernel_peer to, uint64_t t
 void kernel_send(struct sq_env *env, struct kernel_peer to, struct tcp *tcp,
                  const struct sq_buffer parts[2]);
 /* Sends a datagram, which the network may lose or duplicate whatever the link's transport. A host
- * that has power but no process returns a KERNEL_UNICAST. */
+ * that has power but no process returns a KERNEL_UNICAST. If the flow has a virtual address as its
+ * destination, ARP chooses the node. */
 void kernel_send_datagram(struct sq_env *env, struct kernel_peer to,
                           const struct sq_buffer parts[2]);
+/* Sends KERNEL_STRAY with the header of a segment. The receiver may be this node. */
+void kernel_send_stray(struct sq_env *env, sq_node receiver, const struct flow *flow);
 /* In on_message: the header for a response to the message. */
 struct flow kernel_reply_flow(struct sq_env *env);
 /* In on_message: returns the message as KERNEL_UNREACHABLE, if it is a KERNEL_UNICAST. */

@@ -3,24 +3,19 @@
 
 #include "sim/base/base.h"
 #include "sim/base/order.h"
-#include "sim/base/units.h"
 #include "sim/host/node.h"
+#include "sim/host/program/arp.h"
 #include "sim/host/program/dns_zone.h"
 #include "sim/host/program/networks.h"
 
 #include <string.h>
-
-#define REACHABLE_NS (30 * NS_PER_S) /* base_reachable_time_ms */
-#define DELAY_NS     (5 * NS_PER_S)  /* delay_first_probe_time */
-#define PROBES_NS    (3 * NS_PER_S)  /* ucast_solicit or mcast_solicit, times retrans_time_ms */
 
 /* An address that the node has used while no container had it. */
 struct entry {
     struct entry *next;
     uint32_t address;
     int64_t expires_ns; /* the node sends to the old hardware address until then */
-    int64_t fails_ns;   /* the end of the latest round of probes */
-    int64_t failed_ns;  /* the end of the round before it */
+    struct arp_rounds rounds;
 };
 
 struct cache {
@@ -84,12 +79,6 @@ void neighbors_hear(struct node *node, sq_node from)
     }
 }
 
-static int64_t draw_reachable_ns(const struct node *node)
-{
-    struct rng chance = rng_stream(node->world->seed, node->env.name, node->env.incarnation, "ARP");
-    return REACHABLE_NS / 2 + (int64_t)rng_below(&chance, REACHABLE_NS);
-}
-
 void neighbors_use(struct sq_env *env, struct kernel_peer to)
 {
     const struct node *node = node_of(env);
@@ -101,28 +90,27 @@ void neighbors_use(struct sq_env *env, struct kernel_peer to)
     struct entry *entry = find_entry(cache, to.address);
     if (entry == NULL) {
         const int64_t heard_ns = cache->heard_ns[to.node];
-        const int64_t stale_ns = max_i64(heard_ns + draw_reachable_ns(node), now_ns);
+        const int64_t stale_ns = max_i64(heard_ns + arp_reachable_ns(node), now_ns);
+        const int64_t probing_ns = ARP_DELAY_NS + ARP_PROBES * ARP_RETRY_NS;
         entry = arena_alloc(&node->world->arena, sizeof(*entry));
         *entry = (struct entry){.next = cache->entries,
                                 .address = to.address,
-                                .expires_ns = heard_ns != 0 ? stale_ns + DELAY_NS + PROBES_NS : 0};
+                                .expires_ns = heard_ns != 0 ? stale_ns + probing_ns : 0};
         cache->entries = entry;
     }
-    if (now_ns >= entry->expires_ns && now_ns >= entry->fails_ns) {
-        entry->failed_ns = entry->fails_ns;
-        entry->fails_ns = now_ns + PROBES_NS;
+    if (now_ns >= entry->expires_ns) {
+        arp_rounds_start(&entry->rounds, now_ns);
     }
 }
 
 int64_t neighbors_failure_ns(struct sq_env *env, struct kernel_peer to, int64_t sent_ns)
 {
     const struct node *node = node_of(env);
+    if (arp_is_virtual(node->world, to.address)) {
+        return arp_failure_ns(node, to.address, sent_ns);
+    }
     const struct entry *entry = networks_is_vacant(&node->world->nodes[to.node], to.address)
                                     ? find_entry(cache_of(node), to.address)
                                     : NULL;
-    if (entry == NULL) {
-        return INT64_MAX;
-    }
-    const int64_t end_ns = entry->failed_ns > sent_ns ? entry->failed_ns : entry->fails_ns;
-    return end_ns > sent_ns && end_ns - PROBES_NS <= sent_ns ? end_ns : INT64_MAX;
+    return entry != NULL ? arp_rounds_failure_ns(&entry->rounds, sent_ns) : INT64_MAX;
 }

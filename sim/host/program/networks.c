@@ -5,6 +5,7 @@
 
 #include "sim/base/dns_name.h"
 #include "sim/host/node.h"
+#include "sim/host/program/arp.h"
 #include "sim/host/program/dns_zone.h"
 #include "sim/host/program/leases.h"
 #include "sim/spec/dns.h"
@@ -140,6 +141,9 @@ void networks_on_stop(struct node *node, bool is_killed)
     if (host != NULL) {
         leases_stop(leases_of(node), node->index);
     }
+    if (host != NULL && host->has_image) {
+        arp_forget(node);
+    }
     if (host != NULL && host->has_image && is_killed) {
         net_hang_up(node->world->net, node->index, false);
     }
@@ -178,7 +182,7 @@ uint32_t networks_first_address(const struct node *node)
 
 bool networks_has_address(const struct node *node, uint32_t address)
 {
-    if (address == node_latest_address(node)) {
+    if (address == node_latest_address(node) || arp_holds(node, address)) {
         return true;
     }
     const struct spec_host_names *host = host_of(node);

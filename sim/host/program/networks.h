@@ -59,7 +59,7 @@ void networks_recreate(struct node *node);
 uint32_t networks_main_address(const struct node *node, uint32_t otherwise);
 /* The same at the node's first start, or else its default address. */
 uint32_t networks_first_address(const struct node *node);
-/* True if this is one of the node's latest addresses. */
+/* True if this is one of the node's latest addresses, or a virtual one that it holds. */
 bool networks_has_address(const struct node *node, uint32_t address);
 /* True if the node's container had the address last, and nothing answers there now. 0 stands for
  * any of its addresses. */

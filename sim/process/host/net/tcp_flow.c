@@ -20,6 +20,8 @@ struct flow tcp_flow_of(const struct shm_socket *socket)
         .is_from_server = socket->tcp.is_accepted,
         .source_port = socket->inet.own.port,
         .destination_port = socket->inet.peer.port,
+        .source_address = shm_address_route(socket->inet.own.address),
+        .destination_address = shm_address_route(socket->inet.peer.address),
         .packet_bytes = header_bytes,
         .mtu = is_clamped ? flow_packet_bytes(header_bytes - TIMESTAMP_BYTES + segment_bytes)
                           : FLOW_MTU};
