@@ -51,13 +51,15 @@ struct packet {
     uint32_t address; /* NET_SLOT_KERNEL: the IPv4 destination; 0: any address of `to` */
     struct flow flow;
     struct sq_reply_to reply_to;
-    uint64_t number;   /* of the record of its sending (sim/core/trace.h); 0: it was not sent */
-    uint64_t sequence; /* from here on: of sim/core/tcp.c, which sets them */
-    int64_t sent_ns;   /* the transmission that arrived */
-    int64_t acked_ns;  /* when the sender knows that it did, INT64_MAX: not yet known */
+    uint64_t number;       /* of the record of its sending (sim/core/trace.h); 0: it was not sent */
+    uint64_t sequence;     /* from here on: of sim/core/tcp.c, which sets them */
+    int64_t sent_ns;       /* the transmission that arrived */
+    int64_t acked_ns;      /* when the sender knows that it did, INT64_MAX: not yet known */
+    uint64_t transmission; /* numbers its last transmission among those of the connection */
     uint32_t connection;
     bool has_arrived;
     bool is_resent;
+    bool is_in_flight; /* it counts against the congestion window */
     uint8_t data[];
 };
 
@@ -67,6 +69,7 @@ struct net_verdict {
     bool is_ahead; /* it skipped a delay, so a UDP datagram may overtake others */
     int64_t extra_ns;
     int64_t own_ns;    /* a further delay, for which other connections do not wait */
+    int64_t queued_ns; /* the part of own_ns that it waits for bandwidth */
     uint32_t copies;   /* 1, or more when duplicated */
     int64_t bandwidth; /* bytes/s, 0 = infinite */
 };
@@ -237,5 +240,9 @@ int64_t net_carry_signal(struct net *net, struct link *there, struct net_way bac
 int64_t net_round_trip_ns(struct net *net, struct net_way way, const struct flow *flow,
                           struct rng *chance);
 void net_hand_over(struct net *net, struct packet *packet);
+/* When the packet of the last net_carry has left the link's transmit queues. */
+int64_t net_departure_ns(const struct link *link);
+/* The bytes that the link transmits in this time. 0: it may lose packets, or has a fault. */
+int64_t net_undisturbed_bytes(struct net *net, struct net_way way, int64_t ns);
 
 #endif

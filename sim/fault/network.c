@@ -198,7 +198,8 @@ static void limit_bandwidth(struct net_filter *filter, struct net_verdict *verdi
         struct world *world = link->process->set->world;
         const int64_t departure_ns = wire_depart(&link->wire, frame.size, world, bandwidth);
         verdict->is_dropped = departure_ns < 0;
-        verdict->own_ns = time_add(verdict->own_ns, max_i64(departure_ns - world_now(world), 0));
+        verdict->queued_ns = max_i64(departure_ns - world_now(world), 0);
+        verdict->own_ns = time_add(verdict->own_ns, verdict->queued_ns);
     }
 }
 
