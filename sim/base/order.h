@@ -19,6 +19,16 @@ static inline int64_t max_i64(int64_t left, int64_t right)
     return left > right ? left : right;
 }
 
+static inline uint32_t min_u32(uint32_t left, uint32_t right)
+{
+    return left < right ? left : right;
+}
+
+static inline uint32_t max_u32(uint32_t left, uint32_t right)
+{
+    return left > right ? left : right;
+}
+
 static inline uint64_t min_u64(uint64_t left, uint64_t right)
 {
     return left < right ? left : right;
