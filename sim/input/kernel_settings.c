@@ -59,6 +59,9 @@ const char *kernel_settings_apply(struct sysctls *settings, const char *name, co
     if (index == SYSCTL_ROWS) {
         return explain_name(name, arena);
     }
+    if (settings->is_set[index]) {
+        return "it is also set with another spelling";
+    }
     if (sysctl_write(settings, index, text)) {
         return NULL;
     }
@@ -68,4 +71,53 @@ const char *kernel_settings_apply(struct sysctls *settings, const char *name, co
     return arena_printf(arena, row->type == SYSCTL_FIXED ? "%s is simulated%s" : "write %s%s",
                         values_of(row, arena),
                         is_coupled ? ", such that no ephemeral port is privileged" : "");
+}
+
+static void print_limits(FILE *out)
+{
+    fputs(
+        "\n## Resource limits\n\n"
+        "The option `ulimits` has the names and units of `docker run --ulimit`, and also `as`. "
+        "A value is one limit or\n`SOFT:HARD`, and a limit is a number, `-1` or `unlimited`. "
+        "[System calls](system-calls.md) has the effect of each.\n\n"
+        "| Name | Simulated values |\n|---|---|\n"
+        "| `nofile` | At least 32. The hard limit is the default of `openFiles`, up to 16,384. |\n"
+        "| `stack` | At least 262,144 bytes |\n"
+        "| `nproc`, `sigpending` | At least 256 and 1,024, which are the limits of every node |\n"
+        "| `cpu`, `fsize` | Only `unlimited` |\n"
+        "| `nice`, `rtprio` | Only 0 |\n"
+        "| `as`, `core`, `data`, `locks`, `memlock`, `msgqueue`, `rss`, `rttime` | All |\n",
+        out);
+}
+
+void kernel_settings_page(FILE *out)
+{
+    static const char *const descriptions[] = {
+#define SYSCTL(type, member, path, initial, least, most, text) text,
+#include "sim/spec/sysctl.def"
+    };
+    struct arena arena;
+    arena_init(&arena);
+    fputs("The options `sysctls` and `ulimits` configure the kernel of each node of a "
+          "[program](programs.md).\n\n"
+          "```yaml\noptions:\n"
+          "  sysctls: {net.ipv4.tcp_keepalive_time: 60, net.ipv4.ip_local_port_range: 1024 65535}\n"
+          "  ulimits: {nofile: '1024:4096'}\n```\n\n"
+          "A name or value that squall does not simulate is an error. In a [Compose "
+          "file](compose-keys.md), it causes a warning,\nand the service runs without that entry."
+          "\n\n## Settings\n\n"
+          "Names have dots or slashes, as in sysctl(8). Each setting is a file below `/proc/sys`. "
+          "That directory is read-only in a\ncontainer, as on Docker. Without an image, programs "
+          "can write these files, as root can with `sysctl -w`. The change\nlasts until the node "
+          "loses power. A write to any other setting fails, and is reported as a refused call.\n\n"
+          "| Name | Default | Values | Meaning |\n|---|---|---|---|\n",
+          out);
+    for (uint32_t i = 0; i < SYSCTL_ROWS; i++) {
+        const struct sysctl_row *row = &sysctl_rows[i];
+        fprintf(out, "| `%s` | %s | %s | %s |\n", name_of(row, &arena),
+                row->initial[0] != '\0' ? row->initial : "none", values_of(row, &arena),
+                descriptions[i]);
+    }
+    print_limits(out);
+    arena_release(&arena);
 }

@@ -7,8 +7,12 @@
 #include "sim/base/arena.h"
 #include "sim/spec/sysctl.h"
 
+#include <stdio.h>
+
 /* Applies an entry. Returns NULL, or the reason why squall cannot apply it. */
 const char *kernel_settings_apply(struct sysctls *settings, const char *name, const char *text,
                                   struct arena *arena);
+/* Prints the body of docs/reference/kernel-settings.md. */
+void kernel_settings_page(FILE *out);
 
 #endif

@@ -49,6 +49,9 @@ services:
   user: ['7:8', options.user, '7:8']
   group_add: [[mail], options.extraGroups, [mail]]
   working_dir: [/w, options.workingDirectory, /w]
+  sysctls: [[net/ipv4/ip_local_port_range=1024 2000], options.sysctls, {net/ipv4/ip_local_port_range: [1024 2000]}]
+  ulimits: [{ulimits: {nofile: {soft: 99, hard: 200}, memlock: -1}}, options.ulimits,
+            {nofile: ['99:200'], memlock: ['-1']}]
   init: [true, options.init, 'true']
   read_only: [true, options.readOnly.0, /]
   stop_signal: [SIGINT, options.stopSignal, SIGINT]
@@ -137,8 +140,8 @@ VALUES = yaml.safe_load('''
  cpu_count: 2, cgroup_parent: a, mode: '0440', placement: {constraints: [a]}, endpoint_mode: vip,
  update_config: {parallelism: 1}, pid: host, ipc: host,
  rollback_config: {parallelism: 1}, delay: 1s, window: 1s, cpus: '1', memory: 1g, priority: 1, gw_priority: 1,
- consistency: cached, bind: {propagation: shared}, mem_limit: 1g, pids_limit: 9, pids: 9, ulimits: {nofile: 9},
- sysctls: {a: b}, uid: '1', gid: '1', devices: [/dev/a], gpus: all,
+ consistency: cached, bind: {propagation: shared}, mem_limit: 1g, pids_limit: 9, pids: 9,
+ uid: '1', gid: '1', devices: [/dev/a], gpus: all,
  uts: host, cgroup: host, userns_mode: host, external_links: [a], provider: {type: a}, dns: [10.1.1.1], dns_opt: [a],
  dns_search: [a], mac_address: a, ipv6_address: '::2', subpath: a,
  blkio_config: {weight: 10}, storage_opt: {size: 1g}, driver: bridge, driver_opts: {a: b}, name: n}
@@ -228,6 +231,12 @@ def main():
                  'another seccomp profile is reported')
     groups = compile_project(project_with('services', 'privileged', True), 'privileged')[0]
     report.check(lookup(groups, 'options.unconfined') == 'true', 'a privileged service has no seccomp profile')
+    for key, good, bad in (('sysctls', 'net.core.somaxconn', 'kernel.shmmax'), ('ulimits', 'nofile', 'cpu')):
+        project = project_with('services', key, {good: 99, bad: 99})
+        for ignore, applied, messages in ((None, {good: ['99']}, [('warning', 'unenforced-compose-key')]),
+                                          (f'{key}.{bad}', {good: ['99']}, []), (key, None, [])):
+            groups, found = compile_project(project, ignore)
+            report.check((lookup(groups, f'options.{key}'), found) == (applied, messages), f'{key} without {ignore}')
     project = project_with('services', 'environment', [f'A{index}' for index in range(2001)])
     report.check(compile_project(project)[1] == [('error', 'too-many')], 'a long list is refused')
     project = project_with('services', 'volumes_from', ['other'] * 100)

@@ -492,9 +492,7 @@ static void check_sysctls(struct build *build, struct view view, const struct sp
     for (uint32_t i = 0; i < program->sysctls.count; i++) {
         const struct spec_entry *entry = &program->sysctls.items[i];
         const char *wrong =
-            settings.is_set[sysctl_find(entry->name)]
-                ? "it is also set with another spelling"
-                : kernel_settings_apply(&settings, entry->name, entry->text, build->arena);
+            kernel_settings_apply(&settings, entry->name, entry->text, build->arena);
         if (wrong != NULL) {
             build_complain(build, view, "sysctls", MISTAKE_INVALID_OPTION,
                            "sysctls: '%.100s' is invalid: %s", entry->name, wrong);

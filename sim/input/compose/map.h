@@ -27,6 +27,8 @@ struct compose_map {
 /* Checks an entry of a section ("services", "volumes" and so on) against map_keys.def. */
 void compose_check_keys(struct compose_map *map, const char *section, const struct yaml_node *name,
                         const struct yaml_node *entry);
+/* True if the scenario runs without this key. */
+bool compose_is_ignored(struct compose_map *map, const char *key);
 /* Reports that `node`, which is at the path `key`, cannot be simulated. `reason` is a sentence. It
  * reports nothing if the scenario ignores that key. */
 void compose_refuse(struct compose_map *map, const struct yaml_node *node, const char *key,
@@ -60,6 +62,13 @@ const struct yaml_node *compose_group(struct compose_map *map, uint32_t index);
 /* Adds the options `cpus` and `cpuQuota` for the service's CPU limits. */
 const struct yaml_node *compose_add_cpus(struct compose_map *map, const struct yaml_node *service,
                                          const struct yaml_node *options);
+
+/* ------------------------------------------------------------------------------ map_settings.c */
+
+/* Adds the options `sysctls` and `ulimits`. */
+const struct yaml_node *compose_add_settings(struct compose_map *map,
+                                             const struct yaml_node *service,
+                                             const struct yaml_node *options);
 
 /* ------------------------------------------------------------------- map_mounts.c, map_names.c */
 

@@ -22,7 +22,7 @@ static const struct row {
     {"", SECTION, NULL},
 };
 
-static bool is_ignored(struct compose_map *map, const char *key)
+bool compose_is_ignored(struct compose_map *map, const char *key)
 {
     bool is_found = false;
     for (uint32_t i = 0; map->ignored != NULL && i < map->ignored->count; i++) {
@@ -36,7 +36,7 @@ static bool is_ignored(struct compose_map *map, const char *key)
 void compose_refuse(struct compose_map *map, const struct yaml_node *node, const char *key,
                     const char *reason)
 {
-    if (!is_ignored(map, key)) {
+    if (!compose_is_ignored(map, key)) {
         diag_error(map->diag, node->place, node->width, MISTAKE_UNSUPPORTED_COMPOSE_KEY,
                    "squall cannot simulate this '%s'. %s Remove the service in the scenario with "
                    "'groups: {NAME: null}', or list '%s' under 'system.compose.ignore'",
@@ -48,7 +48,7 @@ void compose_warn(struct compose_map *map, const struct yaml_node *node, const c
                   const char *reason)
 {
     const uint64_t hash = hash_text(key);
-    if (!is_ignored(map, key) && map_find(&map->warned, hash) == NULL) {
+    if (!compose_is_ignored(map, key) && map_find(&map->warned, hash) == NULL) {
         map_put(&map->warned, hash, 0);
         diag_warn(map->diag, node->place, node->width, MISTAKE_UNENFORCED_COMPOSE_KEY,
                   "squall does not enforce '%s'. %s To silence this warning, list '%s' under "
@@ -96,7 +96,7 @@ static void refuse_unknown(const struct subject *subject, const struct yaml_node
     const char *nearest = text_nearest(path, paths, count);
     if (nearest == NULL) {
         compose_refuse(subject->map, key, path, "squall does not know the key.");
-    } else if (!is_ignored(subject->map, path)) {
+    } else if (!compose_is_ignored(subject->map, path)) {
         diag_error(subject->map->diag, key->place, key->width,
                    err_suggest(MISTAKE_UNKNOWN_KEY, nearest),
                    "unknown key '%s' in '%s'; did you mean '%s'?", path, subject->name, nearest);

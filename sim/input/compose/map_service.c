@@ -214,7 +214,7 @@ static const struct yaml_node *program_options(struct compose_map *map,
         options = compose_with(map, options, "unconfined", compose_scalar(map, name, "true"));
     }
     options = compose_with(map, options, "environment", environment_of(map, service));
-    return compose_add_cpus(map, service, options);
+    return compose_add_settings(map, service, compose_add_cpus(map, service, options));
 }
 
 /* ---------------------------------------------------------------------------------- life cycle */

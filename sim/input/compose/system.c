@@ -60,7 +60,7 @@ static const struct schema_key compose_keys[] = {
      .type = SCHEMA_TEXT,
      .description = "Compose keys that squall refuses or does not enforce, and that the services "
                     "can run without",
-     .example = "[privileged, ulimits]"},
+     .example = "[privileged, mem_limit]"},
 };
 const struct schema_object compose_object = OBJECT_SHORT("compose", compose_keys, "files");
 

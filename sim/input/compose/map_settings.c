@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Turns a service's `sysctls` and `ulimits` into the options of the same names. An entry that
+ * squall cannot apply is left out with a warning. */
+#include "sim/input/compose/map.h"
+
+#include "sim/input/kernel_settings.h"
+#include "sim/spec/ulimit.h"
+
+#include <string.h>
+
+static const char *limit_text(struct arena *arena, const struct yaml_node *value)
+{
+    return value->kind != YAML_MAPPING ? compose_text(value, "")
+                                       : arena_printf(arena, "%s:%s", compose_text(value, "soft"),
+                                                      compose_text(value, "hard"));
+}
+
+static const struct yaml_node *entries_of(struct compose_map *map, const struct yaml_node *service,
+                                          const char *key)
+{
+    const struct yaml_node *all = compose_at(service, key);
+    const struct yaml_node *applied = NULL;
+    const bool is_limit = strcmp(key, "ulimits") == 0;
+    struct sysctls settings;
+    struct ulimit limit;
+    if (all == NULL || all->kind != YAML_MAPPING || compose_is_ignored(map, key)) {
+        return NULL;
+    }
+    sysctl_init(&settings);
+    for (uint32_t i = 0; i < all->count; i++) {
+        const char *name = all->keys[i]->text;
+        const char *text =
+            is_limit ? limit_text(map->arena, all->items[i]) : compose_text(all->items[i], "");
+        const char *wrong = is_limit ? ulimit_read(name, text, &limit)
+                                     : kernel_settings_apply(&settings, name, text, map->arena);
+        if (wrong == NULL) {
+            applied = compose_with(map, applied, name, compose_scalar(map, all->items[i], text));
+        } else {
+            compose_warn(map, all->keys[i], arena_printf(map->arena, "%s.%s", key, name),
+                         arena_printf(map->arena, "The service runs without it: %s.", wrong));
+        }
+    }
+    return applied;
+}
+
+const struct yaml_node *compose_add_settings(struct compose_map *map,
+                                             const struct yaml_node *service,
+                                             const struct yaml_node *options)
+{
+    options = compose_with(map, options, "sysctls", entries_of(map, service, "sysctls"));
+    return compose_with(map, options, "ulimits", entries_of(map, service, "ulimits"));
+}
