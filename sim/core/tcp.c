@@ -747,14 +747,20 @@ struct tcp *tcp_claim(struct tcp *shared, const struct tcp_owner *owner)
             .world = shared->world,
             .link = shared->link,
             .way = shared->way,
-            .give_up_ns = shared->give_up_ns,
             .chance = rng_keyed(rng_u64(&shared->chance), 0, 0, hash_text("acknowledgement")),
             .ticking_ns = shared->ticking_ns,
             .is_private = true};
     }
     forget(*at);
     (*at)->owner = *owner;
+    (*at)->give_up_ns = shared->give_up_ns;
     return *at;
+}
+
+void tcp_set_retries(struct tcp *tcp, uint32_t retries)
+{
+    ASSERT(tcp->is_private);
+    tcp->give_up_ns = time_of_retries(retries);
 }
 
 void tcp_release(struct tcp *tcp)

@@ -40,6 +40,8 @@ struct tcp_owner {
     struct flow flow; /* identifies the opposite direction of the connection */
 };
 struct tcp *tcp_claim(struct tcp *shared, const struct tcp_owner *owner);
+/* Replaces the `retries` of tcp_new until the private connection is claimed again. */
+void tcp_set_retries(struct tcp *tcp, uint32_t retries);
 /* The owner gives up a private connection. It is reused once all its messages are acknowledged. */
 void tcp_release(struct tcp *tcp);
 /* Resets both directions of the private connections that the chooser selects. It is asked once for

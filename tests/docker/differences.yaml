@@ -49,10 +49,6 @@
   facts:
     defaults/names/ping: 'no'
 
-- reason: Most sysctls of TCP are missing.
-  facts:
-    defaults/names/keepalive-time: (failed)
-
 - reason: Only a node with a CPU limit has a control group. The limit also sets the number of CPUs that a program sees, whereas on Docker
     it sees those of the host.
   facts:

@@ -7,7 +7,10 @@
 
 #include <sys/mman.h>
 
-#define PORT 80
+#define PORT      80
+#define FIRST     32768
+#define LAST      60999
+#define SECOND_NS INT64_C(1000000000)
 
 static struct shm *shm;
 
@@ -15,6 +18,9 @@ static bool begin(void)
 {
     shm = mmap(NULL, sizeof(*shm), PROT_READ | PROT_WRITE,
                MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    if (shm != MAP_FAILED) {
+        sysctl_init(&shm->settings);
+    }
     return shm != MAP_FAILED;
 }
 
@@ -40,6 +46,33 @@ static struct shm_socket *new_with(enum shm_socket_option option)
 static bool binds(struct shm_socket *socket, uint32_t address, uint16_t port)
 {
     return ports_bind(shm, socket, (struct shm_endpoint){shm_address_from_ipv4(address), port});
+}
+
+static bool connects(struct shm_socket *socket, uint16_t port)
+{
+    return ports_connect(shm, socket, shm_address_from_ipv4(SHM_NODES),
+                         (struct shm_endpoint){shm_address_from_ipv4(SHM_NODES + 1), port});
+}
+
+/* Closes a connected socket first, and lets the peer follow. */
+static void close_first(struct shm_socket *socket)
+{
+    const uint32_t index = (uint32_t)(socket - shm->net.socket);
+    socket->tcp.closed_first = true;
+    shm_ports_close(shm, index, shm->now_ns);
+    shm_socket_free(shm, index);
+}
+
+/* Makes short connections until one fails, and returns their number. */
+static uint32_t exhaust(uint16_t port)
+{
+    uint32_t count = 0;
+    struct shm_socket *socket = new_socket(IPPROTO_TCP);
+    for (; count <= SHM_PORTS && connects(socket, port); count++) {
+        close_first(socket);
+        socket = new_socket(IPPROTO_TCP);
+    }
+    return count;
 }
 
 TEST(ports, a_port_belongs_to_an_address_and_a_transport)
@@ -88,14 +121,14 @@ TEST(ports, ephemeral_ports_skip_used_ones_and_wrap)
     REQUIRE(begin());
     struct shm_socket *automatic = new_socket(IPPROTO_TCP);
     struct shm_socket *client = new_socket(IPPROTO_TCP);
-    shm->net.ports_chosen = PORTS_COUNT - 1;
-    CHECK(binds(new_socket(IPPROTO_TCP), INADDR_LOOPBACK, PORTS_FIRST));
-    CHECK(binds(automatic, SHM_NODES, 0) && ports_connect(shm, client));
+    shm->net.ports_chosen = LAST - FIRST;
+    CHECK(binds(new_socket(IPPROTO_TCP), INADDR_LOOPBACK, FIRST));
+    CHECK(binds(automatic, SHM_NODES, 0) && connects(client, PORT));
     CHECK_EQUAL(automatic->inet.own.port, 60999);
-    CHECK_EQUAL(client->inet.own.port, PORTS_FIRST + 1);
+    CHECK_EQUAL(client->inet.own.port, FIRST + 1);
     CHECK(!binds(new_socket(IPPROTO_TCP), SHM_NODES, 60999));
     /* The socket stays idle, as after a connection that has failed. */
-    CHECK(ports_connect(shm, automatic) && automatic->inet.own.port == 60999);
+    CHECK(connects(automatic, PORT) && automatic->inet.own.port == 60999);
     CHECK(binds(new_socket(IPPROTO_TCP), SHM_NODES, 60999));
     end();
 }
@@ -106,9 +139,8 @@ TEST(ports, time_wait_holds_a_tcp_port_for_a_minute)
     struct shm_socket *closed = new_with(SOCKET_REUSE_ADDRESS);
     struct shm_socket *reusing = new_with(SOCKET_REUSE_ADDRESS);
     CHECK(binds(closed, SHM_NODES, PORT));
-    closed->state = SOCKET_OPEN;
-    ports_close(shm, closed);
-    closed->state = SOCKET_CLOSED;
+    CHECK(connects(closed, PORT));
+    close_first(closed);
     shm->now_ns = SHM_TIME_WAIT_NS - 1;
     CHECK(!binds(new_socket(IPPROTO_TCP), SHM_NODES, PORT));
     CHECK(binds(new_socket(IPPROTO_UDP), SHM_NODES, PORT));
@@ -119,15 +151,44 @@ TEST(ports, time_wait_holds_a_tcp_port_for_a_minute)
     end();
 }
 
-TEST(ports, only_a_connection_takes_an_ephemeral_port_in_time_wait)
+TEST(ports, each_peer_has_the_whole_range)
 {
     REQUIRE(begin());
-    for (uint32_t i = 0; i < PORTS_COUNT; i++) {
-        shm->net.time_wait[PORTS_FIRST + i].until_ns = 1;
+    CHECK_EQUAL(exhaust(PORT), LAST - FIRST + 1);
+    CHECK_EQUAL(exhaust(PORT + 1), LAST - FIRST + 1);
+    CHECK(!binds(new_socket(IPPROTO_TCP), INADDR_ANY, 0));
+    CHECK(binds(new_socket(IPPROTO_TCP), INADDR_LOOPBACK, 0));
+    shm->now_ns = SHM_TIME_WAIT_NS - 1;
+    CHECK_EQUAL(exhaust(PORT), 0);
+    shm->now_ns++;
+    CHECK_EQUAL(exhaust(PORT), LAST - FIRST); /* without the bound port */
+    CHECK_EQUAL(shm->ports.wait_count, LAST - FIRST);
+    end();
+}
+
+TEST(ports, reuse_needs_its_setting_and_a_second)
+{
+    REQUIRE(begin());
+    CHECK(sysctl_write(&shm->settings, SYSCTL_ROW_ip_local_port_range, "5000 5009"));
+    CHECK_EQUAL(exhaust(PORT), 10);
+    shm->now_ns = SECOND_NS + 1;
+    CHECK_EQUAL(exhaust(PORT), 0);
+    shm->settings.tcp_tw_reuse = 1;
+    CHECK_EQUAL(exhaust(PORT), 10);
+    shm->now_ns += SECOND_NS;
+    CHECK_EQUAL(exhaust(PORT), 0);
+    end();
+}
+
+TEST(ports, a_full_table_is_reported_unless_the_setting_limits_it)
+{
+    REQUIRE(begin());
+    shm->settings.tcp_max_tw_buckets = 10;
+    CHECK(exhaust(PORT) > SHM_PORTS && shm->ports.wait_count == 10 && !shm->lacks_files);
+    shm->settings.tcp_max_tw_buckets = INT32_MAX;
+    for (uint16_t port = 1; port <= SHM_TIME_WAITS / (LAST - FIRST) + 1; port++) {
+        exhaust(port);
     }
-    struct shm_socket *socket = new_socket(IPPROTO_TCP);
-    CHECK(!binds(socket, INADDR_ANY, 0) && !ports_listen(shm, socket));
-    CHECK(ports_connect(shm, socket));
-    CHECK_EQUAL(socket->inet.own.port, PORTS_FIRST);
+    CHECK(shm->lacks_files);
     end();
 }

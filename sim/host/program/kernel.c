@@ -49,6 +49,12 @@ int64_t kernel_date(struct sq_env *env)
     return clock_realtime(&node->clock, world_now(node->world));
 }
 
+int64_t kernel_monotonic(struct sq_env *env)
+{
+    const struct node *node = node_of(env);
+    return clock_monotonic(&node->clock, world_now(node->world));
+}
+
 static void on_timer(void *context, struct sched_event *event)
 {
     struct node *node = CONTAINER_OF(context, struct node, kernel);
@@ -87,11 +93,16 @@ void kernel_set_timer(struct sq_env *env, int64_t at_ns)
     }
 }
 
+void *kernel_alloc(struct sq_env *env, size_t size)
+{
+    return arena_alloc(&node_of(env)->world->arena, size);
+}
+
 void *kernel_memory(struct sq_env *env, size_t size)
 {
     struct node *node = node_of(env);
     if (node->kernel.memory == NULL) {
-        node->kernel.memory = arena_alloc(&node->world->arena, size);
+        node->kernel.memory = kernel_alloc(env, size);
     }
     return node->kernel.memory;
 }
@@ -208,6 +219,13 @@ void kernel_abort(struct tcp *tcp)
     if (tcp != NULL) {
         tcp_end(tcp);
         tcp_release(tcp);
+    }
+}
+
+void kernel_set_retries(struct tcp *tcp, uint32_t retries)
+{
+    if (tcp != NULL) {
+        tcp_set_retries(tcp, retries);
     }
 }
 

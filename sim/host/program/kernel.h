@@ -68,10 +68,14 @@ void kernel_attach(struct sq_env *env, const struct kernel_ops *ops);
 int64_t kernel_now(struct sq_env *env);
 /* The node's CLOCK_REALTIME, which clock faults do change. */
 int64_t kernel_date(struct sq_env *env);
+/* The node's CLOCK_MONOTONIC. */
+int64_t kernel_monotonic(struct sq_env *env);
 /* on_timer runs at this time or earlier. */
 void kernel_set_timer(struct sq_env *env, int64_t at_ns);
 /* Memory that survives the process and is zero after a power loss. `size` must not change. */
 void *kernel_memory(struct sq_env *env, size_t size);
+/* Zeroed memory that lasts until the run ends. */
+void *kernel_alloc(struct sq_env *env, size_t size);
 
 /* Opens a connection to another node, with its own order and retransmission timer. `tag` names it
  * in on_broken. NULL: the link carries datagrams. The functions below accept NULL. */
@@ -94,6 +98,8 @@ void kernel_return_datagram(struct sq_env *env, sq_node sender, struct sq_buffer
 void kernel_close(struct tcp *tcp);
 /* Gives up the connection and its unacknowledged messages. */
 void kernel_abort(struct tcp *tcp);
+/* Replaces the link's tcpRetries for this connection. */
+void kernel_set_retries(struct tcp *tcp, uint32_t retries);
 /* How long messages have been waiting without any acknowledgement; -1: none is waiting. */
 int64_t kernel_waited_ns(struct tcp *tcp);
 

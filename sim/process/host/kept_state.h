@@ -5,24 +5,22 @@
 #define SQUALL_PROCESS_KEPT_STATE_H
 
 #include "sim/host/program/kernel.h"
-#include "sim/process/shm/shm.h"
-
-#define KEPT_PORTS 32
-
-/* A port in TIME_WAIT. The times are those of kernel_now. */
-struct kept_port {
-    uint32_t port;
-    struct shm_time_wait wait;
-};
+#include "sim/process/host/process.h"
 
 struct kept_state {
     int32_t last_id; /* the latest pid or tid; 0: none */
-    struct kept_port ports[KEPT_PORTS];
+    uint32_t wait_count;
+    uint32_t wait_room;
+    struct shm_time_wait *waits; /* their times are those of kernel_now */
+    struct sysctls *settings;    /* NULL: no program has changed them */
 };
 
 static inline struct kept_state *kept_state_of(struct sq_env *env)
 {
     return kernel_memory(env, sizeof(struct kept_state));
 }
+
+/* Call it when the process has ended, before its connections are closed. */
+void kept_state_save(struct process *process);
 
 #endif

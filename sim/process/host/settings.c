@@ -4,6 +4,7 @@
  * checked them. */
 #include "sim/process/host/settings.h"
 
+#include "sim/process/host/kept_state.h"
 #include "sim/spec/ulimit.h"
 
 #include <sys/resource.h>
@@ -34,7 +35,12 @@ void settings_begin(struct process *process)
 {
     struct shm *shm = process->shm;
     const struct spec_program *options = program_options(process->env);
-    apply_sysctls(&shm->settings, options->sysctls);
+    const struct sysctls *written = kept_state_of(process->env)->settings;
+    if (written != NULL) {
+        shm->settings = *written;
+    } else {
+        apply_sysctls(&shm->settings, options->sysctls);
+    }
     apply_ulimits(&shm->ulimits, options->ulimits);
     const uint64_t hard = shm->ulimits.limit[RLIMIT_NOFILE].hard; /* 0: it is not set */
     const uint64_t chosen = options->open_files != 0 ? options->open_files : hard;

@@ -20,6 +20,7 @@
 #include "sim/process/shm/shm_inotify.h"
 #include "sim/process/shm/shm_net.h"
 #include "sim/process/shm/shm_pause.h"
+#include "sim/process/shm/shm_ports.h"
 #include "sim/process/shm/shm_record.h"
 #include "sim/process/shm/shm_recording.h"
 #include "sim/process/shm/shm_scan.h"
@@ -154,12 +155,14 @@ struct shm {
     /* The keys of the futexes of mutexes that another thread than the owner has unlocked, each at
      * its remainder. Nothing in a run depends on them. */
     uint64_t handover[SHM_HANDOVERS];
+    bool has_written_settings; /* a program has changed `settings` */
     struct sysctls settings;
     struct shm_ulimits ulimits;
     struct shm_dns dns;
     struct shm_hosts hosts;
     struct shm_files files;
     struct shm_inotify inotify;
+    struct shm_ports ports;
     struct shm_net net;
     /* For asynchronous I/O. Only the node's kernel knows the layout (preload/async/async.h). */
     uint64_t async[SHM_ASYNC_BYTES / sizeof(uint64_t)];

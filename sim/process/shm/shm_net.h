@@ -8,17 +8,16 @@
 #include "sim/process/shm/shm_address.h"
 #include "sim/process/shm/shm_fd.h"
 
-#define SHM_SOCKETS      32768         /* sockets and pipes of a node; number 0 is the console */
-#define SHM_RING         (1U << 18)    /* receive buffer of a TCP socket, in bytes */
-#define SHM_WINDOW       (182 * 1448U) /* the same in whole segments, for the sender */
-#define SHM_PAGE         4096
-#define SHM_PAGES        65536 /* for the unread data of all sockets and pipes of a node */
-#define SHM_PORTS        65536
-#define SHM_UNIX_NAME    108
-#define SHM_MEMBERSHIPS  20                /* of a UDP socket: net.ipv4.igmp_max_memberships */
-#define SHM_IP_MAX       65535             /* bytes of an IPv4 packet */
-#define SHM_IPV6_MAX     (SHM_IP_MAX + 40) /* the limit of IPv6 does not include its header */
-#define SHM_TIME_WAIT_NS INT64_C(60000000000)
+#define SHM_SOCKETS     32768         /* sockets and pipes of a node; number 0 is the console */
+#define SHM_RING        (1U << 18)    /* receive buffer of a TCP socket, in bytes */
+#define SHM_WINDOW      (182 * 1448U) /* the same in whole segments, for the sender */
+#define SHM_PAGE        4096
+#define SHM_PAGES       65536 /* for the unread data of all sockets and pipes of a node */
+#define SHM_PORTS       65536
+#define SHM_UNIX_NAME   108
+#define SHM_MEMBERSHIPS 20                /* of a UDP socket: net.ipv4.igmp_max_memberships */
+#define SHM_IP_MAX      65535             /* bytes of an IPv4 packet */
+#define SHM_IPV6_MAX    (SHM_IP_MAX + 40) /* the limit of IPv6 does not include its header */
 
 enum shm_page_kind {
     PAGE_DATA,
@@ -62,7 +61,7 @@ enum shm_socket_option {
     SOCKET_REUSE_ADDRESS,
     SOCKET_REUSE_PORT,
     SOCKET_KEEPALIVE,
-    SOCKET_KEEPALIVE_IDLE_S,
+    SOCKET_KEEPALIVE_IDLE_S, /* shm_effective_options has the defaults of TCP's timers */
     SOCKET_KEEPALIVE_INTERVAL_S,
     SOCKET_KEEPALIVE_PROBES,
     SOCKET_USER_TIMEOUT_MS,
@@ -71,6 +70,7 @@ enum shm_socket_option {
     SOCKET_RECEIVE_LOW_WATER,
     SOCKET_PASS_CREDENTIALS,
     SOCKET_FREE_BIND,
+    SOCKET_BIND_NO_PORT,
     SOCKET_RECEIVE_BUFFER,
     SOCKET_BROADCAST,
     SOCKET_TIMESTAMP_US,
@@ -213,14 +213,6 @@ struct shm_socket {
     struct shm_socket_options options;
 };
 
-/* The last connection in TIME_WAIT on one TCP port. */
-struct shm_time_wait {
-    int64_t until_ns;
-    struct shm_address address;
-    bool reuses_address;
-    bool reuses_port;
-};
-
 struct shm_net {
     uint32_t listener_end; /* higher sockets have never listened for TCP */
     uint32_t socket_end;   /* higher sockets were never used */
@@ -234,7 +226,6 @@ struct shm_net {
     bool serves_udp;     /* a UDP socket has been bound to a port below the ephemeral range */
     struct shm_fd fd;
     struct shm_socket socket[SHM_SOCKETS];
-    struct shm_time_wait time_wait[SHM_PORTS];
     uint8_t datagram[SHM_IPV6_MAX]; /* the one that a thread is sending */
     struct shm_page page[SHM_PAGES];
     _Alignas(SHM_PAGE) uint8_t data[SHM_PAGES][SHM_PAGE];

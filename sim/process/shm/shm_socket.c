@@ -165,6 +165,9 @@ void shm_socket_free(struct shm *shm, uint32_t index)
     while (socket->queue.first != 0) {
         shm_queue_pop(shm, &socket->queue);
     }
+    if (socket->transport != 0) {
+        shm_ports_remove(&shm->ports, index);
+    }
     socket->state = SOCKET_FREE;
     socket->next = shm->net.socket_free;
     shm->net.socket_free = index;
@@ -191,6 +194,9 @@ void shm_put(struct shm *shm, uint32_t index, const void *data, uint32_t size)
 void shm_backlog_push(struct shm *shm, struct shm_socket *listener, uint32_t index)
 {
     SHM_ASSERT(listener->state == SOCKET_LISTENING && shm->net.socket[index].description == 0);
+    if (shm_is_tcp(listener)) {
+        shm_ports_add_socket(shm, index, true);
+    }
     shm->net.socket[index].next = 0;
     if (listener->backlog_count++ == 0) {
         listener->backlog_first = index;
@@ -220,15 +226,16 @@ bool shm_close_resets(const struct shm_socket *socket)
            (socket->options.lingers != 0 && socket->options.linger_s == 0);
 }
 
-struct shm_time_wait shm_time_wait_of(const struct shm_socket *socket, int64_t now_ns)
+struct shm_socket_options shm_effective_options(const struct shm *shm,
+                                                const struct shm_socket *socket)
 {
-    SHM_ASSERT(shm_is_tcp(socket));
-    const bool is_open = socket->state == SOCKET_OPEN;
-    const bool waits =
-        is_open ? !socket->tcp.has_fin && !shm_close_resets(socket) : socket->tcp.closed_first;
-    return (struct shm_time_wait){.until_ns = waits ? now_ns + SHM_TIME_WAIT_NS : 0,
-                                  .address = socket->inet.own.address,
-                                  .reuses_address =
-                                      socket->options.value[SOCKET_REUSE_ADDRESS] != 0,
-                                  .reuses_port = socket->options.value[SOCKET_REUSE_PORT] != 0};
+    const int32_t defaults[] = {[SOCKET_KEEPALIVE_IDLE_S] = shm->settings.tcp_keepalive_time,
+                                [SOCKET_KEEPALIVE_INTERVAL_S] = shm->settings.tcp_keepalive_intvl,
+                                [SOCKET_KEEPALIVE_PROBES] = shm->settings.tcp_keepalive_probes,
+                                [SOCKET_SYN_RETRIES] = shm->settings.tcp_syn_retries};
+    struct shm_socket_options options = socket->options;
+    for (size_t i = 0; i < sizeof(defaults) / sizeof(defaults[0]); i++) {
+        options.value[i] = options.value[i] != 0 ? options.value[i] : defaults[i];
+    }
+    return options;
 }

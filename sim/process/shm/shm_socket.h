@@ -55,6 +55,15 @@ static inline bool shm_is_udp(const struct shm_socket *socket)
     return socket->transport == IPPROTO_UDP;
 }
 
+/* True if the socket listens or has a connection. One that has sent the first FIN keeps its
+ * endpoints until it is closed. */
+static inline bool shm_is_active(const struct shm_socket *socket)
+{
+    return socket->state == SOCKET_IDLE
+               ? shm_is_tcp(socket) && socket->tcp.closed_first
+               : socket->state != SOCKET_FREE && socket->state != SOCKET_CLOSED;
+}
+
 /* False if the socket is bound to another interface. */
 static inline bool shm_uses_interface(const struct shm_socket *socket, enum shm_interface interface)
 {
@@ -83,7 +92,8 @@ void shm_backlog_push(struct shm *shm, struct shm_socket *listener, uint32_t ind
 uint32_t shm_backlog_pop(struct shm *shm, struct shm_socket *listener);
 /* True if closing this connected TCP socket sends RST instead of FIN. */
 bool shm_close_resets(const struct shm_socket *socket);
-/* The entry that closing this TCP socket leaves for its port. until_ns is 0 if it leaves none. */
-struct shm_time_wait shm_time_wait_of(const struct shm_socket *socket, int64_t now_ns);
+/* The socket's options, in which the kernel settings replace the timer options that are 0. */
+struct shm_socket_options shm_effective_options(const struct shm *shm,
+                                                const struct shm_socket *socket);
 
 #endif

@@ -13,6 +13,7 @@
  * further delay. */
 #include "sim/process/host/net/tcp.h"
 #include "sim/process/host/kept_state.h"
+#include "sim/process/host/net/time_wait.h"
 #include "sim/host/program/backlog.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/services.h"
@@ -519,6 +520,11 @@ static bool receive(struct process *process, sq_node from, const struct message 
     if (message->kind == MESSAGE_OPEN) {
         return on_open(process, from, message);
     }
+    if (message->kind == MESSAGE_END) {
+        time_wait_on_fin(process, message->to);
+    } else if (message->kind == MESSAGE_DATA || message->kind == MESSAGE_RESET) {
+        time_wait_on_abort(process, message->to);
+    }
     const uint32_t socket = find_socket(process, message->to);
     struct stream *stream = tcp_stream(process, socket);
     const bool is_known = socket != 0 && (stream->peer_id == 0 || message->from == 0 ||
@@ -694,6 +700,7 @@ void tcp_record(struct process *process, const struct shm_record *record, const 
         break;
     case RECORD_CLOSE:
         SHM_ASSERT(socket_at(process, socket)->state == SOCKET_CLOSED);
+        time_wait_on_close(process, socket);
         close_stream(process, socket, record->close.state,
                      shm_close_resets(socket_at(process, socket)));
         shm_socket_free(process->shm, socket);
@@ -741,27 +748,6 @@ static bool on_timer(struct sq_env *env)
     return has_work;
 }
 
-/* Remembers a port of a listener that is in TIME_WAIT, for the next process. */
-static void keep_port(const struct process *process, const struct shm_socket *socket)
-{
-    const int64_t now_ns = kernel_now(process->env);
-    struct kept_port *kept = kept_state_of(process->env)->ports;
-    struct shm_time_wait wait = shm_time_wait_of(socket, now_ns);
-    if (socket->state == SOCKET_LISTENING) {
-        wait = process->shm->net.time_wait[socket->inet.own.port];
-        wait.until_ns +=
-            wait.until_ns > process->shm->now_ns ? now_ns - process->shm->now_ns : -wait.until_ns;
-    }
-    for (uint32_t i = 0; i < KEPT_PORTS && wait.until_ns != 0; i++) {
-        if (kept[i].port == socket->inet.own.port || kept[i].wait.until_ns <= now_ns) {
-            kept[i] = wait.until_ns > kept[i].wait.until_ns
-                          ? (struct kept_port){socket->inet.own.port, wait}
-                          : kept[i];
-            return;
-        }
-    }
-}
-
 /* An unaccepted connection is reset, like one with unread data. */
 static void on_process_exit(struct sq_env *env)
 {
@@ -769,16 +755,12 @@ static void on_process_exit(struct sq_env *env)
     if (process->shm == NULL) {
         return;
     }
-    kept_state_of(env)->last_id = process->shm->last_id;
+    kept_state_save(process);
     for (uint32_t i = 1; i <= process->shm->net.socket_end; i++) {
         const struct shm_socket *socket = socket_at(process, i);
         const struct stream *stream = tcp_stream(process, i);
         if (socket->state == SOCKET_FREE || !shm_is_tcp(socket)) {
             continue;
-        }
-        if (socket->description != 0 &&
-            (socket->tcp.is_accepted || socket->state == SOCKET_LISTENING)) {
-            keep_port(process, socket);
         }
         if (stream->kind == STREAM_NODE && stream->peer != env->self) {
             close_stream(process, i, socket->state,
@@ -797,17 +779,9 @@ void tcp_begin(struct process *process)
 {
     static const struct kernel_ops ops = {on_message, on_broken, on_timer, on_process_exit, wake};
     struct sq_env *env = process->env;
-    const struct kept_port *kept = kept_state_of(process->env)->ports;
-    const int64_t now_ns = kernel_now(env);
     process->streams = env->mem->alloc(env, sizeof(*process->streams));
     memset(process->streams, 0, offsetof(struct streams, stream));
-    for (uint32_t i = 0; i < KEPT_PORTS; i++) {
-        if (kept[i].wait.until_ns > now_ns) {
-            struct shm_time_wait *wait = &process->shm->net.time_wait[kept[i].port];
-            *wait = kept[i].wait;
-            wait->until_ns += env->clock->monotonic(env) - now_ns;
-        }
-    }
+    time_wait_restore(process);
     kernel_attach(env, &ops);
 }
 

@@ -10,11 +10,9 @@
 
 #define NS_PER_MS       INT64_C(1000000)
 #define NS_PER_S        INT64_C(1000000000)
-#define LINEAR_RETRIES  4 /* net.ipv4.tcp_syn_linear_timeouts */
 #define DOUBLINGS_MAX   7
 #define INTERVAL_NS_MIN (200 * NS_PER_MS)
 #define INTERVAL_NS_MAX (120 * NS_PER_S)
-#define WINDOW_PROBES   15 /* net.ipv4.tcp_retries2 */
 #define TIMED_OUT       (-1)
 
 /* A socket whose timers are evaluated. The functions below return their next time, SHM_NEVER or
@@ -24,6 +22,7 @@ struct timers {
     uint32_t socket;
     struct stream *stream;
     const int32_t *options;
+    const struct sysctls *settings;
     int64_t now_ns;
     int64_t limit_ns; /* TCP_USER_TIMEOUT; 0: none */
 };
@@ -54,10 +53,11 @@ static void probe(const struct timers *timers)
 }
 
 /* 1, 1, 1, 1, 1, 2, 4, ... seconds after the previous request. */
-static int64_t next_request(const struct stream *stream)
+static int64_t next_request(const struct timers *timers)
 {
-    const uint32_t doublings =
-        stream->probes > LINEAR_RETRIES ? stream->probes - LINEAR_RETRIES : 0;
+    const struct stream *stream = timers->stream;
+    const uint32_t linear = (uint32_t)timers->settings->tcp_syn_linear_timeouts;
+    const uint32_t doublings = stream->probes > linear ? stream->probes - linear : 0;
     return stream->probe_ns + (doublings < DOUBLINGS_MAX ? NS_PER_S << doublings : INTERVAL_NS_MAX);
 }
 
@@ -73,8 +73,9 @@ static int64_t run_connecting(const struct timers *timers)
 {
     struct stream *stream = timers->stream;
     const int64_t limit_ns = limit_from(timers, stream->active_ns);
-    const bool is_due = timers->now_ns >= next_request(stream);
-    const uint32_t retries = (uint32_t)timers->options[SOCKET_SYN_RETRIES] + LINEAR_RETRIES;
+    const bool is_due = timers->now_ns >= next_request(timers);
+    const uint32_t retries =
+        (uint32_t)(timers->options[SOCKET_SYN_RETRIES] + timers->settings->tcp_syn_linear_timeouts);
     if (timers->now_ns >= limit_ns || (is_due && stream->probes >= retries)) {
         return time_out(timers, false);
     }
@@ -86,7 +87,7 @@ static int64_t run_connecting(const struct timers *timers)
     if (is_due && !tcp_send_request(timers->process, timers->socket)) {
         return TIMED_OUT;
     }
-    return earlier(earlier(limit_ns, next_request(stream)), unreachable_at(timers));
+    return earlier(earlier(limit_ns, next_request(timers)), unreachable_at(timers));
 }
 
 /* The interval doubles, because it equals the time for which the buffer has been full. */
@@ -102,7 +103,8 @@ static int64_t run_full_window(const struct timers *timers)
     const struct stream *stream = timers->stream;
     const int64_t limit_ns = limit_from(timers, stream->full_ns);
     const bool is_due = timers->now_ns >= next_window_probe(stream);
-    if (timers->now_ns >= limit_ns || (is_due && stream->probes >= WINDOW_PROBES)) {
+    if (timers->now_ns >= limit_ns ||
+        (is_due && stream->probes >= (uint32_t)timers->settings->tcp_retries2)) {
         return time_out(timers, false);
     }
     if (is_due) {
@@ -137,6 +139,9 @@ static int64_t run_open(const struct timers *timers)
 {
     const struct stream *stream = timers->stream;
     const bool keeps_alive = timers->options[SOCKET_KEEPALIVE] != 0;
+    if (timers->settings->is_set[SYSCTL_ROW_tcp_retries2]) {
+        kernel_set_retries(stream->tcp, (uint32_t)timers->settings->tcp_retries2);
+    }
     if (!keeps_alive && !stream->is_full && timers->limit_ns == 0) {
         return SHM_NEVER;
     }
@@ -162,6 +167,7 @@ bool tcp_timer_rerun(struct process *process, uint32_t socket)
                                   .socket = socket,
                                   .stream = own,
                                   .options = own->options.value,
+                                  .settings = &process->shm->settings,
                                   .now_ns = kernel_now(process->env),
                                   .limit_ns =
                                       own->options.value[SOCKET_USER_TIMEOUT_MS] * NS_PER_MS};
@@ -181,6 +187,6 @@ bool tcp_timer_run(struct process *process, uint32_t socket)
 {
     struct stream *stream = tcp_stream(process, socket);
     stream->state = process->shm->net.socket[socket].state;
-    stream->options = process->shm->net.socket[socket].options;
+    stream->options = shm_effective_options(process->shm, &process->shm->net.socket[socket]);
     return tcp_timer_rerun(process, socket);
 }

@@ -5,6 +5,7 @@
  * Some servers poll /proc/PID/stat, so that file uses the shared memory if it can. */
 #include "sim/process/preload/fs/system_file.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/fs/system_settings.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -39,6 +40,12 @@ static bool is_directory(const struct entry *entry)
 static bool is_thread_name(const struct entry *entry)
 {
     return !is_directory(entry) && strcmp(strrchr(system_rows[entry->row].path, '/'), "/comm") == 0;
+}
+
+/* Without an image, no program is root, so every program may change the kernel settings. */
+static bool is_kernel_setting(const struct entry *entry)
+{
+    return !is_directory(entry) && system_rows[entry->row].write == system_write_setting;
 }
 
 /* As in Docker, root may change a container's /etc/hosts, /etc/hostname and /etc/resolv.conf. */
@@ -275,7 +282,8 @@ void system_append(struct system_text *text, const char *data, size_t size)
 static long generate(const struct entry *entry, long file)
 {
     const struct system_row *row = &system_rows[entry->row];
-    struct system_text text = {.process = task_find_process(entry->pid),
+    struct system_text text = {.path = row->path,
+                               .process = task_find_process(entry->pid),
                                .number = entry->number,
                                .file = entry->short_file == 0 ? file : -1};
     if (!values_exist(entry)) {
@@ -349,6 +357,30 @@ static long write_thread_name(struct shm_description *description, const struct 
     return (long)io->size;
 }
 
+/* Linux ignores a write that does not begin at the start of a setting's file. */
+static long write_system(struct shm_description *description, const struct fd_io *io)
+{
+    const struct entry entry = entry_of(description);
+    if (!is_kernel_setting(&entry)) {
+        return write_thread_name(description, io);
+    }
+    const int64_t offset = io->offset == FD_AT_OFFSET ? description->offset : io->offset;
+    const long size =
+        offset == 0 ? system_change_setting(system_rows[entry.row].path, io) : (long)io->size;
+    description->offset += size > 0 && io->offset == FD_AT_OFFSET ? size : 0;
+    return size;
+}
+
+static mode_t mode_of(const struct entry *entry)
+{
+    if (is_kernel_setting(entry)) {
+        return S_IFREG | (shm->has_image ? 0644 : 0666);
+    }
+    return is_directory(entry)                                    ? S_IFDIR | 0555
+           : is_thread_name(entry) || is_container_setting(entry) ? S_IFREG | 0644
+                                                                  : S_IFREG | 0444;
+}
+
 static uint64_t inode_of(const struct entry *entry)
 {
     uint64_t state = (uint64_t)entry->row << 56 ^ (uint64_t)entry->length << 48 ^
@@ -375,10 +407,7 @@ static void fill_status(const struct entry *entry, struct stat *status)
     *status = (struct stat){.st_dev = SYSTEM_DEVICE,
                             .st_ino = inode_of(entry),
                             .st_nlink = 1,
-                            .st_mode = is_directory(entry) ? S_IFDIR | 0555
-                                       : is_thread_name(entry) || is_container_setting(entry)
-                                           ? S_IFREG | 0644
-                                           : S_IFREG | 0444,
+                            .st_mode = mode_of(entry),
                             .st_uid = owner.user,
                             .st_gid = owner.group,
                             .st_size = has_size ? generate(entry, -1) : 0,
@@ -418,7 +447,7 @@ static void close_system(struct shm_description *description)
 }
 
 const struct fd_ops system_file_ops = {.read = read_system,
-                                       .write = write_thread_name,
+                                       .write = write_system,
                                        .seek = seek_system,
                                        .stat = stat_system,
                                        .close = close_system};
@@ -459,6 +488,12 @@ static long open_entry(struct entry entry, uint32_t flags)
     return file;
 }
 
+/* For a path that does not exist: true if a program could change it, were it simulated. */
+static bool is_missing_setting(const struct path *path)
+{
+    return !shm->has_image && path_begins(path->text, SYSTEM_SETTINGS "net/");
+}
+
 static long open_system(struct path *path, const struct fs_call *call)
 {
     struct entry entry;
@@ -468,6 +503,9 @@ static long open_system(struct path *path, const struct fs_call *call)
         return path_call_below(path, MOUNT_OPEN, call);
     }
     syscall_uncounted();
+    if (error == -ENOENT && (flags & O_ACCMODE) != 0 && is_missing_setting(path)) {
+        return outbox_refuse(REFUSAL_UNSUPPORTED, path->text, ENOENT);
+    }
     if (error == -ENOENT && entry.length == 0) {
         return outbox_refuse(REFUSAL_HIDDEN, path->text, ENOENT);
     }
@@ -480,7 +518,8 @@ static long open_system(struct path *path, const struct fs_call *call)
     if ((flags & (O_ACCMODE | O_TRUNC)) != 0 && is_read_only(&entry)) {
         return credentials_self().user == 0 || (flags & O_TRUNC) != 0 ? -EROFS : -EACCES;
     }
-    if ((flags & (O_ACCMODE | O_TRUNC)) != 0 && !is_thread_name(&entry)) {
+    if ((flags & (O_ACCMODE | O_TRUNC)) != 0 && !is_thread_name(&entry) &&
+        !is_kernel_setting(&entry)) {
         return is_directory(&entry) ? -EISDIR : outbox_refuse(REFUSAL_WRITE, path->given, EACCES);
     }
     return open_entry(entry, flags);
@@ -518,6 +557,9 @@ static long stat_entry(struct path *path, uint32_t flags, struct stat *status)
 static long stat_path(struct path *path, const struct fs_call *call)
 {
     const long error = stat_entry(path, call->flags, call->data);
+    if (error == -ENOENT && is_missing_setting(path)) { /* sysctl(8) gives up here */
+        return outbox_refuse(REFUSAL_UNSUPPORTED, path->text, ENOENT);
+    }
     return error == NOT_MINE ? path_call_below(path, MOUNT_STAT, call) : error;
 }
 

@@ -13,6 +13,7 @@
 
 /* The content of a file while it is generated. */
 struct system_text {
+    const char *path; /* of its row */
     uint32_t process; /* index, for a file below /proc/PID */
     int32_t number;   /* the thread id, CPU or descriptor in its path */
     long file;        /* a memfd; -1: only count the bytes */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Writes the socket tables in the formats of proc_net(5). A closed socket is not listed, so there
- * are no rows in TIME_WAIT. Timers, send queues and kernel addresses are 0. */
+ * Writes the socket tables in the formats of proc_net(5). Send queues, kernel addresses and the
+ * timers of open sockets are 0. */
 #include "sim/process/preload/fs/system_sockets.h"
 
 #include "sim/process/preload/core/kernel.h"
@@ -11,6 +11,7 @@
 #include <netinet/tcp.h>
 
 #define ACCEPTS_CONNECTIONS 0x10000 /* the flag of a Unix socket that listens */
+#define TICK_NS             (NS_PER_S / 100)
 
 static void put(struct system_text *text, const char *string)
 {
@@ -104,6 +105,18 @@ static void put_inet_row(struct system_text *text, uint32_t row, const struct sh
         shm_is_udp(socket) ? " 2 0000000000000000 0\n" : " 1 0000000000000000 100 0 0 10 0\n");
 }
 
+static void put_wait_row(struct system_text *text, uint32_t row, const struct shm_time_wait *wait)
+{
+    put_decimal(text, row, 4);
+    put(text, ":");
+    put_endpoint(text, wait->family, wait->own);
+    put_endpoint(text, wait->family, wait->peer);
+    put_hex(text, " ", wait->awaits_fin ? TCP_FIN_WAIT2 : TCP_TIME_WAIT, 2);
+    put_hex(text, " 00000000:00000000 03:", (uint32_t)((wait->until_ns - shm->now_ns) / TICK_NS),
+            8);
+    put(text, " 00000000     0        0 0 3 0000000000000000\n");
+}
+
 static void put_inet_header(struct system_text *text, uint32_t family, uint32_t transport)
 {
     put(text, family == AF_INET6 ? "  sl  local_address                         "
@@ -123,6 +136,16 @@ static void put_inet_table(struct system_text *text, uint32_t family, uint32_t t
         if (is_open(socket, family) && socket->transport == transport &&
             (shm_is_udp(socket) ? socket->inet.own.port != 0 : state_of(socket) != TCP_CLOSE)) {
             put_inet_row(text, row++, socket);
+        }
+    }
+    for (uint32_t list = LIST_FIN_WAIT; list <= LIST_TIME_WAIT && transport == IPPROTO_TCP;
+         list++) {
+        for (uint32_t owner = shm->ports.first[list]; owner != 0;
+             owner = shm_ports_next(&shm->ports, owner, INDEX_AGE)) {
+            const struct shm_time_wait *wait = shm_ports_wait(&shm->ports, owner);
+            if (wait->family == family && wait->until_ns > shm->now_ns) {
+                put_wait_row(text, row++, wait);
+            }
         }
     }
 }

@@ -10,6 +10,7 @@
 #include "sim/process/preload/fs/host_root.h"
 #include "sim/process/preload/fs/sanitizer_options.h"
 #include "sim/process/preload/fs/system_mounts.h"
+#include "sim/process/preload/fs/system_settings.h"
 #include "sim/process/preload/fs/system_sockets.h"
 
 #include <fcntl.h>
@@ -707,10 +708,8 @@ const struct system_row system_rows[] = {
     WRITTEN("/proc/sys/kernel/random/boot_id", write_boot_id),
     WRITTEN("/proc/sys/kernel/random/uuid", write_uuid),
     TEXT("/proc/sys/kernel/threads-max", "256\n"),
-    TEXT("/proc/sys/net/core/somaxconn", "4096\n"),
-    TEXT("/proc/sys/net/ipv4/ip_local_port_range", "32768\t60999\n"),
-    TEXT("/proc/sys/net/ipv6/bindv6only", "0\n"),
-    TEXT("/proc/sys/net/ipv6/conf/all/disable_ipv6", "0\n"),
+#define SYSCTL(type, member, path, ...) WRITTEN(SYSTEM_SETTINGS path, system_write_setting),
+#include "sim/spec/sysctl.def"
     TEXT("/proc/sys/vm/max_map_count", "65530\n"),
     TEXT("/proc/sys/vm/overcommit_memory", "1\n"),
     TEXT("/proc/sys/vm/swappiness", "60\n"),

@@ -12,7 +12,6 @@
 
 #define TYPE_MASK        15
 #define TYPE_FLAGS       (SOCK_NONBLOCK | SOCK_CLOEXEC)
-#define BACKLOG_MAX      4096 /* net.core.somaxconn */
 #define SOCKET_FS_DEVICE 8
 
 static const struct socket_kind {
@@ -284,7 +283,8 @@ long sys_listen(const long *arg)
     if (socket == NULL) {
         return error;
     }
-    socket->backlog_max = (uint32_t)arg[1] < BACKLOG_MAX ? (uint32_t)arg[1] : BACKLOG_MAX;
+    const uint32_t most = (uint32_t)shm->settings.somaxconn;
+    socket->backlog_max = (uint32_t)arg[1] < most ? (uint32_t)arg[1] : most;
     return methods_of(socket)->listen(socket);
 }
 

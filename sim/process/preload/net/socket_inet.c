@@ -2,6 +2,7 @@
  *
  * What TCP and UDP sockets have in common, after Linux's net/ipv4/af_inet.c and
  * net/ipv6/af_inet6.c. */
+#include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/net/ports.h"
 #include "sim/process/preload/net/socket.h"
 
@@ -106,7 +107,15 @@ static bool may_bind(const struct shm_socket *socket, struct shm_address address
     return shm_address_is_any(address) || inet_interface_of(address) != INTERFACE_NONE ||
            shm_address_is_multicast(address) ||
            shm_is_broadcast(&shm->hosts, shm_address_route(address)) ||
-           socket->options.value[SOCKET_FREE_BIND] != 0;
+           socket->options.value[SOCKET_FREE_BIND] != 0 ||
+           (address.family == AF_INET6 ? shm->settings.ipv6_nonlocal_bind
+                                       : shm->settings.ip_nonlocal_bind) != 0;
+}
+
+static bool lacks_privilege(uint16_t port)
+{
+    return port != 0 && port < shm->settings.ip_unprivileged_port_start &&
+           !credentials_can(CAP_NET_BIND_SERVICE);
 }
 
 static bool is_bound(const struct shm_socket *socket)
@@ -127,6 +136,9 @@ static long bind_ipv4(struct shm_socket *socket, const struct socket_address *ad
     if (!may_bind(socket, wanted.address)) {
         return -EADDRNOTAVAIL;
     }
+    if (lacks_privilege(wanted.port)) {
+        return -EACCES;
+    }
     if (is_bound(socket)) {
         return -EINVAL;
     }
@@ -143,6 +155,9 @@ static long bind_ipv6(struct shm_socket *socket, const struct socket_address *ad
     struct shm_endpoint wanted = inet_read_endpoint(address);
     const bool is_mapped = wanted.address.family == AF_INET;
     const bool is_wildcard = !is_mapped && shm_address_is_any(wanted.address);
+    if (lacks_privilege(wanted.port)) {
+        return -EACCES;
+    }
     if (is_bound(socket) ||
         (is_mapped ? options[SOCKET_IPV6_ONLY] != 0
                    : shm_is_tcp(socket) && shm_address_is_multicast(wanted.address))) {

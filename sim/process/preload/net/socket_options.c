@@ -10,8 +10,6 @@
 #include <netinet/tcp.h>
 #include <netinet/udp.h>
 
-#define BUFFER_INITIAL 212992    /* net.core.wmem_default and rmem_default */
-#define BUFFER_MAX     (4 << 20) /* net.core.wmem_max and rmem_max */
 #define SEGMENT_SIZE   1448
 #define BOOLEAN        0, 1, CLAMP_BOOLEAN
 #define ANY            INT_MIN, INT_MAX, CLAMP_NONE
@@ -39,17 +37,17 @@ static const struct integer_option {
     [SOCKET_REUSE_ADDRESS] = {SOL_SOCKET, SO_REUSEADDR, 0, BOOLEAN},
     [SOCKET_REUSE_PORT] = {SOL_SOCKET, SO_REUSEPORT, 0, BOOLEAN},
     [SOCKET_KEEPALIVE] = {SOL_SOCKET, SO_KEEPALIVE, 0, BOOLEAN},
-    [SOCKET_KEEPALIVE_IDLE_S] = {SOL_TCP, TCP_KEEPIDLE, 7200, RANGE(1, 32767)},
-    [SOCKET_KEEPALIVE_INTERVAL_S] = {SOL_TCP, TCP_KEEPINTVL, 75, RANGE(1, 32767)},
-    [SOCKET_KEEPALIVE_PROBES] = {SOL_TCP, TCP_KEEPCNT, 9, RANGE(1, 127)},
+    [SOCKET_KEEPALIVE_IDLE_S] = {SOL_TCP, TCP_KEEPIDLE, 0, RANGE(1, 32767)},
+    [SOCKET_KEEPALIVE_INTERVAL_S] = {SOL_TCP, TCP_KEEPINTVL, 0, RANGE(1, 32767)},
+    [SOCKET_KEEPALIVE_PROBES] = {SOL_TCP, TCP_KEEPCNT, 0, RANGE(1, 127)},
     [SOCKET_USER_TIMEOUT_MS] = {SOL_TCP, TCP_USER_TIMEOUT, 0, RANGE(0, INT_MAX)},
-    [SOCKET_SYN_RETRIES] = {SOL_TCP, TCP_SYNCNT, 6, RANGE(1, 127)},
-    [SOCKET_SEND_BUFFER] = {SOL_SOCKET, SO_SNDBUF, BUFFER_INITIAL, 4608, BUFFER_MAX, CLAMP_BUFFER},
+    [SOCKET_SYN_RETRIES] = {SOL_TCP, TCP_SYNCNT, 0, RANGE(1, 127)},
+    [SOCKET_SEND_BUFFER] = {SOL_SOCKET, SO_SNDBUF, 0, 4608, INT_MAX, CLAMP_BUFFER},
     [SOCKET_RECEIVE_LOW_WATER] = {SOL_SOCKET, SO_RCVLOWAT, 1, 1, INT_MAX, CLAMP_RANGE},
     [SOCKET_PASS_CREDENTIALS] = {SOL_SOCKET, SO_PASSCRED, 0, BOOLEAN},
     [SOCKET_FREE_BIND] = {SOL_IP, IP_FREEBIND, 0, BOOLEAN},
-    [SOCKET_RECEIVE_BUFFER] = {SOL_SOCKET, SO_RCVBUF, BUFFER_INITIAL, 2304, BUFFER_MAX,
-                               CLAMP_BUFFER},
+    [SOCKET_BIND_NO_PORT] = {SOL_IP, IP_BIND_ADDRESS_NO_PORT, 0, BOOLEAN},
+    [SOCKET_RECEIVE_BUFFER] = {SOL_SOCKET, SO_RCVBUF, 0, 2304, INT_MAX, CLAMP_BUFFER},
     [SOCKET_BROADCAST] = {SOL_SOCKET, SO_BROADCAST, 0, BOOLEAN},
     [SOCKET_TIMESTAMP_US] = {SOL_SOCKET, SO_TIMESTAMP, 0, BOOLEAN},
     [SOCKET_TIMESTAMP_NS] = {SOL_SOCKET, SO_TIMESTAMPNS, 0, BOOLEAN},
@@ -108,7 +106,6 @@ static const struct integer_option {
     {SOL_TCP, TCP_FASTOPEN_CONNECT, 0, RANGE(0, 1)},
     {SOL_TCP, TCP_NOTSENT_LOWAT, 0, ANY},
     {SOL_IP, IP_MINTTL, 0, RANGE(0, 255)},
-    {SOL_IP, IP_BIND_ADDRESS_NO_PORT, 0, BOOLEAN},
 };
 #define INTEGER_COUNT (sizeof(integers) / sizeof(integers[0]))
 _Static_assert(INTEGER_COUNT <= SOCKET_OPTIONS, "every option has a value");
@@ -119,6 +116,13 @@ void socket_options_init(struct shm_socket *socket)
         socket->options.value[i] = integers[i].initial;
     }
     socket->options.value[SOCKET_MULTICAST_ALL] = socket->family != AF_INET6;
+    const struct sysctls *settings = &shm->settings;
+    socket->options.value[SOCKET_IPV6_ONLY] =
+        socket->family == AF_INET6 && settings->bindv6only != 0;
+    socket->options.value[SOCKET_SEND_BUFFER] =
+        shm_is_tcp(socket) ? settings->tcp_wmem[SYSCTL_SIZE_INITIAL] : settings->wmem_default;
+    socket->options.value[SOCKET_RECEIVE_BUFFER] =
+        shm_is_tcp(socket) ? settings->tcp_rmem[SYSCTL_SIZE_INITIAL] : settings->rmem_default;
 }
 
 /* INTEGER_COUNT: the option is not a stored integer. */
@@ -214,6 +218,13 @@ static void apply_change(struct shm_socket *socket, size_t index)
     }
 }
 
+static int buffer_size(size_t index, int wanted)
+{
+    const int most = index == SOCKET_SEND_BUFFER ? shm->settings.wmem_max : shm->settings.rmem_max;
+    const int size = wanted < 0 || wanted > most ? most : wanted;
+    return 2 * (size < INT_MAX / 2 ? size : INT_MAX / 2);
+}
+
 static long set_integer(struct shm_socket *socket, size_t index, int value)
 {
     const struct integer_option *option = &integers[index];
@@ -236,7 +247,7 @@ static long set_integer(struct shm_socket *socket, size_t index, int value)
         value = value != 0;
         break;
     case CLAMP_BUFFER:
-        value = 2 * (value < 0 || value > option->max ? option->max : value);
+        value = buffer_size(index, value);
         value = value < option->min ? option->min : value;
         break;
     case CLAMP_RANGE:
@@ -430,7 +441,7 @@ static long get_value(struct shm_socket *socket, const long *arg, union option_v
     const int name = (int)arg[2];
     const size_t index = find_integer(level, name);
     if (index < INTEGER_COUNT) {
-        value->integer = socket->options.value[index];
+        value->integer = shm_effective_options(shm, socket).value[index];
         return sizeof(value->integer);
     }
     if (level == SOL_SOCKET) {

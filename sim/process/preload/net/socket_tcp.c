@@ -113,7 +113,6 @@ static long start_connection(struct shm_socket *socket, const struct socket_addr
 {
     SHM_ASSERT(socket->state == SOCKET_IDLE && socket->tcp.phase == CONNECT_NONE);
     struct shm_tcp *tcp = &socket->tcp;
-    struct shm_inet *inet = &socket->inet;
     struct shm_endpoint peer = {.port = 0};
     const long error = find_peer(socket, to, &peer);
     if (error != 0) {
@@ -126,13 +125,10 @@ static long start_connection(struct shm_socket *socket, const struct socket_addr
     if (host == NULL) {
         return inet_refuse(peer);
     }
-    if (!ports_connect(shm, socket)) {
+    if (!ports_connect(shm, socket,
+                       inet_source_for(shm_address_interface(peer.address), peer.address), peer)) {
         return -EADDRNOTAVAIL;
     }
-    if (shm_address_is_any(inet->own.address)) {
-        inet->own.address = inet_source_for(shm_address_interface(peer.address), peer.address);
-    }
-    inet->peer = peer;
     tcp->is_local = is_local;
     tcp->has_program = false; /* squall sets these two */
     tcp->peer = 0;
@@ -205,7 +201,7 @@ static long shutdown_tcp(struct shm_socket *socket, int how)
 static void close_tcp(struct shm_socket *socket)
 {
     SHM_ASSERT(socket->description == 0);
-    ports_close(shm, socket);
+    shm_ports_close(shm, socket_index(socket), shm->now_ns);
     if (socket->state == SOCKET_LISTENING) {
         report_kind(socket, RECORD_DISCONNECT);
     }

@@ -9,6 +9,8 @@
 
 #include <sys/poll.h>
 
+#define SERVER_PORTS 32768 /* resolvers bind to random higher ports */
+
 /* ----------------------------------------------------------------------------------- addresses */
 
 static long bind_udp(struct shm_socket *socket, const struct socket_address *address)
@@ -16,7 +18,8 @@ static long bind_udp(struct shm_socket *socket, const struct socket_address *add
     const long error = inet_bind(socket, address);
     if (error == 0) {
         socket->udp.bind_order = ++shm->net.udp_binds;
-        shm->net.serves_udp |= socket->inet.own.port < PORTS_FIRST;
+        shm->net.serves_udp |= socket->inet.is_port_bound && !socket->inet.is_port_automatic &&
+                               socket->inet.own.port < SERVER_PORTS;
     }
     return error;
 }
@@ -24,8 +27,7 @@ static long bind_udp(struct shm_socket *socket, const struct socket_address *add
 /* A socket gets a port when it first connects or sends. False: no port is free. */
 static bool ensure_port(struct shm_socket *socket)
 {
-    if (!socket->inet.is_port_bound &&
-        ports_bind(shm, socket, (struct shm_endpoint){.address = socket->inet.own.address})) {
+    if (!socket->inet.is_port_bound && ports_bind_ephemeral(shm, socket)) {
         socket->udp.bind_order = ++shm->net.udp_binds;
     }
     return socket->inet.is_port_bound;
