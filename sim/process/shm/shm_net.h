@@ -223,7 +223,7 @@ struct shm_net {
     uint64_t inodes;
     uint64_t udp_binds;
     int64_t answered_ns; /* the latest write to an accepted TCP connection; 0: none */
-    bool serves_udp;     /* a UDP socket has been bound to a port below the ephemeral range */
+    bool serves_udp;     /* a UDP socket has been bound to a port below 32768 */
     struct shm_fd fd;
     struct shm_socket socket[SHM_SOCKETS];
     uint8_t datagram[SHM_IPV6_MAX]; /* the one that a thread is sending */
