@@ -15,7 +15,7 @@ cd "$1"
 [ "${2:-}" != redis ] || exit 0
 
 # None of these packages has a daemon.
-"$deps" etcd-client libzookeeper-java default-jre-headless libnats-dev openssl tzdata curl iproute2 lsof net-tools \
+"$deps" etcd-client libzookeeper-java default-jre-headless libnats-dev openssl tzdata curl iproute2 iputils-ping lsof net-tools \
     python3 python3-redis python3-psycopg2 python3-kazoo \
     python3-cdiff python3-click python3-dateutil python3-etcd python3-pkg-resources python3-prettytable python3-psutil python3-yaml
 
@@ -39,7 +39,7 @@ unpack()
 }
 
 postgresql=$(apt-cache depends postgresql 2>/dev/null | sed -n 's/.*Depends: postgresql-\([0-9]*\)$/\1/p')
-for package in "postgresql-${postgresql:-15}" "postgresql-client-${postgresql:-15}" etcd-server nats-server patroni nginx; do
+for package in "postgresql-${postgresql:-15}" "postgresql-client-${postgresql:-15}" etcd-server nats-server patroni nginx keepalived; do
     unpack "$package"
 done
 if [ "${2:-}" = all ]; then

@@ -82,6 +82,34 @@ for family in $families; do
     fi
 done
 
+# Added addresses, raw sockets and packet sockets need an eth0 like that of a node.
+compare_addresses()
+{
+    local command="python3, -S, ./addresses.py, '$((sequences / 10))'"
+    cp "$root/tests/process/addresses.py" .
+    unshare -rn sh -ec "$make_eth0
+        ip link set lo up && ip link set peer up && ip link set eth0 up
+        ip address add 10.0.0.1/8 broadcast + dev eth0 && ip address add fd00::a00:1/64 dev eth0 nodad && ip route add default dev eth0
+        echo 0 0 >/proc/sys/net/ipv4/ping_group_range
+        for interface in all eth0; do echo 0 >/proc/sys/net/ipv4/conf/\$interface/promote_secondaries; done
+        exec python3 -S addresses.py $((sequences / 10))" >linux.txt || return
+    cat >addresses.yaml <<END
+squall: 2
+name: addresses
+time: {warmup: 0s, limit: 60s}
+system: {model: process, nodes: 1, options: {command: [$command], protocol: none, oneShot: true}}
+END
+    squall replay addresses.yaml --seed 1 --allow-processes --program-log=n1 | sed -nE 's/^ *[^ ]+ +n1 +@ //p' >squall.txt
+    diff <(sed 's/^@ //' linux.txt) squall.txt
+}
+
+make_eth0='ip link add eth0 index 2 type veth peer name peer index 3'
+if [[ $families == *udp6* ]] && unshare -rn sh -c "$make_eth0" 2>/dev/null; then
+    holds 'addresses and raw sockets differ from Linux' compare_addresses
+elif [ -z "${DIFFERENTIAL_FAMILIES:-}" ]; then
+    skip 'the comparison of addresses and raw sockets' 'the host cannot create a network namespace'
+fi
+
 # Prints the simulated calls and flags that no family has generated. The result of FICLONE depends on the host's file system.
 generates_all()
 {

@@ -126,7 +126,7 @@ expect 0 -- squall merge lookups
 expect 3 "n1, n2: .*primary.*\(4 .* 2 .* 2 " -- squall gate lookups
 # 10.0.0.2 is the simulated address of a second node, which this scenario lacks.
 expect 3 'refused-connection: "10.0.0.2:80"' -- node "net.socket().connect(('10.0.0.2', 80))"
-expect 0 'refused-call: socket \(not IPv4' -- node 'net.socket(net.AF_PACKET)'
+expect 0 'refused-call: socket \(not IPv4' -- node 'net.socket(net.AF_VSOCK)'
 expect 0 'refused-call: setxattr' -- node "os.setxattr('.', 'user.a', b'b')"
 # A passing run only names its refused calls. JSON and any other verdict have the details.
 expect_outcome 0 "claims(\"unmet\").observed | contains(\"$work/new\")" -- node "os.mkdir('$work/new')"

@@ -45,10 +45,6 @@
 
 # Not simulated yet
 
-- reason: ICMP sockets are refused and reported.
-  facts:
-    defaults/names/ping: 'no'
-
 - reason: Only a node with a CPU limit has a control group. The limit also sets the number of CPUs that a program sees, whereas on Docker
     it sees those of the host.
   facts:

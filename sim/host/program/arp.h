@@ -25,7 +25,7 @@ struct node;
 struct packet;
 struct world;
 
-/* The rounds of requests for an address that nobody answers. */
+/* The rounds of requests for an address that no node answers. */
 struct arp_rounds {
     int64_t fails_ns;  /* the end of the latest round */
     int64_t failed_ns; /* the end of the round before it */

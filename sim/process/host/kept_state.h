@@ -13,6 +13,7 @@ struct kept_state {
     uint32_t wait_room;
     struct shm_time_wait *waits; /* their times are those of kernel_now */
     struct sysctls *settings;    /* NULL: no program has changed them */
+    struct shm_added_list added;
 };
 
 static inline struct kept_state *kept_state_of(struct sq_env *env)

@@ -11,6 +11,7 @@
 #include "sim/process/host/compute.h"
 #include "sim/process/host/coverage/hits.h"
 #include "sim/process/host/net/dns.h"
+#include "sim/process/host/net/hosts.h"
 #include "sim/process/host/stack/deadlock.h"
 #include "sim/process/host/stack/inspect.h"
 #include "sim/process/host/memory.h"
@@ -282,21 +283,27 @@ static void trace_call(struct process *process, uint32_t number, const void *dat
     process->env->trace->detail(process->env, text);
 }
 
+static void read_net_record(struct process *process, const struct shm_record *record,
+                            const void *data)
+{
+    if (record->kind == RECORD_CONNECT) {
+        blame_on_connect(process);
+    } else if (record->kind == RECORD_LISTEN) {
+        blame_on_progress(process);
+    }
+    if (!dns_take_record(process, record, data)) {
+        tcp_record(process, record, data);
+    }
+}
+
 static void read_record(struct process *process, const struct shm_record *record, const void *data)
 {
     if (record->kind >= SHM_RECORDS_FILE) {
         disk_record(process, record, data);
         return;
     }
-    if (record->kind == RECORD_CONNECT) {
-        blame_on_connect(process);
-    } else if (record->kind == RECORD_LISTEN) {
-        blame_on_progress(process);
-    }
     if (record->kind >= SHM_RECORDS_NET) {
-        if (!dns_take_record(process, record, data)) {
-            tcp_record(process, record, data);
-        }
+        read_net_record(process, record, data);
         return;
     }
     SHM_ASSERT(record->kind <= RECORD_EXIT);
@@ -330,6 +337,9 @@ static void read_record(struct process *process, const struct shm_record *record
         return;
     case RECORD_QUERY:
         dns_receive_datagram(process, data, record->size);
+        return;
+    case RECORD_ADDRESSES:
+        hosts_record(process);
         return;
     case RECORD_MEMORY:
         memory_record(process, data);

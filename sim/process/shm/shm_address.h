@@ -16,6 +16,7 @@
 #define SHM_ENDPOINT_TEXT (SHM_ADDRESS_TEXT + sizeof("[]:65535") - 1)
 
 #define SHM_NETMASK          0xff000000U /* of 127.0.0.0/8 and 10.0.0.0/8 */
+#define SHM_PREFIX_BITS      8           /* of SHM_NETMASK */
 #define SHM_IPV6_PREFIX_BITS 64          /* of fd00::/64 */
 
 /* The network interfaces of a node, by index. */

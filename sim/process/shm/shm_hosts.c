@@ -4,6 +4,8 @@
  * happen once per connection and most systems have a few nodes. */
 #include "sim/process/shm/shm_hosts.h"
 
+#include <linux/if_addr.h>
+
 #define LOCALHOST 0 /* its entry */
 
 static bool append(struct shm_hosts *hosts, struct shm_host host, const char *name)
@@ -80,8 +82,29 @@ static const struct shm_assigned *find_assigned(const struct shm_hosts *hosts, u
     return NULL;
 }
 
+bool shm_hosts_is_virtual(const struct shm_hosts *hosts, uint32_t address)
+{
+    for (uint32_t i = 0; i < hosts->virtual_count; i++) {
+        if (hosts->virtual_address[i] == address) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool shm_added_has(const struct shm_added_list *list, uint32_t address)
+{
+    for (uint32_t i = 0; i < list->count; i++) {
+        if (list->address[i].address == address) {
+            return true;
+        }
+    }
+    return false;
+}
+
 const struct shm_host *shm_hosts_route(const struct shm_hosts *hosts, struct shm_address address)
 {
+    static const struct shm_host holder = {.node = SHM_SOME_NODE};
     if (shm_address_is_loopback(address)) {
         return &hosts->host[LOCALHOST];
     }
@@ -90,6 +113,9 @@ const struct shm_host *shm_hosts_route(const struct shm_hosts *hosts, struct shm
     const struct shm_assigned *assigned = find_assigned(hosts, number);
     if (assigned != NULL) {
         return &hosts->host[assigned->host];
+    }
+    if (address.family == AF_INET && shm_hosts_is_virtual(hosts, number)) {
+        return shm_added_has(&hosts->added, number) ? shm_hosts_own(hosts) : &holder;
     }
     for (uint32_t i = LOCALHOST + 1; i < hosts->count && generation < NODE_ADDRESS_GENERATIONS;
          i++) {
@@ -112,15 +138,31 @@ struct shm_route shm_hosts_find_route(const struct shm_hosts *hosts, struct shm_
     return (struct shm_route){host->node, shm_address_is_loopback(address) ? 0 : number};
 }
 
+struct shm_own_address shm_hosts_own_address(const struct shm_hosts *hosts, uint32_t index)
+{
+    SHM_ASSERT(index <= hosts->other_count);
+    return index > 0 ? hosts->others[index - 1]
+                     : (struct shm_own_address){shm_address_to_ipv4(shm_hosts_own(hosts)->address),
+                                                hosts->prefix_bits};
+}
+
+uint32_t shm_hosts_neighbor(const struct shm_hosts *hosts, uint32_t address)
+{
+    for (uint32_t i = 0; i <= hosts->other_count; i++) {
+        const struct shm_own_address own = shm_hosts_own_address(hosts, i);
+        if (own.prefix_bits != 0 && shm_is_in_subnet(address, own.address, own.prefix_bits)) {
+            return own.address;
+        }
+    }
+    return hosts->default_source != 0 ? hosts->default_source
+                                      : shm_hosts_own_address(hosts, 0).address;
+}
+
 /* The node's address in the subnet that has this broadcast address; 0: there is none. */
 static uint32_t find_broadcaster(const struct shm_hosts *hosts, uint32_t broadcast)
 {
     for (uint32_t i = 0; i <= hosts->other_count; i++) {
-        const struct shm_own_address own =
-            i < hosts->other_count
-                ? hosts->others[i]
-                : (struct shm_own_address){shm_address_to_ipv4(shm_hosts_own(hosts)->address),
-                                           hosts->prefix_bits};
+        const struct shm_own_address own = shm_hosts_own_address(hosts, i);
         if (own.prefix_bits != 0 && (own.address | UINT32_MAX >> own.prefix_bits) == broadcast) {
             return own.address;
         }
@@ -153,8 +195,51 @@ const char *shm_hosts_domain(const struct shm_hosts *hosts)
     return hosts->domain != 0 ? hosts->names + hosts->domain : "(none)";
 }
 
+/* The added primary address with this prefix length whose subnet has the address, or NULL. */
+static const struct shm_added *find_primary(const struct shm_hosts *hosts, uint32_t address,
+                                            uint32_t prefix_bits)
+{
+    for (uint32_t i = 0; i < hosts->added.count; i++) {
+        const struct shm_added *added = &hosts->added.address[i];
+        if ((added->flags & IFA_F_SECONDARY) == 0 && added->prefix_bits == prefix_bits &&
+            shm_is_in_subnet(address, added->address, prefix_bits)) {
+            return added;
+        }
+    }
+    return NULL;
+}
+
+/* An added address is reached from the primary address of its subnet. A primary address also adds a
+ * route to that subnet, and the longest prefix wins. NULL: no added address is the source. */
+static const struct shm_added *find_added_source(const struct shm_hosts *hosts, uint32_t to)
+{
+    const struct shm_own_address own = shm_hosts_own_address(hosts, 0);
+    const uint32_t own_bits = own.prefix_bits != 0 ? own.prefix_bits : SHM_PREFIX_BITS;
+    const uint32_t best_bits = shm_is_in_subnet(to, own.address, own_bits) ? own_bits : 0;
+    for (uint32_t i = 0; i < hosts->added.count; i++) {
+        if (hosts->added.address[i].address == to) {
+            return find_primary(hosts, to, hosts->added.address[i].prefix_bits);
+        }
+    }
+    for (uint32_t bits = 32; bits > best_bits; bits--) {
+        const struct shm_added *primary = find_primary(hosts, to, bits);
+        if (primary != NULL && (primary->flags & IFA_F_NOPREFIXROUTE) == 0) {
+            return primary;
+        }
+    }
+    return NULL;
+}
+
 struct shm_address shm_hosts_source(const struct shm_hosts *hosts, struct shm_address to)
 {
+    if (hosts->virtual_count > 0 && to.family == AF_INET) {
+        const uint32_t number = shm_address_to_ipv4(to);
+        const struct shm_added *added = find_added_source(hosts, number);
+        if (added != NULL || shm_hosts_is_virtual(hosts, number)) {
+            return shm_address_from_ipv4(added != NULL ? added->address
+                                                       : shm_hosts_neighbor(hosts, number));
+        }
+    }
     const struct shm_assigned *assigned = find_assigned(hosts, shm_address_route(to));
     const bool is_default = hosts->default_source != 0 && shm_hosts_route(hosts, to) != NULL;
     const uint32_t source = assigned != NULL ? assigned->source
@@ -174,5 +259,5 @@ bool shm_hosts_is_own(const struct shm_hosts *hosts, struct shm_address address)
     for (uint32_t i = 0; i < hosts->other_count; i++) {
         is_own |= shm_address_equals(address, shm_address_from_ipv4(hosts->others[i].address));
     }
-    return is_own;
+    return is_own || shm_added_has(&hosts->added, shm_address_route(address));
 }

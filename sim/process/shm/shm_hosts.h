@@ -4,7 +4,8 @@
  * It has `localhost`, and then each node that runs a program.
  *
  * Each node has a default address. A container also has an assigned address on each of its networks
- * that has a subnet (sim/host/program/networks.h). All addresses of a node belong to eth0. */
+ * that has a subnet (sim/host/program/networks.h). All addresses of a node belong to eth0.
+ * Programs can add virtual addresses, whose holder ARP finds (sim/host/program/arp.h). */
 #ifndef SQUALL_PROCESS_SHM_HOSTS_H
 #define SQUALL_PROCESS_SHM_HOSTS_H
 
@@ -17,6 +18,9 @@
 #define SHM_HOST_NAMES    (1 << 18) /* bytes of all names */
 #define SHM_ASSIGNED      4096
 #define SHM_OWN_ADDRESSES 16
+#define SHM_ADDED         64               /* addresses that the programs of a node add */
+#define SHM_VIRTUAL       256              /* the same for all nodes of a run */
+#define SHM_SOME_NODE     (UINT32_MAX - 1) /* whichever other node holds a virtual address */
 #define SHM_PUBLISHED     1024
 #define SHM_GATEWAY       0xac110001 /* 172.17.0.1, which is Docker's host */
 
@@ -47,6 +51,22 @@ struct shm_own_address {
     uint32_t prefix_bits;
 };
 
+/* An address that a program has added. */
+struct shm_added {
+    uint32_t address;
+    uint32_t broadcast; /* 0: none */
+    uint32_t flags;     /* IFA_F_* */
+    uint8_t prefix_bits;
+    uint8_t scope;     /* RT_SCOPE_* */
+    uint8_t interface; /* enum shm_interface */
+    char label[16];
+};
+
+struct shm_added_list {
+    uint32_t count;
+    struct shm_added address[SHM_ADDED];
+};
+
 struct shm_hosts {
     uint32_t count;
     uint32_t names_size;
@@ -58,6 +78,9 @@ struct shm_hosts {
     uint32_t other_count;
     uint32_t prefix_bits; /* of the address of `own`; 0: it is the default address */
     struct shm_own_address others[SHM_OWN_ADDRESSES]; /* this node's further addresses */
+    struct shm_added_list added;
+    uint32_t virtual_count;
+    uint32_t virtual_address[SHM_VIRTUAL]; /* that any node has added in this run */
     uint32_t assigned_count;
     struct shm_assigned assigned[SHM_ASSIGNED];
     uint32_t published_count;
@@ -76,6 +99,11 @@ static inline struct shm_address shm_node_address(uint32_t node)
 static inline struct shm_address shm_client_address(uint32_t client)
 {
     return shm_address_from_ipv4(SHM_CLIENTS + client);
+}
+
+static inline bool shm_is_in_subnet(uint32_t address, uint32_t member, uint32_t prefix_bits)
+{
+    return (uint64_t)(address ^ member) >> (32 - prefix_bits) == 0;
 }
 
 /* True for 255.255.255.255 and for the broadcast address of each of the node's networks. */
@@ -100,7 +128,7 @@ const struct shm_host *shm_hosts_own(const struct shm_hosts *hosts);
 const char *shm_hosts_name(const struct shm_hosts *hosts, const struct shm_host *host);
 /* The host that receives the packets for an address. Every loopback address leads to `localhost`.
  * An old address of a node still leads to it, and the packets are lost there. NULL: no node has
- * ever had the address. */
+ * ever had the address. A virtual address that this node lacks leads to SHM_SOME_NODE. */
 const struct shm_host *shm_hosts_route(const struct shm_hosts *hosts, struct shm_address address);
 
 /* The way to an address that shm_hosts_route knows. */
@@ -119,7 +147,13 @@ const struct shm_published *shm_hosts_find_published(const struct shm_hosts *hos
                                                      struct shm_endpoint to);
 /* The NIS domain name, as in uname(2). */
 const char *shm_hosts_domain(const struct shm_hosts *hosts);
-/* True if eth0 has the IPv4 address. */
+/* The node's main address for index 0, and then its `others`. */
+struct shm_own_address shm_hosts_own_address(const struct shm_hosts *hosts, uint32_t index);
+/* The one of these that is on the same network as a virtual address. */
+uint32_t shm_hosts_neighbor(const struct shm_hosts *hosts, uint32_t address);
+bool shm_hosts_is_virtual(const struct shm_hosts *hosts, uint32_t address);
+bool shm_added_has(const struct shm_added_list *list, uint32_t address);
+/* True if eth0 has the IPv4 address, or a program has added it. */
 bool shm_hosts_is_own(const struct shm_hosts *hosts, struct shm_address address);
 
 #endif

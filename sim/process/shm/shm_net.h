@@ -143,7 +143,15 @@ struct shm_membership {
     uint32_t interface;        /* enum shm_interface */
 };
 
-/* A UDP socket stays in SOCKET_IDLE. It is connected if its peer has an address. */
+/* The options of raw IP sockets and packet sockets. */
+struct shm_raw {
+    uint32_t blocked_types[8]; /* a bit for each ICMP type */
+    bool includes_header;      /* IP_HDRINCL */
+    bool drops_all;            /* SO_ATTACH_FILTER */
+};
+
+/* Raw, ICMP and packet sockets use this too. A UDP socket stays in SOCKET_IDLE. It is connected if
+ * its peer has an address. */
 struct shm_udp {
     struct shm_queue errors;      /* for MSG_ERRQUEUE */
     uint32_t charged;             /* bytes of SO_RCVBUF that both queues use */
@@ -152,6 +160,7 @@ struct shm_udp {
     uint32_t group_count;
     struct shm_membership group[SHM_MEMBERSHIPS];
     uint64_t bind_order; /* of sockets that share a port, the last one receives */
+    struct shm_raw raw;
 };
 
 struct shm_unix_name {
@@ -187,9 +196,9 @@ struct shm_pipe {
 
 struct shm_socket {
     uint32_t state;       /* enum shm_socket_state */
-    uint32_t family;      /* AF_INET, AF_UNIX, AF_NETLINK, or 0 for a pipe */
-    uint32_t type;        /* SOCK_STREAM, SOCK_DGRAM or SOCK_SEQPACKET */
-    uint32_t transport;   /* IPPROTO_TCP or IPPROTO_UDP; 0: it is no internet socket */
+    uint32_t family;      /* AF_*, or 0 for a pipe */
+    uint32_t type;        /* SOCK_* */
+    uint32_t transport;   /* the protocol of an internet or netlink socket; else 0 */
     uint32_t description; /* 0: not accepted yet. A pipe links more through state[0]. */
     int32_t error;        /* SO_ERROR */
     bool is_ended;        /* shut down for reading */
@@ -209,6 +218,7 @@ struct shm_socket {
         struct shm_udp udp;
         struct shm_unix local;
         struct shm_pipe pipe;
+        uint64_t netlink_groups; /* bit 0 is group 1 */
     };
     struct shm_socket_options options;
 };
@@ -222,8 +232,10 @@ struct shm_net {
     uint32_t ports_chosen; /* selects the next ephemeral port or automatic name */
     uint64_t inodes;
     uint64_t udp_binds;
-    int64_t answered_ns; /* the latest write to an accepted TCP connection; 0: none */
-    bool serves_udp;     /* a UDP socket has been bound to a port below 32768 */
+    uint32_t echo_ports;  /* selects the next port of an ICMP socket */
+    uint16_t raw_packets; /* the identification of the latest one */
+    int64_t answered_ns;  /* the latest write to an accepted TCP connection; 0: none */
+    bool serves_udp;      /* a UDP socket has been bound to a port below 32768 */
     struct shm_fd fd;
     struct shm_socket socket[SHM_SOCKETS];
     uint8_t datagram[SHM_IPV6_MAX]; /* the one that a thread is sending */

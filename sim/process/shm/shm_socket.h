@@ -64,6 +64,12 @@ static inline bool shm_is_active(const struct shm_socket *socket)
                : socket->state != SOCKET_FREE && socket->state != SOCKET_CLOSED;
 }
 
+/* True for UDP sockets, raw IP sockets and ICMP sockets. */
+static inline bool shm_has_datagrams(const struct shm_socket *socket)
+{
+    return (socket->family == AF_INET || socket->family == AF_INET6) && socket->type != SOCK_STREAM;
+}
+
 /* False if the socket is bound to another interface. */
 static inline bool shm_uses_interface(const struct shm_socket *socket, enum shm_interface interface)
 {

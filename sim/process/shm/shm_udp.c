@@ -44,7 +44,7 @@ uint32_t shm_udp_charge(uint32_t size)
 
 /* An empty buffer takes a datagram of any size. False: the entry was dropped. */
 static bool enqueue(struct shm *shm, struct shm_socket *socket, struct shm_queue *queue,
-                    const struct shm_udp_entry *entry, const void *payload)
+                    const struct shm_udp_entry *entry, struct shm_udp_data data)
 {
     const uint32_t charge = shm_udp_charge(entry->header.size);
     const uint32_t limit = (uint32_t)socket->options.value[SOCKET_RECEIVE_BUFFER];
@@ -53,7 +53,8 @@ static bool enqueue(struct shm *shm, struct shm_socket *socket, struct shm_queue
     }
     socket->udp.charged += charge;
     return shm_queue_append(shm, queue, entry, sizeof(*entry)) &&
-           shm_queue_append(shm, queue, payload, entry->header.size);
+           shm_queue_append(shm, queue, data.head, data.head_size) &&
+           shm_queue_append(shm, queue, data.rest, entry->header.size - data.head_size);
 }
 
 static bool is_bound(const struct shm_socket *socket)
@@ -115,10 +116,10 @@ static struct shm_socket *find_socket(struct shm *shm, const struct arrival *arr
     return best;
 }
 
-static bool receive(struct shm *shm, struct shm_socket *socket, const struct shm_udp_entry *entry,
-                    const void *payload)
+bool shm_udp_put(struct shm *shm, struct shm_socket *socket, const struct shm_udp_entry *entry,
+                 struct shm_udp_data data)
 {
-    const bool is_queued = enqueue(shm, socket, &socket->queue, entry, payload);
+    const bool is_queued = enqueue(shm, socket, &socket->queue, entry, data);
     if (is_queued) {
         shm_notify(shm, socket->description, EPOLLIN | EPOLLRDNORM);
     }
@@ -157,7 +158,7 @@ static bool is_member(const struct shm_socket *socket, const struct arrival *arr
                       struct shm_address source)
 {
     const struct shm_membership wanted = {arrival->destination.address, source, arrival->interface};
-    return socket->state != SOCKET_FREE && shm_is_udp(socket) &&
+    return socket->state != SOCKET_FREE && shm_has_datagrams(socket) &&
            shm_udp_find_group(socket, wanted) < socket->udp.group_count;
 }
 
@@ -183,6 +184,13 @@ static bool has_member(const struct shm *shm, const struct arrival *arrival)
     return shm_udp_is_all_hosts(arrival->destination.address);
 }
 
+bool shm_udp_takes_multicast(const struct shm *shm, const struct shm_socket *socket,
+                             const struct shm_udp_entry *entry)
+{
+    const struct arrival arrival = arrival_of(entry);
+    return has_member(shm, &arrival) && takes_multicast(socket, &arrival);
+}
+
 static bool deliver_to_group(struct shm *shm, const struct shm_udp_entry *entry,
                              const void *payload)
 {
@@ -195,7 +203,8 @@ static bool deliver_to_group(struct shm *shm, const struct shm_udp_entry *entry,
     for (uint32_t i = 1; i <= shm->net.socket_end; i++) {
         struct shm_socket *socket = &shm->net.socket[i];
         if (matches(socket, &arrival) && (!is_multicast || takes_multicast(socket, &arrival))) {
-            is_queued = receive(shm, socket, entry, payload) || is_queued;
+            is_queued = shm_udp_put(shm, socket, entry, (struct shm_udp_data){.rest = payload}) ||
+                        is_queued;
         }
     }
     return is_queued;
@@ -212,7 +221,8 @@ enum shm_udp_result shm_udp_deliver(struct shm *shm, const struct shm_udp_entry 
     if (socket == NULL) {
         return UDP_REFUSED;
     }
-    return receive(shm, socket, entry, payload) ? UDP_QUEUED : UDP_DROPPED;
+    return shm_udp_put(shm, socket, entry, (struct shm_udp_data){.rest = payload}) ? UDP_QUEUED
+                                                                                   : UDP_DROPPED;
 }
 
 /* -------------------------------------------------------------------------------------- errors */
@@ -228,7 +238,7 @@ void shm_udp_queue_error(struct shm *shm, struct shm_socket *socket,
                          const struct shm_udp_entry *entry, const void *payload)
 {
     if (queues_errors(socket, &entry->header) &&
-        enqueue(shm, socket, &socket->udp.errors, entry, payload)) {
+        enqueue(shm, socket, &socket->udp.errors, entry, (struct shm_udp_data){.rest = payload})) {
         shm_notify(shm, socket->description, EPOLLERR);
     }
 }

@@ -24,7 +24,9 @@ struct shm_datagram {
     uint16_t destination_port;
     uint32_t size;    /* of the payload */
     uint32_t is_ipv6; /* struct shm_datagram_ipv6 follows */
-    uint32_t padding;
+    uint8_t protocol; /* 0: UDP. The others, and the members below, belong to shm_raw.h. */
+    bool is_whole;    /* it must not be fragmented */
+    uint16_t id;
 };
 
 struct shm_datagram_ipv6 {
@@ -74,6 +76,20 @@ bool shm_udp_is_all_hosts(struct shm_address group);
  * and an overlapping source. It is group_count if there is none. */
 uint32_t shm_udp_find_group(const struct shm_socket *socket, struct shm_membership wanted);
 
+/* True if the interface accepts a multicast, and the socket's memberships allow it. */
+bool shm_udp_takes_multicast(const struct shm *shm, const struct shm_socket *socket,
+                             const struct shm_udp_entry *entry);
+
+/* A payload in two parts. */
+struct shm_udp_data {
+    const void *head;
+    uint32_t head_size;
+    const void *rest;
+};
+
+/* Appends to the receive queue of a socket. False: its buffer is full. */
+bool shm_udp_put(struct shm *shm, struct shm_socket *socket, const struct shm_udp_entry *entry,
+                 struct shm_udp_data data);
 /* Gives a datagram to its socket, or to all sockets of its group. */
 enum shm_udp_result shm_udp_deliver(struct shm *shm, const struct shm_udp_entry *entry,
                                     const void *payload);

@@ -1,11 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Adds a container's host name, networks and extra hosts to its table of hosts. */
+ * Adds a container's host name, networks and extra hosts to its table of hosts, and keeps the
+ * addresses that programs add. */
 #include "sim/process/host/net/hosts.h"
 
 #include "sim/base/text.h"
+#include "sim/host/program/arp.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/program/program.h"
+#include "sim/process/host/kept_state.h"
+
+_Static_assert(SHM_VIRTUAL == ARP_ADDRESSES, "the table has room for every virtual address");
 
 static uint32_t add_text(struct process *process, const char *text)
 {
@@ -96,6 +101,9 @@ void hosts_update(struct process *process)
                                                    entry_of(hosts, interface.node)};
         hosts->assigned_count = i + 1;
     }
+    for (uint32_t i = hosts->virtual_count; arp_address(process->env, i) != 0; i++) {
+        hosts->virtual_address[hosts->virtual_count++] = arp_address(process->env, i);
+    }
 }
 
 void hosts_configure(struct process *process)
@@ -113,4 +121,34 @@ void hosts_configure(struct process *process)
     hosts_update(process);
     add_own_addresses(env, hosts);
     add_published(env, hosts);
+    hosts->added = kept_state_of(env)->added;
+}
+
+/* Tells the engine about each address in `list` that `other` lacks. */
+static void report_missing(struct process *process, const struct shm_added_list *list,
+                           const struct shm_added_list *other, bool holds)
+{
+    char text[SHM_ADDRESS_TEXT];
+    for (uint32_t i = 0; i < list->count; i++) {
+        const uint32_t number = list->address[i].address;
+        const struct shm_address address = shm_address_from_ipv4(number);
+        if (shm_added_has(other, number) || shm_address_is_loopback(address)) {
+            continue;
+        }
+        if (!arp_set_holder(process->env, number, holds)) {
+            note_host_error(process, "cannot add an address", "the run has too many of them");
+        }
+        shm_address_text(address, text);
+        process->env->trace->log(process->env, "%s the address %s", holds ? "added" : "deleted",
+                                 text);
+    }
+}
+
+void hosts_record(struct process *process)
+{
+    struct shm_added_list *before = &kept_state_of(process->env)->added;
+    const struct shm_added_list *now = &process->shm->hosts.added;
+    report_missing(process, before, now, false);
+    report_missing(process, now, before, true);
+    *before = *now;
 }

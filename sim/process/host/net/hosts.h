@@ -10,5 +10,7 @@
 void hosts_configure(struct process *process);
 /* Takes over the other nodes' new addresses in subnets. */
 void hosts_update(struct process *process);
+/* Handles a RECORD_ADDRESSES. */
+void hosts_record(struct process *process);
 
 #endif

@@ -72,6 +72,9 @@ struct shm_route tcp_route_find(const struct process *process, struct shm_endpoi
  * refuses the request. */
 bool tcp_route_request(struct process *process, uint32_t socket, struct shm_endpoint *to);
 
+/* Handles a KERNEL_RESET. False: the connection no longer exists. */
+bool tcp_route_reset(struct process *process);
+
 /* The header of the socket's segments without payload (tcp_flow.c). */
 struct flow tcp_flow_of(const struct shm_socket *socket);
 /* Applies the maximum segment size of the handshake message that is being received. */

@@ -1,17 +1,26 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Finds the node that a connection request reaches. An address can pass to another container
- * between two requests, and a published port leads to another port. */
+ * between two requests, and a published port leads to another port. A virtual address can move at
+ * any time. */
+#include "sim/host/program/arp.h"
 #include "sim/host/program/neighbors.h"
 #include "sim/host/program/networks.h"
 #include "sim/process/host/net/tcp.h"
+
+#include <errno.h>
 
 struct shm_route tcp_route_find(const struct process *process, struct shm_endpoint *to)
 {
     const struct shm_hosts *hosts = &process->shm->hosts;
     const struct shm_published *published = shm_hosts_find_published(hosts, *to);
     if (published == NULL) {
-        return shm_hosts_find_route(hosts, to->address);
+        struct shm_route route = shm_hosts_find_route(hosts, to->address);
+        if (route.node == SHM_SOME_NODE) {
+            const sq_node holder = arp_resolve(process->env, route.address);
+            route.node = holder != SQ_NODE_NONE ? holder : process->env->self;
+        }
+        return route;
     }
     const struct shm_host *host = &hosts->host[published->host];
     *to = (struct shm_endpoint){host->address, published->port};
@@ -34,4 +43,18 @@ bool tcp_route_request(struct process *process, uint32_t socket, struct shm_endp
     stream->flow.destination_port = to->port;
     neighbors_use(process->env, (struct kernel_peer){.node = route.node, .address = route.address});
     return true;
+}
+
+bool tcp_route_reset(struct process *process)
+{
+    const struct flow sent = kernel_reply_flow(process->env);
+    for (uint32_t i = 1; i <= process->shm->net.socket_end; i++) {
+        const struct stream *stream = tcp_stream(process, i);
+        if (stream->kind == STREAM_NODE && flow_is_same(&stream->flow, &sent) &&
+            stream->flow.destination_address == sent.destination_address) {
+            tcp_fail(process, i, ECONNRESET);
+            return true;
+        }
+    }
+    return false;
 }

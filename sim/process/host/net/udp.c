@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * UDP between nodes. Datagrams arrive also while the process is paused. A broadcast or multicast
- * is one datagram to each other node, so every link applies its own faults. */
+ * UDP, raw IP and ARP between nodes. Datagrams arrive also while the process is paused. A broadcast
+ * or multicast is one datagram to each other node, so every link applies its own faults. */
 #include "sim/host/program/kernel.h"
-#include "sim/process/host/process.h"
-#include "sim/process/shm/shm_udp.h"
+#include "sim/process/host/net/tcp.h"
+#include "sim/process/shm/shm_raw.h"
 
+#include <net/if_arp.h>
+#include <netinet/udp.h>
 #include <stdio.h>
 
 _Static_assert(sizeof(struct shm_datagram) + SHM_UDP_QUOTED == KERNEL_RETURNED_MAX,
@@ -30,29 +32,16 @@ static bool is_on_network_of(const struct shm_hosts *hosts, uint32_t entry, uint
     return !hosts->host[entry].is_isolated && !shm_hosts_is_assigned(hosts, source);
 }
 
-void udp_record(struct process *process, const void *data, size_t size)
+static void send_to_all(struct process *process, struct flow flow, const struct sq_buffer parts[2])
 {
     const struct shm_hosts *hosts = &process->shm->hosts;
-    struct shm_datagram header = header_of(data, size);
-    const struct sq_buffer parts[] = {{&header, sizeof(header)},
-                                      {(const char *)data + sizeof(header), size - sizeof(header)}};
-    SHM_ASSERT(size == shm_udp_header_size(&header) + header.size);
-    const struct flow flow = flow_udp(header.source_port, header.destination_port, size);
-    process->has_sent = true;
-    if (!shm_is_group(hosts, header.destination)) {
-        const struct shm_route route =
-            shm_hosts_find_route(hosts, shm_address_from_ipv4(header.destination));
-        header.kind = KERNEL_UNICAST;
-        if (route.node != process->env->self) { /* else the address is old, or on another network */
-            kernel_send_datagram(process->env,
-                                 (struct kernel_peer){route.node, route.address, flow}, parts);
-        }
-        return;
-    }
-    header.kind = KERNEL_MULTICAST;
+    const uint32_t source = flow.protocol == FLOW_ARP
+                                ? shm_hosts_neighbor(hosts, flow.destination_address)
+                            : shm_hosts_is_virtual(hosts, flow.source_address)
+                                ? shm_hosts_neighbor(hosts, flow.source_address)
+                                : flow.source_address;
     for (uint32_t i = 0; i < hosts->count; i++) {
-        if (hosts->host[i].node != process->env->self &&
-            is_on_network_of(hosts, i, header.source)) {
+        if (hosts->host[i].node != process->env->self && is_on_network_of(hosts, i, source)) {
             kernel_send_datagram(process->env,
                                  (struct kernel_peer){.node = hosts->host[i].node, .flow = flow},
                                  parts);
@@ -60,25 +49,121 @@ void udp_record(struct process *process, const void *data, size_t size)
     }
 }
 
+static void send_to(struct process *process, uint32_t to, struct flow flow,
+                    const struct sq_buffer parts[2])
+{
+    const struct shm_hosts *hosts = &process->shm->hosts;
+    if (shm_is_group(hosts, to)) {
+        send_to_all(process, flow, parts);
+        return;
+    }
+    const struct shm_route route = shm_hosts_find_route(hosts, shm_address_from_ipv4(to));
+    if (route.node != process->env->self) { /* else the address is old, or on another network */
+        kernel_send_datagram(process->env, (struct kernel_peer){route.node, route.address, flow},
+                             parts);
+    }
+}
+
+/* A gratuitous request gets no reply. A frame for an unknown hardware address is lost. */
+static void send_frame(struct process *process, struct shm_datagram header, struct flow flow,
+                       const uint8_t *payload)
+{
+    const struct shm_hosts *hosts = &process->shm->hosts;
+    struct shm_arp_frame frame;
+    memcpy(&frame, payload, sizeof(frame));
+    const uint32_t to = shm_raw_address_of(frame.destination);
+    const bool asks =
+        frame.operation == htons(ARPOP_REQUEST) && header.source != header.destination;
+    header.kind = asks ? KERNEL_ARP_REQUEST : KERNEL_PACKET;
+    flow.protocol = FLOW_ARP;
+    if (to == INADDR_BROADCAST || (shm_hosts_route(hosts, shm_address_from_ipv4(to)) != NULL &&
+                                   !shm_hosts_is_virtual(hosts, to))) {
+        send_to(process, to, flow,
+                (const struct sq_buffer[]){{&header, sizeof(header)}, {payload, header.size}});
+    }
+}
+
+/* The start of a message. A returned datagram may be truncated. */
+static struct shm_udp_entry entry_of(const void *data, size_t size)
+{
+    struct shm_udp_entry entry = {.header = header_of(data, size)};
+    const uint32_t header_size = shm_udp_header_size(&entry.header);
+    SHM_ASSERT(size >= header_size);
+    memcpy(&entry, data, header_size);
+    entry.header.size = (uint32_t)size - header_size;
+    return entry;
+}
+
+void udp_record(struct process *process, const void *data, size_t size)
+{
+    const struct shm_udp_entry entry = entry_of(data, size);
+    const uint8_t *payload = (const uint8_t *)data + shm_udp_header_size(&entry.header);
+    struct shm_datagram header = entry.header;
+    struct flow flow = flow_udp(header.source_port, header.destination_port,
+                                size - (header.protocol != 0 ? sizeof(struct udphdr) : 0));
+    flow.source_address = header.source;
+    flow.destination_address = header.destination;
+    process->has_sent = true;
+    if (header.protocol == SHM_PROTOCOL_ARP) {
+        send_frame(process, header, flow, payload);
+        return;
+    }
+    if (header.protocol != 0) {
+        flow.protocol = FLOW_IP;
+        header.kind =
+            shm_raw_is_answered(process->shm, &entry, payload) ? KERNEL_ECHO : KERNEL_PACKET;
+    } else {
+        header.kind = shm_is_group(&process->shm->hosts, header.destination) ? KERNEL_MULTICAST
+                                                                             : KERNEL_UNICAST;
+    }
+    send_to(
+        process, header.destination, flow,
+        (const struct sq_buffer[]){{&header, sizeof(header)},
+                                   {(const char *)data + sizeof(header), size - sizeof(header)}});
+}
+
 bool udp_is_datagram(const void *data, size_t size)
 {
     const uint8_t kind = size >= sizeof(struct shm_datagram) ? *(const uint8_t *)data : 0;
-    return kind == KERNEL_UNICAST || kind == KERNEL_MULTICAST || kind == KERNEL_UNREACHABLE;
+    return kind >= KERNEL_UNICAST && kind <= KERNEL_RESET;
+}
+
+static uint32_t main_address_of(const struct shm_hosts *hosts, sq_node node)
+{
+    uint32_t entry = 1;
+    while (hosts->host[entry].node != node) {
+        entry++;
+        SHM_ASSERT(entry < hosts->count);
+    }
+    return shm_address_to_ipv4(hosts->host[entry].address);
 }
 
 bool udp_receive(struct process *process, sq_node from, const void *data, size_t size)
 {
-    struct shm_udp_entry entry = {.header = header_of(data, size),
-                                  .date_ns = kernel_date(process->env)};
-    const uint32_t header_size = shm_udp_header_size(&entry.header);
-    const char *payload = (const char *)data + header_size;
-    SHM_ASSERT(size >= header_size);
-    memcpy(&entry, data, header_size);
-    entry.header.size = (uint32_t)size - header_size; /* a returned datagram may be truncated */
-    if (entry.header.kind == KERNEL_UNREACHABLE) {
-        return shm_udp_report_refusal(process->shm, &entry, payload);
+    struct shm *shm = process->shm;
+    struct shm_udp_entry entry = entry_of(data, size);
+    const uint8_t *payload = (const uint8_t *)data + shm_udp_header_size(&entry.header);
+    entry.date_ns = kernel_date(process->env);
+    switch ((enum kernel_datagram)entry.header.kind) {
+    case KERNEL_UNICAST:
+    case KERNEL_MULTICAST:
+        break;
+    case KERNEL_UNREACHABLE:
+        return shm_udp_report_refusal(shm, &entry, payload);
+    case KERNEL_PACKET:
+    case KERNEL_ECHO:
+    case KERNEL_ARP_REQUEST:
+        return shm_raw_deliver(shm, &entry, payload);
+    case KERNEL_ECHO_REPLY:
+        return shm_raw_deliver_echo_reply(shm, &entry, payload);
+    case KERNEL_ARP_REPLY:
+        return shm_raw_deliver_arp_reply(shm, &entry, payload, main_address_of(&shm->hosts, from));
+    case KERNEL_STRAY:
+        return false;
+    case KERNEL_RESET:
+        return tcp_route_reset(process);
     }
-    const enum shm_udp_result result = shm_udp_deliver(process->shm, &entry, payload);
+    const enum shm_udp_result result = shm_udp_deliver(shm, &entry, payload);
     if (result == UDP_REFUSED) {
         kernel_return_datagram(process->env, from, (struct sq_buffer){data, size});
     }
@@ -88,7 +173,16 @@ bool udp_receive(struct process *process, sq_node from, const void *data, size_t
 void udp_describe(const void *data, size_t size, char *text, size_t room)
 {
     const struct shm_datagram header = header_of(data, size);
-    if (header.kind == KERNEL_UNREACHABLE) {
+    static const char *const words[] = {
+        "ICMP echo request",           "ICMP echo reply",          "ARP request", "ARP reply",
+        "segment for a moved address", "reset from the new holder"};
+    if (header.kind >= KERNEL_ECHO) {
+        (void)snprintf(text, room, "%s", words[header.kind - KERNEL_ECHO]);
+    } else if (header.protocol == SHM_PROTOCOL_ARP) {
+        (void)snprintf(text, room, "ARP announcement");
+    } else if (header.protocol != 0) {
+        (void)snprintf(text, room, "IP packet of protocol %u", header.protocol);
+    } else if (header.kind == KERNEL_UNREACHABLE) {
         (void)snprintf(text, room, "UDP port %u is unreachable", header.destination_port);
     } else {
         (void)snprintf(text, room, "UDP %s of %u bytes to port %u",

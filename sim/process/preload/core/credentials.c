@@ -246,7 +246,11 @@ long sys_getgroups(const long *arg)
 long sys_setgroups(const long *arg)
 {
     struct privileges new = {.capabilities = own_user()->privileges.capabilities};
-    if (!credentials_can(CAP_SETGID)) {
+    /* A daemon of the host may select its own group, as it could as root. keepalived would
+     * otherwise skip its scripts, and count them as successful. */
+    if (!credentials_can(CAP_SETGID) &&
+        (shm->has_image || (uint32_t)arg[0] != 1 ||
+         *POINTER(const uint32_t, arg[1]) != own_user()->groups.effective)) {
         return -EPERM;
     }
     if ((uint32_t)arg[0] > GROUPS_MAX) {

@@ -4,6 +4,9 @@
  * the rest to the methods of the socket. No call reaches a socket of the host. */
 #include "sim/process/preload/net/socket.h"
 
+#include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/net/raw.h"
+
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/netlink.h>
@@ -24,6 +27,10 @@ static const struct socket_kind {
     {AF_INET, SOCK_DGRAM, IPPROTO_UDP, &udp_methods},
     {AF_INET6, SOCK_STREAM, IPPROTO_TCP, &tcp_methods},
     {AF_INET6, SOCK_DGRAM, IPPROTO_UDP, &udp_methods},
+    {AF_INET, SOCK_RAW, 0, &udp_methods},
+    {AF_INET6, SOCK_RAW, 0, &udp_methods},
+    {AF_PACKET, SOCK_RAW, 0, &packet_methods},
+    {AF_PACKET, SOCK_DGRAM, 0, &packet_methods},
     {AF_UNIX, SOCK_STREAM, 0, &unix_methods},
     {AF_UNIX, SOCK_DGRAM, 0, &unix_methods},
     {AF_UNIX, SOCK_SEQPACKET, 0, &unix_methods},
@@ -58,6 +65,11 @@ struct shm_socket *socket_get(long file, long *error)
 {
     const struct shm_description *description = fd_get_kind(file, FD_SOCKET, ENOTSOCK, error);
     return description != NULL ? socket_at(description->object) : NULL;
+}
+
+bool socket_can(int capability)
+{
+    return !shm->has_image || credentials_can(capability);
 }
 
 long socket_wait(const struct shm_socket *socket, int64_t until_ns)
@@ -174,6 +186,14 @@ long sys_getpeername(const long *arg)
 
 /* ------------------------------------------------------------------------------------ creation */
 
+/* True for raw IP sockets, ICMP sockets and packet sockets. */
+static bool is_raw(const struct socket_kind *kind, uint32_t protocol)
+{
+    return kind->type == SOCK_RAW || kind->family == AF_PACKET ||
+           (kind->transport == IPPROTO_UDP &&
+            protocol == (kind->family == AF_INET ? IPPROTO_ICMP : IPPROTO_ICMPV6));
+}
+
 /* Finds the kind for the arguments of socket(2). Returns 0 or -errno. */
 static long check_kind(const long *arg, const struct socket_kind **kind)
 {
@@ -196,6 +216,9 @@ static long check_kind(const long *arg, const struct socket_kind **kind)
         const char *text =
             family == AF_INET || family == AF_INET6 ? "not TCP or UDP" : "not IPv4 or IPv6";
         return outbox_refuse(REFUSAL_UNSUPPORTED, text, EAFNOSUPPORT);
+    }
+    if (is_raw(*kind, protocol)) {
+        return family == AF_PACKET ? packet_check(protocol) : raw_check(family, type, protocol);
     }
     return protocol == 0 || protocol == (*kind)->transport
                ? 0
@@ -229,6 +252,9 @@ long sys_socket(const long *arg)
     socket_at(index)->transport = kind->family == AF_NETLINK ? (uint32_t)arg[2] : kind->transport;
     socket_options_init(socket_at(index));
     socket_at(index)->inet.own.address = inet_wildcard(socket_at(index));
+    if (is_raw(kind, (uint32_t)arg[2])) {
+        raw_init(socket_at(index), (uint32_t)arg[2]);
+    }
     const long file = describe(index, arg[1]);
     if (file < 0) {
         shm_socket_free(shm, index);
@@ -240,7 +266,7 @@ long sys_socketpair(const long *arg)
 {
     int *ends = POINTER(int, arg[3]);
     if (ends == NULL || (int)arg[0] == AF_INET || (int)arg[0] == AF_INET6 ||
-        (int)arg[0] == AF_NETLINK) {
+        (int)arg[0] == AF_NETLINK || (int)arg[0] == AF_PACKET) {
         return ends == NULL ? -EFAULT : -EOPNOTSUPP;
     }
     const long first = sys_socket(arg);
@@ -304,7 +330,7 @@ static long await_connection(const struct shm_socket *listener)
 {
     const int64_t until_ns = deadline_of(listener, listener->options.receive_timeout_ns, 0);
     long error = 0;
-    if (listener->type == SOCK_DGRAM) {
+    if (listener->type == SOCK_DGRAM || listener->type == SOCK_RAW) {
         return -EOPNOTSUPP;
     }
     while (listener->state == SOCKET_LISTENING && listener->backlog_count == 0) {

@@ -60,6 +60,7 @@ extern const struct socket_methods tcp_methods;
 extern const struct socket_methods udp_methods;
 extern const struct socket_methods unix_methods;
 extern const struct socket_methods netlink_methods;
+extern const struct socket_methods packet_methods;
 
 static inline struct shm_socket *socket_at(uint32_t index)
 {
@@ -74,6 +75,8 @@ static inline uint32_t socket_index(const struct shm_socket *socket)
 
 /* The socket of a descriptor. NULL: `*error` is set. */
 struct shm_socket *socket_get(long file, long *error);
+/* True if the process has a capability for networking. Programs of the host have all of them. */
+bool socket_can(int capability);
 /* fd_wait for the description of a socket. */
 long socket_wait(const struct shm_socket *socket, int64_t until_ns);
 /* Returns the pending error as -errno, or 0, and clears it. */
@@ -114,6 +117,7 @@ void inet_name(const struct shm_socket *socket, bool of_peer, struct socket_addr
  * loopback address. An IPv6-only socket cannot reach an IPv4 address. */
 long inet_read_destination(const struct shm_socket *socket, const struct socket_address *address,
                            struct shm_endpoint *endpoint);
+bool inet_may_bind(const struct shm_socket *socket, struct shm_address address);
 /* bind(2) of a TCP or UDP socket. */
 long inet_bind(struct shm_socket *socket, const struct socket_address *address);
 /* Reports an endpoint that belongs to no node, and returns -ENETUNREACH. */
@@ -125,6 +129,8 @@ void socket_options_init(struct shm_socket *socket);
 void unix_pair(struct shm_socket *first, struct shm_socket *second);
 /* SO_PEERCRED. */
 struct ucred unix_peer_credentials(const struct shm_socket *socket);
+/* An option of the level SOL_NETLINK. */
+long netlink_set_option(struct shm_socket *socket, int name, struct iovec value);
 /* The name of an interface, and the inverse. INTERFACE_NONE: no interface has the name. */
 const char *interface_name(enum shm_interface interface);
 enum shm_interface interface_find(const char *name);

@@ -19,6 +19,10 @@ enum shm_interface inet_interface_of(struct shm_address address)
     if (shm_address_is_loopback(address)) {
         return INTERFACE_LOOPBACK;
     }
+    if (address.family == AF_INET6 &&
+        shm_added_has(&shm->hosts.added, shm_address_route(address))) {
+        return INTERFACE_NONE;
+    }
     return shm_hosts_is_own(&shm->hosts, shm_address_ipv4_of(address)) ? INTERFACE_ETHERNET
                                                                        : INTERFACE_NONE;
 }
@@ -102,7 +106,7 @@ long inet_read_destination(const struct shm_socket *socket, const struct socket_
 
 /* ---------------------------------------------------------------------------------------- bind */
 
-static bool may_bind(const struct shm_socket *socket, struct shm_address address)
+bool inet_may_bind(const struct shm_socket *socket, struct shm_address address)
 {
     return shm_address_is_any(address) || inet_interface_of(address) != INTERFACE_NONE ||
            shm_address_is_multicast(address) ||
@@ -133,7 +137,7 @@ static long bind_ipv4(struct shm_socket *socket, const struct socket_address *ad
         (address->family != AF_UNSPEC || !shm_address_is_any(wanted.address))) {
         return -EAFNOSUPPORT;
     }
-    if (!may_bind(socket, wanted.address)) {
+    if (!inet_may_bind(socket, wanted.address)) {
         return -EADDRNOTAVAIL;
     }
     if (lacks_privilege(wanted.port)) {
@@ -164,7 +168,7 @@ static long bind_ipv6(struct shm_socket *socket, const struct socket_address *ad
         return -EINVAL;
     }
     const long error = inet_use_scope(socket, wanted.address, inet_read_scope(address));
-    if (error != 0 || !may_bind(socket, wanted.address)) {
+    if (error != 0 || !inet_may_bind(socket, wanted.address)) {
         return error != 0 ? error : -EADDRNOTAVAIL;
     }
     wanted.address = is_wildcard ? inet_wildcard(socket) : wanted.address;

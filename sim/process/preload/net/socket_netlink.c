@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The network interfaces of a node: lo, and eth0 with the node's addresses. Programs list them with
- * the dumps of rtnetlink(7) or the requests of netdevice(7). They never change, so a socket that
- * subscribes to changes receives nothing.
+ * the dumps of rtnetlink(7) or the requests of netdevice(7). Only addresses change (addresses.h),
+ * so the other groups of notifications stay silent.
  *
  * sock_diag(7) responds like a kernel without its modules, so ss reads /proc/net instead. */
-#include "sim/process/preload/net/socket.h"
+#include "sim/process/preload/net/addresses.h"
+#include "sim/process/shm/shm_raw.h"
 
 #include <net/if.h>
 #include <net/if_arp.h>
@@ -15,12 +16,12 @@
 #include <linux/rtnetlink.h>
 
 #define INTERFACES    INTERFACE_ETHERNET
-#define PREFIX_BITS   8 /* of SHM_NETMASK */
-#define HARDWARE_SIZE 6
-#define LINK_COUNTERS                                                                              \
-    24 /* of struct rtnl_link_stats64 in Linux 5.10, whatever the headers have                     \
-        */
-#define RESPONSE_SIZE 2048
+#define LINK_COUNTERS 24   /* of struct rtnl_link_stats64 in Linux 5.10 */
+#define RESPONSE_SIZE 3072 /* of a datagram; programs read at least a page */
+#define MESSAGE_MAX   512
+#define GROUPS        64
+#define QUEUE_LENGTH  1000 /* txqueuelen */
+#define STATE_UP      6    /* IF_OPER_UP of <linux/if.h>, which conflicts with <net/if.h> */
 
 struct interface {
     const char *name;
@@ -31,17 +32,17 @@ struct interface {
     uint32_t broadcast;
     uint8_t prefix_bits;
     uint16_t type;
-    uint8_t hardware[HARDWARE_SIZE];
+    uint8_t hardware[SHM_HARDWARE_SIZE];
 };
 
 static uint32_t mask_of(uint32_t prefix_bits)
 {
-    return __builtin_bswap32(UINT32_MAX << (32 - prefix_bits));
+    return __builtin_bswap32((uint32_t)(UINT64_MAX << (32 - prefix_bits)));
 }
 
 static void assign(struct interface *interface, struct shm_own_address own)
 {
-    interface->prefix_bits = (uint8_t)(own.prefix_bits != 0 ? own.prefix_bits : PREFIX_BITS);
+    interface->prefix_bits = (uint8_t)(own.prefix_bits != 0 ? own.prefix_bits : SHM_PREFIX_BITS);
     interface->address = __builtin_bswap32(own.address);
     interface->broadcast = interface->address | ~mask_of(interface->prefix_bits);
 }
@@ -55,7 +56,7 @@ static struct interface interface_at(int32_t index)
                                   .flags = IFF_UP | IFF_RUNNING | IFF_LOOPBACK,
                                   .mtu = SHM_LOOPBACK_MTU,
                                   .address = __builtin_bswap32(INADDR_LOOPBACK),
-                                  .prefix_bits = PREFIX_BITS,
+                                  .prefix_bits = SHM_PREFIX_BITS,
                                   .type = ARPHRD_LOOPBACK};
     }
     const uint32_t own = shm_address_to_ipv4(shm_own_address(shm));
@@ -63,11 +64,21 @@ static struct interface interface_at(int32_t index)
                                  .index = index,
                                  .flags = IFF_UP | IFF_RUNNING | IFF_BROADCAST | IFF_MULTICAST,
                                  .mtu = SHM_ETHERNET_MTU,
-                                 .type = ARPHRD_ETHER,
-                                 .hardware = {2}}; /* a locally administered address */
+                                 .type = ARPHRD_ETHER};
     assign(&ethernet, (struct shm_own_address){own, shm->hosts.prefix_bits});
-    memcpy(ethernet.hardware + 2, &ethernet.address, sizeof(ethernet.address));
+    shm_raw_hardware_of(own, ethernet.hardware);
     return ethernet;
+}
+
+/* An added address, as an interface that is named after its label. */
+static struct interface alias_of(const struct shm_added *added)
+{
+    struct interface alias = interface_at(added->interface);
+    alias.name = added->label;
+    alias.prefix_bits = added->prefix_bits;
+    alias.address = __builtin_bswap32(added->address);
+    alias.broadcast = __builtin_bswap32(added->broadcast);
+    return alias;
 }
 
 const char *interface_name(enum shm_interface interface)
@@ -86,12 +97,37 @@ enum shm_interface interface_find(const char *name)
 
 /* ----------------------------------------------------------------------------------- responses */
 
+/* It precedes each datagram in the queue of a socket. */
+struct datagram {
+    uint32_t size;
+    uint32_t groups; /* the bit of a notification's group; 0: it is a response */
+};
+
 struct response {
+    struct shm_socket *socket;
+    uint32_t groups; /* as in struct datagram */
+    bool is_dump;
     struct nlmsghdr header; /* of the last message */
     size_t start;           /* the same */
     size_t size;
     uint8_t data[RESPONSE_SIZE];
 };
+
+/* Queues the messages as one datagram. A full buffer loses a notification, and reports that. */
+static void flush(struct response *response)
+{
+    struct shm_socket *socket = response->socket;
+    const struct datagram datagram = {(uint32_t)response->size, response->groups};
+    if (datagram.groups != 0 &&
+        socket->queue.size > (uint32_t)socket->options.value[SOCKET_RECEIVE_BUFFER]) {
+        socket->error = ENOBUFS;
+    } else if (datagram.size > 0) {
+        shm_queue_append(shm, &socket->queue, &datagram, sizeof(datagram));
+        shm_put(shm, socket_index(socket), response->data, datagram.size);
+    }
+    memset(response->data, 0, response->size);
+    response->size = 0;
+}
 
 static void append(struct response *response, const void *data, size_t size)
 {
@@ -105,10 +141,15 @@ static void append(struct response *response, const void *data, size_t size)
 static void add_message(struct response *response, uint16_t type, const void *body, size_t size)
 {
     SHM_ASSERT(response->size == NLMSG_ALIGN(response->size));
+    if (response->size + MESSAGE_MAX > RESPONSE_SIZE) {
+        flush(response);
+    }
     response->start = response->size;
     response->size += sizeof(response->header);
     response->header.nlmsg_type = type;
-    response->header.nlmsg_flags = type == NLMSG_ERROR ? 0 : NLM_F_MULTI;
+    response->header.nlmsg_flags = type == NLMSG_ERROR ? NLM_F_CAPPED
+                                   : response->is_dump ? NLM_F_MULTI
+                                                       : 0;
     append(response, body, size);
 }
 
@@ -126,10 +167,26 @@ static void add_link(struct response *response, const struct interface *interfac
     add_message(response, RTM_NEWLINK, &link, sizeof(link));
     add_attribute(response, IFLA_IFNAME, interface->name, strlen(interface->name) + 1);
     add_attribute(response, IFLA_MTU, &interface->mtu, sizeof(interface->mtu));
-    add_attribute(response, IFLA_ADDRESS, interface->hardware, HARDWARE_SIZE);
+    add_attribute(response, IFLA_ADDRESS, interface->hardware, SHM_HARDWARE_SIZE);
+    uint8_t broadcast[SHM_HARDWARE_SIZE];
+    const bool is_ethernet = interface->index == INTERFACE_ETHERNET;
+    memset(broadcast, is_ethernet ? UINT8_MAX : 0, sizeof(broadcast));
+    add_attribute(response, IFLA_BROADCAST, broadcast, sizeof(broadcast));
+    add_attribute(response, IFLA_TXQLEN, &(uint32_t){QUEUE_LENGTH}, sizeof(uint32_t));
+    add_attribute(response, IFLA_OPERSTATE, &(uint8_t){is_ethernet ? STATE_UP : 0}, 1);
     /* Linux always sends the counters, and monitoring agents rely on that. squall keeps none. */
     static const uint64_t counters[LINK_COUNTERS];
     add_attribute(response, IFLA_STATS64, counters, sizeof(counters));
+}
+
+static void add_address_attributes(struct response *response, const struct interface *interface)
+{
+    add_attribute(response, IFA_ADDRESS, &interface->address, sizeof(uint32_t));
+    add_attribute(response, IFA_LOCAL, &interface->address, sizeof(uint32_t));
+    if (interface->broadcast != 0) {
+        add_attribute(response, IFA_BROADCAST, &interface->broadcast, sizeof(uint32_t));
+    }
+    add_attribute(response, IFA_LABEL, interface->name, strlen(interface->name) + 1);
 }
 
 static void add_address(struct response *response, const struct interface *interface)
@@ -141,12 +198,20 @@ static void add_address(struct response *response, const struct interface *inter
                                                                              : RT_SCOPE_HOST,
                                       .ifa_index = (uint32_t)interface->index};
     add_message(response, RTM_NEWADDR, &address, sizeof(address));
-    add_attribute(response, IFA_ADDRESS, &interface->address, sizeof(uint32_t));
-    add_attribute(response, IFA_LOCAL, &interface->address, sizeof(uint32_t));
-    if (interface->broadcast != 0) {
-        add_attribute(response, IFA_BROADCAST, &interface->broadcast, sizeof(uint32_t));
-    }
-    add_attribute(response, IFA_LABEL, interface->name, strlen(interface->name) + 1);
+    add_address_attributes(response, interface);
+}
+
+static void add_added(struct response *response, uint16_t type, const struct shm_added *added)
+{
+    const struct interface alias = alias_of(added);
+    const struct ifaddrmsg address = {.ifa_family = AF_INET,
+                                      .ifa_prefixlen = added->prefix_bits,
+                                      .ifa_flags = (uint8_t)added->flags,
+                                      .ifa_scope = added->scope,
+                                      .ifa_index = added->interface};
+    add_message(response, type, &address, sizeof(address));
+    add_address_attributes(response, &alias);
+    add_attribute(response, IFA_FLAGS, &added->flags, sizeof(added->flags));
 }
 
 static void add_default_route(struct response *response, uint8_t family)
@@ -176,18 +241,11 @@ static void add_ipv6_address(struct response *response, enum shm_interface inter
     add_attribute(response, IFA_ADDRESS, &own, sizeof(own));
 }
 
-static void respond(struct response *response, const struct nlmsghdr *request, uint8_t family)
+static void dump(struct response *response, const struct netlink_request *request)
 {
-    const uint16_t type = request->nlmsg_type;
-    const bool wants_ipv4 = family != AF_INET6;
-    const bool wants_ipv6 = family != AF_INET;
-    if ((type != RTM_GETLINK && type != RTM_GETADDR && type != RTM_GETROUTE) ||
-        (request->nlmsg_flags & NLM_F_DUMP) == 0) {
-        const long error = outbox_refuse(REFUSAL_UNSUPPORTED, "this netlink request", EOPNOTSUPP);
-        add_message(response, NLMSG_ERROR, &(struct nlmsgerr){(int)error, *request},
-                    sizeof(struct nlmsgerr));
-        return;
-    }
+    const uint16_t type = request->header.nlmsg_type;
+    const bool wants_ipv4 = request->body[0] != AF_INET6;
+    const bool wants_ipv6 = request->body[0] != AF_INET;
     for (int32_t index = 1; index <= INTERFACES; index++) {
         const struct interface interface = interface_at(index);
         if (type == RTM_GETLINK) {
@@ -200,6 +258,9 @@ static void respond(struct response *response, const struct nlmsghdr *request, u
         struct interface interface = interface_at(INTERFACE_ETHERNET);
         assign(&interface, shm->hosts.others[i]);
         add_address(response, &interface);
+    }
+    for (uint32_t i = 0; type == RTM_GETADDR && wants_ipv4 && i < shm->hosts.added.count; i++) {
+        add_added(response, RTM_NEWADDR, &shm->hosts.added.address[i]);
     }
     const bool has_ipv6 = !shm->hosts.is_container || shm->dns.has_ipv6;
     if (type == RTM_GETADDR && wants_ipv6) {
@@ -217,20 +278,113 @@ static void respond(struct response *response, const struct nlmsghdr *request, u
     add_message(response, NLMSG_DONE, &(int){0}, sizeof(int));
 }
 
+/* The request has the interface's index, or else its name. */
+static long get_link(struct response *response, struct netlink_request *request)
+{
+    struct ifinfomsg link;
+    char name[IFNAMSIZ + 1] = "";
+    const struct iovec given = netlink_attribute(request, sizeof(link), IFLA_IFNAME);
+    memcpy(&link, request->body, sizeof(link));
+    memcpy(name, given.iov_base, given.iov_len < IFNAMSIZ ? given.iov_len : IFNAMSIZ);
+    const int32_t index = link.ifi_index > 0 ? link.ifi_index : (int32_t)interface_find(name);
+    if (index == INTERFACE_NONE || index > INTERFACES) {
+        return index == INTERFACE_NONE && given.iov_len == 0 ? -EINVAL : -ENODEV;
+    }
+    const struct interface interface = interface_at(index);
+    add_link(response, &interface);
+    return 0;
+}
+
+/* A notification has the sequence number and the port of the request. */
+static long change_addresses(const struct response *response, struct netlink_request *request)
+{
+    struct address_changes changes;
+    struct response notification = {.groups = RTMGRP_IPV4_IFADDR, .header = response->header};
+    const long error = addresses_change(request, &changes);
+    for (uint32_t i = 1; changes.count > 0 && i <= shm->net.socket_end; i++) {
+        struct shm_socket *socket = notification.socket = socket_at(i);
+        const bool listens = socket->state != SOCKET_FREE && socket->family == AF_NETLINK &&
+                             socket->transport == NETLINK_ROUTE &&
+                             (socket->netlink_groups & notification.groups) != 0;
+        for (uint32_t k = 0; listens && k < changes.count; k++) {
+            add_added(&notification, request->header.nlmsg_type, &changes.changed[k]);
+            flush(&notification);
+        }
+    }
+    return error;
+}
+
+static void respond(struct response *response, struct netlink_request *request)
+{
+    const uint16_t type = request->header.nlmsg_type;
+    const uint16_t flags = request->header.nlmsg_flags;
+    long error = 0;
+    response->header.nlmsg_seq = request->header.nlmsg_seq;
+    response->is_dump = (type == RTM_GETLINK || type == RTM_GETADDR || type == RTM_GETROUTE) &&
+                        (flags & NLM_F_DUMP) != 0;
+    if (response->socket->transport == NETLINK_SOCK_DIAG) {
+        error = -ENOENT;
+    } else if (response->is_dump) {
+        dump(response, request);
+        return;
+    } else if (type == RTM_GETLINK) {
+        error = get_link(response, request);
+    } else if (type == RTM_NEWADDR || type == RTM_DELADDR) {
+        error = change_addresses(response, request);
+    } else {
+        error = outbox_refuse(REFUSAL_UNSUPPORTED, "this netlink request", EOPNOTSUPP);
+    }
+    if (error != 0 || (flags & NLM_F_ACK) != 0) {
+        if (type == RTM_GETLINK) {
+            flush(response); /* programs expect one message per datagram, except in a dump */
+        }
+        add_message(response, NLMSG_ERROR, &(struct nlmsgerr){(int)error, request->header},
+                    sizeof(struct nlmsgerr));
+    }
+}
+
 /* ---------------------------------------------------------------------------------- the family */
 
-static void set_address(struct socket_address *address, uint32_t port)
+static void set_address(struct socket_address *address, struct sockaddr_nl own)
 {
-    const struct sockaddr_nl own = {.nl_family = AF_NETLINK, .nl_pid = port};
+    own.nl_family = AF_NETLINK;
     memcpy(&address->storage, &own, sizeof(own));
     address->size = sizeof(own);
 }
 
+static bool is_valid(const struct socket_address *address)
+{
+    return address->size >= sizeof(struct sockaddr_nl) && address->family == AF_NETLINK;
+}
+
+/* The address selects the first 32 groups. */
 static long bind_netlink(struct shm_socket *socket, const struct socket_address *address)
 {
-    (void)socket;
-    return address->size < sizeof(struct sockaddr_nl) || address->family != AF_NETLINK ? -EINVAL
-                                                                                       : 0;
+    struct sockaddr_nl own;
+    if (!is_valid(address)) {
+        return -EINVAL;
+    }
+    memcpy(&own, &address->storage, sizeof(own));
+    socket->netlink_groups = (socket->netlink_groups & ~(uint64_t)UINT32_MAX) | own.nl_groups;
+    return 0;
+}
+
+/* Programs try the other options, and do without them as on an older kernel. */
+long netlink_set_option(struct shm_socket *socket, int name, struct iovec value)
+{
+    uint32_t group = 0;
+    if (name != NETLINK_ADD_MEMBERSHIP && name != NETLINK_DROP_MEMBERSHIP) {
+        return -ENOPROTOOPT;
+    }
+    if (value.iov_len >= sizeof(group)) {
+        memcpy(&group, value.iov_base, sizeof(group));
+    }
+    if (group == 0 || group > GROUPS) {
+        return -EINVAL;
+    }
+    socket->netlink_groups &= ~(UINT64_C(1) << (group - 1));
+    socket->netlink_groups |= (uint64_t)(name == NETLINK_ADD_MEMBERSHIP) << (group - 1);
+    return 0;
 }
 
 static long listen_netlink(struct shm_socket *socket)
@@ -242,14 +396,16 @@ static long listen_netlink(struct shm_socket *socket)
 static long connect_netlink(struct shm_socket *socket, const struct socket_address *address,
                             int64_t until_ns)
 {
-    (void)until_ns;
-    return bind_netlink(socket, address);
+    (void)socket, (void)until_ns;
+    return is_valid(address) ? 0 : -EINVAL;
 }
 
 static long name_netlink(const struct shm_socket *socket, bool of_peer,
                          struct socket_address *address)
 {
-    set_address(address, of_peer ? 0 : socket_index(socket));
+    const struct sockaddr_nl own = {.nl_pid = socket_index(socket),
+                                    .nl_groups = (uint32_t)socket->netlink_groups};
+    set_address(address, of_peer ? (struct sockaddr_nl){0} : own);
     return 0;
 }
 
@@ -261,58 +417,67 @@ static long shutdown_netlink(struct shm_socket *socket, int how)
 
 static long send_netlink(struct shm_socket *socket, const struct socket_call *call)
 {
-    struct nlmsghdr request;
-    for (size_t at = 0; at + sizeof(request) <= call->io.size;
-         at += NLMSG_ALIGN((size_t)request.nlmsg_len)) {
-        uint8_t family = AF_UNSPEC;
-        fd_io_gather(&call->io, at, &request, sizeof(request));
-        if (request.nlmsg_len < sizeof(request) || request.nlmsg_len > call->io.size - at) {
+    struct response response = {.socket = socket, .header.nlmsg_pid = socket_index(socket)};
+    struct nlmsghdr header;
+    for (size_t at = 0; at + sizeof(header) <= call->io.size;
+         at += NLMSG_ALIGN((size_t)header.nlmsg_len)) {
+        fd_io_gather(&call->io, at, &header, sizeof(header));
+        if (header.nlmsg_len < sizeof(header) || header.nlmsg_len > call->io.size - at) {
             break; /* Linux ignores the rest too */
         }
-        struct response response = {
-            .header = {.nlmsg_seq = request.nlmsg_seq, .nlmsg_pid = socket_index(socket)}};
-        fd_io_gather(&call->io, at + sizeof(request), &family, sizeof(family));
-        if (socket->transport == NETLINK_SOCK_DIAG) {
-            add_message(&response, NLMSG_ERROR, &(struct nlmsgerr){-ENOENT, request},
-                        sizeof(struct nlmsgerr));
-        } else {
-            respond(&response, &request, family);
-        }
-        shm_put(shm, socket_index(socket), response.data, (uint32_t)response.size);
+        const size_t size = header.nlmsg_len - sizeof(header);
+        struct netlink_request request = {
+            .header = header, .size = size < NETLINK_BODY_MAX ? size : NETLINK_BODY_MAX};
+        fd_io_gather(&call->io, at + sizeof(header), request.body, request.size);
+        respond(&response, &request);
     }
+    flush(&response);
     return (long)call->io.size;
 }
 
-/* All pending responses form one datagram. */
+/* Copies the first datagram of the queue with its header. */
+static struct datagram peek(const struct shm_socket *socket, uint8_t data[RESPONSE_SIZE])
+{
+    struct datagram datagram = {0};
+    struct iovec parts[] = {{&datagram, sizeof(datagram)}, {data, RESPONSE_SIZE}};
+    const struct fd_io io = {.parts = parts, .count = 2, .size = sizeof(datagram) + RESPONSE_SIZE};
+    uint32_t page = socket->queue.first;
+    queue_peek(&page, (struct queue_span){&io, 0, io.size});
+    return datagram;
+}
+
 static long receive_netlink(struct shm_socket *socket, struct socket_call *call)
 {
-    while (socket->queue.size == 0) {
-        const long error = socket_wait(socket, call->until_ns);
+    uint8_t data[RESPONSE_SIZE];
+    while (socket->queue.size == 0 || socket->error != 0) {
+        const long error =
+            socket->error != 0 ? socket_take_error(socket) : socket_wait(socket, call->until_ns);
         if (error != 0) {
             return error;
         }
     }
-    const size_t size = socket->queue.size;
-    uint32_t page = socket->queue.first;
-    const size_t got = queue_peek(&page, (struct queue_span){&call->io, 0, call->io.size});
+    const struct datagram datagram = peek(socket, data);
+    const size_t got = fd_io_scatter(&call->io, 0, data, datagram.size);
     if ((call->flags & MSG_PEEK) == 0) {
-        queue_read(&socket->queue, (struct queue_span){NULL, 0, size});
+        queue_read(&socket->queue, (struct queue_span){NULL, 0, sizeof(datagram) + datagram.size});
     }
     if (call->address != NULL) {
-        set_address(call->address, 0);
+        set_address(call->address, (struct sockaddr_nl){.nl_groups = datagram.groups});
     }
-    call->result_flags |= got < size ? MSG_TRUNC : 0;
-    return (long)((call->flags & MSG_TRUNC) != 0 ? size : got);
+    call->result_flags |= got < datagram.size ? MSG_TRUNC : 0;
+    return (long)((call->flags & MSG_TRUNC) != 0 ? datagram.size : got);
 }
 
 static uint32_t poll_netlink(const struct shm_socket *socket)
 {
-    return POLLOUT | POLLWRNORM | (socket->queue.size > 0 ? POLLIN | POLLRDNORM : 0);
+    return POLLOUT | POLLWRNORM | (socket->queue.size > 0 ? POLLIN | POLLRDNORM : 0) |
+           (socket->error != 0 ? POLLERR : 0);
 }
 
 static long queued_netlink(const struct shm_socket *socket, bool is_output)
 {
-    return is_output ? 0 : socket->queue.size;
+    uint8_t data[RESPONSE_SIZE];
+    return is_output ? 0 : peek(socket, data).size;
 }
 
 static void close_netlink(struct shm_socket *socket)
@@ -340,12 +505,23 @@ static void put_address(struct ifreq *request, uint32_t address)
     memcpy(&request->ifr_addr, &inet, sizeof(inet));
 }
 
+/* The interfaces, and then the added addresses. False: there are no more. */
+static bool entry_at(uint32_t index, struct interface *entry)
+{
+    const struct shm_added_list *list = &shm->hosts.added;
+    if (index < INTERFACES + list->count) {
+        *entry = index < INTERFACES ? interface_at((int32_t)index + 1)
+                                    : alias_of(&list->address[index - INTERFACES]);
+    }
+    return index < INTERFACES + list->count;
+}
+
 static long list_addresses(struct ifconf *list)
 {
-    const int room = list->ifc_req != NULL ? list->ifc_len / (int)sizeof(struct ifreq) : INTERFACES;
+    const int room = list->ifc_req != NULL ? list->ifc_len / (int)sizeof(struct ifreq) : INT32_MAX;
+    struct interface interface;
     int count = 0;
-    for (; count < room && count < INTERFACES; count++) {
-        const struct interface interface = interface_at(count + 1);
+    for (; count < room && entry_at((uint32_t)count, &interface); count++) {
         if (list->ifc_req != NULL) {
             memset(&list->ifc_req[count], 0, sizeof(struct ifreq));
             stpcpy(list->ifc_req[count].ifr_name, interface.name);
@@ -366,7 +542,7 @@ static void describe(uint32_t command, const struct interface *interface, struct
         request->ifr_flags = (short)interface->flags;
     } else if (command == SIOCGIFHWADDR) {
         request->ifr_hwaddr = (struct sockaddr){.sa_family = interface->type};
-        memcpy(request->ifr_hwaddr.sa_data, interface->hardware, HARDWARE_SIZE);
+        memcpy(request->ifr_hwaddr.sa_data, interface->hardware, SHM_HARDWARE_SIZE);
     } else {
         put_address(request, command == SIOCGIFADDR      ? interface->address
                              : command == SIOCGIFBRDADDR ? interface->broadcast
@@ -385,9 +561,9 @@ long interface_ioctl(const long *arg)
     if (command == SIOCGIFCONF) {
         return list_addresses(POINTER(struct ifconf, arg[2]));
     }
-    for (int32_t index = 1; index <= INTERFACES; index++) {
-        const struct interface interface = interface_at(index);
-        if (command == SIOCGIFNAME ? request->ifr_ifindex == index
+    struct interface interface;
+    for (uint32_t i = 0; entry_at(i, &interface); i++) {
+        if (command == SIOCGIFNAME ? request->ifr_ifindex == interface.index
                                    : strncmp(request->ifr_name, interface.name, IFNAMSIZ) == 0) {
             describe(command, &interface, request);
             return 0;

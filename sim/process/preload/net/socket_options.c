@@ -3,7 +3,7 @@
  * setsockopt(2) and getsockopt(2). syscalls_net.def classifies the options, and this file stores
  * them with the defaults and limits of Linux. */
 #include "sim/process/preload/fs/system_sockets.h"
-#include "sim/process/preload/net/udp.h"
+#include "sim/process/preload/net/raw.h"
 
 #include <limits.h>
 #include <net/if.h>
@@ -192,7 +192,7 @@ static bool is_missed(const struct shm_socket *socket, const struct integer_opti
     switch (option->level) {
     case SOL_SOCKET:
         return name == SO_MAX_PACING_RATE ||
-               ((name == SO_TIMESTAMP || name == SO_TIMESTAMPNS) && !shm_is_udp(socket));
+               ((name == SO_TIMESTAMP || name == SO_TIMESTAMPNS) && !shm_has_datagrams(socket));
     case SOL_TCP:
         return name == TCP_WINDOW_CLAMP || name == TCP_THIN_LINEAR_TIMEOUTS;
     default:
@@ -318,6 +318,17 @@ static long set_device(struct shm_socket *socket, const void *data, size_t size)
     return 0;
 }
 
+/* The options that only netlink, raw and packet sockets have. FD_UNHANDLED: it is another one. */
+static long set_own_option(struct shm_socket *socket, int level, int name, struct iovec value)
+{
+    if (socket->family == AF_NETLINK && level == SOL_NETLINK) {
+        return netlink_set_option(socket, name, value);
+    }
+    return socket->family == AF_PACKET || (shm_has_datagrams(socket) && !shm_is_udp(socket))
+               ? raw_set_option(socket, level, name, value)
+               : FD_UNHANDLED;
+}
+
 long sys_setsockopt(const long *arg)
 {
     const int level = (int)arg[1];
@@ -330,12 +341,17 @@ long sys_setsockopt(const long *arg)
     if (socket == NULL) {
         return error;
     }
-    error = (int)arg[4] < 0 ? -EINVAL : check_option(socket, level, name);
+    const struct iovec given = {POINTER(void, arg[3]), size};
+    error = (int)arg[4] < 0 ? -EINVAL : set_own_option(socket, level, name, given);
+    if (error != FD_UNHANDLED) {
+        return error;
+    }
+    error = check_option(socket, level, name);
     if (error != 0 || (level == SOL_TCP && name == TCP_CONGESTION)) {
         return error;
     }
     if (udp_has_option(level, name)) {
-        return udp_set_option(socket, level, name, (struct iovec){POINTER(void, arg[3]), size});
+        return udp_set_option(socket, level, name, given);
     }
     if (level == SOL_SOCKET && name == SO_BINDTODEVICE) {
         return set_device(socket, data, size);
@@ -440,6 +456,12 @@ static long get_value(struct shm_socket *socket, const long *arg, union option_v
     const int level = (int)arg[1];
     const int name = (int)arg[2];
     const size_t index = find_integer(level, name);
+    const long own =
+        socket->type == SOCK_RAW ? raw_get_option(socket, level, name, value) : FD_UNHANDLED;
+    const long error = own != FD_UNHANDLED ? own : check_option(socket, level, name);
+    if (error != 0) {
+        return error;
+    }
     if (index < INTEGER_COUNT) {
         value->integer = shm_effective_options(shm, socket).value[index];
         return sizeof(value->integer);
@@ -470,8 +492,7 @@ long sys_getsockopt(const long *arg)
     if (socket == NULL || room == NULL) {
         return error;
     }
-    error = (int)*room < 0 ? -EINVAL : check_option(socket, (int)arg[1], (int)arg[2]);
-    const long size = error != 0 ? error : get_value(socket, arg, &value);
+    const long size = (int)*room < 0 ? -EINVAL : get_value(socket, arg, &value);
     if (size < 0) {
         return size;
     }

@@ -3,9 +3,9 @@
  * The program's side of UDP. A datagram for this node is delivered before the call
  * returns. One for another node goes into the outbox (host/udp.c), so a send never blocks. The
  * order of checks, and so each errno, follows Linux's udp.c and datagram.c in net/ipv4 and
- * net/ipv6. */
+ * net/ipv6. Raw IP sockets and ICMP sockets use the same methods (raw.h). */
 #include "sim/process/preload/net/ports.h"
-#include "sim/process/preload/net/udp.h"
+#include "sim/process/preload/net/raw.h"
 
 #include <sys/poll.h>
 
@@ -15,6 +15,9 @@
 
 static long bind_udp(struct shm_socket *socket, const struct socket_address *address)
 {
+    if (!shm_is_udp(socket)) {
+        return raw_bind(socket, address);
+    }
     const long error = inet_bind(socket, address);
     if (error == 0) {
         socket->udp.bind_order = ++shm->net.udp_binds;
@@ -27,13 +30,16 @@ static long bind_udp(struct shm_socket *socket, const struct socket_address *add
 /* A socket gets a port when it first connects or sends. False: no port is free. */
 static bool ensure_port(struct shm_socket *socket)
 {
+    if (!shm_is_udp(socket)) {
+        return socket->type == SOCK_RAW || raw_choose_port(socket);
+    }
     if (!socket->inet.is_port_bound && ports_bind_ephemeral(shm, socket)) {
         socket->udp.bind_order = ++shm->net.udp_binds;
     }
     return socket->inet.is_port_bound;
 }
 
-static long listen_udp(struct shm_socket *socket)
+long datagram_listen(struct shm_socket *socket)
 {
     (void)socket;
     return -EOPNOTSUPP;
@@ -142,7 +148,7 @@ static long find_destination(const struct shm_socket *socket, const struct socke
         return is_ipv6 ? -EINVAL : -EAFNOSUPPORT;
     }
     const long error = inet_read_destination(socket, to, endpoint);
-    return error != 0 || endpoint->port != 0 ? error : -EINVAL;
+    return error != 0 || endpoint->port != 0 || !shm_is_udp(socket) ? error : -EINVAL;
 }
 
 /* The packet that the options of the socket describe. */
@@ -181,7 +187,7 @@ static long make_packet(const struct shm_socket *socket, const struct socket_cal
     return error;
 }
 
-static void write_header(const struct udp_packet *packet, struct shm_udp_entry *entry)
+void udp_write_header(const struct udp_packet *packet, struct shm_udp_entry *entry)
 {
     struct shm_datagram *header = &entry->header;
     header->ttl = packet->hops;
@@ -218,6 +224,13 @@ static long check_size(struct shm_socket *socket, const struct udp_packet *packe
 static void deliver_here(const struct shm_udp_entry *entry, const void *payload)
 {
     const struct shm_endpoint to = shm_udp_destination(entry);
+    if (entry->header.protocol != 0) {
+        shm_raw_deliver(shm, entry, payload);
+        if (shm_raw_is_answered(shm, entry, payload)) {
+            shm_raw_deliver_echo_reply(shm, entry, payload);
+        }
+        return;
+    }
     if (!shm_dns_is_server(to) && shm_udp_deliver(shm, entry, payload) != UDP_REFUSED) {
         return;
     }
@@ -230,8 +243,8 @@ static void deliver_here(const struct shm_udp_entry *entry, const void *payload)
 }
 
 /* A multicast with a hop limit of 0 or the scope of one interface stays on the node. */
-static void transmit(const struct shm_socket *socket, const struct udp_packet *packet,
-                     const struct shm_udp_entry *entry, const struct fd_io *io)
+void udp_transmit(const struct shm_socket *socket, const struct udp_packet *packet,
+                  const struct shm_udp_entry *entry)
 {
     const struct shm_datagram *header = &entry->header;
     const uint32_t header_size = shm_udp_header_size(header);
@@ -243,18 +256,17 @@ static void transmit(const struct shm_socket *socket, const struct udp_packet *p
                        (is_multicast && socket->options.value[loop] != 0);
     const bool is_confined =
         is_multicast && (header->ttl == 0 || IN6_IS_ADDR_MC_NODELOCAL(&entry->ipv6.destination));
-    uint8_t *payload = shm->net.datagram + header_size;
     SHM_ASSERT(header_size + header->size <= sizeof(shm->net.datagram));
     memcpy(shm->net.datagram, entry, header_size);
-    fd_io_gather(io, 0, payload, header->size);
     if (is_local || loops) {
-        deliver_here(entry, payload);
+        deliver_here(entry, shm->net.datagram + header_size);
     }
     if (!is_local && !is_confined) {
         outbox_add(
             &(struct shm_record){.kind = RECORD_DATAGRAM, .size = header_size + header->size},
             shm->net.datagram);
     }
+    compute_add(COST_SEND, 1);
 }
 
 static long send_udp(struct shm_socket *socket, const struct socket_call *call)
@@ -273,21 +285,22 @@ static long send_udp(struct shm_socket *socket, const struct socket_call *call)
         return -EMSGSIZE;
     }
     error = error != 0 ? error : make_packet(socket, call, to, &packet);
-    if (error != 0) {
-        return error;
+    if (error != 0 || !shm_is_udp(socket)) {
+        return error != 0 ? error : raw_send(socket, call, &packet);
     }
     struct shm_udp_entry entry = {
         .header = {.source_port = socket->inet.own.port, .destination_port = to.port},
         .date_ns = shm->now_ns + shm->date_ns};
-    write_header(&packet, &entry);
+    udp_write_header(&packet, &entry);
     error = check_size(socket, &packet, &entry, call->io.size);
     error = error != 0 ? error : socket_take_error(socket);
     if (error != 0 || socket->is_shut) {
         return error != 0 ? error : -EPIPE; /* without SIGPIPE */
     }
     entry.header.size = (uint32_t)call->io.size;
-    transmit(socket, &packet, &entry, &call->io);
-    compute_add(COST_SEND, 1);
+    fd_io_gather(&call->io, 0, shm->net.datagram + shm_udp_header_size(&entry.header),
+                 call->io.size);
+    udp_transmit(socket, &packet, &entry);
     return (long)call->io.size;
 }
 
@@ -345,7 +358,9 @@ static size_t copy_entry(const struct shm_socket *socket, const struct shm_queue
     const struct shm_udp_entry entry = first_entry(queue);
     const size_t got = copy_payload(queue, &call->io, entry.header.size);
     call->result_flags |= got < entry.header.size ? MSG_TRUNC : 0;
-    if (call->address != NULL) {
+    if (call->address != NULL && socket->family == AF_PACKET) {
+        packet_write_sender(&entry, call->address);
+    } else if (call->address != NULL) {
         inet_write_endpoint(socket, name, entry.header.interface, call->address);
     }
     udp_write_control(socket, call, &entry);
@@ -371,7 +386,7 @@ static long receive_error(struct shm_socket *socket, struct socket_call *call)
     return (long)got;
 }
 
-static long receive_udp(struct shm_socket *socket, struct socket_call *call)
+long datagram_receive(struct shm_socket *socket, struct socket_call *call)
 {
     if ((call->flags & MSG_ERRQUEUE) != 0) {
         return receive_error(socket, call);
@@ -393,7 +408,7 @@ static long receive_udp(struct shm_socket *socket, struct socket_call *call)
     return (long)((call->flags & MSG_TRUNC) != 0 ? entry.header.size : got);
 }
 
-static uint32_t poll_udp(const struct shm_socket *socket)
+uint32_t datagram_poll(const struct shm_socket *socket)
 {
     uint32_t events = POLLOUT | POLLWRNORM | POLLWRBAND;
     events |= socket->error != 0 || socket->udp.errors.size > 0 ? POLLERR : 0;
@@ -403,12 +418,12 @@ static uint32_t poll_udp(const struct shm_socket *socket)
     return events;
 }
 
-static long queued_udp(const struct shm_socket *socket, bool is_output)
+long datagram_queued(const struct shm_socket *socket, bool is_output)
 {
     return is_output || socket->queue.size == 0 ? 0 : first_entry(&socket->queue).header.size;
 }
 
-static void close_udp(struct shm_socket *socket)
+void datagram_close(struct shm_socket *socket)
 {
     SHM_ASSERT(socket->description == 0);
     udp_discard_errors(socket);
@@ -416,12 +431,12 @@ static void close_udp(struct shm_socket *socket)
 }
 
 const struct socket_methods udp_methods = {.bind = bind_udp,
-                                           .listen = listen_udp,
+                                           .listen = datagram_listen,
                                            .connect = connect_udp,
                                            .name = name_udp,
                                            .shutdown = shutdown_udp,
                                            .send = send_udp,
-                                           .receive = receive_udp,
-                                           .poll = poll_udp,
-                                           .queued = queued_udp,
-                                           .close = close_udp};
+                                           .receive = datagram_receive,
+                                           .poll = datagram_poll,
+                                           .queued = datagram_queued,
+                                           .close = datagram_close};

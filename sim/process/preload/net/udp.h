@@ -19,6 +19,18 @@ struct udp_packet {
     bool may_fragment;
 };
 
+/* The methods that packet sockets share with UDP. */
+long datagram_listen(struct shm_socket *socket);
+long datagram_receive(struct shm_socket *socket, struct socket_call *call);
+uint32_t datagram_poll(const struct shm_socket *socket);
+long datagram_queued(const struct shm_socket *socket, bool is_output);
+void datagram_close(struct shm_socket *socket);
+
+/* Copies the addresses and the other fields of a routed packet to an entry. */
+void udp_write_header(const struct udp_packet *packet, struct shm_udp_entry *entry);
+/* Sends a packet whose payload is in shm->net.datagram, behind room for its header. */
+void udp_transmit(const struct shm_socket *socket, const struct udp_packet *packet,
+                  const struct shm_udp_entry *entry);
 /* Empties the error queue. */
 void udp_discard_errors(struct shm_socket *socket);
 

@@ -201,7 +201,7 @@ long udp_set_option(struct shm_socket *socket, int level, int name, struct iovec
     if (option->action == ACTION_MTU) {
         return -ENOPROTOOPT;
     }
-    if (!shm_is_udp(socket)) {
+    if (!shm_has_datagrams(socket)) {
         return outbox_refuse(REFUSAL_UNSUPPORTED, "this option without UDP", ENOPROTOOPT);
     }
     if (value.iov_len < option->size_min || value.iov_base == NULL) {
@@ -226,16 +226,16 @@ long udp_get_option(const struct shm_socket *socket, int level, int name, int *v
     struct udp_packet packet = {.destination = socket->inet.peer.address};
     SHM_ASSERT(option != NULL);
     if (option->action == ACTION_INTERFACE) {
-        *value = shm_is_udp(socket) ? (int)htonl(socket->udp.multicast_source) : 0;
+        *value = shm_has_datagrams(socket) ? (int)htonl(socket->udp.multicast_source) : 0;
         return sizeof(*value);
     }
     if (option->action != ACTION_MTU) {
         return -ENOPROTOOPT;
     }
-    if (shm_is_udp(socket) ? !shm_udp_is_connected(socket) : socket->state != SOCKET_OPEN) {
+    if (shm_has_datagrams(socket) ? !shm_udp_is_connected(socket) : socket->state != SOCKET_OPEN) {
         return -ENOTCONN;
     }
-    if (shm_is_udp(socket)) {
+    if (shm_has_datagrams(socket)) {
         udp_route(socket, &packet); /* it has succeeded in connect */
     }
     *value = (int)udp_mtu(&packet);
