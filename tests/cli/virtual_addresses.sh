@@ -60,7 +60,7 @@ system:
        command: [sh, -c, "ip address add 172.28.0.100/24 dev eth0; echo status \$?; sleep 9"]}}
     - {name: near, $image, networks: {back: []}, $probe}}
     - {name: far, $image, networks: {front: []}, $probe}}
-checks: [always: {invariant: process.runs}]
+checks: [always: {name: holds, command: ip address | grep 172.28.0.100, selector: {group: holder}, at: 3s}]
 END
     squall replay container.yaml --seed 1 --allow-processes --program-log='*'
 }
@@ -68,7 +68,7 @@ END
 if command -v busybox >/dev/null; then
     expect 0 -- "$root/scenarios/compose/make-image.sh" oci box busybox
     expect 0 'holder-1 +status 0' 'near-1 +status 0' 'far-1 +status 1' -- container NET_ADMIN
-    expect 3 'holder-1 +status 2' 'near-1 +status 1' -- container SYS_NICE
+    expect 1 'holder-1 +status 2' 'near-1 +status 1' -- container SYS_NICE
 else
     skip 'addresses of containers' 'busybox is not installed'
 fi

@@ -1,6 +1,7 @@
 """addresses.py SEQUENCES: random address requests and raw packets, whose output is the same on Linux and under squall.
 
-The machine needs `lo` and an `eth0` with index 2, 10.0.0.1/8 and fd00::a00:1. virtual_addresses.py imports the helpers."""
+The machine needs `lo` and an `eth0` with index 2, 10.0.0.1/8 and fd00::a00:1.
+virtual_addresses.py imports the helpers."""
 import ctypes
 import errno
 import random
@@ -14,6 +15,7 @@ NEWADDR, DELADDR, GETADDR, GETLINK = 20, 21, 22, 18
 ACK, REPLACE, EXCL, DUMP = 0x4, 0x100, 0x200, 0x300
 ADDRESS, LOCAL, LABEL, BROADCAST = 1, 2, 3, 4
 ETH0, ARP, VRRP, SOL_NETLINK, SOL_RAW = 2, 0x806, 112, 270, 255
+ICMP_FILTER, SO_ATTACH_FILTER, IP_MULTICAST_ALL = 1, 26, 49
 OWN, GROUP = '10.0.0.1', '224.0.0.18'
 CANDIDATES = ['10.0.0.100', '10.0.0.101', '192.168.7.1', '192.168.7.2']
 
@@ -48,7 +50,8 @@ def change(kind: int, address: str, bits: int = 8) -> int:
 
 def describe(message: bytes) -> tuple[Any, ...]:
     values = {kind: value[4:] for kind, value in split(message[24:], 'H')}
-    return (socket.inet_ntoa(values[LOCAL]), values[LABEL], values.get(BROADCAST), *struct.unpack_from('4xH10xBBBBI', message))
+    return (socket.inet_ntoa(values[LOCAL]), values[LABEL], values.get(BROADCAST),
+            *struct.unpack_from('4xH10xBBBBI', message))
 
 
 def listed() -> list[tuple[Any, ...]]:
@@ -101,12 +104,14 @@ def address_sequence(chance: random.Random) -> None:
         body = struct.pack('BBBBI', AF_INET, chance.choice([8, 24, 24, 32, 33] if address[1] == '0' else [24, 32]), 0,
                            0, chance.choice([ETH0] * 9 + [9]))
         optional = [(ADDRESS, inet_aton(address)), (LABEL, b'eth0:1\0'), (BROADCAST, inet_aton('10.0.0.255'))]
-        body += attribute(LOCAL, inet_aton(address)) + b''.join(attribute(*one) for one in optional if chance.random() < 0.4)
+        body += attribute(LOCAL, inet_aton(address))
+        body += b''.join(attribute(*one) for one in optional if chance.random() < 0.4)
         flags = chance.choice([0, EXCL, REPLACE]) if kind == NEWADDR else 0
-        print('@', kind, flags, body.hex(), request(kind, ACK | flags, body), listed(), result(bind, address), source_for(address),
-              [(describe(message), message[8:12], sender) for message, sender in drain(listener)])
+        print('@', kind, flags, body.hex(), request(kind, ACK | flags, body), listed(), result(bind, address),
+              source_for(address), [(describe(message), message[8:12], sender) for message, sender in drain(listener)])
         if chance.random() < 0.1:
-            print('@', result(listener.setsockopt, SOL_NETLINK, chance.choice([1, 2]), chance.choice([0, 5, 5])), listener.getsockname()[1])
+            print('@', result(listener.setsockopt, SOL_NETLINK, chance.choice([1, 2]), chance.choice([0, 5, 5])),
+                  listener.getsockname()[1])
     for address in CANDIDATES * 3:
         change(DELADDR, address)
 
@@ -122,9 +127,10 @@ def raw_sequence(chance: random.Random) -> None:
     sockets = [socket.socket(AF_INET, SOCK_RAW, protocol) for _ in range(3)]
     targets = [OWN, '127.0.0.1', CANDIDATES[0]] + [GROUP] * (protocol == VRRP)
     drop_all = ctypes.create_string_buffer(struct.pack('HBBI', 6, 0, 0, 0))
-    options = [(SOL_IP, socket.IP_HDRINCL, 1), (SOL_IP, socket.IP_TOS, 0xc0), (SOL_IP, socket.IP_TTL, 9), (SOL_RAW, 1, 1 << 8),
-               (SOL_IP, socket.IP_ADD_MEMBERSHIP, inet_aton(GROUP) + inet_aton(OWN)), (SOL_IP, socket.IP_MULTICAST_LOOP, 0),
-               (SOL_IP, 49, 0), (socket.SOL_SOCKET, 26, struct.pack('HP', 1, ctypes.addressof(drop_all)))]
+    options = [(SOL_IP, socket.IP_HDRINCL, 1), (SOL_IP, socket.IP_TOS, 0xc0), (SOL_IP, socket.IP_TTL, 9),
+               (SOL_IP, socket.IP_ADD_MEMBERSHIP, inet_aton(GROUP) + inet_aton(OWN)), (SOL_IP, IP_MULTICAST_ALL, 0),
+               (SOL_IP, socket.IP_MULTICAST_LOOP, 0), (SOL_RAW, ICMP_FILTER, 1 << 8),
+               (socket.SOL_SOCKET, SO_ATTACH_FILTER, struct.pack('HP', 1, ctypes.addressof(drop_all)))]
     change(NEWADDR, CANDIDATES[0])
     for _ in range(20):
         one, target, step = chance.choice(sockets), chance.choice(targets), chance.random()
@@ -144,11 +150,13 @@ def raw_sequence(chance: random.Random) -> None:
 
 
 def icmp_sockets() -> None:
-    for family, protocol, kind, target in (AF_INET, 1, 8, OWN), (AF_INET6, 58, 128, '::1'), (AF_INET6, 58, 128, 'fd00::a00:1'):
+    for target in OWN, '::1', 'fd00::a00:1':
+        family, protocol, kind = (AF_INET, 1, 8) if target == OWN else (AF_INET6, 58, 128)
         with socket.socket(family, SOCK_DGRAM, protocol) as one, socket.socket(family, SOCK_RAW, protocol) as raw:
             print('@', result(one.bind, ('', 300)), result(one.bind, ('', 301)), one.getsockname())
             for data in echo(kind), echo(kind + 1), echo(kind)[:7]:
-                print('@', result(one.sendto, data, (target, 0)), list(drain(one)), [packet[-13:] for packet, _ in drain(raw)])
+                print('@', result(one.sendto, data, (target, 0)), list(drain(one)),
+                      [packet[-13:] for packet, _ in drain(raw)])
     print('@', result(socket.socket, AF_INET, SOCK_RAW, 0))
 
 
@@ -161,7 +169,8 @@ def links() -> None:
             print('@', link.getsockname(), result(link.send, bytes(42)), result(link.listen), result(link.shutdown, 0))
             link.bind(('eth0', 0))
             header = b'\xff' * 6 + link.getsockname()[4] + struct.pack('!H', ARP) if kind == SOCK_RAW else b''
-            print('@', link.getsockname()[:4], result(link.sendto, header + arp(link, OWN, OWN), ('eth0', ARP, 0, 0, b'\xff' * 6)),
+            print('@', link.getsockname()[:4],
+                  result(link.sendto, header + arp(link, OWN, OWN), ('eth0', ARP, 0, 0, b'\xff' * 6)),
                   result(link.send, bytes(1600)), list(drain(link)))
 
 

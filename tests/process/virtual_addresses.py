@@ -142,7 +142,9 @@ def unsupported() -> None:
     assert change(NEWADDR, '10.0.0.2', 32) != 0 and change(DELADDR, '10.0.0.1') != 0
     assert result(socket.socket, AF_INET, SOCK_RAW, socket.IPPROTO_TCP) == 'EPROTONOSUPPORT'
     assert result(socket.socket, AF_PACKET, SOCK_RAW, socket.htons(3)) == 'EPROTONOSUPPORT'
-    assert result(socket.socket(AF_INET, SOCK_RAW, 1).sendto, struct.pack('B19x', 13), ('10.0.0.2', 0)) in ('EOPNOTSUPP', 'ENOTSUP')
+    timestamp_request = struct.pack('B19x', 13)
+    raw = socket.socket(AF_INET, SOCK_RAW, socket.IPPROTO_ICMP)
+    assert result(raw.sendto, timestamp_request, ('10.0.0.2', 0)) in ('EOPNOTSUPP', 'ENOTSUP')
 
 
 if NODE == 'n1' or sys.argv[1] != 'unsupported':

@@ -42,8 +42,10 @@ static uint32_t sum_of(const void *data, size_t size)
 {
     const uint8_t *bytes = data;
     uint32_t sum = 0;
-    for (size_t i = 0; i < size; i++) {
-        sum += i % 2 == 0 ? (uint32_t)bytes[i] << 8 : bytes[i];
+    for (size_t i = 0; i < size; i += 2) {
+        uint16_t word = 0;
+        memcpy(&word, bytes + i, size - i == 1 ? 1 : sizeof(word));
+        sum += ntohs(word);
     }
     return sum;
 }
