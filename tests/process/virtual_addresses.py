@@ -70,6 +70,8 @@ def moved(deletes: bool = True) -> None:
     hold(deletes=deletes, takes_over=True, announces=True)
     old = connect()
     assert old.recv(2) == b'n2'
+    announcement, sender = socket.socket(AF_PACKET, SOCK_DGRAM, socket.htons(ARP)).recvfrom(99)
+    assert announcement.endswith(socket.inet_aton(VIRTUAL)) and sender[2] == socket.PACKET_BROADCAST
     at(1.5)
     assert connect().recv(2) == b'n3'
     at(1.8)

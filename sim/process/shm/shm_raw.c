@@ -209,7 +209,8 @@ static bool deliver_frame(struct shm *shm, const struct shm_udp_entry *entry, co
         }
         const uint32_t skipped = socket->type == SOCK_DGRAM ? ETHER_HDR_LEN : 0;
         const struct shm_udp_entry own = {
-            .header = {.source = shm_raw_address_of(frame + SHM_HARDWARE_SIZE),
+            .header = {.interface = INTERFACE_ETHERNET,
+                       .source = shm_raw_address_of(frame + SHM_HARDWARE_SIZE),
                        .destination = shm_raw_address_of(frame),
                        .size = entry->header.size - skipped},
             .date_ns = entry->date_ns};
