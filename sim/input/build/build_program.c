@@ -403,9 +403,11 @@ static bool check_count(struct build *build, uint32_t option, const struct yaml_
     const bool is_setting = spec_program_fields[option].type == SPEC_OPTION_SETTINGS;
     (void)(is_setting ? diag_warn : diag_error)(
         build->diag, values->place, values->width, MISTAKE_INVALID_OPTION,
-        "%s: '%.100s' is a list, but takes a single value; write one value, or use 'sweep' to try "
-        "several",
-        spec_program_options[option].name, name->text);
+        "%s: '%.100s' is a list, but takes a single value; %s", spec_program_options[option].name,
+        name->text,
+        spec_program_fields[option].type == SPEC_OPTION_SYSCTLS
+            ? "separate its numbers by spaces"
+            : "write one value, or use 'sweep' to try several");
     return is_setting;
 }
 

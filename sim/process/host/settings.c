@@ -47,5 +47,9 @@ void settings_begin(struct process *process)
     shm->file_limit = chosen == 0          ? SHM_FILE_LIMIT
                       : chosen < SHM_FILES ? (uint32_t)chosen
                                            : SHM_FILES;
-    shm->is_file_limit_own = chosen == 0 || chosen >= SHM_FILES;
+    /* A host with a lower limit than `ulimits` causes the interference file-limit. */
+    struct rlimit real = {0, 0};
+    const bool is_lower = getrlimit(RLIMIT_NOFILE, &real) == 0 && real.rlim_max < shm->file_limit;
+    shm->file_limit = is_lower && chosen != 0 ? (uint32_t)real.rlim_max : shm->file_limit;
+    shm->is_file_limit_own = chosen == 0 || chosen >= SHM_FILES || is_lower;
 }

@@ -658,12 +658,11 @@ static bool find_child(const struct entry *directory, uint16_t row, struct entry
 }
 
 /* Returns the size of the record, or 0 if it does not fit. */
-static size_t write_record(const struct entry *child, size_t start, int64_t position, char *data,
-                           size_t room)
+static size_t write_record(const struct entry *child, const char *name, int64_t position,
+                           char *data, size_t room)
 {
     const size_t head_size = offsetof(struct dirent64, d_name);
-    char name[NAME_SIZE];
-    const size_t length = (size_t)(expand(child, start, name) - name);
+    const size_t length = strlen(name);
     SHM_ASSERT(length > 0 && length < NAME_SIZE);
     const struct dirent64 head = {.d_ino = inode_of(child),
                                   .d_off = position,
@@ -687,6 +686,17 @@ long system_list(struct shm_description *description, char *data, size_t size)
     if (!is_directory(&directory)) {
         return -ENOTDIR;
     }
+    /* `sysctl -a` takes the first two entries for "." and "..". */
+    const bool has_dots = directory.length + 1U >= strlen(SYSTEM_SETTINGS) &&
+                          path_begins(system_rows[directory.row].path, SYSTEM_SETTINGS);
+    for (; has_dots && description->offset < 2; description->offset++) {
+        const size_t added = write_record(&directory, description->offset == 0 ? "." : "..",
+                                          description->offset + 1, data + used, size - used);
+        if (added == 0) {
+            return used > 0 ? (long)used : -EINVAL;
+        }
+        used += added;
+    }
     for (uint16_t row = 0; system_rows[row].path != NULL; row++) {
         const int64_t base = (int64_t)row << NUMBER_BITS;
         struct entry child;
@@ -700,8 +710,10 @@ long system_list(struct shm_description *description, char *data, size_t size)
             if (is_wildcard(last)) {
                 *(last == ANY_PROCESS ? &child.pid : &child.number) = value;
             }
-            const size_t added = write_record(&child, directory.length + 1U, base + value + 1,
-                                              data + used, size - used);
+            char name[NAME_SIZE];
+            expand(&child, directory.length + 1U, name);
+            const size_t added =
+                write_record(&child, name, base + value + 1, data + used, size - used);
             if (added == 0) {
                 return used > 0 ? (long)used : -EINVAL;
             }
