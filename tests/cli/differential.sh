@@ -110,6 +110,18 @@ elif [ -z "${DIFFERENTIAL_FAMILIES:-}" ]; then
     skip 'the comparison of addresses and raw sockets' 'the host cannot create a network namespace'
 fi
 
+# Kernel settings, ports and TIME_WAIT (tests/process/ports.py)
+compare_ports()
+{
+    unshare -rn python3 -S "$root/tests/process/ports.py" linux $((sequences / 10)) >linux.txt || return
+    replay tcp 0 0 squall --set "system.options.command=[python3, -S, $root/tests/process/ports.py, squall, '$((sequences / 10))']" --log node=n1 |
+        awk '$2 == "n1" && $3 == "@" { print substr($0, index($0, "@")); if ($4 == "end") exit }' | diff linux.txt -
+}
+
+if [[ $families == *udp* ]]; then
+    holds 'ports or kernel settings differ' compare_ports
+fi
+
 # Prints the simulated calls and flags that no family has generated. The result of FICLONE depends on the host's file system.
 generates_all()
 {

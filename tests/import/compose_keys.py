@@ -234,7 +234,7 @@ def main():
     for key, good, bad in (('sysctls', 'net.core.somaxconn', 'kernel.shmmax'), ('ulimits', 'nofile', 'cpu')):
         project = project_with('services', key, {good: 99, bad: 99})
         for ignore, applied, messages in ((None, {good: ['99']}, [('warning', 'unenforced-compose-key')]),
-                                          (f'{key}.{bad}', {good: ['99']}, []), (key, None, [])):
+                                          (f'{key}.{bad}', {good: ['99']}, []), (key, {}, [])):
             groups, found = compile_project(project, ignore)
             report.check((lookup(groups, f'options.{key}'), found) == (applied, messages), f'{key} without {ignore}')
     project = project_with('services', 'environment', [f'A{index}' for index in range(2001)])
