@@ -113,8 +113,9 @@ fi
 # Kernel settings, ports and TIME_WAIT (tests/process/ports.py)
 compare_ports()
 {
-    unshare -rn python3 -S "$root/tests/process/ports.py" linux $((sequences / 10)) >linux.txt || return
-    replay tcp 0 0 squall --set "system.options.command=[python3, -S, $root/tests/process/ports.py, squall, '$((sequences / 10))']" --log node=n1 |
+    cp "$root/tests/process/ports.py" .
+    unshare -rn python3 -S ports.py linux $((sequences / 10)) >linux.txt || return
+    replay tcp 0 0 squall --set "system.options.command=[python3, -S, ./ports.py, squall, '$((sequences / 10))']" --log node=n1 |
         awk '$2 == "n1" && $3 == "@" { print substr($0, index($0, "@")); if ($4 == "end") exit }' | diff linux.txt -
 }
 

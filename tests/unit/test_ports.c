@@ -186,8 +186,8 @@ TEST(ports, a_full_table_is_reported_unless_the_setting_limits_it)
     shm->settings.tcp_max_tw_buckets = 10;
     CHECK(exhaust(PORT) > SHM_PORTS && shm->ports.wait_count == 10 && !shm->lacks_files);
     shm->settings.tcp_max_tw_buckets = INT32_MAX;
-    for (uint16_t port = 1; port <= SHM_TIME_WAITS / (LAST - FIRST) + 1; port++) {
-        exhaust(port);
+    for (uint32_t port = 1; port <= SHM_TIME_WAITS / (LAST - FIRST) + 1; port++) {
+        exhaust((uint16_t)port);
     }
     CHECK(shm->lacks_files);
     end();

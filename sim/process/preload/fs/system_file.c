@@ -675,7 +675,7 @@ static size_t write_record(const struct entry *child, const char *name, int64_t 
     }
     memset(data, 0, head.d_reclen);
     memcpy(data, &head, head_size);
-    memcpy(data + head_size, name, length);
+    memcpy(data + head_size, name, length + 1);
     return head.d_reclen;
 }
 
