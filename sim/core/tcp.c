@@ -36,66 +36,26 @@
  * time is already known, and no message queues behind it. It is retransmitted until it arrives, or
  * until the caller gives up and closes the connection.
  *
- * Deliberately not modelled: windows, slow start and the receive buffer (`bandwidth` limits the
- * throughput of a link), delayed acknowledgements, and the round trip of a successful handshake. */
+ * The connections of built-in models have no windows, slow start or receive buffer (`bandwidth`
+ * limits the throughput of a link), no delayed acknowledgements, and no round trip for a successful
+ * handshake. Those of programs have a congestion window, and detect losses in tcp_window.c. */
 #include "sim/core/tcp.h"
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/core/rewind.h"
-#include "sim/core/world.h"
+#include "sim/core/tcp_state.h"
 
 #define TIMEOUT_FIRST_NS (1 * NS_PER_S)
 #define VARIATION_NS_MIN (200 * NS_PER_MS)
 #define TIMEOUT_NS_MAX   (120 * NS_PER_S)
 #define DOUBLINGS_MAX    9 /* from the shortest timeout to the longest */
-#define LATER_ONES       3 /* later arrivals after which a message counts as lost */
 #define LINEAR_TIMEOUTS  4 /* connection timeouts before they start to double */
 #define MAKE_RETRIES     (6 + LINEAR_TIMEOUTS)
 #define TICK_NS          (4 * NS_PER_MS)
 #define WHEEL_SLOTS      64 /* slots per timer level; the next level is 8 times as coarse */
 #define WHEEL_SHIFT      3
 #define WHEEL_NS         (512 * TICK_NS) /* slot width of the coarsest level in use */
-
-struct tcp {
-    struct net *net;
-    struct world *world;
-    struct link *link;
-    struct net_way way;
-    int64_t give_up_ns;  /* after the first retransmission */
-    struct rng chance;   /* random stream for acknowledgements */
-    int64_t ticking_ns;  /* the sender's tick clock at time 0 */
-    int64_t smoothed_ns; /* SRTT; 0: nothing measured on this connection */
-    int64_t variation_ns;
-    struct tcp *sibling;    /* the next private connection of the link */
-    struct tcp_owner owner; /* on_broken is NULL unless it is private and claimed */
-    bool is_private;
-    uint32_t in_flight; /* transmissions of messages that will arrive */
-    /* the sender's side */
-    uint32_t connection;  /* its number, from 1 */
-    uint32_t timeouts;    /* consecutive timeouts without an acknowledgement */
-    bool is_broken;       /* the next send reports the break */
-    bool is_stalled;      /* after a timeout, only the first message is in flight */
-    bool has_called;      /* requests were sent */
-    uint64_t sent;        /* messages of this connection */
-    struct packet *first; /* unacknowledged messages, linked by `next` */
-    struct packet *last;
-    struct packet *unheard; /* the first message without an acknowledgement in flight */
-    int64_t timer_since_ns;
-    int64_t progress_ns;     /* the last acknowledgement, or the first send after an idle period */
-    int64_t resent_since_ns; /* first unacknowledged retransmission; 0: none */
-    sched_handle timer;
-    int64_t timer_at_ns;
-    /* the receiver's side */
-    uint32_t hearing;            /* the connection that it receives from */
-    uint32_t dead;               /* connections up to this number are closed */
-    uint32_t cut;                /* connections up to this number were reset in transit */
-    uint64_t expected;           /* the next message in order */
-    uint32_t early;              /* messages that wait for an earlier one */
-    uint64_t latest[LATER_ONES]; /* sequence + 1 of the latest first transmissions, newest first */
-    uint32_t gaps;               /* bit i: something before latest[i] was missing */
-    int64_t last_ack_ns;
-};
 
 /* ------------------------------------------------------------------------------------ the timer */
 
@@ -104,15 +64,20 @@ static int64_t ticks_of(int64_t time_ns)
     return (time_ns + TICK_NS - 1) / TICK_NS;
 }
 
+int64_t tcp_timeout_ns(const struct tcp *tcp)
+{
+    const int64_t spread = 4 * tcp->variation_ns;
+    return tcp->smoothed_ns + (spread > VARIATION_NS_MIN ? spread : VARIATION_NS_MIN);
+}
+
 /* Returns the timeout in ticks after `timeouts` consecutive timeouts. */
 static int64_t timeout_of(const struct tcp *tcp, uint32_t timeouts)
 {
     int64_t timeout_ns = TIMEOUT_FIRST_NS;
     uint32_t plain = LINEAR_TIMEOUTS;
     if (tcp->smoothed_ns > 0) {
-        const int64_t spread = 4 * tcp->variation_ns;
         const int64_t probe = 2 * tcp->smoothed_ns + VARIATION_NS_MIN;
-        timeout_ns = tcp->smoothed_ns + (spread > VARIATION_NS_MIN ? spread : VARIATION_NS_MIN);
+        timeout_ns = tcp_timeout_ns(tcp);
         timeout_ns = timeouts == 0 && probe < timeout_ns ? probe : timeout_ns;
         plain = 1;
     }
@@ -136,7 +101,7 @@ static int64_t end_of_timeout(const struct tcp *tcp, int64_t since_ns, uint32_t 
     return (((end >> shift) + 1) << shift) * TICK_NS - tcp->ticking_ns;
 }
 
-static void measure(struct tcp *tcp, int64_t round_trip_ns)
+void tcp_measure(struct tcp *tcp, int64_t round_trip_ns)
 {
     const int64_t measured = round_trip_ns > 0 ? round_trip_ns : 1;
     if (tcp->smoothed_ns == 0) {
@@ -149,7 +114,7 @@ static void measure(struct tcp *tcp, int64_t round_trip_ns)
     tcp->smoothed_ns += error / 8;
 }
 
-static void push(struct tcp *tcp, void (*fire)(void *context, struct sched_event *event),
+void tcp_push(struct tcp *tcp, void (*fire)(void *context, struct sched_event *event),
                  int64_t at_ns, const struct sched_event *content)
 {
     struct sched_event *event = sched_push(&tcp->world->sched, at_ns, NULL);
@@ -168,13 +133,15 @@ static struct packet *packet_at(uint64_t word)
 
 /* ---------------------------------------------------------------------------- the sender's side */
 
-/* Processes the acknowledgements that have reached the sender by now. */
-static void settle(struct tcp *tcp)
+void tcp_settle(struct tcp *tcp)
 {
     const int64_t now = world_now(tcp->world);
     while (tcp->first != NULL && tcp->first->acked_ns <= now) {
         struct packet *packet = tcp->first;
-        measure(tcp, packet->acked_ns - packet->sent_ns);
+        tcp_measure(tcp, packet->acked_ns - packet->sent_ns);
+        if (tcp->window.is_on) {
+            tcp_window_on_ack(tcp, packet);
+        }
         tcp->timer_since_ns = packet->acked_ns;
         tcp->progress_ns = packet->acked_ns;
         tcp->timeouts = 0;
@@ -188,8 +155,7 @@ static void settle(struct tcp *tcp)
     }
 }
 
-/* Discards the connection and its queued messages. */
-static void forget(struct tcp *tcp)
+void tcp_forget(struct tcp *tcp)
 {
     while (tcp->first != NULL) {
         struct packet *packet = tcp->first;
@@ -206,13 +172,13 @@ static void forget(struct tcp *tcp)
     tcp->resent_since_ns = 0;
     tcp->is_stalled = false;
     tcp->is_broken = false;
+    tcp->window.is_on = false;
 }
 
-/* Breaks the connection. The sender is notified now or when it sends the next message. */
-static void break_off(struct tcp *tcp, enum sq_status how)
+void tcp_break_off(struct tcp *tcp, enum sq_status how)
 {
     const bool was_used = tcp->sent > 0; /* an unused connection breaks unnoticed */
-    forget(tcp);
+    tcp_forget(tcp);
     if (tcp->is_private) {
         const struct tcp_owner owner = tcp->owner;
         if (owner.on_broken != NULL) {
@@ -225,16 +191,20 @@ static void break_off(struct tcp *tcp, enum sq_status how)
 
 static void on_arrival(void *context, struct sched_event *event);
 
-static void transmit(struct tcp *tcp, struct packet *packet)
+void tcp_transmit(struct tcp *tcp, struct packet *packet)
 {
     const int64_t arrival_ns = net_carry(tcp->net, tcp->link, packet, true);
+    packet->transmission = ++tcp->transmissions;
+    if (tcp->window.is_on) {
+        tcp_window_on_transmit(tcp, packet, arrival_ns < 0);
+    }
     if (arrival_ns >= 0) {
         packet->references++;
         tcp->in_flight++;
-        push(tcp, on_arrival, arrival_ns,
+        tcp_push(tcp, on_arrival, arrival_ns,
              &(struct sched_event){.kind = TRACE_DELIVER,
                                    .words = {packet->to, (uint64_t)(uintptr_t)packet,
-                                             (uint64_t)world_now(tcp->world)}});
+                                             (uint64_t)world_now(tcp->world), packet->transmission}});
     }
 }
 
@@ -284,7 +254,7 @@ static void on_timer(void *context, struct sched_event *event)
     const int64_t now = world_now(tcp->world);
     (void)event;
     tcp->timer = 0;
-    settle(tcp);
+    tcp_settle(tcp);
     if (tcp->first == NULL) {
         return;
     }
@@ -297,15 +267,18 @@ static void on_timer(void *context, struct sched_event *event)
     }
     net_note_stall(tcp->net, tcp->way, tcp->progress_ns);
     if (is_hopeless(tcp)) {
-        break_off(tcp, SQ_E_TIMEOUT);
+        tcp_break_off(tcp, SQ_E_TIMEOUT);
         return;
     }
     tcp->timeouts++;
     tcp->is_stalled = true;
     tcp->timer_since_ns = now;
     keep_timer(tcp);
+    if (tcp->window.is_on) {
+        tcp_window_on_timeout(tcp);
+    }
     world_trace(tcp->world, TRACE_RESEND, tcp->way.from, tcp->way.to, tcp->first->sequence);
-    transmit(tcp, tcp->first);
+    tcp_transmit(tcp, tcp->first);
 }
 
 /* Retransmits the missing messages before `until`, and marks them as retransmitted. */
@@ -318,7 +291,7 @@ static void send_missing(struct tcp *tcp, uint64_t until)
             tcp->timer_since_ns =
                 packet == tcp->first ? world_now(tcp->world) : tcp->timer_since_ns;
             world_trace(tcp->world, TRACE_RESEND, tcp->way.from, tcp->way.to, packet->sequence);
-            transmit(tcp, packet);
+            tcp_transmit(tcp, packet);
         }
     }
 }
@@ -327,7 +300,7 @@ static void send_missing(struct tcp *tcp, uint64_t until)
 static void on_gap(void *context, struct sched_event *event)
 {
     struct tcp *tcp = context;
-    settle(tcp);
+    tcp_settle(tcp);
     if (tcp->connection == event->words[1] && !tcp->is_stalled) {
         send_missing(tcp, event->words[2]);
     }
@@ -337,17 +310,24 @@ static void on_gap(void *context, struct sched_event *event)
 static void on_relief(void *context, struct sched_event *event)
 {
     struct tcp *tcp = context;
-    settle(tcp);
+    tcp_settle(tcp);
     if (tcp->connection != event->words[1] || !tcp->is_stalled) {
         return;
     }
     tcp->is_stalled = false;
+    if (tcp->window.is_on) {
+        if (tcp->first != NULL) {
+            keep_timer(tcp);
+        }
+        tcp_window_resume(tcp);
+        return;
+    }
     tcp->gaps = 0;
     tcp->latest[0] = tcp->expected; /* the next transmissions are in order */
     for (struct packet *packet = tcp->first; packet != NULL; packet = packet->next) {
         packet->is_resent = false; /* allows another fast retransmit */
         if (!packet->has_arrived) {
-            transmit(tcp, packet);
+            tcp_transmit(tcp, packet);
         }
     }
     if (tcp->first != NULL) {
@@ -363,12 +343,14 @@ static bool send_message(struct tcp *tcp, struct packet *packet)
         packet_unref(tcp->net, packet);
         return false;
     }
-    settle(tcp);
+    tcp_settle(tcp);
     packet->connection = tcp->connection;
     packet->sequence = tcp->sent++;
     packet->acked_ns = INT64_MAX;
     packet->has_arrived = false;
     packet->is_resent = false;
+    packet->is_in_flight = false;
+    packet->transmission = 0;
     if (tcp->first == NULL) {
         tcp->first = packet;
         tcp->timer_since_ns = now;
@@ -380,8 +362,10 @@ static bool send_message(struct tcp *tcp, struct packet *packet)
     tcp->last = packet;
     tcp->unheard = tcp->unheard == NULL ? packet : tcp->unheard;
     keep_timer(tcp);
-    if (!tcp->is_stalled) {
-        transmit(tcp, packet);
+    if (tcp->window.is_on) {
+        tcp_window_send(tcp, packet);
+    } else if (!tcp->is_stalled) {
+        tcp_transmit(tcp, packet);
     }
     return true;
 }
@@ -405,7 +389,7 @@ static void on_closed(void *context, struct sched_event *event)
     struct tcp *tcp = context;
     const bool is_death = event->words[2] != 0;
     if (tcp->connection == event->words[1]) {
-        break_off(tcp, SQ_E_REFUSED);
+        tcp_break_off(tcp, SQ_E_REFUSED);
     }
     if (is_death && tcp->has_called) {
         tell_caller(tcp);
@@ -422,7 +406,7 @@ static void close_connection(struct tcp *tcp, const struct flow *flow, uint32_t 
 {
     const int64_t at_ns = net_carry_signal(tcp->net, tcp->link, back(tcp), flow, &tcp->chance);
     if (at_ns >= 0) {
-        push(tcp, on_closed, at_ns,
+        tcp_push(tcp, on_closed, at_ns,
              &(struct sched_event){.kind = TRACE_RESEND,
                                    .words = {tcp->way.from, connection, is_death}});
     }
@@ -430,7 +414,7 @@ static void close_connection(struct tcp *tcp, const struct flow *flow, uint32_t 
 
 /* Acknowledges all messages before the expected one. Reports a gap if three later messages have
  * arrived. */
-static void acknowledge(struct tcp *tcp, const struct flow *flow)
+static void acknowledge(struct tcp *tcp, const struct flow *flow, uint64_t transmission)
 {
     const int64_t at_ns = tcp->connection == tcp->hearing
                               ? net_carry_signal(tcp->net, tcp->link, back(tcp), flow, &tcp->chance)
@@ -449,10 +433,12 @@ static void acknowledge(struct tcp *tcp, const struct flow *flow)
         .kind = TRACE_RESEND,
         .words = {tcp->way.from, tcp->connection, tcp->latest[LATER_ONES - 1]}};
     if (tcp->is_stalled && is_news) {
-        push(tcp, on_relief, tcp->last_ack_ns, &content);
+        tcp_push(tcp, on_relief, tcp->last_ack_ns, &content);
+    } else if (tcp->window.is_on) {
+        tcp_window_on_answer(tcp, transmission);
     } else if (tcp->gaps >> (LATER_ONES - 1) != 0) {
         tcp->gaps &= (1U << (LATER_ONES - 1)) - 1;
-        push(tcp, on_gap, tcp->last_ack_ns, &content);
+        tcp_push(tcp, on_gap, tcp->last_ack_ns, &content);
     }
 }
 
@@ -470,7 +456,7 @@ static void note_order(struct tcp *tcp, uint64_t sequence)
 }
 
 /* Delivers the expected message and the messages that waited for it. */
-static void hand_over(struct tcp *tcp, struct packet *packet)
+static void hand_over(struct tcp *tcp, struct packet *packet, uint64_t transmission)
 {
     const struct packet *end = packet;
     tcp->expected++;
@@ -480,7 +466,7 @@ static void hand_over(struct tcp *tcp, struct packet *packet)
         tcp->early--;
     }
     const uint64_t until = tcp->expected;
-    acknowledge(tcp, &packet->flow);
+    acknowledge(tcp, &packet->flow, transmission);
     while (packet != NULL) {
         /* The connection may end while the process handles a message. */
         struct packet *next = packet->sequence + 1 < until ? packet->next : NULL;
@@ -516,7 +502,7 @@ static void on_arrival(void *context, struct sched_event *event)
         tcp->gaps = 0;
     }
     if (packet->has_arrived) { /* a duplicate, because its acknowledgement was lost or late */
-        acknowledge(tcp, &packet->flow);
+        acknowledge(tcp, &packet->flow, event->words[3]);
         packet_unref(tcp->net, packet);
         return;
     }
@@ -524,11 +510,11 @@ static void on_arrival(void *context, struct sched_event *event)
     packet->sent_ns = (int64_t)event->words[2];
     note_order(tcp, packet->sequence);
     if (packet->sequence == tcp->expected) {
-        hand_over(tcp, packet);
+        hand_over(tcp, packet, event->words[3]);
         return;
     }
     tcp->early++;
-    acknowledge(tcp, &packet->flow);
+    acknowledge(tcp, &packet->flow, event->words[3]);
     packet_unref(tcp->net, packet);
 }
 
@@ -559,7 +545,7 @@ static void wait_for_timer(struct tcp *tcp, struct packet *packet)
     const int64_t now = world_now(tcp->world);
     const int64_t at_ns = end_of_timeout(tcp, packet->sent_ns, (uint32_t)packet->sequence);
     packet->sequence++;
-    push(tcp, on_call_timer, at_ns > now ? at_ns : now,
+    tcp_push(tcp, on_call_timer, at_ns > now ? at_ns : now,
          &(struct sched_event){.kind = TRACE_RESEND,
                                .words = {packet->to, (uint64_t)(uintptr_t)packet}});
 }
@@ -578,7 +564,7 @@ static void on_call(void *context, struct sched_event *event)
         wait_for_timer(tcp, packet);
         return;
     }
-    measure(tcp, 2 * (world_now(tcp->world) - packet->sent_ns));
+    tcp_measure(tcp, 2 * (world_now(tcp->world) - packet->sent_ns));
     net_hand_over(tcp->net, packet);
 }
 
@@ -590,7 +576,7 @@ static void send_call(struct tcp *tcp, struct packet *packet)
         wait_for_timer(tcp, packet);
         return;
     }
-    push(tcp, on_call, arrival_ns,
+    tcp_push(tcp, on_call, arrival_ns,
          &(struct sched_event){.kind = TRACE_DELIVER,
                                .words = {packet->to, (uint64_t)(uintptr_t)packet}});
 }
@@ -638,7 +624,7 @@ bool tcp_send(struct tcp *tcp, struct packet *packet)
 
 void tcp_end(struct tcp *tcp)
 {
-    forget(tcp);
+    tcp_forget(tcp);
     tcp->has_called = false;
 }
 
@@ -658,6 +644,7 @@ void tcp_rewind(struct tcp *tcp, int64_t ns)
         rewind_instant(&tcp->resent_since_ns, ns);
         rewind_instant(&tcp->timer_at_ns, ns);
         rewind_instant(&tcp->last_ack_ns, ns);
+        tcp_window_rewind(tcp, ns);
         for (struct packet *packet = tcp->first; packet != NULL; packet = packet->next) {
             rewind_instant(&packet->acked_ns, ns);
             packet->sent_ns -= packet->has_arrived ? ns : 0;
@@ -675,7 +662,7 @@ void tcp_rewind_event(struct sched_event *event, int64_t ns)
 void tcp_hurry(struct tcp *tcp)
 {
     for (; tcp != NULL; tcp = tcp->sibling) {
-        settle(tcp);
+        tcp_settle(tcp);
         if (tcp->first != NULL) {
             net_note_stall(tcp->net, tcp->way, tcp->progress_ns);
             tcp->timeouts = 0;
@@ -698,8 +685,7 @@ bool tcp_is_open(const struct tcp *tcp)
     return tcp->sent > 0 || tcp->has_called;
 }
 
-/* Discards the connection's messages that are in flight. */
-static void cut(struct tcp *tcp)
+void tcp_cut(struct tcp *tcp)
 {
     tcp->dead = tcp->connection;
     tcp->cut = tcp->connection;
@@ -708,125 +694,15 @@ static void cut(struct tcp *tcp)
 void tcp_reset(struct tcp *tcp)
 {
     ASSERT(tcp != NULL && !tcp->is_private);
-    cut(tcp);
-    break_off(tcp, SQ_E_REFUSED);
+    tcp_cut(tcp);
+    tcp_break_off(tcp, SQ_E_REFUSED);
     if (tcp->has_called) {
         tell_caller(tcp);
     }
-}
-
-/* -------------------------------------------------------------------------- private connections */
-
-static bool is_claimed(const struct tcp *tcp)
-{
-    return tcp->owner.on_broken != NULL;
-}
-
-/* A message in flight prevents reuse. A fault may delay only its port, and it would then arrive
- * among the messages of the next owner. */
-static bool is_reusable(struct tcp *tcp)
-{
-    if (is_claimed(tcp) || tcp->in_flight > 0) {
-        return false;
-    }
-    settle(tcp);
-    return tcp->first == NULL;
-}
-
-struct tcp *tcp_claim(struct tcp *shared, const struct tcp_owner *owner)
-{
-    ASSERT(!shared->is_private);
-    struct tcp **at = &shared->sibling;
-    while (*at != NULL && !is_reusable(*at)) {
-        at = &(*at)->sibling;
-    }
-    if (*at == NULL) {
-        *at = arena_alloc(&shared->world->arena, sizeof(**at));
-        **at = (struct tcp){
-            .net = shared->net,
-            .world = shared->world,
-            .link = shared->link,
-            .way = shared->way,
-            .chance = rng_keyed(rng_u64(&shared->chance), 0, 0, hash_text("acknowledgement")),
-            .ticking_ns = shared->ticking_ns,
-            .is_private = true};
-    }
-    forget(*at);
-    (*at)->owner = *owner;
-    (*at)->give_up_ns = shared->give_up_ns;
-    return *at;
 }
 
 void tcp_set_retries(struct tcp *tcp, uint32_t retries)
 {
     ASSERT(tcp->is_private);
     tcp->give_up_ns = time_of_retries(retries);
-}
-
-void tcp_release(struct tcp *tcp)
-{
-    ASSERT(tcp->is_private);
-    tcp->owner.on_broken = NULL;
-}
-
-/* The first private connection of a link, or NULL. */
-static struct tcp *first_private(const struct tcp *shared)
-{
-    return shared != NULL ? shared->sibling : NULL;
-}
-
-static bool has_claimed(const struct tcp *shared, const struct flow *flow)
-{
-    const struct tcp *tcp = first_private(shared);
-    while (tcp != NULL && !(is_claimed(tcp) && flow_is_same(&tcp->owner.flow, flow))) {
-        tcp = tcp->sibling;
-    }
-    return tcp != NULL;
-}
-
-/* Includes a direction that its owner has closed, because it may still retransmit. */
-static void cut_flow(struct tcp *shared, const struct flow *flow)
-{
-    for (struct tcp *tcp = first_private(shared); tcp != NULL; tcp = tcp->sibling) {
-        if (flow_is_same(&tcp->owner.flow, flow)) {
-            cut(tcp);
-        }
-    }
-}
-
-void tcp_reset_private(struct tcp *there, struct tcp *back, struct net_chooser chooser)
-{
-    struct tcp *const links[] = {there, back};
-    for (uint32_t i = 0; i < 2; i++) {
-        for (struct tcp *tcp = first_private(links[i]); tcp != NULL; tcp = tcp->sibling) {
-            const struct flow reply = flow_reply(&tcp->owner.flow);
-            if (is_claimed(tcp) && (i == 0 || !has_claimed(there, &reply)) &&
-                chooser.is_chosen(chooser.context, &tcp->owner.flow)) {
-                cut_flow(links[i], &tcp->owner.flow);
-                cut_flow(links[1 - i], &reply);
-            }
-        }
-    }
-    /* An owner may reconnect as soon as it is notified, and the new connection must survive. */
-    for (uint32_t i = 0; i < 2; i++) {
-        for (struct tcp *tcp = first_private(links[i]); tcp != NULL; tcp = tcp->sibling) {
-            if (tcp->cut == tcp->connection) {
-                break_off(tcp, SQ_E_REFUSED);
-            }
-        }
-    }
-}
-
-void tcp_end_private(struct tcp *shared)
-{
-    for (struct tcp *tcp = shared->sibling; tcp != NULL; tcp = tcp->sibling) {
-        tcp_end(tcp);
-        tcp_release(tcp);
-    }
-}
-
-int64_t tcp_waited_ns(struct tcp *tcp)
-{
-    settle(tcp);
-    return tcp->first != NULL ? world_now(tcp->world) - tcp->progress_ns : -1;
 }
