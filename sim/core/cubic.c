@@ -9,10 +9,10 @@
 
 #define WINDOW_MIN      2
 #define WINDOW_MAX      (1U << 20)
-#define DISTANCE_MS_MAX 200000               /* from the plateau; it keeps the cube in range */
+#define DISTANCE_MS_MAX 200000              /* from the plateau; it keeps the cube in range */
 #define CUBE_PER_WINDOW INT64_C(2500000000) /* ms^3 for each segment: 1 / 0.4 */
-#define CREDIT_MIN      2                    /* growth of at most 50% in a round trip */
-#define CREDIT_IDLE     100                  /* round trips for each segment on the plateau */
+#define CREDIT_MIN      2                   /* growth of at most 50% in a round trip */
+#define CREDIT_IDLE     100                 /* round trips for each segment on the plateau */
 
 void cubic_init(struct cubic *cubic)
 {

@@ -115,7 +115,7 @@ void tcp_measure(struct tcp *tcp, int64_t round_trip_ns)
 }
 
 void tcp_push(struct tcp *tcp, void (*fire)(void *context, struct sched_event *event),
-                 int64_t at_ns, const struct sched_event *content)
+              int64_t at_ns, const struct sched_event *content)
 {
     struct sched_event *event = sched_push(&tcp->world->sched, at_ns, NULL);
     event->fire = fire;
@@ -202,9 +202,10 @@ void tcp_transmit(struct tcp *tcp, struct packet *packet)
         packet->references++;
         tcp->in_flight++;
         tcp_push(tcp, on_arrival, arrival_ns,
-             &(struct sched_event){.kind = TRACE_DELIVER,
-                                   .words = {packet->to, (uint64_t)(uintptr_t)packet,
-                                             (uint64_t)world_now(tcp->world), packet->transmission}});
+                 &(struct sched_event){.kind = TRACE_DELIVER,
+                                       .words = {packet->to, (uint64_t)(uintptr_t)packet,
+                                                 (uint64_t)world_now(tcp->world),
+                                                 packet->transmission}});
     }
 }
 
@@ -407,8 +408,8 @@ static void close_connection(struct tcp *tcp, const struct flow *flow, uint32_t 
     const int64_t at_ns = net_carry_signal(tcp->net, tcp->link, back(tcp), flow, &tcp->chance);
     if (at_ns >= 0) {
         tcp_push(tcp, on_closed, at_ns,
-             &(struct sched_event){.kind = TRACE_RESEND,
-                                   .words = {tcp->way.from, connection, is_death}});
+                 &(struct sched_event){.kind = TRACE_RESEND,
+                                       .words = {tcp->way.from, connection, is_death}});
     }
 }
 
@@ -546,8 +547,8 @@ static void wait_for_timer(struct tcp *tcp, struct packet *packet)
     const int64_t at_ns = end_of_timeout(tcp, packet->sent_ns, (uint32_t)packet->sequence);
     packet->sequence++;
     tcp_push(tcp, on_call_timer, at_ns > now ? at_ns : now,
-         &(struct sched_event){.kind = TRACE_RESEND,
-                               .words = {packet->to, (uint64_t)(uintptr_t)packet}});
+             &(struct sched_event){.kind = TRACE_RESEND,
+                                   .words = {packet->to, (uint64_t)(uintptr_t)packet}});
 }
 
 static void on_call(void *context, struct sched_event *event)
@@ -577,8 +578,8 @@ static void send_call(struct tcp *tcp, struct packet *packet)
         return;
     }
     tcp_push(tcp, on_call, arrival_ns,
-         &(struct sched_event){.kind = TRACE_DELIVER,
-                               .words = {packet->to, (uint64_t)(uintptr_t)packet}});
+             &(struct sched_event){.kind = TRACE_DELIVER,
+                                   .words = {packet->to, (uint64_t)(uintptr_t)packet}});
 }
 
 /* ----------------------------------------------------------------------------------------- both */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The private connections of a link. They form a list behind its shared connection, and are reused. */
+ * The private connections of a link. They form a list behind its shared connection, and are reused.
+ */
 #include "sim/base/base.h"
 #include "sim/core/tcp_state.h"
 

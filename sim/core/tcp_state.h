@@ -22,6 +22,7 @@ struct tcp_window {
     uint32_t in_flight;
     uint32_t in_flight_max;
     uint64_t in_flight_max_sequence; /* the maximum holds until this message is acknowledged */
+    uint64_t transmitted_end;        /* this message and later ones were never transmitted */
     uint64_t recovery_end; /* the window was already reduced for losses of earlier messages */
     uint64_t acked_bytes;
     int64_t acked_ns;

@@ -134,7 +134,7 @@ static void reduce(struct tcp *tcp, const struct packet *lost)
     struct tcp_window *window = &tcp->window;
     if (lost->sequence >= window->recovery_end && segments_of(tcp, lost) > 0) {
         cubic_on_loss(&window->cubic);
-        window->recovery_end = tcp->sent;
+        window->recovery_end = window->transmitted_end;
     }
 }
 
@@ -211,6 +211,7 @@ void tcp_window_on_transmit(struct tcp *tcp, struct packet *packet, bool is_lost
     const uint32_t segments = segments_of(tcp, packet);
     window->in_flight += packet->is_in_flight ? 0 : segments;
     packet->is_in_flight = true;
+    window->transmitted_end = max_u64(window->transmitted_end, packet->sequence + 1);
     if (segments == 0) {
         return;
     }
@@ -223,10 +224,10 @@ void tcp_window_on_transmit(struct tcp *tcp, struct packet *packet, bool is_lost
         window->in_flight_max_sequence = packet->sequence;
     }
     if (is_lost && window->in_flight > 1 && !window->has_probed) {
-        tcp_push(tcp, on_probe, now_ns + 2 * tcp->smoothed_ns + PROBE_DELAY_NS,
-                 &(struct sched_event){
-                     .kind = TRACE_RESEND,
-                     .words = {tcp->way.from, tcp->connection, packet->transmission}});
+        tcp_push(
+            tcp, on_probe, now_ns + 2 * tcp->smoothed_ns + PROBE_DELAY_NS,
+            &(struct sched_event){.kind = TRACE_RESEND,
+                                  .words = {tcp->way.from, tcp->connection, packet->transmission}});
     }
 }
 

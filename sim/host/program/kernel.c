@@ -121,14 +121,33 @@ static void on_broken(const struct tcp_owner *owner, enum sq_status how)
     }
 }
 
+static void on_progress(const struct tcp_owner *owner)
+{
+    struct node *node = owner->context;
+    if (node->kernel.ops == NULL) {
+        return;
+    }
+    if (node->host->is_suspended) {
+        kernel_set_timer(&node->env, kernel_now(&node->env));
+        return;
+    }
+    struct node *before = enter(node);
+    const bool has_work = node->kernel.ops->on_progress(&node->env, owner->tag);
+    node_step_back(before);
+    if (has_work) {
+        wake(node);
+    }
+}
+
 struct tcp *kernel_connect(struct sq_env *env, struct kernel_peer to, uint64_t tag)
 {
     struct node *node = node_of(env);
     ASSERT(to.node < node->world->node_count);
     ASSERT(to.node != node->index);
     struct tcp *shared = net_tcp(node->world->net, (struct net_way){node->index, to.node});
-    return shared == NULL ? NULL
-                          : tcp_claim(shared, &(struct tcp_owner){on_broken, node, tag, to.flow});
+    return shared == NULL
+               ? NULL
+               : tcp_claim(shared, &(struct tcp_owner){on_broken, on_progress, node, tag, to.flow});
 }
 
 static struct packet *packet_to(const struct node *node, struct kernel_peer to,

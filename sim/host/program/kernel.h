@@ -46,6 +46,8 @@ struct kernel_ops {
     bool (*on_message)(struct sq_env *env, sq_node from, const void *data, size_t size);
     /* The connection was reset (SQ_E_REFUSED) or timed out (SQ_E_TIMEOUT). */
     bool (*on_broken)(struct sq_env *env, uint64_t tag, enum sq_status how);
+    /* After tcp_await (sim/core/tcp.h). on_timer replaces it while the host is suspended. */
+    bool (*on_progress)(struct sq_env *env, uint64_t tag);
     bool (*on_timer)(struct sq_env *env);
     /* The process has ended and the host still has power. Messages sent now are delivered. */
     void (*on_exit)(struct sq_env *env);

@@ -9,7 +9,7 @@
 #include "sim/process/shm/shm_fd.h"
 
 #define SHM_SOCKETS     32768         /* sockets and pipes of a node; number 0 is the console */
-#define SHM_RING        (1U << 18)    /* receive buffer of a TCP socket, in bytes */
+#define SHM_RING        (1U << 18)    /* buffer of a connection with a simulated client */
 #define SHM_WINDOW      (182 * 1448U) /* the same in whole segments, for the sender */
 #define SHM_PAGE        4096
 #define SHM_PAGES       65536 /* for the unread data of all sockets and pipes of a node */
@@ -89,6 +89,9 @@ enum shm_socket_option {
     SOCKET_DEVICE, /* enum shm_interface; SO_BINDTODEVICE or the scope of an address selects it */
     SOCKET_REPORTS_UNREAD,
     SOCKET_SEGMENT_SIZE,
+    SOCKET_NO_DELAY,
+    SOCKET_CORK,
+    SOCKET_QUICK_ACK,
     SOCKET_IPV6_ONLY,
     SOCKET_IPV6_CLASS,
     SOCKET_IPV6_HOPS,
@@ -111,6 +114,8 @@ struct shm_socket_options {
     int32_t value[SOCKET_OPTIONS];
     int32_t lingers;
     int32_t linger_s;
+    bool fixes_send_buffer; /* the program has set its size, so it does not grow */
+    bool fixes_receive_buffer;
     int64_t receive_timeout_ns; /* 0: none */
     int64_t send_timeout_ns;
 };
@@ -125,15 +130,22 @@ struct shm_inet {
 };
 
 struct shm_tcp {
-    uint32_t phase;   /* enum shm_connect_phase */
-    uint32_t window;  /* bytes that it may send */
-    uint32_t taken;   /* bytes read since the last window update */
+    uint32_t phase;          /* enum shm_connect_phase */
+    uint32_t window;         /* bytes that it may write */
+    uint32_t window_min;     /* it does not count as writable with less */
+    uint32_t reserve;        /* squall refills the window after a write that leaves at most this */
+    uint32_t taken;          /* bytes read since the last window update */
+    uint32_t taken_max;      /* an update follows after this many */
+    uint32_t unacknowledged; /* bytes, at the last RECORD_OPTIONS */
+    uint32_t unsent;
     uint32_t peer;    /* its socket, if both ends are on this node and connected; else 0 */
     bool is_local;    /* the peer is on this node */
     bool has_program; /* the peer is no simulated client or name server */
     bool is_accepted;
-    bool has_fin;      /* the peer has shut down its side */
-    bool closed_first; /* it sent the first FIN, so its port will be in TIME_WAIT */
+    bool is_holding; /* on one node: written data waits for more data or for an acknowledgement */
+    bool awaits_answer; /* it has written since it last received data */
+    bool has_fin;       /* the peer has shut down its side */
+    bool closed_first;  /* it sent the first FIN, so its port will be in TIME_WAIT */
 };
 
 /* A socket has one membership for all sources of a group, or one for each source. */
@@ -229,6 +241,7 @@ struct shm_net {
     uint32_t socket_free;
     uint32_t page_end;
     uint32_t page_free;
+    uint32_t pages_used;
     uint32_t ports_chosen; /* selects the next ephemeral port or automatic name */
     uint64_t inodes;
     uint64_t udp_binds;

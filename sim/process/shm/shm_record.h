@@ -36,10 +36,11 @@ enum shm_record_kind {
 enum shm_net_record {
     RECORD_CONNECT = SHM_RECORDS_NET, /* net */
     RECORD_LISTEN,                    /* net */
-    RECORD_SEND,                      /* send; the bytes */
+    RECORD_SEND,                      /* send; the bytes, or none if only `push` has changed */
     RECORD_TAKEN,                     /* taken: a window update */
+    RECORD_QUICK_ACK,                 /* net */
     RECORD_END,                       /* net: a shutdown for writing */
-    RECORD_OPTIONS,                   /* net: an option that affects a timer has changed */
+    RECORD_OPTIONS,                   /* net: the option of a timer or a buffer has changed */
     RECORD_DISCONNECT,                /* net: resets the connection, or stops listening */
     RECORD_CLOSE,                     /* close: the last reference is gone */
 };
@@ -123,11 +124,20 @@ struct shm_record_net {
     uint32_t socket;
 };
 
+/* When the last partial segment of a write is sent. */
+enum shm_push {
+    PUSH_NOW,   /* TCP_NODELAY */
+    PUSH_NAGLE, /* when the previous partial segment is acknowledged */
+    PUSH_CORK,  /* TCP_CORK or MSG_MORE: when it is full, or after 200 ms */
+    PUSH_LATER, /* the next record continues the write */
+};
+
 struct shm_record_send {
     uint32_t socket;
     bool is_continued; /* the previous record has an earlier part of the same write */
-    bool is_plain;     /* the peer is a program, and the window stays open */
+    bool is_plain;     /* the peer is a program, and the window needs no refill */
     bool is_queued;    /* the sender has put the data into the peer's socket on this node */
+    uint8_t push;      /* enum shm_push */
 };
 
 struct shm_record_taken {

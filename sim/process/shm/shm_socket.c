@@ -85,6 +85,7 @@ uint32_t shm_queue_grow(struct shm *shm, struct shm_queue *queue, enum shm_page_
     }
     queue->last = index;
     queue->pages++;
+    net->pages_used++;
     return index;
 }
 
@@ -97,6 +98,7 @@ void shm_queue_pop(struct shm *shm, struct shm_queue *queue)
     queue->first = page->next;
     queue->size -= page->end - page->start;
     queue->pages--;
+    shm->net.pages_used--;
     SHM_ASSERT(queue->first != 0 || (queue->size == 0 && queue->pages == 0));
     page->next = shm->net.page_free;
     shm->net.page_free = index;

@@ -28,6 +28,12 @@ void shm_list_ready(struct shm *shm, uint32_t interest);
 
 /* -------------------------------------------------------------------------------------- queues */
 
+/* Buffers stop growing when they use half of the pages, as under Linux's memory pressure. */
+static inline bool shm_is_short_of_pages(const struct shm *shm)
+{
+    return shm->net.pages_used > SHM_PAGES / 2;
+}
+
 /* Appends an empty page. 0: none is left, and the run ends with a host error. */
 uint32_t shm_queue_grow(struct shm *shm, struct shm_queue *queue, enum shm_page_kind kind);
 /* Removes the first page with its remaining data. */
@@ -48,6 +54,11 @@ static inline uint32_t shm_unread(const struct shm_socket *socket)
 static inline bool shm_is_tcp(const struct shm_socket *socket)
 {
     return socket->transport == IPPROTO_TCP;
+}
+
+static inline bool shm_tcp_is_writable(const struct shm_tcp *tcp)
+{
+    return tcp->window > 0 && tcp->window >= tcp->window_min;
 }
 
 static inline bool shm_is_udp(const struct shm_socket *socket)

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What host/tcp.c, which exchanges the messages of TCP connections, shares with tcp_timer.c,
- * tcp_flow.c and tcp_route.c. */
+ * The connections of a node's TCP sockets, which the files tcp*.c share. */
 #ifndef SQUALL_PROCESS_TCP_H
 #define SQUALL_PROCESS_TCP_H
 
-#include "sim/process/host/process.h"
+#include "sim/process/host/net/tcp_buffer.h"
 #include "sim/host/program/kernel.h"
 #include "sim/host/traffic/traffic.h"
 
@@ -24,17 +23,22 @@ struct stream {
     uint64_t peer_id; /* 0: not known yet */
     uint32_t sent;    /* numbered messages sent by this end */
     uint32_t received;
-    uint32_t write_bytes; /* of the last write so far, which Linux sends in the same segments */
-    struct flow flow;     /* the header of a segment without payload */
-    uint32_t probes;      /* unanswered probes, or retries of the connection request */
-    bool is_full;         /* the peer's receive buffer is */
-    bool is_unread;       /* the simulated client has stopped reading */
-    bool ends_at_fin;     /* the simulated client closes its socket when it reads the end */
-    int64_t active_ns;    /* the last message of the peer, data of this end, or the connect call */
-    int64_t probe_ns;     /* the last probe or connection request */
-    int64_t full_ns;      /* since when is_full is set */
-    uint32_t state;       /* of the socket at the last tcp_timer_run, like the options */
+    struct flow flow;    /* the header of a segment without payload */
+    uint32_t probes;     /* unanswered probes, or retries of the connection request */
+    bool is_established; /* this end has finished the handshake */
+    bool is_repeated;    /* the handshake had more than one SYN */
+    bool is_pending;     /* it belongs to a listener, but is not yet in the accept queue */
+    bool is_full;        /* the peer's receive buffer is */
+    bool is_unread;      /* the simulated client has stopped reading */
+    bool ends_at_fin;    /* the simulated client closes its socket when it reads the end */
+    int64_t active_ns;   /* the last message of the peer, data of this end, or the connect call */
+    int64_t probe_ns;    /* the last probe or SYN, or the next attempt to enter the accept queue */
+    int64_t pending_ns;  /* since when is_pending is set */
+    int64_t full_ns;     /* since when is_full is set */
+    uint32_t state;      /* of the socket at the last tcp_timer_run, like the options */
     struct shm_socket_options options;
+    struct tcp_output out;
+    struct tcp_input in;
     struct traffic_end traffic;
     struct tcp *tcp;           /* NULL: the peer is this node, or the link carries datagrams */
     struct connection *client; /* NULL: the simulated client has closed its socket */
@@ -42,6 +46,8 @@ struct stream {
 
 /* The stream of a socket. */
 struct stream *tcp_stream(struct process *process, uint32_t socket);
+/* Starts the stream of a socket that has none, for a connection with a program. */
+struct stream *tcp_start_stream(struct process *process, uint32_t socket, struct shm_route route);
 /* A counter that grows when a connection with a program starts, fails or receives a message. */
 uint64_t tcp_activity(const struct process *process);
 /* Sends the connection request of a socket, for the first time or again. False: it was refused
@@ -79,13 +85,21 @@ bool tcp_route_reset(struct process *process);
 struct flow tcp_flow_of(const struct shm_socket *socket);
 /* Applies the maximum segment size of the handshake message that is being received. */
 void tcp_flow_negotiate(struct process *process, struct stream *stream);
-/* The largest IP packet of a write. */
-uint16_t tcp_flow_packet_bytes(const struct flow *flow, uint32_t write_bytes);
+/* The payload of a full segment. */
+uint32_t tcp_flow_segment_bytes(const struct flow *flow);
+/* The largest IP packet of a message with this payload. */
+uint16_t tcp_flow_packet_bytes(const struct flow *flow, uint32_t payload_bytes);
 
 /* Runs the timers of a socket that are due, and schedules the next one. True: it has timed out. */
 bool tcp_timer_run(struct process *process, uint32_t socket);
 /* The same with the state and the options that the socket had in the last call. */
 bool tcp_timer_rerun(struct process *process, uint32_t socket);
+
+static inline struct shm_socket *tcp_socket(const struct process *process, uint32_t index)
+{
+    SHM_ASSERT(index != 0 && index < SHM_SOCKETS);
+    return &process->shm->net.socket[index];
+}
 
 /* True if the simulated clients cannot reach the listener. Docker forwards a published port to the
  * container's own address. */

@@ -35,9 +35,14 @@ void tcp_flow_negotiate(struct process *process, struct stream *stream)
     }
 }
 
-uint16_t tcp_flow_packet_bytes(const struct flow *flow, uint32_t write_bytes)
+uint32_t tcp_flow_segment_bytes(const struct flow *flow)
+{
+    return flow->mtu > flow->packet_bytes ? (uint32_t)(flow->mtu - flow->packet_bytes) : 1;
+}
+
+uint16_t tcp_flow_packet_bytes(const struct flow *flow, uint32_t payload_bytes)
 {
     SHM_ASSERT(flow->protocol == FLOW_TCP);
-    const uint16_t bytes = flow_packet_bytes((size_t)flow->packet_bytes + write_bytes);
+    const uint16_t bytes = flow_packet_bytes((size_t)flow->packet_bytes + payload_bytes);
     return bytes < flow->mtu ? bytes : flow->mtu;
 }

@@ -56,9 +56,10 @@ uint8_t system_tcp_state(const struct shm_socket *socket)
 {
     SHM_ASSERT(shm_is_tcp(socket));
     if (socket->state == SOCKET_OPEN) {
-        return socket->tcp.has_fin ? TCP_CLOSE_WAIT
-               : socket->is_shut   ? TCP_FIN_WAIT2
-                                   : TCP_ESTABLISHED;
+        return socket->tcp.is_accepted && socket->tcp.phase == CONNECT_STARTED ? TCP_SYN_RECV
+               : socket->tcp.has_fin                                           ? TCP_CLOSE_WAIT
+               : socket->is_shut                                               ? TCP_FIN_WAIT2
+                                                                               : TCP_ESTABLISHED;
     }
     return socket->state == SOCKET_CONNECTING  ? TCP_SYN_SENT
            : socket->state == SOCKET_LISTENING ? TCP_LISTEN

@@ -604,9 +604,12 @@ static long ioctl_socket(struct shm_description *description, const long *arg)
                 (request == SIOCGIFADDR || request == SIOCGIFBRDADDR ||
                  request == SIOCGIFNETMASK))) {
         value = -ENOTTY;
-    } else if (request == SIOCOUTQNSD) {
-        value = socket->state == SOCKET_LISTENING ? -EINVAL : 0;
-    } else if (request != SIOCATMARK) {
+    } else if (request == SIOCOUTQNSD && socket->state == SOCKET_LISTENING) {
+        value = -EINVAL;
+    } else if (request == SIOCOUTQNSD && shm_is_tcp(socket)) {
+        tcp_buffers_changed(socket);
+        value = socket->tcp.unsent;
+    } else if (request != SIOCOUTQNSD && request != SIOCATMARK) {
         return interface_ioctl(arg);
     }
     if (value >= 0) {

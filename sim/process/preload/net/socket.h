@@ -138,5 +138,11 @@ enum shm_interface interface_find(const char *name);
 long interface_ioctl(const long *arg);
 /* Tells squall that an option of a TCP socket has changed. */
 void tcp_options_changed(const struct shm_socket *socket);
+/* Waits until squall has applied the sizes of the buffers, and has counted the unsent bytes. */
+void tcp_buffers_changed(const struct shm_socket *socket);
+/* Releases a partial segment after a change of TCP_NODELAY or TCP_CORK. */
+void tcp_push_pending(const struct shm_socket *socket);
+/* TCP_QUICKACK */
+void tcp_acknowledge(const struct shm_socket *socket);
 
 #endif

@@ -66,6 +66,9 @@ static const struct integer_option {
     [SOCKET_DEVICE] = {SOL_SOCKET, SO_BINDTOIFINDEX, 0, RANGE(0, INTERFACE_ETHERNET)},
     [SOCKET_REPORTS_UNREAD] = {SOL_TCP, TCP_INQ, 0, RANGE(0, 1)},
     [SOCKET_SEGMENT_SIZE] = {SOL_TCP, TCP_MAXSEG, SEGMENT_SIZE, RANGE(0, 32767)},
+    [SOCKET_NO_DELAY] = {SOL_TCP, TCP_NODELAY, 0, BOOLEAN},
+    [SOCKET_CORK] = {SOL_TCP, TCP_CORK, 0, BOOLEAN},
+    [SOCKET_QUICK_ACK] = {SOL_TCP, TCP_QUICKACK, 1, BOOLEAN},
     [SOCKET_IPV6_ONLY] = {SOL_IPV6, IPV6_V6ONLY, 0, BOOLEAN},
     [SOCKET_IPV6_CLASS] = {SOL_IPV6, IPV6_TCLASS, 0, 0, UINT8_MAX, CLAMP_DEFAULT},
     [SOCKET_IPV6_HOPS] = {SOL_IPV6, IPV6_UNICAST_HOPS, 64, 0, UINT8_MAX, CLAMP_DEFAULT},
@@ -95,9 +98,6 @@ static const struct integer_option {
     {SOL_SOCKET, SO_INCOMING_CPU, -1, ANY},
     {SOL_SOCKET, SO_MAX_PACING_RATE, -1, ANY},
     {SOL_SOCKET, SO_PASSSEC, 0, BOOLEAN},
-    {SOL_TCP, TCP_NODELAY, 0, BOOLEAN},
-    {SOL_TCP, TCP_CORK, 0, BOOLEAN},
-    {SOL_TCP, TCP_QUICKACK, 1, BOOLEAN},
     {SOL_TCP, TCP_LINGER2, 60, ANY},
     {SOL_TCP, TCP_DEFER_ACCEPT, 0, ANY},
     {SOL_TCP, TCP_WINDOW_CLAMP, 0, ANY},
@@ -218,6 +218,21 @@ static void apply_change(struct shm_socket *socket, size_t index)
     }
 }
 
+/* These options of TCP act whenever they are set, even to the value that they have. */
+static void apply_to_connection(struct shm_socket *socket, size_t index)
+{
+    const bool is_on = socket->options.value[index] != 0;
+    if (index == SOCKET_SEND_BUFFER || index == SOCKET_RECEIVE_BUFFER) {
+        socket->options.fixes_send_buffer |= index == SOCKET_SEND_BUFFER;
+        socket->options.fixes_receive_buffer |= index == SOCKET_RECEIVE_BUFFER;
+        tcp_buffers_changed(socket);
+    } else if ((index == SOCKET_NO_DELAY && is_on) || (index == SOCKET_CORK && !is_on)) {
+        tcp_push_pending(socket);
+    } else if (index == SOCKET_QUICK_ACK && is_on) {
+        tcp_acknowledge(socket);
+    }
+}
+
 static int buffer_size(size_t index, int wanted)
 {
     const int most = index == SOCKET_SEND_BUFFER ? shm->settings.wmem_max : shm->settings.rmem_max;
@@ -267,6 +282,9 @@ static long set_integer(struct shm_socket *socket, size_t index, int value)
     }
     if (changes) {
         apply_change(socket, index);
+    }
+    if (shm_is_tcp(socket)) {
+        apply_to_connection(socket, index);
     }
     return 0;
 }
@@ -329,6 +347,16 @@ static long set_own_option(struct shm_socket *socket, int level, int name, struc
                : FD_UNHANDLED;
 }
 
+static long set_congestion(const char *data, size_t size)
+{
+    char name[CONGESTION_MAX] = "";
+    if (size == 0) {
+        return -EINVAL;
+    }
+    memcpy(name, data, strnlen(data, size < sizeof(name) ? size : sizeof(name) - 1));
+    return strcmp(name, "cubic") == 0 ? 0 : outbox_refuse(REFUSAL_NO_EFFECT, "TCP_CONGESTION", 0);
+}
+
 long sys_setsockopt(const long *arg)
 {
     const int level = (int)arg[1];
@@ -347,8 +375,11 @@ long sys_setsockopt(const long *arg)
         return error;
     }
     error = check_option(socket, level, name);
-    if (error != 0 || (level == SOL_TCP && name == TCP_CONGESTION)) {
+    if (error != 0) {
         return error;
+    }
+    if (level == SOL_TCP && name == TCP_CONGESTION) {
+        return set_congestion(data, size);
     }
     if (udp_has_option(level, name)) {
         return udp_set_option(socket, level, name, given);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The program's side of TCP. Sent data goes into the outbox, and squall (host/tcp.c) puts
+ * The program's side of TCP. Sent data goes into the outbox, and squall (host/net/tcp.c) puts
  * received data into the queue of the socket. The order of checks, and so each errno, follows
  * Linux's net/ipv4/af_inet.c and tcp.c. Only addresses of simulated nodes are reachable. Any other
  * is refused and reported. */
@@ -10,8 +10,8 @@
 #include <netinet/tcp.h>
 #include <sys/poll.h>
 
-#define TAKEN_MIN (SHM_RING / 4) /* bytes read between window updates */
-#define PART_MAX  (1U << 16)
+#define PART_MAX   (1U << 16)
+#define QUEUED_MAX (1U << 15) /* a longer write within a node may need several segments */
 
 /* Adds a record. A peer on the same node sees its effect before the call returns. */
 static void report(const struct shm_socket *socket, const struct shm_record *record)
@@ -34,6 +34,44 @@ void tcp_options_changed(const struct shm_socket *socket)
 {
     if (socket->state == SOCKET_OPEN || socket->state == SOCKET_CONNECTING) {
         report_kind(socket, RECORD_OPTIONS);
+    }
+}
+
+static bool is_open_to_program(const struct shm_socket *socket)
+{
+    return socket->state == SOCKET_OPEN && socket->tcp.has_program;
+}
+
+void tcp_buffers_changed(const struct shm_socket *socket)
+{
+    if (is_open_to_program(socket)) {
+        report_kind(socket, RECORD_OPTIONS);
+        if (!socket->tcp.is_local) {
+            scheduler_flush_outbox();
+        }
+    }
+}
+
+static enum shm_push push_of(const struct shm_socket *socket, bool is_corked)
+{
+    return is_corked                                     ? PUSH_CORK
+           : socket->options.value[SOCKET_NO_DELAY] != 0 ? PUSH_NOW
+                                                         : PUSH_NAGLE;
+}
+
+void tcp_push_pending(const struct shm_socket *socket)
+{
+    if (is_open_to_program(socket) && (!socket->tcp.is_local || socket->tcp.is_holding)) {
+        report(socket, &(struct shm_record){.kind = RECORD_SEND,
+                                            .send = {.socket = socket_index(socket),
+                                                     .push = (uint8_t)push_of(socket, false)}});
+    }
+}
+
+void tcp_acknowledge(const struct shm_socket *socket)
+{
+    if (is_open_to_program(socket)) {
+        report_kind(socket, RECORD_QUICK_ACK);
     }
 }
 
@@ -134,6 +172,7 @@ static long start_connection(struct shm_socket *socket, const struct socket_addr
     tcp->peer = 0;
     tcp->phase = CONNECT_STARTED;
     tcp->window = SHM_WINDOW;
+    tcp->taken_max = SHM_RING / 4;
     socket->state = SOCKET_CONNECTING;
     socket->error = 0;
     socket->is_ended = socket->is_shut = false;
@@ -232,17 +271,21 @@ static long await_window(const struct shm_socket *socket, const struct socket_ca
     }
 }
 
-/* True if the peer is on this node and accepts data. Sending to it needs no switch to squall. */
-static bool has_open_peer(const struct shm_socket *socket)
+/* True if the peer is on this node and accepts data, and neither end holds data back. Sending to it
+ * needs no switch to squall. */
+static bool is_direct(const struct shm_socket *socket, enum shm_push push)
 {
     const struct shm_socket *peer = &shm->net.socket[socket->tcp.peer];
     return socket->tcp.peer != 0 && peer->state == SOCKET_OPEN && shm_is_tcp(peer) &&
-           peer->tcp.peer == socket_index(socket) && !peer->is_ended;
+           peer->tcp.peer == socket_index(socket) && !peer->is_ended &&
+           peer->tcp.phase != CONNECT_NONE && !peer->tcp.is_holding && !socket->tcp.is_holding &&
+           (push == PUSH_NOW || (push == PUSH_NAGLE && !socket->tcp.awaits_answer));
 }
 
 /* Sends adjacent bytes from `done` on, and returns their number. */
-static uint32_t send_part(struct shm_socket *socket, const struct fd_io *io, size_t done)
+static uint32_t send_part(struct shm_socket *socket, const struct socket_call *call, size_t done)
 {
+    const struct fd_io *io = &call->io;
     SHM_ASSERT(socket->state == SOCKET_OPEN && socket->tcp.window > 0 && done < io->size);
     const struct iovec *part = io->parts;
     size_t skip = done;
@@ -252,19 +295,28 @@ static uint32_t send_part(struct shm_socket *socket, const struct fd_io *io, siz
     size_t size = part->iov_len - skip < io->size - done ? part->iov_len - skip : io->size - done;
     size = size < PART_MAX ? size : PART_MAX;
     size = size < socket->tcp.window ? size : socket->tcp.window;
-    socket->tcp.window -= (uint32_t)size;
+    const uint32_t left = socket->tcp.window - (uint32_t)size;
     const char *data = (const char *)part->iov_base + skip;
-    const bool is_plain = socket->tcp.has_program && socket->tcp.window > 0;
-    const bool is_queued =
-        is_plain && size == io->size && !shm->has_effects && has_open_peer(socket);
-    const struct shm_record record = {.kind = RECORD_SEND,
-                                      .send = {socket_index(socket), done > 0, is_plain, is_queued},
-                                      .size = (uint32_t)size};
+    const bool is_last = done + size == io->size || left == 0;
+    const bool is_corked = (call->flags & MSG_MORE) != 0 || socket->options.value[SOCKET_CORK] != 0;
+    const enum shm_push push = is_last ? push_of(socket, is_corked) : PUSH_LATER;
+    const bool is_plain = socket->tcp.has_program && left > socket->tcp.reserve;
+    const bool is_queued = is_plain && size == io->size && size <= QUEUED_MAX &&
+                           !shm->has_effects && is_direct(socket, push);
+    const struct shm_record record = {
+        .kind = RECORD_SEND,
+        .send = {socket_index(socket), done > 0, is_plain, is_queued, (uint8_t)push},
+        .size = (uint32_t)size};
     outbox_add(&record, data);
+    /* A full outbox has let squall change the window. */
+    socket->tcp.window -= size < socket->tcp.window ? (uint32_t)size : socket->tcp.window;
+    socket->tcp.is_holding |= !is_last;
+    socket->tcp.awaits_answer = true;
     if (is_queued) {
         shm->skips++;
+        shm->net.socket[socket->tcp.peer].tcp.awaits_answer = false;
         shm_put(shm, socket->tcp.peer, data, (uint32_t)size);
-    } else if (socket->tcp.is_local && (done + size == io->size || socket->tcp.window == 0)) {
+    } else if (socket->tcp.is_local && is_last) {
         scheduler_flush_outbox(); /* not earlier: a reset must not split the parts of a vector */
     }
     return (uint32_t)size;
@@ -285,7 +337,7 @@ static long send_tcp(struct shm_socket *socket, const struct socket_call *call)
         if (error != 0) {
             return error == -EPIPE ? socket_broken_pipe(call) : error;
         }
-        done += call->io.size > 0 ? send_part(socket, &call->io, done) : 0;
+        done += call->io.size > 0 ? send_part(socket, call, done) : 0;
     } while (done < call->io.size);
     compute_add(COST_SEND, done > 0 ? 1 : 0);
     return (long)done;
@@ -294,7 +346,7 @@ static long send_tcp(struct shm_socket *socket, const struct socket_call *call)
 /* Copies what has arrived, and returns the total of the call. */
 static size_t take(struct shm_socket *socket, const struct socket_call *call, size_t done)
 {
-    SHM_ASSERT(done <= call->io.size && socket->tcp.taken < TAKEN_MIN);
+    SHM_ASSERT(done <= call->io.size);
     const struct fd_io *io = (call->flags & MSG_TRUNC) != 0 ? NULL : &call->io;
     if ((call->flags & MSG_PEEK) != 0) {
         uint32_t page = socket->queue.first;
@@ -304,7 +356,7 @@ static size_t take(struct shm_socket *socket, const struct socket_call *call, si
         queue_read(&socket->queue, (struct queue_span){io, done, call->io.size - done});
     compute_requests(socket, shm_takes_requests(socket) ? got : 0);
     socket->tcp.taken += (uint32_t)got;
-    if (socket->tcp.taken >= TAKEN_MIN) {
+    if (got > 0 && socket->tcp.taken >= socket->tcp.taken_max) {
         const struct shm_record record = {.kind = RECORD_TAKEN,
                                           .taken = {socket_index(socket), socket->tcp.taken}};
         socket->tcp.taken = 0;
@@ -369,17 +421,19 @@ static uint32_t poll_tcp(const struct shm_socket *socket)
     uint32_t events = socket->error != 0 ? POLLERR : 0;
     events |= is_idle || (socket->is_ended && socket->is_shut) ? POLLHUP : 0;
     events |= socket->is_ended ? POLLIN | POLLRDNORM | POLLRDHUP : 0;
-    events |= shm_unread(socket) >= low_water || shm_unread(socket) >= SHM_RING - TAKEN_MIN
-                  ? POLLIN | POLLRDNORM
-                  : 0;
-    events |= is_idle || socket->is_shut || socket->tcp.window > 0 ? POLLOUT | POLLWRNORM : 0;
+    const bool is_full = shm_unread(socket) > 0 && shm_unread(socket) >= 3 * socket->tcp.taken_max;
+    events |= shm_unread(socket) >= low_water || is_full ? POLLIN | POLLRDNORM : 0;
+    events |=
+        is_idle || socket->is_shut || shm_tcp_is_writable(&socket->tcp) ? POLLOUT | POLLWRNORM : 0;
     return events;
 }
 
-/* Sent data is in flight or in the peer's buffer, so none is reported as waiting to be sent. */
 static long queued_tcp(const struct shm_socket *socket, bool is_output)
 {
-    return is_output ? 0 : shm_unread(socket);
+    if (is_output) {
+        tcp_buffers_changed(socket);
+    }
+    return is_output ? socket->tcp.unacknowledged : shm_unread(socket);
 }
 
 const struct socket_methods tcp_methods = {.bind = inet_bind,

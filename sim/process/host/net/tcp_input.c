@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A window update follows each quarter of the window that the program reads. The buffer grows with
+ * the bytes that the program reads in one round trip, like Linux's (tcp_rcv_space_adjust). */
+#include "sim/process/host/net/tcp_input.h"
+
+#include "sim/base/order.h"
+#include "sim/core/tcp.h"
+
+#define OVERHEAD_SHARE 8 /* 1/8 of a buffer holds no payload */
+#define UPDATES        4 /* for each window */
+#define GROWTH         4 /* slow start doubles twice before the sender can use an update */
+
+static uint32_t window_of(const struct process *process, const struct shm_socket *socket)
+{
+    const uint32_t bytes = (uint32_t)max_i64(socket->options.value[SOCKET_RECEIVE_BUFFER],
+                                             process->shm->settings.tcp_rmem[SYSCTL_SIZE_MIN]);
+    return max_u32(bytes - bytes / OVERHEAD_SHARE, UPDATES);
+}
+
+uint32_t tcp_input_begin(struct process *process, uint32_t socket)
+{
+    struct shm_socket *own = tcp_socket(process, socket);
+    struct tcp_input *in = &tcp_stream(process, socket)->in;
+    if (in->limit == 0) {
+        in->limit = window_of(process, own);
+        in->taken_ns = in->period_ns = kernel_now(process->env);
+        own->tcp.taken_max = (uint32_t)in->limit / UPDATES;
+    }
+    return (uint32_t)in->limit;
+}
+
+void tcp_input_receive(struct process *process, uint32_t socket, const struct message *message,
+                       struct sq_buffer data)
+{
+    struct shm_socket *own = tcp_socket(process, socket);
+    struct stream *stream = tcp_stream(process, socket);
+    traffic_receive(stream->traffic, data.data, data.size);
+    stream->in.received += data.size;
+    stream->in.data_ns = kernel_now(process->env);
+    if ((message->flags & MESSAGE_IS_QUEUED) == 0) {
+        shm_put_part(process->shm, socket, data.data, (uint32_t)data.size);
+        own->messages += message->word;
+        own->tcp.awaits_answer = false;
+    }
+}
+
+static void grow(struct process *process, struct shm_record_taken taken)
+{
+    struct shm_socket *own = tcp_socket(process, taken.socket);
+    struct stream *stream = tcp_stream(process, taken.socket);
+    struct tcp_input *in = &stream->in;
+    const struct sysctls *settings = &process->shm->settings;
+    const int64_t now_ns = kernel_now(process->env);
+    const int64_t round_trip_ns = tcp_status(stream->tcp).round_trip_ns;
+    if (now_ns - in->period_ns > round_trip_ns) {
+        /* Only a part of these bytes belongs to the new round trip if they were read slowly. */
+        in->period_bytes =
+            taken.bytes / (uint64_t)max_i64((now_ns - in->taken_ns) / round_trip_ns, 1);
+        in->period_ns = now_ns;
+    } else {
+        in->period_bytes += taken.bytes;
+    }
+    in->taken_ns = now_ns;
+    if (settings->tcp_moderate_rcvbuf != 0 && !own->options.fixes_receive_buffer &&
+        !shm_is_short_of_pages(process->shm)) {
+        int32_t *bytes = &own->options.value[SOCKET_RECEIVE_BUFFER];
+        *bytes = (int32_t)max_i64(*bytes, min_i64(GROWTH * (int64_t)in->period_bytes,
+                                                  settings->tcp_rmem[SYSCTL_SIZE_MAX]));
+    }
+}
+
+static void send_update(struct process *process, struct stream *stream, struct message message)
+{
+    message.kind = MESSAGE_TAKEN;
+    stream->in.limit += message.word;
+    tcp_message_send_next(process, stream, message, (struct sq_buffer){NULL, 0});
+}
+
+void tcp_input_update(struct process *process, struct shm_record_taken taken)
+{
+    struct shm_socket *own = tcp_socket(process, taken.socket);
+    struct stream *stream = tcp_stream(process, taken.socket);
+    stream->in.taken += taken.bytes;
+    if (taken.bytes > 0 && stream->tcp != NULL) {
+        grow(process, taken);
+    }
+    const uint32_t window = window_of(process, own);
+    own->tcp.taken_max = window / UPDATES;
+    if (stream->in.taken + window > stream->in.limit) {
+        send_update(
+            process, stream,
+            (struct message){.word = (uint32_t)(stream->in.taken + window - stream->in.limit)});
+    }
+}
+
+void tcp_input_hurry(struct process *process, uint32_t socket)
+{
+    struct stream *stream = tcp_stream(process, socket);
+    if (stream->in.is_interactive) {
+        stream->in.is_interactive = false;
+        send_update(process, stream, (struct message){.flags = MESSAGE_IS_QUICK});
+    }
+}

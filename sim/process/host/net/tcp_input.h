@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The receive buffer of a connection between programs, and the window that it offers the peer. */
+#ifndef SQUALL_PROCESS_TCP_INPUT_H
+#define SQUALL_PROCESS_TCP_INPUT_H
+
+#include "sim/process/host/net/tcp_message.h"
+
+/* Returns the window for a message of the handshake. */
+uint32_t tcp_input_begin(struct process *process, uint32_t socket);
+/* Appends the data of a message to the socket's queue. */
+void tcp_input_receive(struct process *process, uint32_t socket, const struct message *message,
+                       struct sq_buffer data);
+/* The program has read this many bytes, or has changed SO_RCVBUF. */
+void tcp_input_update(struct process *process, struct shm_record_taken taken);
+/* TCP_QUICKACK: acknowledges the received data, and stops delaying acknowledgements. */
+void tcp_input_hurry(struct process *process, uint32_t socket);
+
+#endif

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The send buffer of a connection between programs. It turns writes into messages, as far as the
+ * peer's window, the congestion window and Nagle's algorithm allow. A function that returns true
+ * has made the socket writable. */
+#ifndef SQUALL_PROCESS_TCP_OUTPUT_H
+#define SQUALL_PROCESS_TCP_OUTPUT_H
+
+#include "sim/process/host/net/tcp_message.h"
+
+/* The handshake is complete, and took this long. */
+void tcp_output_begin(struct process *process, uint32_t socket, int64_t round_trip_ns);
+void tcp_output_write(struct process *process, struct shm_record_send send, struct sq_buffer data);
+/* Sends a FIN after the buffered data. */
+void tcp_output_end(struct process *process, uint32_t socket);
+/* Leaves the buffered data to the network, which delivers it without the socket. */
+void tcp_output_flush(struct process *process, uint32_t socket);
+/* Frees the buffer. No message to this node may still refer to it. */
+void tcp_output_release(struct process *process, uint32_t socket);
+
+/* Takes the acknowledgement and the window from a numbered message of the peer. */
+bool tcp_output_receive(struct process *process, uint32_t socket, const struct message *message);
+/* Sends what time or acknowledgements have released. */
+bool tcp_output_resume(struct process *process, uint32_t socket);
+/* Applies SO_SNDBUF, and updates the counts for SIOCOUTQ. */
+void tcp_output_update(struct process *process, uint32_t socket);
+
+#endif
