@@ -202,6 +202,20 @@ class Cluster:
     def heal(self, nodes):
         self._set_ports(nodes, f'state {PORT_FORWARDING}')
 
+    def delay_link(self, one, other, delay_ms):
+        """Connects two nodes only to each other, with this delay in each direction. It needs wirefilter."""
+        plugs = []
+        for node in (one, other):
+            script = f'link del eth0\ntuntap add eth0 mode tap\nlink set eth0 address {self._mac(node)}\n'
+            script += f'addr add {self.address(node)}/24 dev eth0\nlink set eth0 up\n'
+            peer = other if node == one else one
+            script += f'neigh replace {self.address(peer)} lladdr {self._mac(peer)} dev eth0 nud permanent\n'
+            run('ip', '-n', self._namespace(node), '-batch', '-', text=script)
+            plugs.append(['ip', 'netns', 'exec', self._namespace(node), 'vde_plug', 'tap://eth0'])
+        dpipe = ['sh', '-c', 'dpipe "$@"; exit', 'sh']  # it cannot run as a session's leader
+        self.popen(one, [*dpipe, *plugs[0], '=', 'wirefilter', '-d', str(delay_ms), '=', *plugs[1]],
+                   stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
     def limit_rate(self, node, bits_per_second, queue_ms=50):
         """Limits what the node sends. Packets that would wait longer than `queue_ms` are dropped."""
         burst_bytes = max(bits_per_second // 8 // 250, 16384)

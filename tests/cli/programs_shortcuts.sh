@@ -76,6 +76,7 @@ listener = socket.create_server(("", 7000))
 if sys.argv[1] == "1":
     time.sleep(0.1)
     remote, near = (socket.create_connection((host, 7000)) for host in ("n2", "127.0.0.1"))
+    remote.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     for pause in (0.1, 0.02):
         time.sleep(pause)
         remote.send(b"x")

@@ -153,7 +153,7 @@ def extra_items(build, squall, extra):
     for name in ('collapse', 'baseline'):
         yield script(f'theory/{name}', f'tests/theory/{name}.py', squall, 'light')
     yield script('calibration/partition', 'tests/calibration/check.py', squall)
-    for name in ('failover', 'saturation', 'resync'):
+    for name in ('failover', 'saturation', 'resync', 'transport'):
         yield script(f'calibration/{name}', f'tests/calibration/{name}.py', 'check', squall)
 
 

@@ -311,7 +311,7 @@ static const char *option_exclusion_of(long number, const long *arg)
     }
     if (number == SYS_ioctl && (arg[1] == SIOCOUTQ || arg[1] == SIOCOUTQNSD) && !has_peer(arg[0]) &&
         option_of(arg[0], SOL_SOCKET, SO_ACCEPTCONN) == 0) {
-        return "limit: SIOCOUTQ is always 0, also for bytes that a reset has discarded";
+        return "limit: SIOCOUTQ does not count bytes that a reset has discarded";
     }
     if (number == SYS_ioctl && arg[1] == FIOASYNC && kind_of(arg[0]) != A_PIPE) {
         return "limit: FIOASYNC succeeds for every kind of descriptor";

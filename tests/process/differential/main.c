@@ -73,11 +73,15 @@ static int bind_to_loopback(long file)
     return bind((int)file, (const struct sockaddr *)&address, sizeof(address));
 }
 
-/* Whether a segment of the socket is unacknowledged. It also sends a delayed acknowledgment. */
+/* Whether a segment of the socket is unacknowledged. It also sends a delayed acknowledgment, and
+ * corked data. */
 static bool is_in_flight(int file)
 {
     struct tcp_info info = {0};
     int size = 0;
+    const int no_delay = option_of(file, SOL_TCP, TCP_NODELAY);
+    setsockopt(file, SOL_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+    setsockopt(file, SOL_TCP, TCP_NODELAY, &no_delay, sizeof(no_delay));
     setsockopt(file, SOL_TCP, TCP_QUICKACK, &(int){1}, sizeof(int));
     getsockopt(file, SOL_TCP, TCP_INFO, &info, &(socklen_t){sizeof(info)});
     return info.tcpi_state == TCP_SYN_SENT ||
@@ -102,7 +106,7 @@ static void settle_connections(void)
 static void settle(void)
 {
     do {
-        if (family == TCP && !is_simulated) { /* squall delivers local segments at once */
+        if (family == TCP) {
             settle_connections();
         }
     } while (peer_settle());

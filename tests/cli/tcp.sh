@@ -1,0 +1,108 @@
+#!/bin/bash
+# TCP between programs: the handshake, segments, buffers and Nagle's algorithm (tests/process/transport.c).
+# tests/calibration/transport.py compares the times with those of Linux.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+expect 0 -- "${CC:-cc}" -O1 -D_GNU_SOURCE -o transport "$root/tests/process/transport.c"
+cat >tcp.yaml <<'END'
+squall: 2
+name: tcp
+time: {warmup: 0s, limit: 600s, window: 60s}
+system:
+  groups:
+    - {name: server, model: process, nodes: 1, options: {protocol: none, command: [./transport, serve], ready: {port: 7000}}}
+    - {name: client, model: process, nodes: 1, options: {protocol: none, command: [./transport], oneShot: true}}
+END
+
+# result CASE NUMBER OPTION...: prints the client's result. With host=127.0.0.1, its node has a server of its own.
+result()
+{
+    local command="./transport ${host:-server-1} $1 $2"
+    [ -z "${host:-}" ] || command="./transport serve & sleep 0.1; $command"
+    squall replay tcp.yaml --seed 1 --allow-processes --program-log "${@:3}" \
+        --set "system.groups.client.options.command=[sh, -c, '$command']" | sed -n 's/.* result: \([0-9]*\)$/\1/p' | head -n 1
+}
+
+# between LEAST MOST CASE NUMBER OPTION...
+between()
+{
+    local value
+    value=$(result "${@:3}")
+    holds "${host:-} ${*:3} gives '$value', which is not between $1 and $2" test "${value:--1}" -ge "$1" -a "${value:--1}" -le "$2"
+}
+
+link()
+{
+    echo "--set=network.default={$1}"
+}
+
+setting()
+{
+    echo "--set=system.groups.$1.options.sysctls={$2}"
+}
+
+# A SYN that is repeated during a slow handshake opens no second connection, and does not delay the data.
+for latency in 400ms 600ms 1700ms; do
+    between 3 3 greet 3 "$(link "latency: $latency")"
+done
+between 1200 1210 bulk 1000 "$(link 'latency: 600ms, jitter: 0s')"
+
+# A slow link delivers single segments, and a fast one the initial window. A fault may affect each segment.
+between 1448 1448 piece 20000 "$(link 'bandwidth: 10mbit')"
+between 14480 14480 piece 20000 "$(link 'latency: 5ms')"
+between 10000 10000 piece 10000 "$(link 'latency: 5ms')"
+host=127.0.0.1 between 20000 20000 piece 20000
+
+# Slow start needs 3 round trips for 60 segments and 4 for 71, although the server has closed its socket before.
+far=$(link 'bandwidth: 1gbit, latency: 40ms, jitter: 0s')
+between 240 250 bulk $((60 * 1448)) "$far"
+between 320 330 bulk $((71 * 1448)) "$far"
+# Buffers grow, unless a setting limits them. 256 KiB in each round trip allow 3.3 MB/s.
+between 800 1600 bulk 20000000 "$far"
+between 6100 9000 bulk 20000000 "$far" "$(setting server 'net.ipv4.tcp_wmem: 4096 16384 262144')"
+between 6100 12000 bulk 20000000 "$far" "$(setting client 'net.ipv4.tcp_rmem: 4096 131072 262144')"
+between 12200 24000 bulk 20000000 "$far" "$(setting client 'net.ipv4.tcp_moderate_rcvbuf: 0')"
+# With 1% loss, the formula of Mathis et al. gives 12 segments in each round trip, and so 46 s.
+between 30000 60000 bulk 10000000 "$(link 'latency: 40ms, loss: 1%')"
+
+# A writer blocks when its own buffer and the reader's are full.
+between 200000 1000000 fill 0
+between 110000 140000 fill 8192
+host=127.0.0.1 between 2500000 3000000 fill 0
+host=127.0.0.1 between 110000 140000 fill 8192
+
+# A close with unread data resets the connection, and discards what was not yet sent.
+between 14480 14480 lost 50000 "$far"
+
+# The second write of a reply waits for a delayed acknowledgement, unless one of the usual fixes applies.
+for host in '' 127.0.0.1; do
+    between 38000 46000 nagle 20
+    for fix in nodelay quickack cork more vector; do
+        between 0 3000 "$fix" 20
+    done
+    between 200000 202000 corked 3
+done
+host=
+
+# A full accept queue delays connections, or resets them. The server forgets them after its retries.
+between 6 6 overflow 6
+between 2 2 overflow 6 "$(setting server 'net.ipv4.tcp_abort_on_overflow: 1')"
+between 2 2 overflow 6 "$(setting server 'net.ipv4.tcp_synack_retries: 0')"
+between 6 6 overflow 6 "$(setting server 'net.ipv4.tcp_synack_retries: 0, net.ipv4.tcp_syncookies: 0')"
+
+# Every byte arrives in order under any mix of options and faults.
+faults='faults=[
+    {name: loss, kind: NetworkChaos, action: loss, loss: 10%, mode: all, every: 400ms, duration: 200ms},
+    {name: cut, kind: NetworkChaos, action: partition, mode: one, every: 1100ms, duration: 300ms},
+    {name: slow, kind: NetworkChaos, action: delay, delay: {latency: 300ms}, mode: all, every: 900ms, duration: 200ms},
+    {name: narrow, kind: NetworkChaos, action: bandwidth, bandwidth: 2mbit, mode: all, every: 500ms, duration: 250ms}]'
+mix=(squall run tcp.yaml --allow-processes -j1 --restart --seeds 1..8)
+for settings in '' 'net.ipv4.tcp_wmem: 4096 4096 4096, net.ipv4.tcp_rmem: 4096 4096 4096'; do
+    expect 0 -- "${mix[@]}" --set "$faults" "$(setting client "$settings")" "$(setting server "$settings")" \
+        --set 'system.groups.client.options.command=[./transport, server-1, mix, "500"]'
+done
+host=127.0.0.1 between 1 600000 mix 2000
+between 1 600000 mix 500 "$(link 'transport: datagram')"
+
+finish

@@ -1,0 +1,339 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Measures TCP between two hosts, in squall or on Linux. `transport serve` is the server.
+ * `transport HOST CASE NUMBER` is a client, which prints "result: N" and exits.
+ *
+ *   bulk     milliseconds to receive NUMBER bytes from a server that closes after its last write
+ *   piece    the bytes that the first read of a reply with NUMBER bytes returns
+ *   greet    how many connections the server has accepted after NUMBER connects
+ *   fill     the bytes that the client can write to a server that does not read. NUMBER is the
+ *            SO_SNDBUF of the client, or 0.
+ *   lost     the bytes that arrive if the server closes with unread data after NUMBER bytes
+ *   mix      the milliseconds for NUMBER echoed writes with random sizes, options and pauses
+ *   overflow how many of NUMBER connections a listener with a backlog of 1 serves
+ *   nagle, nodelay, quickack, cork, more, vector, corked
+ *            the mean microseconds of NUMBER requests, whose replies have a header and a body */
+#include <errno.h>
+#include <netdb.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/uio.h>
+#include <time.h>
+#include <unistd.h>
+
+#define PORT        7000
+#define SMALL_PORT  7001
+#define BLOCK_BYTES 65536
+#define PERIOD      251 /* byte N of a stream has the value N % PERIOD */
+#define PART_BYTES  100
+#define CLIENTS_MAX 64
+
+#define CHECK(condition) check(condition, __LINE__)
+
+struct request {
+    char name[16];
+    long number;
+};
+
+static uint8_t pattern[BLOCK_BYTES + PERIOD];
+static uint8_t block[BLOCK_BYTES];
+
+static void check(bool holds, int line)
+{
+    if (!holds) {
+        printf("line %d failed, errno %d\n", line, errno);
+        exit(1);
+    }
+}
+
+static bool is(const struct request *request, const char *name)
+{
+    return strcmp(request->name, name) == 0;
+}
+
+static long now_us(void)
+{
+    struct timespec time;
+    clock_gettime(CLOCK_MONOTONIC, &time);
+    return time.tv_sec * 1000000 + time.tv_nsec / 1000;
+}
+
+static void set_tcp(int link, int option, int value)
+{
+    CHECK(setsockopt(link, SOL_TCP, option, &value, sizeof(value)) == 0);
+}
+
+static void send_pattern(int link, long size)
+{
+    for (long done = 0; done < size;) {
+        const long part = size - done < BLOCK_BYTES ? size - done : BLOCK_BYTES;
+        const long count = send(link, pattern + done % PERIOD, (size_t)part, 0);
+        CHECK(count > 0);
+        done += count;
+    }
+}
+
+/* Reads once, and checks the bytes at this position of the stream. */
+static long receive_pattern(int link, long position)
+{
+    const long count = recv(link, block, BLOCK_BYTES, 0);
+    CHECK(count <= 0 || memcmp(block, pattern + position % PERIOD, (size_t)count) == 0);
+    return count;
+}
+
+static long receive_all(int link)
+{
+    long done = 0;
+    for (long count = 1; count > 0; done += count > 0 ? count : 0) {
+        count = receive_pattern(link, done);
+    }
+    return done;
+}
+
+/* --------------------------------------------------------------------------------------- server */
+
+static int listen_on(uint16_t port, int backlog)
+{
+    const int listener = socket(AF_INET, SOCK_STREAM, 0);
+    const struct sockaddr_in own = {.sin_family = AF_INET, .sin_port = htons(port)};
+    CHECK(setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int)) == 0);
+    CHECK(bind(listener, (const struct sockaddr *)&own, sizeof(own)) == 0);
+    CHECK(listen(listener, backlog) == 0);
+    return listener;
+}
+
+static void reply_in_parts(int link, const struct request *request)
+{
+    if (is(request, "vector")) {
+        const struct iovec parts[] = {{pattern, PART_BYTES}, {pattern, PART_BYTES}};
+        CHECK(writev(link, parts, 2) == 2L * PART_BYTES);
+        return;
+    }
+    if (is(request, "cork") || is(request, "corked")) {
+        set_tcp(link, TCP_CORK, 1);
+    }
+    CHECK(send(link, pattern, PART_BYTES, is(request, "more") ? MSG_MORE : 0) == PART_BYTES);
+    CHECK(send(link, pattern, PART_BYTES, 0) == PART_BYTES);
+    if (is(request, "cork")) {
+        set_tcp(link, TCP_CORK, 0);
+    }
+}
+
+/* Accepts slowly, so that the accept queue overflows. */
+static void serve_slowly(int link, long clients)
+{
+    const int listener = listen_on(SMALL_PORT, 1);
+    CHECK(send(link, pattern, 1, 0) == 1);
+    struct pollfd files[] = {{listener, POLLIN, 0}, {link, POLLIN, 0}};
+    for (long i = 0; i < clients && poll(files, 2, -1) > 0 && files[1].revents == 0; i++) {
+        usleep(100000);
+        const int client = accept(listener, NULL, NULL);
+        (void)send(client, pattern, 1, MSG_NOSIGNAL);
+        close(client);
+    }
+    close(listener);
+}
+
+static void answer(int link, const struct request *request, long accepted)
+{
+    if (is(request, "bulk") || is(request, "piece") || is(request, "lost")) {
+        send_pattern(link, request->number);
+    } else if (is(request, "greet")) {
+        CHECK(send(link, &accepted, sizeof(accepted), 0) == sizeof(accepted));
+    } else if (is(request, "fill")) {
+        sleep(5);
+    } else if (is(request, "overflow")) {
+        serve_slowly(link, request->number);
+    } else if (is(request, "mix")) {
+        for (long count = 0; (count = recv(link, block, BLOCK_BYTES, 0)) > 0;) {
+            CHECK(send(link, block, (size_t)count, 0) == count);
+        }
+    } else {
+        set_tcp(link, TCP_NODELAY, is(request, "nodelay"));
+        while (recv(link, block, 1, 0) == 1) {
+            reply_in_parts(link, request);
+        }
+    }
+}
+
+static void serve(void)
+{
+    const int listener = listen_on(PORT, 16);
+    for (long accepted = 0;;) {
+        const int link = accept(listener, NULL, NULL);
+        struct request request;
+        CHECK(link >= 0);
+        if (recv(link, &request, sizeof(request), MSG_WAITALL) == sizeof(request)) {
+            answer(link, &request, ++accepted);
+        }
+        close(link);
+    }
+}
+
+/* --------------------------------------------------------------------------------------- client */
+
+static struct sockaddr_in server;
+
+static int connect_to(uint16_t port, int flags, int buffer_bytes)
+{
+    const int link = socket(AF_INET, SOCK_STREAM | flags, 0);
+    server.sin_port = htons(port);
+    CHECK(buffer_bytes == 0 ||
+          setsockopt(link, SOL_SOCKET, SO_SNDBUF, &buffer_bytes, sizeof(buffer_bytes)) == 0);
+    CHECK(connect(link, (const struct sockaddr *)&server, sizeof(server)) == 0 ||
+          errno == EINPROGRESS);
+    return link;
+}
+
+/* The case `lost` adds a byte that the server does not read. */
+static int ask(const struct request *request)
+{
+    const int link = connect_to(PORT, 0, is(request, "fill") ? (int)request->number : 0);
+    memcpy(block, request, sizeof(*request));
+    CHECK(send(link, block, sizeof(*request) + is(request, "lost"), 0) > 0);
+    return link;
+}
+
+static long greet(const struct request *request)
+{
+    long accepted = 0;
+    for (long i = 0; i < request->number; i++) {
+        const int link = ask(request);
+        CHECK(recv(link, &accepted, sizeof(accepted), MSG_WAITALL) == sizeof(accepted));
+        close(link);
+        sleep(2);
+    }
+    return accepted;
+}
+
+static long fill(int link)
+{
+    long done = 0;
+    while (poll(&(struct pollfd){link, POLLOUT, 0}, 1, 1000) == 1) {
+        for (long count = 0; (count = send(link, pattern, BLOCK_BYTES, MSG_DONTWAIT)) > 0;) {
+            done += count;
+        }
+    }
+    return done;
+}
+
+static long overflow(int link, long count)
+{
+    int clients[CLIENTS_MAX];
+    long served = 0;
+    CHECK(count <= CLIENTS_MAX && recv(link, block, 1, 0) == 1);
+    for (long i = 0; i < count; i++) {
+        clients[i] = connect_to(SMALL_PORT, SOCK_NONBLOCK, 0);
+    }
+    for (long i = 0; i < count; i++) {
+        served += poll(&(struct pollfd){clients[i], POLLIN, 0}, 1, 40000) == 1 &&
+                  recv(clients[i], block, 1, 0) == 1;
+    }
+    return served;
+}
+
+static uint32_t draw(uint32_t limit)
+{
+    static uint64_t state;
+    CHECK(state != 0 || getentropy(&state, sizeof(state)) == 0);
+    state = state * 6364136223846793005U + 1442695040888963407U;
+    return (uint32_t)(state >> 33) % limit;
+}
+
+/* Every byte must come back, whatever the options were when it was written. */
+static void mix(int link, long writes)
+{
+    static const int options[] = {TCP_NODELAY, TCP_CORK, TCP_QUICKACK};
+    long sent = 0;
+    long received = 0;
+    while (writes > 0) {
+        struct pollfd file = {link, POLLIN | POLLOUT, 0};
+        CHECK(poll(&file, 1, -1) == 1);
+        if ((file.revents & POLLOUT) != 0) {
+            const int option = options[draw(3)];
+            set_tcp(link, option, (int)draw(2));
+            const size_t size = 1 + draw(1U << draw(17));
+            const long count = send(link, pattern + sent % PERIOD, size,
+                                    MSG_DONTWAIT | (draw(4) == 0 ? MSG_MORE : 0));
+            CHECK(count > 0 || errno == EAGAIN);
+            sent += count > 0 ? count : 0;
+            writes--;
+            usleep(draw(8) == 0 ? draw(1U << draw(19)) : 0);
+        }
+        if ((file.revents & POLLIN) != 0 && ((file.revents & POLLOUT) == 0 || draw(4) == 0)) {
+            const long count = receive_pattern(link, received);
+            CHECK(count > 0);
+            received += count;
+        }
+    }
+    CHECK(shutdown(link, SHUT_WR) == 0);
+    for (long count = 0; (count = receive_pattern(link, received)) > 0;) {
+        received += count;
+    }
+    CHECK(received == sent);
+}
+
+static void exchange(int link, const struct request *request)
+{
+    for (long i = 0; i < request->number; i++) {
+        CHECK(send(link, pattern, 1, 0) == 1);
+        if (is(request, "quickack")) {
+            set_tcp(link, TCP_QUICKACK, 1);
+        }
+        CHECK(recv(link, block, 2L * PART_BYTES, MSG_WAITALL) == 2L * PART_BYTES);
+    }
+}
+
+static long measure(const struct request *request)
+{
+    if (is(request, "greet")) {
+        return greet(request);
+    }
+    const int link = ask(request);
+    const long start_us = now_us();
+    if (is(request, "piece")) {
+        const long count = receive_pattern(link, 0);
+        while (recv(link, block, BLOCK_BYTES, 0) > 0) {
+        }
+        return count;
+    }
+    if (is(request, "lost")) {
+        return receive_all(link);
+    }
+    if (is(request, "fill") || is(request, "overflow")) {
+        return is(request, "fill") ? fill(link) : overflow(link, request->number);
+    }
+    if (is(request, "bulk")) {
+        CHECK(receive_all(link) == request->number);
+    } else if (is(request, "mix")) {
+        mix(link, request->number);
+    } else {
+        exchange(link, request);
+        return (now_us() - start_us) / request->number;
+    }
+    return (now_us() - start_us) / 1000;
+}
+
+int main(int argc, char **argv)
+{
+    for (size_t i = 0; i < sizeof(pattern); i++) {
+        pattern[i] = (uint8_t)(i % PERIOD);
+    }
+    if (argc != 4) {
+        serve();
+    }
+    struct addrinfo *found = NULL;
+    struct request request = {.number = strtol(argv[3], NULL, 10)};
+    CHECK(getaddrinfo(argv[1], NULL, &(struct addrinfo){.ai_family = AF_INET}, &found) == 0);
+    memcpy(&server, found->ai_addr, sizeof(server));
+    freeaddrinfo(found);
+    (void)snprintf(request.name, sizeof(request.name), "%s", argv[2]);
+    printf("result: %ld\n", measure(&request));
+    return 0;
+}
