@@ -32,7 +32,7 @@ passes()
 }
 
 partition='kind: NetworkChaos, action: partition'
-passes moved
+passes moved '' ' n2 +reset'
 passes isolated "$partition"
 passes unannounced
 passes shared

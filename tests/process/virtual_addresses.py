@@ -56,9 +56,15 @@ def hold(*, deletes: bool = False, takes_over: bool = False, announces: bool = F
     threading.Thread(target=serve, daemon=True).start()
     if NODE == 'n2':
         change(NEWADDR, VIRTUAL)
+    at(1)
+    own = connect() if NODE == 'n2' and deletes and announces else None
     at(1.2)
     if NODE == 'n2' and deletes:
         change(DELADDR, VIRTUAL)
+    if own:  # a connection within n2 now leads to n3 too
+        at(1.5)
+        assert own.recv(2) == b'n2' and own.send(b'?') and result(own.recv, 2) == 'ECONNRESET'
+        print('reset', flush=True)
     if NODE == 'n3' and takes_over:
         change(NEWADDR, VIRTUAL)
     if NODE == 'n3' and announces:

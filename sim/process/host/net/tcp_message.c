@@ -5,6 +5,8 @@
  */
 #include "sim/process/host/net/tcp_message.h"
 
+#include "sim/host/program/arp.h"
+
 #include <netinet/in.h>
 #include <stdio.h>
 
@@ -27,14 +29,16 @@ static void transmit(struct process *process, const struct stream *route,
 {
     SHM_ASSERT(data.size == 0 || message->kind == MESSAGE_DATA);
     struct streams *streams = process->streams;
+    const struct kernel_peer peer = peer_of(route, (enum message_kind)message->kind, data.size);
     if (route->peer != process->env->self) {
-        kernel_send(process->env, peer_of(route, (enum message_kind)message->kind, data.size),
-                    route->tcp, (const struct sq_buffer[]){{message, sizeof(*message)}, data});
+        kernel_send(process->env, peer, route->tcp,
+                    (const struct sq_buffer[]){{message, sizeof(*message)}, data});
         return;
     }
     if (route->address != 0 &&
-        !shm_hosts_is_own(&process->shm->hosts, shm_address_from_ipv4(route->address))) {
-        return; /* an old address of this node, or an address on another network */
+        (!arp_passes(process->env, route->peer, &peer.flow) ||
+         !shm_hosts_is_own(&process->shm->hosts, shm_address_from_ipv4(route->address)))) {
+        return; /* a former address of this node, or an address on another network */
     }
     SHM_ASSERT(streams->local_count < LOCAL_MAX);
     streams->local[streams->local_count].message = *message;
