@@ -222,6 +222,20 @@ void disk_inode_allocate(struct disk_inode_table *table, struct disk_inode *inod
     }
 }
 
+void disk_inode_deallocate(struct disk_inode_table *table, struct disk_inode *inode,
+                           uint64_t offset, uint64_t size)
+{
+    const uint64_t end = (offset + size) / DISK_PAGE_BYTES;
+    for (uint64_t index = pages_up_to(offset); index < end && index < inode->page_limit; index++) {
+        struct disk_page **place = &pages_of(inode)[index];
+        if (*place != NULL) {
+            disk_pool_page_free(table->pool, *place);
+            *place = NULL;
+            count_pages(table, inode, -1);
+        }
+    }
+}
+
 void disk_inode_share(struct disk_inode_table *table, struct disk_inode *inode, uint64_t index,
                       const uint8_t *bytes, size_t size)
 {
@@ -301,6 +315,7 @@ void disk_inode_truncate(struct disk_inode_table *table, struct disk_inode *inod
     ASSERT(inode->is_live);
     ASSERT(size <= DISK_FILE_BYTES_MAX);
     if (size == inode->size) {
+        disk_inode_deallocate(table, inode, size, DISK_FILE_BYTES_MAX - size);
         return;
     }
     uint64_t first = pages_up_to(size);

@@ -163,6 +163,10 @@ uint64_t disk_inode_holes(const struct disk_inode *inode, uint64_t offset, uint6
 /* Replaces these holes with pages of zeros. It is no operation, and the size stays. */
 void disk_inode_allocate(struct disk_inode_table *table, struct disk_inode *inode, uint64_t offset,
                          uint64_t size);
+/* Turns the pages that lie wholly in a range into holes. They must hold only zeros. It is no
+ * operation, and the size stays. */
+void disk_inode_deallocate(struct disk_inode_table *table, struct disk_inode *inode,
+                           uint64_t offset, uint64_t size);
 /* Fills the hole at a page's index with read-only bytes that outlive the run. The first change of
  * the page copies them. It is no operation, and the size stays. */
 void disk_inode_share(struct disk_inode_table *table, struct disk_inode *inode, uint64_t index,
@@ -170,7 +174,7 @@ void disk_inode_share(struct disk_inode_table *table, struct disk_inode *inode, 
 /* One operation; size 1 .. 2^32 - 1. */
 void disk_inode_write(struct disk_inode_table *table, struct disk_inode *inode, const void *source,
                       size_t size, uint64_t offset);
-/* One operation, or none when the size stays the same. */
+/* One operation. If the size stays the same, it is none, and frees the pages behind the end. */
 void disk_inode_truncate(struct disk_inode_table *table, struct disk_inode *inode, uint64_t size);
 /* Bytes [at, at + size) of a page, NULL for a hole. */
 void disk_inode_page_bytes(const struct disk_page *page, void *data, size_t at, size_t size);

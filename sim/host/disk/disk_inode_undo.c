@@ -145,7 +145,15 @@ struct disk_page *inode_full_page(struct disk_inode_table *table, const struct d
     return page;
 }
 
-static void undo_write(struct disk_inode_table *table, const struct disk_inode *inode,
+/* The page of a part that is being undone. A later hole may have replaced it. */
+static struct disk_page *page_to_undo(struct disk_inode_table *table, struct disk_inode *inode,
+                                      struct part part)
+{
+    disk_inode_allocate(table, inode, part.index * DISK_PAGE_BYTES, DISK_PAGE_BYTES);
+    return inode_full_page(table, inode, part.index);
+}
+
+static void undo_write(struct disk_inode_table *table, struct disk_inode *inode,
                        const struct disk_undo *undo)
 {
     uint64_t offset = undo->offset;
@@ -154,7 +162,7 @@ static void undo_write(struct disk_inode_table *table, const struct disk_inode *
     const uint8_t *saved = undo->payload;
     while (left > 0) {
         struct part part = part_of(offset, left);
-        struct disk_page *page = inode_full_page(table, inode, part.index);
+        struct disk_page *page = page_to_undo(table, inode, part);
         size_t kept = saved_left < part.size ? saved_left : part.size;
         memcpy(page->data + part.at, saved, kept);
         memset(page->data + part.at + kept, 0, part.size - kept);
@@ -201,7 +209,7 @@ static void undo_truncate(struct disk_inode_table *table, struct disk_inode *ino
     if (undo->saved > 0) {
         struct part part = part_of(undo->offset, undo->saved);
         ASSERT(part.size == undo->saved);
-        struct disk_page *page = inode_full_page(table, inode, part.index);
+        struct disk_page *page = page_to_undo(table, inode, part);
         memcpy(page->data + part.at, undo->payload, part.size);
     }
 }
