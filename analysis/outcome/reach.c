@@ -110,8 +110,13 @@ static void add_declared(struct judging *judging, const struct run_spec *spec)
         for (uint32_t i = 0; model != NULL && !is_repeated && i < spec_name_count(model); i++) {
             const struct sq_name *name = &model->names[i];
             if (name->kind != SQ_NAME_PROBE || name->description == NULL ||
-                !can_be_hit(spec, name->name) ||
-                (!is_current && !has_entry(judging->context, name->name))) {
+                !can_be_hit(spec, name->name)) {
+                continue;
+            }
+            /* Few programs have a watchdog, so no run is expected to reach its probe. */
+            const bool is_expected =
+                is_current && strcmp(name->name, "process.watchdog-reset") != 0;
+            if (!is_expected && !has_entry(judging->context, name->name)) {
                 continue;
             }
             struct reach_probe *probe = &entry_for(judging, name->name)->probe;

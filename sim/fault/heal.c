@@ -6,6 +6,7 @@
 
 #include "sim/base/order.h"
 #include "sim/fault/membership.h"
+#include "sim/fault/reset.h"
 #include "sim/host/node.h"
 
 static void end_kind(struct fault_set *set, bool is_node_chaos,
@@ -54,6 +55,7 @@ void fault_heal(struct fault_set *set)
     end_kind(set, false, fault_end_instance);
     const struct node_set away = set->away;
     fault_give_back(set, &away);
+    fault_end_reboots(set);
     end_kind(set, true, fault_end_instance);
     for (sq_node i = 0; i < set->world->node_count; i++) {
         struct node *node = &set->world->nodes[i]; /* it may have exited by itself */

@@ -8,7 +8,9 @@
  * No counters track this: when a fault instance ends, the other active ones are examined. */
 #include "sim/fault/process.h"
 
+#include "sim/base/time.h"
 #include "sim/fault/membership.h"
+#include "sim/fault/reset.h"
 #include "sim/fault/start_order.h"
 #include "sim/host/fs/fs_shared.h"
 #include "sim/host/program/first_boot.h"
@@ -150,13 +152,27 @@ void fault_take_away(struct fault_set *set, const struct node_set *nodes)
 /* Does an active fault keep the node's host without power? */
 static bool is_powered_off(const struct fault_set *set, sq_node node)
 {
-    bool is_powered_off = node_set_has(&set->away, node);
+    bool is_powered_off = node_set_has(&set->away, node) || fault_is_rebooting(set, node);
     for (uint32_t i = 0; i < set->count && !is_powered_off; i++) {
         const struct fault_process *process = &set->processes[i];
         is_powered_off = process->is_active && fault_is_power(process->fault) &&
                          node_set_has(&process->struck, node);
     }
     return is_powered_off;
+}
+
+static void power_on(const struct fault_set *set, const struct node_set *nodes)
+{
+    for (sq_node i = 0; i < set->world->node_count; i++) {
+        struct node *node = &set->world->nodes[i];
+        if (node_set_has(nodes, i) && node->host->is_off && !is_powered_off(set, i)) {
+            node->host->is_off = false;
+            clock_restart(&node->clock, world_now(set->world));
+        }
+        if (node_set_has(nodes, i)) {
+            fault_start_again(set, node);
+        }
+    }
 }
 
 void fault_give_back(struct fault_set *set, const struct node_set *nodes)
@@ -166,17 +182,51 @@ void fault_give_back(struct fault_set *set, const struct node_set *nodes)
     }
     const struct node_set all = fault_whole_hosts(set->world, nodes);
     node_set_take(&set->away, &all);
-    for (sq_node i = 0; i < set->world->node_count; i++) {
-        struct node *node = &set->world->nodes[i];
-        if (node_set_has(&all, i) && node->host->is_off && !is_powered_off(set, i)) {
-            node->host->is_off = false;
-            clock_restart(&node->clock, world_now(set->world));
-        }
-        if (node_set_has(&all, i)) {
-            fault_start_again(set, node);
+    power_on(set, &all);
+    world_trace(set->world, TRACE_FAULT, TRACE_NOBODY, node_set_word(&all), 1);
+}
+
+bool fault_is_rebooting(const struct fault_set *set, sq_node node)
+{
+    return node_set_has(&set->rebooting, node);
+}
+
+static void end_reboot(void *context, struct sched_event *event)
+{
+    struct fault_set *set = context;
+    struct node_set host = fault_host(set->world, (sq_node)event->words[0]);
+    node_set_keep(&host, &set->rebooting);
+    node_set_take(&set->rebooting, &host);
+    power_on(set, &host);
+}
+
+void fault_end_reboots(struct fault_set *set)
+{
+    const struct node_set all = set->rebooting;
+    node_set_take(&set->rebooting, &all);
+    power_on(set, &all);
+}
+
+void fault_reset_host(struct fault_set *set, struct node *node, int64_t reboot_ns)
+{
+    static const struct spec_fault loss = {.survival = SPEC_SURVIVAL_DRAWN};
+    struct world *world = set->world;
+    const struct node_set host = fault_host(world, node->index);
+    node_set_join(&set->rebooting, &host);
+    for (sq_node i = 0; i < world->node_count; i++) {
+        if (node_set_has(&host, i)) {
+            power_off(&world->nodes[i],
+                      &(struct fs_shared_outage){.nodes = &host, .survival = loss.survival});
+            first_boot_on_power_loss(&world->nodes[i], &loss);
+            lifecycle_on_power_loss(&world->nodes[i]);
         }
     }
-    world_trace(set->world, TRACE_FAULT, TRACE_NOBODY, node_set_word(&all), 1);
+    struct sched_event *event =
+        sched_push(&world->sched, time_add(world_now(world), reboot_ns), NULL);
+    event->fire = end_reboot;
+    event->context = set;
+    event->kind = TRACE_LIFE;
+    event->words[0] = node->index;
 }
 
 /* Does an active pause hold the process that runs on the node? */

@@ -11,6 +11,7 @@
 #include "sim/host/program/arp.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/program/operator.h"
+#include "sim/host/program/watchdog.h"
 #include "sim/host/plugin/plugin.h"
 #include "sim/spec/model.h"
 #include "sim/host/traffic/traffic.h"
@@ -180,6 +181,7 @@ void node_crash(struct node *node, enum sq_life how)
 {
     ASSERT(!node->is_running);
     kernel_stop(node, how != SQ_LIFE_POWER);
+    watchdog_on_stop(node, how != SQ_LIFE_POWER);
     if (node->state == NODE_DOWN) {
         return;
     }
@@ -256,7 +258,7 @@ static bool waits_for_clock(const void *context, const struct sched_event *event
     if (event->kind == TRACE_WAKE) {
         return ((const struct task *)event->context)->node == node;
     }
-    return event->kind == TRACE_TIMER && event->context == node && event->words[1] == node->life;
+    return watchdog_is_timer(node, event) || (event->kind == TRACE_TIMER && event->context == node && event->words[1] == node->life);
 }
 
 /* What waits for the clock as it was waits for it as it is. */

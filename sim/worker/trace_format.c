@@ -10,6 +10,7 @@
 #include "analysis/outcome/answer.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
+#include "sim/fault/reset.h"
 #include "sim/host/node.h"
 #include "sim/spec/coordination.h"
 #include "sim/spec/model.h"
@@ -212,6 +213,12 @@ static void add_message(struct text *out, const struct world *world,
 
 /* ------------------------------------------------------------------------------ node lifecycle */
 
+bool trace_is_reset(const struct world *world, const struct trace_record *record)
+{
+    return record->word == SQ_LIFE_POWER && world->faults != NULL &&
+           fault_is_rebooting(world->faults, record->node);
+}
+
 static const char *life_word(const struct world *world, const struct trace_record *record)
 {
     const uint64_t what = record->word;
@@ -220,6 +227,9 @@ static const char *life_word(const struct world *world, const struct trace_recor
     if (what == SQ_LIFE_READY && record->node < world->node_count &&
         spec_runs_programs(world->nodes[record->node].group)) {
         return "has started"; /* its readiness conditions and its health check come later */
+    }
+    if (trace_is_reset(world, record)) {
+        return "was reset by its watchdog";
     }
     return what < ARRAY_COUNT(names) ? names[what] : "?";
 }

@@ -30,5 +30,8 @@ void trace_add_call(struct text *out, const struct disk_call *call);
 /* Describes the event, without its time and actor. `subject` is that of the record, or NULL. */
 void trace_add_words(struct text *out, const struct world *world, const struct trace_record *record,
                      const void *subject);
+/* True for the TRACE_LIFE record of a reset by a watchdog. Call it while the record is being made.
+ */
+bool trace_is_reset(const struct world *world, const struct trace_record *record);
 
 #endif

@@ -114,6 +114,7 @@ services:
   stdin_open: [true, options.stdinOpen, 'true']
   tty: [true, options.stdinOpen, 'true']
   security_opt: [['seccomp:unconfined'], options.unconfined, 'true']
+  devices: [['/dev/watchdog0:/dev/watchdog'], options.devices, [/dev/watchdog]]
   cap_add: [[IPC_LOCK], options.extraCapabilities, [IPC_LOCK]]
   configs.source: [{configs: []}, options.readOnly, [/run/secrets/x]]
   configs.target: [/c, options.mounts./c, [./file]]

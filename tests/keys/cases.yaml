@@ -951,6 +951,9 @@ exceptions:
   - keys: "model.process.unconfined"
     kinds: anywhere
     reason: It needs an image, which tests/cli/async_io.sh has.
+  - keys: "model.process.{devices,rebootTime}"
+    kinds: anywhere
+    reason: They need an image or a program that sets a short timeout, which tests/cli/watchdog.sh has.
   - keys: "load.*.requests* client.retry.retryOnStatus"
     kinds: anywhere
     reason: They need an HTTP server, which tests/cli/http.sh has.

@@ -22,6 +22,7 @@ TOO_LONG = {
     'servers/alertmanager-silences', 'servers/corosync-quorum', 'servers/aspnet-power-loss',
     'servers/cold-cache', 'servers/jvm-gc-spiral', 'servers/liveness-restart-loop',
     'servers/redis-cluster-torn-config', 'servers/redis-cluster-interrupted-migration',
+    'servers/patroni-frozen-primary',
     'servers/patroni-failover', 'servers/zookeeper-2332-empty-log', 'servers/zookeeper-4409-log-gap',
     'servers/zookeeper-4643', 'metastable/election-storm', 'metastable/policies-by-store', 'storage/every-crash-raft',
     'talk/region-partition-eight-stores', 'availability/any-replica-downtime', 'availability/eleven-nines',

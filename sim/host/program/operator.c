@@ -17,6 +17,7 @@
 #include "sim/host/program/program_options.h"
 #include "sim/host/program/services.h"
 #include "sim/host/program/short_io.h"
+#include "sim/host/program/watchdog.h"
 #include "sim/spec/outage.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
@@ -31,6 +32,7 @@ struct operator_node {
     const struct spec_program *previous_options; /* the same, one boot earlier */
     struct operator_stalls stalls;
     struct short_io short_io;
+    struct watchdog watchdog;
     struct program_memory memory;
     struct ready_watch watch;
 };
@@ -172,6 +174,11 @@ bool operator_set_upgraded(struct node *node, bool is_upgraded)
 struct operator_stalls *operator_stalls(struct node *node)
 {
     return &state_of(node)->stalls;
+}
+
+struct watchdog *operator_watchdog(struct node *node)
+{
+    return &state_of(node)->watchdog;
 }
 
 struct short_io *operator_short_io(struct node *node)

@@ -181,6 +181,34 @@ static bool is_unconfined(struct compose_map *map, const struct yaml_node *servi
     return is_lifted;
 }
 
+static bool is_watchdog(const char *path)
+{
+    return strcmp(path, "/dev/watchdog") == 0 || strcmp(path, "/dev/watchdog0") == 0;
+}
+
+static const struct yaml_node *devices_of(struct compose_map *map, const struct yaml_node *service)
+{
+    const struct yaml_node *devices = compose_at(service, "devices");
+    const struct yaml_node *paths = NULL;
+    if (strcmp(compose_text(service, "privileged"), "true") == 0) {
+        paths = compose_append(map, paths, compose_scalar(map, service, "/dev/watchdog"));
+        paths = compose_append(map, paths, compose_scalar(map, service, "/dev/watchdog0"));
+    }
+    for (uint32_t i = 0; devices != NULL && i < devices->count; i++) {
+        const struct yaml_node *device = devices->items[i];
+        const char *source = compose_text(device, "source");
+        const char *target = compose_text(device, "target");
+        target = *target != '\0' ? target : source;
+        if (!is_watchdog(source) || !is_watchdog(target)) {
+            compose_refuse(map, device, "devices",
+                           "The only simulated devices are /dev/watchdog and /dev/watchdog0.");
+        } else if (!compose_is_ignored(map, "devices")) {
+            paths = compose_append(map, paths, compose_scalar(map, device, target));
+        }
+    }
+    return paths;
+}
+
 static const struct yaml_node *program_options(struct compose_map *map,
                                                const struct yaml_node *name,
                                                const struct yaml_node *service)
@@ -206,6 +234,7 @@ static const struct yaml_node *program_options(struct compose_map *map,
     }
     options = compose_with(map, options, "extraCapabilities",
                            compose_literal(map, compose_at(service, "cap_add")));
+    options = compose_with(map, options, "devices", devices_of(map, service));
     if (strcmp(compose_text(service, "tty"), "true") == 0 ||
         strcmp(compose_text(service, "stdin_open"), "true") == 0) {
         options = compose_with(map, options, "stdinOpen", compose_scalar(map, name, "true"));

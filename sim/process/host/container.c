@@ -2,6 +2,7 @@
 #include "sim/process/host/container.h"
 
 #include "sim/process/host/images.h"
+#include "sim/process/shm/shm_device.h"
 #include "sim/process/host/kept_state.h"
 
 #include <stdio.h>
@@ -125,6 +126,12 @@ const char *container_check_options(const struct spec_program *options)
             return "extraGroups: write at most 63 names or numbers, none of them empty";
         }
     }
+    for (uint32_t i = 0; i < options->devices.count; i++) {
+        if (shm_device_watchdog(options->devices.items[i]) == 0) {
+            return "devices: squall does not simulate this device. Write /dev/watchdog or "
+                   "/dev/watchdog0";
+        }
+    }
     for (uint32_t i = 0; i < options->extra_capabilities.count; i++) {
         if (parse_capability(options->extra_capabilities.items[i]) == 0) {
             return "extraCapabilities: write names of capabilities(7), such as SYS_NICE, or ALL";
@@ -180,6 +187,7 @@ void container_begin(struct process *process)
     struct shm_container *settings = &shm->container;
     shm->has_image = image != NULL;
     shm->has_init = options->has_init;
+    shm->watchdog = watchdog_device_of(process->env);
     shm->main_pid = image != NULL ? CONTAINER_PID : next_host_pid(process);
     shm->last_id = image != NULL ? RUNTIME_PIDS : shm->main_pid;
     if (image == NULL) {

@@ -545,6 +545,13 @@ static void fill_devices(struct process *process)
                                              .mode = S_IFCHR | 0666,
                                              .device = shm_devices[i].number});
     }
+    const struct spec_program *options = program_options(process->env);
+    for (uint32_t i = 0; i < options->devices.count; i++) {
+        const char *path = options->devices.items[i];
+        install(process, (struct fs_content){.path = path,
+                                             .mode = S_IFCHR | 0666,
+                                             .device = shm_device_watchdog(path)});
+    }
     for (size_t i = 0; i < ARRAY_COUNT(links); i++) {
         install(process, (struct fs_content){.path = links[i][0],
                                              .mode = S_IFLNK | 0777,

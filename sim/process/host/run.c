@@ -217,6 +217,7 @@ static bool give_turn(struct process *process, uint32_t thread)
     struct shm *shm = process->shm;
     struct timespec wait = {0, FIRST_WAIT_NS};
     struct stalls_stretch stretch = {0};
+    struct short_io *short_io = operator_short_io_of(process->env);
     int64_t idle_ns = 0;
     bool is_long = false;
     SHM_ASSERT(shm->holder == SHM_THREADS);
@@ -225,6 +226,7 @@ static bool give_turn(struct process *process, uint32_t thread)
         run_watcher->on_turn(process);
     }
     shm_scans_share(&scans, &shm->scans);
+    shm->short_io = *short_io;
     shm->holder = thread;
     if (shm_give(shm_turn_of(shm, thread))) {
         syscall(SYS_futex, shm_turn_of(shm, thread), FUTEX_WAKE, 1, NULL, NULL, 0);
@@ -250,6 +252,7 @@ static bool give_turn(struct process *process, uint32_t thread)
     if (process->end[0] == '\0') {
         shm_scans_share(&scans, &shm->scans);
     }
+    *short_io = shm->short_io;
     if (shm->net.serves_udp) {
         lifecycle_on_listen(process->env);
     }
@@ -294,6 +297,13 @@ static void read_net_record(struct process *process, const struct shm_record *re
     if (!dns_take_record(process, record, data)) {
         tcp_record(process, record, data);
     }
+}
+
+static void read_watchdog(struct process *process, bool is_ping, const void *data)
+{
+    struct watchdog_device device;
+    memcpy(&device, data, sizeof(device));
+    watchdog_update(process->env, device, is_ping);
 }
 
 static void read_record(struct process *process, const struct shm_record *record, const void *data)
@@ -348,6 +358,9 @@ static void read_record(struct process *process, const struct shm_record *record
     case RECORD_RESUME:
     case RECORD_NO_PAUSES:
         stalls_record(process, record, data);
+        return;
+    case RECORD_WATCHDOG:
+        read_watchdog(process, record->watchdog.is_ping, data);
         return;
     case RECORD_STEP:
         SHM_ASSERT(process->shm->skips > 0);

@@ -8,6 +8,8 @@
 #ifndef SQUALL_PROCESS_SHM_H
 #define SQUALL_PROCESS_SHM_H
 
+#include "sim/host/program/short_io.h"
+#include "sim/host/program/watchdog.h"
 #include "sim/process/shm/shm_compute.h"
 #include "sim/process/shm/shm_container.h"
 #include "sim/process/shm/shm_coverage.h"
@@ -127,6 +129,8 @@ struct shm {
     bool outlives_main; /* the end of the main program is an ordinary RECORD_ENDED */
     struct shm_terminal terminal;
     struct shm_stalls stalls;
+    struct short_io short_io; /* a copy for the current turn */
+    struct watchdog_device watchdog;
     struct shm_memory memory_use;
     struct shm_compute compute;
     struct shm_meter meter;

@@ -5,6 +5,7 @@
 #define SQUALL_PROCESS_SHM_DEVICE_H
 
 #include <stdint.h>
+#include <string.h>
 
 #define SHM_DEVICE_NULL       0x0103
 #define SHM_DEVICE_ZERO       0x0105
@@ -12,6 +13,8 @@
 #define SHM_DEVICE_RANDOM     0x0108
 #define SHM_DEVICE_URANDOM    0x0109
 #define SHM_DEVICE_TTY        0x0500
+#define SHM_DEVICE_WATCHDOG   0x0a82
+#define SHM_DEVICE_WATCHDOG0  0xf700
 #define SHM_DEVICE_ASSERTIONS 0x8800 /* sim/host/program/assertions.h; it looks like a terminal */
 
 static const struct {
@@ -26,5 +29,13 @@ static const struct {
     {"/dev/tty", SHM_DEVICE_TTY},
     {"/dev/sdk.jsonl", SHM_DEVICE_ASSERTIONS},
 };
+
+/* The number of a name of the watchdog, which a container has only on request; 0: another path. */
+static inline uint16_t shm_device_watchdog(const char *path)
+{
+    return strcmp(path, "/dev/watchdog") == 0    ? SHM_DEVICE_WATCHDOG
+           : strcmp(path, "/dev/watchdog0") == 0 ? SHM_DEVICE_WATCHDOG0
+                                                 : 0;
+}
 
 #endif

@@ -206,6 +206,14 @@ struct shm_pipe {
     bool is_fifo;
 };
 
+/* What the program can know about a TCP socket, for the fault `short-io` (net/socket_short.h). */
+struct shm_short_socket {
+    uint32_t known_bytes;    /* unread bytes that it has seen or counted */
+    uint32_t sent_bytes;     /* that may be unacknowledged, up to the smallest send buffer */
+    int64_t read_gap_end_ns; /* until then, the next nonblocking read fails with EAGAIN */
+    int64_t write_gap_end_ns;
+};
+
 struct shm_socket {
     uint32_t state;       /* enum shm_socket_state */
     uint32_t family;      /* AF_*, or 0 for a pipe */
@@ -233,6 +241,7 @@ struct shm_socket {
         uint64_t netlink_groups; /* bit 0 is group 1 */
     };
     struct shm_socket_options options;
+    struct shm_short_socket short_io;
 };
 
 struct shm_net {

@@ -28,6 +28,7 @@ enum shm_record_kind {
     RECORD_PAUSE,     /* no member; struct shm_pause */
     RECORD_RESUME,    /* no member; struct shm_resume */
     RECORD_NO_PAUSES, /* no member; the name of a program that has no pause points */
+    RECORD_WATCHDOG,  /* watchdog; struct watchdog_device */
     RECORD_ENDED,     /* ended */
     RECORD_EXIT,      /* ended, for the first process */
 };
@@ -112,6 +113,10 @@ struct shm_record_compute {
     uint32_t thread; /* it waits until the CPU has done its owed_ns */
 };
 
+struct shm_record_watchdog {
+    bool is_ping;
+};
+
 struct shm_record_ended {
     int32_t pid;
     int32_t real_pid;
@@ -179,6 +184,7 @@ struct shm_record {
         struct shm_record_input input;
         struct shm_record_call call;
         struct shm_record_compute compute;
+        struct shm_record_watchdog watchdog;
         struct shm_record_ended ended;
         struct shm_record_net net;
         struct shm_record_send send;

@@ -398,6 +398,22 @@ static void end_boot(struct recorder *recorder, const struct trace_record *recor
     set_words(recorder, event);
 }
 
+/* A reset by a watchdog explains a later violation as a fault does, also from before the focus. */
+static struct story_event *add_life(struct recorder *recorder, const struct trace_record *record,
+                                    enum story_weight weight)
+{
+    if (weight == STORY_ASIDE || !trace_is_reset(recorder->world, record)) {
+        return add(recorder, STORY_LIFE, weight, record->node, record->time_ns);
+    }
+    struct story_event *event =
+        story_add(recorder->story, STORY_LIFE, record->node, record->time_ns);
+    if (event != NULL) {
+        event->weight = STORY_CAUSE;
+        event->start_order = event->end_order = recorder->order;
+    }
+    return event;
+}
+
 static void on_life(struct recorder *recorder, const struct trace_record *record)
 {
     const bool is_end = record->word == SQ_LIFE_CRASH || record->word == SQ_LIFE_POWER ||
@@ -415,7 +431,7 @@ static void on_life(struct recorder *recorder, const struct trace_record *record
     }
     const enum story_weight weight =
         is_beginning ? STORY_ASIDE : weight_of_node(recorder, record->node);
-    struct story_event *event = add(recorder, STORY_LIFE, weight, record->node, record->time_ns);
+    struct story_event *event = add_life(recorder, record, weight);
     if (event != NULL) {
         trace_add_words(&recorder->words, recorder->world, record, NULL);
         set_words(recorder, event);

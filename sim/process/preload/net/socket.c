@@ -6,6 +6,7 @@
 
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/net/raw.h"
+#include "sim/process/preload/net/socket_short.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -396,13 +397,15 @@ long sys_shutdown(const long *arg)
 static long send_on(struct shm_socket *socket, struct socket_call *call)
 {
     call->until_ns = deadline_of(socket, socket->options.send_timeout_ns, call->flags);
-    return methods_of(socket)->send(socket, call);
+    return shm_is_tcp(socket) ? socket_short_send(socket, call)
+                                         : methods_of(socket)->send(socket, call);
 }
 
 static long receive_on(struct shm_socket *socket, struct socket_call *call)
 {
     call->until_ns = deadline_of(socket, socket->options.receive_timeout_ns, call->flags);
-    return methods_of(socket)->receive(socket, call);
+    return shm_is_tcp(socket) ? socket_short_receive(socket, call)
+                                        : methods_of(socket)->receive(socket, call);
 }
 
 /* Fills a call from a message, except for its address. */
@@ -578,8 +581,10 @@ static long write_socket(struct shm_description *description, const struct fd_io
 
 static uint32_t poll_socket(struct shm_description *description)
 {
-    const struct shm_socket *socket = socket_at(description->object);
-    return methods_of(socket)->poll(socket);
+    struct shm_socket *socket = socket_at(description->object);
+    const uint32_t events = methods_of(socket)->poll(socket);
+    socket_short_on_poll(socket, events);
+    return events;
 }
 
 static long stat_socket(struct shm_description *description, struct stat *status)
@@ -592,13 +597,14 @@ static long stat_socket(struct shm_description *description, struct stat *status
 
 static long ioctl_socket(struct shm_description *description, const long *arg)
 {
-    const struct shm_socket *socket = socket_at(description->object);
+    struct shm_socket *socket = socket_at(description->object);
     const uint32_t request = (uint32_t)arg[1];
     long value = 0;
     if (request == FIONREAD || request == SIOCOUTQ) {
         value = socket->state == SOCKET_LISTENING
                     ? -EINVAL
                     : methods_of(socket)->queued(socket, request == SIOCOUTQ);
+        socket_short_on_queued(socket, request == SIOCOUTQ);
     } else if ((shm_is_udp(socket) && (request == SIOCOUTQNSD || request == SIOCATMARK)) ||
                (socket->family == AF_INET6 &&
                 (request == SIOCGIFADDR || request == SIOCGIFBRDADDR ||

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The reset of a host by its watchdog: a power loss that no fault of the scenario has caused. */
+#ifndef SQUALL_SIM_FAULT_RESET_H
+#define SQUALL_SIM_FAULT_RESET_H
+
+#include "sim/core/world.h"
+
+struct fault_set;
+struct node;
+
+/* Turns the node's host off for `reboot_ns`. Its nodes then boot, unless a fault holds them down.
+ */
+void fault_reset_host(struct fault_set *set, struct node *node, int64_t reboot_ns);
+/* True from a reset of the node's host until its reboot. */
+bool fault_is_rebooting(const struct fault_set *set, sq_node node);
+/* Ends all reboots now. */
+void fault_end_reboots(struct fault_set *set);
+
+#endif

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/host/program/watchdog.h"
+
+#include "sim/base/units.h"
+#include "sim/fault/fault.h"
+#include "sim/fault/reset.h"
+#include "sim/host/node.h"
+#include "sim/host/program/operator.h"
+
+static void expire(void *context, struct sched_event *event)
+{
+    struct node *node = context;
+    struct sq_env *env = &node->env;
+    (void)event;
+    operator_watchdog(node)->timer = 0;
+    env->trace->sometimes(env, WATCHDOG_PROBE);
+    if (fault_injections(node->world->faults) == 0) {
+        env->trace->always(env, false, "process.runs",
+                           "the watchdog reset the node, although no fault had been injected");
+    }
+    fault_reset_host(node->world->faults, node, spec_program_of(node->group)->reboot_ns);
+}
+
+bool watchdog_is_timer(const struct node *node, const struct sched_event *event)
+{
+    return event->fire == expire && event->context == node;
+}
+
+struct watchdog_device watchdog_device_of(struct sq_env *env)
+{
+    return operator_watchdog(node_of(env))->device;
+}
+
+void watchdog_update(struct sq_env *env, struct watchdog_device device, bool is_ping)
+{
+    struct node *node = node_of(env);
+    struct watchdog *watchdog = operator_watchdog(node);
+    struct sched *sched = &node->world->sched;
+    watchdog->device = device;
+    if (watchdog->timer != 0 && (is_ping || !device.is_running)) {
+        sched_cancel(sched, watchdog->timer);
+        watchdog->timer = 0;
+    }
+    if (watchdog->timer == 0 && device.is_running) {
+        const int64_t due_ns =
+            clock_due(&node->clock, world_now(node->world), watchdog_timeout_s(&device) * NS_PER_S);
+        struct sched_event *event = sched_push(sched, due_ns, &watchdog->timer);
+        event->fire = expire;
+        event->context = node;
+        event->kind = TRACE_LIFE;
+        event->words[0] = node->index;
+    }
+}
+
+void watchdog_on_stop(struct node *node, bool has_power)
+{
+    if (operator_ops_of(node) == NULL) {
+        return;
+    }
+    struct watchdog_device device = operator_watchdog(node)->device;
+    if (!has_power) {
+        watchdog_update(&node->env, (struct watchdog_device){0}, false);
+    } else if (device.is_open) {
+        watchdog_close(&device);
+        watchdog_update(&node->env, device, true);
+    }
+}

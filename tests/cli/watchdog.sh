@@ -1,0 +1,59 @@
+#!/bin/bash
+# /dev/watchdog: what keeps it from expiring, and the reset of its node.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+expect 0 -- "${CC:-cc}" -D_GNU_SOURCE -o dog "$root/tests/process/watchdog.c"
+cat >s.yaml <<'END'
+squall: 2
+name: dog
+time: {warmup: 0s, limit: 20s}
+system: {model: process, nodes: 1, options: {protocol: none, command: [./dog, x, continue], rebootTime: 7s}}
+checks: [always: process.runs]
+seeds: 1
+END
+resets() { echo "[probe(\"process.watchdog-reset\")] | add // 0 | . == $1"; }
+
+# ---------------------------------------------------------------------------------------------- without faults
+quiet() { run --set "system.options.command=[./dog, $1]" "${@:2}"; }
+for arguments in 'x, continue' 'x, ioctl' 'x, disable' 'aVb, close'; do
+    expect_outcome 0 "$(resets 0)" -- quiet "$arguments"
+done
+for arguments in 'V, sleep' 'x, close'; do
+    expect_outcome 1 "$(resets 1)" 'check("process.runs").fail == 1' -- quiet "$arguments"
+done
+
+# ---------------------------------------------------------------------------------------------- with faults
+# struck TEXT FAULT START [OPTION...]: the fault begins at 1 s. START is what the program prints at its last start.
+struck()
+{
+    run --set "system.options.command=[./dog, $1, continue]" --set "faults=[{name: f, kind: NodeChaos, at: 1s, $2}]" --recheck 100% \
+        --set "system.options.probes={started: '^$3\$'}" --set 'checks=[always: process.runs, sometimes: {probe: started}]' "${@:4}"
+}
+expect_outcome 0 "$(resets 1)" -- struck x 'action: pause, duration: 5s' 'start=10 timeout=60'
+expect_outcome 0 "$(resets 1)" -- struck x 'action: pause, duration: 5s' 'start=4 timeout=60' --set system.options.rebootTime=1s
+expect_outcome 0 "$(resets 0)" -- struck x 'action: pause, duration: 1s' 'start=0 timeout=60'
+expect_outcome 0 "$(resets 0)" -- struck x 'action: suspend, duration: 5s' 'start=0 timeout=60'
+expect_outcome 0 "$(resets 1)" -- struck x 'action: kill, duration: 5s' 'start=10 timeout=60'
+expect_outcome 0 "$(resets 1)" -- struck x 'action: kill, duration: 12s' 'start=13 timeout=60'
+expect_outcome 0 "$(resets 0)" -- struck x 'action: kill, duration: 1s' 'start=2 timeout=2'
+expect_outcome 0 "$(resets 0)" -- struck V 'action: kill, duration: 5s' 'start=6 timeout=2'
+expect_outcome 0 "$(resets 0)" -- struck x 'action: power-loss, duration: 5s' 'start=6 timeout=60'
+expect 1 -- squall replay s.yaml --allow-processes --seed 1 --set 'system.options.forbiddenLog={again: start=10}' \
+    --set 'faults=[{name: f, kind: NodeChaos, action: pause, at: 1s, duration: 5s}]'
+snapshot story grep -Eo 'n1 .*by its watchdog'
+
+# ---------------------------------------------------------------------------------------------- containers
+"$root/scenarios/compose/make-image.sh" oci box busybox >/dev/null || exit 2
+contained()
+{
+    run --set time.limit=65s --set system.options.image=./oci --set 'accept=[nothing-checked]' \
+        --set 'system.options.command=[sh, -ec, "[ ! -c /dev/watchdog ] || echo >/dev/watchdog; sleep 99"]' "$@"
+}
+expect_outcome 0 "$(resets 0)" -- contained
+expect_outcome 1 "$(resets 1)" -- contained --set 'system.options.devices=[/dev/watchdog]'
+expect 2 @invalid-option -- contained --set 'system.options.devices=[/dev/fuse]'
+echo 'services: {a: {image: box, devices: [/dev/fuse]}}' >compose.yml
+expect 2 @unsupported-compose-key -- squall check s.yaml --set 'system={compose: compose.yml}'
+
+finish
