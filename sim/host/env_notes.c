@@ -53,3 +53,8 @@ void env_host_error(struct sq_env *env, const char *text)
     (void)env;
     machine_refused("%s", text);
 }
+
+bool env_has_spare_notes(struct sq_env *env, enum sq_note kind)
+{
+    return node_of(env)->world->notes.counts[kind] < NOTES_PER_KIND / 4;
+}

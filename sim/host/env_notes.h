@@ -13,5 +13,7 @@ void env_input_status(struct sq_env *env, const char *path);
 /* Records interference if the node has just needed a file that the bundle lacks. */
 void env_check_bundle(struct sq_env *env);
 void env_host_error(struct sq_env *env, const char *text);
+/* True while the run has so few notes of a kind that less important ones cannot displace others. */
+bool env_has_spare_notes(struct sq_env *env, enum sq_note kind);
 
 #endif

@@ -28,11 +28,13 @@ expect 0 '!refused-' -- probe proc --set system.options.cpus=4 --set 'system.opt
 expect 0 '!refused-' -- probe inotify --recheck 100% --set time.limit=5s
 expect 0 -- python3 system_files.py inotify natively
 expect 0 '!refused-' -- probe interfaces
+expect 0 '!refused-' -- probe counters --recheck 100%
 expect 0 '!refused-' -- probe run_and_home
 expect 0 '!refused-' -- probe system_v
 expect 0 -- python3 system_files.py system_v natively
 expect 0 '!refused-' -- probe memory --recheck 100%
-expect_outcome 0 '[claims("unmet").observed] | length == 2 and any(contains("/proc/interrupts"))' -- probe unsimulated
+expect_outcome 0 '[claims("unmet").name | scan("/(?:proc|sys)/[^)]*")] | unique == ["/proc/N/sched", "/proc/interrupts", "/sys/block/sda/size"]' -- \
+    probe unsimulated
 snapshot unsimulated grep 'refused-call: '
 if /usr/bin/python3 -c 'import psutil' 2>/dev/null; then
     expect 0 '!refused-' -- probe psutil

@@ -89,7 +89,7 @@ def proc():
         assert error_of(read, path) == errno.ENOENT and not os.path.exists(path)
     for directory, directories, names, descriptor in [*os.fwalk('/proc'), *os.fwalk('/sys')]:
         assert len({*directories, *names}) == len(directories) + len(names) > 0
-        for name in names if not directory.endswith('/fd') else []:
+        for name in names if not directory.endswith(('/fd', '/fdinfo')) else []:
             with open(os.path.join(directory, name), 'rb') as file:
                 assert file.read(), (directory, name)
 
@@ -115,11 +115,53 @@ def psutil():
     assert '/squall-node' in [partition.mountpoint for partition in psutil.disk_partitions()]
     addresses = {name: found[0].address for name, found in psutil.net_if_addrs().items()}
     assert addresses == {'lo': '127.0.0.1', 'eth0': socket.gethostbyname(socket.gethostname())}
+    assert [found.path for found in own.open_files()] == ['/squall-node/data'] and own.io_counters().write_chars == 0
+    assert psutil.disk_io_counters().write_count == psutil.net_io_counters().bytes_sent == psutil.swap_memory().sin == 0
     child.kill()
     time.sleep(0.01)
     assert child.status() == 'zombie'
     child.wait()
     assert not child.is_running()
+
+
+def table(path, label):
+    names, values = (line.split()[1:] for line in read(path).splitlines() if line.startswith(label + ':'))
+    return dict(zip(names, map(int, values), strict=True))
+
+
+def counters():
+    def disk():
+        return [int(word) for word in read('/proc/diskstats').split()[3:20]]
+
+    def own(name):
+        return int(dict(line.split(': ') for line in read('/proc/self/io').splitlines())[name])
+
+    file = os.open('data', os.O_RDWR | os.O_CREAT)
+    before, written = disk(), own('wchar')
+    os.write(file, bytes(8192))
+    os.fsync(file)
+    os.posix_fadvise(file, 0, 4096, os.POSIX_FADV_DONTNEED)
+    os.pread(file, 8192, 0)
+    change = [new - old for old, new in zip(before, disk())]
+    assert (change[0], change[2], change[4], change[6], change[15]) == (1, 8, 1, 16, 1)
+    assert own('wchar') - written == own('write_bytes') == 8192 and 'pgpgout 8\n' in read('/proc/vmstat')
+    assert read(f'/proc/self/fdinfo/{file}').startswith('pos:\t8192\nflags:\t02100002\n')
+
+    listener = socket.create_server(('127.0.0.1', 80))
+    client = socket.create_connection(('127.0.0.1', 80))
+    server = listener.accept()[0]
+    client.send(bytes(300))
+    server.recv(200, socket.MSG_WAITALL)
+    socket.socket(type=socket.SOCK_DGRAM).sendto(bytes(7), ('10.0.0.2', 9))
+    links = {line.split()[0]: line.split()[1:] for line in read('/proc/net/dev').splitlines()[2:]}
+    assert (links['lo:'][0], links['lo:'][8]) == ('200', '300')
+    assert table('/proc/self/net/netstat', 'IpExt') == {'InOctets': 200, 'OutOctets': 307}
+    assert links['eth0:'][8] == '7'
+    tcp = table('/proc/net/snmp', 'Tcp')
+    assert (tcp['ActiveOpens'], tcp['PassiveOpens'], tcp['CurrEstab']) == (1, 1, 2)
+    assert table('/proc/net/snmp', 'Udp')['OutDatagrams'] == 1 and table('/proc/net/snmp', 'Ip')['OutRequests'] == 2
+    assert 'TCP: inuse 3 ' in read('/proc/net/sockstat')
+    assert read('/proc/net/route').splitlines()[1].split()[:2] == ['eth0', '00000000']
 
 
 def interfaces():
@@ -253,7 +295,9 @@ def restart():
 
 
 def unsimulated():
-    assert error_of(read, '/proc/interrupts') == errno.ENOENT
+    child = start_child()
+    for path in '/proc/interrupts', f'/proc/{child}/sched', '/sys/block/sda/size', '/sys/kernel/mm/ksm/run':
+        assert error_of(read, path) == errno.ENOENT
     assert error_of(write, '/etc/hosts', '') == errno.EACCES
 
 

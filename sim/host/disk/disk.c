@@ -122,6 +122,7 @@ void disk_release_memories(struct disk *disk)
 static void lose_memories(struct disk *disk)
 {
     disk->boot_id = 0;
+    disk->counts = (struct fs_device_counts){0};
     disk_release_memories(disk);
 }
 
@@ -206,14 +207,20 @@ static int64_t transfer_ns(uint64_t bytes, int64_t bandwidth)
 }
 
 /* Books the device for one operation; the time when it is done. */
-static int64_t occupy(struct disk *disk, int64_t now_ns, const struct dist *latency,
-                      int64_t transfer)
+static int64_t occupy(struct disk *disk, int64_t now_ns, bool is_read, uint64_t bytes)
 {
-    int64_t cost = add_ns(sample(disk, latency), transfer);
+    const struct spec_disk *spec = disk->spec;
+    struct fs_device_count *count = is_read ? &disk->counts.reads : &disk->counts.syncs;
+    int64_t cost = add_ns(sample(disk, is_read ? &spec->read : &spec->sync),
+                          transfer_ns(bytes, is_read ? spec->read_bandwidth : spec->write_bandwidth));
     cost = cost < disk->operation_ns_min ? disk->operation_ns_min : cost;
     int64_t start = now_ns > disk->free_at_ns ? now_ns : disk->free_at_ns;
     disk->free_at_ns = add_ns(start, cost);
     disk->booked_ns += (uint64_t)(disk->free_at_ns - start);
+    disk->counts.busy_ns = add_ns(disk->counts.busy_ns, cost);
+    count->requests++;
+    count->bytes += (int64_t)bytes;
+    count->wait_ns = add_ns(count->wait_ns, disk->free_at_ns - now_ns);
     return disk->free_at_ns;
 }
 
@@ -401,8 +408,7 @@ static void begin_read(struct disk *disk, struct disk_call *call)
     call->is_cached = pages == 0;
     ask_filters(disk, call, inode->label, SPEC_IO_READ);
     if (pages > 0) {
-        int64_t transfer = transfer_ns(pages * DISK_PAGE_BYTES, disk->spec->read_bandwidth);
-        call->done_ns = occupy(disk, call->done_ns, &disk->spec->read, transfer);
+        call->done_ns = occupy(disk, call->done_ns, true, pages * DISK_PAGE_BYTES);
     }
 }
 
@@ -505,8 +511,7 @@ static void begin_sync(struct disk *disk, struct disk_call *call)
     disk_inode_write_back(&disk->inodes, inode, disk_written_until(disk, call->done_ns));
     const uint64_t bytes =
         call->size > 0 && call->size < inode->dirty_bytes ? call->size : inode->dirty_bytes;
-    int64_t transfer = transfer_ns(bytes, disk->spec->write_bandwidth);
-    call->done_ns = occupy(disk, call->done_ns, &disk->spec->sync, transfer);
+    call->done_ns = occupy(disk, call->done_ns, false, bytes);
     if (call->status != SQ_OK) {
         fail_sync(disk, inode);
         return;
@@ -524,7 +529,7 @@ static void begin_sync_dir(struct disk *disk, struct disk_call *call)
 {
     const bool has_path = call->inode != NULL && call->inode != disk->directory.root;
     ask_filters(disk, call, has_path ? call->inode->label : NULL, SPEC_IO_DIRECTORY);
-    call->done_ns = occupy(disk, call->done_ns, &disk->spec->sync, 0);
+    call->done_ns = occupy(disk, call->done_ns, false, 0);
     if (call->status != SQ_OK) {
         return;
     }

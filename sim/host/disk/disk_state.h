@@ -7,6 +7,7 @@
 #include "sim/base/units.h"
 #include "sim/host/disk/disk.h"
 #include "sim/host/disk/disk_power.h"
+#include "sim/host/fs/fs_call.h"
 
 /* The interval at which the kernel writes back old data. */
 #define DISK_WRITE_BACK_NS (5 * NS_PER_S)
@@ -26,6 +27,7 @@ struct disk {
     uint64_t booked_ns;       /* the sum of all service times */
     int64_t operation_ns_min; /* 1/iops */
     uint64_t syncs;
+    struct fs_device_counts counts;
     struct disk_inode_table inodes;
     struct disk_directory directory;
     struct rng rng;

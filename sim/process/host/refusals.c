@@ -3,6 +3,7 @@
  * Reports what the node's kernel saw a program do outside the simulation: refused calls and input
  * files. Also reports host errors and failed assertions. */
 #include "sim/base/bug.h"
+#include "sim/host/env_notes.h"
 #include "sim/process/arch/arch.h"
 #include "sim/process/host/blame.h"
 #include "sim/process/host/process.h"
@@ -23,7 +24,7 @@ static const struct {
     [REFUSAL_PROGRAM] = {"to run the program", "setuid or not for " ARCH_TITLE, true},
     [REFUSAL_WRITE] = {"to write the file", "outside the node's directory", true},
     [REFUSAL_CHANGE] = {"to change", "outside the node's directory", false},
-    [REFUSAL_HIDDEN] = {"to read", "this part of /proc is not simulated", false},
+    [REFUSAL_HIDDEN] = {"to read", "this part of /proc or /sys is not simulated", false},
     [REFUSAL_ADDRESS] = {"the call", "invalid address (EFAULT)", false},
     [REFUSAL_UNSUPPORTED] = {"the call", "squall does not simulate this call, so it failed", false},
     [REFUSAL_ENTROPY] =
@@ -146,6 +147,21 @@ static void suspect_copied_breakpoint(struct process *process,
                                                       .calls = refused->calls});
 }
 
+/* Names the file, with N for the number of a process or a thread. */
+static void note_hidden_file(struct sq_env *env, const char *call, const char *path)
+{
+    char subject[SHM_NAME + 64];
+    size_t size = (size_t)snprintf(subject, sizeof(subject), "%s (", call);
+    for (const char *at = path; *at != '\0' && size + sizeof("N)") < sizeof(subject); at++) {
+        const size_t digits = at > path && at[-1] == '/' ? strspn(at, "0123456789") : 0;
+        const bool is_number = digits > 0 && (at[digits] == '/' || at[digits] == '\0');
+        subject[size++] = (char)(is_number ? 'N' : *at);
+        at += is_number ? digits - 1 : 0;
+    }
+    memcpy(subject + size, ")", sizeof(")"));
+    env->trace->note(env, SQ_NOTE_REFUSED_CALL, subject, refusals[REFUSAL_HIDDEN].reason);
+}
+
 void note_refusal(struct process *process, const struct shm_record *record, const char *data)
 {
     struct sq_env *env = process->env;
@@ -196,6 +212,8 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
     }
     if (reason == REFUSAL_CONNECT) {
         note_unreachable(env, false, argument);
+    } else if (reason == REFUSAL_HIDDEN && env_has_spare_notes(env, SQ_NOTE_REFUSED_CALL)) {
+        note_hidden_file(env, call, argument);
     } else {
         (void)snprintf(subject, sizeof(subject), "%s (%s)", call, refusals[reason].reason);
         (void)snprintf(text, sizeof(text), "refused (the first call was for `%s`)", argument);

@@ -6,6 +6,7 @@
 #define SQUALL_PROCESS_SHM_NET_H
 
 #include "sim/process/shm/shm_address.h"
+#include "sim/process/shm/shm_counters.h"
 #include "sim/process/shm/shm_fd.h"
 
 #define SHM_SOCKETS     32768         /* sockets and pipes of a node; number 0 is the console */
@@ -258,6 +259,7 @@ struct shm_net {
     uint16_t raw_packets; /* the identification of the latest one */
     int64_t answered_ns;  /* the latest write to an accepted TCP connection; 0: none */
     bool serves_udp;      /* a UDP socket has been bound to a port below 32768 */
+    struct shm_net_counters counters;
     struct shm_fd fd;
     struct shm_socket socket[SHM_SOCKETS];
     uint8_t datagram[SHM_IPV6_MAX]; /* the one that a thread is sending */

@@ -6,6 +6,7 @@
 #define SQUALL_PROCESS_SHM_TASK_H
 
 #include "sim/process/shm/shm_base.h"
+#include "sim/process/shm/shm_counters.h"
 #include "sim/process/shm/shm_entry.h"
 #include "sim/process/shm/shm_handoff.h"
 #include "sim/process/shm/shm_memory.h"
@@ -175,6 +176,7 @@ struct shm_process {
     int64_t cpu_ns;
     int64_t cpu_timer_ns; /* earliest expiration of a timer on cpu_ns, or SHM_NEVER */
     int64_t children_cpu_ns;
+    struct shm_io_counters io;
     struct shm_process_memory memory;
     struct shm_start start;
     uint64_t auxiliary_vector; /* its address; 0: no program has started */

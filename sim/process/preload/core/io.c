@@ -127,6 +127,18 @@ static long transfer_on_host(const struct fd_io *io, bool is_write)
     return result;
 }
 
+/* Counts a call for /proc/PID/io. The sizes of system files may depend on the host. */
+static void count_transfer(const struct shm_description *description, bool is_write, long result)
+{
+    struct shm_io_counters *counters = &own_process()->io;
+    struct shm_count *direction = is_write ? &counters->written : &counters->read;
+    if (description->kind != FD_SYSTEM && result >= 0) {
+        direction->items++;
+        direction->bytes += result;
+        counters->disk_bytes += is_write && description->kind == FD_DISK ? result : 0;
+    }
+}
+
 /* An empty vector, unlike an empty buffer, does not reach the description. */
 static long transfer_any(struct fd_io io, bool is_write, bool is_vector)
 {
@@ -149,6 +161,7 @@ static long transfer_any(struct fd_io io, bool is_write, bool is_vector)
         return error;
     }
     const long result = is_write ? ops->write(description, &io) : ops->read(description, &io);
+    count_transfer(description, is_write, result);
     return compute_transfer(is_write && !discards(description) ? syscall_wrote(io.parts, result)
                                                                : result);
 }

@@ -46,6 +46,9 @@ struct system_row {
 extern const struct system_row system_rows[];
 
 void system_append(struct system_text *text, const char *data, size_t size);
+/* Appends the format, with the next number for each % in it. */
+void system_put_numbers(struct system_text *text, const char *format, const int64_t *numbers);
+#define PUT(text, format, ...) system_put_numbers(text, format, (const int64_t[]){__VA_ARGS__})
 
 /* These take a description of the kind FD_SYSTEM. The first returns the length of the path. */
 long system_path(const struct shm_description *description, char name[FS_PATH_SIZE]);

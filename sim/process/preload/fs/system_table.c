@@ -9,6 +9,7 @@
 #include "sim/process/preload/core/sysinfo.h"
 #include "sim/process/preload/fs/host_root.h"
 #include "sim/process/preload/fs/sanitizer_options.h"
+#include "sim/process/preload/fs/system_counters.h"
 #include "sim/process/preload/fs/system_mounts.h"
 #include "sim/process/preload/fs/system_settings.h"
 #include "sim/process/preload/fs/system_sockets.h"
@@ -20,15 +21,12 @@
 #define RESIDENT_KIB 16384
 #define PAGE_KIB     (PAGE_BYTES / 1024)
 
-/* Appends the format, with the next number for each % in it. */
-#define PUT(text, format, ...) put_numbers(text, format, (const int64_t[]){__VA_ARGS__})
-
 static void put(struct system_text *text, const char *string)
 {
     system_append(text, string, strlen(string));
 }
 
-static void put_numbers(struct system_text *text, const char *format, const int64_t *numbers)
+void system_put_numbers(struct system_text *text, const char *format, const int64_t *numbers)
 {
     for (; *format != '\0'; format++) {
         char digits[24] = {*format};
@@ -301,13 +299,19 @@ static void write_loadavg(struct system_text *text)
     PUT(text, "0.00 0.00 0.00 1/% %\n", count_threads(SHM_PROCESSES), shm->last_id);
 }
 
-/* Traffic is not counted. */
-static const char interfaces[] =
-    "Inter-|   Receive                                                |  Transmit\n"
-    " face |bytes    packets errs drop fifo frame compressed multicast|"
-    "bytes    packets errs drop fifo colls carrier compressed\n"
-    "    lo: 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n"
-    "  eth0: 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n";
+/* The default route that netlink reports. Linux pads each line to 128 bytes. */
+static void write_routes(struct system_text *text)
+{
+    put(text,
+        "Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT");
+    pad(text, 127);
+    put(text, "\neth0\t00000000\t00000000\t0001\t0\t0\t0\t00000000\t0\t0\t0");
+    pad(text, 255);
+    put(text, "\n");
+}
+
+static const char neighbors[] =
+    "IP address       HW type     Flags       HW address            Mask     Device\n";
 
 /* ----------------------------------------------------------------------------------- processes */
 
@@ -640,12 +644,18 @@ static void write_memory_current(struct system_text *text)
         path, type, NULL, NULL                                                                     \
     }
 #define NETWORK(path)                                                                              \
-    TEXT(path "/dev", interfaces), WRITTEN(path "/if_inet6", write_ipv6_addresses),                \
-        WRITTEN(path "/igmp", system_write_igmp), WRITTEN(path "/igmp6", system_write_igmp6),      \
-        TEXT(path "/ipv6_route", ipv6_routes), WRITTEN(path "/raw", system_write_raw),             \
-        WRITTEN(path "/raw6", system_write_raw6), WRITTEN(path "/tcp", system_write_tcp),          \
-        WRITTEN(path "/tcp6", system_write_tcp6), WRITTEN(path "/udp", system_write_udp),          \
-        WRITTEN(path "/udp6", system_write_udp6), WRITTEN(path "/unix", system_write_unix)
+    WRITTEN(path "/dev", system_write_interfaces),                                                 \
+        WRITTEN(path "/if_inet6", write_ipv6_addresses), WRITTEN(path "/igmp", system_write_igmp), \
+        WRITTEN(path "/igmp6", system_write_igmp6), TEXT(path "/ipv6_route", ipv6_routes),         \
+        WRITTEN(path "/raw", system_write_raw), WRITTEN(path "/raw6", system_write_raw6),          \
+        WRITTEN(path "/tcp", system_write_tcp), WRITTEN(path "/tcp6", system_write_tcp6),          \
+        WRITTEN(path "/udp", system_write_udp), WRITTEN(path "/udp6", system_write_udp6),          \
+        WRITTEN(path "/unix", system_write_unix)
+#define STATISTICS(path)                                                                           \
+    TEXT(path "/arp", neighbors), WRITTEN(path "/netstat", system_write_netstat),                  \
+        WRITTEN(path "/route", write_routes), WRITTEN(path "/snmp", system_write_snmp),            \
+        WRITTEN(path "/sockstat", system_write_sockstat),                                          \
+        WRITTEN(path "/sockstat6", system_write_sockstat6)
 #define ETH0 "/sys/class/net/eth0"
 #define LO   "/sys/class/net/lo"
 #define CPU  "/sys/devices/system/cpu"
@@ -674,11 +684,14 @@ const struct system_row system_rows[] = {
     WRITTEN("/proc/#/environ", write_environment),
     OTHER("/proc/#/exe", SYSTEM_LINK),
     OTHER("/proc/#/fd/&", SYSTEM_LINK),
+    WRITTEN("/proc/#/fdinfo/&", system_write_fdinfo),
+    WRITTEN("/proc/#/io", system_write_io),
     WRITTEN("/proc/#/limits", write_limits),
     WRITTEN("/proc/#/maps", write_maps),
     WRITTEN("/proc/#/mountinfo", system_write_mountinfo),
     WRITTEN("/proc/#/mounts", system_write_mounts),
     NETWORK("/proc/#/net"),
+    STATISTICS("/proc/#/net"),
     TEXT("/proc/#/oom_score_adj", "0\n"),
     WRITTEN("/proc/#/stat", write_stat),
     WRITTEN("/proc/#/statm", write_statm),
@@ -687,11 +700,13 @@ const struct system_row system_rows[] = {
     WRITTEN("/proc/#/task/%/stat", write_stat),
     WRITTEN("/proc/#/task/%/status", write_status),
     WRITTEN("/proc/cpuinfo", write_cpuinfo),
+    WRITTEN("/proc/diskstats", system_write_diskstats),
     TEXT("/proc/filesystems", "nodev\tsysfs\nnodev\ttmpfs\nnodev\tproc\n\text4\n"),
     WRITTEN("/proc/loadavg", write_loadavg),
     WRITTEN("/proc/meminfo", write_meminfo),
     WRITTEN("/proc/mounts", system_write_mounts),
     NETWORK("/proc/net"),
+    STATISTICS("/proc/net"),
     WRITTEN("/proc/stat", write_machine_stat),
     TEXT("/proc/sys/fs/file-max", "32768\n"),
     TEXT("/proc/sys/fs/inotify/max_queued_events", "16384\n"),
@@ -713,9 +728,12 @@ const struct system_row system_rows[] = {
     TEXT("/proc/sys/vm/max_map_count", "65530\n"),
     TEXT("/proc/sys/vm/overcommit_memory", "1\n"),
     TEXT("/proc/sys/vm/swappiness", "60\n"),
+    TEXT("/proc/swaps", "Filename\t\t\t\tType\t\tSize\t\tUsed\t\tPriority\n"),
     WRITTEN("/proc/uptime", write_uptime),
     TEXT("/proc/version", "Linux version " SYSTEM_RELEASE " (squall) #1 SMP\n"),
+    WRITTEN("/proc/vmstat", system_write_vmstat),
 
+    WRITTEN("/sys/block/sda/stat", system_write_block_stat),
     TEXT(ETH0 "/addr_len", "6\n"),
     WRITTEN(ETH0 "/address", write_hardware_address),
     TEXT(ETH0 "/carrier", "1\n"),
@@ -760,7 +778,6 @@ const struct system_row system_rows[] = {
     OTHER("/proc/#/attr", SYSTEM_ABSENT),
     OTHER("/proc/#/coredump_filter", SYSTEM_ABSENT),
     OTHER("/proc/#/cpuset", SYSTEM_ABSENT),
-    OTHER("/proc/#/io", SYSTEM_ABSENT),
     OTHER("/proc/#/loginuid", SYSTEM_ABSENT),
     OTHER("/proc/#/ns", SYSTEM_ABSENT),
     OTHER("/proc/#/numa_maps", SYSTEM_ABSENT),
@@ -779,6 +796,13 @@ const struct system_row system_rows[] = {
     OTHER("/proc/version_signature", SYSTEM_ABSENT),
     OTHER("/proc/vz", SYSTEM_ABSENT),
     OTHER("/proc/xen", SYSTEM_ABSENT),
-    OTHER("/sys", SYSTEM_ABSENT),
+    OTHER("/sys/class/dmi", SYSTEM_ABSENT),
+    OTHER("/sys/devices/system", SYSTEM_ABSENT),
+    OTHER("/sys/devices/virtual/dmi", SYSTEM_ABSENT),
+    OTHER("/sys/firmware", SYSTEM_ABSENT),
+    OTHER("/sys/fs", SYSTEM_ABSENT),
+    OTHER("/sys/hypervisor", SYSTEM_ABSENT),
+    OTHER("/sys/kernel/mm", SYSTEM_ABSENT),
+    OTHER("/sys/module", SYSTEM_ABSENT),
     {NULL, SYSTEM_ABSENT, NULL, NULL},
 };

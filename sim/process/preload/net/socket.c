@@ -6,6 +6,7 @@
 
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/net/raw.h"
+#include "sim/process/preload/net/socket_counters.h"
 #include "sim/process/preload/net/socket_short.h"
 
 #include <fcntl.h>
@@ -324,6 +325,7 @@ long sys_connect(const long *arg)
         return error;
     }
     const int64_t until_ns = deadline_of(socket, socket->options.send_timeout_ns, 0);
+    shm->net.counters.connects += shm_is_tcp(socket) && socket->tcp.phase == CONNECT_NONE;
     return methods_of(socket)->connect(socket, &address, until_ns);
 }
 
@@ -362,6 +364,7 @@ long sys_accept4(const long *arg)
     const struct shm_socket *socket = socket_at(shm_backlog_pop(shm, listener));
     SHM_ASSERT(socket->description == fd_index(fd_peek(file)));
     compute_add(COST_CONNECTION, 1);
+    shm->net.counters.accepts += shm_is_tcp(socket);
     if (listener->family == AF_UNIX) {
         shm_wake(shm, listener->description); /* a connect may wait for room */
     }
@@ -397,15 +400,17 @@ long sys_shutdown(const long *arg)
 static long send_on(struct shm_socket *socket, struct socket_call *call)
 {
     call->until_ns = deadline_of(socket, socket->options.send_timeout_ns, call->flags);
-    return shm_is_tcp(socket) ? socket_short_send(socket, call)
+    const long sent = shm_is_tcp(socket) ? socket_short_send(socket, call)
                                          : methods_of(socket)->send(socket, call);
+    return socket_count(&shm->net.counters.out, socket, call, sent);
 }
 
 static long receive_on(struct shm_socket *socket, struct socket_call *call)
 {
     call->until_ns = deadline_of(socket, socket->options.receive_timeout_ns, call->flags);
-    return shm_is_tcp(socket) ? socket_short_receive(socket, call)
+    const long got = shm_is_tcp(socket) ? socket_short_receive(socket, call)
                                         : methods_of(socket)->receive(socket, call);
+    return socket_count(&shm->net.counters.in, socket, call, got);
 }
 
 /* Fills a call from a message, except for its address. */

@@ -174,8 +174,10 @@ static void add_link(struct response *response, const struct interface *interfac
     add_attribute(response, IFLA_BROADCAST, broadcast, sizeof(broadcast));
     add_attribute(response, IFLA_TXQLEN, &(uint32_t){QUEUE_LENGTH}, sizeof(uint32_t));
     add_attribute(response, IFLA_OPERSTATE, &(uint8_t){is_ethernet ? STATE_UP : 0}, 1);
-    /* Linux always sends the counters, and monitoring agents rely on that. squall keeps none. */
-    static const uint64_t counters[LINK_COUNTERS];
+    const struct shm_net_counters *all = &shm->net.counters;
+    const struct shm_count in = is_ethernet ? all->in.ethernet : all->in.loopback;
+    const struct shm_count out = is_ethernet ? all->out.ethernet : all->out.loopback;
+    const int64_t counters[LINK_COUNTERS] = {in.items, out.items, in.bytes, out.bytes};
     add_attribute(response, IFLA_STATS64, counters, sizeof(counters));
 }
 
