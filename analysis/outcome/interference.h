@@ -30,6 +30,8 @@ void judge_computation(struct judging *judging);
 /* interference_speed.c: withdraws the verdicts that depend on the CPU's speed. It needs the claims
  * of checks, thresholds, expectations and findings. */
 void judge_speed(struct judging *judging);
+/* interference_late.c: the same for the verdicts that a late interrupt could have changed. */
+void judge_late_interrupts(struct judging *judging);
 /* host_speed.c: adds the warnings and the observation on the hosts of measured runs. */
 void judge_host_speed(struct judging *judging);
 /* Names the recovery test if the cell has a wanted verdict `stable`; else NULL. */

@@ -2,19 +2,14 @@
  *
  * Decides whether a timing verdict changes at half or double CPU speed (speed_question.h). Such a
  * verdict is unknown, even if it was a failure. A pass also needs a run at half speed, whereas a
- * failure stands until runs at double speed contradict it.
- *
- * A failure is also unknown if it may come from a computation that squall could not interrupt. */
+ * failure stands until runs at double speed contradict it. */
 #include "analysis/outcome/interference.h"
 
 #include "analysis/outcome/speed_question.h"
 #include "analysis/outcome/threshold_data.h"
-#include "analysis/recovery/metastability.h"
-#include "sim/base/units.h"
-#include "sim/spec/program.h"
+#include "analysis/outcome/timing_claims.h"
 
 #include <math.h>
-#include <string.h>
 
 #define RERUN                                                                                      \
     "run the scenario again with --restart. If this recurs, look at a run with half of "           \
@@ -86,68 +81,6 @@ static struct answers load(struct judging *judging, uint32_t cell,
         cell, take_values);
     judging->context = NULL;
     return answers;
-}
-
-static bool is_failed(const struct outcome_claim *claim)
-{
-    return claim->status == EXIT_CHECK_FAILED || claim->status == EXIT_THRESHOLD;
-}
-
-static bool has_failed_claim(const struct judging *judging, uint32_t cell, enum outcome_kind kind)
-{
-    for (uint32_t i = 0; i < judging->claims.count; i++) {
-        const struct outcome_claim *claim = vec_at(&judging->claims, i);
-        if (claim->cell == cell && claim->kind == kind && is_failed(claim)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool is_claim_of(struct judging *judging, const struct answers *answers,
-                        const struct outcome_claim *claim)
-{
-    const struct speed_question *question = answers->question;
-    if (claim->cell != answers->cell) {
-        return false;
-    }
-    if (question->threshold != NULL) {
-        return claim->kind == OUTCOME_THRESHOLD &&
-               strcmp(claim->name,
-                      arena_printf(&judging->outcome->arena, "%s: %s", question->threshold->text,
-                                   question->threshold->expression)) == 0;
-    }
-    if (claim->kind == OUTCOME_EXPECTATION) {
-        return strcmp(claim->topic, "violation") == 0 || question->check == NULL;
-    }
-    return claim->kind == OUTCOME_CHECK &&
-           (question->check != NULL ? strcmp(claim->name, question->check->name) == 0
-                                    : metastability_description(claim->name) != NULL);
-}
-
-static void withdraw(struct judging *judging, struct outcome_claim *claim)
-{
-    claim->status = EXIT_UNKNOWN;
-    claim->is_open = true;
-    for (uint32_t i = 0; claim->kind == OUTCOME_THRESHOLD && i < judging->thresholds.count; i++) {
-        struct results_threshold *row = vec_at(&judging->thresholds, i);
-        if (row->cell_id == judging->asked->cells[claim->cell].id &&
-            strcmp(row->expression, claim->name) == 0) {
-            row->judgement = RESULTS_UNSETTLED;
-            claim->message = "it depends on the CPU's speed";
-        }
-    }
-}
-
-static void withdraw_findings(struct judging *judging, uint32_t cell)
-{
-    const bool has_failed_check = has_failed_claim(judging, cell, OUTCOME_CHECK);
-    for (uint32_t i = 0; i < judging->claims.count && !has_failed_check; i++) {
-        struct outcome_claim *claim = vec_at(&judging->claims, i);
-        if (claim->cell == cell && claim->kind == OUTCOME_FINDING && is_failed(claim)) {
-            withdraw(judging, claim);
-        }
-    }
 }
 
 static struct doubt unconfirmed(struct judging *judging, const char *verdict, const char *speed)
@@ -232,9 +165,9 @@ static struct doubt judge_question(struct judging *judging, uint32_t cell,
     bool has_failed = false;
     for (uint32_t i = 0; i < judging->claims.count; i++) {
         const struct outcome_claim *claim = vec_at(&judging->claims, i);
-        if (is_claim_of(judging, &answers, claim)) {
+        if (timing_claim_answers(judging, claim, cell, question)) {
             last = claim;
-            has_failed = has_failed || is_failed(claim);
+            has_failed = has_failed || timing_claim_is_failed(claim);
         }
     }
     struct doubt doubt = {0};
@@ -248,8 +181,8 @@ static struct doubt judge_question(struct judging *judging, uint32_t cell,
     }
     for (uint32_t i = 0; i < judging->claims.count && doubt.text != NULL; i++) {
         struct outcome_claim *claim = vec_at(&judging->claims, i);
-        if (is_failed(claim) && is_claim_of(judging, &answers, claim)) {
-            withdraw(judging, claim);
+        if (timing_claim_is_failed(claim) && timing_claim_answers(judging, claim, cell, question)) {
+            timing_claim_withdraw(judging, claim);
         }
     }
     return doubt;
@@ -263,18 +196,6 @@ static void take_unsafe(struct judging *judging, uint32_t cell, const struct res
         .remedy = arena_printf(&judging->outcome->arena,
                                "to see the failure, run the seed %s with half of system.cpuSpeed",
                                row->values[0].text)};
-}
-
-static bool has_safety_violation(const struct judging *judging, uint32_t cell)
-{
-    for (uint32_t i = 0; i < judging->rows.count; i++) {
-        const struct check_row *row = vec_at(&judging->rows, i);
-        if (row->cell == cell && row->violated > 0 &&
-            speed_is_safety_check(judging->asked->cells[cell].spec, row->name)) {
-            return true;
-        }
-    }
-    return judging->outcome->cells[cell].error > 0;
 }
 
 static bool is_decided_otherwise(const struct judging *judging, uint32_t cell)
@@ -310,78 +231,17 @@ static void judge_cell(struct judging *judging, uint32_t cell)
     if (first.text == NULL) {
         return;
     }
-    withdraw_findings(judging, cell);
+    timing_claims_withdraw_findings(judging, cell);
     judging_interference(judging, cell,
                          &(struct interference){.kind = INTERFERENCE_SPEED_DEPENDENT,
                                                 .text = first.text,
                                                 .remedy = first.remedy});
 }
 
-/* From half of a timeout on, a delay and the queue behind it can make requests fail. */
-static bool may_explain(const struct speed_question *question, const struct outcome_claim *claim,
-                        int64_t delay_ns)
-{
-    for (uint32_t i = 0; i < question->spec->load_count; i++) {
-        if (delay_ns >= question->spec->loads[i].client.timeout_ns / 2) {
-            return true;
-        }
-    }
-    const struct threshold *limit =
-        question->threshold != NULL ? &question->threshold->limit : NULL;
-    return limit != NULL &&
-           (limit->metric == THRESHOLD_LATENCY || limit->metric == THRESHOLD_OUTAGE) &&
-           threshold_holds(limit, claim->value - (double)delay_ns);
-}
-
-/* group, its longest delay of an interrupt, and the seed of that */
-static void take_interrupt(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    const struct results_value *values = row->values;
-    const struct run_spec *spec = judging->asked->cells[cell].spec;
-    const char *text = arena_printf(
-        &judging->outcome->arena,
-        "a computation in the group '%s' delayed a signal or a thread switch by %.0f ms, "
-        "which Linux would not do",
-        values[0].text, (double)values[1].integer / NS_PER_MS);
-    const bool is_accepted =
-        spec_accepts(spec, interference_row_of(INTERFERENCE_LATE_INTERRUPT)->word, values[0].text);
-    bool is_doubted = false;
-    for (struct speed_question at = {.spec = spec}; speed_next_question(&at);) {
-        for (uint32_t i = 0; i < judging->claims.count; i++) {
-            struct outcome_claim *claim = vec_at(&judging->claims, i);
-            if (!is_failed(claim) || !may_explain(&at, claim, values[1].integer) ||
-                !is_claim_of(judging, &(struct answers){.question = &at, .cell = cell}, claim)) {
-                continue;
-            }
-            is_doubted = true;
-            if (!is_accepted) {
-                withdraw(judging, claim);
-                claim->message = text;
-            }
-        }
-    }
-    if (is_doubted && !is_accepted) {
-        withdraw_findings(judging, cell);
-    }
-    if (is_doubted) {
-        judging_interference(judging, cell,
-                             &(struct interference){.kind = INTERFERENCE_LATE_INTERRUPT,
-                                                    .subject = values[0].text,
-                                                    .text = text,
-                                                    .seed = values[2].text});
-    }
-}
-
 void judge_speed(struct judging *judging)
 {
     for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
-        if (spec_measures_cpu(judging->asked->cells[i].spec) &&
-            judging->outcome->cells[i].runs > 0 && !has_safety_violation(judging, i)) {
-            judging_ask_cell(judging,
-                             "SELECT c.group_name, max(c.value), r.seed FROM run r CROSS JOIN "
-                             "computation c USING(run_id) WHERE r.cell_id=?1 AND "
-                             "c.figure='interrupt_ns_max' GROUP BY 1 ORDER BY 1",
-                             i, take_interrupt);
+        if (timing_claims_may_be_withdrawn(judging, i)) {
             judge_cell(judging, i);
         }
     }

@@ -710,6 +710,7 @@ bool judging_evaluate(struct judging *judging)
     judge_baseline(judging);
     judge_explored(judging);
     judge_findings(judging);
+    judge_late_interrupts(judging);
     judge_speed(judging);
     judge_reach(judging);
     judge_software(judging);
