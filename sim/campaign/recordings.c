@@ -166,24 +166,49 @@ void recordings_set_bundled(uint64_t seed, const void *bytes, size_t size)
     bundled.size = size;
 }
 
+/* The file next to the scenario for one seed. */
+struct own_file {
+    struct text path;
+    struct vec kept;
+    bool is_read;
+};
+
+/* False: there is no such file, and nothing to close. `err` says why one is not read. */
+static bool own_file_open(struct own_file *own, const struct cell *cell, uint64_t seed,
+                          struct err *err)
+{
+    text_init(&own->path);
+    recordings_add_path(&own->path, host_view_name(cell->spec.file), cell->label, seed);
+    if (access(text_of(&own->path), F_OK) != 0) {
+        text_release(&own->path);
+        return false;
+    }
+    vec_init(&own->kept, 1, UINT32_MAX);
+    own->is_read = recordings_read(text_of(&own->path), &own->kept, err);
+    return true;
+}
+
+static void own_file_close(struct own_file *own)
+{
+    vec_release(&own->kept);
+    text_release(&own->path);
+}
+
 bool recordings_find_own(const struct cell *cell, uint64_t seed, struct vec *recording,
                          struct err *err)
 {
+    struct own_file own;
     vec_clear(recording);
     if (bundled.size > 0 && bundled.seed == seed) {
         vec_append_all(recording, bundled.bytes, (uint32_t)bundled.size);
         return true;
     }
-    struct text path;
-    struct vec kept;
-    text_init(&path);
-    vec_init(&kept, 1, UINT32_MAX);
-    recordings_add_path(&path, host_view_name(cell->spec.file), cell->label, seed);
-    const bool is_fine = access(text_of(&path), F_OK) != 0 ||
-                         (recordings_read(text_of(&path), &kept, err) &&
-                          recordings_unpack(cell, seed, &kept, text_of(&path), recording, err));
-    vec_release(&kept);
-    text_release(&path);
+    if (!own_file_open(&own, cell, seed, err)) {
+        return true;
+    }
+    const bool is_fine =
+        own.is_read && recordings_unpack(cell, seed, &own.kept, text_of(&own.path), recording, err);
+    own_file_close(&own);
     return is_fine;
 }
 
@@ -198,21 +223,18 @@ static bool take_sample(void *context, const struct results_row *row)
     struct samples *samples = context;
     const struct cell *cell = samples->cell;
     const uint64_t seed = strtoull(row->values[1].text, NULL, 16);
+    struct own_file own;
     struct cpu_file file;
-    struct text path;
-    struct vec kept;
+    if (!own_file_open(&own, cell, seed, NULL)) {
+        return true;
+    }
     cpu_file_init(&file);
-    text_init(&path);
-    vec_init(&kept, 1, UINT32_MAX);
-    recordings_add_path(&path, host_view_name(cell->spec.file), cell->label, seed);
-    if (access(text_of(&path), F_OK) == 0 &&
-        (!recordings_read(text_of(&path), &kept, NULL) || !cpu_file_unpack(&file, &kept, NULL) ||
-         (file.origin.digest != strtoull(row->values[2].text, NULL, 16) &&
-          find_change(&file, &cell->spec, seed, &path) == NULL))) {
+    if (!own.is_read || !cpu_file_unpack(&file, &own.kept, NULL) ||
+        (file.origin.digest != strtoull(row->values[2].text, NULL, 16) &&
+         find_change(&file, &cell->spec, seed, &own.path) == NULL)) {
         text_printf(&samples->others, ",%" PRId64, row->values[0].integer);
     }
-    vec_release(&kept);
-    text_release(&path);
+    own_file_close(&own);
     cpu_file_release(&file);
     return true;
 }
