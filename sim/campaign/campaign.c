@@ -370,13 +370,6 @@ static bool next_order(void *context, struct order *order)
     return false;
 }
 
-static bool find_recording(void *context, const struct order *order, struct vec *bytes,
-                           struct err *err)
-{
-    const struct campaign *campaign = context;
-    return recordings_find_own(&campaign->plan->cells[order->cell], order->seed, bytes, err);
-}
-
 static bool add_recording(struct campaign *campaign, const struct run_spec *spec, int64_t cell_id,
                           const struct run_result *result)
 {
@@ -579,7 +572,7 @@ bool campaign_run(struct results *results, struct plan *plan,
         .confirms_speed = options->source == NULL && !plan->is_experiment,
         .ahead = options->source != NULL ? SOURCE_AHEAD : 0,
         .next = next_order,
-        .find_recording = find_recording,
+        .find_recording = recordings_find_for_order,
         .on_delivery = on_delivery,
         .on_idle = on_idle,
         .is_cancelled = is_cancelled,

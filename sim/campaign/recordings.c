@@ -212,6 +212,12 @@ bool recordings_find_own(const struct cell *cell, uint64_t seed, struct vec *rec
     return is_fine;
 }
 
+bool recordings_find_for_order(const struct pool_options *pool, const struct order *order,
+                               struct vec *bytes, struct err *err)
+{
+    return recordings_find_own(&pool->plan->cells[order->cell], order->seed, bytes, err);
+}
+
 struct samples {
     const struct cell *cell;
     struct text others; /* ",ID" for each run */

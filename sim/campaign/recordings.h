@@ -9,6 +9,7 @@
 #include "analysis/run/result.h"
 #include "sim/base/text.h"
 #include "sim/input/plan.h"
+#include "sim/worker/pool.h"
 
 /* True if the runs of this spec start programs with measured CPU time. */
 bool recordings_are_needed(const struct run_spec *spec);
@@ -31,6 +32,8 @@ void recordings_set_bundled(uint64_t seed, const void *bytes, size_t size);
  * file next to it. Without one, `recording` is empty. */
 bool recordings_find_own(const struct cell *cell, uint64_t seed, struct vec *recording,
                          struct err *err);
+/* The same for the orders of a pool. */
+pool_recording_fn recordings_find_for_order;
 /* Deletes each stored run of a cell that is another sample than the file next to the scenario. It
  * would otherwise be reused in place of a saved failure. */
 bool recordings_drop_other_samples(struct results *results, const struct cell *cell,

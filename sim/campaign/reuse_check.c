@@ -97,10 +97,10 @@ static bool next_order(void *context, struct order *order)
     return true;
 }
 
-static bool find_recording(void *context, const struct order *order, struct vec *bytes,
-                           struct err *err)
+static bool find_recording(const struct pool_options *pool, const struct order *order,
+                           struct vec *bytes, struct err *err)
 {
-    const struct proof *proof = context;
+    const struct proof *proof = pool->context;
     return cpu_file_read_stored(proof->results, run_id_of(proof, order), bytes, err);
 }
 

@@ -102,13 +102,6 @@ static bool next_order(void *context, struct order *order)
     return true;
 }
 
-static bool find_recording(void *context, const struct order *order, struct vec *bytes,
-                           struct err *err)
-{
-    const struct runs *runs = context;
-    return recordings_find_own(&runs->plan->cells[order->cell], order->seed, bytes, err);
-}
-
 static void pass_delivery(void *context, const struct delivery *delivery)
 {
     const struct runs *runs = context;
@@ -128,7 +121,7 @@ static int make_runs(struct runs *runs)
                                       .windows = JUDGE_WINDOWS_NONE,
                                       .is_in_order = true,
                                       .next = next_order,
-                                      .find_recording = find_recording,
+                                      .find_recording = recordings_find_for_order,
                                       .on_delivery = pass_delivery,
                                       .is_cancelled = is_cancelled,
                                       .context = runs};

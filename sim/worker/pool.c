@@ -149,7 +149,7 @@ static bool give_order(struct pool *pool, struct worker *worker, struct err *err
     struct order order = order_queue_take(&pool->waiting, (uint32_t)(worker - pool->workers));
     vec_clear(&pool->recording);
     if (pool->sends_recordings && spec_measures_cpu(&options->plan->cells[order.cell].spec) &&
-        !options->find_recording(options->context, &order, &pool->recording, err)) {
+        !options->find_recording(options, &order, &pool->recording, err)) {
         return false;
     }
     order.recording_size = pool->recording.count;

@@ -31,6 +31,12 @@ struct delivery {
 };
 
 struct pool;
+struct pool_options;
+
+/* Replaces `bytes` with the recording of CPU time for an order that measures it. False ends the
+ * pool. */
+typedef bool pool_recording_fn(const struct pool_options *pool, const struct order *order,
+                               struct vec *bytes, struct err *err);
 
 struct pool_options {
     const struct plan *plan;
@@ -45,10 +51,8 @@ struct pool_options {
     /* False: no more orders for now. It is asked again after each delivery; the pool ends when all
      * are delivered. */
     bool (*next)(void *context, struct order *order);
-    /* Replaces `bytes` with the recording of CPU time for an order that measures it. If it is NULL
-     * or gives none, the order follows the recording of the pool's process. False ends the pool. */
-    bool (*find_recording)(void *context, const struct order *order, struct vec *bytes,
-                           struct err *err);
+    /* If it is NULL or gives none, an order follows the recording of the pool's process. */
+    pool_recording_fn *find_recording;
     void (*on_delivery)(void *context, const struct delivery *delivery);
     void (*on_idle)(void *context); /* called at least ten times a second; may be NULL */
     bool (*is_cancelled)(void *context);

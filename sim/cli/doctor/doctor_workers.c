@@ -43,10 +43,11 @@ static bool next_order(void *context, struct order *order)
     return true;
 }
 
-static bool find_recording(void *context, const struct order *order, struct vec *bytes,
-                           struct err *err)
+static bool find_recording(const struct pool_options *pool, const struct order *order,
+                           struct vec *bytes, struct err *err)
 {
-    const struct vec *recording = &((const struct batch *)context)->recordings[order->seed_index];
+    const struct vec *recording =
+        &((const struct batch *)pool->context)->recordings[order->seed_index];
     (void)err;
     vec_append_all(bytes, recording->items, recording->count);
     return true;

@@ -289,10 +289,10 @@ static bool next_order(void *context, struct order *order)
     return false;
 }
 
-static bool find_recording(void *context, const struct order *order, struct vec *bytes,
-                           struct err *err)
+static bool find_recording(const struct pool_options *pool, const struct order *order,
+                           struct vec *bytes, struct err *err)
 {
-    const struct teller *teller = context;
+    const struct teller *teller = pool->context;
     return cpu_file_read_stored(teller->results, run_id_of(teller, order), bytes, err);
 }
 
