@@ -17,12 +17,15 @@
 #include "sim/worker/software/inputs.h"
 #include "sim/worker/software/programs.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <libgen.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+
+#define SUFFIX ".cpu"
 
 static struct {
     uint64_t seed;
@@ -136,7 +139,7 @@ void recordings_add_path(struct text *path, const char *scenario, const char *la
     if (label[0] != '\0') {
         text_printf(path, ".%08" PRIx32, (uint32_t)hash_text(label));
     }
-    text_printf(path, ".0x%" PRIx64 ".cpu", seed);
+    text_printf(path, ".0x%" PRIx64 SUFFIX, seed);
 }
 
 bool recordings_read(const char *path, struct vec *kept, struct err *err)
@@ -212,10 +215,39 @@ bool recordings_find_own(const struct cell *cell, uint64_t seed, struct vec *rec
     return is_fine;
 }
 
-bool recordings_find_for_order(const struct pool_options *pool, const struct order *order,
-                               struct vec *bytes, struct err *err)
+static bool find_for_order(const struct pool_options *pool, const struct order *order,
+                           struct vec *bytes, struct err *err)
 {
     return recordings_find_own(&pool->plan->cells[order->cell], order->seed, bytes, err);
+}
+
+/* A directory that cannot be listed may still have such files. */
+static bool may_have_own_files(const struct run_spec *spec)
+{
+    char path[PATH_MAX];
+    (void)snprintf(path, sizeof(path), "%s", host_view_name(spec->file));
+    DIR *directory = opendir(dirname(path));
+    if (directory == NULL) {
+        return true;
+    }
+    const struct dirent *entry = readdir(directory);
+    while (entry != NULL && strstr(entry->d_name, SUFFIX) == NULL) {
+        entry = readdir(directory);
+    }
+    const bool has_file = entry != NULL;
+    closedir(directory);
+    return has_file;
+}
+
+pool_recording_fn *recordings_finder(const struct plan *plan)
+{
+    for (uint32_t i = 0; i < plan->cell_count; i++) {
+        if (spec_measures_cpu(&plan->cells[i].spec)) {
+            return bundled.size > 0 || may_have_own_files(&plan->cells[i].spec) ? find_for_order
+                                                                                : NULL;
+        }
+    }
+    return NULL;
 }
 
 struct samples {

@@ -121,7 +121,7 @@ static int make_runs(struct runs *runs)
                                       .windows = JUDGE_WINDOWS_NONE,
                                       .is_in_order = true,
                                       .next = next_order,
-                                      .find_recording = recordings_find_for_order,
+                                      .find_recording = recordings_finder(runs->plan),
                                       .on_delivery = pass_delivery,
                                       .is_cancelled = is_cancelled,
                                       .context = runs};
