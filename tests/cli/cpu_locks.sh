@@ -5,6 +5,9 @@
 
 expect 0 -- "${CC:-cc}" -O1 -pthread -o locks "$root/tests/process/locks.c"
 expect 0 -- "${CC:-cc}" -O1 -pthread -static -o static "$root/tests/process/locks.c"
+expect 0 -- "${CC:-cc}" -O1 -pthread -DATOMIC -o atomic "$root/tests/process/locks.c"
+expect 0 -- "${CC:-cc}" -O1 -pthread -DATOMIC -shared -fPIC -o libown.so "$root/tests/process/locks.c"
+expect 0 -- "${CC:-cc}" -O1 -pthread -o linked "$root/tests/process/locks.c" -Wl,--no-as-needed "$PWD/libown.so"
 cp "$root/tests/process/locks.py" .
 cat >server.yaml <<'END'
 squall: 2
@@ -42,7 +45,10 @@ expect_outcome 0 "$(cores 1.9 2.02)" "none($doubt)" -- "${python[@]}" "$set.comm
 # Only a passing timing verdict is in doubt.
 expect_outcome 0 "$(cores 3.9 4)" "none($doubt)" -- "${flat[@]}"
 expect_outcome 3 "$doubt | .status == 3" -- "${flat[@]}" "${timed[@]}"
-expect_outcome 3 "$doubt | .status == 3" -- "${flat[@]}" "${timed[@]}" "$set.command=[./locks, processes, 0]"
+for mode in processes reserved file; do
+    expect_outcome 3 "$doubt | .status == 3" -- "${flat[@]}" "${timed[@]}" "$set.command=[./locks, $mode, 0]"
+done
+expect_outcome 0 "none($doubt)" -- "${flat[@]}" "${timed[@]}" "$set.command=[./locks, forked, 0]"
 expect_outcome 99 "none($doubt)" -- "${flat[@]}" --set 'thresholds={goodput: ["rate > 900/s"]}'
 expect_outcome 0 "none($doubt)" -- "${flat[@]}" "${timed[@]}" "$set.cpus=1"
 
@@ -62,7 +68,10 @@ expect_outcome 0 "$(cores 0.9 1.4)" -- "${measured[@]}" "$set.command=[python3, 
 expect_outcome 0 "$(cores 3 4)" -- "${measured[@]}" "$set.command=[./locks, trying, 500000]"
 expect_outcome 0 "$(cores 3 4)" "none($doubt)" -- "${measured[@]}" "${timed[@]}" "$set.command=[./locks, before, 500000]"
 expect_outcome 3 "$doubt | .status == 3" -- "${measured[@]}" "${timed[@]}" "$set.command=[./static, inside, 500000]"
-for mode in atomic spinning processes; do
+# Atomic instructions count in the program and in its libraries, even if it also uses the locks of libc.
+expect_outcome 3 "$doubt | .status == 3" -- "${measured[@]}" "${timed[@]}" "$set.command=[./atomic, atomic, 500000]"
+expect_outcome 3 "$doubt | .status == 3" -- "${measured[@]}" "${timed[@]}" "$set.command=[./linked, before, 500000]"
+for mode in spinning processes; do
     expect_outcome 3 "$doubt | .status == 3" -- "${measured[@]}" "${timed[@]}" "$set.command=[./locks, $mode, 500000]"
 done
 expect_outcome 0 "$(cores 3.6 4)" -- "${measured[@]}" "$set.command=[./locks, logging, 500000]"

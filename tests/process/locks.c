@@ -9,11 +9,15 @@
  *   semaphore, standard, spinning
  *             while it holds a semaphore, a mutex of C11 or a spin lock
  *   batch     while it holds the mutex, after it has taken that many times
- *   atomic    while it holds a lock of its own
+ *   atomic    while it holds a lock of its own, if it is compiled with -DATOMIC
  *   processes while it holds a mutex in shared memory, with one process per connection
+ *   reserved  the same in memory that was mapped without access
+ *   file      while it holds a file lock, with one process per connection
+ *   forked    without a lock, with one process per connection
  *   logging   and then prints a line
  *   before    and then takes the mutex briefly
  *   trying    and then tries to take it */
+#include <fcntl.h>
 #include <netinet/in.h>
 #include <pthread.h>
 #include <semaphore.h>
@@ -21,6 +25,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/mman.h>
 #include <threads.h>
 #include <unistd.h>
@@ -51,9 +56,10 @@ static void init_locks(void)
     pthread_mutexattr_t attributes;
     pthread_mutexattr_init(&attributes);
     pthread_mutexattr_setpshared(&attributes, PTHREAD_PROCESS_SHARED);
-    if (is_mode("processes")) {
-        shared =
-            mmap(NULL, sizeof(mutex), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    if (is_mode("processes") || is_mode("reserved")) {
+        shared = mmap(NULL, sizeof(mutex), is_mode("reserved") ? PROT_NONE : PROT_READ | PROT_WRITE,
+                      MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+        mprotect(shared, sizeof(mutex), PROT_READ | PROT_WRITE);
         pthread_mutex_init(shared, &attributes);
     }
     pthread_spin_init(&spin_lock, PTHREAD_PROCESS_PRIVATE);
@@ -65,7 +71,7 @@ static void init_locks(void)
 static bool handle_other_locks(void)
 {
     const int uses = is_mode("batch") ? 100 : 1;
-    for (int i = 0; i < uses && !is_mode("atomic"); i++) {
+    for (int i = 0; i < uses; i++) {
         pthread_mutex_lock(&mutex);
         pthread_mutex_unlock(&mutex);
     }
@@ -81,7 +87,14 @@ static bool handle_other_locks(void)
         pthread_spin_lock(&spin_lock);
         compute();
         pthread_spin_unlock(&spin_lock);
-    } else if (is_mode("processes")) {
+    } else if (is_mode("forked")) {
+        compute();
+    } else if (is_mode("file")) {
+        const int file = open("lock", O_CREAT | O_RDWR, 0600);
+        flock(file, LOCK_EX);
+        compute();
+        close(file);
+    } else if (shared != NULL) {
         pthread_mutex_lock(shared);
         compute();
         pthread_mutex_unlock(shared);
@@ -103,6 +116,7 @@ static void handle(void)
         pthread_rwlock_wrlock(&rwlock);
         compute();
         pthread_rwlock_unlock(&rwlock);
+#ifdef ATOMIC
     } else if (is_mode("atomic")) {
         static bool is_held;
         while (__atomic_test_and_set(&is_held, __ATOMIC_ACQUIRE)) {
@@ -110,6 +124,7 @@ static void handle(void)
         }
         compute();
         __atomic_clear(&is_held, __ATOMIC_RELEASE);
+#endif
     } else if (is_mode("before") || is_mode("trying")) {
         compute();
         if ((is_mode("before") ? pthread_mutex_lock(&mutex) : pthread_mutex_trylock(&mutex)) == 0) {
@@ -161,7 +176,7 @@ int main(int argc, char **argv)
             return 1;
         }
         *connection = accept(listener, NULL, NULL);
-        if (is_mode("processes")) {
+        if (shared != NULL || is_mode("file") || is_mode("forked")) {
             if (fork() == 0) {
                 return serve(connection) != NULL;
             }

@@ -93,7 +93,7 @@ static void update_delay(struct sq_env *env, struct shm_parallelism *own)
     own->pauses = pauses;
 }
 
-/* Processes that share memory may have locks in it, which squall never sees. */
+/* Processes may have locks in shared memory or on files. */
 static void count_thread(struct sq_env *env, struct shm_process_compute *own, int change)
 {
     struct shm_parallelism *sharing = &process_of(env)->shm->compute.sharing;

@@ -123,6 +123,53 @@ bool code_is_copied_breakpoint(uint64_t address)
            trap_guarded(find_source, (const long[]){(long)address}) == 1;
 }
 
+bool code_is_system_library(const struct shm_code *code)
+{
+    static const char *const prefixes[] = {
+        "libc.",      "libm.",      "libpthread.", "libdl.",  "librt.",   "libgcc_s.",
+        "libstdc++.", "libc++",     "libcrypto.",  "libssl.", "libz.",    "libzstd.",
+        "liblzma.",   "libgcrypt.", "libnettle",   "libgmp.", "libasan.", "libtsan.",
+        "liblsan.",   "libubsan.",  "libjemalloc."};
+    bool is_found = false;
+    for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
+        is_found = is_found || strncmp(code->name, prefixes[i], strlen(prefixes[i])) == 0;
+    }
+    return is_found && !code->is_program;
+}
+
+/* The instruction without its breakpoint. The result may be `copy`. */
+static const uint8_t *original_at(const struct shm_code *code, uint64_t address,
+                                  uint8_t copy[ARCH_WALK_BYTES])
+{
+    const uint8_t *bytes = POINTER(const uint8_t, address);
+    const uint64_t left = code->end - address;
+    if (bytes[0] != ARCH_BREAKPOINT && left >= ARCH_WALK_BYTES) {
+        return bytes;
+    }
+    memset(copy, 0, ARCH_WALK_BYTES);
+    memcpy(copy, bytes, left < ARCH_WALK_BYTES ? left : ARCH_WALK_BYTES);
+    copy[0] = breakpoint_original(code, address);
+    return copy;
+}
+
+bool code_walk(const struct shm_code *code, uint64_t address, struct arch_walk *walk,
+               struct arch_flow *flow)
+{
+    uint8_t copy[ARCH_WALK_BYTES];
+    const uint8_t *bytes = original_at(code, address, copy);
+    arch_walk(walk, bytes);
+    if (flow != NULL) {
+        *flow = arch_flow_of(bytes);
+    }
+    return walk->size != 0;
+}
+
+bool code_is_atomic(const struct shm_code *code, uint64_t address)
+{
+    uint8_t copy[ARCH_WALK_BYTES];
+    return arch_is_atomic(original_at(code, address, copy));
+}
+
 static void set_name(struct shm_code *code, const struct shm_functions *functions)
 {
     static const char plain[] = "+-.0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";

@@ -8,6 +8,8 @@
 #ifndef SQUALL_PRELOAD_CODE_H
 #define SQUALL_PRELOAD_CODE_H
 
+#include "sim/process/arch/arch.h"
+#include "sim/process/arch/flow.h"
 #include "sim/process/preload/core/breakpoint.h"
 #include "sim/process/shm/shm_functions.h"
 
@@ -22,6 +24,15 @@ void code_restart(enum breakpoint_user user);
 struct shm_code *code_find(uint64_t address);
 /* True if the breakpoint at an address outside such code seems to be a copy of one of squall's. */
 bool code_is_copied_breakpoint(uint64_t address);
+/* True for the libraries of C and C++, of sanitizers, and common ones for cryptography, compression
+ * and allocation. The code must have been visited. */
+bool code_is_system_library(const struct shm_code *code);
+/* Decodes the instruction that the file has at an address. False: it is data, or a system call,
+ * which arch_patch may have moved. `flow` may be NULL. */
+bool code_walk(const struct shm_code *code, uint64_t address, struct arch_walk *walk,
+               struct arch_flow *flow);
+/* As arch_is_atomic. */
+bool code_is_atomic(const struct shm_code *code, uint64_t address);
 
 /* Adds the program that the loader has mapped. */
 void code_begin(void);

@@ -5,6 +5,7 @@
 #include "sim/process/preload/core/coverage.h"
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/locks.h"
 #include "sim/process/preload/core/pause.h"
 #include "sim/process/preload/core/stores.h"
 
@@ -114,6 +115,7 @@ static long run_handler(long number, const long *arg)
     } else if (number == SYS_close) {
         code_on_close();
         coverage_update();
+        locks_on_code();
     }
     fd_call_end(mark);
     if (result != TRAP_FAULT) {

@@ -5,6 +5,7 @@
  * interpreter's global lock is known to cover them. */
 #include "sim/process/preload/core/locks.h"
 
+#include "sim/process/preload/core/code.h"
 #include "sim/process/preload/core/kernel.h"
 
 #define TRACKED_LOCKS 1021
@@ -15,6 +16,7 @@
 bool locks_are_timed;
 static bool has_shared_lock;
 static bool has_spin_lock;
+static bool has_atomics; /* outside the system libraries */
 
 /* A reading of the CPU clock costs as much as 20 calls of a lock function, and most locks are never
  * contended. Locks that collide in this table are only timed more often. */
@@ -37,15 +39,46 @@ static bool has_global_lock(void)
     return interpose_found.has_interpreter && !interpose_found.is_free_threaded;
 }
 
-/* Until two threads have used one of libc's locks, the program may be using locks of its own. A
- * cost per request has no place in the code, so it may belong under any lock. */
+/* A program may be using locks of its own if it has atomic instructions, and until two threads have
+ * used one of libc's. A cost per request has no place in the code, so it may belong under any lock.
+ */
 static void classify(void)
 {
-    const bool is_seen = (has_shared_lock || has_global_lock()) && !has_spin_lock &&
-                         shm->compute.cost_ns[COST_REQUEST] == 0;
+    const bool is_seen = ((has_shared_lock && !has_atomics) || has_global_lock()) &&
+                         !has_spin_lock && shm->compute.cost_ns[COST_REQUEST] == 0;
     const enum shm_locks timed = is_seen ? LOCKS_TIMED : LOCKS_UNKNOWN;
     const enum shm_locks untimed = has_global_lock() ? LOCKS_GLOBAL : LOCKS_UNKNOWN;
     shm->compute.process[process_self()].locks = locks_are_timed ? timed : untimed;
+}
+
+/* Code that cannot be decoded may have them too. */
+static bool function_has_atomics(const struct shm_code *code, uint64_t at, uint64_t end)
+{
+    struct arch_walk walk = {0};
+    while (at < end && code_walk(code, at, &walk, NULL) && !code_is_atomic(code, at)) {
+        at += walk.size;
+    }
+    return at < end;
+}
+
+static void find_atomics(struct shm_code *code, struct shm_functions *functions)
+{
+    if (code_is_system_library(code)) {
+        return;
+    }
+    for (struct shm_function function; !has_atomics && shm_functions_next(functions, &function);) {
+        const uint64_t start = code->bias + function.address;
+        has_atomics = start >= code->start && start + function.size <= code->end &&
+                      function_has_atomics(code, start, start + function.size);
+    }
+}
+
+void locks_on_code(void)
+{
+    if (locks_are_timed && !has_atomics && !has_global_lock()) {
+        code_visit_new(BREAKPOINT_LOCKS, find_atomics);
+        classify();
+    }
 }
 
 void locks_on_thread(void)
@@ -62,6 +95,7 @@ void locks_on_thread(void)
         locks_are_timed = shm->recording.is_on && (uses_libc || has_global_lock()) &&
                           interpose_found.has_lock_functions;
         classify();
+        locks_on_code();
     }
 }
 
@@ -70,6 +104,13 @@ void locks_on_spin_lock(void)
     if (!has_spin_lock && shm->running != 0) {
         has_spin_lock = true;
         classify();
+    }
+}
+
+void locks_on_file_lock(void)
+{
+    if (!shm->recording.is_on || shm->compute.cost_ns[COST_REQUEST] != 0) {
+        shm->compute.process[process_self()].shares_locks = true;
     }
 }
 

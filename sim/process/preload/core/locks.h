@@ -13,11 +13,15 @@ extern bool locks_are_timed;
 
 /* The process creates a thread. Sets its enum shm_locks. */
 void locks_on_thread(void);
+/* The process may have loaded a library. */
+void locks_on_code(void);
 /* Call it on the program's stack before a lock is taken or released, if locks_are_timed. NULL
  * stands for the locks inside libc's output functions. */
 void locks_on_call(const void *lock);
 /* Others would spin while the holder pays, so a spin lock is not timed. */
 void locks_on_spin_lock(void);
+/* The process uses a file lock. Measured time is paid under it, but fixed costs are not. */
+void locks_on_file_lock(void);
 /* A wait for a futex has timed out. An interpreter's thread then asks for the global lock. */
 void locks_on_timeout(int64_t waited_ns);
 /* Call these around each payment. Under a global lock, the first waits for the earlier threads. */

@@ -160,8 +160,12 @@ long memory_map(enum space_part part, const long *arg)
         entropy_replace(mapped);
         code_on_map(mapped);
     }
-    if (address >= 0 && (arg[3] & MAP_TYPE) != MAP_PRIVATE && (arg[2] & PROT_WRITE) != 0) {
+    const bool is_shared = address >= 0 && (arg[3] & MAP_TYPE) != MAP_PRIVATE;
+    if (is_shared && (arg[2] & PROT_WRITE) != 0) {
         pause_on_shared((uint64_t)address, (uint64_t)arg[1]);
+    }
+    /* Memory without access is only reserved, and becomes writable later. */
+    if (is_shared && ((arg[2] & PROT_WRITE) != 0 || arg[2] == PROT_NONE)) {
         shm->compute.process[process_self()].shares_locks |= part == SPACE_PROGRAM;
     }
     return address;

@@ -323,7 +323,7 @@ void pause_at_breakpoint(ucontext_t *context)
     }
     const struct shm_code *code = code_find(address);
     struct shm_mark *mark = breakpoint_mark(code, address);
-    const bool is_atomic = pause_points_is_atomic(code, address);
+    const bool is_atomic = code_is_atomic(code, address);
     const bool is_rearmed = mark->has_fired;
     const uint64_t own_selection = selection;
     mark->has_fired = true;

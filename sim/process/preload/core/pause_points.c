@@ -20,48 +20,12 @@ static uint64_t divisor; /* of the selected bytes */
 /* An executable with few known functions, which is not reported yet. */
 static const struct shm_code *bare_program;
 
-/* A pause in the caller of these libraries does as much, and has fewer places to choose from. Most
- * of them also select their code by the host's CPU. */
-static bool is_system_library(const char *name)
-{
-    static const char *const prefixes[] = {
-        "libc.",      "libm.",      "libpthread.", "libdl.",  "librt.",   "libgcc_s.",
-        "libstdc++.", "libc++",     "libcrypto.",  "libssl.", "libz.",    "libzstd.",
-        "liblzma.",   "libgcrypt.", "libnettle",   "libgmp.", "libasan.", "libtsan.",
-        "liblsan.",   "libubsan.",  "libjemalloc."};
-    bool is_found = false;
-    for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
-        is_found = is_found || strncmp(name, prefixes[i], strlen(prefixes[i])) == 0;
-    }
-    return is_found;
-}
-
 /* Go's package sync stays, because the runtime's locks are no calls of pthreads. */
 static bool is_candidate(const struct shm_function *function)
 {
     const char *name = function->go_name;
     return name == NULL || strncmp(name, "sync.", strlen("sync.")) == 0 ||
            !shm_functions_is_go_library(name);
-}
-
-/* False: the function has data or a system call, which arch_patch may have moved. `flow` may be
- * NULL. */
-static bool walk_at(const struct shm_code *code, uint64_t address, struct arch_walk *walk,
-                    struct arch_flow *flow)
-{
-    const uint8_t *bytes = POINTER(const uint8_t, address);
-    uint8_t copy[ARCH_WALK_BYTES] = {0};
-    if (bytes[0] == ARCH_BREAKPOINT || code->end - address < sizeof(copy)) {
-        memcpy(copy, bytes,
-               code->end - address < sizeof(copy) ? code->end - address : sizeof(copy));
-        copy[0] = breakpoint_original(code, address);
-        bytes = copy;
-    }
-    arch_walk(walk, bytes);
-    if (flow != NULL) {
-        *flow = arch_flow_of(bytes);
-    }
-    return walk->size != 0;
 }
 
 /* Data may decode as instructions. It begins where an operand points into the function, or where
@@ -75,7 +39,7 @@ static uint64_t find_code_end(const struct shm_code *code, uint64_t start, uint6
     uint64_t reached = start; /* the furthest target of a jump */
     uint64_t at = start;
     while (start >= code->start && end <= code->end && at < end &&
-           walk_at(code, at, &walk, &flow)) {
+           code_walk(code, at, &walk, &flow)) {
         at += walk.size;
         const uint64_t target = at + (uint64_t)flow.offset;
         if (at > code_end) {
@@ -103,7 +67,7 @@ static void set_in_function(struct shm_code *code, const struct shm_function *fu
     const uint64_t start = code->bias + function->address;
     const uint64_t end = find_code_end(code, start, start + function->size);
     struct arch_walk walk = {0};
-    for (uint64_t at = start; at < end && walk_at(code, at, &walk, NULL); at += walk.size) {
+    for (uint64_t at = start; at < end && code_walk(code, at, &walk, NULL); at += walk.size) {
         if (wanted == ANY_SHARED ? walk.is_shared : wanted - at < walk.size) {
             (void)breakpoint_set(code, at, BREAKPOINT_PAUSE);
         }
@@ -114,15 +78,10 @@ uint64_t pause_points_next(const struct shm_code *code, uint64_t address)
 {
     struct arch_walk walk = {0};
     struct arch_flow flow;
-    const bool has_next = walk_at(code, address, &walk, &flow) && !flow.is_last && !flow.is_call &&
-                          flow.target != ARCH_TARGET_JUMP && address + walk.size < code->end;
+    const bool has_next = code_walk(code, address, &walk, &flow) && !flow.is_last &&
+                          !flow.is_call && flow.target != ARCH_TARGET_JUMP &&
+                          address + walk.size < code->end;
     return has_next ? address + walk.size : 0;
-}
-
-bool pause_points_is_atomic(const struct shm_code *code, uint64_t address)
-{
-    return code->end - address >= ARCH_WALK_BYTES &&
-           arch_is_atomic(POINTER(const uint8_t, address));
 }
 
 /* Only a function that contains the bytes of the hint is decoded. */
@@ -138,7 +97,7 @@ static void set_spin_hints_in(struct shm_code *code, uint64_t start, uint64_t en
             continue;
         }
         code_end = code_end != 0 ? code_end : find_code_end(code, start, end);
-        while (at < found && at < code_end && walk_at(code, at, &walk, NULL)) {
+        while (at < found && at < code_end && code_walk(code, at, &walk, NULL)) {
             at += walk.size;
         }
         if (at == found && at < code_end) {
@@ -226,7 +185,9 @@ static void set_selected(struct shm_code *code, struct shm_functions functions, 
 static void set_in_code(struct shm_code *code, struct shm_functions *functions)
 {
     set_listed(code, *functions);
-    if (!code->is_program && is_system_library(code->name)) {
+    /* A pause in the caller of such a library does as much, and has fewer places to choose from.
+     * Most of them also select their code by the host's CPU. */
+    if (code_is_system_library(code)) {
         return;
     }
     set_spin_hints(code, *functions);

@@ -10,9 +10,7 @@
 /* Sets the breakpoints of BREAKPOINT_PAUSE in new code, and reports a program that gets few. */
 void pause_points_update(bool has_threads);
 
-/* These describe a pause point that has just fired. */
-bool pause_points_is_atomic(const struct shm_code *code, uint64_t address);
-/* The instruction that the thread runs next; 0: the pause point is a call or a jump. */
+/* The instruction after a pause point that has just fired; 0: that is a call or a jump. */
 uint64_t pause_points_next(const struct shm_code *code, uint64_t address);
 
 #endif

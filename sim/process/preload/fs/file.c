@@ -4,6 +4,7 @@
  * is its number in the file system, which keeps the file offset. Its `offset` is a copy of that, or
  * OFFSET_UNKNOWN. The copy saves a switch to squall when a program only asks for the offset. */
 #include "sim/process/loader/resident.h"
+#include "sim/process/preload/core/locks.h"
 #include "sim/process/preload/fs/file.h"
 
 #include <fcntl.h>
@@ -273,6 +274,7 @@ static long lock(struct shm_description *description, const struct fs_call *call
                  const struct flock *range, bool waits)
 {
     SHM_ASSERT(call->op == (range != NULL ? FS_LOCK : FS_FLOCK));
+    locks_on_file_lock();
     for (;;) {
         if (range != NULL) {
             memcpy(file_data(), range, sizeof(*range));
