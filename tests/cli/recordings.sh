@@ -206,6 +206,19 @@ exact 0 looks --seed 1
 touch flag
 measures 0 outdated-recording looks --seed 1
 
+# So do the names in a listed directory, and a directory that disappears. The scenario's own directory does not.
+mkdir conf.d empty
+touch old
+lists="--set=system.options.command=[sh, -c, ': $PWD/* $PWD/conf.d/*; test -d $PWD/empty; exec $PWD/server $PWD/light']"
+expect 0 -- run web.yaml "$lists" --seed 1 --out "$work/lists"
+mv old new
+touch conf.d/new
+measures 0 outdated-recording "$work/lists" --seed 1
+rm conf.d/new
+expect 0 '!@outdated-recording' -- replay "$work/lists" --seed 1
+rmdir empty
+measures 0 outdated-recording "$work/lists" --seed 1
+
 # A fix in another checkout counts, though the original files still exist.
 mkdir "$work/checkout"
 cp server heavy slow.yaml slow.yaml.0x1.cpu regressions.txt "$work/checkout"

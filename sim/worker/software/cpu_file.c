@@ -34,6 +34,19 @@ static void resize(struct vec *bytes, size_t size)
     bytes->count = (uint32_t)size;
 }
 
+/* The scenario's directory receives recordings and results, and those above it differ between
+ * checkouts. */
+static bool is_around(const char *path, const char *directory)
+{
+    size_t length = strlen(path);
+    while (length > 0 &&
+           (path[length - 1] == '/' || (length > 1 && memcmp(path + length - 2, "/.", 2) == 0))) {
+        length--;
+    }
+    return strncmp(path, directory, length) == 0 &&
+           (directory[length] == '/' || directory[length] == '\0');
+}
+
 void cpu_file_pack(const struct cpu_origin *origin, const char *directory,
                    const struct run_result *result, struct map *hashes, struct vec *bytes)
 {
@@ -46,7 +59,7 @@ void cpu_file_pack(const struct cpu_origin *origin, const char *directory,
     text_add_bytes(&plain, directory, strlen(directory) + 1);
     for (uint32_t at = 0; result_next_input(result, &at, &input);) {
         uint64_t contents = 0;
-        if (inputs_find_contents(hashes, &input, &contents)) {
+        if (!is_around(input.path, directory) && inputs_find_contents(hashes, &input, &contents)) {
             text_add_bytes(&plain, &contents, sizeof(contents));
             text_add_bytes(&plain, input.path, strlen(input.path) + 1);
         }
@@ -192,7 +205,7 @@ bool cpu_file_find_change(const struct cpu_file *file, const char *directory, st
         text_clear(path);
         text_add_bytes(path, directory, is_inside ? now_length : 0);
         text_add(path, name + (is_inside ? then_length : 0));
-        if (inputs_contents(hashes, text_of(path)) != contents) {
+        if (!inputs_have_contents(hashes, text_of(path), contents)) {
             static const struct text_escape breaks[] = {{'\n', " "}, {'\r', " "}, {'\0', NULL}};
             text_clear(path);
             text_add_bytes(path, directory, is_inside ? now_length : 0);

@@ -244,8 +244,7 @@ uint64_t inputs_contents(struct map *hashes, const char *path)
 
 bool inputs_find_contents(struct map *hashes, const struct result_input *input, uint64_t *contents)
 {
-    if (host_view_is_rooted() || input->kind != SQ_INPUT_FILE ||
-        strcmp(input->path, INPUT_CPU_FEATURES) == 0) {
+    if (host_view_is_rooted() || strcmp(input->path, INPUT_CPU_FEATURES) == 0) {
         return false;
     }
     if (inputs_is_missing(input->state)) {
@@ -253,8 +252,18 @@ bool inputs_find_contents(struct map *hashes, const struct result_input *input, 
         return true;
     }
     const struct state state = state_of(hashes, input->kind, input->path, NULL, NULL);
-    *contents = state.whole == input->state ? state.contents : STATE_UNSTABLE;
-    return state.contents != STATE_DIRECTORY && state.contents != STATE_SPECIAL;
+    const bool is_stable = state.whole == input->state || state.contents == STATE_DIRECTORY;
+    *contents = is_stable ? state.contents : STATE_UNSTABLE;
+    return state.contents != STATE_SPECIAL;
+}
+
+bool inputs_have_contents(struct map *hashes, const char *path, uint64_t contents)
+{
+    const uint64_t now = inputs_contents(hashes, path);
+    uint64_t types = 0;
+    return now == contents ||
+           (now == STATE_DIRECTORY && (state_of_listing(path, false, &types) == contents ||
+                                       state_of_listing(path, true, &types) == contents));
 }
 
 bool inputs_is_missing(uint64_t state)

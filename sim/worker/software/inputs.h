@@ -31,8 +31,10 @@ bool inputs_seem_same(struct map *hashes, const struct result_input *stored);
 /* A number that changes with the contents of a file, but not with its status or place. */
 uint64_t inputs_contents(struct map *hashes, const char *path);
 /* That number for the input of a new run, or one that never matches if the file has changed since.
- * False: the input is neither a missing file of the host nor one with contents. */
+ * For a listed directory it covers the names. False: the input has no contents on the host. */
 bool inputs_find_contents(struct map *hashes, const struct result_input *input, uint64_t *contents);
+/* Is that number still right, whichever kind of input the path was? */
+bool inputs_have_contents(struct map *hashes, const char *path, uint64_t contents);
 bool inputs_is_missing(uint64_t state);
 
 /* The struct lives as long as its worker. */
