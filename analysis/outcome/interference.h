@@ -27,6 +27,15 @@ void judging_interference(struct judging *judging, uint32_t cell,
 
 /* interference_cpu.c: adds the claims and the observation on uncharged CPU time. */
 void judge_computation(struct judging *judging);
+/* Names a passed verdict that the failure of this many more requests could change; else NULL. */
+const char *interference_doubted_by_loss(struct judging *judging, uint32_t cell, int64_t requests);
+/* Could a request wait for the group? `has_hop` is INTERFERENCE_SQL_IS_IN_HOP for a row `c` of the
+ * table `computation`. */
+bool interference_is_reachable(const struct run_spec *spec, const struct spec_group *group,
+                               bool has_hop);
+#define INTERFERENCE_SQL_IS_IN_HOP                                                                 \
+    "EXISTS (SELECT 1 FROM hop h WHERE h.run_id=c.run_id AND c.group_name IN (h.caller, "          \
+    "h.callee))"
 /* interference_speed.c: withdraws the verdicts that depend on the CPU's speed. It needs the claims
  * of checks, thresholds, expectations and findings. */
 void judge_speed(struct judging *judging);

@@ -3,7 +3,8 @@
  * Decides whether the programs' uncharged CPU time (sim/spec/computation.h) could have changed a
  * verdict. The stored delays are turned into lost requests, latency and downtime, which are added
  * to the observed value of each threshold. Any request may pass through every group, so the delays
- * of the groups add up. Locks that squall cannot see are evaluated in the same way. */
+ * of the groups add up. Locks that squall cannot see, and results that threads see too early, are
+ * evaluated in the same way. */
 #include "analysis/outcome/interference.h"
 
 #include "analysis/outcome/threshold_data.h"
@@ -152,8 +153,9 @@ static bool is_missed(const struct harm *harm, const struct spec_group *group, d
     return run->has_failures || (group->count == 1 && (!run->has_retries || ns > harm->timeout_ns));
 }
 
-/* Could a request wait for the group? Without a load, the programs may be their own clients. */
-static bool is_reachable(const struct run_spec *spec, const struct spec_group *group, bool has_hop)
+/* Without a load, the programs may be their own clients. */
+bool interference_is_reachable(const struct run_spec *spec, const struct spec_group *group,
+                               bool has_hop)
 {
     bool is_reached = has_hop || spec->load_count == 0;
     uint32_t index = 0;
@@ -206,7 +208,7 @@ static void take_figure(struct judging *judging, uint32_t cell, const struct res
             .has_retries = (values[4].integer > values[2].integer)};
     }
     if (group == NULL || figure == COMPUTATION_FIGURES || level >= COMPUTATION_LEVELS ||
-        !is_reachable(spec, group, values[12].integer != 0) ||
+        !interference_is_reachable(spec, group, values[12].integer != 0) ||
         (is_accepted && !harm->has_accepted) ||
         (figure == COMPUTATION_DOWN && !is_missed(harm, group, value))) {
         return;
@@ -241,9 +243,8 @@ static void load_harm(struct judging *judging, uint32_t cell, struct harm *harm)
                      "SELECT r.run_id, r.seed, r.offered, r.ok, r.attempts, r.measured_ns, "
                      "r.recovery_ns, (SELECT CAST(total(value) AS INTEGER) FROM metric m WHERE "
                      "m.run_id=r.run_id AND m.name='latency_p50_ns'), c.group_name, c.figure, "
-                     "c.level, c.value, EXISTS (SELECT 1 FROM hop h WHERE h.run_id=r.run_id AND "
-                     "c.group_name IN (h.caller, h.callee)) "
-                     "FROM run r CROSS JOIN computation c USING(run_id) WHERE "
+                     "c.level, c.value, " INTERFERENCE_SQL_IS_IN_HOP
+                     " FROM run r CROSS JOIN computation c USING(run_id) WHERE "
                      "r.cell_id=?1 ORDER BY r.seed",
                      cell, take_figure);
     judging->context = NULL;
@@ -376,9 +377,9 @@ static bool claim_harm(struct judging *judging, uint32_t cell, bool has_accepted
     return true;
 }
 
-/* A saturated lock can lose any number of requests. Shorter delays only add latency, and Markov's
+/* A long delay can lose any number of requests. Shorter ones only add latency, and Markov's
  * inequality bounds the share of the requests that each length affects. */
-static void add_lock_harm(struct harm *harm, double mean_ns)
+static void add_delay_harm(struct harm *harm, double mean_ns)
 {
     harm->runs = harm->measured_ns = 1;
     harm->service_ns = mean_ns;
@@ -394,31 +395,68 @@ static void add_lock_harm(struct harm *harm, double mean_ns)
     }
 }
 
-/* cell, group, the longest delay, its seed, its mean delay, whether the group is in a hop */
-static void take_locks(struct judging *judging, uint32_t cell, const struct results_row *row)
+const char *interference_doubted_by_loss(struct judging *judging, uint32_t cell, int64_t requests)
 {
+    const struct outcome_cell *totals = &judging->outcome->cells[cell];
+    struct harm harm = {.runs = (double)totals->runs,
+                        .measured_ns = 1,
+                        .offered = (double)totals->offered,
+                        .lost = (double)requests};
+    harm.lost_share = fmin(harm.lost * harm.runs / fmax(harm.offered, 1), 1);
+    read_loads(judging->asked->cells[cell].spec, &harm);
+    return doubted_by(judging, cell, &harm);
+}
+
+/* cell, group, the longest delay, its seed, its mean delay, whether the group is in a hop. The
+ * context is the kind of interference. */
+static void take_delay(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const enum interference_kind kind = *(const enum interference_kind *)judging->context;
     const struct results_value *values = row->values;
     const struct run_spec *spec = judging->asked->cells[cell].spec;
     const struct spec_group *group = spec_find_part(spec, values[1].text);
     struct harm harm = {.delay_ns = (double)values[2].integer};
-    if (group == NULL || !is_reachable(spec, group, values[5].integer != 0)) {
+    if (group == NULL || !interference_is_reachable(spec, group, values[5].integer != 0)) {
         return;
     }
     read_loads(spec, &harm);
-    add_lock_harm(&harm, values[4].real);
+    add_delay_harm(&harm, values[4].real);
     const char *doubted = doubted_by(judging, cell, &harm);
     if (doubted != NULL) {
         const char *text = arena_printf(&judging->outcome->arena,
-                                        "threads in the group '%s' computed in parallel, and a "
-                                        "lock would delay them by up to %.1f ms",
-                                        group->name, harm.delay_ns / NS_PER_MS);
+                                        "threads in the group '%s' %s up to %.1f ms", group->name,
+                                        kind == INTERFERENCE_IGNORED_LOCKS
+                                            ? "computed in parallel, and a lock would delay them by"
+                                            : "could see the result of a computation too early, by",
+                                        harm.delay_ns / NS_PER_MS);
         judging_interference(judging, cell,
-                             &(struct interference){.kind = INTERFERENCE_IGNORED_LOCKS,
+                             &(struct interference){.kind = kind,
                                                     .subject = group->name,
                                                     .text = text,
                                                     .seed = values[3].text,
                                                     .doubted = doubted});
     }
+}
+
+/* SQLite takes the other values from the row of the maximum. */
+static void judge_delays(struct judging *judging, enum interference_kind kind)
+{
+    const bool is_lock = kind == INTERFERENCE_IGNORED_LOCKS;
+    judging->context = &kind;
+    judging_ask(
+        judging,
+        arena_printf(
+            &judging->outcome->arena,
+            "SELECT r.cell_id, c.group_name, max(c.value), r.seed, (SELECT "
+            "total(m.value) FROM computation m WHERE m.run_id=c.run_id AND "
+            "m.group_name=c.group_name AND m.figure='%s') / %s, " INTERFERENCE_SQL_IS_IN_HOP
+            " FROM computation c CROSS JOIN run r USING(run_id) WHERE c.figure='%s' "
+            "GROUP BY 1, 2 ORDER BY 1, 2",
+            computation_figure_name(is_lock ? COMPUTATION_LOCK_MEAN : COMPUTATION_EARLY),
+            is_lock ? "1" : "max(r.offered, 1)",
+            computation_figure_name(is_lock ? COMPUTATION_LOCK_MAX : COMPUTATION_EARLY_MAX)),
+        take_delay);
+    judging->context = NULL;
 }
 
 static bool has_timing_verdict(const struct run_spec *spec)
@@ -462,14 +500,8 @@ void judge_computation(struct judging *judging)
             claim_harm(judging, i, true);
         }
     }
-    /* SQLite takes the other values from the row of the maximum. */
-    judging_ask(judging,
-                "SELECT r.cell_id, c.group_name, max(c.value), r.seed, (SELECT total(m.value) FROM "
-                "computation m WHERE m.run_id=c.run_id AND m.group_name=c.group_name AND "
-                "m.figure='lock_ns_mean'), EXISTS (SELECT 1 FROM hop h WHERE h.run_id=c.run_id AND "
-                "c.group_name IN (h.caller, h.callee)) FROM computation c CROSS JOIN run r "
-                "USING(run_id) WHERE c.figure='lock_ns_max' GROUP BY 1, 2 ORDER BY 1, 2",
-                take_locks);
+    judge_delays(judging, INTERFERENCE_IGNORED_LOCKS);
+    judge_delays(judging, INTERFERENCE_EARLY_RESULT);
     if (totals.runs > 0) {
         judging_observation(judging, "cpu",
                             arena_printf(arena, "%.2f s of CPU time per run took no virtual time",

@@ -1,12 +1,17 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * A measured computation runs to its end before it can be interrupted. A failed timing verdict is
- * unknown if that delay may have caused it. */
+ * unknown if that delay may have caused it. So is a passed one, if a deadline may have
+ * cancelled enough requests. */
 #include "analysis/outcome/interference.h"
 
 #include "analysis/outcome/threshold_data.h"
 #include "analysis/outcome/timing_claims.h"
 #include "sim/base/units.h"
+#include "sim/spec/cluster.h"
+
+/* squall does not know the timeouts of probes and heartbeats. This is the usual shortest one. */
+#define PROGRAM_TIMEOUT_NS NS_PER_S
 
 /* From half of a timeout on, a delay and the queue behind it can make requests fail. */
 static bool may_explain(const struct speed_question *question, const struct outcome_claim *claim,
@@ -17,6 +22,9 @@ static bool may_explain(const struct speed_question *question, const struct outc
             return true;
         }
     }
+    if (delay_ns >= PROGRAM_TIMEOUT_NS / 2) {
+        return true;
+    }
     const struct threshold *limit =
         question->threshold != NULL ? &question->threshold->limit : NULL;
     return limit != NULL &&
@@ -24,41 +32,65 @@ static bool may_explain(const struct speed_question *question, const struct outc
            threshold_holds(limit, claim->value - (double)delay_ns);
 }
 
-/* group, its longest delay of an interrupt, and the seed of that */
-static void take_interrupt(struct judging *judging, uint32_t cell, const struct results_row *row)
+/* What the computations of one group have delayed. */
+struct lateness {
+    const char *text;
+    int64_t delay_ns;
+    bool is_reachable; /* if not, it can affect only checks */
+    bool is_accepted;
+};
+
+/* True if a failure is in doubt. It is withdrawn unless the scenario accepts that. */
+static bool doubt_failures(struct judging *judging, uint32_t cell, const struct lateness *late)
 {
-    const struct results_value *values = row->values;
-    const struct run_spec *spec = judging->asked->cells[cell].spec;
-    const char *text = arena_printf(
-        &judging->outcome->arena,
-        "a computation in the group '%s' delayed a signal or a thread switch by %.0f ms, "
-        "which Linux would not do",
-        values[0].text, (double)values[1].integer / NS_PER_MS);
-    const bool is_accepted =
-        spec_accepts(spec, interference_row_of(INTERFERENCE_LATE_INTERRUPT)->word, values[0].text);
     bool is_doubted = false;
-    for (struct speed_question at = {.spec = spec}; speed_next_question(&at);) {
-        for (uint32_t i = 0; i < judging->claims.count; i++) {
+    for (struct speed_question at = {.spec = judging->asked->cells[cell].spec};
+         speed_next_question(&at);) {
+        for (uint32_t i = 0; i < judging->claims.count && (late->is_reachable || at.check != NULL);
+             i++) {
             struct outcome_claim *claim = vec_at(&judging->claims, i);
-            if (!timing_claim_is_failed(claim) || !may_explain(&at, claim, values[1].integer) ||
+            if (!timing_claim_is_failed(claim) || !may_explain(&at, claim, late->delay_ns) ||
                 !timing_claim_answers(judging, claim, cell, &at)) {
                 continue;
             }
             is_doubted = true;
-            if (!is_accepted) {
+            if (!late->is_accepted) {
                 timing_claim_withdraw(judging, claim);
-                claim->message = text;
+                claim->message = late->text;
             }
         }
     }
-    if (is_doubted && !is_accepted) {
+    if (is_doubted && !late->is_accepted) {
         timing_claims_withdraw_findings(judging, cell);
     }
-    if (is_doubted) {
+    return is_doubted;
+}
+
+/* group, its longest delay of an interrupt, the seed of that, whether the group is in a hop, and
+ * its late deadlines in all runs */
+static void take_interrupt(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const struct results_value *values = row->values;
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    const char *name = values[0].text;
+    const struct lateness late = {
+        .text =
+            arena_printf(&judging->outcome->arena,
+                         "a computation in the group '%s' delayed a signal, a timeout or a thread "
+                         "switch by %.0f ms, which Linux would not do",
+                         name, (double)values[1].integer / NS_PER_MS),
+        .delay_ns = values[1].integer,
+        .is_reachable =
+            interference_is_reachable(spec, spec_find_part(spec, name), values[3].integer != 0),
+        .is_accepted =
+            spec_accepts(spec, interference_row_of(INTERFERENCE_LATE_INTERRUPT)->word, name)};
+    if (doubt_failures(judging, cell, &late) ||
+        (late.is_reachable && values[4].integer > 0 &&
+         interference_doubted_by_loss(judging, cell, values[4].integer) != NULL)) {
         judging_interference(judging, cell,
                              &(struct interference){.kind = INTERFERENCE_LATE_INTERRUPT,
-                                                    .subject = values[0].text,
-                                                    .text = text,
+                                                    .subject = name,
+                                                    .text = late.text,
                                                     .seed = values[2].text});
     }
 }
@@ -67,11 +99,14 @@ void judge_late_interrupts(struct judging *judging)
 {
     for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
         if (timing_claims_may_be_withdrawn(judging, i)) {
-            judging_ask_cell(judging,
-                             "SELECT c.group_name, max(c.value), r.seed FROM run r CROSS JOIN "
-                             "computation c USING(run_id) WHERE r.cell_id=?1 AND "
-                             "c.figure='interrupt_ns_max' GROUP BY 1 ORDER BY 1",
-                             i, take_interrupt);
+            judging_ask_cell(
+                judging,
+                "SELECT c.group_name, max(c.value), r.seed, " INTERFERENCE_SQL_IS_IN_HOP
+                ", CAST(total(d.value) AS INTEGER) FROM run r CROSS JOIN computation c "
+                "USING(run_id) LEFT JOIN computation d ON d.run_id=c.run_id AND "
+                "d.group_name=c.group_name AND d.figure='deadlines' WHERE r.cell_id=?1 AND "
+                "c.figure='interrupt_ns_max' GROUP BY 1 ORDER BY 1",
+                i, take_interrupt);
         }
     }
 }

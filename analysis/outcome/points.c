@@ -36,7 +36,13 @@ static bool is_about_points(const struct outcome_claim *claim)
            claim->kind != OUTCOME_EXPECTATION && claim->kind != OUTCOME_CHECK;
 }
 
-/* As in `squall run`, a doubt does not overturn a failure. */
+/* As in `squall run`, only this doubt overturns a failure. */
+static bool doubts_failures(const struct outcome_claim *claim)
+{
+    return claim->kind == OUTCOME_INTERFERENCE &&
+           strcmp(claim->topic, interference_row_of(INTERFERENCE_LATE_INTERRUPT)->word) == 0;
+}
+
 static bool has_only_failures(const struct outcome_cell *cell)
 {
     return cell->arms.verdicts[OUTCOME_STABLE] == 0 &&
@@ -109,7 +115,9 @@ static void collect(const struct outcome *outcome, const uint32_t *places,
         const uint32_t end = is_whole ? outcome->cell_count : claim->cell + 1;
         for (uint32_t k = is_whole ? 0 : claim->cell; k < end; k++) {
             const struct outcome_cell *cell = &outcome->cells[k];
-            if (is_doubt && cell->runs > 0 && !(trusts_failures && has_only_failures(cell))) {
+            const bool stands =
+                trusts_failures && has_only_failures(cell) && !doubts_failures(claim);
+            if (is_doubt && cell->runs > 0 && !stands) {
                 doubts->doubted += doubts->is_doubted[places[k]] ? 0 : 1;
                 doubts->is_doubted[places[k]] = true;
                 add_cause(doubts, claim);

@@ -3,7 +3,7 @@
  * The real CPU time that a group's programs used in a run without being charged for it, and the
  * delays that a part of it would have caused. Only COMPUTATION_CPU includes the warm-up. All other
  * figures are about that part, and include the CPU faults and the quota. The figures on
- * locks and interrupts are an exception: they are about charged time. */
+ * locks and on measured time are an exception: they are about charged time. */
 #ifndef SQUALL_SPEC_COMPUTATION_H
 #define SQUALL_SPEC_COMPUTATION_H
 
@@ -31,8 +31,11 @@ enum computation_figure {
     /* The delay of the charged work if one lock serialized the threads of each process: */
     COMPUTATION_LOCK_MAX,
     COMPUTATION_LOCK_MEAN, /* weighted by work, on the worst node */
-    /* With measured time, the longest delay of a signal or of an interpreter's thread switch. */
+    /* With measured time, the members of struct shm_misorder: */
     COMPUTATION_INTERRUPT_MAX,
+    COMPUTATION_DEADLINES,
+    COMPUTATION_EARLY_MAX,
+    COMPUTATION_EARLY,
     /* These have one value per level: */
     COMPUTATION_LATE, /* how long the queue of the worst node exceeded the level's delay */
     COMPUTATION_JOBS, /* the computations that were longer than the level's delay */
@@ -58,9 +61,9 @@ struct computation {
 static inline const char *computation_figure_name(enum computation_figure figure)
 {
     static const char *const names[COMPUTATION_FIGURES] = {
-        "cpu_ns",       "work_ns",          "job_ns_max",      "delay_ns_max",
-        "start_ns_max", "down_ns",          "peak_millionths", "lock_ns_max",
-        "lock_ns_mean", "interrupt_ns_max", "late_ns",         "jobs"};
+        "cpu_ns",    "work_ns",         "job_ns_max",  "delay_ns_max", "start_ns_max",
+        "down_ns",   "peak_millionths", "lock_ns_max", "lock_ns_mean", "interrupt_ns_max",
+        "deadlines", "early_ns_max",    "early_ns",    "late_ns",      "jobs"};
     return names[figure];
 }
 

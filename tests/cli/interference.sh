@@ -32,7 +32,7 @@ holds 'the table has no kinds' [ -n "$kinds" ]
 while read -r word key rule <&3; do
     [ "$word" != incomplete-bundle ] || continue # programs_bundle_runs.sh tests it
     [ "$word" != visible-breakpoints ] || continue # pauses.sh tests it
-    [[ $word != late-interrupt && $word != early-result ]] || continue # measured_cpu.sh tests them
+    [[ $word != late-interrupt && $word != early-result ]] || continue # measured_order.sh tests them
     [ "$word" != unchecked-leaks ] || continue # programs_sanitizers.sh tests it
     [ "$word" != unkept-coverage ] || continue # programs_coverage.sh tests it
     [ "$word" != recording-limit ] || continue # recordings.sh tests it

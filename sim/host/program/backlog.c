@@ -48,6 +48,13 @@ static void raise_to(struct computation *figures, enum computation_figure figure
     figures->values[figure][0] = max_i64(figures->values[figure][0], value);
 }
 
+static bool is_sum(enum computation_figure figure)
+{
+    return figure == COMPUTATION_CPU || figure == COMPUTATION_WORK || figure == COMPUTATION_DOWN ||
+           figure == COMPUTATION_JOBS || figure == COMPUTATION_DEADLINES ||
+           figure == COMPUTATION_EARLY;
+}
+
 static void drain(const struct world *world, struct backlog *backlog, int64_t until_ns)
 {
     ASSERT(until_ns >= backlog->at_ns && backlog->total_ns >= backlog->charged_ns);
@@ -157,11 +164,16 @@ void backlog_on_listen(struct sq_env *env)
     backlog->is_starting = false;
 }
 
-void backlog_on_measured_turn(struct sq_env *env, int64_t late_ns)
+void backlog_add_misorder(struct sq_env *env, enum computation_figure figure, int64_t value)
 {
-    if (late_ns > 0 && backlog_is_after_warmup(env)) {
-        raise_to(&backlog_of(env)->figures, COMPUTATION_INTERRUPT_MAX, late_ns);
+    if (value > 0 && backlog_is_after_warmup(env)) {
+        int64_t *own = &backlog_of(env)->figures.values[figure][0];
+        *own = is_sum(figure) ? *own + value : max_i64(*own, value);
     }
+}
+
+void backlog_on_measured_turn(struct sq_env *env)
+{
     node_of(env)->world->usage->has_measured_cpu |= backlog_is_measured(env);
 }
 
@@ -229,12 +241,10 @@ void backlog_summarize(const struct world *world, const struct spec_group *group
         backlog.figures.values[COMPUTATION_LOCK_MEAN][0] =
             (int64_t)(backlog.lock_delays / (uint64_t)max_i64(backlog.locked_ns, 1));
         for (uint32_t figure = 0; figure < COMPUTATION_FIGURES; figure++) {
-            const bool is_sum = figure == COMPUTATION_CPU || figure == COMPUTATION_WORK ||
-                                figure == COMPUTATION_DOWN || figure == COMPUTATION_JOBS;
             for (uint32_t i = 0; i < COMPUTATION_LEVELS; i++) {
                 int64_t *all = &summary->values[figure][i];
                 const int64_t own = backlog.figures.values[figure][i];
-                *all = is_sum ? *all + own : max_i64(*all, own);
+                *all = is_sum(figure) ? *all + own : max_i64(*all, own);
             }
         }
     }

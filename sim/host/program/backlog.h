@@ -34,9 +34,10 @@ bool backlog_is_after_warmup(struct sq_env *env);
 /* The node boots. If it has listened before, it counts as starting until it listens again. */
 void backlog_on_boot(struct sq_env *env);
 void backlog_on_listen(struct sq_env *env);
-/* A program with measured CPU time has had a turn. It has no backlog. `late_ns` is for
- * COMPUTATION_INTERRUPT_MAX. */
-void backlog_on_measured_turn(struct sq_env *env, int64_t late_ns);
+/* A program with measured CPU time has had a turn. It has no backlog. */
+void backlog_on_measured_turn(struct sq_env *env);
+/* Adds to a figure on measured time, or raises it if it is a maximum. */
+void backlog_add_misorder(struct sq_env *env, enum computation_figure figure, int64_t value);
 void backlog_add(struct sq_env *env, const struct backlog_work *work);
 void backlog_add_lock_delay(struct sq_env *env, struct backlog_lock lock);
 /* The figures of a group's nodes, at the end of the run. */

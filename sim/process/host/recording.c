@@ -41,9 +41,14 @@ void recording_before_turn(struct process *process)
 void recording_after_turn(struct process *process)
 {
     if (process->segment != NULL) {
+        struct shm_misorder *misorder = &process->shm->compute.misorder;
         cpu_recording_extend(process->segment, &process->shm->recording.segment);
-        backlog_on_measured_turn(process->env, process->shm->compute.misorder.late_ns);
-        process->shm->compute.misorder.late_ns = 0;
+        backlog_on_measured_turn(process->env);
+        backlog_add_misorder(process->env, COMPUTATION_INTERRUPT_MAX, misorder->late_ns);
+        backlog_add_misorder(process->env, COMPUTATION_DEADLINES, misorder->deadlines);
+        backlog_add_misorder(process->env, COMPUTATION_EARLY_MAX, misorder->early_ns_max);
+        backlog_add_misorder(process->env, COMPUTATION_EARLY, misorder->early_ns);
+        *misorder = (struct shm_misorder){0};
     }
 }
 

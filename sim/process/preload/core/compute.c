@@ -3,6 +3,7 @@
  * Charges the CPU costs of a program to its threads. shm_compute.h explains them. */
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/locks.h"
+#include "sim/process/preload/core/misorder.h"
 
 #define TIME_SLICE_NS 3000000 /* CPU time after which a thread lets others run */
 
@@ -103,23 +104,12 @@ void compute_count(int64_t ns)
     }
 }
 
-/* The code has already run, so only the end of the process can interrupt it. True: on Linux, a
- * signal handler or another thread of the interpreter would have done so by now. */
-static bool is_interrupted(uint32_t switch_requests)
-{
-    const bool has_signal = thread_self()->has_signal && signal_interrupts();
-    if (own_process()->fatal_signal != 0) {
-        task_end(CLD_KILLED, own_process()->fatal_signal);
-    }
-    return has_signal || shm->compute.process[process_self()].switch_requests != switch_requests;
-}
-
-/* Other threads get the CPU between the pieces. */
+/* Other threads get the CPU between the pieces. The code has already run, so only the end of the
+ * process can interrupt it. */
 void compute_spend(int64_t ns)
 {
     struct shm_thread *thread = thread_self();
-    const uint32_t switch_requests = shm->compute.process[process_self()].switch_requests;
-    int64_t since_ns = SHM_NEVER;
+    struct misorder_watch watch = misorder_begin();
     while (ns > 0) {
         const int64_t piece_ns = ns < TIME_SLICE_NS ? ns : TIME_SLICE_NS;
         ns -= piece_ns;
@@ -127,12 +117,10 @@ void compute_spend(int64_t ns)
         thread->counted_ns += piece_ns;
         compute_count(piece_ns);
         compute_pay();
-        if (!is_interrupted(switch_requests)) {
-            since_ns = SHM_NEVER;
-        } else if (since_ns == SHM_NEVER) {
-            since_ns = shm->now_ns - piece_ns;
-        } else if (shm->now_ns - since_ns > shm->compute.misorder.late_ns) {
-            shm->compute.misorder.late_ns = shm->now_ns - since_ns;
+        const bool has_signal = thread->has_signal && signal_interrupts();
+        if (own_process()->fatal_signal != 0) {
+            task_end(CLD_KILLED, own_process()->fatal_signal);
         }
+        misorder_after_piece(&watch, piece_ns, has_signal);
     }
 }

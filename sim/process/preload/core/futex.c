@@ -5,6 +5,7 @@
 #include "sim/process/preload/core/mappings.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/locks.h"
+#include "sim/process/preload/core/misorder.h"
 
 #include <linux/futex.h>
 #include <time.h>
@@ -72,6 +73,7 @@ static uint32_t wake(uint64_t key, uint32_t count, uint32_t bits)
          woken++) {
         first->futex = 0;
         first->was_woken = 1;
+        misorder_on_wake((uint32_t)(first - shm->thread));
     }
     return woken;
 }

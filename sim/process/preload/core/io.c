@@ -5,6 +5,7 @@
 #include "sim/host/fs/host_status.h"
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/misorder.h"
 #include "sim/process/preload/core/ubsan.h"
 
 #include <fcntl.h>
@@ -159,6 +160,9 @@ static long transfer_any(struct fd_io io, bool is_write, bool is_vector)
     const long error = fd_io_measure(&io);
     if (error != 0 || (is_vector && io.size == 0)) {
         return error;
+    }
+    if (is_write && (description->kind == FD_PIPE || description->kind == FD_EVENT)) {
+        misorder_on_output();
     }
     const long result = is_write ? ops->write(description, &io) : ops->read(description, &io);
     count_transfer(description, is_write, result);

@@ -34,7 +34,7 @@ static bool has_own_locks(void)
            interpose_program_contains("RUST_BACKTRACE") || interpose_program_contains("GOMAXPROCS");
 }
 
-static bool has_global_lock(void)
+bool locks_have_global_lock(void)
 {
     return interpose_found.has_interpreter && !interpose_found.is_free_threaded;
 }
@@ -44,10 +44,10 @@ static bool has_global_lock(void)
  */
 static void classify(void)
 {
-    const bool is_seen = ((has_shared_lock && !has_atomics) || has_global_lock()) &&
+    const bool is_seen = ((has_shared_lock && !has_atomics) || locks_have_global_lock()) &&
                          !has_spin_lock && shm->compute.cost_ns[COST_REQUEST] == 0;
     const enum shm_locks timed = is_seen ? LOCKS_TIMED : LOCKS_UNKNOWN;
-    const enum shm_locks untimed = has_global_lock() ? LOCKS_GLOBAL : LOCKS_UNKNOWN;
+    const enum shm_locks untimed = locks_have_global_lock() ? LOCKS_GLOBAL : LOCKS_UNKNOWN;
     shm->compute.process[process_self()].locks = locks_are_timed ? timed : untimed;
 }
 
@@ -75,7 +75,7 @@ static void find_atomics(struct shm_code *code, struct shm_functions *functions)
 
 void locks_on_code(void)
 {
-    if (locks_are_timed && !has_atomics && !has_global_lock()) {
+    if (locks_are_timed && !has_atomics && !locks_have_global_lock()) {
         code_visit_new(BREAKPOINT_LOCKS, find_atomics);
         classify();
     }
@@ -92,7 +92,7 @@ void locks_on_thread(void)
         uses_libc = shm->recording.is_on && is_parallel && !has_own_locks();
     }
     if (is_parallel) {
-        locks_are_timed = shm->recording.is_on && (uses_libc || has_global_lock()) &&
+        locks_are_timed = shm->recording.is_on && (uses_libc || locks_have_global_lock()) &&
                           interpose_found.has_lock_functions;
         classify();
         locks_on_code();
@@ -116,7 +116,7 @@ void locks_on_file_lock(void)
 
 void locks_on_timeout(int64_t waited_ns)
 {
-    if (has_global_lock() && waited_ns <= SWITCH_INTERVAL_MAX_NS) {
+    if (locks_have_global_lock() && waited_ns <= SWITCH_INTERVAL_MAX_NS) {
         shm->compute.process[process_self()].switch_requests++;
     }
 }

@@ -11,6 +11,8 @@
 /* True if the process pays its measured time in locks_on_call. */
 extern bool locks_are_timed;
 
+/* True for CPython and Ruby, once they have created a thread. */
+bool locks_have_global_lock(void);
 /* The process creates a thread. Sets its enum shm_locks. */
 void locks_on_thread(void);
 /* The process may have loaded a library. */

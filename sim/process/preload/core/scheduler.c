@@ -4,6 +4,7 @@
  * deadlines, signals, descriptors and the disk. */
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/misorder.h"
 
 #include <linux/futex.h>
 
@@ -169,12 +170,16 @@ long scheduler_wait(int64_t until_ns, uint64_t has_seen)
         return -EINTR;
     }
     thread->has_waited = thread->has_waited || thread->awaits_disk == 0;
+    if (thread->awaits_disk == 0) {
+        misorder_on_wait(has_seen == NO_DESCRIPTORS ? until_ns : SHM_NEVER);
+    }
     do {
         block(THREAD_BLOCKED);
         if (signal_interrupts()) {
             return -EINTR;
         }
     } while (!shm_is_due(shm, thread)); /* another thread has taken the signal */
+    misorder_after_wait();
     return 0;
 }
 

@@ -6,6 +6,7 @@
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/locks.h"
+#include "sim/process/preload/core/misorder.h"
 #include "sim/process/preload/core/pause.h"
 #include "sim/process/preload/core/stores.h"
 
@@ -240,6 +241,7 @@ static long create(const struct clone_args *request)
     } else {
         locks_on_thread();
     }
+    misorder_on_start(slot);
     const int64_t before_ns = meter_clock();
     if (!is_thread) { /* the time of a fork grows with the memory of the process */
         slice_resume();
@@ -474,6 +476,7 @@ long sys_exit(const long *arg)
         return sys_exit_group(arg);
     }
     futex_exit(thread_self());
+    misorder_on_wait(SHM_NEVER);
     task_free_thread((uint32_t)self);
     shm_signal_retarget(shm, process_self());
     scheduler_leave_thread(find_sibling());

@@ -5,6 +5,7 @@
 #include "sim/process/preload/net/socket.h"
 
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/misorder.h"
 #include "sim/process/preload/net/raw.h"
 #include "sim/process/preload/net/socket_counters.h"
 #include "sim/process/preload/net/socket_short.h"
@@ -400,6 +401,7 @@ long sys_shutdown(const long *arg)
 static long send_on(struct shm_socket *socket, struct socket_call *call)
 {
     call->until_ns = deadline_of(socket, socket->options.send_timeout_ns, call->flags);
+    misorder_on_output();
     const long sent = shm_is_tcp(socket) ? socket_short_send(socket, call)
                                          : methods_of(socket)->send(socket, call);
     return socket_count(&shm->net.counters.out, socket, call, sent);

@@ -1,0 +1,68 @@
+#!/bin/bash
+# Measured code runs before its time is paid. Verdicts that this order could change are in doubt.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+expect 0 -- "${CC:-cc}" -O1 -pthread -o flags "$root/tests/process/flags.c"
+# The slow CPU needs about 130 ms for 5 million rounds.
+cat >web.yaml <<'END'
+squall: 2
+name: web
+time: {warmup: 0s, limit: 10s}
+system:
+  cpuTime: measured
+  cpuSpeed: 5%
+  cpuReference: 20ms
+  groups:
+    - {name: web, model: process, nodes: 1, options: {protocol: http, port: 8080, command: [./flags], ready: {port: 8080}}}
+load: {ops: {target: web, rate: 10/s, arrivals: uniform, duration: 500ms}}
+client: {timeout: 60s, deadline: none, retry: {maxAttempts: 1}}
+thresholds: {success: ["rate > 99%"]}
+accept: [speed-dependent]
+seeds: 1
+END
+# web ARGUMENTS OPTION...
+web()
+{
+    squall run web.yaml --allow-processes -j1 --recheck 0% --set "system.groups.web.options.command=[./flags, $1]" "${@:2}"
+}
+early='claims("interference") | select(.topic == "early-result")'
+late='claims("interference") | select(.topic == "late-interrupt")'
+once=--set=load.ops.duration=50ms
+fast=--set='thresholds={latency: ["max < 35ms"]}'
+
+# ---------------------------------------------------------------------------------------------- early results
+expect_outcome 3 "$early | .status == 3" -- web 'reload, 30000000'
+expect_outcome 0 "$early | .expected" -- web 'reload, 30000000' --set 'accept=[speed-dependent, early-result]'
+expect_outcome 99 "none($early)" -- web 'reload, 30000000, clock'
+# The run ends before the computation does.
+expect_outcome 3 "$early | .status == 3" -- web 'reload, 200000000' --set time.limit=1500ms
+expect_outcome 3 "$early | .status == 3" -- web 'poll, 5000000' $once "$fast" --set system.groups.web.options.cpus=2
+expect_outcome 99 "none($early)" -- web 'wait, 5000000' $once "$fast"
+
+# ---------------------------------------------------------------------------------------------- late deadlines
+slow=--set='thresholds={goodput: ["rate > 100/s"]}'
+for mode in watchdog alarm; do
+    expect_outcome 99 "none($late)" -- web "$mode, 5000000, clock" $once
+    expect_outcome 3 "$late | .status == 3" -- web "$mode, 5000000" $once
+    expect_outcome 3 "$late | .status == 3" -- web "$mode, 5000000" $once "$fast"
+done
+expect_outcome 0 "none($late)" -- web 'alarm, 5000000' $once --set 'thresholds={latency: ["max < 10s"]}'
+expect_outcome 99 "none($late)" -- web 'alarm, 5000000' $once "$slow"
+
+# A long delay may exceed the timeouts of the programs themselves, unless no request reaches the group.
+expect_outcome 3 "$late | .status == 3" -- web 'alarm, 70000000' $once "$slow"
+sed '/name: web, /{p; s/web/batch/; s/protocol: .*/protocol: none, command: [.\/flags, idle, 70000000]}}/}' web.yaml >both.yaml
+expect_outcome 99 "none($late)" -- squall run both.yaml --allow-processes -j1 --recheck 0% "$slow" --set time.limit=1s \
+    --set 'system.groups.web.options.command=[./flags, wait, 0]'
+
+# An experiment does not count such a failure either.
+cat >>web.yaml <<'END'
+faults: [{name: stall, kind: NodeChaos, action: pause, at: 1s, duration: 100ms}]
+metastability: {trigger: stall, within: 500ms, for: 500ms}
+END
+expect 3 late-interrupt -- squall tip web.yaml --allow-processes -j1 --arms stuck --trigger 100ms..200ms --tolerance 50% \
+    --set time.limit=2500ms --set time.window=250ms --set load.ops.duration=null --set client.timeout=200ms \
+    --set 'system.groups.web.options.command=[./flags, fifth, 200000000]'
+
+finish
