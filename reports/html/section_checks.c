@@ -2,6 +2,7 @@
  *
  * Report section: the configured checks, rare events and thresholds, with their results. */
 #include "reports/html/page.h"
+#include "reports/text/check_failure.h"
 
 #include <string.h>
 
@@ -44,6 +45,8 @@ static void add_check(struct page *page, const struct outcome_check *check)
     if (is_probe) {
         add_mark(page, check->runs > 0 ? MARK_HELD : MARK_OPEN,
                  check->runs > 0 ? "reached" : "never reached");
+    } else if (check_failure_is_withdrawn(page->outcome, check)) {
+        add_mark(page, MARK_OPEN, "undecided");
     } else {
         const bool is_open = check->unknown > 0 || check->runs == 0 || check->idle > 0;
         add_mark(page,

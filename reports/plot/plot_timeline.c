@@ -57,6 +57,12 @@ static bool is_pass(const struct report_run *run)
     return strcmp(run->verdict, "pass") == 0;
 }
 
+/* Thresholds apply to all runs together, so a run that passes may still cross one. */
+static const char *verdict_text(const struct report_run *run)
+{
+    return is_pass(run) ? "no check failed" : run->verdict;
+}
+
 /* The first kept runs of a cell, with one that did not pass among them when there is one. */
 static uint32_t choose(const struct report_cell *cell, uint32_t wanted,
                        const struct report_run *chosen[TIMELINES_CELL])
@@ -382,7 +388,7 @@ static void add_panels(struct figure *figure, struct report_data *data,
                    arena_printf(&data->arena, "%s%s%s", data->scenario, is_swept ? ", " : "",
                                 is_swept ? timeline->cell->name : ""));
     plot_label_add(figure, LEFT, 40, 12, "left textcolor rgb '#555555'",
-                   arena_printf(&data->arena, "one run, seed %s: %s%s%s", seed, run->verdict,
+                   arena_printf(&data->arena, "one run, seed %s: %s%s%s", seed, verdict_text(run),
                                 separator, run->reason));
     text_printf(script, "set multiplot\nset xrange [0:%.9g]\nset xtics nomirror out\n",
                 extent->end_s);
@@ -480,7 +486,8 @@ static bool draw(struct plot_context *context, const struct timeline *timeline,
         .cell = timeline->cell,
         .title = arena_printf(&data->arena, "%s%sseed %s: %s",
                               timeline->cell->label[0] == '\0' ? "" : timeline->cell->name,
-                              timeline->cell->label[0] == '\0' ? "" : ", ", seed, run->verdict),
+                              timeline->cell->label[0] == '\0' ? "" : ", ", seed,
+                              verdict_text(run)),
         .caption = caption_of(data, timeline, extent),
     };
     is_fine = plot_finish(context, &figure, &about, err);

@@ -92,6 +92,8 @@ expect_outcome 1 "$firm" "$saturated" -- storm stuck 7/s 6 "${recovery[@]}"
 check=(--set 'checks=[{eventually: {name: recovers, predicate: goodput >= 0.9 * baseline, within: 15s}}]')
 expect_outcome 0 "$firm" -- storm check-stable 3/s 1 "${check[@]}"
 expect_outcome 3 "$close" -- storm check-tipped 7/s 2 "${check[@]}"
+expect 0 -- squall report check-tipped
+expect 0 '<td class="open">[^/]*/td><td[^>]*>recovers<' -- cat check-tipped/report/index.html
 expect_outcome 1 "$firm" "$saturated" -- storm check-stuck 7/s 6 "${check[@]}"
 # A safety violation stays a failure.
 expect_outcome 1 "$firm" -- web unsafe --set "$(limit 75ms)" --set 'checks=[{always: {name: sound, command: "false"}}]'
