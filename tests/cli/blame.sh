@@ -21,13 +21,13 @@ refused()
 failed='claim("process.runs").status == 1 and none(claims("interference") | select(.topic == "fatal-refusal"))'
 
 # ---------------------------------------------------------------------------------------------- exits
-expect_outcome 3 "$(refused io_setup)" -- program 'exec steps call'
-expect_outcome 3 "$(refused io_setup)" -- program 'steps listen sleep call error work abort; exit 4'
+expect_outcome 3 "$(refused msgget)" -- program 'exec steps call'
+expect_outcome 3 "$(refused msgget)" -- program 'steps listen sleep call error work abort; exit 4'
 expect_outcome 3 "$(refused /dev/absent)" -- program 'steps /dev/absent'
 expect_outcome 3 "$(refused /dev/absent)" -- program '[ -e /dev/absent ] || echo no absent device; exit 1'
 expect_outcome 1 "$failed" -- program '[ -e /dev/absent ] || [ -r /dev/absent ] || echo bad configuration; exit 1'
 expect_outcome 3 "$(refused /proc/kcore)" -- program 'steps /proc/kcore no-/proc/kcore'
-expect_outcome 3 "$(refused io_setup)" -- program 'steps hang' --set 'system.options.setup=[./programs/steps, call]'
+expect_outcome 3 "$(refused msgget)" -- program 'steps hang' --set 'system.options.setup=[./programs/steps, call]'
 for command in 'steps call work' 'steps call error sleep' 'steps call error listen abort' 'steps call warning' 'steps /proc/kcore' \
     'steps call succeed; exit 1' 'steps call error; exec steps'; do
     expect_outcome 1 "$failed" -- program "$command"
@@ -39,9 +39,9 @@ waits()
 {
     program "$1" --set "system.options.ready={$2}" --set system.options.readyTimeout=5s "${@:3}"
 }
-expect_outcome 3 "$(refused io_setup)" -- waits 'steps call error hang' 'port: 80'
+expect_outcome 3 "$(refused msgget)" -- waits 'steps call error hang' 'port: 80'
 expect_outcome 3 "$(refused /dev/absent)" -- waits 'steps /dev/absent warning sleep again' 'port: 80'
-expect_outcome 3 "$(refused io_setup)" -- waits 'steps hang' 'command: steps call'
+expect_outcome 3 "$(refused msgget)" -- waits 'steps hang' 'command: steps call'
 expect_outcome 1 "$failed" -- waits 'steps call hang' 'port: 80'
 expect_outcome 1 "$failed" -- waits 'steps /proc/kcore sleep again' 'port: 80'
 expect_outcome 1 "$failed" -- waits 'steps hang' 'command: steps call work'
@@ -53,11 +53,11 @@ checks()
     program "case \$(uname -n) in n1) $1;; *) steps hang;; esac" --set system.nodes=2 \
         --set "checks=[always: {name: data, command: $2, selector: {node: n2}, at: 2s}]" "${@:3}"
 }
-expect_outcome 3 'claim("failed-command: data").observed | contains("io_setup")' -- checks 'steps hang' 'steps call'
+expect_outcome 3 'claim("failed-command: data").observed | contains("msgget")' -- checks 'steps hang' 'steps call'
 expect_outcome 1 'claim("data").status == 1' -- checks 'steps hang' 'steps call work'
 expect_outcome 1 'claim("data").status == 1' -- checks 'steps call' 'steps'
 expect_outcome 3 'claim("failed-command: data").status == 3' -- checks 'steps call' 'steps connect'
-expect_outcome 3 "$(refused io_setup)" -- program 'steps call' --set system.options.protocol=http --set 'load={api: {rate: 20/s}}' \
+expect_outcome 3 "$(refused msgget)" -- program 'steps call' --set system.options.protocol=http --set 'load={api: {rate: 20/s}}' \
     --set 'thresholds={success: [rate > 99%]}'
 
 # ---------------------------------------------------------------------------------------------- the times of random faults

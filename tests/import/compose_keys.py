@@ -227,8 +227,9 @@ def main():
         report.check(found == expected, f'{section} {match[2]}: {str(found)[:300]} instead of {str(expected)[:300]}')
     for key, error in (('imagee', 'unknown-key'), ('deploy.teleport', 'unsupported-compose-key')):
         report.check(compile_project(project_with('services', key, 'a'))[1] == [('error', error)], f'{key} is refused')
+    warning = ('warning', 'unenforced-compose-key')
     groups, messages = compile_project(project_with('services', 'security_opt', ['seccomp=own.json']))
-    report.check((lookup(groups, 'options.unconfined'), messages) == (None, [('warning', 'unenforced-compose-key')]),
+    report.check((lookup(groups, 'options.unconfined'), messages) == ('false', [warning]),
                  'another seccomp profile is reported')
     groups = compile_project(project_with('services', 'privileged', True), 'privileged')[0]
     report.check(lookup(groups, 'options.unconfined') == 'true', 'a privileged service has no seccomp profile')

@@ -24,7 +24,7 @@ static void use_socket(int is_server)
 static void take(const char *step)
 {
     if (strcmp(step, "call") == 0) {
-        syscall(SYS_io_setup, 1, NULL);
+        syscall(SYS_msgget, 0, 0);
     } else if (step[0] == '/') {
         (void)fopen(step, "r");
     } else if (strcmp(step, "work") == 0) {

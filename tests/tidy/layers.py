@@ -95,6 +95,7 @@ PARTS = {
     'loader/': ['shm/', 'arch/'],
     'preload/core/': ['shm/', 'arch/', 'loader/'],
     'preload/fs/': ['shm/', 'arch/', 'loader/', 'preload/core/'],
+    'preload/async/': ['shm/', 'arch/', 'loader/', 'preload/core/'],
     'preload/net/': ['shm/', 'arch/', 'loader/', 'preload/core/', 'preload/fs/'],
 }
 ENGINE = ['sim/base/', 'sim/spec/program', 'sim/spec/protocols.def', 'sim/spec/readiness.h',

@@ -210,7 +210,7 @@ void blame_on_end(struct process *process, const struct shm_record_ended *ended)
 
 /* ------------------------------------------------------------------------------------ verdicts */
 
-/* Later refusals often follow from the first, as io_destroy(2) does from io_setup(2). */
+/* Later refusals often follow from the first, as msgsnd(2) does from msgget(2). */
 static struct suspect *better(struct suspect *best, struct suspect *other)
 {
     return best == NULL || (other->is_named != best->is_named ? other->is_named

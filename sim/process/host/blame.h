@@ -12,7 +12,7 @@
 #include "sim/process/host/process.h"
 
 struct blame_refusal {
-    const char *what; /* follows "squall refused", such as "the call io_setup" */
+    const char *what; /* follows "squall refused", such as "the call msgget" */
     const char *path; /* by which the program's output would refer to it; NULL: by `error` */
     int error;
     bool is_probe; /* programs usually do without it, so it counts only if their output names it */

@@ -230,6 +230,12 @@ static inline bool shm_can_run(const struct shm *shm, const struct shm_thread *t
     return thread->state == THREAD_READY || shm_is_due(shm, thread);
 }
 
+/* True for a thread that programs can see. */
+static inline bool shm_is_visible(const struct shm_thread *thread)
+{
+    return thread->state != THREAD_FREE && !thread->is_worker;
+}
+
 /* The first free slot from `slot` on, or SHM_THREADS. The disk and the CPU still respond to the
  * slot of a thread that was killed. */
 static inline uint32_t shm_free_slot(const struct shm *shm, uint32_t slot)

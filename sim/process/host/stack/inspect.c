@@ -354,7 +354,7 @@ static uint32_t find_busiest(const struct shm *shm)
 {
     uint32_t found = SHM_THREADS;
     for (uint32_t slot = 0; slot < shm->threads; slot++) {
-        if (shm->thread[slot].state != THREAD_FREE &&
+        if (shm_is_visible(&shm->thread[slot]) &&
             (found == SHM_THREADS || shm->thread[slot].cpu_ns > shm->thread[found].cpu_ns)) {
             found = slot;
         }

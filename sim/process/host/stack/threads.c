@@ -34,7 +34,7 @@ void threads_close(struct threads *threads)
 bool threads_has(const struct threads *threads, uint32_t slot)
 {
     const struct shm *shm = threads->shm;
-    return slot < shm->threads && shm->thread[slot].state != THREAD_FREE &&
+    return slot < shm->threads && shm_is_visible(&shm->thread[slot]) &&
            shm->thread[slot].process == threads->process;
 }
 

@@ -144,6 +144,26 @@ static uint32_t add_interest(const struct shm_description *epoll, struct shm_des
     return index;
 }
 
+uint32_t epoll_watch(const struct shm_description *epoll, struct shm_description *target,
+                     uint32_t events)
+{
+    const uint32_t index = add_interest(epoll, target, -1);
+    if (index != 0) {
+        interest_at(index)->events = events | EPOLLERR | EPOLLHUP | EPOLLET;
+    }
+    return index;
+}
+
+void epoll_unwatch(uint32_t interest)
+{
+    remove_interest(interest);
+}
+
+void epoll_unlist(uint32_t interest)
+{
+    unlist(&shm->net.fd.description[interest_at(interest)->epoll], interest);
+}
+
 static uint32_t find_interest(const struct shm_description *epoll,
                               const struct shm_description *target, int file)
 {

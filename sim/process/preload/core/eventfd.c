@@ -70,6 +70,13 @@ static long write_counter(struct shm_description *description, const struct fd_i
     return done;
 }
 
+void eventfd_signal(struct shm_description *description)
+{
+    SHM_ASSERT(description->kind == FD_EVENT);
+    description->state[COUNTER] += description->state[COUNTER] < UINT64_MAX - 1 ? 1 : 0;
+    fd_notify(description, POLLIN);
+}
+
 static uint32_t poll_counter(struct shm_description *description)
 {
     const uint64_t counter = description->state[COUNTER];

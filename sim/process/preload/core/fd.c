@@ -4,6 +4,8 @@
  * and ioctl(2). */
 #include "sim/process/preload/core/fd.h"
 
+#include "sim/process/preload/core/kernel.h"
+
 #include <fcntl.h>
 #include <linux/close_range.h>
 #include <linux/fs.h>
@@ -56,6 +58,15 @@ static struct shm_description *new_description(const struct shm_description *ini
                                  .offset = initial->offset,
                                  .state = {initial->state[0], initial->state[1]}};
     return &fd->description[index];
+}
+
+struct shm_description *fd_new(const struct shm_description *initial)
+{
+    struct shm_description *description = new_description(initial);
+    if (description != NULL) {
+        fd_ref(description);
+    }
+    return description;
 }
 
 void fd_ref(struct shm_description *description)
@@ -116,9 +127,16 @@ static struct shm_descriptor *descriptor_at(long file)
 struct shm_description *fd_peek(long file)
 {
     const struct shm_descriptor *descriptor = descriptor_at(file);
-    return descriptor != NULL && descriptor->description != 0
-               ? &shm->net.fd.description[descriptor->description]
-               : NULL;
+    if (descriptor == NULL) {
+        return file == FD_LENT ? private_self()->lent : NULL;
+    }
+    return descriptor->description != 0 ? &shm->net.fd.description[descriptor->description] : NULL;
+}
+
+void fd_lend(struct shm_description *description, bool never_waits)
+{
+    private_self()->lent = description;
+    private_self()->never_waits = never_waits;
 }
 
 struct shm_description *fd_get(long file)
@@ -344,7 +362,7 @@ static bool has_other_threads(void)
 {
     for (uint32_t slot = 0; slot < shm->threads; slot++) {
         const struct shm_thread *thread = &shm->thread[slot];
-        if (thread != thread_self() && thread->state != THREAD_FREE &&
+        if (thread != thread_self() && shm_is_visible(thread) &&
             thread->process == process_self()) {
             return true;
         }

@@ -41,6 +41,8 @@ struct fd_ops {
      * system call. FD_UNHANDLED: the kind does not know this one. */
     long (*ioctl)(struct shm_description *description, const long *arg);
     long (*fcntl)(struct shm_description *description, const long *arg);
+    /* mmap(2) of something else than a file. NULL: ENODEV. */
+    long (*map)(struct shm_description *description, const long *arg);
     /* `process` has closed one of its descriptors, which releases its record locks. Another
      * process may make this call and the next one. Neither may block. */
     void (*flush)(struct shm_description *description, uint32_t process);
@@ -62,6 +64,8 @@ long fd_open(const struct shm_description *initial);
 /* The same, backed by a real descriptor that the caller has opened, with O_CLOEXEC if the flags
  * have it. A failure closes `file`. A negative `file` is returned unchanged. */
 long fd_adopt(long file, const struct shm_description *initial);
+/* Creates a description with one reference and no descriptor. NULL: the table is full. */
+struct shm_description *fd_new(const struct shm_description *initial);
 /* Returns a new descriptor for an existing description, backed by a placeholder, or -errno. */
 long fd_install(struct shm_description *description, bool is_cloexec);
 /* close(2). */
@@ -73,6 +77,10 @@ struct shm_description *fd_peek(long file);
 struct shm_description *fd_get(long file);
 /* fd_get for one kind. NULL: `*error` is -EBADF, or -wrong_kind for an open descriptor. */
 struct shm_description *fd_get_kind(long file, enum fd_kind kind, int wrong_kind, long *error);
+/* Lets the calling thread use a description, which may be NULL, as the descriptor FD_LENT. With
+ * `never_waits`, all its calls behave as with O_NONBLOCK. */
+void fd_lend(struct shm_description *description, bool never_waits);
+#define FD_LENT 0x7ffffff0
 /* True if the descriptor is open, with or without a description. */
 bool fd_is_open(long file);
 
@@ -123,6 +131,14 @@ long fd_poll_until(long (*look)(const long *arg, uint64_t *descriptions), const 
                    int64_t until_ns);
 /* Removes a description from every epoll instance. */
 void epoll_forget(struct shm_description *description);
+/* Adds an edge-triggered interest that has no descriptor, and returns it. 0: none is free. */
+uint32_t epoll_watch(const struct shm_description *epoll, struct shm_description *target,
+                     uint32_t events);
+void epoll_unwatch(uint32_t interest);
+/* Takes an interest off the ready list, if it is there. */
+void epoll_unlist(uint32_t interest);
+/* Adds 1 to the counter of an eventfd. */
+void eventfd_signal(struct shm_description *description);
 /* Notifies the timerfds that have expired and the signalfds that have a new signal. */
 void timerfd_update(void);
 /* The earliest future expiration of any timerfd, or SHM_NEVER. */
@@ -156,6 +172,14 @@ struct task_ops {
 };
 /* The working directory, the umask and record locks. */
 extern const struct task_ops file_task_ops;
+
+/* The asynchronous requests of the calling process. */
+extern const struct async_process_ops {
+    /* It is about to exit. Waits until the disk has the requests that it has submitted. */
+    void (*flush)(void);
+    /* It has lost its memory and its other threads. Cancels the requests without blocking. */
+    void (*exit)(void);
+} async_process_ops;
 
 /* The dispatcher brackets each system call with these. fd_call_end releases what fd_get took. */
 uint32_t fd_call_begin(void);

@@ -56,3 +56,11 @@ long frozen_squall_pid(void)
 {
     return shm->frozen.twin_pid != 0 ? shm->frozen.twin_pid : RESIDENT->handoff.squall;
 }
+
+long frozen_reopen(long descriptor, int access)
+{
+    char link[64];
+    char *end = append_decimal(stpcpy(link, "/proc/"), (uint64_t)frozen_squall_pid());
+    append_decimal(stpcpy(end, "/fd/"), (uint64_t)descriptor);
+    return limits_open(link, access);
+}

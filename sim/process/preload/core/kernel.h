@@ -29,6 +29,8 @@ struct thread_private {
     bool has_result;
     bool is_uncounted;
     bool has_stack;
+    bool never_waits; /* for a descriptor (fd_lend) */
+    struct shm_description *lent;
     uint32_t clock_reads; /* since its last call of another kind */
     uint64_t unlocks;     /* of mutexes, since its last system call */
     void *suspended; /* its stack pointer while another thread of the process has the real thread */
@@ -73,6 +75,8 @@ struct trap_clone {
 /* Creates a thread or a real process. At its first turn, it returns 0 from the caller's trapped
  * system call. Returns the real pid of a process, 0 for a thread, or -errno. */
 long trap_clone(const struct trap_clone *request);
+/* Makes a new thread call `run` at its first turn. False: the host has no memory for its stack. */
+bool trap_start_worker(uint32_t slot, void (*run)(void));
 /* Interposed and patched calls run on this stack. A thread sets it whenever it gets the turn. */
 static inline void trap_use_stack(uint32_t slot)
 {
@@ -271,6 +275,10 @@ void task_publish_title(void);
 /* Frees the slot of a thread whose process continues, with the signals that were sent to it
  * alone. */
 void task_free_thread(uint32_t slot);
+/* Starts a worker in a free slot: a thread of this process that runs only `run`, inside the node's
+ * kernel. It receives no signals, and ends with task_end_worker or with its process. */
+void task_start_worker(uint32_t slot, void (*run)(void));
+_Noreturn void task_end_worker(void);
 /* A name that is too long is cut. */
 void task_set_name(struct shm_thread *thread, const char *name);
 /* Ends the calling process. `event` is CLD_EXITED or CLD_KILLED. */
@@ -321,5 +329,7 @@ void frozen_serve(void);
 void frozen_follow_squall(bool has_twin);
 /* The real process that simulates the node's disk. */
 long frozen_squall_pid(void);
+/* Opens a descriptor of that process again, as limits_open does. */
+long frozen_reopen(long descriptor, int access);
 
 #endif

@@ -3,6 +3,7 @@
  * Waiting for descriptions, poll(2) and select(2). A blocked thread records the descriptions that
  * it waits for as a 64-bit filter, so a change wakes few other threads. */
 #include "sim/process/preload/core/fd.h"
+#include "sim/process/preload/core/kernel.h"
 
 #include <fcntl.h>
 #include <sys/poll.h>
@@ -45,7 +46,7 @@ static long block(uint64_t descriptions, int64_t until_ns, bool awaits_signalfd)
 long fd_wait(const struct shm_description *description, int64_t until_ns)
 {
     SHM_ASSERT(description->references > 0);
-    if (until_ns <= shm->now_ns) {
+    if (until_ns <= shm->now_ns || private_self()->never_waits) {
         return -EAGAIN;
     }
     thread_self()->polls_console = false;
@@ -63,7 +64,7 @@ long fd_wait_any(uint64_t descriptions, int64_t until_ns)
 int64_t fd_deadline(const struct shm_description *description, const struct fd_io *io)
 {
     const bool blocks = (description->flags & O_NONBLOCK) == 0 && (io->flags & RWF_NOWAIT) == 0;
-    return blocks ? SHM_NEVER : 0;
+    return blocks && !private_self()->never_waits ? SHM_NEVER : 0;
 }
 
 uint32_t fd_poll(struct shm_description *description)

@@ -23,7 +23,7 @@ uint32_t task_find_thread(long tid)
         return (uint32_t)self;
     }
     for (uint32_t slot = 0; slot < shm->threads; slot++) {
-        if (shm->thread[slot].state != THREAD_FREE && shm->thread[slot].tid == (int)tid) {
+        if (shm_is_visible(&shm->thread[slot]) && shm->thread[slot].tid == (int)tid) {
             return slot;
         }
     }
@@ -98,6 +98,7 @@ void task_finish_exec(void)
     process->exec_calls = (uint32_t)(shm->calls % UINT32_MAX) + 1;
     shm->events++; /* the parent may wait in vfork(2) */
     timer_exec(process_self());
+    async_process_ops.exit();
     fd_exec();
 }
 
@@ -307,6 +308,25 @@ long sys_vfork(const long *arg)
     return create(&(struct clone_args){.flags = CLONE_VM | CLONE_VFORK, .exit_signal = SIGCHLD});
 }
 
+/* The highest tid keeps it from becoming the addressee of a signal for its process. */
+void task_start_worker(uint32_t slot, void (*run)(void))
+{
+    SHM_ASSERT(shm_free_slot(shm, slot) == slot && shm->unreaped == 0);
+    shm->thread[slot] = (struct shm_thread){.state = THREAD_READY,
+                                            .process = process_self(),
+                                            .tid = INT32_MAX,
+                                            .is_worker = true,
+                                            .is_stopped = thread_self()->is_stopped,
+                                            .until_ns = SHM_NEVER,
+                                            .has_seen = NO_DESCRIPTORS,
+                                            .blocked = UINT64_MAX};
+    shm->threads = slot < shm->threads ? shm->threads : slot + 1;
+    if (!trap_start_worker(slot, run)) { /* squall ends the run, and never returns the turn */
+        shm->host_errno = ENOMEM;
+        scheduler_flush_outbox();
+    }
+}
+
 long sys_set_tid_address(const long *arg)
 {
     thread_self()->clear_tid = (uint64_t)arg[0];
@@ -410,6 +430,7 @@ void task_end(int event, int status)
     futex_exit(thread_self());
     stores_exit();
     shm_memory_release(shm, index);
+    async_process_ops.exit();
     fd_exit(index);
     file_task_ops.exit(index);
     REAL(SYS_close_range, 0, UINT32_MAX);
@@ -439,6 +460,7 @@ long sys_exit_group(const long *arg)
     if (shm->compute.has_costs) { /* the call does not return, and a short process may owe a lot */
         scheduler_account(true);
     }
+    async_process_ops.flush();
     pause_before_exit();
     task_end(CLD_EXITED, (int)arg[0] & 0xff);
 }
@@ -448,7 +470,7 @@ static uint32_t find_sibling(void)
 {
     for (uint32_t slot = 0; slot < shm->threads; slot++) {
         const struct shm_thread *thread = &shm->thread[slot];
-        if (thread != thread_self() && thread->state != THREAD_FREE &&
+        if (thread != thread_self() && shm_is_visible(thread) &&
             thread->process == process_self()) {
             return slot;
         }
@@ -468,6 +490,13 @@ void task_free_thread(uint32_t slot)
         }
     }
     shm->thread[slot].state = THREAD_FREE;
+}
+
+void task_end_worker(void)
+{
+    SHM_ASSERT(thread_self()->is_worker);
+    task_free_thread((uint32_t)self);
+    scheduler_leave_thread(find_sibling());
 }
 
 long sys_exit(const long *arg)

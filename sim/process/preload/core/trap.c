@@ -138,6 +138,33 @@ long trap_clone(const struct trap_clone *request)
     return REAL(SYS_clone, flags, ARG(start), 0, 0, request->tls);
 }
 
+struct worker_start {
+    struct arch_start arch;
+    uint32_t slot;
+    void (*run)(void);
+};
+
+static void run_worker(struct arch_start *top, uint32_t next)
+{
+    const struct worker_start *start = (struct worker_start *)top;
+    scheduler_pass(start->slot, next);
+    start->run();
+    __builtin_trap();
+}
+
+bool trap_start_worker(uint32_t slot, void (*run)(void))
+{
+    if (!prepare_stack(slot)) {
+        return false;
+    }
+    const uintptr_t top = (uintptr_t)trap_stack(slot).ss_sp + STACK_BYTES;
+    struct worker_start *start =
+        POINTER(struct worker_start, (top - sizeof(*start)) & ~(uintptr_t)15);
+    *start = (struct worker_start){{arch_start_entry, run_worker}, slot, run};
+    thread_privates[slot].suspended = arch_prepare(&start->arch);
+    return true;
+}
+
 /* ----------------------------------------------------------------------------- invalid pointers */
 
 __attribute__((noinline)) long trap_guarded(syscall_handler *handler, const long *arg)

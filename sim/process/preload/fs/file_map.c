@@ -11,15 +11,6 @@
 
 #include <fcntl.h>
 
-/* Opens a descriptor of squall again. */
-static long reopen(long descriptor, int access)
-{
-    char link[64];
-    char *end = append_decimal(stpcpy(link, "/proc/"), (uint64_t)frozen_squall_pid());
-    append_decimal(stpcpy(end, "/fd/"), (uint64_t)descriptor);
-    return limits_open(link, access);
-}
-
 /* The result of the thread's latest FS_MAP. */
 static struct fs_mapped last_mapped(void)
 {
@@ -36,7 +27,7 @@ long file_open_mapped(const struct fs_call *call, int access, int64_t *offset)
         return memory;
     }
     *offset = last_mapped().offset;
-    const long file = reopen(memory, access);
+    const long file = frozen_reopen(memory, access);
     if (file < 0) {
         shm->host_errno = (int32_t)-file;
     }
@@ -63,7 +54,7 @@ long file_map(uint32_t number, uint32_t flags, const long *arg)
     const long address =
         memory_map(SPACE_PROGRAM, (const long[]){arg[0], arg[1], arg[2], arg[3], file, offset});
     REAL(SYS_close, file);
-    const long record = mapped.stores >= 0 ? reopen(mapped.stores, O_RDWR) : -1;
+    const long record = mapped.stores >= 0 ? frozen_reopen(mapped.stores, O_RDWR) : -1;
     if (record >= 0) {
         stores_guard((const long[]){address, arg[1], arg[2], arg[3], -1, offset}, record);
         REAL(SYS_close, record);
@@ -73,8 +64,7 @@ long file_map(uint32_t number, uint32_t flags, const long *arg)
 
 long sys_mmap(const long *arg)
 {
-    const struct shm_description *description =
-        (arg[3] & MAP_ANONYMOUS) == 0 ? fd_get(arg[4]) : NULL;
+    struct shm_description *description = (arg[3] & MAP_ANONYMOUS) == 0 ? fd_get(arg[4]) : NULL;
     if (description == NULL) {
         syscall_uncounted();
         return memory_map(
@@ -86,6 +76,9 @@ long sys_mmap(const long *arg)
     }
     if (description->kind == FD_DISK) {
         return file_map(description->object, description->flags, arg);
+    }
+    if (fd_ops_of(description)->map != NULL) {
+        return fd_ops_of(description)->map(description, arg);
     }
     const uint32_t access = description->flags & O_ACCMODE;
     const bool stores = (arg[3] & MAP_TYPE) != MAP_PRIVATE && (arg[2] & PROT_WRITE) != 0;

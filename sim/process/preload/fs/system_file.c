@@ -127,7 +127,7 @@ static int32_t next_value(char wildcard, const struct entry *entry, int32_t firs
     for (uint32_t i = 0; wildcard == ANY_PROCESS ? shm_has_process(shm, i) : i < shm->threads;
          i++) {
         const bool exists = wildcard == ANY_PROCESS ? shm->process[i].state != PROCESS_FREE
-                                                    : shm->thread[i].state != THREAD_FREE &&
+                                                    : shm_is_visible(&shm->thread[i]) &&
                                                           shm->thread[i].process == process;
         const int32_t id = wildcard == ANY_PROCESS ? shm->process[i].pid : shm->thread[i].tid;
         if (exists && id == first) {

@@ -266,7 +266,7 @@ static int64_t count_threads(uint32_t process)
 {
     int64_t count = 0;
     for (uint32_t slot = 0; slot < shm->threads; slot++) {
-        count += shm->thread[slot].state != THREAD_FREE &&
+        count += shm_is_visible(&shm->thread[slot]) &&
                  (process == SHM_PROCESSES || shm->thread[slot].process == process);
     }
     return count;
