@@ -4,8 +4,8 @@
 #ifndef SQUALL_SIM_TCP_STATE_H
 #define SQUALL_SIM_TCP_STATE_H
 
-#include "sim/core/cubic.h"
 #include "sim/core/tcp.h"
+#include "sim/core/tcp_window.h"
 
 #define LATER_ONES 3 /* later arrivals after which a message counts as lost */
 

@@ -85,6 +85,32 @@ for host in '' 127.0.0.1; do
 done
 host=
 
+# The built-in clients delay their acknowledgements too, but only on a busy connection. Python writes a header and a body.
+cat >web.py <<'END'
+import http.server, sys
+class Handler(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = sys.argv[1] == "nodelay"
+    def do_GET(self):
+        self.send_response(200)
+        self.send_header("Content-Length", "2")
+        self.end_headers()
+        self.wfile.write(b"ok")
+http.server.ThreadingHTTPServer(("", 8080), Handler).serve_forever()
+END
+cat >web.yaml <<'END'
+squall: 2
+name: web
+time: {warmup: 0s, limit: 2s}
+system: {model: process, nodes: 1, options: {protocol: http, port: 8080, command: [python3, ./web.py, nagle], cpuPerRequest: 1ms}}
+load: {api: {rate: 100/s, arrivals: uniform, requests: [{path: /}]}}
+thresholds: {latency: [p90 < 30ms]}
+END
+web=(squall run web.yaml --allow-processes -j1 --restart --recheck 100%)
+expect_outcome 99 '.cells[0].ok >= 190' -- "${web[@]}"
+expect 0 -- "${web[@]}" --set 'system.options.command=[python3, ./web.py, nodelay]'
+expect 0 -- "${web[@]}" --set load.api.rate=10/s
+
 # A full accept queue delays connections, or resets them. The server forgets them after its retries.
 between 6 6 overflow 6
 between 2 2 overflow 6 "$(setting server 'net.ipv4.tcp_abort_on_overflow: 1')"

@@ -143,6 +143,7 @@ struct shm_tcp {
     bool is_local;    /* the peer is on this node */
     bool has_program; /* the peer is no simulated client or name server */
     bool is_accepted;
+    bool has_written;
     bool is_holding; /* on one node: written data waits for more data or for an acknowledgement */
     bool awaits_answer; /* it has written since it last received data */
     bool has_fin;       /* the peer has shut down its side */

@@ -5,22 +5,21 @@
  * connections of a process that was killed.
  *
  * A connection is a socket on each node, and each knows the id of the other. Over datagrams, a lost
- * message resets its connection.
- *
- * The request of a simulated client has already crossed the network, so its data arrives without
- * further delay. */
+ * message resets its connection. */
 #include "sim/process/host/net/tcp.h"
 #include "sim/process/host/kept_state.h"
 #include "sim/process/host/net/tcp_accept.h"
+#include "sim/process/host/net/tcp_client.h"
 #include "sim/process/host/net/tcp_input.h"
 #include "sim/process/host/net/tcp_output.h"
 #include "sim/process/host/net/time_wait.h"
 #include "sim/host/program/backlog.h"
 #include "sim/host/program/lifecycle.h"
+#include "sim/host/program/program.h"
 #include "sim/host/program/services.h"
 
 #include <errno.h>
-#include <poll.h>
+#include <stdio.h>
 
 struct stream *tcp_stream(struct process *process, uint32_t socket)
 {
@@ -46,6 +45,22 @@ struct stream *tcp_start_stream(struct process *process, uint32_t socket, struct
                                     ++process->streams->made * SHM_SOCKETS | socket,
                               .active_ns = kernel_now(process->env)};
     return stream;
+}
+
+void tcp_hint(struct process *process, enum tcp_hint hint, const struct shm_socket *socket)
+{
+    static const char *const texts[] = {
+        [TCP_HINT_NAGLE] = "a small write waits up to 40 ms for a delayed acknowledgement, because "
+                           "its socket lacks TCP_NODELAY (Nagle's algorithm)",
+        [TCP_HINT_OVERFLOW] = "the accept queue is full, so new connections must wait"};
+    const bool is_server = socket->tcp.is_accepted || socket->state == SOCKET_LISTENING;
+    char line[256];
+    if ((process->streams->hints >> hint & 1) == 0) {
+        process->streams->hints |= 1U << hint;
+        (void)snprintf(line, sizeof(line), "[squall] port %u: %s",
+                       is_server ? socket->inet.own.port : socket->inet.peer.port, texts[hint]);
+        program_print(process->env, line);
+    }
 }
 
 uint64_t tcp_activity(const struct process *process)
@@ -126,55 +141,11 @@ void tcp_time_out(struct process *process, uint32_t socket, bool resets)
     tcp_fail(process, socket, ETIMEDOUT);
 }
 
-static void open_window(struct process *process, struct shm_socket *own, uint32_t size)
-{
-    SHM_ASSERT(shm_is_tcp(own));
-    if (own->tcp.window == 0 && size > 0) {
-        shm_notify(process->shm, own->description, POLLOUT | POLLWRNORM);
-    }
-    own->tcp.window += size;
-}
-
-void tcp_send_client(struct process *process, uint32_t socket, struct sq_buffer data, bool is_part)
-{
-    traffic_client_send(tcp_stream(process, socket)->traffic, data.data, data.size);
-    (is_part ? shm_put_part : shm_put)(process->shm, socket, data.data, (uint32_t)data.size);
-}
-
-void tcp_reset_client(struct process *process, uint32_t socket)
-{
-    SHM_ASSERT(tcp_stream(process, socket)->kind == STREAM_CLIENT);
-    traffic_client_close(tcp_stream(process, socket)->traffic);
-    tcp_fail(process, socket, ECONNRESET);
-}
-
-static void receive_fin(struct process *process, struct shm_socket *own)
+void tcp_receive_fin(struct process *process, struct shm_socket *own)
 {
     own->tcp.has_fin = own->is_ended = true;
     own->state = own->is_shut ? SOCKET_IDLE : own->state;
     shm_notify(process->shm, own->description, SHM_ALL_EVENTS);
-}
-
-void tcp_close_client(struct process *process, uint32_t socket)
-{
-    struct stream *stream = tcp_stream(process, socket);
-    SHM_ASSERT(stream->kind == STREAM_CLIENT && stream->client != NULL);
-    traffic_client_close(stream->traffic);
-    stream->client = NULL;
-    if (tcp_socket(process, socket)->state == SOCKET_OPEN) {
-        receive_fin(process, tcp_socket(process, socket));
-    }
-}
-
-void tcp_set_client_reading(struct process *process, uint32_t socket, bool is_reading)
-{
-    struct shm_socket *own = tcp_socket(process, socket);
-    struct stream *stream = tcp_stream(process, socket);
-    SHM_ASSERT(stream->kind == STREAM_CLIENT);
-    if (stream->is_unread && is_reading) {
-        open_window(process, own, SHM_WINDOW - own->tcp.window);
-    }
-    stream->is_unread = !is_reading;
 }
 
 /* ----------------------------------------------------------------------------------- receiving */
@@ -232,7 +203,7 @@ static bool on_numbered(struct process *process, uint32_t socket, const struct m
         establish(process, socket);
     } else if (message->kind == MESSAGE_END) {
         traffic_receive_end(stream->traffic);
-        receive_fin(process, own);
+        tcp_receive_fin(process, own);
     } else if (message->kind == MESSAGE_DATA) {
         if ((message->flags & MESSAGE_IS_QUEUED) == 0 && own->is_ended && own->is_shut) {
             reset(process, socket, message->from);
@@ -314,6 +285,9 @@ static bool deliver_local(struct process *process)
 static void close_stream(struct process *process, uint32_t socket, uint32_t state, bool resets)
 {
     struct stream *stream = tcp_stream(process, socket);
+    if (stream->kind == STREAM_CLIENT && !resets) {
+        tcp_client_release(process, socket);
+    }
     const enum stream_kind kind = stream->kind;
     traffic_close(stream->traffic);
     stream->traffic = (struct traffic_end){0};
@@ -358,19 +332,16 @@ static void on_send(struct process *process, struct shm_record_send send, struct
     const bool is_past = process->shm->skips > 0;
     SHM_ASSERT(is_past ? send.is_plain : !send.is_queued);
     process->shm->skips -= send.is_queued ? 1 : 0;
-    struct shm_socket *own = tcp_socket(process, socket);
     struct stream *stream = tcp_stream(process, socket);
     if (data.size == 0 && stream->kind != STREAM_NODE) {
+        tcp_client_release(process, socket);
         return;
     }
     traffic_send(stream->traffic, data.data, data.size);
     process->has_sent |= stream->kind == STREAM_CLIENT ||
                          (stream->kind == STREAM_NODE && stream->peer != process->env->self);
-    if (stream->kind == STREAM_CLIENT && stream->client == NULL) {
-        tcp_fail(process, socket, ECONNRESET);
-    } else if (stream->kind == STREAM_CLIENT) {
-        open_window(process, own, stream->is_unread ? 0 : (uint32_t)data.size);
-        process->hooks->on_client_data(process, stream->client, data.data, data.size);
+    if (stream->kind == STREAM_CLIENT) {
+        tcp_client_write(process, send, data);
     } else if (stream->kind == STREAM_NODE) {
         tcp_output_write(process, send, data);
         (is_past ? tcp_timer_rerun : tcp_timer_run)(process, socket);
@@ -392,7 +363,10 @@ static void on_end(struct process *process, uint32_t socket)
     struct stream *stream = tcp_stream(process, socket);
     if (stream->kind == STREAM_NODE) {
         tcp_output_end(process, socket);
-    } else if (stream->kind == STREAM_CLIENT && stream->ends_at_fin && stream->client != NULL) {
+        return;
+    }
+    tcp_client_release(process, socket);
+    if (stream->kind == STREAM_CLIENT && stream->ends_at_fin && stream->client != NULL) {
         struct connection *client = stream->client;
         traffic_receive_end(stream->traffic);
         tcp_close_client(process, socket);
@@ -503,7 +477,7 @@ static bool run_timers(struct process *process, uint32_t socket)
 {
     const struct stream *stream = tcp_stream(process, socket);
     if (stream->kind != STREAM_NODE) {
-        return false;
+        return stream->kind == STREAM_CLIENT && tcp_client_on_timer(process, socket);
     }
     if (stream->is_pending) {
         return tcp_accept_on_timer(process, socket);
@@ -549,6 +523,9 @@ static void on_process_exit(struct sq_env *env)
 static void wake(struct sq_env *env, void *unused)
 {
     (void)unused;
+    if (process_of(env)->streams->has_due_clients) {
+        tcp_client_release_due(process_of(env));
+    }
     run_after_handler(process_of(env));
 }
 

@@ -32,10 +32,10 @@ struct stream {
     bool is_unread;      /* the simulated client has stopped reading */
     bool ends_at_fin;    /* the simulated client closes its socket when it reads the end */
     int64_t active_ns;   /* the last message of the peer, data of this end, or the connect call */
-    int64_t probe_ns;    /* the last probe or SYN, or the next attempt to enter the accept queue */
-    int64_t pending_ns;  /* since when is_pending is set */
-    int64_t full_ns;     /* since when is_full is set */
-    uint32_t state;      /* of the socket at the last tcp_timer_run, like the options */
+    int64_t probe_ns;   /* the last probe or SYN; if it is pending or to a client, its next timer */
+    int64_t pending_ns; /* since when is_pending is set */
+    int64_t full_ns;    /* since when is_full is set */
+    uint32_t state;     /* of the socket at the last tcp_timer_run, like the options */
     struct shm_socket_options options;
     struct tcp_output out;
     struct tcp_input in;
@@ -48,6 +48,9 @@ struct stream {
 struct stream *tcp_stream(struct process *process, uint32_t socket);
 /* Starts the stream of a socket that has none, for a connection with a program. */
 struct stream *tcp_start_stream(struct process *process, uint32_t socket, struct shm_route route);
+/* Explains in the program's log why a connection is slow, once for each cause. */
+enum tcp_hint { TCP_HINT_NAGLE, TCP_HINT_OVERFLOW };
+void tcp_hint(struct process *process, enum tcp_hint hint, const struct shm_socket *socket);
 /* A counter that grows when a connection with a program starts, fails or receives a message. */
 uint64_t tcp_activity(const struct process *process);
 /* Sends the connection request of a socket, for the first time or again. False: it was refused
@@ -57,6 +60,7 @@ bool tcp_send_request(struct process *process, uint32_t socket);
 void tcp_send_probe(struct process *process, uint32_t socket);
 /* Ends the connection with an error. Received data stays readable. */
 void tcp_fail(struct process *process, uint32_t socket, int error);
+void tcp_receive_fin(struct process *process, struct shm_socket *own);
 /* Ends the connection with ETIMEDOUT. With `resets`, it also sends a reset. */
 void tcp_time_out(struct process *process, uint32_t socket, bool resets);
 

@@ -176,6 +176,9 @@ void tcp_accept_on_request(struct process *process, sq_node from, const struct m
         tcp_message_reply_reset(process, from, message->from);
         return;
     }
+    if (is_full(listener)) {
+        tcp_hint(process, TCP_HINT_OVERFLOW, listener);
+    }
     const bool has_room = !is_full(listener) && !is_syn_queue_full(process, listener);
     const uint32_t socket = has_room ? new_socket(process, listener, &ends) : 0;
     if (socket == 0) {
@@ -234,6 +237,7 @@ bool tcp_accept_on_message(struct process *process, uint32_t socket)
         tcp_fail(process, socket, ECONNRESET);
         return false;
     }
+    tcp_hint(process, TCP_HINT_OVERFLOW, listener);
     const int64_t interval_ns = has_data ? now_ns - stream->active_ns + DATA_RETRY_NS
                                          : now_ns - stream->pending_ns + SYN_RETRY_NS;
     stream->probe_ns = min_i64(now_ns + min_i64(interval_ns, RETRY_NS_MAX), end_ns);

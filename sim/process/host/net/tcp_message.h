@@ -44,6 +44,8 @@ struct streams {
     uint64_t changes; /* messages that it has received, and connections that have failed */
     uint32_t end;     /* higher entries are not initialized */
     uint32_t local_count;
+    uint32_t hints;       /* a bit for each enum tcp_hint that the log has */
+    bool has_due_clients; /* see tcp_client_on_timer */
     struct {
         struct message message;
         struct sq_buffer data; /* must stay valid until tcp.c has delivered it */

@@ -12,15 +12,13 @@
 
 #include "sim/base/order.h"
 #include "sim/base/units.h"
-#include "sim/core/cubic.h"
-#include "sim/core/tcp.h"
+#include "sim/core/tcp_window.h"
 
 #include <poll.h>
 
 #define CORK_NS                (200 * NS_PER_MS)
 #define TICK_NS                (4 * NS_PER_MS)
 #define LOOPBACK_SEGMENT_BYTES 65483
-#define PEER_SEGMENT_BYTES     536  /* the receiver's first estimate of the segment size */
 #define BYTES_PER_SEGMENT      8704 /* of buffer, for each segment of the congestion window */
 #define LOOPBACK_BUFFER_BYTES  2626560
 #define RESERVE_SHARE          8 /* refills start when 1/8 of the buffer is in use */
@@ -72,8 +70,12 @@ static void acknowledge(struct tcp_output *out, uint64_t position)
     out->delayed_until_ns = out->acknowledged >= out->arrived ? 0 : out->delayed_until_ns;
 }
 
-/* A receiver whose timer expires is no longer interactive. */
-static void expire_delay(struct tcp_output *out, int64_t now_ns)
+int64_t tcp_output_delay_end_ns(int64_t arrival_ns)
+{
+    return ((arrival_ns + TCP_DELAYED_ACK_NS) / TICK_NS + 1) * TICK_NS;
+}
+
+void tcp_output_expire_delay(struct tcp_output *out, int64_t now_ns)
 {
     if (out->delayed_until_ns != 0 && out->delayed_until_ns <= now_ns) {
         out->is_peer_interactive = false;
@@ -86,16 +88,16 @@ static void follow_acknowledgements(const struct sender *sender, const struct tc
     struct tcp_output *out = sender->out;
     if (status->acked_bytes > out->arrived) {
         const int64_t at_ns = sender->now_ns - status->acked_ago_ns;
-        expire_delay(out, at_ns);
+        tcp_output_expire_delay(out, at_ns);
         out->arrived = status->acked_bytes;
         if (!out->is_peer_interactive ||
             out->arrived > out->acknowledged + out->segment_bytes_max) {
             acknowledge(out, out->arrived);
         } else if (out->delayed_until_ns == 0 && out->arrived > out->acknowledged) {
-            out->delayed_until_ns = ((at_ns + TCP_DELAYED_ACK_NS) / TICK_NS + 1) * TICK_NS;
+            out->delayed_until_ns = tcp_output_delay_end_ns(at_ns);
         }
     }
-    expire_delay(out, sender->now_ns);
+    tcp_output_expire_delay(out, sender->now_ns);
 }
 
 /* -------------------------------------------------------------------------------------- sending */
@@ -157,10 +159,10 @@ static uint32_t send_some(const struct sender *sender, struct sq_buffer waiting)
     return done;
 }
 
-static void append(const struct sender *sender, const uint8_t *data, uint32_t size)
+void tcp_output_append(struct process *process, struct tcp_output *out, struct sq_buffer data)
 {
-    struct tcp_output *out = sender->out;
-    struct sq_env *env = sender->process->env;
+    struct sq_env *env = process->env;
+    const uint32_t size = (uint32_t)data.size;
     if (size == 0) {
         return;
     }
@@ -172,7 +174,7 @@ static void append(const struct sender *sender, const uint8_t *data, uint32_t si
         out->capacity = (uint32_t)min_u64(3 * ((uint64_t)out->size + size), UINT32_MAX);
         out->data = env->mem->realloc(env, out->data, out->capacity);
     }
-    memcpy(out->data + out->start + out->size, data, size);
+    memcpy(out->data + out->start + out->size, data.data, size);
     out->size += size;
 }
 
@@ -249,6 +251,9 @@ static void await_progress(const struct sender *sender)
     const int64_t release_ns = out->push == PUSH_NAGLE ? out->delayed_until_ns : out->cork_ns;
     if (out->size > 0 && release_ns > sender->now_ns) {
         kernel_set_timer(sender->process->env, release_ns);
+        if (out->push == PUSH_NAGLE) {
+            tcp_hint(sender->process, TCP_HINT_NAGLE, sender->socket);
+        }
     }
 }
 
@@ -266,7 +271,7 @@ void tcp_output_begin(struct process *process, uint32_t socket, int64_t round_tr
                 .round_trip_ns = round_trip_ns,
                 .restarts_after_idle = process->shm->settings.tcp_slow_start_after_idle != 0});
     }
-    sender.out->segment_bytes_max = PEER_SEGMENT_BYTES;
+    sender.out->segment_bytes_max = TCP_PEER_SEGMENT_BYTES;
     sender.socket->tcp.window = 0;
     refill(&sender);
 }
@@ -283,9 +288,10 @@ void tcp_output_write(struct process *process, struct shm_record_send send, stru
         send_data(&sender, data, MESSAGE_IS_QUEUED);
     } else if (out->size == 0 && out->push != PUSH_LATER) {
         const uint32_t done = send_some(&sender, data);
-        append(&sender, (const uint8_t *)data.data + done, (uint32_t)data.size - done);
+        tcp_output_append(process, out,
+                          (struct sq_buffer){(const uint8_t *)data.data + done, data.size - done});
     } else {
-        append(&sender, data.data, (uint32_t)data.size);
+        tcp_output_append(process, out, data);
         out->cork_ns = out->cork_ns != 0 ? out->cork_ns : sender.now_ns + CORK_NS;
         if (out->push != PUSH_LATER) {
             send_buffered(&sender);

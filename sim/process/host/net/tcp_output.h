@@ -8,6 +8,8 @@
 
 #include "sim/process/host/net/tcp_message.h"
 
+#define TCP_PEER_SEGMENT_BYTES 536 /* a receiver's first estimate of the segment size */
+
 /* The handshake is complete, and took this long. */
 void tcp_output_begin(struct process *process, uint32_t socket, int64_t round_trip_ns);
 void tcp_output_write(struct process *process, struct shm_record_send send, struct sq_buffer data);
@@ -24,5 +26,12 @@ bool tcp_output_receive(struct process *process, uint32_t socket, const struct m
 bool tcp_output_resume(struct process *process, uint32_t socket);
 /* Applies SO_SNDBUF, and updates the counts for SIOCOUTQ. */
 void tcp_output_update(struct process *process, uint32_t socket);
+
+/* These also serve connections with simulated clients. */
+void tcp_output_append(struct process *process, struct tcp_output *out, struct sq_buffer data);
+/* When the peer sends an acknowledgement that it delays. */
+int64_t tcp_output_delay_end_ns(int64_t arrival_ns);
+/* If that time has passed, the data is acknowledged, and the peer is no longer interactive. */
+void tcp_output_expire_delay(struct tcp_output *out, int64_t now_ns);
 
 #endif

@@ -61,7 +61,8 @@ static enum shm_push push_of(const struct shm_socket *socket, bool is_corked)
 
 void tcp_push_pending(const struct shm_socket *socket)
 {
-    if (is_open_to_program(socket) && (!socket->tcp.is_local || socket->tcp.is_holding)) {
+    if (socket->state == SOCKET_OPEN && socket->tcp.has_written &&
+        (!socket->tcp.is_local || socket->tcp.is_holding)) {
         report(socket, &(struct shm_record){.kind = RECORD_SEND,
                                             .send = {.socket = socket_index(socket),
                                                      .push = (uint8_t)push_of(socket, false)}});
@@ -311,7 +312,7 @@ static uint32_t send_part(struct shm_socket *socket, const struct socket_call *c
     /* A full outbox has let squall change the window. */
     socket->tcp.window -= size < socket->tcp.window ? (uint32_t)size : socket->tcp.window;
     socket->tcp.is_holding |= !is_last;
-    socket->tcp.awaits_answer = true;
+    socket->tcp.awaits_answer = socket->tcp.has_written = true;
     if (is_queued) {
         shm->skips++;
         shm->net.socket[socket->tcp.peer].tcp.awaits_answer = false;

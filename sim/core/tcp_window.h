@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The congestion window of a private connection (tcp.h), as its owner uses it. */
+#ifndef SQUALL_SIM_TCP_WINDOW_H
+#define SQUALL_SIM_TCP_WINDOW_H
+
+#include "sim/core/cubic.h"
+
+struct tcp;
+
+/* Turns the window on. A message then has a header, and as many segments
+ * as the rest of it needs. Earlier messages must have only the header. */
+struct tcp_window_options {
+    uint32_t header_bytes;
+    uint32_t segment_bytes;
+    int64_t round_trip_ns;    /* of the handshake */
+    bool restarts_after_idle; /* Linux's tcp_slow_start_after_idle */
+};
+void tcp_window_begin(struct tcp *tcp, const struct tcp_window_options *options);
+
+/* The state of a connection with a congestion window. Sizes without a unit are in segments. */
+struct tcp_status {
+    uint32_t room;  /* a message of this size is transmitted immediately */
+    uint32_t burst; /* the size for a message that must wait */
+    uint32_t window;
+    uint64_t acked_bytes; /* without headers */
+    int64_t acked_ago_ns; /* since acked_bytes last grew */
+    int64_t round_trip_ns;
+};
+struct tcp_status tcp_status(struct tcp *tcp);
+/* Calls on_progress once, when `room` or `acked_bytes` may have grown. */
+void tcp_await(struct tcp *tcp);
+
+#endif
