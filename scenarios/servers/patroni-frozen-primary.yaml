@@ -4,7 +4,7 @@ name: patroni-frozen-primary
 summary: A frozen Patroni leaves two primaries unless a watchdog resets its node
 description: >
   What happens if Patroni freezes while its PostgreSQL keeps running? The leader key expires, and
-  the standby is promoted. Nobody demotes the old primary, so both accept writes. With a watchdog,
+  the standby is promoted. The old primary is not demoted, so both accept writes. With a watchdog,
   the kernel resets the frozen node 5 s before the key expires, and the node returns as a standby.
 labels: {class: replication, tier: server}
 time: {limit: 60s}

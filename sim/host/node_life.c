@@ -258,7 +258,8 @@ static bool waits_for_clock(const void *context, const struct sched_event *event
     if (event->kind == TRACE_WAKE) {
         return ((const struct task *)event->context)->node == node;
     }
-    return watchdog_is_timer(node, event) || (event->kind == TRACE_TIMER && event->context == node && event->words[1] == node->life);
+    return watchdog_is_timer(node, event) ||
+           (event->kind == TRACE_TIMER && event->context == node && event->words[1] == node->life);
 }
 
 /* What waits for the clock as it was waits for it as it is. */

@@ -41,7 +41,7 @@ expect_outcome 0 "$(resets 0)" -- struck V 'action: kill, duration: 5s' 'start=6
 expect_outcome 0 "$(resets 0)" -- struck x 'action: power-loss, duration: 5s' 'start=6 timeout=60'
 expect 1 -- squall replay s.yaml --allow-processes --seed 1 --set 'system.options.forbiddenLog={again: start=10}' \
     --set 'faults=[{name: f, kind: NodeChaos, action: pause, at: 1s, duration: 5s}]'
-snapshot story grep -Eo 'n1 .*by its watchdog'
+snapshot story grep -Eo 'n1 .*watchdog'
 
 # ---------------------------------------------------------------------------------------------- containers
 "$root/scenarios/compose/make-image.sh" oci box busybox >/dev/null || exit 2

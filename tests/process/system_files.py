@@ -147,7 +147,9 @@ def counters():
     assert own('wchar') - written == own('write_bytes') == 8192 and 'pgpgout 8\n' in read('/proc/vmstat')
     assert read(f'/proc/self/fdinfo/{file}').startswith('pos:\t8192\nflags:\t02100002\n')
 
+    files = int(read('/proc/sys/fs/file-nr').split()[0])
     listener = socket.create_server(('127.0.0.1', 80))
+    assert int(read('/proc/sys/fs/file-nr').split()[0]) == files + 1
     client = socket.create_connection(('127.0.0.1', 80))
     server = listener.accept()[0]
     client.send(bytes(300))

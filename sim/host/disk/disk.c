@@ -211,8 +211,8 @@ static int64_t occupy(struct disk *disk, int64_t now_ns, bool is_read, uint64_t 
 {
     const struct spec_disk *spec = disk->spec;
     struct fs_device_count *count = is_read ? &disk->counts.reads : &disk->counts.syncs;
-    int64_t cost = add_ns(sample(disk, is_read ? &spec->read : &spec->sync),
-                          transfer_ns(bytes, is_read ? spec->read_bandwidth : spec->write_bandwidth));
+    int64_t transfer = transfer_ns(bytes, is_read ? spec->read_bandwidth : spec->write_bandwidth);
+    int64_t cost = add_ns(sample(disk, is_read ? &spec->read : &spec->sync), transfer);
     cost = cost < disk->operation_ns_min ? disk->operation_ns_min : cost;
     int64_t start = now_ns > disk->free_at_ns ? now_ns : disk->free_at_ns;
     disk->free_at_ns = add_ns(start, cost);

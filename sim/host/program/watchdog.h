@@ -46,7 +46,7 @@ struct watchdog *operator_watchdog(struct node *node);
 
 /* The state that a new process of the node finds. */
 struct watchdog_device watchdog_device_of(struct sq_env *env);
-/* A program has changed the device. With `is_ping`, a running timer starts anew. */
+/* A program has changed the device. With `is_ping`, a running timer restarts. */
 void watchdog_update(struct sq_env *env, struct watchdog_device device, bool is_ping);
 /* The node's processes end, or its host loses power. */
 void watchdog_on_stop(struct node *node, bool has_power);

@@ -72,6 +72,15 @@ void system_write_io(struct system_text *text)
         io->read.bytes, io->written.bytes, io->read.items, io->written.items, io->disk_bytes);
 }
 
+void system_write_file_count(struct system_text *text)
+{
+    int64_t count = 0;
+    for (uint32_t i = 1; i <= shm->net.fd.description_end; i++) {
+        count += shm->net.fd.description[i].kind != FD_FREE;
+    }
+    PUT(text, "%\t0\t%\n", count, SHM_DESCRIPTIONS);
+}
+
 /* A descriptor without a description is a read-only file of the host. */
 void system_write_fdinfo(struct system_text *text)
 {

@@ -11,6 +11,7 @@ void system_write_block_stat(struct system_text *text);
 void system_write_diskstats(struct system_text *text);
 void system_write_vmstat(struct system_text *text);
 
+void system_write_file_count(struct system_text *text);
 void system_write_io(struct system_text *text);
 void system_write_fdinfo(struct system_text *text);
 
