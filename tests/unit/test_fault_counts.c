@@ -103,8 +103,8 @@ TEST(fault_counts, each_kind_changes_what_passes_by)
         if (spec_changes_members(fault.action) || fault.kind == SPEC_DNS_CHAOS) {
             continue; /* they need real programs: membership.sh and dns*.sh in tests/cli */
         }
-        if (action == ROW_IDLE_DROP) {
-            continue; /* it needs real programs: tests/cli/network_faults.sh */
+        if (action == ROW_IDLE_DROP || action == ROW_SHORT_IO) {
+            continue; /* they need real programs: network_faults.sh and short_io.sh in tests/cli */
         }
         if (action == ROW_DOWNGRADE || action == ROW_STALL || action == ROW_MEMORY ||
             action == ROW_OOM_KILL) {
