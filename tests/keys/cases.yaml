@@ -889,6 +889,12 @@ contexts:
       system.options.upgrade: [./node]
       faults: [{name: up, kind: NodeChaos, action: upgrade, mode: all, at: 250ms}]
     values: [50ms]
+  - keys: model.process.rebootTime
+    with:
+      system.options.command: [sh, -c, "echo >/dev/watchdog; while read -r line; do :; done"]
+      load.web.rate: 1/s
+      time.limit: 65s
+    values: [1s]
   - {keys: model.process.postStart, values: [{greet: [echo, started]}]}
   - keys: model.process.preStop
     with: {"faults[].action": kill, "faults[].gracePeriod": 50ms}
@@ -951,9 +957,9 @@ exceptions:
   - keys: "model.process.unconfined"
     kinds: anywhere
     reason: It needs an image, which tests/cli/async_io.sh has.
-  - keys: "model.process.{devices,rebootTime}"
+  - keys: model.process.devices
     kinds: anywhere
-    reason: They need an image or a program that sets a short timeout, which tests/cli/watchdog.sh has.
+    reason: It needs an image, which tests/cli/watchdog.sh has.
   - keys: "load.*.requests* client.retry.retryOnStatus"
     kinds: anywhere
     reason: They need an HTTP server, which tests/cli/http.sh has.
