@@ -6,7 +6,7 @@
 sources=$root/tests/process/async
 compile -c "$sources/ring.c"
 for name in compare steps store; do
-    compile -o "$name" "$sources/$name.c" ring.o
+    compile -pthread -o "$name" "$sources/$name.c" ring.o
 done
 
 # job OPTIONS: writes a scenario whose only node runs to completion.
@@ -52,6 +52,10 @@ for steps in 'probe, spin, share, exit, thread' 'sqpoll, order'; do
     job "command: [./steps, $steps]"
     expect_outcome 0 'none(claims("interference"))' -- run --seeds 1..3 --recheck 100%
 done
+for steps in late overtake crowd; do
+    job "command: [./steps, $steps]"
+    expect_outcome 0 'none(claims("interference"))' -- run --set disk.default.fsync=20ms
+done
 
 # ---------------------------------------------------------------------------------------------- disk faults
 # store INTERFACE MODE FAULT
@@ -92,7 +96,7 @@ expect_outcome 3 "$(refused IORING_SETUP_IOPOLL)" -- run
 
 # Docker refuses io_uring too, so the failure is the program's.
 mkdir layer
-compile -static -o layer/steps "$sources/steps.c" ring.o
+compile -static -pthread -o layer/steps "$sources/steps.c" ring.o
 chmod -R a+rX layer
 "$root/scenarios/compose/make-image.sh" -d layer oci box busybox >/dev/null || exit 2
 job 'image: ./oci, command: [/steps, order]'

@@ -6,11 +6,13 @@
 #include "ring.h"
 
 #include <dirent.h>
+#include <pthread.h>
 #include <signal.h>
 #include <sys/wait.h>
 
 #define WRITES 8
 #define BLOCK  4096
+#define DEPTH  200
 
 static _Alignas(BLOCK) char block[BLOCK];
 static int file;
@@ -98,6 +100,61 @@ static void end_thread(void)
     syscall(SYS_exit, 0);
 }
 
+static void *sleep_forever(void *unused)
+{
+    pause();
+    return unused;
+}
+
+/* A timeout expires during a sync, although few threads are left for workers. */
+static void crowd(void)
+{
+    for (int i = 0; i < 200; i++) {
+        pthread_t thread;
+        require(pthread_create(&thread, NULL, sleep_forever, NULL) == 0, "a thread");
+    }
+    require(write(file, block, BLOCK) == BLOCK, "write");
+    RING_ADD(FSYNC, .fd = file);
+    RING_ADD(FSYNC, .fd = file);
+    RING_ADD(TIMEOUT, .addr = ADDRESS((&(struct __kernel_timespec){0, 2000000})), .len = 1);
+    require(ring_wait().res == -ETIME, "the timeout");
+    require(ring_wait().res == 0, "the first sync");
+    require(ring_wait().res == 0, "the second sync");
+}
+
+/* A write is sometimes still unfinished after 200 us. */
+static void start_late(void)
+{
+    struct completion done;
+    for (int round = 0; round < 1000; round++) {
+        RING_ADD(WRITE, .fd = file, .addr = ADDRESS(block), .len = BLOCK);
+        ring_enter(0);
+        usleep(200);
+        if (!ring_peek(&done)) {
+            ring_wait();
+            return;
+        }
+    }
+    require(false, "a late write");
+}
+
+/* Requests that must wait for a worker overtake each other too. */
+static void overtake(void)
+{
+    int overtaken = 0;
+    uint64_t previous = 0;
+    for (uint64_t i = 0; i < DEPTH; i++) {
+        RING_ADD(FSYNC, .fd = file, .user_data = i);
+        ring_enter(0);
+    }
+    for (int place = 0; place < DEPTH; place++) {
+        const uint64_t next = ring_wait().user_data;
+        overtaken += place > DEPTH * 3 / 4 && next < previous;
+        previous = next;
+    }
+    require(overtaken > 5, "requests that overtake");
+}
+
 static void probe(void)
 {
     struct io_uring_probe *answer = (struct io_uring_probe *)block;
@@ -119,8 +176,10 @@ int main(int count, char **words)
     static const struct {
         const char *name;
         void (*run)(void);
-    } steps[] = {{"order", print_order}, {"spin", spin},   {"share", share}, {"exit", exit_early},
-                 {"thread", end_thread}, {"probe", probe}, {"tee", use_tee}};
+    } steps[] = {{"order", print_order}, {"spin", spin},         {"share", share},
+                 {"exit", exit_early},   {"thread", end_thread}, {"probe", probe},
+                 {"tee", use_tee},       {"crowd", crowd},       {"late", start_late},
+                 {"overtake", overtake}};
     const uint32_t flags = count < 2                         ? 0
                            : strcmp(words[1], "sqpoll") == 0 ? IORING_SETUP_SQPOLL
                            : strcmp(words[1], "iopoll") == 0 ? IORING_SETUP_IOPOLL

@@ -15,8 +15,10 @@
 #define REQUESTS 32768
 
 #define WORKERS_MAX  65                    /* of a process, including the free one */
-#define WORKER_SLOTS (SHM_THREADS * 3 / 4) /* only the first worker may take a higher slot */
+#define WORKER_SLOTS (SHM_THREADS * 3 / 4) /* beyond these, one worker per process blocks */
 #define DELAY_NS_MAX 50000                 /* until a worker starts a request */
+#define LATE_NS_MAX  1000000               /* the same for a late request */
+#define LATE_ODDS    32
 #define FLUSH_TRIES  100
 
 struct async_process {
@@ -239,9 +241,32 @@ static bool is_due(const struct async_request *request)
 
 /* ------------------------------------------------------------------------------------- workers */
 
-static bool is_due_here(const struct async_request *request)
+/* May a further worker block? Another one must then be free. */
+static bool may_block(void)
 {
-    return is_due(request) && (!request->blocks || own_state()->blocked + 1 < WORKERS_MAX);
+    const struct async_process *own = own_state();
+    return own->blocked == 0 || own->workers > own->blocked + 1 ||
+           (own->workers < WORKERS_MAX && shm_free_slot(shm, 0) < WORKER_SLOTS);
+}
+
+/* The due request that a worker serves next, or NULL. Requests for the disk keep the order of their
+ * delays, even if several have become due while the workers were busy. */
+static struct async_request *next_to_serve(void)
+{
+    struct async_request *earliest = NULL;
+    for (const struct async_context *context = async_next_context(NULL); context != NULL;
+         context = async_next_context(context)) {
+        for (struct async_request *at = context->first; at != NULL; at = at->next) {
+            if (at->process != process_self() || !is_due(at)) {
+                continue;
+            }
+            if (!at->blocks) {
+                return at;
+            }
+            earliest = earliest == NULL || at->due_ns < earliest->due_ns ? at : earliest;
+        }
+    }
+    return earliest != NULL && may_block() ? earliest : NULL;
 }
 
 static int64_t next_due_ns(void)
@@ -274,10 +299,10 @@ static void wake_worker(uint32_t process)
         scheduler_flush_outbox();
     }
     const uint32_t slot = shm_free_slot(shm, 0);
-    if (slot < (state->workers == 0 ? SHM_THREADS : WORKER_SLOTS)) {
+    if (slot < SHM_THREADS) {
         state->workers++;
         task_start_worker(slot, work);
-    } else if (state->workers == 0) {
+    } else {
         outbox_refuse(REFUSAL_THREAD_LIMIT, "", EAGAIN);
     }
 }
@@ -303,7 +328,7 @@ static void work(void)
     struct async_process *own = own_state();
     while (own_process()->fatal_signal == 0) {
         timerfd_update();
-        struct async_request *request = find_own(is_due_here);
+        struct async_request *request = next_to_serve();
         if (request != NULL) {
             serve(request);
         } else if (own->requests > own->blocked && own->workers == own->blocked + 1) {
@@ -331,7 +356,9 @@ long async_schedule(struct async_request *request, int64_t due_ns)
 
 long async_delay(struct async_request *request)
 {
-    const uint64_t delay_ns = 1 + (shm_random(&shm->sched_rng) % DELAY_NS_MAX);
+    const bool is_late = shm_random(&shm->sched_rng) % LATE_ODDS == 0;
+    const uint64_t delay_ns =
+        1 + (shm_random(&shm->sched_rng) % (is_late ? LATE_NS_MAX : DELAY_NS_MAX));
     return async_schedule(request, shm->now_ns + (int64_t)delay_ns);
 }
 
