@@ -26,6 +26,7 @@ for case in read-once:read:write read-until-empty:read:write write-once:write:re
     expect_outcome 3 '.faults[0].changed == 0' '.findings == []' -- try "$behavior" "methods: [$harmless]"
 done
 expect 0 -- try read-once '' --set 'faults=[]'
+expect_outcome 1 '.faults[0].changed > 0' -- try read-last ''
 
 for behavior in follow-edges rely-on-linux; do
     expect 0 -- ./short $behavior

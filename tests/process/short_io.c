@@ -83,6 +83,16 @@ static void read_until_empty(void)
     MUST(total == MESSAGE);
 }
 
+/* POLLIN does not tell it that the peer has closed the connection. */
+static void read_last(void)
+{
+    const struct pair pair = with_message();
+    MUST(close(pair.sender) == 0);
+    usleep(2000);
+    MUST(poll(&(struct pollfd){pair.receiver, POLLIN, 0}, 1, 1000) == 1);
+    MUST(read(pair.receiver, buffer, LARGE) == MESSAGE);
+}
+
 static void read_slowly(void)
 {
     read_until_empty();
@@ -145,6 +155,11 @@ static void rely_on_arrivals(void)
     MUST(seen > 0 && recv(pair.receiver, buffer, LARGE, MSG_DONTWAIT) >= seen);
 
     pair = with_message();
+    for (int peeks = 1; recv(pair.receiver, buffer, LARGE, MSG_PEEK) < MESSAGE; peeks++) {
+        MUST(peeks < MESSAGE);
+    }
+
+    pair = with_message();
     MUST(setsockopt(pair.receiver, SOL_SOCKET, SO_RCVLOWAT, &(int){90}, sizeof(int)) == 0);
     MUST(read(pair.receiver, buffer, LARGE) >= 90);
 
@@ -157,6 +172,12 @@ static void rely_on_arrivals(void)
     MUST(close(pair.sender) == 0);
     MUST(poll(&(struct pollfd){pair.receiver, POLLRDHUP, 0}, 1, 1000) == 1);
     MUST(read(pair.receiver, buffer, LARGE) == MESSAGE);
+
+    pair = with_message();
+    const int epoll = epoll_create1(0);
+    struct epoll_event event = {.events = EPOLLRDHUP};
+    MUST(epoll_ctl(epoll, EPOLL_CTL_ADD, pair.receiver, &event) == 0 && close(pair.sender) == 0);
+    MUST(epoll_wait(epoll, &event, 1, 1000) == 1 && read(pair.receiver, buffer, LARGE) == MESSAGE);
 }
 
 static void expect_whole(struct pair pair)
@@ -190,7 +211,8 @@ int main(int count, char **arguments)
     } behaviors[] = {
         {"read-once", read_once, ROUNDS},   {"read-until-empty", read_until_empty, ROUNDS},
         {"read-slowly", read_slowly, 1000}, {"write-once", write_once, ROUNDS},
-        {"follow-edges", follow_edges, 1},  {"rely-on-linux", rely_on_linux, ROUNDS}};
+        {"follow-edges", follow_edges, 1},  {"rely-on-linux", rely_on_linux, ROUNDS},
+        {"read-last", read_last, ROUNDS}};
     for (size_t i = 0; count == 2 && i < sizeof(behaviors) / sizeof(behaviors[0]); i++) {
         if (strcmp(arguments[1], behaviors[i].name) == 0) {
             for (int round = 0; round < behaviors[i].rounds; round++) {

@@ -4,6 +4,7 @@
  * io_submit(2) finishes every other request itself. Programs may read the events from the ring. */
 #include "sim/process/preload/async/async.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/poll_report.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -52,7 +53,7 @@ static long run(struct async_request *request)
     const struct iocb *control = &request->aio.control;
     if (control->aio_lio_opcode == IOCB_CMD_POLL) {
         const uint32_t wanted = (uint32_t)control->aio_buf | POLLERR | POLLHUP;
-        const uint32_t events = async_poll(request) & wanted;
+        const uint32_t events = poll_report(request->file, async_poll(request) & wanted);
         return events != 0 ? events : async_watch(request, wanted);
     }
     if (control->aio_lio_opcode == IOCB_CMD_FSYNC || control->aio_lio_opcode == IOCB_CMD_FDSYNC) {

@@ -3,6 +3,7 @@
  * The polls and timeouts of io_uring, and the operations that change or cancel other requests. */
 #include "sim/process/preload/async/uring.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/poll_report.h"
 
 #include <sys/poll.h>
 
@@ -42,7 +43,7 @@ long uring_run_poll(struct async_request *request)
 {
     const struct io_uring_sqe *entry = &request->uring.entry;
     const uint32_t wanted = (entry->poll32_events & UINT16_MAX) | POLL_ALWAYS;
-    const uint32_t events = async_poll(request) & wanted;
+    const uint32_t events = poll_report(request->file, async_poll(request) & wanted);
     if (events != 0 && (entry->len & IORING_POLL_ADD_MULTI) == 0) {
         return events;
     }

@@ -5,6 +5,7 @@
  * puts it on the ready list. A level-triggered interest returns to the end of that list after each
  * report, so descriptors take turns. */
 #include "sim/process/preload/core/fd.h"
+#include "sim/process/preload/core/poll_report.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -23,7 +24,8 @@ static struct shm_interest *interest_at(uint64_t index)
 static uint32_t events_of(const struct shm_interest *interest)
 {
     SHM_ASSERT(interest->epoll != 0);
-    return fd_poll(&shm->net.fd.description[interest->target]) & interest->events;
+    struct shm_description *target = &shm->net.fd.description[interest->target];
+    return poll_report(target, fd_poll(target) & interest->events);
 }
 
 /* ---------------------------------------------------------------------------------- ready list */

@@ -4,6 +4,7 @@
  * it waits for as a 64-bit filter, so a change wakes few other threads. */
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/poll_report.h"
 
 #include <fcntl.h>
 #include <sys/poll.h>
@@ -140,8 +141,8 @@ static long look_at_array(const long *arg, uint64_t *descriptions)
     }
     for (uint32_t i = 0; i < count; i++) {
         const uint32_t wanted = (uint16_t)files[i].events | POLLERR | POLLHUP | POLLNVAL;
-        files[i].revents =
-            (short)(files[i].fd < 0 ? 0 : events_of(files[i].fd, descriptions) & wanted);
+        const uint32_t events = files[i].fd < 0 ? 0 : events_of(files[i].fd, descriptions) & wanted;
+        files[i].revents = (short)(events != 0 ? poll_report(fd_peek(files[i].fd), events) : 0);
         ready += files[i].revents != 0 ? 1 : 0;
     }
     return ready;

@@ -90,7 +90,9 @@ static long receive_part(struct shm_socket *socket, struct socket_call *call)
         }
     }
     const size_t whole = smaller(size, shm_unread(socket));
-    const size_t least = target > state->known_bytes ? target : state->known_bytes;
+    /* Each peek sees more than the last, because the rest does arrive. */
+    const size_t known = state->known_bytes + ((call->flags & MSG_PEEK) != 0 ? 1U : 0U);
+    const size_t least = target > known ? target : known;
     const size_t part = is_healthy(socket) ? draw_size(&shm->short_io.reads, least, whole) : whole;
     if (part == whole) {
         return tcp_methods.receive(socket, call);
@@ -126,7 +128,7 @@ long socket_short_receive(struct shm_socket *socket, struct socket_call *call)
 void socket_short_on_poll(struct shm_socket *socket, uint32_t events)
 {
     socket->short_io.read_gap_end_ns = 0;
-    if ((events & (POLLRDHUP | POLLHUP | POLLERR)) != 0) { /* the end follows all data */
+    if ((events & (POLLHUP | POLLERR)) != 0) { /* for POLLRDHUP, see poll_report */
         socket_short_on_queued(socket, false);
     }
     socket_short_on_queued(socket, true);
