@@ -5,6 +5,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/io_uring.h>
 #include <netdb.h>
 #include <poll.h>
 #include <stdbool.h>
@@ -12,6 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #define PATIENCE_MS 15000
@@ -164,6 +166,26 @@ static const char *probe_nice(char **words)
     return outcome(setpriority(PRIO_PROCESS, 0, (int)strtol(words[0], NULL, 10)) == 0);
 }
 
+/* ring ENTRIES: creates an io_uring. */
+static const char *probe_ring(char **words)
+{
+    struct io_uring_params parameters = {0};
+    return outcome(syscall(SYS_io_uring_setup, strtoul(words[0], NULL, 10), &parameters) >= 0);
+}
+
+/* files MOST: the highest descriptor that it can open, and why there is no higher one. */
+static const char *probe_files(char **words)
+{
+    const long most = strtol(words[0], NULL, 10);
+    int highest = -1;
+    int next = 0;
+    while (highest < most && (next = open("/dev/null", O_RDONLY)) >= 0) {
+        highest = next;
+    }
+    (void)snprintf(text, sizeof(text), "%d %s", highest, outcome(next >= 0));
+    return text;
+}
+
 int main(int count, char **words)
 {
     static const struct {
@@ -174,7 +196,8 @@ int main(int count, char **words)
         {"connect", 3, probe_connect}, {"hold", 3, probe_hold},       {"serve", 3, probe_serve},
         {"bind", 2, probe_bind},       {"resolve", 1, probe_resolve}, {"reverse", 1, probe_reverse},
         {"read", 1, probe_read},       {"write", 2, probe_write},     {"execute", 1, probe_execute},
-        {"rename", 2, probe_rename},   {"nice", 1, probe_nice},
+        {"rename", 2, probe_rename},   {"nice", 1, probe_nice},       {"ring", 1, probe_ring},
+        {"files", 1, probe_files},
     };
     for (size_t i = 0; i < sizeof(probes) / sizeof(probes[0]); i++) {
         if (count == probes[i].arguments + 2 && strcmp(words[1], probes[i].name) == 0) {
