@@ -43,6 +43,12 @@ expect 1 -- squall replay s.yaml --allow-processes --seed 1 --set 'system.option
     --set 'faults=[{name: f, kind: NodeChaos, action: pause, at: 1s, duration: 5s}]'
 snapshot story grep -Eo 'n1 .*watchdog'
 
+# No other name leads to a device of the host. Linux has no driver for this number, so it would fail with ENXIO.
+if mknod hardware c 60 0 2>/dev/null; then
+    expect 0 'No such file' -- squall replay s.yaml --allow-processes --seed 1 --program-log --set time.limit=1s \
+        --set "system.options.command=[sh, -c, 'cat $work/hardware; sleep 9']"
+fi
+
 # ---------------------------------------------------------------------------------------------- containers
 "$root/scenarios/compose/make-image.sh" oci box busybox >/dev/null || exit 2
 contained()

@@ -10,6 +10,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <linux/magic.h>
+#include <linux/major.h>
 #include <sys/statfs.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
@@ -70,15 +71,29 @@ static bool is_of_kernel(const struct path *path, long file, const struct stat *
            (system.f_type == PROC_SUPER_MAGIC || system.f_type == SYSFS_MAGIC);
 }
 
+/* Opening a device may already act on the host: a watchdog starts, for example. Memory devices and
+ * terminals are safe. */
+static bool is_hardware(const struct stat *status)
+{
+    const unsigned number = major(status->st_rdev);
+    return S_ISBLK(status->st_mode) ||
+           (S_ISCHR(status->st_mode) && number != MEM_MAJOR && number != TTYAUX_MAJOR);
+}
+
 static long open_readable(const struct path *path, long flags)
 {
     SHM_ASSERT((flags & (O_ACCMODE | O_CREAT | O_TRUNC)) == 0);
     struct stat status;
     char room[FS_PATH_SIZE];
     const char *real = host_root_locate(path->text, (flags & O_NOFOLLOW) == 0, room);
-    const long file = host_checked(REAL(SYS_openat, AT_FDCWD, ARG(real), flags));
-    const bool has_content =
-        file >= 0 && (flags & O_PATH) == 0 && REAL(SYS_fstat, file, ARG(&status)) == 0;
+    const long error = REAL(SYS_newfstatat, AT_FDCWD, ARG(real), ARG(&status),
+                            (flags & O_NOFOLLOW) != 0 ? AT_SYMLINK_NOFOLLOW : 0);
+    if (error == 0 && (flags & O_PATH) == 0 && is_hardware(&status)) {
+        return outbox_refuse(REFUSAL_HIDDEN, path->text, ENOENT);
+    }
+    const long file =
+        host_checked(error != 0 ? error : REAL(SYS_openat, AT_FDCWD, ARG(real), flags));
+    const bool has_content = file >= 0 && (flags & O_PATH) == 0;
     outbox_input(path->text, has_content && S_ISDIR(status.st_mode));
     if (has_content && kind_of_device(&status) != FD_FREE) {
         return fd_adopt(file, &(struct shm_description){.kind = kind_of_device(&status),
