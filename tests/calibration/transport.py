@@ -51,7 +51,7 @@ class Case(NamedTuple):
 
 
 CASES = [Case('bulk', 4_000_000, 10, 5), Case('bulk', 10_000_000, 50, 20), Case('bulk', 20_000_000, 100, 40),
-         Case('bulk', 100_000, 100, 40), Case('bulk', 1_000_000, 100, 100),
+         Case('bulk', 100_000, 100, 40), Case('bulk', 1_000_000, 100, 100), Case('fixed', 8_000_000, 100, 40),
          *(Case(name, 20, 100, 5) for name in ('nagle', 'nodelay', 'quickack', 'cork', 'more', 'vector')),
          Case('corked', 5, 100, 5)]
 
@@ -89,7 +89,7 @@ def measure(directory):
     rows = [[*case, ' '.join(str(run_on_linux(directory, case)) for _ in range(TRIALS))] for case in CASES]
     with open(MEASURED, 'w', encoding='ascii') as file:
         version = '.'.join(os.uname().release.split('.')[:2])
-        print(f'# Linux {version}. Results are milliseconds for bulk, else microseconds for each request.', file=file)
+        print(f'# Linux {version}. Results are milliseconds for transfers, else microseconds for each request.', file=file)
         csv.writer(file, lineterminator='\n').writerows([[*Case._fields, 'results'], *rows])
 
 

@@ -35,6 +35,7 @@ gives keepalive ETIMEDOUT,16s "$ip.tcp_keepalive_time: 10, $ip.tcp_keepalive_int
 gives retransmission 'ETIMEDOUT,1[34]s' "$ip.tcp_retries2: 5" "$partition"
 gives connection ETIMEDOUT,7s "$ip.tcp_syn_retries: 2, $ip.tcp_syn_linear_timeouts: 0" "$partition"
 gives ports 10,0,10 "$range"
+expect_outcome 0 '[.hops[].failed_connections] | add > 0' -- run
 gives ports '1[0-9],1[0-9],1[0-9]' "$range, $ip.tcp_tw_reuse: 1"
 gives fin_wait 9,9 "$range, $ip.tcp_fin_timeout: 5"
 gives fin_wait 9,0 "$range, $ip.tcp_tw_reuse: 1"

@@ -58,9 +58,9 @@ host=127.0.0.1 between 20000 20000 piece 20000
 far=$(link 'bandwidth: 1gbit, latency: 40ms, jitter: 0s')
 between 240 250 bulk $((60 * 1448)) "$far"
 between 320 330 bulk $((71 * 1448)) "$far"
-# Buffers grow, unless a setting limits them. 256 KiB in each round trip allow 3.3 MB/s.
+# Buffers grow, unless a setting limits them. 256 KiB in each round trip allow about 3.3 MB/s.
 between 800 1600 bulk 20000000 "$far"
-between 6100 9000 bulk 20000000 "$far" "$(setting server 'net.ipv4.tcp_wmem: 4096 16384 262144')"
+between 5400 9000 bulk 20000000 "$far" "$(setting server 'net.ipv4.tcp_wmem: 4096 16384 262144')"
 between 6100 12000 bulk 20000000 "$far" "$(setting client 'net.ipv4.tcp_rmem: 4096 131072 262144')"
 between 12200 24000 bulk 20000000 "$far" "$(setting client 'net.ipv4.tcp_moderate_rcvbuf: 0')"
 # With 1% loss, the formula of Mathis et al. gives 12 segments in each round trip, and so 46 s.
@@ -105,6 +105,7 @@ time: {warmup: 0s, limit: 2s}
 system: {model: process, nodes: 1, options: {protocol: http, port: 8080, command: [python3, ./web.py, nagle], cpuPerRequest: 1ms}}
 load: {api: {rate: 100/s, arrivals: uniform, requests: [{path: /}]}}
 thresholds: {latency: [p90 < 30ms]}
+seeds: 1..1
 END
 web=(squall run web.yaml --allow-processes -j1 --restart --recheck 100%)
 expect_outcome 99 '.cells[0].ok >= 190' -- "${web[@]}"

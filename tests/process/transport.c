@@ -4,6 +4,7 @@
  * `transport HOST CASE NUMBER` is a client, which prints "result: N" and exits.
  *
  *   bulk     milliseconds to receive NUMBER bytes from a server that closes after its last write
+ *   fixed    the same with a SO_SNDBUF of 128 KiB
  *   piece    the bytes that the first read of a reply with NUMBER bytes returns
  *   greet    how many connections the server has accepted after NUMBER connects
  *   fill     the bytes that the client can write to a server that does not read. NUMBER is the
@@ -142,7 +143,10 @@ static void serve_slowly(int link, long clients)
 
 static void answer(int link, const struct request *request, long accepted)
 {
-    if (is(request, "bulk") || is(request, "piece") || is(request, "lost")) {
+    if (is(request, "fixed")) {
+        CHECK(setsockopt(link, SOL_SOCKET, SO_SNDBUF, &(int){128 << 10}, sizeof(int)) == 0);
+        send_pattern(link, request->number);
+    } else if (is(request, "bulk") || is(request, "piece") || is(request, "lost")) {
         send_pattern(link, request->number);
     } else if (is(request, "greet")) {
         CHECK(send(link, &accepted, sizeof(accepted), 0) == sizeof(accepted));
@@ -309,7 +313,7 @@ static long measure(const struct request *request)
     if (is(request, "fill") || is(request, "overflow")) {
         return is(request, "fill") ? fill(link) : overflow(link, request->number);
     }
-    if (is(request, "bulk")) {
+    if (is(request, "bulk") || is(request, "fixed")) {
         CHECK(receive_all(link) == request->number);
     } else if (is(request, "mix")) {
         mix(link, request->number);

@@ -3,12 +3,13 @@
  * The network stack below the process of a node, for a built-in model that simulates sockets.
  *
  * Its callbacks run outside any fiber as soon as their event occurs, also while the process is
- * paused or busy, and they cost no CPU time. They may call only the functions declared here.
- * Times are those of the simulation, which clock faults do not change. */
+ * paused or busy, and they cost no CPU time. They may call only the functions declared here and
+ * in tcp_window.h. Times are those of the simulation, which clock faults do not change. */
 #ifndef SQUALL_SIM_KERNEL_H
 #define SQUALL_SIM_KERNEL_H
 
 #include "sim/core/flow.h"
+#include "sim/core/tcp_window.h"
 #include "squall.h"
 
 struct node;
@@ -46,7 +47,7 @@ struct kernel_ops {
     bool (*on_message)(struct sq_env *env, sq_node from, const void *data, size_t size);
     /* The connection was reset (SQ_E_REFUSED) or timed out (SQ_E_TIMEOUT). */
     bool (*on_broken)(struct sq_env *env, uint64_t tag, enum sq_status how);
-    /* After tcp_await (sim/core/tcp.h). on_timer replaces it while the host is suspended. */
+    /* After tcp_await. on_timer replaces it while the host is suspended. */
     bool (*on_progress)(struct sq_env *env, uint64_t tag);
     bool (*on_timer)(struct sq_env *env);
     /* The process has ended and the host still has power. Messages sent now are delivered. */

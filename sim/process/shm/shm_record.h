@@ -36,14 +36,15 @@ enum shm_record_kind {
 /* Records about a TCP socket or the console, which tcp_record handles. */
 enum shm_net_record {
     RECORD_CONNECT = SHM_RECORDS_NET, /* net */
-    RECORD_LISTEN,                    /* net */
-    RECORD_SEND,                      /* send; the bytes, or none if only `push` has changed */
-    RECORD_TAKEN,                     /* taken: a window update */
-    RECORD_QUICK_ACK,                 /* net */
-    RECORD_END,                       /* net: a shutdown for writing */
-    RECORD_OPTIONS,                   /* net: the option of a timer or a buffer has changed */
-    RECORD_DISCONNECT,                /* net: resets the connection, or stops listening */
-    RECORD_CLOSE,                     /* close: the last reference is gone */
+    RECORD_NO_PORT,    /* net; the struct shm_endpoint for which connect has found no port */
+    RECORD_LISTEN,     /* net */
+    RECORD_SEND,       /* send; the bytes, or none if only `push` has changed */
+    RECORD_TAKEN,      /* taken: a window update */
+    RECORD_QUICK_ACK,  /* net */
+    RECORD_END,        /* net: a shutdown for writing */
+    RECORD_OPTIONS,    /* net: the option of a timer or a buffer has changed */
+    RECORD_DISCONNECT, /* net: resets the connection, or stops listening */
+    RECORD_CLOSE,      /* close: the last reference is gone */
 };
 
 /* Records that disk_record handles. */

@@ -47,18 +47,18 @@ struct stream *tcp_start_stream(struct process *process, uint32_t socket, struct
     return stream;
 }
 
-void tcp_hint(struct process *process, enum tcp_hint hint, const struct shm_socket *socket)
+void tcp_hint(struct process *process, enum tcp_hint hint, uint16_t port)
 {
     static const char *const texts[] = {
         [TCP_HINT_NAGLE] = "a small write waits up to 40 ms for a delayed acknowledgement, because "
                            "its socket lacks TCP_NODELAY (Nagle's algorithm)",
-        [TCP_HINT_OVERFLOW] = "the accept queue is full, so new connections must wait"};
-    const bool is_server = socket->tcp.is_accepted || socket->state == SOCKET_LISTENING;
+        [TCP_HINT_OVERFLOW] = "the accept queue is full, so new connections must wait",
+        [TCP_HINT_NO_PORT] =
+            "connect fails, because all ephemeral ports are in use or in TIME_WAIT"};
     char line[256];
     if ((process->streams->hints >> hint & 1) == 0) {
         process->streams->hints |= 1U << hint;
-        (void)snprintf(line, sizeof(line), "[squall] port %u: %s",
-                       is_server ? socket->inet.own.port : socket->inet.peer.port, texts[hint]);
+        (void)snprintf(line, sizeof(line), "[squall] port %u: %s", port, texts[hint]);
         program_print(process->env, line);
     }
 }
@@ -358,6 +358,16 @@ static void on_connect(struct process *process, uint32_t socket)
     tcp_timer_run(process, socket);
 }
 
+/* It counts as a connection that was not opened. */
+static void on_no_port(struct process *process, const void *data)
+{
+    struct shm_endpoint peer;
+    memcpy(&peer, data, sizeof(peer));
+    const sq_node node = shm_hosts_find_route(&process->shm->hosts, peer.address).node;
+    traffic_fail(traffic_connect(process->env, node, 0, peer.port));
+    tcp_hint(process, TCP_HINT_NO_PORT, peer.port);
+}
+
 static void on_end(struct process *process, uint32_t socket)
 {
     struct stream *stream = tcp_stream(process, socket);
@@ -398,6 +408,9 @@ void tcp_record(struct process *process, const struct shm_record *record, const 
     switch ((enum shm_net_record)record->kind) {
     case RECORD_CONNECT:
         on_connect(process, socket);
+        break;
+    case RECORD_NO_PORT:
+        on_no_port(process, data);
         break;
     case RECORD_LISTEN:
         backlog_on_listen(process->env);

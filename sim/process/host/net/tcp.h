@@ -48,9 +48,9 @@ struct stream {
 struct stream *tcp_stream(struct process *process, uint32_t socket);
 /* Starts the stream of a socket that has none, for a connection with a program. */
 struct stream *tcp_start_stream(struct process *process, uint32_t socket, struct shm_route route);
-/* Explains in the program's log why a connection is slow, once for each cause. */
-enum tcp_hint { TCP_HINT_NAGLE, TCP_HINT_OVERFLOW };
-void tcp_hint(struct process *process, enum tcp_hint hint, const struct shm_socket *socket);
+/* Explains in the program's log why connections to a port are slow or fail, once for each cause. */
+enum tcp_hint { TCP_HINT_NAGLE, TCP_HINT_OVERFLOW, TCP_HINT_NO_PORT };
+void tcp_hint(struct process *process, enum tcp_hint hint, uint16_t port);
 /* A counter that grows when a connection with a program starts, fails or receives a message. */
 uint64_t tcp_activity(const struct process *process);
 /* Sends the connection request of a socket, for the first time or again. False: it was refused

@@ -177,7 +177,7 @@ void tcp_accept_on_request(struct process *process, sq_node from, const struct m
         return;
     }
     if (is_full(listener)) {
-        tcp_hint(process, TCP_HINT_OVERFLOW, listener);
+        tcp_hint(process, TCP_HINT_OVERFLOW, listener->inet.own.port);
     }
     const bool has_room = !is_full(listener) && !is_syn_queue_full(process, listener);
     const uint32_t socket = has_room ? new_socket(process, listener, &ends) : 0;
@@ -237,7 +237,7 @@ bool tcp_accept_on_message(struct process *process, uint32_t socket)
         tcp_fail(process, socket, ECONNRESET);
         return false;
     }
-    tcp_hint(process, TCP_HINT_OVERFLOW, listener);
+    tcp_hint(process, TCP_HINT_OVERFLOW, listener->inet.own.port);
     const int64_t interval_ns = has_data ? now_ns - stream->active_ns + DATA_RETRY_NS
                                          : now_ns - stream->pending_ns + SYN_RETRY_NS;
     stream->probe_ns = min_i64(now_ns + min_i64(interval_ns, RETRY_NS_MAX), end_ns);

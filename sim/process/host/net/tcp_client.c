@@ -128,7 +128,7 @@ void tcp_client_write(struct process *process, struct shm_record_send send, stru
     }
     tcp_output_append(process, out, data);
     if (waits) {
-        tcp_hint(process, TCP_HINT_NAGLE, tcp_socket(process, send.socket));
+        tcp_hint(process, TCP_HINT_NAGLE, tcp_socket(process, send.socket)->inet.own.port);
         stream->probe_ns = out->delayed_until_ns;
         kernel_set_timer(process->env, stream->probe_ns);
     } else {

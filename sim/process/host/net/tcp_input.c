@@ -5,7 +5,6 @@
 #include "sim/process/host/net/tcp_input.h"
 
 #include "sim/base/order.h"
-#include "sim/core/tcp_window.h"
 
 #define OVERHEAD_SHARE 8 /* 1/8 of a buffer holds no payload */
 #define UPDATES        4 /* for each window */

@@ -12,17 +12,18 @@
 
 #include "sim/base/order.h"
 #include "sim/base/units.h"
-#include "sim/core/tcp_window.h"
 
 #include <poll.h>
 
 #define CORK_NS                (200 * NS_PER_MS)
 #define TICK_NS                (4 * NS_PER_MS)
 #define LOOPBACK_SEGMENT_BYTES 65483
-#define BYTES_PER_SEGMENT      8704 /* of buffer, for each segment of the congestion window */
+#define BYTES_PER_SEGMENT      4608 /* of buffer, for each segment of the congestion window */
 #define LOOPBACK_BUFFER_BYTES  2626560
 #define RESERVE_SHARE          8 /* refills start when 1/8 of the buffer is in use */
 #define WRITABLE_SHARE         3 /* a socket is writable when 1/3 of it is free */
+/* Linux checks for room only before it starts a packet of up to 64 KiB, and then fills that. */
+#define OVERRUN_BYTES 32768
 
 struct sender {
     struct process *process;
@@ -218,13 +219,13 @@ static bool refill(const struct sender *sender)
     const struct tcp_status status = status_of(sender);
     const uint32_t capacity = adjust_capacity(sender, &status);
     const bool has_acks = sender->stream->tcp != NULL;
-    const uint64_t end = (has_acks ? status.acked_bytes : out->limit) + capacity;
+    const uint64_t end = (has_acks ? status.acked_bytes + OVERRUN_BYTES : out->limit) + capacity;
     const bool was_writable = shm_tcp_is_writable(tcp);
     const uint64_t written = out->granted - tcp->window;
     out->granted = max_u64(written, end);
     tcp->window = (uint32_t)(out->granted - written);
-    tcp->reserve = has_acks ? capacity - capacity / RESERVE_SHARE : 0;
-    tcp->window_min = has_acks ? capacity / WRITABLE_SHARE : 0;
+    tcp->reserve = has_acks ? OVERRUN_BYTES + capacity - capacity / RESERVE_SHARE : 0;
+    tcp->window_min = has_acks ? OVERRUN_BYTES + capacity / WRITABLE_SHARE : 0;
     out->is_refilling = has_acks && tcp->window <= tcp->reserve;
     if (was_writable || !shm_tcp_is_writable(tcp)) {
         return false;
@@ -252,7 +253,9 @@ static void await_progress(const struct sender *sender)
     if (out->size > 0 && release_ns > sender->now_ns) {
         kernel_set_timer(sender->process->env, release_ns);
         if (out->push == PUSH_NAGLE) {
-            tcp_hint(sender->process, TCP_HINT_NAGLE, sender->socket);
+            const struct flow *flow = &stream->flow;
+            tcp_hint(sender->process, TCP_HINT_NAGLE,
+                     flow->is_from_server ? flow->source_port : flow->destination_port);
         }
     }
 }

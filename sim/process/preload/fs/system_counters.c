@@ -185,10 +185,11 @@ void system_write_snmp(struct system_text *text)
 void system_write_sockstat(struct system_text *text)
 {
     const struct socket_census census = count_sockets(AF_INET);
+    shm_ports_expire(&shm->ports, shm->now_ns);
     PUT(text,
-        "sockets: used %\nTCP: inuse % orphan 0 tw 0 alloc % mem 0\nUDP: inuse % mem 0\n"
+        "sockets: used %\nTCP: inuse % orphan 0 tw % alloc % mem 0\nUDP: inuse % mem 0\n"
         "RAW: inuse %\nFRAG: inuse 0 memory 0\n",
-        census.all, census.tcp, census.tcp_total, census.udp, census.raw);
+        census.all, census.tcp, shm->ports.wait_count, census.tcp_total, census.udp, census.raw);
 }
 
 void system_write_sockstat6(struct system_text *text)

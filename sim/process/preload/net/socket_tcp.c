@@ -166,6 +166,10 @@ static long start_connection(struct shm_socket *socket, const struct socket_addr
     }
     if (!ports_connect(shm, socket,
                        inet_source_for(shm_address_interface(peer.address), peer.address), peer)) {
+        outbox_add(&(struct shm_record){.kind = RECORD_NO_PORT,
+                                        .size = sizeof(peer),
+                                        .net = {socket_index(socket)}},
+                   &peer);
         return -EADDRNOTAVAIL;
     }
     tcp->is_local = is_local;
