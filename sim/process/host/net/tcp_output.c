@@ -197,7 +197,8 @@ static void send_buffered(const struct sender *sender)
 /* ------------------------------------------------------------------------- room for the program */
 
 /* The size of the buffer. Linux keeps it at twice the congestion window, and counts the overhead of
- * packets (tcp_sndbuf_expand). A loopback buffer gets its size only when a program needs it. */
+ * packets (tcp_sndbuf_expand). A loopback buffer gets its size only when a program needs it,
+ * and loses it when the node is short of pages. */
 static uint32_t adjust_capacity(const struct sender *sender, const struct tcp_status *status)
 {
     struct shm *shm = sender->process->shm;
@@ -205,8 +206,11 @@ static uint32_t adjust_capacity(const struct sender *sender, const struct tcp_st
     const bool is_large = sender->socket->tcp.is_local && sender->out->has_filled;
     const int64_t wanted =
         is_large ? LOOPBACK_BUFFER_BYTES : (int64_t)status->window * BYTES_PER_SEGMENT;
-    if (!sender->socket->options.fixes_send_buffer && !shm_is_short_of_pages(shm)) {
+    const bool adapts = !sender->socket->options.fixes_send_buffer;
+    if (adapts && !shm_is_short_of_pages(shm)) {
         *bytes = (int32_t)max_i64(*bytes, min_i64(wanted, shm->settings.tcp_wmem[SYSCTL_SIZE_MAX]));
+    } else if (adapts && is_large) {
+        *bytes = (int32_t)min_i64(*bytes, (int64_t)CUBIC_WINDOW_INITIAL * BYTES_PER_SEGMENT);
     }
     return max_u32((uint32_t)*bytes, (uint32_t)shm->settings.tcp_wmem[SYSCTL_SIZE_MIN]);
 }

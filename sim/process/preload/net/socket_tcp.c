@@ -305,7 +305,8 @@ static uint32_t send_part(struct shm_socket *socket, const struct socket_call *c
     const bool is_last = done + size == io->size || left == 0;
     const bool is_corked = (call->flags & MSG_MORE) != 0 || socket->options.value[SOCKET_CORK] != 0;
     const enum shm_push push = is_last ? push_of(socket, is_corked) : PUSH_LATER;
-    const bool is_plain = socket->tcp.has_program && left > socket->tcp.reserve;
+    const bool may_shrink = socket->tcp.is_local && shm_is_short_of_pages(shm);
+    const bool is_plain = socket->tcp.has_program && left > socket->tcp.reserve && !may_shrink;
     const bool is_queued = is_plain && size == io->size && size <= QUEUED_MAX &&
                            !shm->has_effects && is_direct(socket, push);
     const struct shm_record record = {
