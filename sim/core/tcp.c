@@ -267,7 +267,7 @@ static void on_timer(void *context, struct sched_event *event)
         return;
     }
     net_note_stall(tcp->net, tcp->way, tcp->progress_ns);
-    if (is_hopeless(tcp)) {
+    if (is_hopeless(tcp) && !tcp_window_repeats_only_acks(tcp)) {
         tcp_break_off(tcp, SQ_E_TIMEOUT);
         return;
     }
@@ -485,7 +485,9 @@ static void on_arrival(void *context, struct sched_event *event)
     struct packet *packet = packet_at(event->words[1]);
     const enum net_port port = net_port_of(tcp->net, packet);
     tcp->in_flight--;
-    if (port != NET_PORT_OPEN || packet->connection <= tcp->dead) {
+    const bool is_taken =
+        port == NET_PORT_OPEN || (port == NET_PORT_CLOSED && tcp_window_is_for_orphan(tcp, packet));
+    if (!is_taken || packet->connection <= tcp->dead) {
         if (port != NET_PORT_OFF) {
             tcp->dead = packet->connection > tcp->dead ? packet->connection : tcp->dead;
             close_connection(tcp, &packet->flow, packet->connection, false);

@@ -66,6 +66,17 @@ static bool has_claimed(const struct tcp *shared, const struct flow *flow)
     return tcp != NULL;
 }
 
+bool tcp_is_peer_sending(const struct tcp *tcp)
+{
+    const struct flow reply = flow_reply(&tcp->owner.flow);
+    const struct net_way way = {.from = tcp->way.to, .to = tcp->way.from};
+    const struct tcp *back = first_private(net_tcp(tcp->net, way));
+    while (back != NULL && !(back->unheard != NULL && flow_is_same(&back->owner.flow, &reply))) {
+        back = back->sibling;
+    }
+    return back != NULL;
+}
+
 /* Includes a direction that its owner has closed, because it may still retransmit. */
 static void cut_flow(struct tcp *shared, const struct flow *flow)
 {
@@ -110,5 +121,6 @@ void tcp_end_private(struct tcp *shared)
 int64_t tcp_waited_ns(struct tcp *tcp)
 {
     tcp_settle(tcp);
-    return tcp->first != NULL ? world_now(tcp->world) - tcp->progress_ns : -1;
+    const bool waits = tcp->first != NULL && !tcp_window_repeats_only_acks(tcp);
+    return waits ? world_now(tcp->world) - tcp->progress_ns : -1;
 }

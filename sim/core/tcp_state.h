@@ -24,6 +24,7 @@ struct tcp_window {
     uint64_t in_flight_max_sequence; /* the maximum holds until this message is acknowledged */
     uint64_t transmitted_end;        /* this message and later ones were never transmitted */
     uint64_t recovery_end; /* the window was already reduced for losses of earlier messages */
+    uint64_t data_end;     /* this message and later ones are only acknowledgements */
     uint64_t acked_bytes;
     int64_t acked_ns;
     int64_t sent_ns;
@@ -94,6 +95,11 @@ void tcp_break_off(struct tcp *tcp, enum sq_status how);
 void tcp_cut(struct tcp *tcp);
 void tcp_transmit(struct tcp *tcp, struct packet *packet);
 
+/* -------------------------------------------------------------------------------- tcp_private.c */
+
+/* True if the opposite direction of a private connection has unacknowledged messages. */
+bool tcp_is_peer_sending(const struct tcp *tcp);
+
 /* --------------------------------------------------------------------------------- tcp_window.c */
 
 /* Transmits the last message of the list, now or when the window has room. */
@@ -106,6 +112,10 @@ void tcp_window_on_answer(struct tcp *tcp, uint64_t transmission);
 /* The sender sees the acknowledgement of its oldest message. */
 void tcp_window_on_ack(struct tcp *tcp, struct packet *packet);
 void tcp_window_on_timeout(struct tcp *tcp);
+/* True if the timer repeats messages that Linux would send only once. They end no connection. */
+bool tcp_window_repeats_only_acks(const struct tcp *tcp);
+/* True if a node whose process has ended takes this message without a reset. */
+bool tcp_window_is_for_orphan(const struct tcp *tcp, const struct packet *packet);
 void tcp_window_rewind(struct tcp *tcp, int64_t ns);
 
 #endif

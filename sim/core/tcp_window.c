@@ -266,6 +266,21 @@ void tcp_window_on_ack(struct tcp *tcp, struct packet *packet)
     }
 }
 
+bool tcp_window_repeats_only_acks(const struct tcp *tcp)
+{
+    return tcp->window.is_on && tcp->owner.on_broken != NULL && tcp->timeouts > 0 &&
+           tcp->first != NULL && tcp->first->sequence >= tcp->window.data_end;
+}
+
+/* The kernel keeps the sockets of an ended process until they have sent their data. They accept
+ * acknowledgements and a FIN. A reset would keep the rest of the data from the reader. */
+bool tcp_window_is_for_orphan(const struct tcp *tcp, const struct packet *packet)
+{
+    return tcp->window.is_on && tcp->owner.on_broken != NULL &&
+           packet->connection == tcp->connection && segments_of(tcp, packet) == 0 &&
+           (packet->sequence >= tcp->window.data_end || tcp_is_peer_sending(tcp));
+}
+
 void tcp_window_rewind(struct tcp *tcp, int64_t ns)
 {
     struct tcp_window *window = &tcp->window;
@@ -325,6 +340,18 @@ struct tcp_status tcp_status(struct tcp *tcp)
                                .acked_bytes = window->acked_bytes,
                                .acked_ago_ns = now_ns - window->acked_ns,
                                .round_trip_ns = tcp->smoothed_ns};
+}
+
+/* Data does not inherit the backoff of acknowledgements. */
+void tcp_announce_data(struct tcp *tcp)
+{
+    tcp_settle(tcp);
+    if (tcp_window_repeats_only_acks(tcp)) {
+        tcp->timeouts = 0;
+        tcp->timer_since_ns = tcp->progress_ns = world_now(tcp->world);
+        tcp_transmit(tcp, tcp->first);
+    }
+    tcp->window.data_end = tcp->sent + 1;
 }
 
 void tcp_await(struct tcp *tcp)

@@ -8,7 +8,8 @@
 #include "sim/process/host/process.h"
 
 struct kept_state {
-    int32_t last_id; /* the latest pid or tid; 0: none */
+    int32_t last_id;          /* the latest pid or tid; 0: none */
+    uint64_t first_stream_id; /* lower ones are from before a power loss; 0: not set yet */
     uint32_t wait_count;
     uint32_t wait_room;
     struct shm_time_wait *waits; /* their times are those of kernel_now */

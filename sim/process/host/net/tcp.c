@@ -31,19 +31,24 @@ struct stream *tcp_stream(struct process *process, uint32_t socket)
     return &streams->stream[socket];
 }
 
+static uint64_t first_id(const struct process *process)
+{
+    return (uint64_t)process->env->incarnation << 48;
+}
+
 /* An id holds the socket index, and differs from those of earlier sockets at that index. */
 struct stream *tcp_start_stream(struct process *process, uint32_t socket, struct shm_route route)
 {
     struct stream *stream = tcp_stream(process, socket);
     SHM_ASSERT(stream->kind == STREAM_NONE && stream->out.data == NULL);
     tcp_socket(process, socket)->tcp.has_program = true;
-    *stream = (struct stream){.kind = STREAM_NODE,
-                              .peer = route.node,
-                              .flow = tcp_flow_of(tcp_socket(process, socket)),
-                              .address = route.address,
-                              .id = (uint64_t)process->env->incarnation << 48 |
-                                    ++process->streams->made * SHM_SOCKETS | socket,
-                              .active_ns = kernel_now(process->env)};
+    *stream =
+        (struct stream){.kind = STREAM_NODE,
+                        .peer = route.node,
+                        .flow = tcp_flow_of(tcp_socket(process, socket)),
+                        .address = route.address,
+                        .id = first_id(process) | ++process->streams->made * SHM_SOCKETS | socket,
+                        .active_ns = kernel_now(process->env)};
     return stream;
 }
 
@@ -216,6 +221,16 @@ static bool on_numbered(struct process *process, uint32_t socket, const struct m
                               : has_room || message->kind != MESSAGE_TAKEN;
 }
 
+/* A socket that was closed still accepts a FIN, unless a power loss has erased it. A window update
+ * may be a retransmission, which Linux would not send. */
+static bool needs_socket(struct process *process, const struct message *message)
+{
+    return message->kind == MESSAGE_DATA || message->kind == MESSAGE_OPENED ||
+           message->kind == MESSAGE_CONFIRM || message->kind == MESSAGE_PROBE ||
+           (message->kind == MESSAGE_END &&
+            message->to < kept_state_of(process->env)->first_stream_id);
+}
+
 /* Returns true if the program can see a change. */
 static bool receive(struct process *process, sq_node from, const struct message *message,
                     struct sq_buffer data)
@@ -234,9 +249,8 @@ static bool receive(struct process *process, sq_node from, const struct message 
     struct stream *stream = tcp_stream(process, socket);
     const bool is_known = socket != 0 && (stream->peer_id == 0 || message->from == 0 ||
                                           stream->peer_id == message->from);
-    if (!is_known) { /* a socket that was closed still accepts FIN and window updates */
-        if (message->kind == MESSAGE_DATA || message->kind == MESSAGE_OPENED ||
-            message->kind == MESSAGE_CONFIRM || message->kind == MESSAGE_PROBE) {
+    if (!is_known) {
+        if (needs_socket(process, message)) {
             tcp_message_reply_reset(process, from, message->from);
         }
         return false;
@@ -549,6 +563,10 @@ void tcp_begin(struct process *process)
     struct sq_env *env = process->env;
     process->streams = env->mem->alloc(env, sizeof(*process->streams));
     memset(process->streams, 0, offsetof(struct streams, stream));
+    struct kept_state *kept = kept_state_of(env);
+    if (kept->first_stream_id == 0) {
+        kept->first_stream_id = first_id(process) + 1;
+    }
     time_wait_restore(process);
     kernel_attach(env, &ops);
 }

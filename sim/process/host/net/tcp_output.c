@@ -103,6 +103,14 @@ static void follow_acknowledgements(const struct sender *sender, const struct tc
 
 /* -------------------------------------------------------------------------------------- sending */
 
+static void send_message(const struct sender *sender, struct message message, struct sq_buffer data)
+{
+    if (sender->stream->tcp != NULL) {
+        tcp_announce_data(sender->stream->tcp);
+    }
+    tcp_message_send_next(sender->process, sender->stream, message, data);
+}
+
 static void send_data(const struct sender *sender, struct sq_buffer data, uint8_t flags)
 {
     struct tcp_output *out = sender->out;
@@ -117,7 +125,7 @@ static void send_data(const struct sender *sender, struct sq_buffer data, uint8_
                                     .word = out->writes};
     out->writes = 0;
     sender->stream->active_ns = sender->now_ns;
-    tcp_message_send_next(sender->process, sender->stream, message, data);
+    send_message(sender, message, data);
 }
 
 /* True if the last partial segment must wait. */
@@ -190,7 +198,7 @@ static void send_buffered(const struct sender *sender)
     }
     if (out->size == 0 && out->ends) {
         out->ends = false;
-        tcp_message_send_kind(sender->process, sender->stream, MESSAGE_END);
+        send_message(sender, (struct message){.kind = MESSAGE_END}, (struct sq_buffer){NULL, 0});
     }
 }
 
