@@ -42,6 +42,12 @@ setting()
     echo "--set=system.groups.$1.options.sysctls={$2}"
 }
 
+# stop ACTION TIME DURATION: a fault on the server.
+stop()
+{
+    echo "--set=faults=[{name: stop, kind: NodeChaos, action: $1, selector: {group: server}, at: $2, duration: $3}]"
+}
+
 # A SYN that is repeated during a slow handshake opens no second connection, and does not delay the data.
 for latency in 400ms 600ms 1700ms; do
     between 3 3 greet 3 "$(link "latency: $latency")"
@@ -71,6 +77,17 @@ between 200000 1000000 fill 0
 between 110000 140000 fill 8192
 host=127.0.0.1 between 2500000 3000000 fill 0
 host=127.0.0.1 between 110000 140000 fill 8192
+# Buffers shrink before they exhaust the node's memory for sockets.
+host=127.0.0.1 between 120 160 crowd 110
+
+# The data of a killed program still arrives, although the reader sends window updates to it.
+between 600 800 bulk 80000 "$(link 'bandwidth: 1mbit')" "$(stop kill 100ms 5s)"
+# A window update that a dead host does not acknowledge neither delays keepalive nor ends the connection.
+probes=$(setting client 'net.ipv4.tcp_keepalive_time: 3, net.ipv4.tcp_keepalive_intvl: 1, net.ipv4.tcp_keepalive_probes: 2, net.ipv4.tcp_retries2: 6')
+between 5000 5100 keepalive 80000 "$probes" "$(stop power-loss 1s forever)"
+holds 'a reader without keepalive notices a power loss' test -z "$(result silent 80000 "$probes" "$(stop power-loss 1s forever)")"
+# A host that has rebooted resets a FIN.
+between 2000 2100 half 1000 "$(stop power-loss 1s 500ms)"
 
 # A close with unread data resets the connection, and discards what was not yet sent.
 between 14480 14480 lost 50000 "$far"
@@ -107,7 +124,7 @@ load: {api: {rate: 100/s, arrivals: uniform, requests: [{path: /}]}}
 thresholds: {latency: [p90 < 30ms]}
 seeds: 1..1
 END
-web=(squall run web.yaml --allow-processes -j1 --restart --recheck 100%)
+web=(squall run web.yaml --allow-processes -j1 --restart --seeds 1..2 --recheck 100%)
 expect_outcome 99 '.cells[0].ok >= 190' -- "${web[@]}"
 expect 0 -- "${web[@]}" --set 'system.options.command=[python3, ./web.py, nodelay]'
 expect 0 -- "${web[@]}" --set load.api.rate=10/s

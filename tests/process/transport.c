@@ -10,6 +10,10 @@
  *   fill     the bytes that the client can write to a server that does not read. NUMBER is the
  *            SO_SNDBUF of the client, or 0.
  *   lost     the bytes that arrive if the server closes with unread data after NUMBER bytes
+ *   silent, keepalive, half
+ *            the milliseconds until a read fails. The client reads NUMBER bytes after 2 s, and the
+ *            server then sends no more. With `half`, the client has shut down its side.
+ *   crowd    the MiB that NUMBER connections within the client's host buffer
  *   mix      the milliseconds for NUMBER echoed writes with random sizes, options and pauses
  *   overflow how many of NUMBER connections a listener with a backlog of 1 serves
  *   nagle, nodelay, quickack, cork, more, vector, corked
@@ -34,6 +38,7 @@
 #define PERIOD      251 /* byte N of a stream has the value N % PERIOD */
 #define PART_BYTES  100
 #define CLIENTS_MAX 64
+#define CROWD_MAX   128
 
 #define CHECK(condition) check(condition, __LINE__)
 
@@ -141,6 +146,11 @@ static void serve_slowly(int link, long clients)
     close(listener);
 }
 
+static bool is_silent(const struct request *request)
+{
+    return is(request, "silent") || is(request, "keepalive") || is(request, "half");
+}
+
 static void answer(int link, const struct request *request, long accepted)
 {
     if (is(request, "fixed")) {
@@ -148,6 +158,9 @@ static void answer(int link, const struct request *request, long accepted)
         send_pattern(link, request->number);
     } else if (is(request, "bulk") || is(request, "piece") || is(request, "lost")) {
         send_pattern(link, request->number);
+    } else if (is_silent(request)) {
+        send_pattern(link, request->number);
+        pause();
     } else if (is(request, "greet")) {
         CHECK(send(link, &accepted, sizeof(accepted), 0) == sizeof(accepted));
     } else if (is(request, "fill")) {
@@ -242,6 +255,38 @@ static long overflow(int link, long count)
     return served;
 }
 
+static void await_error(int link, const struct request *request)
+{
+    CHECK(setsockopt(link, SOL_SOCKET, SO_KEEPALIVE, &(int){is(request, "keepalive")},
+                     sizeof(int)) == 0);
+    sleep(2);
+    CHECK(!is(request, "half") || shutdown(link, SHUT_WR) == 0);
+    errno = 0;
+    CHECK(receive_all(link) == request->number);
+    CHECK(errno == (is(request, "half") ? ECONNRESET : ETIMEDOUT));
+}
+
+/* All buffers grow before any is full. */
+static long crowd(long count)
+{
+    const int listener = listen_on(SMALL_PORT, CROWD_MAX);
+    int links[CROWD_MAX];
+    long done = 0;
+    CHECK(count <= CROWD_MAX);
+    for (long i = 0; i < count; i++) {
+        links[i] = connect_to(SMALL_PORT, 0, 0);
+    }
+    for (long before = -1; done > before;) {
+        before = done;
+        for (long i = 0; i < count; i++) {
+            const long sent = send(links[i], pattern, BLOCK_BYTES, MSG_DONTWAIT);
+            done += sent > 0 ? sent : 0;
+        }
+    }
+    close(listener);
+    return done >> 20;
+}
+
 static uint32_t draw(uint32_t limit)
 {
     static uint64_t state;
@@ -299,6 +344,9 @@ static long measure(const struct request *request)
     if (is(request, "greet")) {
         return greet(request);
     }
+    if (is(request, "crowd")) {
+        return crowd(request->number);
+    }
     const int link = ask(request);
     const long start_us = now_us();
     if (is(request, "piece")) {
@@ -317,6 +365,8 @@ static long measure(const struct request *request)
         CHECK(receive_all(link) == request->number);
     } else if (is(request, "mix")) {
         mix(link, request->number);
+    } else if (is_silent(request)) {
+        await_error(link, request);
     } else {
         exchange(link, request);
         return (now_us() - start_us) / request->number;
