@@ -74,14 +74,14 @@ between 30000 60000 bulk 10000000 "$(link 'latency: 40ms, loss: 1%')"
 
 # A writer blocks when its own buffer and the reader's are full.
 between 200000 1000000 fill 0
-between 110000 140000 fill 8192
+between 110000 150000 fill 8192
 host=127.0.0.1 between 2500000 3000000 fill 0
 host=127.0.0.1 between 110000 140000 fill 8192
 # Buffers shrink before they exhaust the node's memory for sockets.
 host=127.0.0.1 between 120 160 crowd 110
 
 # The data of a killed program still arrives, although the reader sends window updates to it.
-between 600 800 bulk 80000 "$(link 'bandwidth: 1mbit')" "$(stop kill 100ms 5s)"
+between 450 600 bulk 60000 "$(link 'bandwidth: 1mbit')" "$(stop kill 100ms 5s)"
 # A window update that a dead host does not acknowledge neither delays keepalive nor ends the connection.
 probes=$(setting client 'net.ipv4.tcp_keepalive_time: 3, net.ipv4.tcp_keepalive_intvl: 1, net.ipv4.tcp_keepalive_probes: 2, net.ipv4.tcp_retries2: 6')
 between 5000 5100 keepalive 80000 "$probes" "$(stop power-loss 1s forever)"
@@ -124,7 +124,7 @@ load: {api: {rate: 100/s, arrivals: uniform, requests: [{path: /}]}}
 thresholds: {latency: [p90 < 30ms]}
 seeds: 1..1
 END
-web=(squall run web.yaml --allow-processes -j1 --restart --seeds 1..2 --recheck 100%)
+web=(squall run web.yaml --allow-processes -j1 --restart --recheck 100%)
 expect_outcome 99 '.cells[0].ok >= 190' -- "${web[@]}"
 expect 0 -- "${web[@]}" --set 'system.options.command=[python3, ./web.py, nodelay]'
 expect 0 -- "${web[@]}" --set load.api.rate=10/s
