@@ -8,6 +8,7 @@
  * No counters track this: when a fault instance ends, the other active ones are examined. */
 #include "sim/fault/process.h"
 
+#include "sim/base/order.h"
 #include "sim/base/time.h"
 #include "sim/fault/membership.h"
 #include "sim/fault/reset.h"
@@ -170,6 +171,7 @@ static void power_on(const struct fault_set *set, const struct node_set *nodes)
             clock_restart(&node->clock, world_now(set->world));
         }
         if (node_set_has(nodes, i)) {
+            set->powered_ns[i] = world_now(set->world);
             fault_start_again(set, node);
         }
     }
@@ -182,6 +184,7 @@ void fault_give_back(struct fault_set *set, const struct node_set *nodes)
     }
     const struct node_set all = fault_whole_hosts(set->world, nodes);
     node_set_take(&set->away, &all);
+    set->outage_end_ns = max_i64(set->outage_end_ns, world_now(set->world));
     power_on(set, &all);
     world_trace(set->world, TRACE_FAULT, TRACE_NOBODY, node_set_word(&all), 1);
 }
@@ -205,6 +208,49 @@ void fault_end_reboots(struct fault_set *set)
     const struct node_set all = set->rebooting;
     node_set_take(&set->rebooting, &all);
     power_on(set, &all);
+}
+
+/* A signal has no end, so its effect may last as long as a process that has received it. */
+static bool has_acted_since(const struct fault_process *process, int64_t since_ns)
+{
+    const struct world *world = process->set->world;
+    if (process->told.name == NULL) {
+        return false;
+    }
+    bool has_acted = process->told.end >= since_ns;
+    for (sq_node i = 0; process->fault->action == SPEC_ACTION_SIGNAL && i < world->node_count;
+         i++) {
+        has_acted |= node_set_has(&process->set->last[process->index], i) &&
+                     world->nodes[i].supervisor.started_ns <= process->told.end;
+    }
+    return has_acted;
+}
+
+static bool was_disturbed_since(const struct fault_set *set, int64_t since_ns)
+{
+    const struct run_spec *spec = set->world->spec;
+    bool was_disturbed = !node_set_is_empty(&set->away);
+    for (uint32_t i = 0; i < set->count; i++) {
+        was_disturbed |= has_acted_since(&set->processes[i], since_ns);
+    }
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        was_disturbed |= spec_load_is_surge(spec, i) &&
+                         spec->loads[i].start_ns <= world_now(set->world) &&
+                         spec_load_end(&spec->loads[i]) >= since_ns;
+    }
+    return was_disturbed;
+}
+
+/* A reset that only another reset explains does not prolong the outage. Otherwise, nodes that never
+ * ping their watchdogs would excuse each other forever. */
+bool fault_explains_reset(struct fault_set *set, const struct node *node, int64_t reboot_ns)
+{
+    const int64_t boot_ns = set->powered_ns[node->index];
+    if (!was_disturbed_since(set, boot_ns)) {
+        return set->outage_end_ns > boot_ns;
+    }
+    set->outage_end_ns = max_i64(set->outage_end_ns, time_add(world_now(set->world), reboot_ns));
+    return true;
 }
 
 void fault_reset_host(struct fault_set *set, struct node *node, int64_t reboot_ns)

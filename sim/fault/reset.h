@@ -9,6 +9,9 @@
 struct fault_set;
 struct node;
 
+/* True if a fault has acted since the node's host was turned on, or has caused the reset of another
+ * host that was off in that time. Call it once before each reset. */
+bool fault_explains_reset(struct fault_set *set, const struct node *node, int64_t reboot_ns);
 /* Turns the node's host off for `reboot_ns`. Its nodes then boot, unless a fault holds them down.
  */
 void fault_reset_host(struct fault_set *set, struct node *node, int64_t reboot_ns);

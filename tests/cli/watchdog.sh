@@ -49,6 +49,14 @@ if mknod hardware c 60 0 2>/dev/null; then
         --set "system.options.command=[sh, -c, 'cat $work/hardware; sleep 9']"
 fi
 
+# idle FAULT [OPTION...]: the program stops pinging 1 s after each start. A fault explains only the resets of the boots that it meets.
+idle() { run --set 'system.options.command=[./dog, x, sleep]' --set system.options.rebootTime=1s --set "faults=[{name: f, $1}]" "${@:2}"; }
+brief='kind: NodeChaos, action: pause, at: 500ms, duration: 1s'
+expect_outcome 0 "$(resets 1)" -- idle "$brief" --set time.limit=7s
+expect_outcome 1 'check("process.runs").fail == 1' -- idle "$brief"
+expect_outcome 1 'check("process.runs").fail == 1' -- idle "$brief" --set system.nodes=3
+expect_outcome 0 "$(resets 1)" -- idle 'kind: StressChaos, action: stall, maxDelay: 1ms, pauses: 0, at: 500ms, duration: forever'
+
 # ---------------------------------------------------------------------------------------------- containers
 "$root/scenarios/compose/make-image.sh" oci box busybox >/dev/null || exit 2
 contained()

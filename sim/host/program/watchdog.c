@@ -11,14 +11,20 @@ static void expire(void *context, struct sched_event *event)
 {
     struct node *node = context;
     struct sq_env *env = &node->env;
+    struct fault_set *faults = node->world->faults;
+    const int64_t reboot_ns = spec_program_of(node->group)->reboot_ns;
     (void)event;
     operator_watchdog(node)->timer = 0;
     env->trace->sometimes(env, WATCHDOG_PROBE);
-    if (fault_injections(node->world->faults) == 0) {
+    if (fault_injections(faults) == 0) {
         env->trace->always(env, false, "process.runs",
                            "the watchdog reset the node, although no fault had been injected");
+    } else if (!fault_explains_reset(faults, node, reboot_ns)) {
+        env->trace->always(env, false, "process.runs",
+                           "the watchdog reset the node, although no fault had been active since "
+                           "its host booted");
     }
-    fault_reset_host(node->world->faults, node, spec_program_of(node->group)->reboot_ns);
+    fault_reset_host(faults, node, reboot_ns);
 }
 
 bool watchdog_is_timer(const struct node *node, const struct sched_event *event)
