@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * IOChaos: filters in front of the disks of the affected nodes. */
-#include "sim/fault/process.h"
+#include "sim/fault/disk.h"
 
 #include "sim/base/text.h"
+#include "sim/fault/process.h"
+#include "sim/host/disk/disk_async.h"
+#include "sim/host/disk/disk_state.h"
 #include "sim/host/node.h"
 
 struct fault_disk {
@@ -38,9 +41,21 @@ static bool is_hit(struct fault_process *process, const struct disk_call *call, 
 static void slow_down(struct disk_filter *filter, struct disk_call *call, uint32_t method_bit)
 {
     struct fault_process *process = ((struct fault_disk *)filter)->process;
-    if (is_hit(process, call, method_bit, true)) {
+    const bool has_waited = call->method == DISK_WRITE && call->flags == DISK_WRITE_WAITED;
+    if (!has_waited && is_hit(process, call, method_bit, true)) {
         call->extra_ns += dist_sample(&process->fault->delay, &process->what);
     }
+}
+
+int64_t fault_write_delay_ns(const struct node *node, const char *path)
+{
+    struct disk_call call = {.method = DISK_WRITE, .path = path};
+    for (struct disk_filter *filter = node->disk->filters; filter != NULL; filter = filter->next) {
+        if (filter->apply == slow_down) {
+            slow_down(filter, &call, SPEC_IO_WRITE);
+        }
+    }
+    return call.extra_ns;
 }
 
 static void fail(struct disk_filter *filter, struct disk_call *call, uint32_t method_bit)

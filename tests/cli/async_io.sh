@@ -5,7 +5,7 @@
 
 sources=$root/tests/process/async
 compile -c "$sources/ring.c"
-for name in compare steps store; do
+for name in compare durable steps store; do
     compile -pthread -o "$name" "$sources/$name.c" ring.o
 done
 
@@ -82,6 +82,33 @@ for interface in uring aio; do
     expect_outcome 0 -- store $interface synced "$power_loss"
     expect_outcome 1 'signatures | any(contains("EIO"))' -- \
         store $interface synced 'kind: IOChaos, action: fault, methods: [fsync], at: 500ms, duration: 100ms'
+done
+
+# durable ARGUMENTS: writes take 100 ms, and the power fails when the program is idle.
+durable()
+{
+    cat >s.yaml <<END
+squall: 2
+name: s
+seeds: 1
+time: {warmup: 0s, limit: 2s}
+system: {model: process, nodes: 1, options: {protocol: none, command: [./durable, $1]}}
+disk: {default: {filesystem: posix, fsync: 20ms}}
+faults:
+  - {name: off, kind: NodeChaos, action: power-loss, unsynced: lost, at: 1s, duration: 100ms}
+  - {name: slow, kind: IOChaos, action: latency, methods: [write], delay: 100ms, at: 0s, duration: 900ms}
+checks: [always: process.runs]
+END
+    run "${@:2}"
+}
+# The end of a range is inclusive. A sync of any range saves the direct writes that have completed.
+for arguments in 'buffered, before, 0, 0' 'buffered, before, 8192, 1' 'buffered, before, 0, 8192' 'buffered, twice, 8192, 4096' \
+    'buffered, around, 0, 0' 'direct, before, 0, 100' 'aio, before, 0, 0' 'direct, exit, 0, 0'; do
+    expect_outcome 0 -- durable "$arguments"
+done
+for arguments in 'buffered, before, 0, 8191' 'buffered, before, 4096, 0' 'buffered, during, 8192, 4096' 'direct, around, 0, 0' \
+    'aio, around, 0, 0'; do
+    expect_outcome 1 'signatures | any(contains("lost-write"))' -- durable "$arguments"
 done
 
 # ---------------------------------------------------------------------------------------------- refusals

@@ -41,6 +41,7 @@
 #include "sim/host/disk/disk.h"
 
 #include "sim/base/base.h"
+#include "sim/host/disk/disk_async.h"
 #include "sim/host/disk/disk_state.h"
 
 #include <string.h>
@@ -444,7 +445,9 @@ static void begin_write(struct disk *disk, struct disk_call *call)
     }
     ASSERT(call->source != NULL || call->size == 0);
     ask_filters(disk, call, inode->label, SPEC_IO_WRITE);
-    call->done_ns = add_ns(call->done_ns, sample(disk, &disk->spec->write));
+    if (call->flags != DISK_WRITE_WAITED) {
+        call->done_ns = add_ns(call->done_ns, sample(disk, &disk->spec->write));
+    }
     if (call->status != SQ_OK || call->size == 0) {
         return;
     }
@@ -660,7 +663,7 @@ static void end_sync(struct disk *disk, struct disk_call *call)
     }
     if (!call->is_lost_sync) {
         if (call->size > 0) {
-            disk_inode_sync_range(&disk->inodes, flight->inode, call->offset, call->size);
+            disk_inode_end_range(&disk->inodes, flight->inode, call, flight->frontier);
         } else if (flight->inode != NULL) {
             disk_inode_settle(&disk->inodes, flight->inode, flight->frontier);
         }

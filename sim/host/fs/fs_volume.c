@@ -15,8 +15,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define PATH_BYTES (DISK_NAME_BYTES_MAX + 1)
-
 /* ------------------------------------------------------------------------------ initial files */
 
 struct copy {
@@ -120,18 +118,17 @@ void fs_volume_own(struct fs_volume *volume, struct credentials user)
 
 /* ------------------------------------------------------------------------------------- faults */
 
-/* The path in a node's container, without the leading slash, as its disk would label it. */
-static const char *container_path(const struct fs_volume *volume, const struct node *node,
-                                  const char *label, char path[PATH_BYTES])
+const char *fs_volume_path(const struct fs_volume *volume, const struct node *node,
+                           const char *label, char path[FS_VOLUME_PATH_BYTES])
 {
-    char whole[FS_PATH_SIZE + PATH_BYTES];
+    char whole[FS_PATH_SIZE + FS_VOLUME_PATH_BYTES];
     const struct fs_volume_user *user = &volume->users[node->index];
     const bool is_file = volume->top != volume->disk->directory.root;
     label = is_file || label == NULL ? "" : label + strnlen(label, user->subpath_length);
     (void)snprintf(whole, sizeof(whole), "%s%s%s", user->path + 1,
                    is_file || user->subpath_length > 0 ? "" : "/", label);
     const size_t length = strlen(whole);
-    const size_t kept = (size_t)min_u64(length, PATH_BYTES - 1);
+    const size_t kept = (size_t)min_u64(length, FS_VOLUME_PATH_BYTES - 1);
     return memcpy(path, whole + length - kept, kept + 1);
 }
 
@@ -142,13 +139,13 @@ static void ask_caller(struct disk_filter *own, struct disk_call *call, uint32_t
     const struct node *node = volume->caller->node;
     const char **names[] = {&call->path, &call->name, &call->name_to};
     const char *labels[ARRAY_COUNT(names)];
-    char paths[ARRAY_COUNT(names)][PATH_BYTES];
+    char paths[ARRAY_COUNT(names)][FS_VOLUME_PATH_BYTES];
     if (node->disk->filters == NULL) {
         return;
     }
     for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
         labels[i] = *names[i];
-        *names[i] = container_path(volume, node, labels[i], paths[i]);
+        *names[i] = fs_volume_path(volume, node, labels[i], paths[i]);
     }
     for (struct disk_filter *filter = node->disk->filters; filter != NULL; filter = filter->next) {
         filter->apply(filter, call, method_bit);
@@ -161,10 +158,10 @@ static void ask_caller(struct disk_filter *own, struct disk_call *call, uint32_t
 void fs_volume_report(const struct fs_volume *volume, const struct node *node,
                       enum interference_kind kind, const char *what, const char *label)
 {
-    char path[PATH_BYTES];
+    char path[FS_VOLUME_PATH_BYTES];
     char text[NOTES_TEXT_SIZE];
     (void)snprintf(text, sizeof(text), "%.40s %.100s '/%.80s' in a shared volume", node->env.name,
-                   what, container_path(volume, node, label, path));
+                   what, fs_volume_path(volume, node, label, path));
     notes_add(&node->world->notes, interference_note(kind), node->index,
               spec_part_of(&node->world->spec->groups[node->group_index], node->index)->name, text);
 }

@@ -75,6 +75,10 @@ void fs_volume_on_store(struct fs *fs, struct fs_window *window);
 /* Lets the waiters of other nodes retry. */
 void fs_volume_on_unlock(const struct fs *fs);
 
+#define FS_VOLUME_PATH_BYTES (DISK_NAME_BYTES_MAX + 1)
+/* The path in a node's container, without the leading slash, as its disk would label it. */
+const char *fs_volume_path(const struct fs_volume *volume, const struct node *node,
+                           const char *label, char path[FS_VOLUME_PATH_BYTES]);
 /* Records interference: "NODE WHAT PATH, which is in a shared volume". */
 void fs_volume_report(const struct fs_volume *volume, const struct node *node,
                       enum interference_kind kind, const char *what, const char *label);

@@ -428,11 +428,20 @@ static bool is_on_its_way(const struct async_request *request)
     return request->state == ASYNC_WAITING && request->blocks;
 }
 
+static bool is_direct_transfer(const struct async_request *request)
+{
+    return request->state == ASYNC_RUNNING && request->blocks && request->count > 0 &&
+           request->file != NULL && (request->file->flags & O_DIRECT) != 0;
+}
+
 /* The disk finishes a request that it has received, even if the process ends. */
 static void flush_process(void)
 {
     for (int i = 0; i < FLUSH_TRIES && find_own(is_on_its_way) != NULL; i++) {
         scheduler_delay(DELAY_NS_MAX);
+    }
+    while (own_process()->fatal_signal == 0 && find_own(is_direct_transfer) != NULL) {
+        scheduler_delay(LATE_NS_MAX);
     }
 }
 

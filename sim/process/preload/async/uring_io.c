@@ -358,6 +358,18 @@ static long send_to_ring(const struct async_request *request)
     return 0;
 }
 
+/* Linux writes the cached pages from `off` up to and including `off + len`, or all if both are 0.
+ * It then flushes the device, which saves every completed direct write. */
+static long sync_file(const struct async_request *request)
+{
+    const struct io_uring_sqe *entry = &request->uring.entry;
+    const bool is_whole = (entry->off == 0 && entry->len == 0) ||
+                          (request->file != NULL && (request->file->flags & O_DIRECT) != 0);
+    return ASYNC_CALL(request, SYS_fsync, request->descriptor,
+                      entry->off < INT64_MAX ? (long)entry->off : INT64_MAX,
+                      is_whole ? 0 : (long)entry->len + 1);
+}
+
 long uring_run_call(struct async_request *request)
 {
     const struct io_uring_sqe *entry = &request->uring.entry;
@@ -369,7 +381,7 @@ long uring_run_call(struct async_request *request)
     case IORING_OP_NOP:
         return 0;
     case IORING_OP_FSYNC:
-        return ASYNC_CALL(request, SYS_fsync, file);
+        return sync_file(request);
     case IORING_OP_SYNC_FILE_RANGE:
         return ASYNC_CALL(request, SYS_sync_file_range, file, other, entry->len, flags);
     case IORING_OP_FALLOCATE:

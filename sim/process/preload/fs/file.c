@@ -190,7 +190,8 @@ static void send_data(const struct fd_io *io, size_t skip, uint32_t size)
 
 static long write_file(struct shm_description *description, const struct fd_io *io)
 {
-    const uint32_t flags = (description->flags & (O_APPEND | O_DSYNC)) |
+    const bool is_async = (description->flags & O_DIRECT) != 0 && thread_self()->is_worker;
+    const uint32_t flags = (description->flags & (O_APPEND | O_DSYNC)) | (is_async ? O_ASYNC : 0) |
                            ((io->flags & RWF_APPEND) != 0 ? O_APPEND : 0) |
                            ((io->flags & (RWF_DSYNC | RWF_SYNC)) != 0 ? O_DSYNC : 0);
     size_t done = 0;
@@ -394,15 +395,19 @@ long sys_creat(const long *arg)
 
 /* ------------------------------------------------------------------------------ syncs and sizes */
 
+/* The worker of an asynchronous request also passes an offset and a size, which may be 0. */
 long sys_fsync(const long *arg)
 {
     const struct shm_description *description = fd_get(arg[0]);
     if (description == NULL || description->kind == FD_LOG) {
         return fd_is_open(arg[0]) ? 0 : -EBADF;
     }
-    return description->kind == FD_DISK
-               ? file_call(&(struct fs_call){.op = FS_SYNC, .file = description->object})
-               : -EINVAL;
+    struct fs_call call = {.op = FS_SYNC, .file = description->object};
+    if (thread_self()->is_worker) {
+        call.offset = arg[1];
+        call.size = arg[2];
+    }
+    return description->kind == FD_DISK ? file_call(&call) : -EINVAL;
 }
 
 long sys_sync(const long *arg)

@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ *   durable buffered|direct|aio before|during|twice|around|exit OFFSET LENGTH
+ *
+ * Writes the third page of a file, and syncs a range. The write completes before the sync, starts
+ * during it, does both (`twice`), or is in flight when it starts (`around`). With `exit`, a child
+ * ends during its write. After a restart, the program fails if the page is lost. */
+#include "ring.h"
+
+#include <sys/wait.h>
+
+#define BLOCK 4096
+#define PLACE 8192
+
+static _Alignas(BLOCK) char block[BLOCK];
+static bool is_aio;
+static int file;
+
+static void start_write(void)
+{
+    if (is_aio) {
+        aio_submit(&(struct iocb){.aio_lio_opcode = IOCB_CMD_PWRITE,
+                                  .aio_fildes = file,
+                                  .aio_buf = ADDRESS(block),
+                                  .aio_nbytes = BLOCK,
+                                  .aio_offset = PLACE});
+    } else {
+        RING_ADD(WRITE, .fd = file, .addr = ADDRESS(block), .len = BLOCK, .off = PLACE);
+        ring_enter(0);
+    }
+    usleep(2000);
+}
+
+static void start_sync(char **range)
+{
+    if (is_aio) {
+        aio_submit(&(struct iocb){.aio_lio_opcode = IOCB_CMD_FSYNC, .aio_fildes = file});
+    } else {
+        RING_ADD(FSYNC, .fd = file, .off = strtoull(range[0], NULL, 10),
+                 .len = (uint32_t)strtoul(range[1], NULL, 10));
+        ring_enter(0);
+    }
+    usleep(2000);
+}
+
+static void finish(void)
+{
+    require((is_aio ? aio_wait().res : ring_wait().res) >= 0, "a request");
+}
+
+static void store(const char *order, char **range)
+{
+    if (strcmp(order, "exit") == 0) {
+        if (fork() == 0) {
+            start_write();
+            _exit(0);
+        }
+        require(wait(NULL) > 0 && fsync(file) == 0, "fsync");
+        return;
+    }
+    if (strcmp(order, "during") == 0 || strcmp(order, "twice") == 0) {
+        if (strcmp(order, "twice") == 0) {
+            require(pwrite(file, block, BLOCK, PLACE) == BLOCK, "pwrite");
+        }
+        start_sync(range);
+        start_write();
+        finish();
+    } else {
+        start_write();
+        if (strcmp(order, "before") == 0) {
+            finish();
+        }
+        start_sync(range);
+    }
+    if (strcmp(order, "around") == 0) {
+        finish();
+    }
+    finish();
+}
+
+int main(int count, char **words)
+{
+    require(count == 5 && ring_open(0) >= 0, "a ring");
+    is_aio = strcmp(words[1], "aio") == 0;
+    aio_open();
+    const bool is_restart = access("file", F_OK) == 0;
+    file = open("file", O_RDWR | O_CREAT | (words[1][0] == 'b' ? 0 : O_DIRECT), 0600);
+    if (is_restart) {
+        require(pread(file, block, BLOCK, PLACE) == BLOCK && block[0] == 'x', "lost-write");
+    } else {
+        require(ftruncate(file, 4L * BLOCK) == 0 && syncfs(file) == 0, "the empty file");
+        memset(block, 'x', BLOCK);
+        store(words[2], words + 3);
+    }
+    pause();
+    return 0;
+}
