@@ -91,6 +91,12 @@ between 2000 2100 half 1000 "$(stop power-loss 1s 500ms)"
 
 # A close with unread data resets the connection, and discards what was not yet sent.
 between 14480 14480 lost 50000 "$far"
+# So does a write to the closed socket. Only what the reader's buffer holds survives.
+for host in '' 127.0.0.1; do
+    between 100000 100000 late 100000
+    between 100000 131072 late 200000
+done
+host=
 
 # The second write of a reply waits for a delayed acknowledgement, unless one of the usual fixes applies.
 for host in '' 127.0.0.1; do

@@ -14,7 +14,8 @@
  *            the milliseconds until a read fails. The client reads NUMBER bytes after 2 s, and the
  *            server then sends no more. With `half`, the client has shut down its side.
  *   crowd    the MiB that NUMBER connections within the client's host buffer
- *   mix      the milliseconds for NUMBER echoed writes with random sizes, options and pauses
+ *   late     the bytes that arrive if the client writes after the server has sent NUMBER bytes and
+ * closed mix      the milliseconds for NUMBER echoed writes with random sizes, options and pauses
  *   overflow how many of NUMBER connections a listener with a backlog of 1 serves
  *   nagle, nodelay, quickack, cork, more, vector, corked
  *            the mean microseconds of NUMBER requests, whose replies have a header and a body */
@@ -156,7 +157,8 @@ static void answer(int link, const struct request *request, long accepted)
     if (is(request, "fixed")) {
         CHECK(setsockopt(link, SOL_SOCKET, SO_SNDBUF, &(int){128 << 10}, sizeof(int)) == 0);
         send_pattern(link, request->number);
-    } else if (is(request, "bulk") || is(request, "piece") || is(request, "lost")) {
+    } else if (is(request, "bulk") || is(request, "piece") || is(request, "lost") ||
+               is(request, "late")) {
         send_pattern(link, request->number);
     } else if (is_silent(request)) {
         send_pattern(link, request->number);
@@ -355,7 +357,12 @@ static long measure(const struct request *request)
         }
         return count;
     }
-    if (is(request, "lost")) {
+    if (is(request, "late")) {
+        sleep(2);
+        CHECK(send(link, pattern, 1, 0) == 1);
+        sleep(1);
+    }
+    if (is(request, "lost") || is(request, "late")) {
         return receive_all(link);
     }
     if (is(request, "fill") || is(request, "overflow")) {

@@ -104,6 +104,29 @@ void shm_queue_pop(struct shm *shm, struct shm_queue *queue)
     shm->net.page_free = index;
 }
 
+void shm_queue_truncate(struct shm *shm, struct shm_queue *queue, uint32_t size)
+{
+    SHM_ASSERT(size <= queue->size);
+    struct shm_queue rest = *queue;
+    *queue = (struct shm_queue){.first = size > 0 ? rest.first : 0};
+    while (queue->size < size) {
+        struct shm_page *page = &shm->net.page[rest.first];
+        const uint32_t held = page->end - page->start;
+        const uint32_t kept = held < size - queue->size ? held : size - queue->size;
+        page->end = page->start + kept;
+        queue->last = rest.first;
+        queue->size += kept;
+        queue->pages++;
+        rest.first = page->next;
+        rest.size -= held;
+        rest.pages--;
+        page->next = queue->size < size ? page->next : 0;
+    }
+    while (rest.first != 0) {
+        shm_queue_pop(shm, &rest);
+    }
+}
+
 uint32_t shm_queue_extend(struct shm *shm, struct shm_queue *queue, size_t size, uint8_t **data)
 {
     const struct shm_page *last = &shm->net.page[queue->last];

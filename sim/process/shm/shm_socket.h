@@ -38,6 +38,8 @@ static inline bool shm_is_short_of_pages(const struct shm *shm)
 uint32_t shm_queue_grow(struct shm *shm, struct shm_queue *queue, enum shm_page_kind kind);
 /* Removes the first page with its remaining data. */
 void shm_queue_pop(struct shm *shm, struct shm_queue *queue);
+/* Keeps only the first `size` bytes. */
+void shm_queue_truncate(struct shm *shm, struct shm_queue *queue, uint32_t size);
 /* Appends up to `size` bytes that are adjacent in memory, for the caller to fill. Returns their
  * number, or 0 like shm_queue_grow. */
 uint32_t shm_queue_extend(struct shm *shm, struct shm_queue *queue, size_t size, uint8_t **data);

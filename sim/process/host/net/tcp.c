@@ -116,6 +116,8 @@ void tcp_fail(struct process *process, uint32_t socket, int error)
     kernel_abort(stream->tcp);
     if (stream->kind == STREAM_NODE && own->state == SOCKET_CONNECTING) {
         services_on_connect(process->env, stream->peer, false);
+    } else if (stream->kind == STREAM_NODE && own->state == SOCKET_OPEN) {
+        tcp_input_abort(process, socket);
     }
     stream->kind = STREAM_NONE;
     if (stream->is_pending) {

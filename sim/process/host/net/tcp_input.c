@@ -101,3 +101,16 @@ void tcp_input_hurry(struct process *process, uint32_t socket)
         send_update(process, stream, (struct message){.flags = MESSAGE_IS_QUICK});
     }
 }
+
+/* Such data comes from this node or from a closed socket. Linux would still have it at the sender.
+ */
+void tcp_input_abort(struct process *process, uint32_t socket)
+{
+    struct shm_socket *own = tcp_socket(process, socket);
+    const struct tcp_input *in = &tcp_stream(process, socket)->in;
+    const uint64_t window = in->limit - min_u64(in->limit, in->taken);
+    if (in->received > in->limit && shm_unread(own) > window) {
+        shm_queue_truncate(process->shm, &own->queue, (uint32_t)window);
+        own->tcp.has_fin = false;
+    }
+}

@@ -15,5 +15,7 @@ void tcp_input_receive(struct process *process, uint32_t socket, const struct me
 void tcp_input_update(struct process *process, struct shm_record_taken taken);
 /* TCP_QUICKACK: acknowledges the received data, and stops delaying acknowledgements. */
 void tcp_input_hurry(struct process *process, uint32_t socket);
+/* The connection has failed. Data beyond the window is discarded, and so is a FIN after it. */
+void tcp_input_abort(struct process *process, uint32_t socket);
 
 #endif

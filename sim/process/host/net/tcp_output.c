@@ -264,7 +264,7 @@ static void await_progress(const struct sender *sender)
     const int64_t release_ns = out->push == PUSH_NAGLE ? out->delayed_until_ns : out->cork_ns;
     if (out->size > 0 && release_ns > sender->now_ns) {
         kernel_set_timer(sender->process->env, release_ns);
-        if (out->push == PUSH_NAGLE) {
+        if (out->push == PUSH_NAGLE && out->size < sender->segment_bytes) {
             const struct flow *flow = &stream->flow;
             tcp_hint(sender->process, TCP_HINT_NAGLE,
                      flow->is_from_server ? flow->source_port : flow->destination_port);
