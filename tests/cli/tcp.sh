@@ -15,20 +15,20 @@ system:
     - {name: client, model: process, nodes: 1, options: {protocol: none, command: [./transport], oneShot: true}}
 END
 
-# result CASE NUMBER OPTION...: prints the client's result. With host=127.0.0.1, its node has a server of its own.
-result()
+# client CASE NUMBER OPTION...: replays a run with this client. With host=127.0.0.1, its node has a server of its own.
+client()
 {
     local command="./transport ${host:-server-1} $1 $2"
     [ -z "${host:-}" ] || command="./transport serve & sleep 0.1; $command"
     squall replay tcp.yaml --seed 1 --allow-processes --program-log "${@:3}" \
-        --set "system.groups.client.options.command=[sh, -c, '$command']" | sed -n 's/.* result: \([0-9]*\)$/\1/p' | head -n 1
+        --set "system.groups.client.options.command=[sh, -c, '$command']"
 }
 
 # between LEAST MOST CASE NUMBER OPTION...
 between()
 {
     local value
-    value=$(result "${@:3}")
+    value=$(client "${@:3}" | sed -n 's/.* result: \([0-9]*\)$/\1/p' | head -n 1)
     holds "${host:-} ${*:3} gives '$value', which is not between $1 and $2" test "${value:--1}" -ge "$1" -a "${value:--1}" -le "$2"
 }
 
@@ -85,7 +85,7 @@ between 450 600 bulk 60000 "$(link 'bandwidth: 1mbit')" "$(stop kill 100ms 5s)"
 # A window update that a dead host does not acknowledge neither delays keepalive nor ends the connection.
 probes=$(setting client 'net.ipv4.tcp_keepalive_time: 3, net.ipv4.tcp_keepalive_intvl: 1, net.ipv4.tcp_keepalive_probes: 2, net.ipv4.tcp_retries2: 6')
 between 5000 5100 keepalive 80000 "$probes" "$(stop power-loss 1s forever)"
-holds 'a reader without keepalive notices a power loss' test -z "$(result silent 80000 "$probes" "$(stop power-loss 1s forever)")"
+expect 3 'ended at 600[.s]' '!result: |line [0-9]+ failed' -- client silent 80000 "$probes" "$(stop power-loss 1s forever)"
 # A host that has rebooted resets a FIN.
 between 2000 2100 half 1000 "$(stop power-loss 1s 500ms)"
 
@@ -101,7 +101,7 @@ host=
 # The second write of a reply waits for a delayed acknowledgement, unless one of the usual fixes applies.
 for host in '' 127.0.0.1; do
     between 38000 46000 nagle 20
-    for fix in nodelay quickack cork more vector; do
+    for fix in nodelay quickack cork more vector sendfile; do
         between 0 3000 "$fix" 20
     done
     between 200000 202000 corked 3

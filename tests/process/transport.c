@@ -17,7 +17,7 @@
  *   late     the bytes that arrive if the client writes after the server has sent NUMBER bytes and
  * closed mix      the milliseconds for NUMBER echoed writes with random sizes, options and pauses
  *   overflow how many of NUMBER connections a listener with a backlog of 1 serves
- *   nagle, nodelay, quickack, cork, more, vector, corked
+ *   nagle, nodelay, quickack, cork, more, vector, corked, sendfile
  *            the mean microseconds of NUMBER requests, whose replies have a header and a body */
 #include <errno.h>
 #include <netdb.h>
@@ -29,6 +29,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <sys/sendfile.h>
 #include <sys/uio.h>
 #include <time.h>
 #include <unistd.h>
@@ -38,6 +40,7 @@
 #define BLOCK_BYTES 65536
 #define PERIOD      251 /* byte N of a stream has the value N % PERIOD */
 #define PART_BYTES  100
+#define FILE_BYTES  32768
 #define CLIENTS_MAX 64
 #define CROWD_MAX   128
 
@@ -117,6 +120,13 @@ static int listen_on(uint16_t port, int backlog)
 
 static void reply_in_parts(int link, const struct request *request)
 {
+    if (is(request, "sendfile")) {
+        const int file = memfd_create("reply", 0);
+        CHECK(write(file, pattern, FILE_BYTES) == FILE_BYTES);
+        CHECK(sendfile(link, file, &(off_t){0}, BLOCK_BYTES) == FILE_BYTES);
+        close(file);
+        return;
+    }
     if (is(request, "vector")) {
         const struct iovec parts[] = {{pattern, PART_BYTES}, {pattern, PART_BYTES}};
         CHECK(writev(link, parts, 2) == 2L * PART_BYTES);
@@ -337,7 +347,8 @@ static void exchange(int link, const struct request *request)
         if (is(request, "quickack")) {
             set_tcp(link, TCP_QUICKACK, 1);
         }
-        CHECK(recv(link, block, 2L * PART_BYTES, MSG_WAITALL) == 2L * PART_BYTES);
+        const long size = is(request, "sendfile") ? FILE_BYTES : 2L * PART_BYTES;
+        CHECK(recv(link, block, (size_t)size, MSG_WAITALL) == size);
     }
 }
 

@@ -24,6 +24,7 @@ struct fd_io {
     size_t size;    /* of all parts; may be 0 */
     int64_t offset; /* FD_AT_OFFSET for a kind without `seek` */
     uint32_t flags; /* RWF_* of preadv2(2) */
+    bool has_more;  /* see fd_write_piece */
 };
 
 /* The functions of one kind. They return a result or -errno. Each may be NULL. */
@@ -99,6 +100,8 @@ long fd_seek_nowhere(struct shm_description *description, int64_t offset, int wh
 /* Reads or writes one buffer as pread(2) or pwrite(2) does, or at FD_AT_OFFSET. */
 long fd_read(long file, void *data, size_t size, int64_t offset);
 long fd_write(long file, const void *data, size_t size, int64_t offset);
+/* The same for a piece of a longer transfer. If more follows, TCP sends only full segments. */
+long fd_write_piece(long file, struct iovec piece, int64_t offset, bool has_more);
 /* Reads from an open file of the host find HOST_DATE in the 32 bits at this offset of its header.
  */
 void fd_hide_date(long file, long offset);

@@ -182,11 +182,16 @@ long fd_read(long file, void *data, size_t size, int64_t offset)
                         false, false);
 }
 
+long fd_write_piece(long file, struct iovec piece, int64_t offset, bool has_more)
+{
+    const struct fd_io io = {
+        .file = file, .parts = &piece, .count = 1, .offset = offset, .has_more = has_more};
+    return transfer_any(io, true, false);
+}
+
 long fd_write(long file, const void *data, size_t size, int64_t offset)
 {
-    const struct iovec part = {POINTER(void, data), size};
-    return transfer_any((struct fd_io){.file = file, .parts = &part, .count = 1, .offset = offset},
-                        true, false);
+    return fd_write_piece(file, (struct iovec){POINTER(void, data), size}, offset, false);
 }
 
 long sys_read(const long *arg)
@@ -272,10 +277,11 @@ long sys_lseek(const long *arg)
                                               : ops->seek(description, arg[1], (int)arg[2]);
 }
 
-/* Copies from `at` in the input until the count, its end or a short write. */
+/* Copies from `at` in the input until the count, its end or a short write. For a socket, one
+ * further byte shows whether a piece is the last. */
 static long send_file(const long *arg, int64_t at)
 {
-    char data[COPY_SIZE];
+    char data[COPY_SIZE + 1];
     const size_t size = (size_t)arg[3] < TRANSFER_MAX ? (size_t)arg[3] : TRANSFER_MAX;
     const struct shm_description *output = fd_get(arg[0]);
     size_t done = 0;
@@ -287,10 +293,14 @@ static long send_file(const long *arg, int64_t at)
     if (output != NULL && output->kind != FD_PIPE && (output->flags & O_APPEND) != 0) {
         return -EINVAL;
     }
+    const size_t room = COPY_SIZE + (output != NULL && output->kind == FD_SOCKET ? 1 : 0);
     do {
-        const size_t wanted = size - done < sizeof(data) ? size - done : sizeof(data);
-        const long got = fd_read(arg[1], data, wanted, at + (int64_t)done);
-        const long sent = got > 0 ? fd_write(arg[0], data, (size_t)got, FD_AT_OFFSET) : got;
+        const size_t wanted = size - done < room ? size - done : room;
+        const long read = fd_read(arg[1], data, wanted, at + (int64_t)done);
+        const long got = read > COPY_SIZE ? COPY_SIZE : read;
+        const long sent = got > 0 ? fd_write_piece(arg[0], (struct iovec){data, (size_t)got},
+                                                   FD_AT_OFFSET, read > got)
+                                  : got;
         if (sent <= 0) {
             return done > 0 ? (long)done : sent != -EISDIR ? sent : size > 0 ? -EINVAL : 0;
         }

@@ -364,7 +364,10 @@ static long move_page(const long *arg, struct shm_socket *input)
     uint32_t page = input != NULL ? input->queue.first : 0;
     const long got = input != NULL ? (long)queue_peek(&page, (struct queue_span){&io, 0, io.size})
                                    : fd_read(arg[0], data, io.size, offset_of(arg[1]));
-    const long moved = got > 0 ? fd_write(arg[2], data, (size_t)got, offset_of(arg[3])) : got;
+    const bool has_more = input != NULL && got < arg[4] && got < input->queue.size;
+    const long moved = got > 0 ? fd_write_piece(arg[2], (struct iovec){data, (size_t)got},
+                                                offset_of(arg[3]), has_more)
+                               : got;
     if (got == -EISDIR) {
         return -EINVAL;
     }

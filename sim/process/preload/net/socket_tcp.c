@@ -303,7 +303,8 @@ static uint32_t send_part(struct shm_socket *socket, const struct socket_call *c
     const uint32_t left = socket->tcp.window - (uint32_t)size;
     const char *data = (const char *)part->iov_base + skip;
     const bool is_last = done + size == io->size || left == 0;
-    const bool is_corked = (call->flags & MSG_MORE) != 0 || socket->options.value[SOCKET_CORK] != 0;
+    const bool is_corked = (call->flags & MSG_MORE) != 0 ||
+                           socket->options.value[SOCKET_CORK] != 0 || (io->has_more && left > 0);
     const enum shm_push push = is_last ? push_of(socket, is_corked) : PUSH_LATER;
     const bool may_shrink = socket->tcp.is_local && shm_is_short_of_pages(shm);
     const bool is_plain = socket->tcp.has_program && left > socket->tcp.reserve && !may_shrink;
