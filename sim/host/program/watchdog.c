@@ -16,10 +16,7 @@ static void expire(void *context, struct sched_event *event)
     (void)event;
     operator_watchdog(node)->timer = 0;
     env->trace->sometimes(env, WATCHDOG_PROBE);
-    if (fault_injections(faults) == 0) {
-        env->trace->always(env, false, "process.runs",
-                           "the watchdog reset the node, although no fault had been injected");
-    } else if (!fault_explains_reset(faults, node, reboot_ns)) {
+    if (!fault_explains_reset(faults, node, reboot_ns)) {
         env->trace->always(env, false, "process.runs",
                            "the watchdog reset the node, although no fault had been active since "
                            "its host booted");
