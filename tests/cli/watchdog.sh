@@ -47,6 +47,8 @@ snapshot story grep -Eo 'n1 .*watchdog'
 if mknod hardware c 60 0 2>/dev/null; then
     expect 0 'No such file' -- squall replay s.yaml --allow-processes --seed 1 --program-log --set time.limit=1s \
         --set "system.options.command=[sh, -c, 'cat $work/hardware; sleep 9']"
+else
+    skip 'a device of the host' 'the host cannot create a device node'
 fi
 
 # idle FAULT [OPTION...]: the program stops pinging 1 s after each start. A fault explains only the resets of the boots that it meets.
