@@ -14,7 +14,7 @@ void system_write_unix(struct system_text *text);
 /* The multicast groups of each interface. */
 void system_write_igmp(struct system_text *text);
 void system_write_igmp6(struct system_text *text);
-/* These tables are empty, because squall refuses raw sockets. */
+/* These tables are empty, even if the node has raw sockets. */
 void system_write_raw(struct system_text *text);
 void system_write_raw6(struct system_text *text);
 
