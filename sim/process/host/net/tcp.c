@@ -55,8 +55,8 @@ struct stream *tcp_start_stream(struct process *process, uint32_t socket, struct
 void tcp_hint(struct process *process, enum tcp_hint hint, uint16_t port)
 {
     static const char *const texts[] = {
-        [TCP_HINT_NAGLE] = "a small write waits up to 40 ms for a delayed acknowledgement, because "
-                           "its socket lacks TCP_NODELAY (Nagle's algorithm)",
+        [TCP_HINT_NAGLE] =
+            "without TCP_NODELAY, Nagle's algorithm delays a small write by up to 40 ms",
         [TCP_HINT_OVERFLOW] = "the accept queue is full, so new connections must wait",
         [TCP_HINT_NO_PORT] =
             "connect fails, because all ephemeral ports are in use or in TIME_WAIT"};
