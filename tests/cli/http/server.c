@@ -13,6 +13,7 @@
  *                    write)
  *   /count/NAME/N    200 if the count of connections, closed or hanging is N, else 409 */
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -150,6 +151,7 @@ int main(void)
         char request[1024];
         if (event.data.fd == listener) {
             event.data.fd = accept(listener, NULL, NULL);
+            setsockopt(event.data.fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
             connections++;
             if (epoll_ctl(poller, EPOLL_CTL_ADD, event.data.fd, &event) != 0) {
                 return 2;
