@@ -89,7 +89,7 @@ def measure(directory):
     rows = [[*case, ' '.join(str(run_on_linux(directory, case)) for _ in range(TRIALS))] for case in CASES]
     with open(MEASURED, 'w', encoding='ascii') as file:
         version = '.'.join(os.uname().release.split('.')[:2])
-        print(f'# Linux {version}. Results are milliseconds for transfers, else microseconds for each request.', file=file)
+        print(f'# Linux {version}. Milliseconds for a transfer, else microseconds for each request.', file=file)
         csv.writer(file, lineterminator='\n').writerows([[*Case._fields, 'results'], *rows])
 
 
