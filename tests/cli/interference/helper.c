@@ -49,6 +49,7 @@ static int serve_http(long start, long each)
         "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
     const struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(8080)};
     const int listener = socket(AF_INET, SOCK_STREAM, 0);
+    (void)setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
     compute(start);
     if (bind(listener, (const struct sockaddr *)&address, sizeof(address)) != 0 ||
         listen(listener, 128) != 0) {
