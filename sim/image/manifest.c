@@ -4,6 +4,7 @@
  * An image is looked for in index.json first. */
 #include "sim/image/manifest.h"
 
+#include "sim/base/architecture.h"
 #include "sim/base/hash.h"
 #include "sim/base/json.h"
 #include "sim/base/mistakes.h"
@@ -16,7 +17,6 @@
 
 #define OCI_INDEX       "index.json"
 #define DOCKER_MANIFEST "manifest.json"
-#define ARCHITECTURE    "amd64"
 #define INDEX_DEPTH_MAX 8
 #define NAMES_BYTES_MAX 300
 
@@ -97,14 +97,14 @@ static const char *read_blob(const struct search *search, const char *descriptor
                           : NULL;
 }
 
-/* An absent value is no obstacle. */
-static bool is_our_platform(const char *platform)
+/* 0: this build cannot run it. */
+static uint32_t rank_platform(struct image_archive *archive, const char *platform)
 {
-    const char *system = json_find(platform, "os");
-    const char *architecture = json_find(platform, "architecture");
-    return (system == NULL || json_is(system, "linux") || json_is(system, "")) &&
-           (architecture == NULL || json_is(architecture, ARCHITECTURE) ||
-            json_is(architecture, ""));
+    return architecture_rank_image(
+        architecture_own(),
+        (struct image_platform){string_of(archive, json_find(platform, "os")),
+                                string_of(archive, json_find(platform, "architecture")),
+                                string_of(archive, json_find(platform, "variant"))});
 }
 
 static const char *platform_name(struct image_archive *archive, const char *platform)
@@ -129,11 +129,12 @@ static bool read_image(const struct search *search, const char *config, const ch
         return err_input(search->err, MISTAKE_INVALID_IMAGE,
                          "it is not a container image: its configuration has no 'rootfs'");
     }
-    if (!is_our_platform(config)) {
+    if (rank_platform(search->archive, config) == 0) {
+        const char *own = architecture_own()->image;
         return err_input(search->err, MISTAKE_IMAGE_PLATFORM,
-                         "it is built for %s, but squall runs only linux/" ARCHITECTURE
-                         ". Pull or build it with --platform linux/" ARCHITECTURE,
-                         platform_name(search->archive, config));
+                         "it is built for %s, but this machine runs only linux/%s. Pull or build "
+                         "it with --platform linux/%s",
+                         platform_name(search->archive, config), own, own);
     }
     for (; item != NULL && diff_id != NULL; item = json_next(item), diff_id = json_next(diff_id)) {
         if (manifest->layer_count == MANIFEST_LAYERS_MAX) {
@@ -171,14 +172,9 @@ static bool is_image(const char *descriptor)
            !json_is(json_find(json_find(descriptor, "platform"), "os"), "unknown");
 }
 
-/* 0: not for this platform. The baseline variant runs on every CPU, so it ranks highest. */
-static uint32_t rank_of(const char *descriptor)
+static uint32_t rank_of(const struct search *search, const char *descriptor)
 {
-    const char *platform = json_find(descriptor, "platform");
-    const char *variant = json_find(platform, "variant");
-    return !is_our_platform(platform)                                          ? 0
-           : variant == NULL || json_is(variant, "v1") || json_is(variant, "") ? 2
-                                                                               : 1;
+    return rank_platform(search->archive, json_find(descriptor, "platform"));
 }
 
 /* Next to a full name, containerd and Docker write only its tag into `ref.name`. The tag of
@@ -215,18 +211,19 @@ static bool choose(const struct search *search, const char *index, const char *n
         if (!is_image(item) || (name != NULL && !has_name(search, item, name))) {
             continue;
         }
-        if (*chosen == NULL || rank_of(item) > rank_of(*chosen)) {
+        if (*chosen == NULL || rank_of(search, item) > rank_of(search, *chosen)) {
             *chosen = item;
             is_ambiguous = false;
-        } else if (name != NULL && rank_of(item) == rank_of(*chosen)) {
+        } else if (name != NULL && rank_of(search, item) == rank_of(search, *chosen)) {
             is_ambiguous |= strcmp(string_of(search->archive, json_find(item, "digest")),
                                    string_of(search->archive, json_find(*chosen, "digest"))) != 0;
         }
     }
-    if (*chosen != NULL && rank_of(*chosen) == 0) {
+    if (*chosen != NULL && rank_of(search, *chosen) == 0) {
         return err_input(search->err, MISTAKE_IMAGE_PLATFORM,
-                         "it is built for %s, and has no variant for linux/" ARCHITECTURE,
-                         platform_name(search->archive, json_find(*chosen, "platform")));
+                         "it is built for %s, and has no variant for this machine's linux/%s",
+                         platform_name(search->archive, json_find(*chosen, "platform")),
+                         architecture_own()->image);
     }
     return !is_ambiguous || refuse_ambiguous(search);
 }
@@ -240,7 +237,7 @@ static bool check_saved(const struct search *search, const char *index, const ch
         const char *digest = string_of(search->archive, json_find(item, "digest"));
         if (is_image(item) && image_name_is_digest(digest) &&
             image_archive_has(search->archive, blob_name(search->archive, digest))) {
-            if (item == chosen || rank_of(item) > 0) {
+            if (item == chosen || rank_of(search, item) > 0) {
                 return true;
             }
             saved = saved != NULL ? saved : item;
@@ -248,9 +245,10 @@ static bool check_saved(const struct search *search, const char *index, const ch
     }
     return saved == NULL ||
            err_input(search->err, MISTAKE_IMAGE_PLATFORM,
-                     "only its variant for %s was saved, but squall runs only linux/" ARCHITECTURE
-                     ". Pull it with --platform linux/" ARCHITECTURE ", and save it again",
-                     platform_name(search->archive, json_find(saved, "platform")));
+                     "only its variant for %s was saved, but this machine runs only linux/%s. Pull "
+                     "it with --platform linux/%s, and save it again",
+                     platform_name(search->archive, json_find(saved, "platform")),
+                     architecture_own()->image, architecture_own()->image);
 }
 
 /* `document` is an index or a manifest. NULL: reading it has failed. */

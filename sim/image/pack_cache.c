@@ -3,6 +3,7 @@
  * A pack is synced before it gets its name, because opening it verifies only the index. */
 #include "sim/image/pack_cache.h"
 
+#include "sim/base/architecture.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/hash.h"
 #include "sim/base/mistakes.h"
@@ -26,9 +27,11 @@ static void name_of_pack(const char *id, char name[NAME_SIZE])
     (void)snprintf(name, NAME_SIZE, "%s." PACK_VERSION ".pack", id + strlen("sha256:"));
 }
 
+/* A multi-platform source has another answer for each architecture that shares the cache. */
 static void name_of_alias(uint64_t key, char name[NAME_SIZE])
 {
-    (void)snprintf(name, NAME_SIZE, "%016" PRIx64 ".alias", key);
+    (void)snprintf(name, NAME_SIZE, "%016" PRIx64 ".alias",
+                   hash_mix(key, architecture_own()->elf_machine));
 }
 
 bool pack_cache_open(const char *id, struct pack *pack)

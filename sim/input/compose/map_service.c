@@ -3,6 +3,7 @@
  * Turns a service into a group: its program, its start order, its health check and its restarts. */
 #include "sim/input/compose/map.h"
 
+#include "sim/base/architecture.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 
@@ -146,11 +147,10 @@ static const struct yaml_node *environment_of(struct compose_map *map,
 static const struct yaml_node *image_of(struct compose_map *map, const struct yaml_node *name,
                                         const struct yaml_node *service)
 {
-    const char *platform = compose_text(service, "platform");
-    if (*platform != '\0' && strstr(platform, "amd64") == NULL &&
-        strstr(platform, "x86_64") == NULL && strcmp(platform, "linux") != 0) {
+    if (!architecture_fits_platform(architecture_own(), compose_text(service, "platform"))) {
         compose_refuse(map, compose_at(service, "platform"), "platform",
-                       "Images must be for linux/amd64.");
+                       arena_printf(map->arena, "On this machine, images must be for linux/%s.",
+                                    architecture_own()->image));
     }
     if (*compose_text(service, "image") != '\0') {
         return compose_at(service, "image");

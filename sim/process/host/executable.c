@@ -2,6 +2,7 @@
  *
  * Resolves a command to an executable, and checks that the loader can start it. The interpreter
  * of a script is looked up here like any command, and not by env(1) in the node's PATH. */
+#include "sim/base/architecture.h"
 #include "sim/base/host_view.h"
 #include "sim/base/rooted_path.h"
 #include "sim/process/arch/arch.h"
@@ -36,6 +37,18 @@ static bool read_segments(int file, const Elf64_Ehdr *header, uint64_t size, cha
     return header->e_phnum > 0 && header->e_phnum <= PROGRAM_SEGMENTS;
 }
 
+static const char *describe_foreign(const Elf64_Ehdr *header)
+{
+    static char text[128];
+    const struct architecture *other = architecture_of_elf(header->e_machine);
+    if (other == NULL || other == architecture_own()) {
+        return "is not an " ARCH_TITLE " executable";
+    }
+    snprintf(text, sizeof(text), "is built for %s, but this machine runs only %s programs",
+             other->name, architecture_own()->name);
+    return text;
+}
+
 static const char *look_at_program(int file, struct executable *program)
 {
     Elf64_Ehdr header;
@@ -45,7 +58,7 @@ static const char *look_at_program(int file, struct executable *program)
         return "is neither an executable nor a script with a #! line";
     }
     if (header.e_ident[EI_CLASS] != ELFCLASS64 || header.e_machine != ARCH_ELF_MACHINE) {
-        return "is not an " ARCH_TITLE " executable";
+        return describe_foreign(&header);
     }
     if (fstat(file, &status) == 0 &&
         (rooted_mode(&status, host_view_is_rooted()) & (S_ISUID | S_ISGID)) != 0) {
