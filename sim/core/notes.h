@@ -10,7 +10,7 @@
 #include "squall.h"
 
 #define NOTES_PER_KIND     256 /* subjects per run; further ones are counted under NOTES_OTHERS */
-#define NOTES_KINDS_MAX    64
+#define NOTES_KINDS_MAX    96
 #define NOTES_OTHERS       "(others)"
 #define NOTES_IN_SETUP     ", in setup" /* ends the text of a note that the run has not repeated */
 #define NOTES_SUBJECT_SIZE 256
