@@ -209,8 +209,8 @@ uint64_t objects_find(const struct tracee *tracee, const char *path)
     return 0;
 }
 
-/* Objects with TLS are numbered in their order of loading. The second word of a thread's control
- * block points to its table of blocks, whose entries have two words in glibc and one in musl. */
+/* Objects with TLS are numbered in their order of loading. The entries in a thread's table of
+ * blocks have two words in glibc and one in musl. */
 uint64_t objects_find_tls(const struct tracee *tracee, const struct debug_registers *registers,
                           uint64_t link_map)
 {
@@ -224,8 +224,7 @@ uint64_t objects_find_tls(const struct tracee *tracee, const struct debug_regist
         module = object.address == link_map ? count : module;
         is_musl = is_musl || strstr(object.path, "/ld-musl-") != NULL;
     }
-    const uint64_t table =
-        tracee_read_word(tracee, debug_thread_pointer(registers) + sizeof(uint64_t));
+    const uint64_t table = tracee_read_word(tracee, debug_locate_tls(registers, is_musl));
     const uint64_t block =
         tracee_read_word(tracee, table + module * sizeof(uint64_t) * (is_musl ? 1 : 2));
     return module == 0 || block == UINT64_MAX ? 0 : block;

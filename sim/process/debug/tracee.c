@@ -5,6 +5,7 @@
  * thread reaches it. */
 #include "sim/process/debug/tracee.h"
 
+#include "sim/process/arch/arch.h"
 #include "sim/process/shm/shm_code.h"
 #include "sim/process/shm/shm_layout.h"
 
@@ -20,7 +21,7 @@
 
 struct breakpoint {
     uint64_t address;
-    uint8_t original;
+    debug_code original;
     bool is_for_gdb; /* else only a step needs it */
 };
 
@@ -49,14 +50,27 @@ static struct breakpoint *find(const struct tracee *tracee, uint64_t address)
     return NULL;
 }
 
+static bool read_code(const struct tracee *tracee, uint64_t address, debug_code *code)
+{
+    return address % sizeof(*code) == 0 &&
+           threads_read(&tracee->threads, address, code, sizeof(*code)) == sizeof(*code);
+}
+
+/* A breakpoint of the node's kernel stays visible. It is the highest byte of the code. */
+static debug_code shown_code(const struct breakpoint *breakpoint)
+{
+    const bool is_taken = breakpoint->original >> 8 * (sizeof(debug_code) - 1) == ARCH_BREAKPOINT;
+    return is_taken ? breakpoint->original : DEBUG_BREAKPOINT;
+}
+
 /* Other code may have replaced an unloaded library. */
 static bool show(const struct tracee *tracee, const struct breakpoint *breakpoint, bool is_shown)
 {
-    const uint8_t bytes[] = {breakpoint->original, DEBUG_BREAKPOINT};
-    uint8_t found = 0;
-    return threads_read(&tracee->threads, breakpoint->address, &found, 1) == 1 &&
-           found == bytes[is_shown ? 0 : 1] &&
-           pwrite(tracee->memory, &bytes[is_shown ? 1 : 0], 1, (off_t)breakpoint->address) == 1;
+    const debug_code codes[] = {breakpoint->original, shown_code(breakpoint)};
+    debug_code found = 0;
+    return read_code(tracee, breakpoint->address, &found) && found == codes[is_shown ? 0 : 1] &&
+           pwrite(tracee->memory, &codes[is_shown ? 1 : 0], sizeof(found),
+                  (off_t)breakpoint->address) == (ssize_t)sizeof(found);
 }
 
 static void show_all(const struct tracee *tracee, bool is_shown)
@@ -70,7 +84,7 @@ static struct breakpoint *insert(struct tracee *tracee, uint64_t address)
 {
     struct breakpoint added = {.address = address};
     if (find(tracee, address) == NULL && tracee->breakpoints.count < BREAKPOINTS_MAX &&
-        threads_read(&tracee->threads, address, &added.original, 1) == 1 &&
+        read_code(tracee, address, &added.original) &&
         (tracee->forks != 0 || show(tracee, &added, true))) {
         vec_append(&tracee->breakpoints, &added);
     }
@@ -119,7 +133,7 @@ void tracee_set_editing(struct tracee *tracee, bool is_editing)
 {
     for (uint32_t i = 0; !is_editing && tracee->forks != 0 && i < tracee->breakpoints.count; i++) {
         struct breakpoint *breakpoint = vec_at(&tracee->breakpoints, i);
-        (void)threads_read(&tracee->threads, breakpoint->address, &breakpoint->original, 1);
+        (void)read_code(tracee, breakpoint->address, &breakpoint->original);
     }
     tracee_set_forking(tracee, is_editing);
 }
@@ -129,7 +143,7 @@ static void hide_own(const struct tracee *tracee, uint64_t address, uint8_t *dat
 {
     const struct threads *threads = &tracee->threads;
     static struct shm_codes codes; /* too large for the stack of a fiber */
-    if (memchr(data, DEBUG_BREAKPOINT, size) == NULL ||
+    if (memchr(data, ARCH_BREAKPOINT, size) == NULL ||
         threads_read(threads, threads->shm->debug.codes, &codes, sizeof(codes)) != sizeof(codes)) {
         return;
     }
@@ -138,7 +152,7 @@ static void hide_own(const struct tracee *tracee, uint64_t address, uint8_t *dat
         for (uint64_t at = address > code->start ? address : code->start;
              code->marks != 0 && at < code->end && at - address < size; at++) {
             struct shm_mark mark = {0};
-            if (data[at - address] == DEBUG_BREAKPOINT) {
+            if (data[at - address] == ARCH_BREAKPOINT) {
                 (void)threads_read(threads, code->marks + (at - code->start) * sizeof(mark), &mark,
                                    sizeof(mark));
             }
@@ -199,8 +213,11 @@ size_t tracee_read(const struct tracee *tracee, uint64_t address, void *data, si
     size = threads_read(&tracee->threads, address, data, size);
     for (uint32_t i = 0; i < tracee->breakpoints.count; i++) {
         const struct breakpoint *breakpoint = vec_at(&tracee->breakpoints, i);
-        if (breakpoint->address - address < size) {
-            ((uint8_t *)data)[breakpoint->address - address] = breakpoint->original;
+        for (uint64_t k = 0; k < sizeof(debug_code); k++) {
+            if (breakpoint->address + k - address < size) {
+                ((uint8_t *)data)[breakpoint->address + k - address] =
+                    ((const uint8_t *)&breakpoint->original)[k];
+            }
         }
     }
     hide_own(tracee, address, data, size);
@@ -218,14 +235,26 @@ bool tracee_write(struct tracee *tracee, uint64_t address, const void *data, siz
     if (pwrite(tracee->memory, data, size, (off_t)address) != (ssize_t)size) {
         return false;
     }
+    bool is_written = true;
     for (uint32_t i = 0; i < tracee->breakpoints.count; i++) {
         struct breakpoint *breakpoint = vec_at(&tracee->breakpoints, i);
-        if (breakpoint->address - address < size) {
-            breakpoint->original = ((const uint8_t *)data)[breakpoint->address - address];
-            (void)show(tracee, breakpoint, tracee->forks == 0);
+        bool is_changed = false;
+        for (uint64_t k = 0; k < sizeof(debug_code); k++) {
+            if (breakpoint->address + k - address < size) {
+                ((uint8_t *)&breakpoint->original)[k] =
+                    ((const uint8_t *)data)[breakpoint->address + k - address];
+                is_changed = true;
+            }
+        }
+        if (is_changed) { /* the write may have left a part of the breakpoint */
+            const debug_code code =
+                tracee->forks == 0 ? shown_code(breakpoint) : breakpoint->original;
+            is_written =
+                pwrite(tracee->memory, &code, sizeof(code), (off_t)breakpoint->address) > 0 &&
+                is_written;
         }
     }
-    return true;
+    return is_written;
 }
 
 bool tracee_get(const struct tracee *tracee, uint32_t slot, struct debug_registers *registers)
@@ -238,7 +267,9 @@ bool tracee_get(const struct tracee *tracee, uint32_t slot, struct debug_registe
         !threads_registers(&tracee->threads, slot, &saved)) {
         return false;
     }
-    *registers = (struct debug_registers){.general = saved.general};
+    *registers = (struct debug_registers){.general = saved.general,
+                                          .thread_pointer =
+                                              tracee->threads.shm->thread[slot].thread_pointer};
     (void)threads_read(&tracee->threads, saved.floating_address, &registers->floating,
                        sizeof(registers->floating));
     return true;
@@ -304,6 +335,20 @@ static enum tracee_event pass(struct tracee *tracee, const struct breakpoint *br
     return TRACEE_NOTHING;
 }
 
+/* Executes an instruction that a watchpoint has stopped. The next stop restores the watchpoints. */
+static enum tracee_event pass_watchpoint(struct tracee *tracee)
+{
+    static const struct debug_watchpoint none[DEBUG_WATCHPOINTS];
+    if (!DEBUG_WATCHES_EARLY) {
+        return go(tracee, 0);
+    }
+    (void)debug_watch(tracee->pid, none);
+    tracee->is_passing_watchpoint = true;
+    tracee->is_stopped = false;
+    ptrace(PTRACE_SINGLESTEP, tracee->pid, NULL, NULL);
+    return TRACEE_NOTHING;
+}
+
 static enum tracee_event stop_with(struct tracee *tracee, enum tracee_event event)
 {
     tracee->live = holder_of(tracee);
@@ -315,16 +360,18 @@ static bool is_heard(const struct tracee *tracee, uint32_t slot)
     return slot != SHM_THREADS && (!tracee->step.is_alone || slot == tracee->step.slot);
 }
 
-static enum tracee_event on_breakpoint(struct tracee *tracee, struct debug_registers *registers)
+static enum tracee_event on_breakpoint(struct tracee *tracee, struct debug_registers *registers,
+                                       uint64_t address)
 {
-    const uint64_t address = debug_instruction_pointer(registers) - 1;
     const struct breakpoint *breakpoint = find(tracee, address);
     const uint32_t slot =
         is_kernel_stack(debug_stack_pointer(registers)) ? SHM_THREADS : holder_of(tracee);
     if (breakpoint == NULL || breakpoint->original == DEBUG_BREAKPOINT) {
         /* The program continues after its own breakpoint, and at one of the node's kernel. */
-        const bool is_own = (uint8_t)tracee_read_word(tracee, address) == DEBUG_BREAKPOINT;
-        tracee->step.until = is_single_stepping(tracee) ? address + is_own : tracee->step.until;
+        const bool is_own = (debug_code)tracee_read_word(tracee, address) == DEBUG_BREAKPOINT;
+        if (is_single_stepping(tracee)) {
+            tracee->step.until = is_own ? debug_instruction_pointer(registers) : address;
+        }
         return go(tracee, SIGTRAP);
     }
     debug_set_instruction_pointer(registers, address);
@@ -352,7 +399,7 @@ static enum tracee_event on_watchpoint(struct tracee *tracee, uint64_t address, 
         tracee->watched = address;
         tracee->step = (struct tracee_step){slot, debug_instruction_pointer(&saved), false};
     }
-    return go(tracee, 0);
+    return pass_watchpoint(tracee);
 }
 
 static enum tracee_event on_trap(struct tracee *tracee, const siginfo_t *info)
@@ -361,11 +408,12 @@ static enum tracee_event on_trap(struct tracee *tracee, const siginfo_t *info)
     if (!debug_get(tracee->pid, &registers)) {
         return go(tracee, 0);
     }
-    if (info->si_code == SI_KERNEL) {
-        return on_breakpoint(tracee, &registers);
+    const uint64_t breakpoint = debug_breakpoint_address(&registers, info);
+    if (breakpoint != 0) {
+        return on_breakpoint(tracee, &registers, breakpoint);
     }
     const bool is_in_kernel = is_kernel_stack(debug_stack_pointer(&registers));
-    const uint32_t hit = debug_take_watch_hit(tracee->pid);
+    const uint32_t hit = debug_take_watch_hit(tracee->pid, info, tracee->watchpoints);
     if (is_single_stepping(tracee) && is_in_kernel) {
         await_return(tracee, debug_leave_call(&registers));
     }
@@ -454,6 +502,10 @@ static enum tracee_event take_stop(struct tracee *tracee, bool is_halting)
     if (tracee->passing != 0 && !has_faulted) {
         tracee->passing = 0;
         show_all(tracee, tracee->forks == 0);
+    }
+    if (tracee->is_passing_watchpoint) {
+        tracee->is_passing_watchpoint = false;
+        (void)debug_watch(tracee->pid, tracee->watchpoints);
     }
     if (is_halting && info.si_status == SIGSYS && halt_before_call(tracee)) {
         return stop_with(tracee, TRACEE_HALTED);

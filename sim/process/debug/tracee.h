@@ -38,6 +38,7 @@ struct tracee {
     uint32_t forks;   /* in progress; the memory has no breakpoints meanwhile */
     uint64_t passing; /* a breakpoint that is removed for one instruction; 0: none */
     struct debug_watchpoint watchpoints[DEBUG_WATCHPOINTS];
+    bool is_passing_watchpoint; /* all watchpoints are off for one instruction */
     uint64_t watched;
 };
 

@@ -45,8 +45,11 @@ static const struct field fields[] = {
 
 bool debug_get(pid_t pid, struct debug_registers *registers)
 {
-    return ptrace(PTRACE_GETREGS, pid, NULL, &registers->general) == 0 &&
-           ptrace(PTRACE_GETFPREGS, pid, NULL, &registers->floating) == 0;
+    if (ptrace(PTRACE_GETREGS, pid, NULL, &registers->general) != 0) {
+        return false;
+    }
+    registers->thread_pointer = registers->general.fs_base;
+    return ptrace(PTRACE_GETFPREGS, pid, NULL, &registers->floating) == 0;
 }
 
 /* Writing the floating-point state marks it as used, which signal frames would show. */
@@ -106,9 +109,15 @@ uint64_t debug_stack_pointer(const struct debug_registers *registers)
     return registers->general.rsp;
 }
 
-uint64_t debug_thread_pointer(const struct debug_registers *registers)
+uint64_t debug_locate_tls(const struct debug_registers *registers, bool is_musl)
 {
-    return registers->general.fs_base;
+    (void)is_musl;
+    return registers->thread_pointer + sizeof(uint64_t);
+}
+
+uint64_t debug_breakpoint_address(const struct debug_registers *registers, const siginfo_t *info)
+{
+    return info->si_code == SI_KERNEL ? registers->general.rip - 1 : 0;
 }
 
 /* The length of syscall, rdtsc, rdtscp or a replaced rdrand (entropy.c); 0: it is none. */
@@ -170,8 +179,10 @@ bool debug_watch(pid_t pid, const struct debug_watchpoint *watchpoints)
     return is_set;
 }
 
-uint32_t debug_take_watch_hit(pid_t pid)
+uint32_t debug_take_watch_hit(pid_t pid, const siginfo_t *info,
+                              const struct debug_watchpoint *watchpoints)
 {
+    (void)info, (void)watchpoints;
     const long status = ptrace(PTRACE_PEEKUSER, pid, offset_of(STATUS_REGISTER), NULL);
     const long hits = status == -1 ? 0 : status & ((1 << DEBUG_WATCHPOINTS) - 1);
     if (hits == 0) {

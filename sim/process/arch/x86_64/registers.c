@@ -143,6 +143,12 @@ uint64_t registers_stack_pointer(const struct registers *registers)
     return registers->general.rsp;
 }
 
+uint64_t registers_link(const struct registers *registers)
+{
+    (void)registers;
+    return 0;
+}
+
 uint64_t registers_argument(const struct registers *registers, uint32_t index)
 {
     const struct user_regs_struct *from = &registers->general;
@@ -159,19 +165,20 @@ bool registers_sets_argument(const uint8_t *code, size_t size, uint32_t index, u
     return memmem(code, size, move, sizeof(move)) != NULL;
 }
 
-size_t registers_frame_size(const uint8_t *code, size_t size)
+bool registers_find_return(const uint8_t *code, size_t size, size_t *offset)
 {
     static const uint8_t add_to_rsp[] = {0x48, 0x83, 0xc4};
     const uint8_t *add = memmem(code, size - 1, add_to_rsp, sizeof(add_to_rsp));
     if (add == NULL) {
-        return 0;
+        return false;
     }
     const uint8_t *at = add + sizeof(add_to_rsp);
     size_t frame = *at++;
     for (; at < code + size && (*at == HIGH_REGISTER || (*at & ~7) == POP); at++) {
         frame += *at == HIGH_REGISTER ? 0 : sizeof(uint64_t);
     }
-    return at < code + size && *at == RETURN ? frame : 0;
+    *offset = sizeof(uint64_t) + frame;
+    return at < code + size && *at == RETURN && frame > 0;
 }
 
 void registers_return_to_call(struct registers *registers, uint64_t caller)

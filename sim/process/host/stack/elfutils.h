@@ -41,6 +41,7 @@
     X(dwfl_module_info)                                                                            \
     X(dwfl_report_end)                                                                             \
     X(dwfl_report_module)                                                                          \
+    X(dwfl_thread_state_register_pc)                                                               \
     X(dwfl_thread_state_registers)                                                                 \
     X(elf_end)                                                                                     \
     X(elf_memory)                                                                                  \

@@ -134,7 +134,7 @@ static void unwind_parked(const struct reader *reader, const struct go_g *g,
                           struct unwound *unwound)
 {
     uint64_t frame[2] = {g->frames[0] | g->frames[1], g->instruction}; /* link, return address */
-    uint64_t floor = g->stack_pointer;
+    uint64_t floor = g->stack_pointer - (REGISTERS_HAVE_LINK ? sizeof(uint64_t) : 0);
     *unwound = (struct unwound){.count = 0};
     while (unwound->count < UNWIND_FRAMES_MAX) {
         const uint64_t link = frame[0];
@@ -201,12 +201,16 @@ static int64_t find_duration(const struct reader *reader, uint64_t start, uint64
     return began_ns >= 0 ? max_i64(reader->now_ns - began_ns, 1) : 0;
 }
 
-/* A function saves its first argument above its return address. */
+/* A function saves its first argument two words above the end of its variables. The frame pointer
+ * marks that end. On a CPU with a link register it marks their start, so the caller's is used. */
 static void describe_wait(const struct reader *reader, const struct go_g *g,
                           struct goroutine *waiter)
 {
     uint64_t start = g->stack_pointer;
     uint64_t frame = g->frames[0] | g->frames[1];
+    if (REGISTERS_HAVE_LINK) {
+        frame = read_word(reader, frame);
+    }
     for (uint32_t i = 0; i < waiter->unwound.count; i++) {
         const char *function = function_at(reader, waiter->unwound.frames[i].address);
         if (strcmp(function, "runtime.semacquire1") == 0) {

@@ -57,6 +57,15 @@ bool threads_registers(const struct threads *threads, uint32_t slot, struct regi
     return true;
 }
 
+uint64_t threads_caller(const struct threads *threads, const struct registers *registers)
+{
+    uint64_t caller = registers_link(registers);
+    if (!REGISTERS_HAVE_LINK) {
+        (void)threads_read(threads, registers_stack_pointer(registers), &caller, sizeof(caller));
+    }
+    return caller;
+}
+
 /* A signal has no effect while the turn moves, or at the edge of the node's kernel. */
 uint32_t threads_halt(struct shm *shm)
 {

@@ -29,6 +29,8 @@ size_t threads_read(const struct threads *threads, uint64_t address, void *data,
  * that made it. After a call of the vDSO, it lies in squall-load, whose frames can be unwound.
  * False: the loader has not started the program yet, or the process has died. */
 bool threads_registers(const struct threads *threads, uint32_t slot, struct registers *registers);
+/* The return address of a thread whose function has no frame, or 0. */
+uint64_t threads_caller(const struct threads *threads, const struct registers *registers);
 
 /* While a program has the turn: halts the thread that runs, and returns its slot. SHM_THREADS: the
  * turn has returned to squall, or no thread has reacted within a second. */

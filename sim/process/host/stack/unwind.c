@@ -99,6 +99,8 @@ static bool set_registers(Dwfl_Thread *thread, void *user)
     const struct unwinder *unwinder = user;
     uint64_t values[REGISTERS_DWARF];
     registers_to_dwarf(&unwinder->registers, values);
+    elfutils.dwfl_thread_state_register_pc(thread,
+                                           registers_instruction_pointer(&unwinder->registers));
     return elfutils.dwfl_thread_state_registers(thread, 0, REGISTERS_DWARF, values);
 }
 
@@ -179,14 +181,13 @@ void unwind_close(struct unwinder *unwinder)
     }
 }
 
-/* After a call through an invalid pointer, only the return address on the stack leads on. */
+/* After a call through an invalid pointer, only the return address leads on. */
 static void leave_invalid_code(struct unwinder *unwinder, struct unwound *unwound)
 {
     const uint64_t address = registers_instruction_pointer(&unwinder->registers);
-    uint64_t caller = 0;
+    const uint64_t caller = threads_caller(unwinder->threads, &unwinder->registers);
     uint8_t code = 0;
     if (threads_read(unwinder->threads, address, &code, 1) == 0 &&
-        read_word(NULL, registers_stack_pointer(&unwinder->registers), &caller, unwinder) &&
         modules_find(&unwinder->modules, caller) != NULL) {
         unwound->frames[unwound->count++].address = address;
         registers_return_to_call(&unwinder->registers, caller);

@@ -12,9 +12,7 @@
 
 #define CONTENDED 2 /* a locked mutex with waiters, in glibc and in Rust */
 
-/* Before a return address, a call sets its arguments. After it, Rust's futex_wait returns. */
-#define ARGUMENTS_CODE 24
-#define EPILOGUE_CODE  64
+#define EPILOGUE_CODE 64 /* bytes after a call, within which Rust's futex_wait returns */
 
 /* The offsets of the futexes and of the writer in glibc's pthread_rwlock_t. */
 #define RWLOCK_PHASE   8
@@ -73,17 +71,9 @@ static void find_rwlock(const struct threads *threads, struct stack_thread *thre
     }
 }
 
-/* The return address at `stack`, or 0. */
-static uint64_t read_caller(const struct threads *threads, uint64_t stack)
-{
-    uint64_t caller = 0;
-    (void)threads_read(threads, stack, &caller, sizeof(caller));
-    return caller;
-}
-
 static bool passes_contended(const struct threads *threads, uint64_t caller, uint32_t argument)
 {
-    uint8_t code[ARGUMENTS_CODE];
+    uint8_t code[REGISTERS_ARGUMENTS_CODE];
     return caller > sizeof(code) &&
            threads_read(threads, caller - sizeof(code), code, sizeof(code)) == sizeof(code) &&
            registers_sets_argument(code, sizeof(code), argument, CONTENDED);
@@ -94,14 +84,16 @@ static bool passes_contended(const struct threads *threads, uint64_t caller, uin
  * through the function futex_wait, which newer ones inline. */
 static bool expects_constant(const struct threads *threads, const struct registers *registers)
 {
-    const uint64_t stack = registers_stack_pointer(registers);
-    const uint64_t caller = read_caller(threads, stack);
+    const uint64_t caller = threads_caller(threads, registers);
     uint8_t code[EPILOGUE_CODE] = {0};
+    uint64_t outer = 0;
+    size_t offset = 0;
     (void)threads_read(threads, caller, code, sizeof(code));
-    const size_t frame = registers_frame_size(code, sizeof(code));
-    return passes_contended(threads, caller, 3) ||
-           (frame > 0 &&
-            passes_contended(threads, read_caller(threads, stack + sizeof(caller) + frame), 1));
+    if (registers_find_return(code, sizeof(code), &offset)) {
+        (void)threads_read(threads, registers_stack_pointer(registers) + offset, &outer,
+                           sizeof(outer));
+    }
+    return passes_contended(threads, caller, 3) || passes_contended(threads, outer, 1);
 }
 
 /* True for the mutexes of Rust and musl, and for a read-write lock of glibc that readers hold. */
