@@ -29,11 +29,22 @@ static long add(long amount)
     return sum;
 }
 
+#ifdef __x86_64__
+#define READ_COUNTER() __builtin_ia32_rdtsc()
+#else
+#define READ_COUNTER()                                                                             \
+    ({                                                                                             \
+        unsigned long long value;                                                                  \
+        __asm__ volatile("mrs %0, cntvct_el0" : "=r"(value));                                      \
+        value;                                                                                     \
+    })
+#endif
+
 /* Each line enters the node's kernel in another way. */
 static void observe(void)
 {
     struct timespec now;
-    const unsigned long long ticks = __builtin_ia32_rdtsc();
+    const unsigned long long ticks = READ_COUNTER();
     clock_gettime(CLOCK_MONOTONIC, &now);
     usleep(10000);
     printf("%ld %llu %ld\n", own_number, ticks, now.tv_nsec);

@@ -68,6 +68,12 @@
 #define INTEGER_OPTION(families, level, names, ...) \
     CALL(setsockopt, families, 6, CLOSED, SOCKET, OF(level), names, INT(__VA_ARGS__), OR(-1, 4)), \
     CALL(getsockopt, families, 4, CLOSED, SOCKET, OF(level), names, INT(9), INT(4))
+#ifdef SYS_open
+#define OPEN(families, weight, ...) CALL(open, families, weight, A_FILE, A(PATH), __VA_ARGS__)
+#else
+#define OPEN(families, weight, ...) \
+    CALL(openat, families, weight, A_FILE, OF(AT_FDCWD), A(PATH), __VA_ARGS__)
+#endif
 
 const struct call calls[] = {
     CALL(read, ALL, 80, CLOSED, FD(ANY), A(ROOM), SIZE),
@@ -243,11 +249,11 @@ const struct call calls[] = {
     CALL(recvmmsg, SOCKETS, 10, CLOSED, SOCKET, A(ROOM_MESSAGES), OF(1, 2), RECEIVING),
     CALL(recvmmsg, SOCKETS, 3, CLOSED, SOCKET, A(ROOM_MESSAGES), OF(2), OF(MSG_WAITFORONE)),
 
-    CALL(open, FILES, 100, A_FILE, A(PATH), OPENING, MODE),
+    OPEN(FILES, 100, OPENING, MODE),
     CALL(openat, FILES, 60, A_FILE, DIR_PATH, OPENING, MODE),
-    CALL(open, FILES, 3, A_FILE, A(PATH), FLAGS(0, O_RDWR | O_CREAT, O_DSYNC, O_SYNC), MODE),
-    CALL(open, FILES, 3, A_FILE, A(PATH), OF(O_RDWR | O_TMPFILE), MODE),
-    CALL(open, FILES, 0, A_FILE, A(PATH), OF(O_RDWR | O_CREAT | O_DIRECT), MODE),
+    OPEN(FILES, 3, FLAGS(0, O_RDWR | O_CREAT, O_DSYNC, O_SYNC), MODE),
+    OPEN(FILES, 3, OF(O_RDWR | O_TMPFILE), MODE),
+    OPEN(FILES, 0, OF(O_RDWR | O_CREAT | O_DIRECT), MODE),
     CALL(fadvise64, FILES, 15, CLOSED, FD(ANY), OF(0, 100), OR(-1, 0, 5000),
          OR(99, POSIX_FADV_DONTNEED, POSIX_FADV_DONTNEED, POSIX_FADV_WILLNEED)),
     CALL(splice, FILES, 10, CLOSED, FD(ANY), A(OFFSET), FD(ANY), A(OFFSET), SMALL,
@@ -342,9 +348,15 @@ const struct call calls[] = {
     CALL(connect, BLOCKS | UNIX, 60, CLOSED, SOCKET, A(ADDRESS)),
     CALL(recvfrom, BLOCKS | SOCKETS, 100, CLOSED, SOCKET, A(ROOM), SIZE,
          OF(0, MSG_WAITALL, MSG_PEEK)),
-    CALL(open, BLOCKS | FILES, 100, A_FILE, A(PATH), OF(O_RDONLY, O_WRONLY)),
+    OPEN(BLOCKS | FILES, 100, OF(O_RDONLY, O_WRONLY)),
     CALL(flock, BLOCKS | FILES, 100, CLOSED, FD(ANY), OF(LOCK_SH, LOCK_EX)),
     CALL(fcntl, BLOCKS | FILES, 100, CLOSED, FD(ANY), OF(F_SETLKW, F_OFD_SETLKW), A(LOCK)),
+#ifndef SYS_open
+    CALL(ppoll, BLOCKS | PIPE | SOCKETS, 30, CLOSED, A(POLL_SET), OF(1, 3), ZERO, ZERO, OF(8)),
+    CALL(pselect6, BLOCKS | PIPE | SOCKETS, 30, CLOSED, OF(END_FILE), A(SELECT_SET)),
+    CALL(epoll_pwait, BLOCKS | PIPE | SOCKETS, 30, CLOSED, FD(AN_EPOLL), A(EVENT_ROOM), OF(64),
+         FOREVER),
+#endif
 };
 /* clang-format on */
 const size_t call_count = COUNT(calls);

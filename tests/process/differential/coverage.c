@@ -88,7 +88,8 @@ void cover(long number, const long *arg)
 void show_coverage(void)
 {
     for (const struct row *row = rows; row < rows + COUNT(rows); row++) {
-        fprintf(stderr, "%s %s%s%s\n", row->is_covered ? "covered" : "missing", row->set,
-                row->set[0] != '\0' ? ":" : "", row->name);
+        fprintf(stderr, "%s %s%s%s\n",
+                row->is_covered || (row->set[0] == '\0' && row->value < 0) ? "covered" : "missing",
+                row->set, row->set[0] != '\0' ? ":" : "", row->name);
     }
 }

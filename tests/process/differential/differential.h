@@ -30,6 +30,19 @@
 #define SYS_fchmodat2 452
 #endif
 
+/* arm64 has only the successors of these calls. A call with a negative number is never made. */
+#ifndef SYS_open
+/* clang-format off */
+enum {
+    SYS_access = -100, SYS_chmod, SYS_chown, SYS_creat, SYS_dup2, SYS_epoll_create,
+    SYS_epoll_wait, SYS_eventfd, SYS_futimesat, SYS_getdents, SYS_inotify_init, SYS_lchown,
+    SYS_link, SYS_lstat, SYS_mkdir, SYS_mknod, SYS_open, SYS_pipe, SYS_poll, SYS_readlink,
+    SYS_rename, SYS_rmdir, SYS_select, SYS_signalfd, SYS_stat, SYS_symlink, SYS_unlink,
+    SYS_utime, SYS_utimes
+};
+/* clang-format on */
+#endif
+
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define FIRST_FILE   3 /* sequences use the descriptors from here to END_FILE - 1 */
 #define END_FILE     15

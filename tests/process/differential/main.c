@@ -275,13 +275,17 @@ static void signal_peer(bool restarts)
 
 static bool is_generated(const struct call *call)
 {
-    return (call->families & family) != 0 && (has_ipv6 || (call->families & IPV6) == 0);
+    return call->number >= 0 && (call->families & family) != 0 &&
+           (has_ipv6 || (call->families & IPV6) == 0);
 }
+
+#define EITHER(old, new) (SYS_##old >= 0 ? SYS_##old : SYS_##new)
 
 static void run_named(long number, long file)
 {
     for (size_t i = 0; i < call_count; i++) {
-        if (calls[i].number == number && (is_generated(&calls[i]) || number == SYS_pipe)) {
+        if (calls[i].number == number &&
+            (is_generated(&calls[i]) || number == EITHER(pipe, pipe2))) {
             run_call(&calls[i], false, file);
             return;
         }
@@ -316,12 +320,12 @@ static void begin_sequence(void)
         run_named(SYS_accept, FIRST_FILE);
     }
     if (family == FILES) {
-        run_named(SYS_mkdir, 0);
-        run_named(SYS_mknod, 0);
-        run_named(SYS_open, 0);
-        run_named(SYS_open, 0);
+        run_named(EITHER(mkdir, mkdirat), 0);
+        run_named(EITHER(mknod, mknodat), 0);
+        run_named(EITHER(open, openat), 0);
+        run_named(EITHER(open, openat), 0);
     } else if (family != TCP && family != UDP) {
-        run_named(SYS_pipe, 0);
+        run_named(EITHER(pipe, pipe2), 0);
     }
 }
 
