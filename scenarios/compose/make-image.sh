@@ -68,8 +68,9 @@ case $config in
 *'"Env"'*) ;;
 *) config="\"Env\": [\"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin\"]${config:+, $config}" ;;
 esac
-printf '{"architecture": "amd64", "os": "linux", "config": {%s}, "rootfs": {"type": "layers", "diff_ids": [%s]}}' \
-    "$config" "$digests" >"$work/config"
+architecture=$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')
+printf '{"architecture": "%s", "os": "linux", "config": {%s}, "rootfs": {"type": "layers", "diff_ids": [%s]}}' \
+    "$architecture" "$config" "$digests" >"$work/config"
 printf '{"schemaVersion": 2, "mediaType": "application/vnd.oci.image.manifest.v1+json", "config": %s}, "layers": [%s]}' \
     "$(add_blob "$work/config" config.v1+json)" "$layers" >"$work/manifest"
 
