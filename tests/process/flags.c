@@ -84,9 +84,11 @@ static bool handle(void)
         return !is_busy;
     }
     is_cancelled = 0;
+    /* The other thread may finish before sem_post returns. */
+    is_busy = is_mode("poll");
     sem_post(&begun);
     if (is_mode("poll")) {
-        for (is_busy = 1; is_busy;) {
+        while (is_busy) {
             usleep(500);
         }
     } else if (is_mode("wait")) {
