@@ -41,6 +41,8 @@ bool interference_is_reachable(const struct run_spec *spec, const struct spec_gr
 void judge_speed(struct judging *judging);
 /* interference_late.c: the same for the verdicts that a late interrupt could have changed. */
 void judge_late_interrupts(struct judging *judging);
+/* interference_cpus.c: the same for failures that more CPUs could have prevented. */
+void judge_unknown_cpus(struct judging *judging);
 /* host_speed.c: adds the warnings and the observation on the hosts of measured runs. */
 void judge_host_speed(struct judging *judging);
 /* Names the recovery test if the cell has a wanted verdict `stable`; else NULL. */

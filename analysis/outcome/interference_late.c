@@ -14,9 +14,10 @@
 #define PROGRAM_TIMEOUT_NS NS_PER_S
 
 /* From half of a timeout on, a delay and the queue behind it can make requests fail. */
-static bool may_explain(const struct speed_question *question, const struct outcome_claim *claim,
-                        int64_t delay_ns)
+static bool may_explain(const struct timing_doubt *doubt, const struct speed_question *question,
+                        const struct outcome_claim *claim)
 {
+    const int64_t delay_ns = doubt->delay_ns;
     for (uint32_t i = 0; i < question->spec->load_count; i++) {
         if (delay_ns >= question->spec->loads[i].client.timeout_ns / 2) {
             return true;
@@ -32,40 +33,6 @@ static bool may_explain(const struct speed_question *question, const struct outc
            threshold_holds(limit, claim->value - (double)delay_ns);
 }
 
-/* What the computations of one group have delayed. */
-struct lateness {
-    const char *text;
-    int64_t delay_ns;
-    bool is_reachable; /* if not, it can affect only checks */
-    bool is_accepted;
-};
-
-/* True if a failure is in doubt. It is withdrawn unless the scenario accepts that. */
-static bool doubt_failures(struct judging *judging, uint32_t cell, const struct lateness *late)
-{
-    bool is_doubted = false;
-    for (struct speed_question at = {.spec = judging->asked->cells[cell].spec};
-         speed_next_question(&at);) {
-        for (uint32_t i = 0; i < judging->claims.count && (late->is_reachable || at.check != NULL);
-             i++) {
-            struct outcome_claim *claim = vec_at(&judging->claims, i);
-            if (!timing_claim_is_failed(claim) || !may_explain(&at, claim, late->delay_ns) ||
-                !timing_claim_answers(judging, claim, cell, &at)) {
-                continue;
-            }
-            is_doubted = true;
-            if (!late->is_accepted) {
-                timing_claim_withdraw(judging, claim);
-                claim->message = late->text;
-            }
-        }
-    }
-    if (is_doubted && !late->is_accepted) {
-        timing_claims_withdraw_findings(judging, cell);
-    }
-    return is_doubted;
-}
-
 /* group, its longest delay of an interrupt, the seed of that, whether the group is in a hop, and
  * its late deadlines in all runs */
 static void take_interrupt(struct judging *judging, uint32_t cell, const struct results_row *row)
@@ -73,18 +40,19 @@ static void take_interrupt(struct judging *judging, uint32_t cell, const struct 
     const struct results_value *values = row->values;
     const struct run_spec *spec = judging->asked->cells[cell].spec;
     const char *name = values[0].text;
-    const struct lateness late = {
+    const struct timing_doubt late = {
         .text =
             arena_printf(&judging->outcome->arena,
                          "a computation in the group '%s' delayed a signal, a timeout or a thread "
                          "switch by %.0f ms, which Linux would not do",
                          name, (double)values[1].integer / NS_PER_MS),
+        .may_explain = may_explain,
         .delay_ns = values[1].integer,
         .is_reachable =
             interference_is_reachable(spec, spec_find_part(spec, name), values[3].integer != 0),
         .is_accepted =
             spec_accepts(spec, interference_row_of(INTERFERENCE_LATE_INTERRUPT)->word, name)};
-    if (doubt_failures(judging, cell, &late) ||
+    if (timing_claims_doubt_failures(judging, cell, &late) ||
         (late.is_reachable && values[4].integer > 0 &&
          interference_doubted_by_loss(judging, cell, values[4].integer) != NULL)) {
         judging_interference(judging, cell,

@@ -711,6 +711,7 @@ bool judging_evaluate(struct judging *judging)
     judge_explored(judging);
     judge_findings(judging);
     judge_late_interrupts(judging);
+    judge_unknown_cpus(judging);
     judge_speed(judging);
     judge_reach(judging);
     judge_software(judging);

@@ -36,11 +36,13 @@ static bool is_about_points(const struct outcome_claim *claim)
            claim->kind != OUTCOME_EXPECTATION && claim->kind != OUTCOME_CHECK;
 }
 
-/* As in `squall run`, only this doubt overturns a failure. */
+/* As in `squall run`, only these doubts overturn a failure. */
 static bool doubts_failures(const struct outcome_claim *claim)
 {
-    return claim->kind == OUTCOME_INTERFERENCE &&
-           strcmp(claim->topic, interference_row_of(INTERFERENCE_LATE_INTERRUPT)->word) == 0;
+    const enum interference_kind kind = claim->kind == OUTCOME_INTERFERENCE
+                                            ? interference_find(claim->topic)
+                                            : INTERFERENCE_KIND_COUNT;
+    return kind == INTERFERENCE_LATE_INTERRUPT || kind == INTERFERENCE_UNKNOWN_CPUS;
 }
 
 static bool has_only_failures(const struct outcome_cell *cell)

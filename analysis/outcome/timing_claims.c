@@ -85,3 +85,30 @@ void timing_claims_withdraw_findings(struct judging *judging, uint32_t cell)
         }
     }
 }
+
+bool timing_claims_doubt_failures(struct judging *judging, uint32_t cell,
+                                  const struct timing_doubt *doubt)
+{
+    bool is_doubted = false;
+    for (struct speed_question at = {.spec = judging->asked->cells[cell].spec};
+         speed_next_question(&at);) {
+        for (uint32_t i = 0; i < judging->claims.count && (doubt->is_reachable || at.check != NULL);
+             i++) {
+            struct outcome_claim *claim = vec_at(&judging->claims, i);
+            if (!timing_claim_is_failed(claim) ||
+                (doubt->may_explain != NULL && !doubt->may_explain(doubt, &at, claim)) ||
+                !timing_claim_answers(judging, claim, cell, &at)) {
+                continue;
+            }
+            is_doubted = true;
+            if (!doubt->is_accepted) {
+                timing_claim_withdraw(judging, claim);
+                claim->message = doubt->text;
+            }
+        }
+    }
+    if (is_doubted && !doubt->is_accepted) {
+        timing_claims_withdraw_findings(judging, cell);
+    }
+    return is_doubted;
+}

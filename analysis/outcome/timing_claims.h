@@ -18,4 +18,18 @@ void timing_claim_withdraw(struct judging *judging, struct outcome_claim *claim)
 /* Withdraws the failed findings of the cell, unless one of its checks still fails. */
 void timing_claims_withdraw_findings(struct judging *judging, uint32_t cell);
 
+/* Something about one group that may have caused failures. */
+struct timing_doubt {
+    const char *text;
+    /* NULL: it may explain every failure. */
+    bool (*may_explain)(const struct timing_doubt *doubt, const struct speed_question *question,
+                        const struct outcome_claim *claim);
+    int64_t delay_ns;  /* for may_explain */
+    bool is_reachable; /* by requests. If not, it can affect only checks. */
+    bool is_accepted;
+};
+/* True if a failure is in doubt. It is withdrawn unless the scenario accepts that. */
+bool timing_claims_doubt_failures(struct judging *judging, uint32_t cell,
+                                  const struct timing_doubt *doubt);
+
 #endif

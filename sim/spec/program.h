@@ -190,6 +190,11 @@ static inline bool spec_has_image(const struct spec_program *program)
     return program->image[0] != '\0';
 }
 
+static inline uint32_t spec_cpus(const struct spec_program *program)
+{
+    return program->cpus > 0 ? program->cpus : 1;
+}
+
 /* True if the program is known to be a job, which `oneShot: auto` is not. */
 static inline bool spec_is_job(const struct spec_program *program)
 {

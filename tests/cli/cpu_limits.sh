@@ -96,4 +96,31 @@ limits 2 'cpu_quota: 75000, cpus: 1' @unsupported-compose-key
 limits 2 'cpu_quota: much' @unsupported-compose-key
 limits 2 'cpus: half'
 
+# A service without a limit could use more CPUs than the one that it gets. Each request needs about 25 ms.
+expect 0 -- "$root/scenarios/compose/make-image.sh" images app "$PWD/locks"
+echo 'services: {app: {image: app, command: [locks, before, "1000000"], expose: [8080]}}' >compose.yaml
+cat >unlimited.yaml <<'END'
+squall: 2
+name: unlimited
+time: {warmup: 0s, limit: 1s}
+system:
+  compose: {files: ./compose.yaml, imagePath: ./images}
+  cpuTime: measured
+  cpuSpeed: 5%
+  cpuReference: 20ms
+  groups: {app: {options: {protocol: http, ready: {port: 8080}}}}
+load: {ops: {target: app, vus: 2}}
+client: {timeout: 60s, deadline: none, retry: {maxAttempts: 1}}
+thresholds: {goodput: ["rate > 5000/s"]}
+accept: [speed-dependent, late-interrupt, unfinished-requests]
+seeds: 1
+END
+unknown='claims("interference") | select(.topic == "unknown-cpus")'
+unlimited=(squall run unlimited.yaml --allow-processes -j1 --recheck 0%)
+expect_outcome 3 "$unknown | .status == 3" -- "${unlimited[@]}"
+expect 3 unknown-cpus -- squall gate out/unlimited
+expect_outcome 99 "$unknown | .expected" -- "${unlimited[@]}" --set 'accept=[speed-dependent, late-interrupt, unknown-cpus]'
+expect_outcome 99 "none($unknown)" -- "${unlimited[@]}" --set system.groups.app.options.cpus=1
+expect_outcome 0 "none($unknown)" -- "${unlimited[@]}" --set 'thresholds={goodput: ["rate > 1/s"]}'
+
 finish

@@ -254,7 +254,7 @@ static void apply_program_costs(struct build *build, struct view view, struct sp
     static const char *const replaced[] = {"perMessage", "perByte", "perTimer"};
     const struct view cpu = view_at(view_at(view, "host"), "cpu");
     struct spec_host *host = &group->host;
-    const uint32_t cpus = spec_program_of(group)->cpus;
+    const uint32_t cpus = spec_cpus(spec_program_of(group));
     if (!spec_has_cpu_costs(spec_program_of(group))) {
         return;
     }

@@ -478,7 +478,7 @@ static void check_quota(struct build *build, struct view view, const struct spec
         build_complain(build, view, "cpuQuota", MISTAKE_INVALID_OPTION,
                        "cpuQuota: write the CPU time per 100 ms, from 1ms to 6.4s; for example, "
                        "half a CPU is 50ms");
-    } else if (ns > program->cpus * CPU_QUOTA_PERIOD_NS) {
+    } else if (ns > spec_cpus(program) * CPU_QUOTA_PERIOD_NS) {
         const struct yaml_node *node = view_node(view, "cpuQuota");
         diag_warn(build->diag, node->place, node->width, MISTAKE_NO_EFFECT,
                   "'cpuQuota' never throttles this program, because its CPUs cannot use that much "

@@ -18,6 +18,7 @@ struct compose_map {
     const struct yaml_node *image_path; /* a list, or NULL */
     const struct yaml_node *ignored;    /* a list of keys, or NULL */
     bool *is_ignore_used;               /* for each of them */
+    bool measures_cpu;                  /* `system.cpuTime` is `measured` */
     struct vec mounts;                  /* of all services (map_mounts.c) */
     struct map warned;                  /* hashes of the keys that have had their warning */
 };

@@ -115,5 +115,7 @@ const struct yaml_node *compose_add_cpus(struct compose_map *map, const struct y
         options = compose_with(map, options, "cpuQuota", compose_scalar(map, cause, text));
     }
     const char *text = arena_printf(map->arena, "%" PRId64, cpus);
-    return compose_with(map, options, "cpus", cpus > 0 ? compose_scalar(map, cause, text) : NULL);
+    /* 0 puts a failure in doubt, which only measured time can do. */
+    const bool is_set = cpus > 0 || map->measures_cpu;
+    return compose_with(map, options, "cpus", is_set ? compose_scalar(map, cause, text) : NULL);
 }

@@ -15,6 +15,7 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #define COMPOSE_PATH "system.compose"
 #define GROUPS_PATH  "system.groups."
@@ -471,6 +472,7 @@ const struct yaml_node *compose_expand(const struct yaml_node *tree, const char 
     struct compose_map map = {.arena = arena,
                               .diag = diag,
                               .folder = host_view_realpath(folder, real) != NULL ? real : ""};
+    map.measures_cpu = strcasecmp(compose_text(system, "cpuTime"), "measured") == 0;
     const struct yaml_node *changes = changes_of(&map, system);
     if (changes == NULL || !read_project(&map, yaml_find(system, "compose"), folder)) {
         return NULL;

@@ -397,7 +397,7 @@ static void fill_shm(struct process *process, struct shm *shm)
     shm->sched_rng = env->rand->u64(process->env);
     shm->entropy = env->rand->u64(process->env);
     shm->files.boot_id = fs_boot_id(process->env, shm->entropy ^ shm->sched_rng);
-    shm->files.cpus = program_options(env)->cpus;
+    shm->files.cpus = spec_cpus(program_options(env));
     settings_begin(process);
     shm->holder = SHM_THREADS;
     shm->has_console = process->has_console;
