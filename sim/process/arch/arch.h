@@ -19,25 +19,33 @@
 static inline long arch_call_number(const siginfo_t *info);
 static inline struct syscall_args arch_call_args(const mcontext_t *machine);
 static inline void arch_set_result(mcontext_t *machine, long result);
-/* Makes the program repeat the system call that it has just made. */
+/* Makes the program repeat the system call that it has just made, and that has no result yet. */
 static inline void arch_rewind_call(mcontext_t *machine, long number);
 static inline uintptr_t arch_instruction_pointer(const mcontext_t *machine);
 static inline void arch_set_instruction_pointer(mcontext_t *machine, uintptr_t address);
-/* The address of the ARCH_BREAKPOINT that has raised a signal; 0: it has another cause. */
+/* The address of the breakpoint that has raised a signal; 0: it has another cause. An instruction
+ * becomes a breakpoint if its byte at the offset ARCH_BREAKPOINT_AT is ARCH_BREAKPOINT. */
 static inline uintptr_t arch_breakpoint_address(const mcontext_t *machine, const siginfo_t *info);
-/* Executes an ARCH_BREAKPOINT. The handler finds the value as the first of arch_call_args. */
+/* Executes a breakpoint, which ends with that byte. The handler finds the value as the first of
+ * arch_call_args. */
 static inline void arch_raise_breakpoint(uintptr_t value);
+/* True if the ARCH_SPIN_HINT_BYTES are the hint of a spin loop, provided that the byte which a
+ * breakpoint would replace is ARCH_SPIN_HINT_BYTE. */
+static inline bool arch_may_be_spin_hint(const uint8_t *code);
 static inline uintptr_t arch_stack_pointer(const mcontext_t *machine);
 static inline void arch_set_stack_pointer(mcontext_t *machine, uintptr_t stack);
 /* Continues in a function that never returns, on a stack that ends at `top`. */
 static inline void arch_redirect(mcontext_t *machine, void (*function)(void), uintptr_t top);
+/* Call it after storing instructions, while they are readable. */
+static inline void arch_publish_code(const void *code, size_t size);
 /* Enters a program as the kernel does. */
 _Noreturn static inline void arch_enter_program(void *stack, uint64_t entry);
 
-/* Also ARCH_NAME, ARCH_TITLE, ARCH_ELF_MACHINE, ARCH_AUDIT, ARCH_LINKER, ARCH_LIBRARY_PATH,
- * ARCH_ALIGNS_STACK, ARCH_BREAKPOINT, ARCH_SPIN_HINT, struct arch_bases and struct arch_context. */
+/* Also struct arch_bases, struct arch_context and the macros that x86_64/machine.h explains. */
 #if defined(__x86_64__)
 #include "sim/process/arch/x86_64/machine.h"
+#elif defined(__aarch64__)
+#include "sim/process/arch/aarch64/machine.h"
 #else
 #error "the process engine does not support this CPU"
 #endif
@@ -78,6 +86,8 @@ struct arch_start {
     void (*run)(struct arch_start *start, uint32_t value);
 };
 void arch_start_entry(void);
+/* The real clone(2), whose child begins at `start`. */
+long arch_clone(long flags, struct arch_start *start, long tls);
 
 /* ------------------------------------------------------------------------------------ switch.c */
 
@@ -111,10 +121,11 @@ struct arch_signal {
     const siginfo_t *info;
     uintptr_t handler;
     uintptr_t restorer;
-    uint64_t mask;  /* that applies when the handler returns */
-    stack_t stack;  /* the alternate stack, as sigaltstack(2) reports it */
-    bool switches;  /* the frame goes to the top of the alternate stack */
-    bool is_inside; /* the frame must lie within the alternate stack */
+    bool has_restorer; /* SA_RESTORER */
+    uint64_t mask;     /* that applies when the handler returns */
+    stack_t stack;     /* the alternate stack, as sigaltstack(2) reports it */
+    bool switches;     /* the frame goes to the top of the alternate stack */
+    bool is_inside;    /* the frame must lie within the alternate stack */
 };
 /* Saves the context in a frame with the layout of Linux, and makes it enter the handler. False:
  * the alternate stack is full. It faults if the stack is invalid. */
@@ -124,6 +135,9 @@ const struct arch_context *arch_saved_context(const ucontext_t *context);
 
 /* ----------------------------------------------------------------------------------- counter.c */
 
+/* Makes readings of the CPU's timestamp counter fault, if the kernel can. `is_inherited`: the
+ * process comes from an execve(2) of a program. False: programs could read the counter. */
+bool arch_hide_counter(bool is_inherited);
 /* Did the program fault because it read the CPU's timestamp counter? */
 bool arch_reads_counter(const mcontext_t *machine, const siginfo_t *info);
 /* Completes that instruction with this value. */

@@ -6,6 +6,7 @@
  * on every host. All of their processes are children of squall, and the
  * kernel kills them when squall ends for any reason (PR_SET_PDEATHSIG). */
 #include "sim/base/host_view.h"
+#include "sim/process/arch/host.h"
 #include "sim/process/host/children.h"
 #include "sim/process/host/container.h"
 #include "sim/process/host/coverage/hits.h"
@@ -412,6 +413,9 @@ void launch_begin(struct process *process)
     if (loader == NULL) {
         note_host_error(process, "cannot start the program",
                         LOADER " is missing; reinstall squall");
+    }
+    if (arch_host_obstacle() != NULL) {
+        note_host_error(process, "cannot start the program", arch_host_obstacle());
     }
     const int memory = memfd_create(SHM_FILE_NAME, MFD_CLOEXEC);
     struct shm *shm = memory < 0 || syscall(SYS_ftruncate, memory, sizeof(*shm)) != 0

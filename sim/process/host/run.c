@@ -21,6 +21,7 @@
 #include "sim/host/program/lookahead.h"
 #include "sim/host/program/operator.h"
 #include "sim/process/shm/shm_signal.h"
+#include "sim/process/shm/syscall_table.h"
 #include "sim/process/host/spawn.h"
 #include "sim/process/host/stack/threads.h"
 #include "sim/process/host/stalls.h"

@@ -13,7 +13,7 @@ const char *syscall_name(uint32_t number, char buffer[SYSCALL_NAME_SIZE])
 #define SYSCALL(name, class, note) [SYS_##name] = #name,
 #include "sim/process/shm/syscalls.def"
     };
-    if (number < SYSCALL_COUNT && names[number] != NULL) {
+    if (number < SYSCALL_COUNT && names[number] != NULL && !syscall_is_absent(number)) {
         return names[number];
     }
     (void)snprintf(buffer, SYSCALL_NAME_SIZE, number == UINT32_MAX ? "32-bit call" : "syscall_%u",

@@ -29,7 +29,7 @@ static const uint16_t passed[] = {
 
 static uint16_t build(struct sock_filter *code)
 {
-    const uint64_t after_stub = (uintptr_t)arch_stub + 2;
+    const uint64_t after_stub = (uintptr_t)arch_stub + ARCH_SYSCALL_BYTES;
     struct sock_filter *at = code;
     *at++ = LOAD(instruction_pointer, 0);
     *at++ = UNLESS(BPF_JEQ, after_stub, 3);

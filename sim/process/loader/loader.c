@@ -110,8 +110,8 @@ void loader_load(void)
     if (!handoff->is_filtered && !filter_begin()) {
         loader_fail(START_NO_SECCOMP);
     }
-    if (!handoff->is_filtered && REAL(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV) != 0) {
-        loader_fail(START_NO_COUNTER); /* the setting outlives execve, as the filter does */
+    if (!arch_hide_counter(handoff->is_filtered)) {
+        loader_fail(START_NO_COUNTER);
     }
     REAL(SYS_prctl, PR_SET_NAME, ARG(base_name(handoff_name(host_stack.variable))));
     if (handoff->program >= 0) {

@@ -5,7 +5,7 @@
 
 #include "sim/process/loader/prefault.h"
 #include "sim/process/shm/shm_layout.h"
-#include "sim/process/arch/call.h"
+#include "sim/process/arch/arch.h"
 
 #include <errno.h>
 #include <sys/mman.h>
@@ -224,7 +224,7 @@ static uint64_t place(const struct space *space, enum space_part part, const lon
 {
     const struct space_range hint = range_of(arg[0] & -PAGE_BYTES, arg[1]);
     const uint64_t size = size_of(hint);
-    const bool is_low = (arg[3] & MAP_32BIT) != 0;
+    const bool is_low = (arg[3] & ARCH_MAP_LOW) != 0;
     if (is_available(space, hint) && (!is_low || hint.end <= LOW_END)) {
         return hint.start;
     }

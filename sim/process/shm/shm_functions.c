@@ -8,7 +8,8 @@
 
 #define EH_HEADER     0x1b01      /* version 1, and a relative pointer of 32 bits to .eh_frame */
 #define GO_MAGIC      0xfffffff0U /* its lowest 4 bits give the version */
-#define GO_SIZES      0x08010000U /* of the shortest instruction and of a pointer */
+#define GO_SIZES      0x08000000U /* of a pointer, and in the next byte of the shortest instruction */
+#define GO_SIZES_MASK 0xfffaffffU /* which has 1 or 4 bytes */
 #define GO_BUILD_INFO "\xff Go buildinf:"
 
 enum go_version {
@@ -186,7 +187,8 @@ static bool is_go_table(const struct shm_functions *list, struct shm_span at, ui
     const uint32_t version = go_version_of(at);
     const uint64_t rows = go_rows_of(at);
     (void)unused;
-    if (read32(at, 4) != GO_SIZES || read64(at, GO_COUNT) >= at.size / 8 || rows >= at.size) {
+    if ((read32(at, 4) & GO_SIZES_MASK) != GO_SIZES || read64(at, GO_COUNT) >= at.size / 8 ||
+        rows >= at.size) {
         return false;
     }
     if (version == GO_1_2 || version == GO_1_16) {

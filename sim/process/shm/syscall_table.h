@@ -4,6 +4,8 @@
 #ifndef SQUALL_PROCESS_SYSCALL_TABLE_H
 #define SQUALL_PROCESS_SYSCALL_TABLE_H
 
+#include "sim/process/shm/syscall_legacy.h"
+
 #include <sys/syscall.h>
 
 /* Calls that are newer than the headers of Linux 6.1. */

@@ -5,7 +5,7 @@
 #include "sim/process/voidstar/voidstar.h"
 
 #include "sim/host/program/assertions_names.h"
-#include "sim/process/arch/x86_64/standalone.h"
+#include "sim/process/arch/standalone.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -70,7 +70,11 @@ static _Noreturn void leave(int status)
 static void send_message(const char *data, size_t size)
 {
     static const char failure[] = "libvoidstar.so of squall cannot open " ASSERTIONS_PATH;
+#ifdef SYS_open
     const long file = CALL(SYS_open, ADDRESS(ASSERTIONS_PATH), O_WRONLY | O_CLOEXEC);
+#else
+    const long file = CALL(SYS_openat, AT_FDCWD, ADDRESS(ASSERTIONS_PATH), O_WRONLY | O_CLOEXEC);
+#endif
     if (file < 0) {
         write_line(STANDARD_ERROR, failure, sizeof(failure) - 1);
         leave(1);

@@ -4,8 +4,15 @@
 #include "sim/process/arch/arch.h"
 #include "sim/process/shm/shm_base.h"
 
+#include <sys/prctl.h>
+
 #define RDTSC_BYTES  2
 #define RDTSCP_BYTES 3
+
+bool arch_hide_counter(bool is_inherited)
+{
+    return is_inherited || REAL(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV) == 0;
+}
 
 /* The length of the instruction; 0: it is another one. */
 static int counter_bytes(const mcontext_t *machine)

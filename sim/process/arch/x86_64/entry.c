@@ -38,3 +38,9 @@ __asm__(".pushsection .text\n"
         "function arch_start_entry\n"
         "    lea -8(%rsp), %rdi; mov %eax, %esi; xor %ebp, %ebp; and $-16, %rsp; call *8(%rdi)\n"
         ".popsection");
+
+/* The child returns from the stub to `start->entry`. */
+long arch_clone(long flags, struct arch_start *start, long tls)
+{
+    return REAL(SYS_clone, flags, ARG(start), 0, 0, tls);
+}

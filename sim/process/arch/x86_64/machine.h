@@ -21,10 +21,30 @@
 /* For a function whose callers do not align the stack as the C ABI requires. */
 #define ARCH_ALIGNS_STACK __attribute__((force_align_arg_pointer))
 
-#define ARCH_BREAKPOINT 0xcc       /* int3 */
-#define ARCH_SPIN_HINT  "\xf3\x90" /* pause */
+/* The parts of Linux's interface that differ between CPUs. */
+#define ARCH_SYSCALL_BYTES    2 /* of the instruction */
+#define ARCH_CLONE_TLS        4 /* the positions of two arguments of clone(2) */
+#define ARCH_CLONE_CHILD_TID  3
+#define ARCH_LARGE_FILE       0100000 /* the kernel's O_LARGEFILE; libc's is 0 */
+#define ARCH_MAP_LOW          0x40    /* MAP_32BIT, or 0 */
+#define ARCH_SIGNAL_STACK_MIN 2048    /* the kernel's MINSIGSTKSZ */
+#define ARCH_VDSO_PREFIX      "__vdso_"
+#define ARCH_VDSO_VERSION     "LINUX_2.6"
+#define ARCH_VDSO_HASH        0x3ae75f6 /* the ELF hash of that version */
 
-#define X86_SYSCALL_BYTES 2
+#define ARCH_BREAKPOINT    0xcc /* int3 */
+#define ARCH_BREAKPOINT_AT 0
+
+#define ARCH_SPIN_HINT_BYTES 2 /* pause */
+#define ARCH_SPIN_HINT_BYTE  0xf3
+
+#define ARCH_REGISTERS        16    /* general ones */
+#define ARCH_INTERPRETS_STEPS false /* see step.h */
+
+/* As setjmp(3) and longjmp(3), with an array of this many pointers. */
+#define ARCH_JUMP_WORDS 5
+#define ARCH_SET_JUMP   __builtin_setjmp
+#define ARCH_LONG_JUMP  __builtin_longjmp
 
 /* True once a call is patched. The CPU then has xsave. */
 extern bool x86_has_patched_calls;
@@ -63,7 +83,7 @@ static inline void arch_set_result(mcontext_t *machine, long result)
 static inline void arch_rewind_call(mcontext_t *machine, long number)
 {
     machine->gregs[REG_RAX] = number;
-    machine->gregs[REG_RIP] -= X86_SYSCALL_BYTES;
+    machine->gregs[REG_RIP] -= ARCH_SYSCALL_BYTES;
 }
 
 static inline uintptr_t arch_instruction_pointer(const mcontext_t *machine)
@@ -88,6 +108,11 @@ static inline void arch_raise_breakpoint(uintptr_t value)
     __asm__ volatile("int3" : : "D"(value) : "memory");
 }
 
+static inline bool arch_may_be_spin_hint(const uint8_t *code)
+{
+    return code[1] == 0x90;
+}
+
 static inline uintptr_t arch_stack_pointer(const mcontext_t *machine)
 {
     return (uintptr_t)machine->gregs[REG_RSP];
@@ -102,6 +127,12 @@ static inline void arch_redirect(mcontext_t *machine, void (*function)(void), ui
 {
     arch_set_stack_pointer(machine, (top & ~(uintptr_t)15) - 8);
     machine->gregs[REG_RIP] = ARG(function);
+}
+
+/* The CPU keeps its caches coherent. */
+static inline void arch_publish_code(const void *code, size_t size)
+{
+    (void)code, (void)size;
 }
 
 _Noreturn static inline void arch_enter_program(void *stack, uint64_t entry)

@@ -75,7 +75,7 @@ void patch_call(struct entry_frame *frame)
         frame->rax = result;
         return;
     }
-    frame->next -= X86_SYSCALL_BYTES;
+    frame->next -= ARCH_SYSCALL_BYTES;
 }
 
 /* ------------------------------------------------------------------------------------ patching */
@@ -176,7 +176,8 @@ static long assemble(uint8_t *code, uintptr_t address, const uint8_t *from, cons
         at = relocate(at, from, address + (uintptr_t)(at - code));
     }
     const uintptr_t after_lea = address + (uintptr_t)(at - code) + 7;
-    at = emit(at, "\x48\x8d\x0d", (uintptr_t)site + X86_SYSCALL_BYTES - after_lea, 4); /* lea rcx */
+    at =
+        emit(at, "\x48\x8d\x0d", (uintptr_t)site + ARCH_SYSCALL_BYTES - after_lea, 4); /* lea rcx */
     at = emit(at, "\x49\xbb", (uintptr_t)patch_entry, 8);                              /* mov r11 */
     at = emit(at, "\x41\xff\xe3", 0, 0);                                               /* jmp r11 */
     SHM_ASSERT(at - code <= TRAMPOLINE_MAX);
@@ -229,7 +230,7 @@ static void patch(struct segment *segment, const uint8_t *site, struct moved mov
 
 void arch_patch(const ucontext_t *context)
 {
-    const uintptr_t site = arch_instruction_pointer(&context->uc_mcontext) - X86_SYSCALL_BYTES;
+    const uintptr_t site = arch_instruction_pointer(&context->uc_mcontext) - ARCH_SYSCALL_BYTES;
     if ((context->uc_flags & HAS_XSAVE) == 0) {
         return;
     }

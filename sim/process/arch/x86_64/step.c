@@ -116,6 +116,12 @@ bool arch_is_stepping(const mcontext_t *machine)
     return (machine->gregs[REG_EFL] & TRAP_FLAG) != 0;
 }
 
+bool arch_take_step(mcontext_t *machine)
+{
+    (void)machine;
+    return false;
+}
+
 uint64_t *arch_step_register(mcontext_t *machine, uint32_t index)
 {
     return (uint64_t *)&machine->gregs[registers[index]];
@@ -242,7 +248,7 @@ static void find_inputs(struct parsed *parsed, struct step *step)
     } else if (!has(parsed, '0') || r != m) {
         step->used |= inputs;
     }
-    step->used = parsed->effects == NULL ? UINT32_MAX : step->used;
+    step->used = parsed->effects == NULL ? UINT64_MAX : step->used;
     step->flags = (has(parsed, '?') ? STEP_READS_FLAGS : 0) |
                   (has(parsed, 'f') || has(parsed, 'F') ? STEP_CHANGES_FLAGS : 0) |
                   (has(parsed, 'F') ? STEP_REPLACES_FLAGS : 0);

@@ -111,8 +111,8 @@ static bool add_users(const struct shm_code *code, uint64_t address, uint8_t use
 
 bool breakpoint_set(struct shm_code *code, uint64_t address, enum breakpoint_user user)
 {
-    return address >= code->start && address < code->end && has_marks(code) &&
-           add_users(code, address, (uint8_t)user);
+    return address >= code->start && address + ARCH_BREAKPOINT_AT < code->end && has_marks(code) &&
+           add_users(code, address + ARCH_BREAKPOINT_AT, (uint8_t)user);
 }
 
 static void remove_users(const struct shm_code *code, struct space_range range, uint8_t users)
@@ -136,14 +136,15 @@ void breakpoint_remove_all(struct shm_code *code, enum breakpoint_user user)
 
 void breakpoint_remove(const struct shm_code *code, uint64_t address, uint32_t users)
 {
+    const uint64_t byte = address + ARCH_BREAKPOINT_AT;
     breakpoint_begin_edit();
-    remove_users(code, (struct space_range){address, address + 1}, (uint8_t)users);
+    remove_users(code, (struct space_range){byte, byte + 1}, (uint8_t)users);
     breakpoint_end_edit();
 }
 
 struct shm_mark *breakpoint_mark(const struct shm_code *code, uint64_t address)
 {
-    return code->marks != 0 ? mark_at(code, address) : NULL;
+    return code->marks != 0 ? mark_at(code, address + ARCH_BREAKPOINT_AT) : NULL;
 }
 
 uint8_t breakpoint_original(const struct shm_code *code, uint64_t address)
@@ -160,7 +161,8 @@ uint32_t breakpoint_take_hit(const siginfo_t *info, ucontext_t *context)
 {
     const uint64_t address = arch_breakpoint_address(&context->uc_mcontext, info);
     const struct shm_code *code = address != 0 ? code_find(address) : NULL;
-    const uint32_t users = code != NULL && code->marks != 0 ? mark_at(code, address)->users : 0;
+    const uint32_t users =
+        code != NULL && code->marks != 0 ? breakpoint_mark(code, address)->users : 0;
     const uint32_t spent = users & ~(uint32_t)BREAKPOINT_SPIN;
     if (users != 0) {
         arch_set_instruction_pointer(&context->uc_mcontext, address);

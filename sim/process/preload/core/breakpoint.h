@@ -32,7 +32,7 @@ bool breakpoint_set(struct shm_code *code, uint64_t address, enum breakpoint_use
 void breakpoint_remove_all(struct shm_code *code, enum breakpoint_user user);
 /* Outside an edit. */
 void breakpoint_remove(const struct shm_code *code, uint64_t address, uint32_t users);
-/* NULL: the code has never had a breakpoint. */
+/* The mark of an instruction. NULL: the code has never had a breakpoint. */
 struct shm_mark *breakpoint_mark(const struct shm_code *code, uint64_t address);
 /* The byte that the file has at an address of the code. */
 uint8_t breakpoint_original(const struct shm_code *code, uint64_t address);

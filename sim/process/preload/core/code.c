@@ -87,10 +87,10 @@ struct shm_code *code_find(uint64_t address)
     return NULL;
 }
 
-/* A mark keeps the original byte after its breakpoint has fired. */
+/* A mark keeps the original byte after its breakpoint has fired. The address is that byte's. */
 static bool had_breakpoint(const struct shm_code *code, uint64_t address)
 {
-    return breakpoint_mark(code, address)->original != 0;
+    return breakpoint_mark(code, address - ARCH_BREAKPOINT_AT)->original != 0;
 }
 
 static bool is_copy_of(const struct shm_code *code, uint64_t address, const uint8_t *copy)
@@ -120,7 +120,7 @@ static long find_source(const long *arg)
 bool code_is_copied_breakpoint(uint64_t address)
 {
     return address != 0 && code_find(address) == NULL &&
-           trap_guarded(find_source, (const long[]){(long)address}) == 1;
+           trap_guarded(find_source, (const long[]){(long)address + ARCH_BREAKPOINT_AT}) == 1;
 }
 
 bool code_is_system_library(const struct shm_code *code)
@@ -143,12 +143,14 @@ static const uint8_t *original_at(const struct shm_code *code, uint64_t address,
 {
     const uint8_t *bytes = POINTER(const uint8_t, address);
     const uint64_t left = code->end - address;
-    if (bytes[0] != ARCH_BREAKPOINT && left >= ARCH_WALK_BYTES) {
+    if (left >= ARCH_WALK_BYTES && bytes[ARCH_BREAKPOINT_AT] != ARCH_BREAKPOINT) {
         return bytes;
     }
     memset(copy, 0, ARCH_WALK_BYTES);
     memcpy(copy, bytes, left < ARCH_WALK_BYTES ? left : ARCH_WALK_BYTES);
-    copy[0] = breakpoint_original(code, address);
+    if (left > ARCH_BREAKPOINT_AT) {
+        copy[ARCH_BREAKPOINT_AT] = breakpoint_original(code, address + ARCH_BREAKPOINT_AT);
+    }
     return copy;
 }
 

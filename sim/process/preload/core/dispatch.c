@@ -95,8 +95,8 @@ void syscall_trace(long number, const long *arg, long result)
 
 static long run_handler(long number, const long *arg)
 {
-    syscall_handler *handler =
-        number >= 0 && number < SYSCALL_COUNT ? syscall_handlers[number] : NULL;
+    const bool has_row = number >= 0 && number < SYSCALL_COUNT && !syscall_is_absent(number);
+    syscall_handler *handler = has_row ? syscall_handlers[number] : NULL;
     if (handler == NULL) {
         return outbox_refuse(REFUSAL_UNSUPPORTED, "", ENOSYS);
     }

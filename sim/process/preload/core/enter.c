@@ -243,7 +243,8 @@ static void enter_directory(void)
         for (size_t end = 1; end <= length; end++) {
             if (path[end] == '/' || end == length) {
                 path[end] = '\0';
-                error = CALL(SYS_mkdir, ARG(path), 0755);
+                error = syscall_is_absent(SYS_mkdir) ? CALL(SYS_mkdirat, AT_FDCWD, ARG(path), 0755)
+                                                     : CALL(SYS_mkdir, ARG(path), 0755);
                 path[end] = end < length ? '/' : '\0';
             }
         }

@@ -12,11 +12,11 @@
 #define MARK_OFFSET UINT64_C(0xaaaaaaaaaaaaaaaa)
 
 /* A bit for each value that differs. */
-static uint32_t find_changes(const struct step *step, uint32_t period)
+static uint64_t find_changes(const struct step *step, uint32_t period)
 {
-    uint32_t changes = 0;
+    uint64_t changes = 0;
     for (uint32_t i = 0; i < STEP_VALUES; i++) {
-        changes |= step[0].value[i] != step[period].value[i] ? 1U << i : 0;
+        changes |= step[0].value[i] != step[period].value[i] ? UINT64_C(1) << i : 0;
     }
     return changes;
 }
@@ -80,18 +80,18 @@ static bool prove(const struct step *first, struct loop *loop)
 {
     const uint32_t period = loop->period;
     bool have_flags_changed = false;
-    uint32_t all_changes = 0;
+    uint64_t all_changes = 0;
     for (const struct step *step = first; step < loop->steps; step++) {
         if (step->instruction != step[period].instruction ||
             (step < first + period && !grows_steadily(step, period))) {
             return false;
         }
-        const uint32_t changes = find_changes(step, period);
+        const uint64_t changes = find_changes(step, period);
         const bool counts = (changes & step->moved) != 0;
-        if ((changes & (step->used | 1U << STEP_VECTORS)) != 0 ||
+        if ((changes & (step->used | UINT64_C(1) << STEP_VECTORS)) != 0 ||
             (have_flags_changed && (step->flags & STEP_READS_FLAGS) != 0) ||
             (counts && step->width != 0 && loop->width != 0 && step->width != loop->width) ||
-            ((changes & 1U << STEP_STORED) != 0 && !add_cell(loop, step))) {
+            ((changes & UINT64_C(1) << STEP_STORED) != 0 && !add_cell(loop, step))) {
             return false;
         }
         all_changes |= changes;
@@ -110,13 +110,13 @@ static int compare(const struct loop *loop, uint32_t left, uint32_t right)
     if (one->instruction != other->instruction) {
         return one->instruction < other->instruction ? -1 : 1;
     }
-    const uint32_t changes = find_changes(one - loop->period, loop->period);
-    const uint32_t other_changes = find_changes(other - loop->period, loop->period);
+    const uint64_t changes = find_changes(one - loop->period, loop->period);
+    const uint64_t other_changes = find_changes(other - loop->period, loop->period);
     if (changes != other_changes) {
         return changes < other_changes ? -1 : 1;
     }
     for (uint32_t i = 0; i < STEP_VALUES; i++) {
-        if ((changes & 1U << i) == 0 && one->value[i] != other->value[i]) {
+        if ((changes & UINT64_C(1) << i) == 0 && one->value[i] != other->value[i]) {
             return one->value[i] < other->value[i] ? -1 : 1;
         }
     }

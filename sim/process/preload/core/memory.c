@@ -187,6 +187,9 @@ bool memory_overwrite(void *address, const void *data, size_t size, long protect
         return false;
     }
     memcpy(address, data, size);
+    if ((protection & PROT_EXEC) != 0) {
+        arch_publish_code(address, size);
+    }
     if (REAL(SYS_mprotect, page, PAGE_BYTES, protection) != 0) {
         shm->host_errno = EACCES; /* the host forbids executing changed code */
     }

@@ -364,6 +364,7 @@ bool pause_at_lock(const siginfo_t *info, ucontext_t *context)
     if (origin < LOADER_ADDRESS || origin >= RESIDENT_ADDRESS) {
         return false;
     }
+    arch_set_instruction_pointer(&context->uc_mcontext, origin + ARCH_BREAKPOINT_AT + 1);
     if (is_active()) {
         shm->stalls.calls++;
         pause_thread(context, (uint64_t)arch_call_args(&context->uc_mcontext).arg[0]);

@@ -87,13 +87,12 @@ uint64_t pause_points_next(const struct shm_code *code, uint64_t address)
 /* Only a function that contains the bytes of the hint is decoded. */
 static void set_spin_hints_in(struct shm_code *code, uint64_t start, uint64_t end)
 {
-    const uint8_t *hint = (const uint8_t *)ARCH_SPIN_HINT;
     struct arch_walk walk = {0};
     uint64_t code_end = 0;
     uint64_t at = start;
-    for (uint64_t found = start; found + 1 < end; found++) {
-        if (*POINTER(const uint8_t, found + 1) != hint[1] ||
-            breakpoint_original(code, found) != hint[0]) {
+    for (uint64_t found = start; found + ARCH_SPIN_HINT_BYTES <= end; found++) {
+        if (!arch_may_be_spin_hint(POINTER(const uint8_t, found)) ||
+            breakpoint_original(code, found + ARCH_BREAKPOINT_AT) != ARCH_SPIN_HINT_BYTE) {
             continue;
         }
         code_end = code_end != 0 ? code_end : find_code_end(code, start, end);

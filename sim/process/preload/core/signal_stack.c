@@ -4,7 +4,6 @@
  * layout of Linux, so handlers may unwind, jump out, fork or change the saved registers. */
 #include "sim/process/preload/core/kernel.h"
 
-#define STACK_MIN  2048       /* the kernel's MINSIGSTKSZ */
 #define AUTODISARM (1U << 31) /* SS_AUTODISARM */
 
 static bool is_within_stack(uint64_t address)
@@ -40,7 +39,7 @@ static long set_stack(const ucontext_t *context, stack_t stack)
     if (mode != 0 && mode != SS_DISABLE && mode != SS_ONSTACK) {
         return -EINVAL;
     }
-    if (mode != SS_DISABLE && stack.ss_size < STACK_MIN) {
+    if (mode != SS_DISABLE && stack.ss_size < ARCH_SIGNAL_STACK_MIN) {
         return -ENOMEM;
     }
     thread->stack_base = mode == SS_DISABLE ? 0 : (uintptr_t)stack.ss_sp;
@@ -70,6 +69,7 @@ static long push(const long *arg)
     const struct shm_action *action = &own_process()->action[info->si_signo];
     const struct shm_thread *thread = thread_self();
     struct arch_signal signal = {info, action->handler, action->restorer, .mask = (uint64_t)arg[2]};
+    signal.has_restorer = (action->flags & SA_RESTORER) != 0;
     signal.switches =
         (action->flags & SA_ONSTACK) != 0 && thread->stack_size != 0 && !is_on_stack(context);
     signal.is_inside = signal.switches || is_on_stack(context);

@@ -70,7 +70,7 @@ static uint64_t read_operand(const struct step *step)
     const uint64_t room = PAGE_BYTES - (step->address % PAGE_BYTES);
     uint64_t value = 0;
     /* The size of an unknown instruction's operand is a guess. */
-    const bool is_cut = step->used == UINT32_MAX && step->size > room;
+    const bool is_cut = step->used == UINT64_MAX && step->size > room;
     memcpy(&value, POINTER(const void, step->address), is_cut ? room : step->size);
     return value;
 }
@@ -148,6 +148,25 @@ static bool repeats_state(ucontext_t *context)
     return is_repeated;
 }
 
+static long take_step(const long *arg)
+{
+    return arch_take_step(POINTER(mcontext_t, arg[0])) ? 0 : -1;
+}
+
+/* The thread may sleep in the handler of the sample, while other threads need samples too. */
+static void interpret_steps(ucontext_t *context)
+{
+    const uint64_t sample = SIGNAL_BIT(SHM_SAMPLE_SIGNAL);
+    REAL(SYS_rt_sigprocmask, SIG_UNBLOCK, ARG(&sample), 0, sizeof(sample));
+    while (probe.phase != PHASE_NONE) {
+        if (trap_guarded(take_step, (const long[]){ARG(&context->uc_mcontext)}) == 0) {
+            spin_on_step(SIGTRAP, NULL, context);
+        } else {
+            end_probe(context);
+        }
+    }
+}
+
 /* Each probe that the credit pays for is at least twice as long as the previous one. */
 void spin_on_sample(ucontext_t *context)
 {
@@ -164,6 +183,9 @@ void spin_on_sample(ucontext_t *context)
         begin_probe(context, stretch.spent, false);
     } else if (stretch.samples % STEPS_SHORT == 0) {
         begin_probe(context, STEPS_SHORT, false);
+    }
+    if (ARCH_INTERPRETS_STEPS && probe.phase != PHASE_NONE) {
+        interpret_steps(context);
     }
 }
 

@@ -13,7 +13,7 @@
 #include <stdbool.h>
 #include <ucontext.h>
 
-/* Handles a sample of the running thread. */
+/* Handles a sample of the running thread. Where steps are interpreted, it may sleep here. */
 void spin_on_sample(ucontext_t *context);
 /* Call it for every other signal that interrupts the program. True: the signal is a step of a
  * probe, for spin_on_step. Any other signal ends the probe. */

@@ -58,7 +58,7 @@ static void sleep_until(ucontext_t *context, int64_t until_ns)
 void spin_hint_at_breakpoint(ucontext_t *context)
 {
     const uint64_t address = arch_instruction_pointer(&context->uc_mcontext);
-    arch_set_instruction_pointer(&context->uc_mcontext, address + sizeof(ARCH_SPIN_HINT) - 1);
+    arch_set_instruction_pointer(&context->uc_mcontext, address + ARCH_SPIN_HINT_BYTES);
     if (streak.calls != shm->calls) {
         wasted_hits += streak.hits;
         if (wasted_hits >= SHORT_HITS_MAX) {

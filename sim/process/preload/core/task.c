@@ -280,8 +280,8 @@ long sys_clone(const long *arg)
                                        .exit_signal = (uint64_t)arg[0] & CSIGNAL,
                                        .stack = (uint64_t)arg[1],
                                        .parent_tid = (uint64_t)arg[2],
-                                       .child_tid = (uint64_t)arg[3],
-                                       .tls = (uint64_t)arg[4]});
+                                       .child_tid = (uint64_t)arg[ARCH_CLONE_CHILD_TID],
+                                       .tls = (uint64_t)arg[ARCH_CLONE_TLS]});
 }
 
 long sys_clone3(const long *arg)

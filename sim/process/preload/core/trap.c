@@ -135,7 +135,7 @@ long trap_clone(const struct trap_clone *request)
     }
     const long flags = CLONE_PARENT | SIGCHLD | (request->shares_memory ? CLONE_VM : 0) |
                        (request->has_tls ? CLONE_SETTLS : 0);
-    return REAL(SYS_clone, flags, ARG(start), 0, 0, request->tls);
+    return arch_clone(flags, &start->arch, request->tls);
 }
 
 struct worker_start {
@@ -169,10 +169,10 @@ bool trap_start_worker(uint32_t slot, void (*run)(void))
 
 __attribute__((noinline)) long trap_guarded(syscall_handler *handler, const long *arg)
 {
-    void *recovery[5];
+    void *recovery[ARCH_JUMP_WORDS];
     void **const outer = private_self()->recovery;
     long result = TRAP_FAULT;
-    if (__builtin_setjmp(recovery) == 0) {
+    if (ARCH_SET_JUMP(recovery) == 0) {
         private_self()->recovery = recovery;
         result = handler(arg);
     }
@@ -183,7 +183,7 @@ __attribute__((noinline)) long trap_guarded(syscall_handler *handler, const long
 static void recover(void)
 {
     SHM_ASSERT(private_self()->recovery != NULL);
-    __builtin_longjmp(private_self()->recovery, 1);
+    ARCH_LONG_JUMP(private_self()->recovery, 1);
 }
 
 /* ----------------------------------------------------------------------------- signal handlers */
@@ -219,7 +219,8 @@ static void on_trap(int signal, siginfo_t *info, void *argument)
     slice_suspend(true);
     result = own->has_result ? own->result : syscall_run(number, &args);
     own->has_result = false;
-    if (number != SYS_rt_sigreturn) {
+    /* A result may replace the first argument, which a repeated call needs. */
+    if (number != SYS_rt_sigreturn && result != RESTART_CALL) {
         arch_set_result(machine, result);
     }
     const bool has_signal = signal_finish_call(result);

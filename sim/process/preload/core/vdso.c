@@ -5,7 +5,6 @@
 #include "sim/process/preload/core/kernel.h"
 
 #define VERSION_INDEX 2
-#define VERSION_HASH  0x3ae75f6 /* the ELF hash of "LINUX_2.6" */
 
 /* Go calls these functions with a stack that is aligned to only 8 bytes. */
 ARCH_ALIGNS_STACK static long vdso_clock_gettime(long clock, long result)
@@ -57,11 +56,11 @@ struct vdso {
     } hash;
     struct vdso_names {
         char none[1];
-        char version[sizeof("LINUX_2.6")];
-        char clock[sizeof("__vdso_clock_gettime")];
-        char day[sizeof("__vdso_gettimeofday")];
-        char time[sizeof("__vdso_time")];
-        char cpu[sizeof("__vdso_getcpu")];
+        char version[sizeof(ARCH_VDSO_VERSION)];
+        char clock[sizeof(ARCH_VDSO_PREFIX "clock_gettime")];
+        char day[sizeof(ARCH_VDSO_PREFIX "gettimeofday")];
+        char time[sizeof(ARCH_VDSO_PREFIX "time")];
+        char cpu[sizeof(ARCH_VDSO_PREFIX "getcpu")];
         char file[sizeof("linux-vdso.so.1")];
     } names;
 };
@@ -93,13 +92,14 @@ static _Alignas(PAGE_BYTES) struct vdso vdso = {
     .version = {.vd_version = VER_DEF_CURRENT,
                 .vd_ndx = VERSION_INDEX,
                 .vd_cnt = 1,
-                .vd_hash = VERSION_HASH,
+                .vd_hash = ARCH_VDSO_HASH,
                 .vd_aux = sizeof(Elf64_Verdef)},
     .version_name = {.vda_name = offsetof(struct vdso_names, version)},
     .symbol_versions = {0, VERSION_INDEX, VERSION_INDEX, VERSION_INDEX, VERSION_INDEX},
     .hash = {1, SYMBOL_COUNT, SYMBOL_CLOCK, {0, SYMBOL_DAY, SYMBOL_TIME, SYMBOL_CPU}},
-    .names = {"", "LINUX_2.6", "__vdso_clock_gettime", "__vdso_gettimeofday", "__vdso_time",
-              "__vdso_getcpu", "linux-vdso.so.1"},
+    .names = {"", ARCH_VDSO_VERSION, ARCH_VDSO_PREFIX "clock_gettime",
+              ARCH_VDSO_PREFIX "gettimeofday", ARCH_VDSO_PREFIX "time", ARCH_VDSO_PREFIX "getcpu",
+              "linux-vdso.so.1"},
 };
 
 static Elf64_Sym symbol_of(size_t name, long (*function)(long, long))

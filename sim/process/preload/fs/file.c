@@ -12,7 +12,6 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#define LARGE_FILE 0100000 /* the kernel's O_LARGEFILE, which F_GETFL reports; libc's is 0 */
 #define PATH_FLAGS (O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
 
 #define OFFSET_UNKNOWN (-1)
@@ -358,14 +357,14 @@ long file_adopt(uint32_t number, uint32_t flags)
     const struct stat *status = file_data();
     SHM_ASSERT(!fs_is_root(number));
     if (S_ISFIFO(status->st_mode) && (flags & O_PATH) == 0) {
-        return pipe_open_fifo(status, number, flags | LARGE_FILE);
+        return pipe_open_fifo(status, number, flags | ARCH_LARGE_FILE);
     }
     if (S_ISCHR(status->st_mode) && (flags & O_PATH) == 0) {
         const uint64_t device = status->st_rdev;
         file_notify(FS_CLOSE, number, process_self());
         return device_open(device, flags);
     }
-    const uint32_t kept = (flags & O_PATH) != 0 ? flags & PATH_FLAGS : flags | LARGE_FILE;
+    const uint32_t kept = (flags & O_PATH) != 0 ? flags & PATH_FLAGS : flags | ARCH_LARGE_FILE;
     const long file = fd_open(&(struct shm_description){
         .kind = FD_DISK, .flags = kept, .object = number, .offset = OFFSET_UNKNOWN});
     if (file < 0) {
