@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * No system call is patched on arm64, so all of them trap. That affects only the speed. */
+#include "sim/process/arch/arch.h"
+
+bool (*arch_patched_call)(long number, const struct syscall_args *args, long *result);
+
+void arch_patch_add_object(uintptr_t base, const Elf64_Phdr *headers, size_t count)
+{
+    (void)base, (void)headers, (void)count;
+}
+
+void arch_patch(const ucontext_t *context)
+{
+    (void)context;
+}
