@@ -165,12 +165,12 @@ void judge_software(struct judging *judging)
                                USED_FILES "SELECT cell_id, path, real_path, package, version, '', "
                                           "0 FROM used WHERE kind='library' ORDER BY 4, 2, 5",
                                LISTED_FILES);
-    software->host =
-        load(judging,
-             "SELECT DISTINCT r.cell_id, h.name, '', '', h.version, '', 0 FROM (SELECT DISTINCT "
-             "cell_id, shard_id FROM run JOIN run_cost USING(run_id)) r JOIN shard_host h "
-             "USING(shard_id) ORDER BY h.name<>'kernel', h.name, h.version",
-             LISTED_FILES);
+    software->host = load(
+        judging,
+        "SELECT DISTINCT r.cell_id, h.name, '', '', h.version, '', 0 FROM (SELECT DISTINCT "
+        "cell_id, shard_id FROM run JOIN run_cost USING(run_id)) r JOIN shard_host h "
+        "USING(shard_id) WHERE h.name<>'directory' ORDER BY h.name<>'kernel', h.name, h.version",
+        LISTED_FILES);
     software->images = load(judging, IMAGES_OF_KIND("image"), LISTED_IMAGES);
     software->mounts = load(judging, IMAGES_OF_KIND("mount"), LISTED_IMAGES);
 }

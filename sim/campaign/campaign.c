@@ -504,7 +504,7 @@ static bool begin(struct campaign *campaign, struct err *err)
                                   .started_at = iso_now(now)};
     return register_plan(campaign, err) &&
            results_begin_shard(campaign->results, &shard, &campaign->shard_id, err) &&
-           software_record_host(campaign->results, campaign->shard_id, err) &&
+           software_record_host(campaign->results, campaign->shard_id, campaign->plan, err) &&
            results_set_plan(campaign->results, campaign->shard_id, campaign->outcome->scenario_id,
                             campaign->outcome->build_id, err) &&
            results_commit_soon(campaign->results, err);

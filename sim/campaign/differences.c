@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * A package is listed only if one of its files that the run has read has changed. Only programs
- * depend on the CPU's features and on the kernel. */
+ * depend on the CPU's features, the kernel and the directory. */
 #include "sim/campaign/differences.h"
 
 #include "analysis/results/input_rows.h"
 #include "analysis/results/software_rows.h"
+#include "analysis/outcome/asked.h"
+#include "sim/base/architecture.h"
 #include "sim/campaign/identity.h"
 #include "sim/campaign/software.h"
+#include "sim/core/engine.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
@@ -18,8 +21,6 @@
 #include "sim/worker/software/programs.h"
 
 #include <inttypes.h>
-#include <libgen.h>
-#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -43,8 +44,10 @@ struct search {
 
 const char *differences_kind_name(enum difference_kind kind)
 {
-    static const char *const names[] = {"scenario", "squall",  "model", "program", "image", "mount",
-                                        "code",     "package", "file",  "cpu",     "kernel"};
+    static const char *const names[] = {"architecture", "scenario",  "squall", "model",
+                                        "program",      "image",     "mount",  "code",
+                                        "package",      "file",      "cpu",    "recording",
+                                        "kernel",       "processor", "glibc",  "directory"};
     static_assert(ARRAY_COUNT(names) == DIFFERENCE_KIND_COUNT, "a name for each kind");
     return names[kind];
 }
@@ -66,31 +69,70 @@ static void add(struct search *search, struct difference difference)
     }
 }
 
-/* version of squall, model, its version */
+/* Builds of one release should give the same runs, unless their engine versions differ. */
+static void compare_squall(struct search *search, const char *version, bool has_other_engine)
+{
+    add(search, (struct difference){DIFFERENCE_SQUALL, "squall", version, build_version(), "",
+                                    !has_other_engine && text_glob(SQUALL_VERSION " *", version)});
+}
+
+/* The row has the version of the build that made the run, and the engine's number or 0. */
 static bool compare_build(void *context, const struct results_row *row)
 {
     struct search *search = context;
+    const int64_t engine = row->values[1].integer;
+    compare_squall(search, row->values[0].text,
+                   engine != 0 && engine != ENGINE_NUMBER && !asked_is_estimate(search->spec));
+    return true;
+}
+
+/* model, its version */
+static bool compare_model(void *context, const struct results_row *row)
+{
+    struct search *search = context;
     const struct results_value *values = row->values;
-    add(search,
-        (struct difference){DIFFERENCE_SQUALL, "squall", values[0].text, build_version(), ""});
     for (uint32_t i = 0; i < search->spec->group_count; i++) {
         const struct sq_model *model = search->spec->groups[i].model;
-        if (strcmp(model->name, values[1].text) == 0) {
-            add(search, (struct difference){DIFFERENCE_MODEL, model->name, values[2].text,
-                                            model->version, ""});
+        if (strcmp(model->name, values[0].text) == 0) {
+            add(search, (struct difference){DIFFERENCE_MODEL, model->name, values[1].text,
+                                            model->version, "", false});
         }
     }
     return true;
 }
 
-/* version of the kernel */
-static bool compare_kernel(void *context, const struct results_row *row)
+/* `stored` is "" if the condition was not recorded. */
+static void compare_condition(struct search *search, enum difference_kind kind, const char *stored)
 {
+    const bool has_programs = catalog_runs_programs(search->spec);
+    const char *name = differences_kind_name(kind);
+    const char *current = kind == DIFFERENCE_DIRECTORY ? search->directory
+                                                       : software_host_version(name, search->arena);
+    if (stored[0] != '\0' && current != NULL &&
+        (has_programs || (kind != DIFFERENCE_KERNEL && kind != DIFFERENCE_DIRECTORY))) {
+        add(search, (struct difference){kind, name, stored, current, "",
+                                        kind != DIFFERENCE_ARCHITECTURE || !has_programs});
+    }
+}
+
+/* name, version. Earlier releases have the architecture only as the last word of the kernel. */
+static bool compare_host(void *context, const struct results_row *row)
+{
+    static const enum difference_kind kinds[] = {DIFFERENCE_ARCHITECTURE, DIFFERENCE_KERNEL,
+                                                 DIFFERENCE_PROCESSOR, DIFFERENCE_GLIBC,
+                                                 DIFFERENCE_DIRECTORY};
     struct search *search = context;
-    const char *current = software_host_version("kernel", search->arena);
-    if (current != NULL && catalog_runs_programs(search->spec)) {
-        add(search,
-            (struct difference){DIFFERENCE_KERNEL, "kernel", row->values[0].text, current, ""});
+    const char *name = row->values[0].text;
+    const char *stored = row->values[1].text;
+    for (uint32_t i = 0; i < ARRAY_COUNT(kinds); i++) {
+        if (strcmp(name, differences_kind_name(kinds[i])) == 0) {
+            compare_condition(search, kinds[i], stored);
+        }
+    }
+    const char *space = strcmp(name, "kernel") == 0 ? strrchr(stored, ' ') : NULL;
+    const struct architecture *architecture = space != NULL ? architecture_find(space + 1) : NULL;
+    if (architecture != NULL) {
+        compare_condition(search, DIFFERENCE_ARCHITECTURE, architecture->name);
     }
     return true;
 }
@@ -101,7 +143,7 @@ static void compare_cpu(struct search *search, uint64_t stored)
     for (uint32_t bit = 0; cpu_features_name(bit) != NULL; bit++) {
         add(search, (struct difference){DIFFERENCE_CPU, cpu_features_name(bit),
                                         (stored >> bit & 1) != 0 ? "present" : "missing",
-                                        (host >> bit & 1) != 0 ? "present" : "missing", ""});
+                                        (host >> bit & 1) != 0 ? "present" : "missing", "", false});
     }
 }
 
@@ -159,13 +201,6 @@ static bool locate_scenario(void *context, const struct results_row *row)
         }
     }
     return true;
-}
-
-static const char *directory_of(const char *file, struct arena *arena)
-{
-    char path[PATH_MAX];
-    const char *directory = dirname(arena_strdup(arena, file));
-    return realpath(directory, path) != NULL ? arena_strdup(arena, path) : directory;
 }
 
 /* path, real_path, package, version, kind, state */
@@ -228,7 +263,7 @@ static void compare_file(struct search *search, const struct stored_file *file,
         if (strcmp(then->real_path, now->real_path) != 0) {
             add(search, (struct difference){DIFFERENCE_PROGRAM, file->name,
                                             describe_program(then, search->arena),
-                                            describe_program(now, search->arena), ""});
+                                            describe_program(now, search->arena), "", false});
         }
         return;
     }
@@ -241,11 +276,11 @@ static void compare_file(struct search *search, const struct stored_file *file,
                         strcmp(then->package, now->package) == 0
                             ? now->version
                             : arena_printf(search->arena, "%s %s", now->package, now->version),
-                        ""});
+                        "", false});
     }
     add(search, (struct difference){DIFFERENCE_FILE, then->path,
                                     strcmp(file->change, "present") == 0 ? "missing" : "present",
-                                    file->change, then->package});
+                                    file->change, then->package, false});
 }
 
 static void compare_files(struct search *search)
@@ -278,7 +313,7 @@ static bool compare_code(void *context, const struct results_row *row)
     }
     identity_code(search->spec, hex);
     add(search, (struct difference){DIFFERENCE_CODE, "code under test", row->values[0].text,
-                                    arena_strdup(search->arena, hex), ""});
+                                    arena_strdup(search->arena, hex), "", false});
     return false;
 }
 
@@ -299,7 +334,7 @@ static bool compare_image(void *context, const struct results_row *row)
                                             is_mount ? arena_printf(search->arena, "%s:%s",
                                                                     image->group, image->name)
                                                      : image->name,
-                                            values[3].text, image->digest, ""});
+                                            values[3].text, image->digest, "", false});
         }
     }
     vec_release(&images);
@@ -326,6 +361,31 @@ static int compare_differences(const void *left, const void *right)
                                     : (one->package[0] != '\0') - (other->package[0] != '\0');
 }
 
+/* All files, packages and CPU features differ for the programs of another architecture. */
+static void finish(struct vec *differences)
+{
+    vec_sort(differences, compare_differences);
+    const struct difference *first = differences->items;
+    if (differences->count > 0 && first->kind == DIFFERENCE_ARCHITECTURE && !first->is_candidate) {
+        differences->count = 1;
+    }
+}
+
+void differences_find_in_bundle(const struct run_bundle *bundle, const struct run_spec *spec,
+                                struct arena *arena, struct vec *differences)
+{
+    struct search search = {.spec = spec, .arena = arena, .differences = differences};
+    compare_squall(&search, bundle->version, bundle->engine != ENGINE_NUMBER);
+    compare_condition(&search, DIFFERENCE_ARCHITECTURE, bundle->architecture);
+    compare_condition(&search, DIFFERENCE_KERNEL, bundle->kernel);
+    compare_condition(&search, DIFFERENCE_PROCESSOR, bundle->processor);
+    compare_condition(&search, DIFFERENCE_GLIBC, bundle->glibc);
+    if (catalog_runs_programs(spec)) {
+        compare_cpu(&search, bundle->cpu_features);
+    }
+    finish(differences);
+}
+
 bool differences_find(struct results *results, int64_t run_id, const struct run_spec *spec,
                       struct arena *arena, struct vec *differences, struct err *err)
 {
@@ -334,11 +394,10 @@ bool differences_find(struct results *results, int64_t run_id, const struct run_
         const char *sql;
         bool (*on_row)(void *context, const struct results_row *row);
     } queries[] = {
-        {"SELECT b.version, m.key, m.value FROM run JOIN cell USING(cell_id) JOIN build b "
-         "USING(build_id) LEFT JOIN json_each(b.models) m" OF_RUN,
-         compare_build},
-        {"SELECT version FROM run_cost JOIN shard_host USING(shard_id)" OF_RUN " AND name='kernel'",
-         compare_kernel},
+        {"SELECT m.key, m.value FROM run JOIN cell USING(cell_id) JOIN build b USING(build_id) "
+         "JOIN json_each(b.models) m" OF_RUN,
+         compare_model},
+        {"SELECT name, version FROM run_cost JOIN shard_host USING(shard_id)" OF_RUN, compare_host},
         {"SELECT name, real_path, package, version FROM run JOIN cell_program USING(cell_id)" OF_RUN
          " AND named ORDER BY ord",
          take_program},
@@ -349,12 +408,17 @@ bool differences_find(struct results *results, int64_t run_id, const struct run_
          " ORDER BY i.path",
          compare_input},
     };
+    /* A cell shows the newest build that has reused its runs, which may not have made this one. */
+    static const char build_sql[] =
+        "SELECT b.version, %s FROM run JOIN cell c USING(cell_id) JOIN build b ON b.build_id IN "
+        "(c.build_id, (SELECT build_id FROM run_cost k JOIN shard_plan USING(shard_id) WHERE "
+        "k.run_id=run.run_id))" OF_RUN;
     static const char code_sql[] = "SELECT code FROM run JOIN cell_identity USING(cell_id)" OF_RUN;
 #undef OF_RUN
     const char *const parameters[] = {arena_printf(arena, "%" PRId64, run_id)};
     struct search search = {.spec = spec, .arena = arena, .differences = differences};
     int64_t has_identities = 0;
-    search.directory = directory_of(spec->file, arena);
+    search.directory = software_directory(spec, arena);
     vec_init(&search.files, sizeof(struct stored_file), UINT32_MAX);
     vec_init(&search.programs, sizeof(struct named_program), UINT32_MAX);
     map_init(&search.hashes);
@@ -362,6 +426,11 @@ bool differences_find(struct results *results, int64_t run_id, const struct run_
     bool is_fine = results_query_integer(
         results, "SELECT count(*) FROM sqlite_schema WHERE name='cell_identity'", 0,
         &has_identities, err);
+    const char *engine = has_identities != 0
+                             ? "(SELECT engine FROM cell_identity i WHERE i.cell_id=c.cell_id)"
+                             : "0";
+    is_fine = is_fine && results_query(results, arena_printf(arena, build_sql, engine), parameters,
+                                       1, compare_build, &search, err);
     for (uint32_t i = 0; i < ARRAY_COUNT(queries) && is_fine; i++) {
         is_fine =
             results_query(results, queries[i].sql, parameters, 1, queries[i].on_row, &search, err);
@@ -370,7 +439,7 @@ bool differences_find(struct results *results, int64_t run_id, const struct run_
     is_fine = is_fine && differences_find_images(results, run_id, spec, arena, differences, err);
     is_fine = is_fine && (has_identities == 0 || results_query(results, code_sql, parameters, 1,
                                                                compare_code, &search, err));
-    vec_sort(differences, compare_differences);
+    finish(differences);
     map_release(&search.hashes);
     vec_release(&search.programs);
     vec_release(&search.files);

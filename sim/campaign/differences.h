@@ -6,10 +6,12 @@
 #define SQUALL_CAMPAIGN_DIFFERENCES_H
 
 #include "analysis/results/results.h"
+#include "sim/image/run_bundle.h"
 #include "sim/input/plan.h"
 
 /* The kinds are in the order in which they are listed. */
 enum difference_kind {
+    DIFFERENCE_ARCHITECTURE,
     DIFFERENCE_SCENARIO, /* its text or its overrides */
     DIFFERENCE_SQUALL,
     DIFFERENCE_MODEL,   /* the version of a model or of its library */
@@ -19,8 +21,12 @@ enum difference_kind {
     DIFFERENCE_CODE,    /* the hash of the code under test, if nothing else explains it */
     DIFFERENCE_PACKAGE,
     DIFFERENCE_FILE,
-    DIFFERENCE_CPU,
-    DIFFERENCE_KERNEL,
+    DIFFERENCE_CPU,       /* a feature that programs see */
+    DIFFERENCE_RECORDING, /* of measured CPU time */
+    DIFFERENCE_KERNEL,    /* this and the later kinds are always candidates */
+    DIFFERENCE_PROCESSOR, /* the real CPU's vendor and model */
+    DIFFERENCE_GLIBC,     /* the one in squall's own process */
+    DIFFERENCE_DIRECTORY, /* of the scenario file */
     DIFFERENCE_KIND_COUNT
 };
 
@@ -30,11 +36,16 @@ struct difference {
     const char *stored;  /* a version or a path; of a file or CPU feature: "present" or "missing" */
     const char *current; /* the same; of a file also "changed" */
     const char *package; /* a file's former package; otherwise "" */
+    /* Runs should not depend on it, so it does not explain another digest. */
+    bool is_candidate;
 };
 
 /* Appends a struct difference for each. Their texts are in the arena. */
 bool differences_find(struct results *results, int64_t run_id, const struct run_spec *spec,
                       struct arena *arena, struct vec *differences, struct err *err);
+/* The same for the build and the host that made a bundle. */
+void differences_find_in_bundle(const struct run_bundle *bundle, const struct run_spec *spec,
+                                struct arena *arena, struct vec *differences);
 /* The same for images and bind mounts only. */
 bool differences_find_images(struct results *results, int64_t run_id, const struct run_spec *spec,
                              struct arena *arena, struct vec *differences, struct err *err);

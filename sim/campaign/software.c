@@ -7,14 +7,20 @@
 
 #include "analysis/results/software_rows.h"
 #include "models/models.h"
+#include "sim/base/architecture.h"
 #include "sim/base/diagnostics.h"
+#include "sim/base/host_view.h"
 #include "sim/base/mistakes.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/software/packages.h"
+#include "sim/worker/software/processor.h"
 #include "sim/worker/software/programs.h"
 
 #include <gnu/libc-version.h>
 #include <inttypes.h>
+#include <libgen.h>
+#include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/utsname.h>
@@ -25,14 +31,24 @@ const char *software_host_version(const char *name, struct arena *arena)
     if (strcmp(name, "kernel") == 0 && uname(&host) == 0) {
         return arena_printf(arena, "%s %s %s", host.sysname, host.release, host.machine);
     }
-    return strcmp(name, "glibc") == 0    ? gnu_get_libc_version()
-           : strcmp(name, "sqlite") == 0 ? software_rows_sqlite_version()
-                                         : NULL;
+    return strcmp(name, "architecture") == 0 ? architecture_own()->name
+           : strcmp(name, "processor") == 0  ? processor_of_host(arena)
+           : strcmp(name, "glibc") == 0      ? gnu_get_libc_version()
+           : strcmp(name, "sqlite") == 0     ? software_rows_sqlite_version()
+                                             : NULL;
 }
 
-bool software_record_host(struct results *results, int64_t shard_id, struct err *err)
+const char *software_directory(const struct run_spec *spec, struct arena *arena)
 {
-    static const char *const names[] = {"kernel", "glibc", "sqlite"};
+    char path[PATH_MAX];
+    const char *directory = dirname(arena_strdup(arena, spec->file));
+    return realpath(directory, path) != NULL ? arena_strdup(arena, path) : directory;
+}
+
+bool software_record_host(struct results *results, int64_t shard_id, const struct plan *plan,
+                          struct err *err)
+{
+    static const char *const names[] = {"kernel", "glibc", "sqlite", "architecture", "processor"};
     struct arena arena;
     bool is_fine = true;
     arena_init(&arena);
@@ -40,6 +56,11 @@ bool software_record_host(struct results *results, int64_t shard_id, struct err 
         const char *version = software_host_version(names[i], &arena);
         is_fine =
             version == NULL || software_rows_add_host(results, shard_id, names[i], version, err);
+    }
+    /* The files of a bundle keep their paths. */
+    if (is_fine && plan->cell_count > 0 && !host_view_is_rooted()) {
+        is_fine = software_rows_add_host(results, shard_id, "directory",
+                                         software_directory(&plan->cells[0].spec, &arena), err);
     }
     arena_release(&arena);
     return is_fine;

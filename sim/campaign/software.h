@@ -10,9 +10,14 @@
 
 #include <time.h>
 
-/* The version of "kernel", "glibc" or "sqlite" on this host. NULL: `name` is none of these. */
+/* This host's "architecture" or "processor", or its version of "kernel", "glibc" or "sqlite". NULL:
+ * it is unknown. */
 const char *software_host_version(const char *name, struct arena *arena);
-bool software_record_host(struct results *results, int64_t shard_id, struct err *err);
+/* The host's directory of the scenario file, without links. */
+const char *software_directory(const struct run_spec *spec, struct arena *arena);
+/* Stores all of these. */
+bool software_record_host(struct results *results, int64_t shard_id, const struct plan *plan,
+                          struct err *err);
 /* Stores the digests of a cell's images and bind mounts, before its runs. Warns once per process if
  * a new cell differs in one of them from stored runs. */
 bool software_record_images(struct results *results, const struct run_spec *spec, int64_t cell_id,

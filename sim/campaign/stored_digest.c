@@ -50,6 +50,12 @@ static bool describes(const char *yaml, const struct search *search)
     return is_same;
 }
 
+bool stored_digest_describes(const char *yaml, const struct cell *cell)
+{
+    return describes(
+        yaml, &(struct search){.cell = cell, .sets = cell->sets, .set_count = cell->set_count});
+}
+
 /* digest, scenario, is it ours, run, verdict, reason. A run with a digest is preferred. */
 static bool on_run(void *context, const struct results_row *row)
 {

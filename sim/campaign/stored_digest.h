@@ -26,13 +26,15 @@ struct stored_digest {
     char reason[256];
     bool has_failed;
     bool has_other_scenario; /* only with stored_question.digest */
-    /* stored by this build of squall from the same code under test, so it must match */
+    /* stored by this build of squall from the same code under test, so it should match */
     bool is_ours;
     /* How this CPU differs from that of the stored run, or "". If it differs, `is_ours` is
      * false. */
     char other_cpu[512];
 };
 
+/* True if the stored scenario text gives the same runs as the cell. */
+bool stored_digest_describes(const char *yaml, const struct cell *cell);
 bool stored_digest_find(struct results *results, const struct stored_question *question,
                         struct stored_digest *stored, struct err *err);
 

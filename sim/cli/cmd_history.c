@@ -12,12 +12,12 @@
 #include "analysis/history/record.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
-#include "sim/campaign/stored_digest.h"
 #include "sim/spec/coordination.h"
 #include "sim/worker/crash/crash.h"
 #include "sim/worker/runner.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 static const char doc[] =
@@ -151,66 +151,78 @@ static int write_history(const struct arguments *arguments, const struct runner 
     return is_fine ? EXIT_HELD : fail(&err);
 }
 
-/* Checks that the run has the stored digest. */
-static int check_digest(const struct failure *failure, const char *path, uint64_t digest)
+struct history_run {
+    struct runner *runner;
+    const struct failure *failure;
+};
+
+/* Leaves the operations in the runner's world. */
+static uint64_t make_run(const void *context)
 {
-    char hex[17];
-    struct err err = {0};
-    struct stored_digest stored = {.is_ours = false};
-    const struct stored_question question = {
-        .cell = failure->cell, .cell_id = failure->cell_id, .seed = failure->seed};
-    snprintf(hex, sizeof(hex), "%016" PRIx64, digest);
-    struct results *results = results_open(path, RESULTS_READ, &err);
-    const bool is_known = results != NULL &&
-                          stored_digest_find(results, &question, &stored, &err) &&
-                          (stored.hex[0] != '\0' ||
-                           err_input(&err, MISTAKE_NO_MATCH,
-                                     "'%s' has no run with this configuration and seed", path));
-    results_close(results, NULL); /* nothing was written */
-    if (!is_known) {
-        return fail(&err);
-    }
-    if (strcmp(hex, stored.hex) == 0) {
-        return EXIT_HELD;
-    }
-    if (stored.other_cpu[0] != '\0') {
-        diagnostics_warn(MISTAKE_CHANGED_CPU,
-                         "CPU features differ from those of the stored run (%s); this history is "
-                         "from this machine",
-                         stored.other_cpu);
-        return EXIT_HELD;
-    }
-    if (!stored.is_ours) {
-        diagnostics_warn(
-            MISTAKE_CHANGED_INPUT,
-            "the stored run used different code; this history is from the current code");
-        return EXIT_HELD;
-    }
-    diagnostics_error(MISTAKE_DIFFERENT_DIGEST,
-                      "NONDETERMINISM: the run has the digest %s, but the stored digest is %s", hex,
-                      stored.hex);
-    return EXIT_NONDETERMINISM;
+    const struct history_run *run = context;
+    const struct cell *cell = run->failure->cell;
+    struct run_result result;
+    result_init(&result);
+    crash_watch(run->runner, cell->spec.cpu_limit_ns);
+    runner_run(run->runner, cell, run->failure->seed, &result);
+    crash_unwatch();
+    const uint64_t digest = result.digest;
+    result_release(&result);
+    return digest;
 }
 
-/* Repeats the run. Writes nothing if it differs from the stored run. */
+/* Another run is accepted if the build, the code or its inputs have changed. */
+static int report_mismatch(const struct history_run *run, const struct stored_digest *stored,
+                           uint64_t digest, struct mismatch *mismatch)
+{
+    mismatch_decide(mismatch, digest, (struct mismatch_rerun){make_run, run});
+    const bool is_accepted = mismatch->cause == MISMATCH_CHANGE ||
+                             (mismatch->cause == MISMATCH_UNKNOWN && !stored->is_ours);
+    (is_accepted ? diagnostics_warn : diagnostics_error)(
+        MISTAKE_DIFFERENT_DIGEST,
+        "the run has the digest %016" PRIx64 " instead of the stored digest %s%s", digest,
+        stored->hex, is_accepted ? ", so this is not the history of the stored run" : "");
+    mismatch_print(mismatch, stderr);
+    return is_accepted ? EXIT_HELD : EXIT_NONDETERMINISM;
+}
+
+/* Checks that the run has the stored digest. */
+static int check_digest(const struct history_run *run, const char *path, uint64_t digest)
+{
+    const struct failure *failure = run->failure;
+    struct err err = {0};
+    struct stored_digest stored = {.is_ours = false};
+    struct mismatch mismatch;
+    const struct stored_question question = {
+        .cell = failure->cell, .cell_id = failure->cell_id, .seed = failure->seed};
+    mismatch_init(&mismatch, &failure->cell->spec);
+    struct results *results = results_open(path, RESULTS_READ, &err);
+    bool is_known = results != NULL && stored_digest_find(results, &question, &stored, &err) &&
+                    (stored.hex[0] != '\0' ||
+                     err_input(&err, MISTAKE_NO_MATCH,
+                               "'%s' has no run with this configuration and seed", path));
+    const bool is_same = digest == strtoull(stored.hex, NULL, 16);
+    is_known = is_known && (is_same || mismatch_compare_stored(&mismatch, results, &stored, &err));
+    results_close(results, NULL); /* nothing was written */
+    const int status = !is_known ? fail(&err)
+                       : is_same ? EXIT_HELD
+                                 : report_mismatch(run, &stored, digest, &mismatch);
+    mismatch_release(&mismatch);
+    return status;
+}
+
 static int run_again(const struct arguments *arguments, const struct failure *failure,
                      const char *path)
 {
-    const struct cell *cell = failure->cell;
-    ASSERT(cell != NULL);
+    ASSERT(failure->cell != NULL);
     struct runner runner;
-    struct run_result result;
-    result_init(&result);
+    const struct history_run run = {&runner, failure};
     runner_init(&runner, NULL, 0);
     runner.world->cpu_clock_ns = NULL; /* time.cpuLimit is for campaigns */
-    crash_watch(&runner, cell->spec.cpu_limit_ns);
-    runner_run(&runner, cell, failure->seed, &result);
-    crash_unwatch();
-    int status = check_digest(failure, path, result.digest);
+    int status = check_digest(&run, path, make_run(&run));
     if (status == EXIT_HELD) {
         status = write_history(arguments, &runner);
     }
-    result_release(&result);
     runner_release(&runner);
     return status;
 }

@@ -15,6 +15,7 @@
 #include "sim/spec/program.h"
 #include "sim/worker/episodes.h"
 #include "sim/worker/interrupt.h"
+#include "sim/worker/runner.h"
 
 #include <argp.h>
 #include <stdlib.h>
@@ -211,6 +212,26 @@ static const char *check_in_episode(const struct run_spec *spec, const char *nam
     return name;
 }
 
+struct episode_run {
+    const struct cell *cell;
+    const struct episode *episode;
+};
+
+static uint64_t repeat_episode(const void *context)
+{
+    const struct episode_run *run = context;
+    struct episode_scenario scenario;
+    struct diag diag;
+    uint64_t digest = RUNNER_NO_DIGEST;
+    diag_init(&diag);
+    if (episode_scenario_open(&scenario, run->cell, run->episode, &diag)) {
+        digest = scenario.digest;
+        episode_scenario_close(&scenario);
+    }
+    diag_release(&diag);
+    return digest;
+}
+
 static int shrink_episode(const struct arguments *arguments, const struct failure *failure,
                           const char *label)
 {
@@ -234,6 +255,12 @@ static int shrink_episode(const struct arguments *arguments, const struct failur
                               "the episode has the digest %016llx instead of %s. To use it anyway, "
                               "omit --expect-hash",
                               (unsigned long long)scenario.digest, own.expected);
+            struct stored_question original = failure_question(failure, &own.failure);
+            original.episode = label;
+            original.digest = own.expected;
+            const struct episode_run again = {failure->cell, &episode};
+            failure_explain_digest(failure, &own.failure, &original, scenario.digest,
+                                   (struct mismatch_rerun){repeat_episode, &again});
             status = EXIT_NONDETERMINISM;
         }
         episode_scenario_close(&scenario);

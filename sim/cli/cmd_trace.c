@@ -218,6 +218,9 @@ static int trace(const struct arguments *arguments, const struct failure *failur
     story_release(&whole);
     story_release(&shown);
     text_release(&text);
+    if (status == EXIT_UNKNOWN) {
+        failure_explain_pass(failure, &arguments->failure);
+    }
     return status;
 }
 

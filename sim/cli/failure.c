@@ -14,6 +14,7 @@
 #include "sim/base/units.h"
 #include "sim/campaign/folder.h"
 #include "sim/cli/given_recording.h"
+#include "sim/cli/mismatch.h"
 #include "sim/cli/open_bundle.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/crash/crash.h"
@@ -453,61 +454,114 @@ static void tell_choice(const struct failure *failure)
                      is_sweep ? failure->cell->label : "");
 }
 
-/* Users turn a printed replay command into another command, and keep its --expect-hash. */
-int failure_check_run(struct plan *plan, const struct cell *cell, uint64_t seed,
-                      const char *expected)
+static void make_run(const struct cell *cell, uint64_t seed, struct run_result *result)
 {
     struct run_spec spec = cell->spec;
-    if (expected == NULL && !(host_view_is_rooted() && catalog_runs_programs(&spec))) {
-        return EXIT_HELD;
-    }
     struct runner runner;
-    struct run_result result;
+    struct arena arena;
+    arena_init(&arena);
     if (spec.metastability.is_asked) {
-        metastability_derive(&cell->spec, ARM_TRIGGER, &plan->arena, &spec);
+        metastability_derive(&cell->spec, ARM_TRIGGER, &arena, &spec);
     }
     runner_init(&runner, NULL, 0);
     runner.world->cpu_clock_ns = NULL;
-    result_init(&result);
     crash_watch(&runner, spec.cpu_limit_ns);
     runner_begin_spec(&runner, cell, &spec, seed);
     world_run(runner.world, INT64_MAX, UINT64_MAX);
-    runner_finish(&runner, 0, &result);
+    runner_finish(&runner, 0, result);
     crash_unwatch();
-    int status = EXIT_HELD;
-    if (limit_note_lacking(&result) != NULL) {
-        diagnostics_error(MISTAKE_INCOMPLETE_BUNDLE, "%s", limit_note_lacking(&result));
-        status = EXIT_UNKNOWN;
-    } else if (expected != NULL && result.digest != strtoull(expected, NULL, 16)) {
-        status = EXIT_NONDETERMINISM;
-        diagnostics_error(MISTAKE_DIFFERENT_DIGEST,
-                          "the run has the digest %016llx instead of %s, so it is not the original "
-                          "run. To use it anyway, %s",
-                          (unsigned long long)result.digest, expected,
-                          host_view_is_rooted() && expected == bundle_in_use()->digest
-                              ? "pass its seed with --seed"
-                              : "omit --expect-hash");
-    }
-    result_release(&result);
     runner_release(&runner);
+    arena_release(&arena);
+}
+
+/* `context` is a struct stored_question. */
+static uint64_t find_digest(const void *context)
+{
+    const struct stored_question *run = context;
+    struct run_result result;
+    result_init(&result);
+    make_run(run->cell, run->seed, &result);
+    const uint64_t digest = result.digest;
+    result_release(&result);
+    return digest;
+}
+
+static const char *results_name(const struct failure_options *asked)
+{
+    return are_results(asked->scenario) ? asked->scenario : asked->out;
+}
+
+struct stored_question failure_question(const struct failure *failure,
+                                        const struct failure_options *asked)
+{
+    return (struct stored_question){.cell = failure->cell,
+                                    .cell_id = failure->cell_id,
+                                    .sets = asked->sets,
+                                    .set_count = asked->set_count,
+                                    .seed = failure->seed};
+}
+
+void failure_explain_digest(const struct failure *failure, const struct failure_options *asked,
+                            const struct stored_question *original, uint64_t digest,
+                            struct mismatch_rerun rerun)
+{
+    struct mismatch mismatch;
+    mismatch_init(&mismatch, &failure->cell->spec);
+    mismatch_compare_expected(&mismatch, &failure->opened.plan, original, results_name(asked));
+    mismatch_decide(&mismatch, digest, rerun);
+    mismatch_print(&mismatch, stderr);
+    mismatch_release(&mismatch);
+}
+
+/* Makes the run, and reports a file that its bundle lacks. */
+static int check_files(const struct cell *cell, uint64_t seed, uint64_t *digest)
+{
+    struct run_result result;
+    result_init(&result);
+    make_run(cell, seed, &result);
+    const char *lacking = limit_note_lacking(&result);
+    const int status = lacking != NULL ? EXIT_UNKNOWN : EXIT_HELD;
+    if (lacking != NULL) {
+        diagnostics_error(MISTAKE_INCOMPLETE_BUNDLE, "%s", lacking);
+    }
+    *digest = result.digest;
+    result_release(&result);
     return status;
 }
 
+int failure_check_bundle(const struct cell *cell, uint64_t seed)
+{
+    uint64_t digest;
+    return host_view_is_rooted() && catalog_runs_programs(&cell->spec)
+               ? check_files(cell, seed, &digest)
+               : EXIT_HELD;
+}
+
+/* Users turn a printed replay command into another command, and keep its --expect-hash. */
 static int check_run(struct failure *failure, const struct failure_options *asked,
                      bool has_own_seed)
 {
-    struct plan *plan = &failure->opened.plan;
-    const struct stored_question run = {
-        .cell = failure->cell,
-        .cell_id = failure->cell_id,
-        .sets = asked->sets,
-        .set_count = asked->set_count,
-        .seed = failure->seed,
-        .digest = bundle_expected_digest(asked->expected, has_own_seed && asked->set_count == 0)};
-    const int status = given_recording_load(
-        plan, &run, are_results(asked->scenario) ? asked->scenario : asked->out);
-    return status == EXIT_HELD ? failure_check_run(plan, failure->cell, failure->seed, run.digest)
-                               : status;
+    struct stored_question run = failure_question(failure, asked);
+    run.digest = bundle_expected_digest(asked->expected, has_own_seed && asked->set_count == 0);
+    int status = given_recording_load(&failure->opened.plan, &run, results_name(asked));
+    if (status != EXIT_HELD || run.digest == NULL) {
+        return status != EXIT_HELD ? status : failure_check_bundle(run.cell, run.seed);
+    }
+    uint64_t digest;
+    status = check_files(run.cell, run.seed, &digest);
+    if (status != EXIT_HELD || digest == strtoull(run.digest, NULL, 16)) {
+        return status;
+    }
+    diagnostics_error(MISTAKE_DIFFERENT_DIGEST,
+                      "the run has the digest %016llx instead of %s, so it is not the original "
+                      "run. To use it anyway, %s",
+                      (unsigned long long)digest, run.digest,
+                      host_view_is_rooted() && run.digest == bundle_in_use()->digest
+                          ? "pass its seed with --seed"
+                          : "omit --expect-hash");
+    failure_explain_digest(failure, asked, &run, digest,
+                           (struct mismatch_rerun){find_digest, &run});
+    return EXIT_NONDETERMINISM;
 }
 
 int failure_open(struct failure *failure, const struct failure_options *asked)
@@ -598,12 +652,53 @@ void failure_suggest(const struct plan *plan, const char *out, uint64_t seed, ui
     text_release(&path);
 }
 
+/* Finds the stored run, if it has failed and has a digest. */
+static bool find_stored_failure(const struct failure *failure, const struct failure_options *asked,
+                                struct stored_digest *stored)
+{
+    const struct stored_question run = failure_question(failure, asked);
+    struct text path;
+    bool is_found = false;
+    text_init(&path);
+    if (find_results_of(&failure->opened.plan, results_name(asked), &path)) {
+        model_sqlite_single.prepare(); /* configures SQLite before its first use */
+        struct results *results = results_open(text_of(&path), RESULTS_READ, NULL);
+        is_found = results != NULL && stored_digest_find(results, &run, stored, NULL) &&
+                   stored->has_failed && stored->hex[0] != '\0';
+        results_close(results, NULL); /* nothing was written */
+    }
+    text_release(&path);
+    return is_found;
+}
+
+void failure_explain_pass(const struct failure *failure, const struct failure_options *asked)
+{
+    struct stored_digest stored;
+    /* The scenario of an episode has no plan and no stored runs. */
+    if (failure->opened.scenario == NULL || !find_stored_failure(failure, asked, &stored)) {
+        return;
+    }
+    struct stored_question run = failure_question(failure, asked);
+    const uint64_t digest = find_digest(&run);
+    if (digest == strtoull(stored.hex, NULL, 16)) {
+        return;
+    }
+    diagnostics_warn(MISTAKE_DIFFERENT_DIGEST,
+                     "the stored run failed with %s, but this run has the digest %016llx instead "
+                     "of %s",
+                     stored.reason, (unsigned long long)digest, stored.hex);
+    run.digest = stored.hex;
+    failure_explain_digest(failure, asked, &run, digest,
+                           (struct mismatch_rerun){find_digest, &run});
+}
+
 int failure_is_none(const struct failure *failure, const struct failure_options *asked,
                     const char *to_do)
 {
     diagnostics_error(MISTAKE_NO_FAILURE, "seed 0x%llx does not fail %s, so there is nothing to %s",
                       (unsigned long long)failure->seed,
                       asked->check != NULL ? asked->check : "any check", to_do);
+    failure_explain_pass(failure, asked);
     return EXIT_USAGE;
 }
 

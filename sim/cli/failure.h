@@ -7,6 +7,7 @@
 
 #include "sim/base/outfile.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/mismatch.h"
 
 #include <argp.h>
 
@@ -54,10 +55,19 @@ struct failure {
  * It also loads the recording of measured CPU time, except for a replay. */
 int failure_open(struct failure *failure, const struct failure_options *asked);
 void failure_close(struct failure *failure);
-/* Makes the run if it must have the digest `expected`, which may be NULL, or if its bundle may lack
- * a file. Returns an exit status, and prints the error. */
-int failure_check_run(struct plan *plan, const struct cell *cell, uint64_t seed,
-                      const char *expected);
+/* Makes the run if its bundle may lack a file. Returns an exit status, and prints the error. */
+int failure_check_bundle(const struct cell *cell, uint64_t seed);
+
+/* Selects the stored run with the same configuration and seed. */
+struct stored_question failure_question(const struct failure *failure,
+                                        const struct failure_options *asked);
+/* Prints why the run has `digest` instead of original->digest. */
+void failure_explain_digest(const struct failure *failure, const struct failure_options *asked,
+                            const struct stored_question *original, uint64_t digest,
+                            struct mismatch_rerun rerun);
+/* For a run without the expected failure: if the stored run has failed and is another run, this
+ * prints the cause. */
+void failure_explain_pass(const struct failure *failure, const struct failure_options *asked);
 
 /* Suggests the shortest failing run in a scenario's results, unless it is the run that
  * was just replayed: `seed` of `cell`. */

@@ -3,6 +3,7 @@
  * A bundle cannot hold the CPU or squall's own libraries, so those are compared. */
 #include "sim/cli/open_bundle.h"
 
+#include "sim/base/architecture.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/file_type.h"
 #include "sim/base/outfile.h"
@@ -116,6 +117,17 @@ static const char *find_bundle(const char *path, const char **yaml, struct diag 
     return file;
 }
 
+/* Built-in models give the same runs on every architecture. */
+static bool check_architecture(const struct run_bundle *bundle, struct err *err)
+{
+    return !bundle->has_machine_code ||
+           architecture_find(bundle->architecture) == architecture_own() ||
+           err_input(err, MISTAKE_OTHER_ARCHITECTURE,
+                     "the bundle has code for %.20s, and this machine is %s. Replay it on an "
+                     "%.20s machine or in an emulated virtual machine, or run the scenario here",
+                     bundle->architecture, architecture_own()->name, bundle->architecture);
+}
+
 static int enter(const char *path, const char **yaml, struct err *err)
 {
     struct diag diag;
@@ -128,7 +140,7 @@ static int enter(const char *path, const char **yaml, struct err *err)
         return EXIT_USAGE;
     }
     outfile_protect(file);
-    if (!run_bundle_read(file, &memory, &own, err)) {
+    if (!run_bundle_read(file, &memory, &own, err) || !check_architecture(&own, err)) {
         err_wrap(err, "'%.200s'", file);
         return fail(err);
     }

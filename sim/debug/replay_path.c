@@ -11,8 +11,10 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/mistakes.h"
 #include "sim/campaign/open.h"
+#include "sim/campaign/stored_digest.h"
 #include "sim/worker/machine.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -110,32 +112,40 @@ static bool find_service(const struct spec_fleet *fleet, const char *name, uint3
 
 /* ------------------------------------------------------------------------------- what is stored */
 
+struct stored_path {
+    const struct cell *cell;
+    char hex[17]; /* "": there is none */
+    bool has_other_scenario;
+};
+
+/* digest, scenario. A trajectory of the same scenario is preferred. */
 static bool take_hash(void *context, const struct results_row *row)
 {
-    snprintf(context, 17, "%s", row->values[0].text);
-    return false;
+    struct stored_path *stored = context;
+    snprintf(stored->hex, sizeof(stored->hex), "%s", row->values[0].text);
+    stored->has_other_scenario = !stored_digest_describes(row->values[1].text, stored->cell);
+    return stored->has_other_scenario;
 }
 
-/* The digest that results.sqlite has for this very path; "": none. */
-static void stored_hash(const struct plan *plan, const struct cell *cell,
-                        const struct replay_path *path, const char *service, char hex[17])
+/* Finds the digest that results.sqlite has for this path. */
+static void find_stored(const struct plan *plan, const struct replay_path *path,
+                        const char *service, struct stored_path *stored)
 {
     static const char sql[] =
-        "SELECT e.worst_hash FROM estimate e JOIN run r USING(run_id) JOIN cell c USING(cell_id) "
+        "SELECT e.worst_hash, s.yaml FROM estimate e JOIN run r USING(run_id) JOIN cell c USING(cell_id) "
         "JOIN scenario s USING(scenario_id) JOIN build b USING(build_id) WHERE s.name=?1 AND "
         "c.label=?2 AND e.worst_path=?3 AND e.service=?4 AND b.version=?5";
     char file[4096];
     struct err err = {0};
-    hex[0] = '\0';
     snprintf(file, sizeof(file), "%s%s/results.sqlite", path->folder != NULL ? "" : "out/",
              path->folder != NULL ? path->folder : plan->name);
     if (access(file, R_OK) != 0) {
         return;
     }
     struct results *results = results_open(file, RESULTS_READ, &err);
-    const char *const parameters[] = {plan->name, cell->label, path->text, service,
+    const char *const parameters[] = {plan->name, stored->cell->label, path->text, service,
                                       build_version()};
-    if (results == NULL || !results_query(results, sql, parameters, 5, take_hash, hex, &err)) {
+    if (results == NULL || !results_query(results, sql, parameters, 5, take_hash, stored, &err)) {
         diagnostics_warn(MISTAKE_NOT_COMPARED, "nothing to compare with: %s", err.text);
     }
     if (results != NULL) {
@@ -143,15 +153,38 @@ static void stored_hash(const struct plan *plan, const struct cell *cell,
     }
 }
 
-static int compare(const char *hex, const char *other, const char *whose)
+static bool matches(const char *hex, const char *other, const char *whose)
 {
     if (other == NULL || other[0] == '\0') {
-        return EXIT_HELD;
+        return true;
     }
     const bool is_same = strcmp(hex, other) == 0;
-    printf(is_same ? "  digest matches the %s digest\n" : "  NONDETERMINISM: the %s digest is %s\n",
+    printf(is_same ? "  digest matches the %s digest\n" : "  DIFFERENT RUN: the %s digest is %s\n",
            whose, other);
-    return is_same ? EXIT_HELD : EXIT_NONDETERMINISM;
+    return is_same;
+}
+
+/* `first` is the digest of the first pass over the trajectory. */
+static int compare(const char *hex, uint64_t first, const char *expected,
+                   const struct stored_path *stored)
+{
+    const bool meets_expected = matches(hex, expected, "expected");
+    const bool meets_stored = matches(hex, stored->hex, "stored");
+    if (first != strtoull(hex, NULL, 16)) {
+        diagnostics_print(stdout, MISTAKE_NONDETERMINISTIC_RUN,
+                          "  NONDETERMINISM: another run on this machine gave the digest %016llx",
+                          (unsigned long long)first);
+    } else if (meets_expected && meets_stored) {
+        return EXIT_HELD;
+    } else if (!meets_stored && stored->has_other_scenario) {
+        diagnostics_print(stdout, MISTAKE_DIFFERENT_SETTINGS,
+                          "  The scenario or its settings have changed.");
+    } else {
+        diagnostics_print(stdout, MISTAKE_UNKNOWN_CAUSE,
+                          "  The cause is unknown. A second run on this machine gave the same "
+                          "digest as the first.");
+    }
+    return EXIT_NONDETERMINISM;
 }
 
 /* -------------------------------------------------------------------------------------- public */
@@ -197,6 +230,7 @@ int replay_trajectory(const struct plan *plan, const struct cell *cell,
         !estimate_replay(fleet, service, &parsed, NULL, NULL, &trajectory, &err)) {
         return fail(&err);
     }
+    const uint64_t first_digest = trajectory.digest;
     const int64_t outage_end_ns = trajectory.outage_from_ns + trajectory.outage_ns;
     struct story story = {.fleet = fleet,
                           .from_ns = path->is_traced ? path->from_ns : trajectory.whole_ns,
@@ -205,13 +239,13 @@ int replay_trajectory(const struct plan *plan, const struct cell *cell,
     printf("%s trajectory %s, service %s\n", plan->name, path->text, fleet->services[service].name);
     estimate_replay(fleet, service, &parsed, print_event, &story, &trajectory, &err);
     char hex[17];
-    char stored[17];
+    struct stored_path stored = {.cell = cell};
     snprintf(hex, sizeof(hex), "%016llx", (unsigned long long)trajectory.digest);
     print_outage(&trajectory);
     printf("  digest %s, %llu events, until %.6f h\n", hex, (unsigned long long)trajectory.events,
            hours_of(trajectory.end_ns));
-    stored_hash(plan, cell, path, fleet->services[service].name, stored);
-    return exit_worse(compare(hex, path->expected, "expected"), compare(hex, stored, "stored"));
+    find_stored(plan, path, fleet->services[service].name, &stored);
+    return compare(hex, first_digest, path->expected, &stored);
 }
 
 void replay_print_estimate(const struct cell *cell, const struct estimate_sums *sums)

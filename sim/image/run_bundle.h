@@ -22,6 +22,12 @@ struct run_bundle {
     const char *verdict;
     const char *reason;
     uint64_t cpu_features;
+    const char *architecture; /* a name of sim/base/architecture.h */
+    /* Of the host that made it; "": unknown. */
+    const char *processor;
+    const char *kernel;
+    const char *glibc;
+    bool has_machine_code; /* the reader has found an image or an ELF file */
     const void *recording; /* of CPU time (sim/base/cpu_recording.h) */
     size_t recording_size; /* 0: the run measures none */
     struct host_view view;

@@ -2,6 +2,7 @@
  *
  * Unpacks a bundle. libarchive only parses it. Each member is created exclusively, in a directory
  * that was reached without following a link, so no member can change anything outside. */
+#include "sim/base/architecture.h"
 #include "sim/base/cpu_recording.h"
 #include "sim/base/json.h"
 #include "sim/base/mistakes.h"
@@ -13,6 +14,7 @@
 #include "sim/image/run_bundle_format.h"
 #include "sim/image/store.h"
 
+#include <elf.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -35,6 +37,7 @@ struct reader {
     int directory;
     struct vec images;   /* const char *: their members */
     struct map *lacking; /* of the view */
+    bool has_elf_file;
     char *chunk;
     struct arena *arena;
     struct err *err;
@@ -180,6 +183,18 @@ static bool read_omitted(struct reader *reader, const char *json, struct host_vi
     return keys[length] == '\0' && length % RUN_BUNDLE_KEY_DIGITS == 0;
 }
 
+/* Bundles of squall 0.5.0 and earlier lack these members. They have CPU features only on x86-64. */
+static void read_host(struct reader *reader, const char *json, struct run_bundle *bundle)
+{
+    (void)read_string(reader, json_find(json, "processor"), &bundle->processor);
+    (void)read_string(reader, json_find(json, "kernel"), &bundle->kernel);
+    (void)read_string(reader, json_find(json, "glibc"), &bundle->glibc);
+    if (!read_string(reader, json_find(json, "architecture"), &bundle->architecture)) {
+        bundle->architecture =
+            bundle->cpu_features != 0 ? architecture_x86_64.name : architecture_arm64.name;
+    }
+}
+
 static bool read_manifest(struct reader *reader, int file, struct run_bundle *bundle)
 {
     if (libarchive.read_open_fd(reader->archive, file, RUN_BUNDLE_CHUNK_BYTES) != ARCHIVE_OK ||
@@ -211,6 +226,7 @@ static bool read_manifest(struct reader *reader, int file, struct run_bundle *bu
          (strspn(bundle->digest, HEXADECIMAL) != 16 || bundle->digest[16] != '\0'))) {
         return refuse(reader, "is invalid");
     }
+    read_host(reader, json, bundle);
     return reader->meter.total_bytes <= RUN_BUNDLE_BYTES_MAX ||
            err_input(reader->err, MISTAKE_BUNDLE_TOO_LARGE, "the bundle has more than %d GiB",
                      RUN_BUNDLE_GIB_MAX);
@@ -302,6 +318,10 @@ static bool copy_contents(struct reader *reader, int file)
         const size_t size = left < RUN_BUNDLE_CHUNK_BYTES ? left : RUN_BUNDLE_CHUNK_BYTES;
         if (!read_data(reader, reader->chunk, size)) {
             return false;
+        }
+        if (left == reader->member.size && size >= SELFMAG &&
+            memcmp(reader->chunk, ELFMAG, SELFMAG) == 0) {
+            reader->has_elf_file = true;
         }
         errno = ENOSPC; /* for a short write */
         if (write(file, reader->chunk, size) != (ssize_t)size) {
@@ -498,6 +518,7 @@ bool run_bundle_read(const char *path, struct arena *arena, struct run_bundle *b
     const bool is_read = read_manifest(&reader, file, bundle) && read_scenario(&reader, bundle) &&
                          read_recording(&reader, bundle) && open_directory(&reader, bundle) &&
                          unpack_members(&reader) && adopt_images(&reader);
+    bundle->has_machine_code = reader.has_elf_file || reader.images.count > 0;
     bundle->view.checksum = hash_text(reader.checksum.hex);
     (void)libarchive.read_free(reader.archive);
     vec_release(&reader.images);

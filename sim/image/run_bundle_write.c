@@ -222,6 +222,10 @@ static bool put_manifest(struct writer *writer, const struct run_bundle *bundle)
     json_add_string(&out, "digest", bundle->digest);
     json_add_string(&out, "verdict", bundle->verdict);
     json_add_string(&out, "reason", bundle->reason);
+    json_add_string(&out, "architecture", bundle->architecture);
+    json_add_string(&out, "processor", bundle->processor);
+    json_add_string(&out, "kernel", bundle->kernel);
+    json_add_string(&out, "glibc", bundle->glibc);
     json_add_string(&out, "directory", bundle->view.directory);
     json_add_string(&out, "path", bundle->view.search_path);
     json_add_string(&out, "squall_directory", bundle->view.own_directory);

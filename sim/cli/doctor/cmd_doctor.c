@@ -493,7 +493,7 @@ static bool choose_seed(struct arguments *arguments, struct plan *plan)
         arguments->seed = arena_printf(&plan->arena, "%llu", (unsigned long long)seed);
     }
     return !units_u64(arguments->seed, &seed, NULL) ||
-           failure_check_run(plan, &plan->cells[0], seed, NULL) == EXIT_HELD;
+           failure_check_bundle(&plan->cells[0], seed) == EXIT_HELD;
 }
 
 /* The output is YAML. */

@@ -102,9 +102,12 @@ static const char *find_untested(const struct run_spec *spec, const struct run_r
     return NULL;
 }
 
+/* The caller sets the result, the extent and the rerun of `replayed`. */
 static int tell(const struct replay_arguments *arguments, struct opened *opened,
-                const struct run_result *result, bool is_whole, uint64_t whole_digest)
+                struct replayed replayed)
 {
+    const struct run_result *result = replayed.result;
+    const bool is_whole = replayed.is_whole;
     char hex[17];
     char until[32];
     snprintf(hex, sizeof(hex), "%016llx", (unsigned long long)result->digest);
@@ -138,14 +141,14 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
     if (limit_note_lacking(result) != NULL) {
         diagnostics_warn(MISTAKE_INCOMPLETE_BUNDLE, "%s", limit_note_lacking(result));
     }
-    const int status = untested != NULL                               ? EXIT_UNKNOWN
+    replayed.verdict = verdict;
+    replayed.reason = result->reason;
+    replayed.digest = result->digest;
+    replayed.status = untested != NULL                               ? EXIT_UNKNOWN
                        : !is_whole || result->verdict == VERDICT_PASS ? EXIT_HELD
                        : result->verdict == VERDICT_UNKNOWN           ? EXIT_UNKNOWN
                                                                       : EXIT_CHECK_FAILED;
-    return exit_worse(compared,
-                      replay_compare(arguments, &opened->plan,
-                                     &(struct replayed){verdict, result->reason, result->digest,
-                                                        status, is_whole, whole_digest, result}));
+    return exit_worse(compared, replay_compare(arguments, &opened->plan, &replayed));
 }
 
 struct crash_context {
@@ -380,6 +383,26 @@ static int end_trace(struct readers *readers, int status)
     return is_written ? status : fail(&err);
 }
 
+struct repetition {
+    const struct failure_trace *run;
+    struct trace_text *trace;
+};
+
+/* Repeats the whole run without printing or recording its events. */
+static uint64_t repeat_run(const void *context)
+{
+    const struct repetition *repetition = context;
+    const struct failure_trace *run = repetition->run;
+    struct trace_text *trace = repetition->trace;
+    FILE *records = trace->records;
+    trace->records = trace->out = NULL;
+    crash_watch(run->runner, run->spec->cpu_limit_ns);
+    const uint64_t digest = find_whole_digest(run);
+    crash_unwatch();
+    trace->records = records;
+    return digest;
+}
+
 /* The spec of what is to be run, and its seed; false: the scenario has no such thing. */
 static bool derive(const struct replay_arguments *arguments, struct opened *opened,
                    struct run_spec *derived, struct episode *episode, uint64_t *seed)
@@ -571,7 +594,9 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
         explain_run(&run, arguments, is_judged ? &arms : NULL, &result, &story);
     }
     crash_unwatch();
-    int status = tell(arguments, opened, &result, is_whole, whole_digest);
+    const struct repetition again = {&run, &readers.trace};
+    const struct mismatch_rerun rerun = {arguments->is_debugged ? NULL : repeat_run, &again};
+    int status = tell(arguments, opened, (struct replayed){.is_whole = is_whole, .whole_digest = whole_digest, .result = &result, .rerun = rerun});
     print_and_release(&story);
     print_and_release(&swarm);
     status = end_trace(&readers, status);
@@ -590,6 +615,22 @@ static bool record_estimate(const char *path, const struct run_result *result, s
 {
     const struct trace_record record = {.word = result->digest, .extra = result->events};
     return outfile_write(path, OUTFILE_OUTPUT, &record, sizeof(record), err);
+}
+
+struct estimate_run {
+    const struct run_spec *spec;
+    uint64_t seed;
+};
+
+static uint64_t repeat_estimate(const void *context)
+{
+    const struct estimate_run *run = context;
+    struct run_result result;
+    result_init(&result);
+    runner_estimate(run->spec, run->seed, &result);
+    const uint64_t digest = result.digest;
+    result_release(&result);
+    return digest;
 }
 
 static int replay_estimate(const struct replay_arguments *arguments, struct opened *opened)
@@ -615,7 +656,8 @@ static int replay_estimate(const struct replay_arguments *arguments, struct open
     for (uint32_t i = 0; i < result.estimates.count; i++) {
         replay_print_estimate(cell, vec_at(&result.estimates, i));
     }
-    int status = tell(arguments, opened, &result, true, RUNNER_NO_DIGEST);
+    const struct estimate_run again = {&cell->spec, arguments->seed};
+    int status = tell(arguments, opened, (struct replayed){.is_whole = true, .result = &result, .rerun = {repeat_estimate, &again}});
     struct err err = {0};
     if (arguments->record != NULL && !record_estimate(arguments->record, &result, &err)) {
         status = fail(&err);

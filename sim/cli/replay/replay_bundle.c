@@ -10,6 +10,7 @@
 #include "sim/base/json.h"
 #include "sim/base/outfile.h"
 #include "sim/cache/cache.h"
+#include "sim/campaign/software.h"
 #include "sim/core/engine.h"
 #include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
@@ -203,7 +204,8 @@ static int verify(struct packing *packing)
         become_verifier(packing, json, errors);
     }
     (void)await_child(pid);
-    read_outcome(take_memory_file(json, &packing->arena, NULL), &packing->arena, &again);
+    const char *report = take_memory_file(json, &packing->arena, NULL);
+    read_outcome(report, &packing->arena, &again);
     const char *messages = take_memory_file(errors, &packing->arena, NULL);
     if (strcmp(again.digest, original->digest) == 0 &&
         strcmp(again.verdict, original->verdict) == 0 &&
@@ -218,8 +220,11 @@ static int verify(struct packing *packing)
     }
     diagnostics_error(MISTAKE_DIFFERENT_DIGEST,
                       "no bundle was written, because its replay gives another run (%s, digest "
-                      "%s). A file may have changed. Otherwise run `squall doctor`",
-                      again.verdict, again.digest[0] != '\0' ? again.digest : "none");
+                      "%s). %s. Run `squall doctor`",
+                      again.verdict, again.digest[0] != '\0' ? again.digest : "none",
+                      json_is_true(json_find(report, "nondeterministic"))
+                          ? "Two replays of the bundle differ too, so the run is nondeterministic"
+                          : "The cause is unknown, and may be a file that has changed");
     return EXIT_NONDETERMINISM;
 }
 
@@ -380,6 +385,12 @@ static int write_bundle(struct packing *packing)
     return status;
 }
 
+static const char *host_condition(const char *name, struct arena *arena)
+{
+    const char *value = software_host_version(name, arena);
+    return value != NULL ? value : "";
+}
+
 static int pack(struct replay_arguments *arguments, struct opened *opened, pid_t pid, int json)
 {
     char directory[PATH_MAX];
@@ -394,6 +405,10 @@ static int pack(struct replay_arguments *arguments, struct opened *opened, pid_t
                    .models = bundle_models(spec, &opened->plan.arena),
                    .seed = arguments->seed,
                    .cpu_features = cpu_features_of_host(),
+                   .architecture = host_condition("architecture", &opened->plan.arena),
+                   .processor = host_condition("processor", &opened->plan.arena),
+                   .kernel = host_condition("kernel", &opened->plan.arena),
+                   .glibc = host_condition("glibc", &opened->plan.arena),
                    .view.directory = host_view_getcwd(directory) != NULL ? directory : "/"}};
     arena_init(&packing.arena);
     vec_init(&packing.contents.files, sizeof(const char *), UINT32_MAX);

@@ -1,24 +1,20 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A different digest is called nondeterminism only if the stored run had the same code and inputs,
- * including the recording of measured CPU time.
- * A digest from --expect-hash alone cannot show that. */
+ * The exit status is 4 if the replay misses the expected digest or is nondeterministic. It is also
+ * 4 if the same build, code and inputs give another run than the stored one, for an unknown cause.
+ */
 #include "sim/cli/replay/replay_comparison.h"
 
 #include "sim/base/diagnostics.h"
 #include "sim/base/json_writer.h"
 #include "sim/base/outfile.h"
-#include "sim/campaign/differences.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/given_recording.h"
 #include "sim/cli/replay/replay_bundle.h"
 #include "sim/cli/replay/replay_recording.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-
-#define FILES_MAX 8 /* changed files in the text; JSON has all */
 
 enum answer { ANSWER_NONE, ANSWER_NO, ANSWER_YES };
 
@@ -28,7 +24,7 @@ struct comparison {
     char hex[17];                  /* digest of the replay; "": it has none */
     struct stored_digest newest;   /* preferably of the same code; it decides the exit status */
     struct stored_digest original; /* the run with the expected digest, or else `newest` */
-    struct vec differences;        /* struct difference: from `original` */
+    struct mismatch mismatch;      /* with `original` */
     bool meets_expected;
 };
 
@@ -67,11 +63,21 @@ static enum answer has_recurred(const struct comparison *comparison)
                : ANSWER_NO;
 }
 
-static bool is_nondeterministic(const struct comparison *comparison)
+/* A run that has crashed or hung has no digest. */
+static bool is_other_run(const struct comparison *comparison)
 {
-    return differs(comparison, &comparison->newest) && comparison->newest.is_ours &&
-           (comparison->arguments->recording_use == NULL ||
-            given_recording_run_id() == comparison->newest.run_id);
+    const struct stored_digest *stored = &comparison->original;
+    const bool has_digest = comparison->hex[0] != '\0';
+    return !comparison->meets_expected || differs(comparison, stored) ||
+           (stored->hex[0] != '\0' ? !has_digest : has_recurred(comparison) == ANSWER_NO);
+}
+
+static bool is_error(const struct comparison *comparison)
+{
+    const enum mismatch_cause cause = comparison->mismatch.cause;
+    return !comparison->meets_expected || cause == MISMATCH_NONDETERMINISM ||
+           (cause == MISMATCH_UNKNOWN && differs(comparison, &comparison->newest) &&
+            comparison->newest.is_ours);
 }
 
 static bool read_results(struct comparison *comparison, struct plan *plan, struct results *results,
@@ -91,15 +97,17 @@ static bool read_results(struct comparison *comparison, struct plan *plan, struc
         }
     }
     *original = original->run_id != 0 ? *original : comparison->newest;
-    if (original->has_other_scenario) {
-        vec_append(&comparison->differences,
-                   &(struct difference){DIFFERENCE_SCENARIO, plan->name, "present", "changed", ""});
+    struct mismatch *mismatch = &comparison->mismatch;
+    if (original->run_id == 0) {
+        return true;
     }
     /* A changed image is worth knowing even if this run does not depend on the change. */
-    const bool is_same = !differs(comparison, original) && has_recurred(comparison) != ANSWER_NO;
-    return (is_same ? differences_find_images
-                    : differences_find)(results, original->run_id, &question.cell->spec,
-                                        &plan->arena, &comparison->differences, err);
+    if ((original->hex[0] == '\0' || strcmp(original->hex, comparison->hex) == 0) &&
+        has_recurred(comparison) != ANSWER_NO) {
+        return differences_find_images(results, original->run_id, mismatch->spec, &mismatch->arena,
+                                       &mismatch->differences, err);
+    }
+    return mismatch_compare_stored(mismatch, results, original, err);
 }
 
 static void find_stored(struct comparison *comparison, struct plan *plan)
@@ -121,10 +129,8 @@ static void find_stored(struct comparison *comparison, struct plan *plan)
 static void take_bundle(struct comparison *comparison, const struct run_bundle *bundle)
 {
     struct stored_digest *stored = &comparison->original;
-    if (bundle_is_foreign() && strcmp(comparison->hex, bundle->digest) != 0) {
-        vec_append(&comparison->differences,
-                   &(struct difference){DIFFERENCE_SQUALL, "squall", bundle->version,
-                                        build_version(), ""});
+    if (strcmp(comparison->hex, bundle->digest) != 0) {
+        mismatch_compare_bundle(&comparison->mismatch);
     }
     stored->run_id = -1;
     (void)snprintf(stored->hex, sizeof(stored->hex), "%s", bundle->digest);
@@ -135,62 +141,6 @@ static void take_bundle(struct comparison *comparison, const struct run_bundle *
 }
 
 /* ---------------------------------------------------------------------------------------- text */
-
-static void print_difference(const struct difference *difference)
-{
-    switch (difference->kind) {
-    case DIFFERENCE_SCENARIO:
-        puts("    the scenario or its settings have changed");
-        return;
-    case DIFFERENCE_CODE:
-        puts("    the code under test has changed");
-        return;
-    case DIFFERENCE_FILE:
-        printf("    %s file: %s%s%s%s\n",
-               strcmp(difference->current, "present") == 0 ? "new" : difference->current,
-               difference->name, difference->package[0] != '\0' ? " (" : "", difference->package,
-               difference->package[0] != '\0' ? ")" : "");
-        return;
-    case DIFFERENCE_MODEL:
-    case DIFFERENCE_PROGRAM:
-    case DIFFERENCE_IMAGE:
-    case DIFFERENCE_MOUNT:
-    case DIFFERENCE_PACKAGE:
-        printf("    %s %s: was %s, is now %s\n", differences_kind_name(difference->kind),
-               difference->name, difference->stored, difference->current);
-        return;
-    case DIFFERENCE_SQUALL:
-    case DIFFERENCE_KERNEL:
-        printf("    %s: was %s, is now %s\n", difference->name, difference->stored,
-               difference->current);
-        return;
-    case DIFFERENCE_CPU: /* one line describes all features */
-    case DIFFERENCE_KIND_COUNT:
-        return;
-    }
-}
-
-static void print_differences(const struct comparison *comparison)
-{
-    const struct difference *items = comparison->differences.items;
-    const uint32_t count = comparison->differences.count;
-    if (count > 0) {
-        puts("  differences from the stored run:");
-    }
-    for (uint32_t first = 0, end = 0; first < count; first = end) {
-        for (; end < count && items[end].kind == items[first].kind; end++) {
-            if (items[first].kind != DIFFERENCE_FILE || end - first < FILES_MAX) {
-                print_difference(&items[end]);
-            }
-        }
-        if (items[first].kind == DIFFERENCE_CPU) {
-            printf("    CPU features differ from those of the stored run: %s\n",
-                   comparison->original.other_cpu);
-        } else if (items[first].kind == DIFFERENCE_FILE && end - first > FILES_MAX) {
-            printf("    and %u more files; --format json lists all\n", end - first - FILES_MAX);
-        }
-    }
-}
 
 static void print_match(const char *whose)
 {
@@ -218,26 +168,20 @@ static void print_expected(const struct comparison *comparison)
     if (strcmp(comparison->replayed->verdict, "pass") == 0) {
         puts("  If the original run failed, ITS FAILURE DID NOT RECUR.");
     }
-    if (comparison->replayed->is_whole && !host_view_is_rooted()) {
-        puts("  To list what differs, pass --out with the directory of the original run's "
-             "results.sqlite.");
-    }
 }
 
 static void print_stored(const struct comparison *comparison)
 {
     const struct replay_arguments *arguments = comparison->arguments;
     const struct stored_digest *original = &comparison->original;
-    if (is_nondeterministic(comparison)) {
-        printf("  NONDETERMINISM: the stored digest is %s\n", comparison->newest.hex);
-    } else if (differs(comparison, original) &&
-               (arguments->expected == NULL || strcmp(arguments->expected, original->hex) != 0)) {
+    if (differs(comparison, original) &&
+        (arguments->expected == NULL || strcmp(arguments->expected, original->hex) != 0)) {
         printf("  DIFFERENT RUN: the stored run has the digest %s\n", original->hex);
     } else if (is_identical(comparison) == ANSWER_YES && original->hex[0] != '\0' &&
                (replay_bundle_original() == NULL || arguments->expected == NULL)) {
         print_match(replay_bundle_original() != NULL ? "bundle's" : "stored");
     }
-    print_differences(comparison);
+    mismatch_print(&comparison->mismatch, stdout);
     /* Earlier versions stored some sweeps with wrong defaults. */
     if (differs(comparison, original) && !original->is_ours && arguments->command != NULL) {
         printf("  to run it from the scenario file: %s --seed 0x%" PRIx64 "\n", arguments->command,
@@ -264,7 +208,7 @@ static void print_comparison(const struct comparison *comparison)
         printf("  The stored failure recurred: this replay also failed with %s\n",
                comparison->original.reason);
     }
-    if (!comparison->meets_expected && !is_nondeterministic(comparison) &&
+    if (!comparison->meets_expected && comparison->mismatch.cause != MISMATCH_NONDETERMINISM &&
         replay_bundle_original() == NULL) {
         puts("  To test changed code or settings with this seed, omit --expect-hash.");
     }
@@ -278,7 +222,6 @@ static void add_comparison(struct text *out, const struct comparison *comparison
     const struct stored_digest *stored = &comparison->original;
     json_add_raw(out, "identical", answers[is_identical(comparison)]);
     json_add_raw(out, "failure_recurred", answers[has_recurred(comparison)]);
-    json_add_bool(out, "nondeterministic", is_nondeterministic(comparison));
     json_add_line(out, "stored", stored->run_id != 0 ? "{" : "null");
     if (stored->run_id != 0) {
         json_add_string(out, "verdict", stored->verdict);
@@ -286,18 +229,7 @@ static void add_comparison(struct text *out, const struct comparison *comparison
         json_add_nonempty(out, "digest", stored->hex);
         text_add(out, "}");
     }
-    json_add_line(out, "differences", "[");
-    for (uint32_t i = 0; i < comparison->differences.count; i++) {
-        const struct difference *difference = vec_at(&comparison->differences, i);
-        json_add_line(out, NULL, "{");
-        json_add_string(out, "kind", differences_kind_name(difference->kind));
-        json_add_string(out, "name", difference->name);
-        json_add_string(out, "stored", difference->stored);
-        json_add_string(out, "current", difference->current);
-        json_add_string(out, "package", difference->package);
-        text_add(out, "}");
-    }
-    text_add(out, "]");
+    mismatch_add_json(&comparison->mismatch, out);
 }
 
 static int write_json(const struct comparison *comparison, const struct plan *plan, int status)
@@ -339,7 +271,7 @@ int replay_compare(const struct replay_arguments *arguments, struct plan *plan,
 {
     struct comparison comparison = {
         .arguments = arguments, .replayed = replayed, .meets_expected = true};
-    vec_init(&comparison.differences, sizeof(struct difference), UINT32_MAX);
+    mismatch_init(&comparison.mismatch, &plan->cells[arguments->cell].spec);
     if (replayed->result != NULL) {
         (void)snprintf(comparison.hex, sizeof(comparison.hex), "%016" PRIx64, replayed->digest);
     }
@@ -353,13 +285,23 @@ int replay_compare(const struct replay_arguments *arguments, struct plan *plan,
     } else if (replayed->is_whole && arguments->order == 0 &&
                (arguments->out != NULL || !host_view_is_rooted())) {
         find_stored(&comparison, plan);
+    } else if (!comparison.meets_expected && arguments->order == 0) {
+        char episode[EPISODE_LABEL_SIZE];
+        struct stored_question question = replay_stored_question(arguments, plan, episode);
+        question.digest = arguments->expected;
+        mismatch_compare_expected(&comparison.mismatch, plan, &question, arguments->out);
+    }
+    if (is_other_run(&comparison)) {
+        mismatch_decide(&comparison.mismatch,
+                        replayed->is_whole ? replayed->digest : replayed->whole_digest,
+                        replayed->rerun);
     }
     print_comparison(&comparison);
     int status = replayed->status;
-    if (!comparison.meets_expected || is_nondeterministic(&comparison)) {
+    if (is_error(&comparison)) {
         status = exit_worse(status, EXIT_NONDETERMINISM);
     }
     status = arguments->json != NULL ? write_json(&comparison, plan, status) : status;
-    vec_release(&comparison.differences);
+    mismatch_release(&comparison.mismatch);
     return status;
 }

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Compares a replay with its original: the stored run, or the digest of --expect-hash. It says
- * whether they are identical, what has changed, and whether a stored failure has recurred. */
+ * whether they are identical, why they differ, and whether a stored failure has recurred. */
 #ifndef SQUALL_CLI_REPLAY_COMPARISON_H
 #define SQUALL_CLI_REPLAY_COMPARISON_H
 
-#include "sim/campaign/stored_digest.h"
+#include "sim/cli/mismatch.h"
 #include "sim/cli/replay/replay_arguments.h"
 
 struct replayed {
@@ -17,6 +17,7 @@ struct replayed {
     /* The digest that a stopped replay would have had at its end. --expect-hash accepts both. */
     uint64_t whole_digest;
     const struct run_result *result; /* NULL: the code under test has crashed */
+    struct mismatch_rerun rerun;     /* repeats the whole run */
 };
 
 /* Prints the comparison, writes the JSON of --format, and returns the exit status. */
