@@ -5,6 +5,7 @@
 #include "analysis/outcome/interference.h"
 #include "analysis/outcome/judging.h"
 
+#include "analysis/outcome/determinism.h"
 #include "analysis/outcome/late_faults.h"
 #include "analysis/story/story.h"
 #include "sim/base/base.h"
@@ -404,53 +405,6 @@ static void claim_current(struct judging *judging)
     }
 }
 
-/* The shortest run that gave another digest. */
-static void take_other(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    struct outcome *outcome = judging->outcome;
-    outcome->nondeterministic++;
-    if (outcome->nondeterministic == 1) {
-        outcome->nondeterministic_seed = judging_text(judging, row->values[1].text);
-        outcome->nondeterministic_cell = cell;
-    }
-}
-
-/* Runs that gave another digest when they were done again, in this campaign or an earlier one. */
-static void claim_determinism(struct judging *judging)
-{
-    struct outcome *outcome = judging->outcome;
-    int64_t repeated = 0;
-    judging_ask(judging,
-                "SELECT r.cell_id, r.seed FROM recheck a CROSS JOIN run r USING(run_id) WHERE "
-                "a.trace_hash<>r.trace_hash GROUP BY r.run_id ORDER BY r.events, r.seed",
-                take_other);
-    judging->is_fine =
-        judging->is_fine &&
-        results_query_integer(judging->results,
-                              "SELECT count(DISTINCT run_id) FROM recheck JOIN run USING(run_id)",
-                              0, &repeated, judging->err);
-    const bool is_bad = outcome->nondeterministic > 0;
-    judging_claim(
-        judging,
-        (struct outcome_claim){
-            .kind = OUTCOME_DETERMINISM,
-            .cell = OUTCOME_WHOLE,
-            .topic = "determinism",
-            .name = "one seed, one digest",
-            .observed =
-                is_bad ? arena_printf(&outcome->arena, "%lld %s a different digest when rerun",
-                                      (long long)outcome->nondeterministic,
-                                      outcome->nondeterministic == 1 ? "run gave" : "runs gave")
-                       : arena_printf(&outcome->arena, "%lld %s repeated", (long long)repeated,
-                                      repeated == 1 ? "run was" : "runs were"),
-            .status = is_bad ? EXIT_NONDETERMINISM : EXIT_HELD,
-            .is_open = repeated == 0,
-            .replay = is_bad ? judging_replay(judging, outcome->nondeterministic_cell,
-                                              outcome->nondeterministic_seed)
-                             : "",
-        });
-}
-
 /* ------------------------------------------------------------------------------------- failures */
 
 static bool has_swarm(const struct run_spec *spec)
@@ -717,7 +671,7 @@ bool judging_evaluate(struct judging *judging)
     judge_software(judging);
     judge_filesystems(judging);
     claim_seeds(judging);
-    claim_determinism(judging);
+    determinism_judge(judging);
     claim_current(judging);
     load_failures(judging);
     excuse_idle(judging);

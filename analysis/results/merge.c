@@ -166,9 +166,16 @@ static const char shards_sql[] =
     "JOIN temp.id i ON i.there=q.run_id LEFT JOIN temp.shard_here h ON h.there=q.shard_id;"
     "INSERT OR IGNORE INTO main.story SELECT i.here, s.ord, s.kind, s.start_ns, s.end_ns, s.who, "
     "s.whom, s.marked, s.text FROM other.story s JOIN temp.id i ON i.there=s.run_id;"
-    "INSERT OR IGNORE INTO main.recheck SELECT i.here, NULL, o.trace_hash FROM temp.id i CROSS "
-    "JOIN other.run o ON o.run_id=i.there JOIN main.run m ON m.run_id=i.here WHERE NOT i.is_new "
-    "AND o.trace_hash<>m.trace_hash;";
+    "INSERT OR IGNORE INTO main.recheck SELECT i.here, h.here, o.trace_hash FROM temp.id i CROSS "
+    "JOIN other.run o ON o.run_id=i.there JOIN main.run m ON m.run_id=i.here LEFT JOIN "
+    "other.run_cost k ON k.run_id=i.there LEFT JOIN temp.shard_here h ON h.there=k.shard_id WHERE "
+    "NOT i.is_new AND o.trace_hash<>m.trace_hash;"
+    /* Two digests from one shard stay nondeterminism, even if the kept run is from another host. */
+    "REPLACE INTO main.recheck SELECT i.here, NULL, iif(q.trace_hash=m.trace_hash, o.trace_hash, "
+    "q.trace_hash) FROM other.recheck q JOIN temp.id i ON i.there=q.run_id JOIN other.run o ON "
+    "o.run_id=i.there JOIN main.run m ON m.run_id=i.here LEFT JOIN other.run_cost k ON "
+    "k.run_id=i.there WHERE NOT i.is_new AND q.trace_hash<>o.trace_hash AND "
+    "(q.shard_id IS NULL OR q.shard_id=k.shard_id);";
 #undef SAME_SHARD
 
 /* Finds the seeds of the other file that the current campaign does not request. */

@@ -92,7 +92,8 @@ WINDOW p AS (PARTITION BY h.cell_id,h.metric,h.phase),
        w AS (PARTITION BY h.cell_id,h.metric,h.phase ORDER BY h.lo ROWS UNBOUNDED PRECEDING);
 CREATE VIEW IF NOT EXISTS v_nondeterministic AS  -- must be empty
 SELECT r.run_id, r.seed, r.trace_hash, k.trace_hash other FROM run r JOIN recheck k USING(run_id) WHERE
-  k.trace_hash<>r.trace_hash;
+  k.trace_hash<>r.trace_hash AND NOT EXISTS (SELECT 1 FROM run_cost c JOIN shard_host x USING(shard_id)
+    JOIN shard_host y USING(name) WHERE c.run_id=r.run_id AND y.shard_id=k.shard_id AND x.version<>y.version);
 CREATE VIEW IF NOT EXISTS v_probe_missed AS SELECT c.label, p.name,
   p.src FROM probe p JOIN cell c USING(cell_id) WHERE p.hits=0;
 CREATE VIEW IF NOT EXISTS v_fault AS  -- over all runs of a cell; changed 0: the fault did nothing

@@ -44,10 +44,10 @@ struct search {
 
 const char *differences_kind_name(enum difference_kind kind)
 {
-    static const char *const names[] = {"architecture", "scenario",  "squall", "model",
-                                        "program",      "image",     "mount",  "code",
-                                        "package",      "file",      "cpu",    "recording",
-                                        "kernel",       "processor", "glibc",  "directory"};
+    static const char *const names[] = {
+        "architecture", "scenario",  "squall",  "model",     "program",    "image",
+        "mount",        "code",      "package", "file",      "cpu",        "recording",
+        "kernel",       "processor", "glibc",   "directory", "instruction"};
     static_assert(ARRAY_COUNT(names) == DIFFERENCE_KIND_COUNT, "a name for each kind");
     return names[kind];
 }
@@ -134,6 +134,23 @@ static bool compare_host(void *context, const struct results_row *row)
     if (architecture != NULL) {
         compare_condition(search, DIFFERENCE_ARCHITECTURE, architecture->name);
     }
+    return true;
+}
+
+void differences_add_note(const char *subject, struct arena *arena, struct vec *differences)
+{
+    if (text_glob("cpuid in *", subject) || text_glob("rdrand or rdseed in *", subject)) {
+        add(&(struct search){.arena = arena, .differences = differences},
+            (struct difference){DIFFERENCE_INSTRUCTION, subject, "that host", "this host", "",
+                                true});
+    }
+}
+
+/* subject */
+static bool take_note(void *context, const struct results_row *row)
+{
+    struct search *search = context;
+    differences_add_note(row->values[0].text, search->arena, search->differences);
     return true;
 }
 
@@ -398,6 +415,7 @@ bool differences_find(struct results *results, int64_t run_id, const struct run_
          "JOIN json_each(b.models) m" OF_RUN,
          compare_model},
         {"SELECT name, version FROM run_cost JOIN shard_host USING(shard_id)" OF_RUN, compare_host},
+        {"SELECT subject FROM note" OF_RUN " ORDER BY ord", take_note},
         {"SELECT name, real_path, package, version FROM run JOIN cell_program USING(cell_id)" OF_RUN
          " AND named ORDER BY ord",
          take_program},

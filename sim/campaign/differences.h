@@ -21,12 +21,13 @@ enum difference_kind {
     DIFFERENCE_CODE,    /* the hash of the code under test, if nothing else explains it */
     DIFFERENCE_PACKAGE,
     DIFFERENCE_FILE,
-    DIFFERENCE_CPU,       /* a feature that programs see */
-    DIFFERENCE_RECORDING, /* of measured CPU time */
-    DIFFERENCE_KERNEL,    /* this and the later kinds are always candidates */
-    DIFFERENCE_PROCESSOR, /* the real CPU's vendor and model */
-    DIFFERENCE_GLIBC,     /* the one in squall's own process */
-    DIFFERENCE_DIRECTORY, /* of the scenario file */
+    DIFFERENCE_CPU,         /* a feature that programs see */
+    DIFFERENCE_RECORDING,   /* of measured CPU time */
+    DIFFERENCE_KERNEL,      /* this and the later kinds are always candidates */
+    DIFFERENCE_PROCESSOR,   /* the real CPU's vendor and model */
+    DIFFERENCE_GLIBC,       /* the one in squall's own process */
+    DIFFERENCE_DIRECTORY,   /* of the scenario file */
+    DIFFERENCE_INSTRUCTION, /* one that squall could not replace, so the real CPU may answer it */
     DIFFERENCE_KIND_COUNT
 };
 
@@ -46,7 +47,9 @@ bool differences_find(struct results *results, int64_t run_id, const struct run_
 /* The same for the build and the host that made a bundle. */
 void differences_find_in_bundle(const struct run_bundle *bundle, const struct run_spec *spec,
                                 struct arena *arena, struct vec *differences);
-/* The same for images and bind mounts only. */
+/* Appends a candidate if the subject of a run's note names such an instruction. */
+void differences_add_note(const char *subject, struct arena *arena, struct vec *differences);
+/* The same as differences_find for images and bind mounts only. */
 bool differences_find_images(struct results *results, int64_t run_id, const struct run_spec *spec,
                              struct arena *arena, struct vec *differences, struct err *err);
 /* The kind's name in JSON, such as "scenario". */

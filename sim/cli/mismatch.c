@@ -177,6 +177,9 @@ static void print_difference(const struct difference *difference, FILE *out)
         fprintf(out, "    %s: was %s, is now %s%s\n", difference->name, difference->stored,
                 difference->current, remark);
         return;
+    case DIFFERENCE_INSTRUCTION:
+        fprintf(out, "    %s: the real CPU may have answered it%s\n", difference->name, remark);
+        return;
     case DIFFERENCE_CPU: /* one line describes all features */
     case DIFFERENCE_KIND_COUNT:
         return;
@@ -228,7 +231,7 @@ static void print_unknown(const struct mismatch *mismatch, FILE *out)
                           : "",
                       !mismatch->has_original ? ""
                       : mismatch->differences.count > 0
-                          ? " These conditions differ, but should not matter:"
+                          ? " These conditions differ:"
                           : " No recorded condition differs. Run `squall doctor` to vary others.");
     if (!mismatch->has_original && !host_view_is_rooted()) {
         fputs("  To list what differs, pass --out with the directory of the original run's "

@@ -47,7 +47,7 @@ for name in any-copy writes; do
     hash=$(rows f-restart/results.sqlite "SELECT worst_hash FROM estimate WHERE service='$name' ORDER BY worst_h DESC")
     expect 0 ' DOWN' "$hash" '!@not-compared' -- sh -c "$line"
     snapshot "trajectory-$name" tail -n 6
-    expect 4 NONDETERMINISM 0123456789abcdef -- sh -c "$line --expect-hash 0123456789abcdef"
+    expect 4 @unknown-cause 0123456789abcdef -- sh -c "$line --expect-hash 0123456789abcdef"
 done
 expect 0 ' [0-9a-f]{16}, [0-9]+ ' -- \
     squall replay fleet.yaml --set availability.estimator=restart --seed 0x2a/3 --trace text

@@ -51,7 +51,7 @@ fi
 if [ "$is_on_tmpfs" -eq 1 ]; then
     mkfifo app/fifo
     sed 's|\[python3.*\]|[sh, -c, "[ -p '"\$0"' ] \&\& sleep 100", ./fifo]|' app/host.yaml >app/fifo.yaml
-    expect 4 'tmpfs +DIFFERS' -- squall doctor app/fifo.yaml --allow-processes
+    expect 4 'tmpfs +DIFFERS' '!NONDETERMINISM' -- squall doctor app/fifo.yaml --allow-processes
     holds 'the mount is private' [ -p app/fifo ]
 fi
 
@@ -74,7 +74,7 @@ other_cpu="UPDATE input SET state=state+1-2*(state&1) WHERE path='/proc/cpuinfo'
 expect 0 -- run_cpu
 cp -r out/cpu here
 change out/cpu "$other_digest"
-expect_replay 4 'is({nondeterministic: true, differences: []})' -- squall replay cpu.yaml --allow-processes
+expect_replay 4 'is({cause: "unknown", differences: []})' -- squall replay cpu.yaml --allow-processes
 change out/cpu "$other_cpu"
 cp -r out/cpu there
 expect_replay 0 'is({identical: false, nondeterministic: false})' '[.differences[].kind] == ["cpu"]' -- squall replay cpu.yaml --allow-processes

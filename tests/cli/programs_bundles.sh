@@ -112,14 +112,16 @@ printf 'squall: 2\n' >victim/precious
 python3 "$root/tests/process/damage_bundle.py" node.tgz damaged "$PWD/victim" || exit 2
 before=$(stat -c '%n %s %a %h %y' victim victim/*)
 expect_replay 1 "$same" -- squall replay rebuilt.tar --allow-processes
-expect_replay 4 '.identical == false' -- squall replay other-digest.tar --allow-processes
+expect_replay 4 'is({identical: false, cause: "unknown"})' '[.differences[].kind] == ["kernel"]' -- \
+    squall replay other-kernel.tar --allow-processes
+expect 2 @other-architecture riscv64 -- squall replay other-architecture.tar --allow-processes
 # The same difference is expected of another engine or release.
 differs='.identical == false and .nondeterministic == false and .failure_recurred and .differences[0].kind == "squall"'
 expect_replay 1 "$differs" -- squall replay other-release.tar --allow-processes
 expect_replay 1 "$differs" -- squall replay other-engine.tar --allow-processes --expect-hash "$digest"
 expect 4 @bundle-version -- squall replay other-engine.tar --allow-processes --expect-hash 0123456789abcdef
 expect 0 @bundle-version -- squall trace other-engine.tar --allow-processes
-expect 4 '!@bundle-version' -- squall trace other-digest.tar --allow-processes
+expect 4 '!@bundle-version' @unknown-cause -- squall trace other-digest.tar --allow-processes
 expect 1 @changed-cpu -- squall replay other-cpu.tar --allow-processes
 # A flipped bit may change only the archive's padding, and the run is then the same.
 is_refused()

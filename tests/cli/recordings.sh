@@ -77,19 +77,19 @@ else
     skip 'replay --gdb' 'the host cannot run programs under gdb'
 fi
 
-# The controls: without the recording, the run is another one. With it, another digest is nondeterminism.
+# The controls: without the recording, the run is another one. With it, another digest has an unknown cause.
 measures 4 missing-recording web.yaml --seed 1 --out elsewhere --expect-hash "$one"
 measures 0 missing-recording web.yaml --seed 3
 cp -r out/web lost
 sqlite3 lost/results.sqlite 'DELETE FROM run_recording'
 measures 0 missing-recording lost --seed 1
-json "$json" '.identical == false'
+json "$json" '.identical == false' '.cause == "change"' '[.differences[].kind] == ["recording"]'
 cp -r lost crashed
 sqlite3 crashed/results.sqlite "UPDATE run SET verdict='error', reason='crash:SIGSEGV'"
 measures 0 missing-recording crashed --seed 1
 cp -r out/web forged
 sqlite3 forged/results.sqlite "UPDATE run SET trace_hash='0123456789abcdef'"
-expect_replay 4 .nondeterministic -- replay forged --seed 1
+expect_replay 4 '.cause == "unknown"' -- replay forged --seed 1
 
 # Another build repeats a stored run before it reuses the others.
 cp "$squall_path" "${squall_path%/*}/squall-load" "$work/"

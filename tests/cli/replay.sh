@@ -41,8 +41,8 @@ python3 -c 'import sqlite3
 db = sqlite3.connect("changed/results.sqlite")
 db.execute("UPDATE run SET trace_hash=?", ("00000000deadbeef",))
 db.commit()'
-expect_outcome 4 .nondeterministic '.stored.digest == "00000000deadbeef"' -- squall replay tiny.yaml --seed 2 --out changed
-snapshot nondeterminism no_numbers
+expect_outcome 4 '.cause == "unknown"' '.stored.digest == "00000000deadbeef"' -- squall replay tiny.yaml --seed 2 --out changed
+snapshot unknown-cause no_numbers
 expect 0 'stopped$' ' 0\.9[0-9]+s ' -- squall replay tiny.yaml --until 1s
 expect 0 'stopped' ', 100 ' -- squall replay tiny.yaml --until 100
 at=$(squall replay tiny.yaml --trace text | awk '$4 == "attempt" { print $1; exit }')

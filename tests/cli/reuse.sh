@@ -63,7 +63,7 @@ squall=./rebuilt runs 0 known
 sql 'UPDATE run SET trace_hash="00000000deadbeef"' >/dev/null
 expect_outcome 0 'is({identical: false, nondeterministic: false})' '.stored.digest == "00000000deadbeef"' -- \
     squall replay known.yaml --seed 3
-expect 4 'NONDETERMINISM' -- ./rebuilt replay known.yaml --seed 3
+expect 4 @unknown-cause -- ./rebuilt replay known.yaml --seed 3
 expect 0 @changed-build "'known'.* 00000000deadbeef" -- squall run known.yaml
 simulated 30 out/known
 runs 0 known

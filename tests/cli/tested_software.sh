@@ -145,7 +145,7 @@ for shard in 1 2; do
 done
 expect 0 -- squall merge merged shards/shard-*
 expect 0 -- squall gate merged --format json=run.json
-check run.json 'p["store"]["package"] == "store-server" and len(o["host"]) == 3'
+check run.json 'p["store"]["package"] == "store-server" and {"kernel", "glibc", "sqlite", "architecture"} <= {h["name"] for h in o["host"]}'
 forget()
 {
     python3 -c 'import sqlite3, sys

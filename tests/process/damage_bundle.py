@@ -100,5 +100,9 @@ with open(f'{out}/../other-digest.tar', 'wb') as control:
 for name, old, new in ('engine', b'"engine":', b'"engine":99'), ('release', b'"squall":"', b'"squall":"0.0.'):
     with open(f'{out}/../other-{name}.tar', 'wb') as control:
         control.write(edited(0, b'"seed":1', b'"seed":2', (old, new)))
+with open(f'{out}/../other-kernel.tar', 'wb') as control:
+    control.write(edited(0, b'"seed":1', b'"seed":2', (b'"kernel":"', b'"kernel":"Other ')))
+with open(f'{out}/../other-architecture.tar', 'wb') as control:
+    control.write(edited(0, b'"architecture":"', b'"architecture":"riscv64","unused":"'))
 with open(f'{out}/../other-cpu.tar', 'wb') as control:
     control.write(edited(0, b'"cpu_features":', b'"cpu_features":1,"unused":'))

@@ -436,8 +436,13 @@ static int compare_workers(const struct arguments *arguments, struct opened *ope
     return doctor_workers_compare(&pool, units_u64(arguments->seed, &seed, NULL) ? seed : 1);
 }
 
+struct examination {
+    uint32_t not_varied;
+    bool depends_on_host; /* only changes of the host gave other runs of the programs */
+};
+
 static int examine(const struct arguments *arguments, struct opened *opened, const char *folder,
-                   uint32_t *not_varied)
+                   struct examination *found)
 {
     const bool has_programs = arguments->host.scenario != NULL;
     struct variant combined = {0};
@@ -456,7 +461,7 @@ static int examine(const struct arguments *arguments, struct opened *opened, con
         const struct replayed replayed =
             is_covered ? together : replay_variant(arguments, variant, folder);
         const int own = show_variant(arguments, variant, &replayed, folder);
-        *not_varied += replayed.obstacle[0] != '\0' ? 1 : 0;
+        found->not_varied += replayed.obstacle[0] != '\0' ? 1 : 0;
         if (!has_run(own)) {
             return own;
         }
@@ -465,12 +470,18 @@ static int examine(const struct arguments *arguments, struct opened *opened, con
                    "skipped.\n");
             return own;
         }
+        if (own == EXIT_NONDETERMINISM) {
+            found->depends_on_host =
+                variant->change != NULL && (status == EXIT_HELD || found->depends_on_host);
+        }
         status = exit_worse(status, own);
     }
     if (status == EXIT_HELD && !together.is_same && together.obstacle[0] == '\0') {
         status = show_variant(arguments, &combined, &together, folder);
     }
-    return exit_worse(status, compare_workers(arguments, opened));
+    const int workers = compare_workers(arguments, opened);
+    found->depends_on_host = found->depends_on_host && workers != EXIT_NONDETERMINISM;
+    return exit_worse(status, workers);
 }
 
 /* Fills arguments->host if the scenario has programs. */
@@ -507,6 +518,20 @@ static int print_reference(void)
         printf("# This machine is noisy. Measure again when it is idle.\n");
     }
     return EXIT_HELD;
+}
+
+static void print_conclusion(int status, const struct examination *found)
+{
+    if (status == EXIT_HELD && found->not_varied > 0) {
+        printf("deterministic: all replays are identical, but %u %s not possible here\n",
+               found->not_varied, found->not_varied == 1 ? "variation was" : "variations were");
+    } else if (status == EXIT_HELD) {
+        printf("deterministic: all replays are identical\n");
+    } else if (status == EXIT_NONDETERMINISM && found->depends_on_host) {
+        printf("DIFFERENT RUN: the run repeats, but depends on the conditions above (exit 4)\n");
+    } else if (status == EXIT_NONDETERMINISM) {
+        printf("NONDETERMINISM (exit 4)\n");
+    }
 }
 
 int cmd_doctor(int argc, char **argv)
@@ -556,17 +581,10 @@ int cmd_doctor(int argc, char **argv)
     if (recordings_are_needed(&opened.plan.cells[0].spec)) {
         arguments.recording = arena_printf(&opened.plan.arena, "%s.cpu", directory);
     }
-    uint32_t not_varied = 0;
-    status = examine(&arguments, &opened, folder, &not_varied);
+    struct examination found = {0};
+    status = examine(&arguments, &opened, folder, &found);
     close_plan(&opened);
     directory_remove(folder);
-    if (status == EXIT_HELD && not_varied > 0) {
-        printf("deterministic: all replays are identical, but %u %s not possible here\n",
-               not_varied, not_varied == 1 ? "variation was" : "variations were");
-    } else if (status == EXIT_HELD) {
-        printf("deterministic: all replays are identical\n");
-    } else if (status == EXIT_NONDETERMINISM) {
-        printf("NONDETERMINISM (exit 4)\n");
-    }
+    print_conclusion(status, &found);
     return status;
 }

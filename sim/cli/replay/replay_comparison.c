@@ -266,6 +266,16 @@ static int write_json(const struct comparison *comparison, const struct plan *pl
     return status;
 }
 
+static void find_cause(struct mismatch *mismatch, const struct replayed *replayed)
+{
+    for (uint32_t i = 0; replayed->result != NULL && i < replayed->result->notes.count; i++) {
+        const struct result_note *note = vec_at(&replayed->result->notes, i);
+        differences_add_note(note->subject, &mismatch->arena, &mismatch->differences);
+    }
+    mismatch_decide(mismatch, replayed->is_whole ? replayed->digest : replayed->whole_digest,
+                    replayed->rerun);
+}
+
 int replay_compare(const struct replay_arguments *arguments, struct plan *plan,
                    const struct replayed *replayed)
 {
@@ -292,9 +302,7 @@ int replay_compare(const struct replay_arguments *arguments, struct plan *plan,
         mismatch_compare_expected(&comparison.mismatch, plan, &question, arguments->out);
     }
     if (is_other_run(&comparison)) {
-        mismatch_decide(&comparison.mismatch,
-                        replayed->is_whole ? replayed->digest : replayed->whole_digest,
-                        replayed->rerun);
+        find_cause(&comparison.mismatch, replayed);
     }
     print_comparison(&comparison);
     int status = replayed->status;

@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A row of `recheck` has the shard that made the second run. Without a shard, the two runs had
+ * equal conditions. */
+#include "analysis/outcome/determinism.h"
+
+/* The runs with another digest. `conditions` names what differs between the hosts, or is NULL. */
+#define DIFFERING_RUNS                                                                             \
+    "(SELECT r.cell_id, r.run_id, r.seed, r.events, (SELECT group_concat(name, ', ') FROM "        \
+    "shard_host x JOIN shard_host y USING(name) WHERE x.shard_id=a.shard_id AND "                  \
+    "y.shard_id=k.shard_id AND x.version<>y.version) AS conditions FROM recheck a CROSS JOIN "     \
+    "run r USING(run_id) LEFT JOIN run_cost k USING(run_id) WHERE a.trace_hash<>r.trace_hash)"
+
+/* The shortest run that gave another digest. */
+static void take_other(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct outcome *outcome = judging->outcome;
+    outcome->nondeterministic++;
+    if (outcome->nondeterministic == 1) {
+        outcome->nondeterministic_seed = judging_text(judging, row->values[1].text);
+        outcome->nondeterministic_cell = cell;
+    }
+}
+
+/* Runs that gave another digest when they were done again, in this campaign or an earlier one. */
+static void claim_determinism(struct judging *judging)
+{
+    struct outcome *outcome = judging->outcome;
+    int64_t repeated = 0;
+    judging_ask(judging,
+                "SELECT cell_id, seed FROM " DIFFERING_RUNS
+                " WHERE conditions IS NULL GROUP BY run_id ORDER BY events, seed",
+                take_other);
+    judging->is_fine =
+        judging->is_fine &&
+        results_query_integer(judging->results,
+                              "SELECT count(DISTINCT run_id) FROM recheck JOIN run USING(run_id)",
+                              0, &repeated, judging->err);
+    const bool is_bad = outcome->nondeterministic > 0;
+    judging_claim(
+        judging,
+        (struct outcome_claim){
+            .kind = OUTCOME_DETERMINISM,
+            .cell = OUTCOME_WHOLE,
+            .topic = "determinism",
+            .name = "one seed, one digest",
+            .observed =
+                is_bad ? arena_printf(&outcome->arena, "%lld %s a different digest when rerun",
+                                      (long long)outcome->nondeterministic,
+                                      outcome->nondeterministic == 1 ? "run gave" : "runs gave")
+                       : arena_printf(&outcome->arena, "%lld %s repeated", (long long)repeated,
+                                      repeated == 1 ? "run was" : "runs were"),
+            .status = is_bad ? EXIT_NONDETERMINISM : EXIT_HELD,
+            .is_open = repeated == 0,
+            .replay = is_bad ? judging_replay(judging, outcome->nondeterministic_cell,
+                                              outcome->nondeterministic_seed)
+                             : "",
+        });
+}
+
+/* cell, number of runs, and the seed and conditions of the shortest one */
+static void claim_unexplained(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const struct results_value *values = row->values;
+    judging_claim(
+        judging,
+        (struct outcome_claim){
+            .kind = OUTCOME_DETERMINISM,
+            .cell = cell,
+            .topic = "determinism",
+            .name = "one seed, one digest on all machines",
+            .observed = arena_printf(&judging->outcome->arena,
+                                     "%lld %s another digest in other merged results, for an "
+                                     "unknown cause (seed %s; these conditions differ: %s)",
+                                     (long long)values[1].integer,
+                                     values[1].integer == 1 ? "run has" : "runs have",
+                                     values[2].text, values[3].text),
+            .status = EXIT_UNKNOWN,
+            .replay = judging_replay(judging, cell, judging_text(judging, values[2].text)),
+        });
+}
+
+void determinism_judge(struct judging *judging)
+{
+    claim_determinism(judging);
+    judging_ask(
+        judging,
+        "SELECT cell_id, count(DISTINCT run_id), seed, conditions, min(events) FROM " DIFFERING_RUNS
+        " WHERE conditions IS NOT NULL GROUP BY cell_id",
+        claim_unexplained);
+}
