@@ -143,7 +143,6 @@ static bool is_listed(const struct mismatch *mismatch, const struct difference *
 
 static void print_difference(const struct difference *difference, FILE *out)
 {
-    const char *remark = difference->is_candidate ? " (a candidate)" : "";
     switch (difference->kind) {
     case DIFFERENCE_SCENARIO:
         fputs("    the scenario or its settings have changed\n", out);
@@ -174,11 +173,11 @@ static void print_difference(const struct difference *difference, FILE *out)
     case DIFFERENCE_PROCESSOR:
     case DIFFERENCE_GLIBC:
     case DIFFERENCE_DIRECTORY:
-        fprintf(out, "    %s: was %s, is now %s%s\n", difference->name, difference->stored,
-                difference->current, remark);
+        fprintf(out, "    %s: was %s, is now %s\n", difference->name, difference->stored,
+                difference->current);
         return;
     case DIFFERENCE_INSTRUCTION:
-        fprintf(out, "    %s: the real CPU may have answered it%s\n", difference->name, remark);
+        fprintf(out, "    %s: the real CPU may have answered it\n", difference->name);
         return;
     case DIFFERENCE_CPU: /* one line describes all features */
     case DIFFERENCE_KIND_COUNT:
@@ -225,14 +224,15 @@ static void print_change(const struct difference *change, FILE *out)
 
 static void print_unknown(const struct mismatch *mismatch, FILE *out)
 {
-    diagnostics_print(out, MISTAKE_UNKNOWN_CAUSE, "  The cause is unknown.%s%s",
+    diagnostics_print(out, MISTAKE_UNKNOWN_CAUSE, "  The cause is unknown.%s",
                       mismatch->second_digest != RUNNER_NO_DIGEST
                           ? " A second run on this machine gave the same digest as the first."
-                          : "",
-                      !mismatch->has_original ? ""
-                      : mismatch->differences.count > 0
-                          ? " These conditions differ:"
-                          : " No recorded condition differs. Run `squall doctor` to vary others.");
+                          : "");
+    if (mismatch->differences.count > 0) {
+        fputs("  candidates for the cause:\n", out);
+    } else if (mismatch->has_original) {
+        fputs("  No recorded condition differs. Run `squall doctor` to vary others.\n", out);
+    }
     if (!mismatch->has_original && !host_view_is_rooted()) {
         fputs("  To list what differs, pass --out with the directory of the original run's "
               "results.sqlite.\n",

@@ -22,9 +22,10 @@ expect_replay 0 'is({identical: true, cause: null, second_digest: null})' -- squ
 variant here there "$other_digest; $other_host"
 expect_replay 4 'is({identical: false, nondeterministic: false, cause: "unknown"})' '.second_digest == .digest' \
     '.differences | length == 1 and (.[0] | is({kind: "processor", stored: "Other CPU", candidate: true}))' -- squall replay there
+variant there failed "UPDATE run SET verdict='fail', reason='linearizable'"
 for command in trace shrink pinpoint 'replay --until 1s'; do
     # shellcheck disable=SC2086
-    expect 4 @unknown-cause 'Other CPU' '!NONDETERMINISM' -- squall $command there --expect-hash $other
+    expect 4 @unknown-cause 'Other CPU' '!NONDETERMINISM' -- squall $command failed --expect-hash $other
 done
 expect 4 @unknown-cause 'Other CPU' '!:type' -- squall history there
 # The repetition appears in no recording.
@@ -32,7 +33,6 @@ expect 0 -- squall replay here --record once.rec
 expect 4 -- squall replay there --record twice.rec
 expect 0 -- squall diff once.rec twice.rec
 # A command without --expect-hash tells why the stored failure is gone.
-variant there failed "UPDATE run SET verdict='fail', reason='linearizable'"
 expect 2 @no-failure @unknown-cause 'Other CPU' -- squall shrink failed
 expect 3 @no-failure @unknown-cause 'Other CPU' -- squall trace failed
 
