@@ -8,6 +8,7 @@
 #define PROBE_NAME_FUNCTION "function:"
 /* Every assertion hits this probe. A scenario that requires it requires all of their probes. */
 #define PROBE_NAME_ASSERTIONS "antithesis.all"
+#define PROBE_NAME_WATCHDOG   "process.watchdog-reset"
 
 /* Joins the two texts. A name that is too long ends in "..." and a hash, so it stays unique. */
 void probe_name_make(const char *prefix, const char *text, char name[PROBE_NAME_SIZE]);
