@@ -14,11 +14,12 @@
 
 /* ---------------------------------------------------------------------------- values of options */
 
-/* These five enums have the order of their option's choices. */
+/* These six enums have the order of their option's choices. */
 enum spec_protocol {
 #define PROTOCOL(id, name) SPEC_PROTOCOL_##id,
 #include "sim/spec/protocols.def"
 };
+enum spec_cpu_model { SPEC_CPU_VIRTUAL, SPEC_CPU_HOST };
 enum spec_reads { SPEC_READS_PRIMARY, SPEC_READS_ANY };
 enum spec_isolation {
     SPEC_ISOLATION_AUTO,

@@ -40,6 +40,7 @@ enum start_failure {
 struct handoff {
     uint64_t random[2];   /* AT_RANDOM, from which libc takes the stack canary */
     uint64_t stack_limit; /* the soft RLIMIT_STACK that the program sees */
+    uint64_t cpu;         /* the features that it sees (sim/base/virtual_cpu.h) */
     int32_t squall;       /* its real pid */
     int32_t memory;       /* squall's descriptor of the shared memory */
     /* Descriptors that are positioned at the start of an ELF file, or -1. */

@@ -69,6 +69,7 @@ enum shm_refusal {
     REFUSAL_DEVICE,            /* a name in /dev that does not exist */
     REFUSAL_LEAK_CHECK,        /* no call has failed: LeakSanitizer is turned off */
     REFUSAL_COPIED_BREAKPOINT, /* no call has failed: the program has run a copy of one */
+    REFUSAL_CPU_QUERY, /* a file may have an unreplaced query. With an error, it does not fault. */
     REFUSAL_COUNT,
 };
 
