@@ -142,11 +142,10 @@ const char *host_view_take_lacking(void)
     return was_lacking ? first_lacking : NULL;
 }
 
-static const char *locate(enum host_record use, const char *path)
+static const char *locate(const char *path)
 {
     static char real[PATH_MAX];
     char rest[PATH_MAX];
-    host_view_note(use, path);
     if (!host_view_is_rooted()) {
         return path;
     }
@@ -160,21 +159,59 @@ static const char *locate(enum host_record use, const char *path)
 
 const char *host_view_examine(const char *path)
 {
-    return locate(HOST_EXAMINED, path);
+    host_view_note(HOST_EXAMINED, path);
+    return locate(path);
 }
 
 const char *host_view_read(const char *path)
 {
-    return locate(HOST_READ, path);
+    host_view_note(HOST_READ, path);
+    return locate(path);
 }
 
-char *host_view_realpath(const char *name, char resolved[PATH_MAX])
+const char *host_view_probe(const char *path)
 {
-    if (realpath(host_view_examine(name), resolved) == NULL) {
+    return records >= 0 ? host_view_examine(path) : locate(path);
+}
+
+static char *resolve(const char *located, char resolved[PATH_MAX])
+{
+    if (realpath(located, resolved) == NULL) {
         return NULL;
     }
     const char *inside = rooted_path_inside(current.root, resolved);
     return memmove(resolved, inside, strlen(inside) + 1);
+}
+
+char *host_view_realpath(const char *name, char resolved[PATH_MAX])
+{
+    return resolve(host_view_examine(name), resolved);
+}
+
+bool host_view_directory(const char *name, char directory[PATH_MAX])
+{
+    const bool is_found = name != NULL && resolve(host_view_probe(name), directory) != NULL;
+    if (!is_found || strcmp(directory, "/") == 0) {
+        directory[0] = '\0';
+    }
+    return is_found;
+}
+
+struct fixed_place host_view_follow(const char *directory, const char *path, char real[PATH_MAX])
+{
+    char room[PATH_MAX];
+    return fixed_path_follow(&(struct rooted_lookup){current.root, true, read_link, NULL},
+                             directory, path, real, room);
+}
+
+const char *host_view_fixed(const char *directory, const char *path, char fixed[PATH_MAX])
+{
+    char joined[PATH_MAX];
+    if (path[0] == '/' || snprintf(joined, PATH_MAX, "%s/%s", directory, path) >= PATH_MAX) {
+        return NULL;
+    }
+    const struct fixed_place place = host_view_follow(directory, joined, fixed);
+    return place.rest != NULL ? fixed_path_of(place, fixed) : NULL;
 }
 
 const char *host_view_value(enum host_record name, const char *own)

@@ -9,6 +9,7 @@
 #ifndef SQUALL_BASE_HOST_VIEW_H
 #define SQUALL_BASE_HOST_VIEW_H
 
+#include "sim/base/fixed_path.h"
 #include "sim/base/map.h"
 
 #include <limits.h>
@@ -68,9 +69,20 @@ const char *host_view_take_lacking(void);
  * the next call of this module. */
 const char *host_view_examine(const char *path);
 const char *host_view_read(const char *path);
+/* As host_view_examine, for a path that squall looks at on its own account. A bundle may lack it.
+ */
+const char *host_view_probe(const char *path);
 /* As realpath(3) and getcwd(3). */
 char *host_view_realpath(const char *name, char resolved[PATH_MAX]);
 char *host_view_getcwd(char directory[PATH_MAX]);
+/* Probes a directory, and writes it as a member of struct fixed_roots. False: it is missing, and
+ * the result is "". */
+bool host_view_directory(const char *name, char directory[PATH_MAX]);
+/* As fixed_path_follow, for such a directory. */
+struct fixed_place host_view_follow(const char *directory, const char *path, char real[PATH_MAX]);
+/* The fixed path of an existing file, or NULL if it has none. A path that is not relative to the
+ * directory has none. */
+const char *host_view_fixed(const char *directory, const char *path, char fixed[PATH_MAX]);
 /* Returns `own`, which may be NULL, or in a rooted view the value that was recorded. */
 const char *host_view_value(enum host_record name, const char *own);
 

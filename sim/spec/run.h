@@ -26,6 +26,7 @@ struct spec_checker;
 struct spec_known;
 struct spec_threshold;
 struct spec_program; /* program.h */
+struct spec_paths;   /* program_paths.h */
 struct spec_mix;     /* mix.h */
 struct spec_dns;     /* dns.h */
 
@@ -299,6 +300,7 @@ struct run_spec {
     const char *description;
     const char *file;      /* path of the scenario, for the replay line */
     const char *canonical; /* normalised YAML of this cell */
+    const struct spec_paths *paths; /* NULL: no group runs programs */
     int64_t warmup_ns;
     int64_t limit_ns;
     int64_t cpu_limit_ns; /* real processor time of a run; exceeding it is "unknown" */

@@ -59,6 +59,11 @@ const struct spec_program *program_options(const struct sq_env *env)
     return ((const struct node *)env)->program;
 }
 
+const struct spec_paths *program_paths(const struct sq_env *env)
+{
+    return spec_paths_of(((const struct node *)env)->world->spec);
+}
+
 const struct spec_program *program_options_current(struct sq_env *env)
 {
     return expand_options(node_of(env), current_scope(node_of(env)));

@@ -5,10 +5,13 @@
 #define SQUALL_SIM_PROGRAM_OPTIONS_H
 
 #include "sim/spec/program.h"
+#include "sim/spec/program_paths.h"
 
 /* The options with which the node runs. */
 const struct spec_program *program_options(const struct sq_env *env);
-/* Expands their placeholders, unless that has been done in this run. */
+/* The scenario's directory and relative paths (sim/spec/program_paths.h). */
+const struct spec_paths *program_paths(const struct sq_env *env);
+/* Expands the placeholders of the options, unless that has been done in this run. */
 void program_options_expand(struct sq_env *env);
 /* The node's options for the current addresses and members, or for those at the start of the run.
  * The result lives as long as the run. */

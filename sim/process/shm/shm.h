@@ -21,6 +21,7 @@
 #include "sim/process/shm/shm_hosts.h"
 #include "sim/process/shm/shm_inotify.h"
 #include "sim/process/shm/shm_net.h"
+#include "sim/process/shm/shm_paths.h"
 #include "sim/process/shm/shm_pause.h"
 #include "sim/process/shm/shm_ports.h"
 #include "sim/process/shm/shm_record.h"
@@ -153,6 +154,7 @@ struct shm {
     uint8_t outbox[SHM_OUTBOX];
     struct shm_frozen frozen;
     struct shm_container container;
+    struct shm_paths paths;
     struct shm_scans scans;
     struct shm_pauses pauses;
     struct shm_recording recording;
