@@ -62,6 +62,18 @@ static void check_space(void)
     MUST(ftruncate(log, sizeof(data)) == 0 && pages_of(log) == PAGES);
 }
 
+static void check_removal(const char *path)
+{
+    const int file = create(path);
+    char *view = mmap(NULL, 8 * PAGE, PROT_READ | PROT_WRITE, MAP_SHARED, file, 4 * PAGE);
+    view[PAGE] = 's';
+    MUST(madvise(view + PAGE, 2 * PAGE, MADV_REMOVE) == 0);
+    MUST(fsync(file) == 0 && pages_of(file) == PAGES - 2 && lseek(file, 0, SEEK_HOLE) == 5 * PAGE);
+    MUST(view[PAGE - 1] == 'x' && view[PAGE] == 0 && view[3 * PAGE] == 'x');
+    MUST(close(file) == 0 && unlink(path) == 0);
+    MUST(madvise(view, PAGE, MADV_REMOVE) == 0 && view[0] == 0);
+}
+
 static void punch_and_wait(const char *mode)
 {
     int file = open("kept", O_RDWR);
@@ -84,5 +96,7 @@ int main(int count, char **arguments)
         punch_and_wait(arguments[1]);
     }
     check_space();
+    check_removal("removed");
+    check_removal("/dev/shm/removed");
     return 0;
 }

@@ -40,7 +40,6 @@ static const struct row {
 #define FLAG_BITS(set, error, title)           {ROW_FLAG_SET, CLASS_REFUSED, title, #error, ""},
 #define FLAG_VALUES(set, error, title)         {ROW_FLAG_SET, CLASS_REFUSED, title, #error, ""},
 #define SIMULATED(name, handler, note)         {ROW_ITEM, CLASS_SIMULATED, #name, "", note},
-#define PASSED(name, note)                     {ROW_ITEM, CLASS_PASSED, #name, "", note},
 #define IGNORED(name, note)                    {ROW_ITEM, CLASS_IGNORED, #name, "", note},
 #define REFUSED(name, error, note)             {ROW_ITEM, CLASS_REFUSED, #name, #error, note},
 #define REFUSED_BY(name, handler, error, note) {ROW_ITEM, CLASS_REFUSED, #name, #error, note},
@@ -51,10 +50,10 @@ static const struct row {
 
 static const char introduction[] =
     "This page lists what each Linux system call does in a [program](programs.md) under "
-    "`model: process`.\n\n"
+    "`model: process`.\nPrograms get the answers of Linux 6.1, whichever kernel the host has.\n\n"
     "| Class | Meaning |\n|---|---|\n"
     "| simulated | squall implements it as Linux does, except for what the note says. |\n"
-    "| passed through | Harmless. The host's kernel runs it. |\n"
+    "| passed through | The host's kernel runs it. All supported kernels act alike. |\n"
     "| ignored | Harmless. It succeeds and has no effect. |\n"
     "| refused | It fails, and the summary of the campaign names it. |\n\n"
     "A call that is not listed is refused with `ENOSYS`. A refused call does not change the "

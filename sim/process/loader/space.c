@@ -10,11 +10,18 @@
 #include <errno.h>
 #include <sys/mman.h>
 
-#define ADDRESS_MIN   0x10000 /* vm.mmap_min_addr, which does not bind root */
-#define LOW_START     0x40000000
-#define LOW_END       0x80000000               /* of MAP_32BIT */
-#define GROWTH_BYTES  (UINT64_C(8) << 20)      /* that stay free below a MAP_GROWSDOWN mapping */
-#define IGNORED_FLAGS (MAP_LOCKED | MAP_STACK) /* their effects depend on the host */
+#define ADDRESS_MIN  0x10000 /* vm.mmap_min_addr, which does not bind root */
+#define LOW_START    0x40000000
+#define LOW_END      0x80000000          /* of MAP_32BIT */
+#define GROWTH_BYTES (UINT64_C(8) << 20) /* that stay free below a MAP_GROWSDOWN mapping */
+/* The flags of mmap(2) that reach the host. Its version would decide what the others do. */
+#define HOST_FLAGS                                                                                 \
+    (MAP_TYPE | MAP_FIXED | MAP_FIXED_NOREPLACE | MAP_ANONYMOUS | MAP_GROWSDOWN | MAP_POPULATE |   \
+     MAP_NONBLOCK)
+/* The flags that Linux 6.1 accepts with MAP_SHARED_VALIDATE. */
+#define VALID_FLAGS                                                                                \
+    ((HOST_FLAGS & ~MAP_FIXED_NOREPLACE) | ARCH_MAP_LOW | MAP_DENYWRITE | MAP_EXECUTABLE |         \
+     MAP_LOCKED | MAP_NORESERVE | MAP_STACK | MAP_HUGETLB | 31L << MAP_HUGE_SHIFT)
 
 static struct space_range range_of(long start, long size)
 {
@@ -204,6 +211,12 @@ static long checked(struct space *space, long result, uint64_t bytes)
     return result;
 }
 
+/* Only some CPUs can keep a program from reading its code. */
+static long readable(long protection)
+{
+    return (protection & PROT_EXEC) != 0 ? protection | PROT_READ : protection;
+}
+
 void space_init(struct space *space)
 {
     SHM_ASSERT(space->used.count == 0);
@@ -249,10 +262,13 @@ static long check_map(const long *arg)
     const bool commits = (arg[3] & MAP_NORESERVE) == 0 &&
                          (type == MAP_PRIVATE ? (arg[2] & PROT_WRITE) != 0 : is_anonymous);
     if (arg[1] == 0 || type == 0) { /* the kernel first checks the descriptor, and then fails */
-        return REAL(SYS_mmap, arg[0], arg[1], arg[2], arg[3], arg[4], arg[5]);
+        return REAL(SYS_mmap, 0, 0, arg[2], arg[3] & MAP_ANONYMOUS, arg[4], arg[5]);
     }
     if (type > MAP_SHARED_VALIDATE) {
         return -EINVAL;
+    }
+    if (type == MAP_SHARED_VALIDATE && !is_anonymous && (arg[3] & ~VALID_FLAGS) != 0) {
+        return -EOPNOTSUPP;
     }
     if ((arg[3] & MAP_HUGETLB) != 0) {
         return is_anonymous ? -ENOMEM : -EINVAL;
@@ -303,8 +319,9 @@ long space_map(struct space *space, enum space_part part, const long *arg)
     /* MAP_SHARED_VALIDATE rejects MAP_FIXED_NOREPLACE. */
     const long fixing =
         (arg[3] & MAP_TYPE) == MAP_SHARED_VALIDATE ? MAP_FIXED : MAP_FIXED_NOREPLACE;
-    const long flags = (arg[3] & ~IGNORED_FLAGS) | MAP_NORESERVE | (is_fixed ? 0 : fixing);
-    long result = REAL(SYS_mmap, (long)range.start, arg[1], arg[2], flags, arg[4], arg[5]);
+    const long flags = (arg[3] & HOST_FLAGS) | MAP_NORESERVE | (is_fixed ? 0 : fixing);
+    long result =
+        REAL(SYS_mmap, (long)range.start, arg[1], readable(arg[2]), flags, arg[4], arg[5]);
     result = result == -EEXIST && !is_fixed ? -ENOMEM : result; /* a mapping of the kernel */
     if (result >= 0) {
         SHM_ASSERT((uint64_t)result == range.start);
@@ -335,7 +352,7 @@ long space_protect(struct space *space, const long *arg)
     if (bytes > 0 && (!has_entries(space) || !may_commit(space, bytes))) {
         return -ENOMEM;
     }
-    const long result = REAL(SYS_mprotect, arg[0], arg[1], arg[2]);
+    const long result = REAL(SYS_mprotect, arg[0], arg[1], readable(arg[2]));
     if (result == 0 && bytes > 0) {
         const struct space_set *reserved = &space->reserved;
         for (uint32_t i = first_after(reserved, range.start);
@@ -364,12 +381,18 @@ static uint64_t place_again(const struct space *space, const long *arg)
     return (arg[3] & MREMAP_MAYMOVE) != 0 ? find_program_room(space, size_of(grown)) : 0;
 }
 
-static long check_remap(const struct space *space, const long *arg)
+long space_check_remap(const struct space *space, const long *arg)
 {
     const long moving = MREMAP_FIXED | MREMAP_DONTUNMAP;
     if ((arg[3] & ~(MREMAP_MAYMOVE | moving)) != 0 || arg[0] % PAGE_BYTES != 0 || arg[2] == 0 ||
         ((arg[3] & moving) != 0 && (arg[3] & MREMAP_MAYMOVE) == 0) || !is_valid_size(arg[2]) ||
-        !is_valid_size(arg[1])) {
+        !is_valid_size(arg[1]) || ((arg[3] & MREMAP_DONTUNMAP) != 0 && arg[1] != arg[2])) {
+        return -EINVAL;
+    }
+    const struct space_range old = range_of(arg[0], arg[1]);
+    const struct space_range new = range_of(arg[4], arg[2]);
+    if ((arg[3] & MREMAP_FIXED) != 0 &&
+        (check_fixed(new) != 0 || overlaps(new, old.start, old.end))) {
         return -EINVAL;
     }
     /* A stack grows without a call, so only the kernel knows its start. */
@@ -383,7 +406,7 @@ static long check_remap(const struct space *space, const long *arg)
 
 long space_remap(struct space *space, const long *arg)
 {
-    const long error = check_remap(space, arg);
+    const long error = space_check_remap(space, arg);
     if (error != 0) {
         return error;
     }
@@ -392,9 +415,6 @@ long space_remap(struct space *space, const long *arg)
     const struct space_range new =
         range_of(is_fixed ? arg[4] : (long)place_again(space, arg), arg[2]);
     const uint64_t growth = size_of(new) > size_of(old) ? size_of(new) - size_of(old) : 0;
-    if (is_fixed && check_fixed(new) != 0) {
-        return -EINVAL;
-    }
     const struct space_range page = range_of(arg[0], PAGE_BYTES);
     struct space_set *set = used_bytes(&space->committed, page) != 0  ? &space->committed
                             : used_bytes(&space->reserved, page) != 0 ? &space->reserved

@@ -59,6 +59,8 @@ long space_map(struct space *space, enum space_part part, const long *arg);
 long space_unmap(struct space *space, const long *arg);
 long space_protect(struct space *space, const long *arg);
 long space_remap(struct space *space, const long *arg);
+/* The errors of mremap(2) that depend only on the arguments and on the first page. */
+long space_check_remap(const struct space *space, const long *arg);
 long space_break(struct space *space, const long *arg);
 
 /* True if glibc's dynamic linker maps ld.so.cache with these arguments. The size of that file

@@ -20,7 +20,6 @@ static struct row {
 } rows[] = {
 #define SECTION(title)
 #define SIMULATED(name, handler, note) {"", #name, SYS_##name, false},
-#define PASSED(name, note)
 #define IGNORED(name, note)
 #define REFUSED(name, error, note)
 #define REFUSED_BY(name, handler, error, note)

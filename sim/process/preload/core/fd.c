@@ -5,6 +5,7 @@
 #include "sim/process/preload/core/fd.h"
 
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/memfd.h"
 
 #include <fcntl.h>
 #include <linux/close_range.h>
@@ -390,7 +391,15 @@ long sys_close_range(const long *arg)
             clear(process_self(), descriptor);
         }
     }
-    return REAL(SYS_close_range, first, last, arg[2] & CLOSE_RANGE_CLOEXEC);
+    const long result = REAL(SYS_close_range, first, last, arg[2] & CLOSE_RANGE_CLOEXEC);
+    if (result != -EINVAL) {
+        return result;
+    }
+    /* The flag came with Linux 5.11. */
+    for (uint32_t file = first; file <= last && file < shm->file_limit; file++) {
+        REAL(SYS_fcntl, file, F_SETFD, FD_CLOEXEC);
+    }
+    return 0;
 }
 
 long sys_dup(const long *arg)
@@ -440,14 +449,14 @@ static long set_status(struct shm_description *description, uint32_t mask, uint3
 static long control_host_file(const long *arg)
 {
     const int command = (int)arg[1];
-    if (command == F_GETFL || command == F_SETFL || command == F_GET_SEALS ||
-        command == F_ADD_SEALS || !fd_is_open(arg[0])) {
-        const long result = REAL(SYS_fcntl, arg[0], arg[1], arg[2]);
-        /* A frozen original may still map the file. squall repeats the run without a fork. */
-        if (command == F_ADD_SEALS && result == -EBUSY && shm->frozen.twin_pid != 0) {
-            shm->host_errno = EBUSY;
-        }
-        return result;
+    if (!fd_is_open(arg[0])) {
+        return -EBADF;
+    }
+    if (command == F_GETFL || command == F_SETFL) {
+        return REAL(SYS_fcntl, arg[0], command, arg[2] & ~FD_HOST_IGNORED_FLAGS);
+    }
+    if (command == F_GET_SEALS || command == F_ADD_SEALS) {
+        return memfd_control_seals(arg);
     }
     if (command == F_GETLK || command == F_OFD_GETLK) {
         POINTER(struct flock, arg[2])->l_type = F_UNLCK;

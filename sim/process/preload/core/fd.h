@@ -102,6 +102,8 @@ long fd_read(long file, void *data, size_t size, int64_t offset);
 long fd_write(long file, const void *data, size_t size, int64_t offset);
 /* The same for a piece of a longer transfer. If more follows, TCP sends only full segments. */
 long fd_write_piece(long file, struct iovec piece, int64_t offset, bool has_more);
+/* These do not reach a file of the host, whose owner and file system would decide the result. */
+#define FD_HOST_IGNORED_FLAGS (O_DIRECT | O_NOATIME)
 /* Reads from an open file of the host find HOST_DATE in the 32 bits at this offset of its header.
  */
 void fd_hide_date(long file, long offset);

@@ -3,6 +3,7 @@
  * Process ids, groups and sessions, and the other attributes of prctl(2). */
 #include "sim/process/preload/core/kernel.h"
 
+#include <linux/seccomp.h>
 #include <sys/prctl.h>
 
 long sys_getpid(const long *arg)
@@ -118,10 +119,8 @@ void task_set_name(struct shm_thread *thread, const char *name)
 
 long sys_prctl(const long *arg)
 {
-    const enum call_class class = flag_class(FLAGS_PRCTL, arg[0]);
-    if (class != CLASS_SIMULATED) {
-        return class == CLASS_PASSED ? REAL(SYS_prctl, arg[0], arg[1], arg[2], arg[3], arg[4])
-                                     : flag_check(FLAGS_PRCTL, arg[0]);
+    if (flag_class(FLAGS_PRCTL, arg[0]) != CLASS_SIMULATED) {
+        return flag_check(FLAGS_PRCTL, arg[0]);
     }
     switch ((int)arg[0]) {
     case PR_SET_NAME:
@@ -166,6 +165,8 @@ long sys_prctl(const long *arg)
         return 0;
     case PR_GET_TIMERSLACK:
         return time_slack_ns();
+    case PR_GET_SECCOMP:
+        return SECCOMP_MODE_FILTER;
     case PR_SET_SPECULATION_CTRL:
         return -ENXIO;
     default:

@@ -263,12 +263,32 @@ long sys_pwritev2(const long *arg)
     return transfer_with_flags(arg, true);
 }
 
+/* Holes and the end of a directory depend on the host's file system. */
+static long seek_on_host(const long *arg)
+{
+    const uint32_t whence = (uint32_t)arg[2];
+    struct stat status;
+    if (whence < SEEK_END || whence > SEEK_HOLE || REAL(SYS_fstat, arg[0], ARG(&status)) != 0 ||
+        (REAL(SYS_fcntl, arg[0], F_GETFL) & O_PATH) != 0) {
+        return REAL(SYS_lseek, arg[0], arg[1], whence);
+    }
+    if (S_ISDIR(status.st_mode)) {
+        return -EINVAL;
+    }
+    if (whence == SEEK_END || !S_ISREG(status.st_mode)) {
+        return REAL(SYS_lseek, arg[0], arg[1], whence);
+    }
+    return (uint64_t)arg[1] >= (uint64_t)status.st_size
+               ? -ENXIO
+               : REAL(SYS_lseek, arg[0], whence == SEEK_DATA ? arg[1] : status.st_size, SEEK_SET);
+}
+
 long sys_lseek(const long *arg)
 {
     struct shm_description *description = fd_get(arg[0]);
     if (description == NULL) {
         syscall_uncounted();
-        return REAL(SYS_lseek, arg[0], arg[1], arg[2]);
+        return seek_on_host(arg);
     }
     const struct fd_ops *ops = fd_ops_of(description);
     return (description->flags & O_PATH) != 0 ? -EBADF

@@ -27,6 +27,8 @@ struct scheduling {
     uint64_t deadline_parameters[3];
 };
 
+#define PRIORITY_MAX 99 /* of the real-time policies */
+
 #define FLAG_RESET_ON_FORK 1 /* in its `flags` */
 #define FLAG_KEEP_POLICY   8
 #define FLAG_KEEP_PARAMS   16
@@ -276,6 +278,20 @@ long sys_sched_getattr(const long *arg)
             .nice = NICE_MAX + 1 - (int32_t)sys_getpriority((const long[]){PRIO_PROCESS, arg[0]})};
     }
     return error;
+}
+
+/* sched_get_priority_max(2) and sched_get_priority_min(2). */
+long sys_sched_priority(const long *arg)
+{
+    const int policy = (int)arg[0];
+    syscall_uncounted();
+    if (policy == SCHED_FIFO || policy == SCHED_RR) {
+        return shm->call == SYS_sched_get_priority_max ? PRIORITY_MAX : 1;
+    }
+    return policy == SCHED_OTHER || policy == SCHED_BATCH || policy == SCHED_IDLE ||
+                   policy == SCHED_DEADLINE
+               ? 0
+               : -EINVAL;
 }
 
 long sys_sched_interval(const long *arg)

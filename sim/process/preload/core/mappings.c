@@ -6,6 +6,7 @@
 #include "sim/process/preload/core/kernel.h"
 
 #include <fcntl.h>
+#include <sys/mman.h>
 
 #define LINE_SIZE 1024 /* a longer line is cut */
 
@@ -34,6 +35,9 @@ static struct mapping parse_line(const char *line)
     SHM_ASSERT(mapping.start < mapping.end);
     mapping.device_at = (size_t)(device - line);
     mapping.name = next_column(next_column(device));
+    mapping.protection = (at[1] == 'r' ? PROT_READ : 0) | (at[2] == 'w' ? PROT_WRITE : 0) |
+                         (at[3] == 'x' ? PROT_EXEC : 0);
+    mapping.is_anonymous = mapping.name[0] == '\0' || mapping.name[0] == '[';
     mapping.is_shared = at[strlen(" rw-")] == 's';
     if (mapping.is_shared && path_begins(mapping.name, prefix)) {
         read_number(mapping.name + strlen(prefix), 10, &mapping.inode);
@@ -70,6 +74,23 @@ void mappings_visit(uint32_t process, bool (*visit)(const struct mapping *, void
 }
 
 /* `found->end` is the address at which the search starts. */
+static bool keep_next(const struct mapping *mapping, void *context)
+{
+    struct mapping *found = context;
+    const bool is_earlier = mapping->end <= found->end;
+    if (!is_earlier) {
+        *found = *mapping;
+    }
+    return is_earlier;
+}
+
+bool mappings_find(uint64_t address, struct mapping *mapping)
+{
+    *mapping = (struct mapping){.end = address};
+    mappings_visit(process_self(), keep_next, mapping);
+    return mapping->end > address;
+}
+
 static bool keep_first(const struct mapping *mapping, void *context)
 {
     struct mapping *found = context;
@@ -86,6 +107,17 @@ bool mappings_find_shared(uint64_t address, struct mapping *mapping)
     return mapping->inode != 0;
 }
 
+uint64_t mappings_file(const struct mapping *mapping)
+{
+    const char *at = mapping->line + mapping->device_at;
+    const char *inode = next_column(at);
+    uint64_t state = 0;
+    for (const char *end = inode + strcspn(inode, " "); at < end; at++) {
+        state = shm_random(&state) ^ (uint8_t)*at;
+    }
+    return shm_random(&state);
+}
+
 struct key_search {
     uint64_t address;
     uint64_t key;
@@ -96,12 +128,8 @@ static bool find_key(const struct mapping *mapping, void *context)
 {
     struct key_search *search = context;
     if (mapping->is_shared && mapping->start <= search->address && search->address < mapping->end) {
-        const char *file = mapping->line + mapping->device_at;
-        const char *inode = next_column(file);
-        uint64_t state = mapping->offset + search->address - mapping->start;
-        for (const char *end = inode + strcspn(inode, " "); file < end; file++) {
-            state = shm_random(&state) ^ (uint8_t)*file;
-        }
+        uint64_t state =
+            mappings_file(mapping) + mapping->offset + search->address - mapping->start;
         search->key = shm_random(&state) | 2;
     }
     return mapping->end <= search->address;

@@ -3,6 +3,7 @@
  * The system calls that change the address space. loader/space.h chooses the addresses. These calls
  * take no virtual time, and do not count toward the end of a thread's turn. Under a memory fault
  * (shm_memory.h) they are dispatched like other calls, because they can fail or end the caller. */
+#include "sim/process/preload/core/advice.h"
 #include "sim/process/preload/core/code.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
@@ -212,11 +213,13 @@ long sys_mprotect(const long *arg)
 static bool find_private(const struct mapping *mapping, void *context)
 {
     uint64_t *address = context;
-    const char *access = strchr(mapping->line, ' ') + 1;
     if (*address >= mapping->end) {
         return true;
     }
-    *address = *address >= mapping->start && access[1] == 'w' && access[3] == 'p' ? 0 : *address;
+    if (*address >= mapping->start && (mapping->protection & PROT_WRITE) != 0 &&
+        !mapping->is_shared) {
+        *address = 0;
+    }
     return false;
 }
 
@@ -230,25 +233,32 @@ static bool commits_too_much(const long *arg)
     return address == 0;
 }
 
-/* The real mappings behind a range, as far as they are anonymous, private and equally protected. */
+/* The real mappings behind a range, as far as each continues the previous one. Whether the host
+ * merges such neighbors depends on its version. */
 struct pieces {
     struct space_range range;
     struct space_range last;
-    char access[sizeof("rw-p")];
+    struct mapping first;
+    uint64_t file;
 };
 
 static bool add_piece(const struct mapping *mapping, void *context)
 {
     struct pieces *pieces = context;
-    const char *access = strchr(mapping->line, ' ') + 1;
+    const struct mapping *first = &pieces->first;
     if (mapping->end <= pieces->range.start) {
         return true;
     }
-    if (mapping->start > pieces->last.end || mapping->name[0] != '\0' ||
-        !path_begins(access, pieces->access)) {
+    if (first->end == 0) {
+        pieces->first = *mapping;
+        pieces->file = mappings_file(mapping);
+    }
+    if (mapping->start > pieces->last.end || mapping->protection != first->protection ||
+        mapping->is_shared != first->is_shared || mappings_file(mapping) != pieces->file ||
+        (!mapping->is_anonymous &&
+         mapping->offset - first->offset != mapping->start - first->start)) {
         return false;
     }
-    memcpy(pieces->access, access, sizeof(pieces->access) - 1);
     pieces->last = (struct space_range){pieces->last.end, mapping->end};
     return mapping->end < pieces->range.end;
 }
@@ -258,6 +268,7 @@ static long find_last_piece(long address, long size)
 {
     const uint64_t start = (uint64_t)address;
     struct pieces pieces = {.range = {start, start + (uint64_t)size}, .last = {start, start}};
+    stores_merge(start, pieces.range.end);
     mappings_visit(process_self(), add_piece, &pieces);
     return pieces.last.end >= pieces.range.end ? (long)(pieces.last.start - start) : -1;
 }
@@ -276,8 +287,19 @@ static long find_target(long size)
     return address;
 }
 
+/* Before Linux 5.13, MREMAP_DONTUNMAP takes only anonymous memory. An old size of 0 does the same
+ * for a shared mapping. */
 static long remap(const long *arg)
 {
+    struct mapping mapping;
+    if ((arg[3] & MREMAP_DONTUNMAP) != 0 && mappings_find((uint64_t)arg[0], &mapping) &&
+        !mapping.is_anonymous) {
+        return mapping.is_shared
+                   ? stores_remap(begin_call(), (const long[]){arg[0], 0, arg[2],
+                                                               arg[3] & ~MREMAP_DONTUNMAP, arg[4]})
+                   : outbox_refuse(REFUSAL_UNSUPPORTED,
+                                   "MREMAP_DONTUNMAP of a private file mapping", EINVAL);
+    }
     return stores_remap(begin_call(), arg);
 }
 
@@ -289,7 +311,7 @@ static long remap_pieces(const long *arg)
     const long kept = (long)page_end((uint64_t)(arg[1] < arg[2] ? arg[1] : arg[2]));
     long at = find_last_piece(arg[0], kept);
     if (at <= 0) {
-        return -EFAULT;
+        return at < 0 ? -EFAULT : remap(arg);
     }
     if ((arg[3] & ~MREMAP_MAYMOVE) == 0) {
         const long result = remap((const long[]){arg[0] + at, arg[1] - at, arg[2] - at, 0, 0});
@@ -303,6 +325,7 @@ static long remap_pieces(const long *arg)
         target < 0
             ? target
             : remap((const long[]){arg[0] + at, arg[1] - at, arg[2] - at, flags, target + at});
+    const uint64_t asked_bytes = RESIDENT->space.asked_bytes; /* only the last piece grows */
     while (result >= 0 && at > 0) {
         const long end = at;
         at = find_last_piece(arg[0], end);
@@ -310,6 +333,7 @@ static long remap_pieces(const long *arg)
                      ? -EFAULT
                      : remap((const long[]){arg[0] + at, end - at, end - at, flags, target + at});
     }
+    RESIDENT->space.asked_bytes = asked_bytes;
     return result;
 }
 
@@ -324,15 +348,11 @@ static bool find_shared(const struct mapping *mapping, void *context)
     return false;
 }
 
-/* Linux might have merged the mappings of a range if the process were no copy. A snapshot also
- * saves only the mapped part of shared memory. */
+/* A snapshot saves only the mapped part of shared memory. */
 static bool depends_on_fork(const long *arg, long result)
 {
     uint64_t address = (uint64_t)result;
-    if (result < 0) {
-        return result == -EFAULT && REAL(SYS_msync, arg[0], arg[1], MS_ASYNC) == 0;
-    }
-    if (arg[2] > arg[1]) {
+    if (result > 0 && arg[2] > arg[1]) {
         mappings_visit(process_self(), find_shared, &address);
     }
     return address == 0;
@@ -343,13 +363,18 @@ long sys_mremap(const long *arg)
     if (((arg[3] & MREMAP_FIXED) != 0 && is_own(arg[4], arg[2])) || commits_too_much(arg)) {
         return -ENOMEM;
     }
+    const long error = space_check_remap(&RESIDENT->space, arg);
+    if (error != 0) {
+        return error;
+    }
     code_forget(arg[0], arg[1]);
     code_forget(arg[4], (arg[3] & MREMAP_FIXED) != 0 ? arg[2] : 0);
-    long address = remap(arg);
+    /* The host must not see a move of several mappings. From Linux 6.17 on, it would succeed. Older
+     * versions unmap the target before they fail. */
+    long address =
+        (arg[3] & (MREMAP_FIXED | MREMAP_DONTUNMAP)) != 0 && arg[1] != 0 ? -EFAULT : remap(arg);
     if (address == -EFAULT) {
-        const uint64_t asked_bytes = RESIDENT->space.asked_bytes; /* by the whole call */
         address = remap_pieces(arg);
-        RESIDENT->space.asked_bytes = asked_bytes;
     }
     end_call(address);
     /* The host error ends the twin, and squall repeats the run without a fork. */
@@ -393,11 +418,11 @@ long sys_mlockall(const long *arg)
 
 bool memory_handle(long number, const long *arg, long *result)
 {
-    if (number == SYS_madvise) { /* see loader/filter.c */
-        *result = stores_advise(arg);
-        return true;
+    if (number == SYS_madvise) {
+        return advice_handle(arg, result);
     }
-    if (is_limited()) {
+    /* That flag may be refused, and a report needs the dispatcher. */
+    if (is_limited() || (number == SYS_mremap && (arg[3] & MREMAP_DONTUNMAP) != 0)) {
         return false;
     }
     if (number == SYS_mmap && (arg[3] & MAP_ANONYMOUS) != 0) {

@@ -110,7 +110,8 @@ void stores_before_call(long number, const long *arg)
         (void)trap_guarded(open_vector, arg);
     } else if (number == SYS_mincore) {
         (void)fs_guard_open(&guards, bytes_at(arg[2], (arg[1] / PAGE_BYTES) + 1));
-    } else if (number != SYS_msync && number != SYS_write && number != SYS_pwrite64) {
+    } else if (number != SYS_msync && number != SYS_madvise && number != SYS_write &&
+               number != SYS_pwrite64) {
         for (int i = 0; i < 6; i++) {
             (void)fs_guard_open(&guards, bytes_at(arg[i], PAGE_BYTES));
         }
@@ -120,6 +121,11 @@ void stores_before_call(long number, const long *arg)
 void stores_reveal(void)
 {
     (void)fs_guard_open(&guards, EVERYTHING);
+}
+
+void stores_open(uint64_t start, uint64_t end)
+{
+    (void)fs_guard_open(&guards, (struct fs_range){start, end});
 }
 
 void stores_merge(uint64_t start, uint64_t end)
@@ -217,18 +223,4 @@ long stores_remap(struct space *space, const long *arg)
         fs_guard_restore(&guards, moved);
     }
     return address;
-}
-
-/* MADV_REMOVE also works on a mapping that the program has made read-only. */
-long stores_advise(const long *arg)
-{
-    struct fs_range range = pages_at(arg[0], arg[1]);
-    (void)fs_guard_open(&guards, range);
-    for (const struct fs_guard *guard; (guard = fs_guard_find(&guards, range)) != NULL;) {
-        range.start = guard->range.end;
-        if ((guard->protection & PROT_WRITE) == 0) {
-            fs_guard_abandon(&guards, guard->range);
-        }
-    }
-    return REAL(SYS_madvise, arg[0], arg[1], arg[2]);
 }

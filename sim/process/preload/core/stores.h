@@ -18,6 +18,8 @@ bool stores_handle_fault(const siginfo_t *info);
 void stores_before_call(long number, const long *arg);
 /* Makes the host's /proc/self/maps show the program's own protections. */
 void stores_reveal(void);
+/* The same for a range. */
+void stores_open(uint64_t start, uint64_t end);
 /* Makes that file show only the program's own boundaries between mappings within a range. */
 void stores_merge(uint64_t start, uint64_t end);
 /* Call it in the parent, after a fork that has copied the memory. */
@@ -30,7 +32,5 @@ long stores_map(struct space *space, enum space_part part, const long *arg);
 long stores_unmap(struct space *space, const long *arg);
 long stores_protect(struct space *space, const long *arg);
 long stores_remap(struct space *space, const long *arg);
-/* madvise(2) with an advice that writes. */
-long stores_advise(const long *arg);
 
 #endif

@@ -2,6 +2,7 @@
  *
  * The tables from syscalls.def: the handler of each call, and the classes of flags. */
 #include "sim/process/preload/core/fd.h"
+#include "sim/process/shm/syscall_values.h"
 
 #include <fcntl.h>
 #include <linux/falloc.h>
@@ -17,7 +18,6 @@
 #include <sys/eventfd.h>
 #include <sys/file.h>
 #include <sys/ioctl.h>
-#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/resource.h>

@@ -506,7 +506,11 @@ long sys_fallocate(const long *arg)
 {
     const struct fs_call call = {
         .op = FS_ALLOCATE, .flags = (uint32_t)arg[1], .offset = arg[2], .size = arg[3]};
-    const long result = resize(SYS_fallocate, arg, call);
+    /* The host's version would decide the error for a mode that tmpfs lacks. */
+    const bool is_lacking = fd_peek(arg[0]) == NULL && fd_is_open(arg[0]) && arg[2] >= 0 &&
+                            arg[3] > 0 && (call.flags & ~(uint32_t)FALLOC_FL_KEEP_SIZE) != 0 &&
+                            call.flags != (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE);
+    const long result = is_lacking ? -EOPNOTSUPP : resize(SYS_fallocate, arg, call);
     return result == -EOPNOTSUPP ? outbox_refuse(REFUSAL_UNSUPPORTED, "this mode", EOPNOTSUPP)
                                  : result;
 }

@@ -4,8 +4,10 @@
  * (sim/host/fs/fs_map.c), and the program maps that. The host's kernel therefore follows munmap(2),
  * mremap(2) and fork(2), and /proc/self/maps tells which file an address belongs to. An unchanged
  * file of a container's image is mapped from its pack in the same way. */
+#include "sim/process/preload/core/advice.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
+#include "sim/process/preload/core/memfd.h"
 #include "sim/process/preload/core/stores.h"
 #include "sim/process/preload/fs/file.h"
 
@@ -62,13 +64,25 @@ long file_map(uint32_t number, uint32_t flags, const long *arg)
     return address;
 }
 
+static long map_on_host(const long *arg)
+{
+    const long sealed = memfd_reopen_sealed(arg);
+    syscall_uncounted();
+    if (sealed < 0) {
+        return memory_map(
+            space_is_linker_cache(arg) && linker_is_caller() ? SPACE_OWN : SPACE_PROGRAM, arg);
+    }
+    const long address =
+        memory_map(SPACE_PROGRAM, (const long[]){arg[0], arg[1], arg[2], arg[3], sealed, arg[5]});
+    REAL(SYS_close, sealed);
+    return address;
+}
+
 long sys_mmap(const long *arg)
 {
     struct shm_description *description = (arg[3] & MAP_ANONYMOUS) == 0 ? fd_get(arg[4]) : NULL;
     if (description == NULL) {
-        syscall_uncounted();
-        return memory_map(
-            space_is_linker_cache(arg) && linker_is_caller() ? SPACE_OWN : SPACE_PROGRAM, arg);
+        return map_on_host(arg);
     }
     if (description->kind == FD_ZERO) {
         return memory_map(SPACE_PROGRAM,
@@ -92,6 +106,81 @@ static bool find_synced(uint64_t start, uint64_t end, struct mapping *mapping)
 {
     stores_merge(start, end);
     return mappings_find_shared(start, mapping) && mapping->start < end;
+}
+
+static long read_byte(const long *arg)
+{
+    return *POINTER(const volatile uint8_t, arg[0]) & 0;
+}
+
+/* The last page tells whether a part reaches beyond the end of its file. */
+static long populate(const struct mapping *part, int protection)
+{
+    if ((part->protection & protection) == 0) {
+        return -EINVAL;
+    }
+    return part->is_anonymous || trap_guarded(read_byte, (const long[]){(long)part->end - 1}) == 0
+               ? 0
+               : -EFAULT;
+}
+
+/* MADV_REMOVE needs a mapping that can become writable. Older kernels demand that it is. */
+static long remove_on_host(const struct mapping *part, bool only_checks)
+{
+    const long start = (long)part->start;
+    const long size = (long)(part->end - part->start);
+    if (!part->is_shared || REAL(SYS_mprotect, start, size, part->protection | PROT_WRITE) != 0) {
+        return part->is_anonymous ? -EINVAL : -EACCES;
+    }
+    const long result = only_checks ? 0 : REAL(SYS_madvise, start, size, MADV_REMOVE);
+    REAL(SYS_mprotect, start, size, part->protection);
+    return result;
+}
+
+static long remove_pages(const struct mapping *part)
+{
+    const struct fs_call call = {.op = FS_MAP_PUNCH,
+                                 .inode = part->inode,
+                                 .offset = (int64_t)part->offset,
+                                 .size = (int64_t)(part->end - part->start)};
+    long result = -ENOENT;
+    if (part->inode != 0) {
+        result = remove_on_host(part, true);
+        result = result != 0 ? result : file_call(&call);
+    }
+    return result != -ENOENT ? result : remove_on_host(part, false);
+}
+
+/* As in Linux, the advice also applies to the mappings behind a gap. */
+long sys_madvise(const long *arg)
+{
+    const int advice = (int)arg[2];
+    const uint64_t end = (uint64_t)arg[0] + page_end((uint64_t)arg[1]);
+    struct mapping part;
+    long result = 0;
+    syscall_uncounted();
+    if (advice_handle(arg, &result)) {
+        return result;
+    }
+    for (uint64_t at = (uint64_t)arg[0]; at < end; at = part.end) {
+        stores_open(at, end);
+        if (!mappings_find(at, &part) || part.start >= end) {
+            return -ENOMEM;
+        }
+        result = part.start > at ? -ENOMEM : result;
+        at = at > part.start ? at : part.start;
+        part.offset += at - part.start;
+        part.start = at;
+        part.end = part.end < end ? part.end : end;
+        const long error = advice == MADV_REMOVE           ? remove_pages(&part)
+                           : advice == MADV_POPULATE_READ  ? populate(&part, PROT_READ)
+                           : advice == MADV_POPULATE_WRITE ? populate(&part, PROT_WRITE)
+                                                           : -EINVAL;
+        if (error != 0) {
+            return error;
+        }
+    }
+    return result;
 }
 
 /* The host's kernel checks the arguments. As in Linux, MS_ASYNC has no effect. */
