@@ -10,7 +10,8 @@
 #include "sim/host/disk/disk_state.h"
 #include "sim/host/node.h"
 
-#define HOLE UINT16_MAX /* a page length that marks a hole */
+#define HOLE     UINT16_MAX /* a page length that marks a hole */
+#define RESERVED (HOLE - 1) /* the same for reserved space */
 
 struct entry {
     uint64_t parent; /* the serial of its directory */
@@ -38,8 +39,8 @@ static void put(struct output *out, const void *data, size_t size)
 static uint16_t length_of(const struct disk_page *page)
 {
     static const uint8_t zeros[32];
-    if (page == NULL) {
-        return HOLE;
+    if (!disk_page_has_data(page)) {
+        return page == NULL ? HOLE : RESERVED;
     }
     const uint8_t *bytes = disk_page_data(page);
     size_t length = page->there;
@@ -72,7 +73,7 @@ static void write_entry(const struct disk_inode *inode, const struct disk_name *
     }
     for (uint64_t i = 0; i < entry.page_count; i++) {
         const struct disk_page *page = disk_inode_page(inode, i);
-        if (page != NULL) {
+        if (disk_page_has_data(page)) {
             put(out, disk_page_data(page), length_of(page));
         }
     }
@@ -128,7 +129,9 @@ static const uint8_t *share_pages(struct disk_inode_table *table, struct disk_in
     for (uint64_t i = 0; i < count; i++) {
         uint16_t length = 0;
         memcpy(&length, lengths + (i * sizeof(length)), sizeof(length));
-        if (length != HOLE) {
+        if (length == RESERVED) {
+            disk_inode_allocate(table, inode, i * DISK_PAGE_BYTES, DISK_PAGE_BYTES);
+        } else if (length != HOLE) {
             disk_inode_share(table, inode, i, bytes, length);
             bytes += length;
         }

@@ -325,6 +325,7 @@ void disk_inode_truncate(struct disk_inode_table *table, struct disk_inode *inod
     if (size < inode->size) {
         page_count = inode->page_limit > first ? (size_t)(inode->page_limit - first) : 0;
         partial = size % DISK_PAGE_BYTES != 0 ? disk_inode_page(inode, first - 1) : NULL;
+        partial = disk_page_has_data(partial) ? partial : NULL;
         if (partial != NULL) {
             partial = inode_full_page(table, inode, first - 1);
             saved = part_of(size, (size_t)(inode->size - size)).size;

@@ -245,6 +245,12 @@ static inline struct disk_page *disk_inode_page(const struct disk_inode *inode, 
     return index < inode->page_limit ? ((struct disk_page **)inode->pages.data)[index] : NULL;
 }
 
+/* False for a hole, and for space that was reserved but never written. */
+static inline bool disk_page_has_data(const struct disk_page *page)
+{
+    return page != NULL && (page->kind != DISK_PAGE_BARE || page->shared != NULL);
+}
+
 /* First of the unsynced operations, oldest first; valid when undo_count > 0. The next one is
  * size_bytes further. */
 static inline struct disk_undo *disk_inode_first(const struct disk_inode *inode)

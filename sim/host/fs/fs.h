@@ -71,6 +71,8 @@ struct fs_point {
 struct fs_options {
     void (*observer)(struct sq_env *env, const struct fs_event *event); /* after FS_WATCH */
     void (*on_outside)(struct sq_env *env, const char *point);          /* see FS_SOURCE_OUTSIDE */
+    /* True if the thread that has called FS_WRITE is gone. NULL: threads end with their node. */
+    bool (*has_ended)(struct sq_env *env, uint64_t thread);
     struct credentials owner; /* of the root directory of an empty disk, and of installed files */
     uint32_t root_mode;       /* permissions of the root directory of an empty disk */
     bool is_below_root; /* absolute paths, and `..` of its root, lead out of it (FS_OUTSIDE) */

@@ -80,10 +80,16 @@ static void note_outside(struct sq_env *env, const char *point)
                                                       .calls = (uint32_t)shm->calls});
 }
 
+/* The slot of a thread is not reused while it awaits the disk. */
+static bool has_ended(struct sq_env *env, uint64_t thread)
+{
+    return process_of(env)->shm->thread[thread].state == THREAD_FREE;
+}
+
 void disk_mount(struct process *process)
 {
     struct fs_options options = {
-        .observer = observe, .on_outside = note_outside, .root_mode = 0700};
+        .observer = observe, .on_outside = note_outside, .has_ended = has_ended, .root_mode = 0700};
     if (!spec_has_image(program_options(process->env))) {
         options.owner = SHM_NOBODY;
         options.is_below_root = true;
@@ -145,6 +151,7 @@ static void serve(struct process *process, uint32_t thread)
         call.privileges = &real;
     }
     call.data = is_staged ? process->staged[thread] : disk->data;
+    call.thread = call.op == FS_WRITE ? thread : call.thread;
     process->disk_thread = thread;
     disk->result = fs_call(process->env, &call);
     if (call.op == FS_OPEN && disk->result > 0) {

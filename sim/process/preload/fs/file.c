@@ -189,8 +189,8 @@ static void send_data(const struct fd_io *io, size_t skip, uint32_t size)
 
 static long write_file(struct shm_description *description, const struct fd_io *io)
 {
-    const bool is_async = (description->flags & O_DIRECT) != 0 && thread_self()->is_worker;
-    const uint32_t flags = (description->flags & (O_APPEND | O_DSYNC)) | (is_async ? O_ASYNC : 0) |
+    const uint32_t flags = (description->flags & (O_APPEND | O_DSYNC | O_DIRECT)) |
+                           (thread_self()->is_worker ? O_ASYNC : 0) |
                            ((io->flags & RWF_APPEND) != 0 ? O_APPEND : 0) |
                            ((io->flags & (RWF_DSYNC | RWF_SYNC)) != 0 ? O_DSYNC : 0);
     size_t done = 0;
