@@ -17,7 +17,7 @@
 
 #define IS_CUT                                                                                     \
     "r.verdict='unknown' AND r.reason IN ('cpu-limit', 'event-limit', 'incomplete-bundle', "       \
-    "'visible-breakpoints')"
+    "'io-limit', 'visible-breakpoints')"
 
 /* ---------------------------------------------------------------------------- runs that were cut
  */

@@ -153,21 +153,28 @@ bool limit_note_has_lost_program(const struct world *world)
     return false;
 }
 
-const char *limit_note_lacking(const struct run_result *result)
+static const char *find_text(const struct run_result *result, enum interference_kind kind)
 {
     for (uint32_t i = 0; i < result->notes.count; i++) {
         const struct result_note *note = vec_at(&result->notes, i);
-        if (note->kind == interference_note(INTERFERENCE_INCOMPLETE_BUNDLE)) {
+        if (note->kind == interference_note(kind)) {
             return note->text;
         }
     }
     return NULL;
 }
 
+const char *limit_note_lacking(const struct run_result *result)
+{
+    return find_text(result, INTERFERENCE_INCOMPLETE_BUNDLE);
+}
+
 void limit_note_discard(struct run_result *result)
 {
     if (limit_note_lacking(result) != NULL) {
         limit_note_void(result, INTERFERENCE_INCOMPLETE_BUNDLE);
+    } else if (find_text(result, INTERFERENCE_IO_LIMIT) != NULL) {
+        limit_note_void(result, INTERFERENCE_IO_LIMIT);
     }
 }
 
@@ -193,6 +200,7 @@ void limit_note_adopt(const struct run_result *from, struct run_result *result)
         const struct result_note *note = vec_at(&from->notes, i);
         if (note->kind == interference_note(INTERFERENCE_CPU_LIMIT) ||
             note->kind == interference_note(INTERFERENCE_INCOMPLETE_BUNDLE) ||
+            note->kind == interference_note(INTERFERENCE_IO_LIMIT) ||
             note->kind == interference_note(INTERFERENCE_RECORDING_LIMIT) ||
             note->kind == interference_note(INTERFERENCE_EVENT_LIMIT)) {
             result_add_note(result, note);

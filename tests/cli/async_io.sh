@@ -103,11 +103,11 @@ END
 }
 # The end of a range is inclusive. A sync of any range saves the direct writes that have completed.
 for arguments in 'buffered, before, 0, 0' 'buffered, before, 8192, 1' 'buffered, before, 0, 8192' 'buffered, twice, 8192, 4096' \
-    'buffered, around, 0, 0' 'direct, before, 0, 100' 'aio, before, 0, 0' 'direct, exit, 0, 0'; do
+    'direct, before, 0, 100' 'aio, before, 0, 0' 'direct, exit, 0, 0' 'buffered, exit, 0, 0' 'direct, killed, 0, 0'; do
     expect_outcome 0 -- durable "$arguments"
 done
 for arguments in 'buffered, before, 0, 8191' 'buffered, before, 4096, 0' 'buffered, during, 8192, 4096' 'direct, around, 0, 0' \
-    'aio, around, 0, 0'; do
+    'aio, around, 0, 0' 'buffered, around, 0, 0' 'direct, thread, 0, 0'; do
     expect_outcome 1 'signatures | any(contains("lost-write"))' -- durable "$arguments"
 done
 
@@ -116,6 +116,11 @@ refused()
 {
     echo ".claims[.answer.claim] | .topic == \"fatal-refusal\" and (.observed | contains(\"$1\"))"
 }
+# Deep queues leave the program too few threads, or its threads leave none for a request.
+for case in deep:thread-limit full:io-limit; do
+    job "command: [./steps, ${case%:*}]"
+    expect_outcome 3 ".claims[.answer.claim].topic == \"${case#*:}\"" '.findings == []' -- run --set disk.default.fsync=20ms
+done
 job 'command: [./steps, tee]'
 expect_outcome 3 "$(refused IORING_OP_TEE)" -- run
 job 'command: [./steps, iopoll]'

@@ -46,6 +46,7 @@ while read -r word key rule <&3; do
         expect_outcome 3 ".claims[.answer.claim] | is({topic: \"$word\", status: 3})" \
             ".answer.text | split(\". \")[0] | contains(\"$key\")" -- run "$word"
     fi
+    [ "$word" != io-limit ] || continue # its only run has no verdict, even if the cause is accepted
     # Some of these limits make all requests of a kind fail.
     expect_outcome 0 "$(found "$word") | is({status: 0, expected: true})" -- \
         run "$word" --set "accept=[$word, untested-load, untested-request]"

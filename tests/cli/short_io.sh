@@ -26,6 +26,11 @@ for case in read-once:read:write read-until-empty:read:write write-once:write:re
     expect_outcome 3 '.faults[0].changed == 0' '.findings == []' -- try "$behavior" "methods: [$harmless]"
 done
 expect 0 -- try read-once '' --set 'faults=[]'
+for method in read write; do
+    expect 1 "short-io cut a $method to [0-9]+ of [0-9]+ bytes" -- squall replay s.yaml --allow-processes --seed 1 \
+        --set "system.options.command=[./short, $method-once]" \
+        --set "faults=[{name: f, kind: StressChaos, action: short-io, at: 0s, duration: forever, methods: [$method]}]"
+done
 expect_outcome 1 '.faults[0].changed > 0' -- try read-last ''
 
 for behavior in follow-edges rely-on-linux; do

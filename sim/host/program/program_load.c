@@ -118,6 +118,14 @@ void program_reach_file_limit(struct sq_env *env)
                       "a program reached squall's limit on open files and sockets, in the group");
 }
 
+void program_reach_io_limit(struct sq_env *env, const char *what)
+{
+    char text[128];
+    (void)snprintf(text, sizeof(text), "%s, in the group", what);
+    program_interfere(env, INTERFERENCE_IO_LIMIT, text);
+    node_of(env)->world->stop_asked = true;
+}
+
 void program_reach_recording_limit(struct sq_env *env)
 {
     struct world *world = node_of(env)->world;

@@ -36,6 +36,9 @@ void program_interfere(struct sq_env *env, enum interference_kind kind, const ch
 void program_reach_thread_limit(struct sq_env *env);
 /* Records that squall's limit on open files or sockets has refused one. */
 void program_reach_file_limit(struct sq_env *env);
+/* squall has dropped data or a request of the node. The run ends after the current event, and has
+ * no verdict. */
+void program_reach_io_limit(struct sq_env *env, const char *what);
 /* The recording of CPU time is full. The run ends after the current event, as at time.cpuLimit. */
 void program_reach_recording_limit(struct sq_env *env);
 /* The signature for a violation of process.runs whose likely cause is a refusal. It reads as

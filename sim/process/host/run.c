@@ -62,6 +62,14 @@ static void check_host(struct process *process)
         process->shm->lacks_files = false;
         program_reach_file_limit(process->env);
     }
+    if (shm->lacks_pages || shm->lacks_workers) {
+        _Static_assert(SHM_PAGES * (uint64_t)SHM_PAGE == 256 << 20, "the message states the limit");
+        program_reach_io_limit(process->env,
+                               shm->lacks_pages
+                                   ? "the sockets and pipes of a node held 256 MiB of unread data"
+                                   : "a node with 256 threads had none left for asynchronous I/O");
+        process->shm->lacks_pages = process->shm->lacks_workers = false;
+    }
     if (shm->host_errno != 0) {
         note_host_error(process, "the host failed a system call of the program",
                         strerror(shm->host_errno));
@@ -307,6 +315,12 @@ static void read_watchdog(struct process *process, bool is_ping, const void *dat
     watchdog_update(process->env, device, is_ping);
 }
 
+static void log_short_io(struct sq_env *env, const struct shm_record_short_io *call)
+{
+    env->trace->log(env, SHORT_IO_LOG "%s to %u of %u bytes", call->is_write ? "write" : "read",
+                    call->size, call->whole_size);
+}
+
 static void read_record(struct process *process, const struct shm_record *record, const void *data)
 {
     if (record->kind >= SHM_RECORDS_FILE) {
@@ -362,6 +376,9 @@ static void read_record(struct process *process, const struct shm_record *record
         return;
     case RECORD_WATCHDOG:
         read_watchdog(process, record->watchdog.is_ping, data);
+        return;
+    case RECORD_SHORT_IO:
+        log_short_io(process->env, &record->short_io);
         return;
     case RECORD_STEP:
         SHM_ASSERT(process->shm->skips > 0);

@@ -146,6 +146,9 @@ struct shm {
     uint32_t file_limit;    /* the highest effective RLIMIT_NOFILE */
     bool is_file_limit_own; /* the scenario has not chosen it */
     bool lacks_files;       /* that limit, or a full table, has refused a descriptor or a socket */
+    bool lacks_pages;       /* no page was left for the data of a socket or a pipe */
+    bool lacks_workers;     /* no thread was left for an asynchronous request */
+    bool has_async;         /* `async` is in use. Reading it earlier would cost page faults. */
     int32_t host_errno;     /* a host call failed for lack of a resource; 0: none */
     struct shm_thread thread[SHM_THREADS];
     struct shm_process process[SHM_PROCESSES];

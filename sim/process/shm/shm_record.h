@@ -29,6 +29,7 @@ enum shm_record_kind {
     RECORD_RESUME,    /* no member; struct shm_resume */
     RECORD_NO_PAUSES, /* no member; the name of a program that has no pause points */
     RECORD_WATCHDOG,  /* watchdog; struct watchdog_device */
+    RECORD_SHORT_IO,  /* short_io */
     RECORD_ENDED,     /* ended */
     RECORD_EXIT,      /* ended, for the first process */
 };
@@ -119,6 +120,13 @@ struct shm_record_watchdog {
     bool is_ping;
 };
 
+/* A call that the fault `short-io` has cut short. */
+struct shm_record_short_io {
+    uint32_t size;
+    uint32_t whole_size; /* without the fault */
+    bool is_write;
+};
+
 struct shm_record_ended {
     int32_t pid;
     int32_t real_pid;
@@ -187,6 +195,7 @@ struct shm_record {
         struct shm_record_call call;
         struct shm_record_compute compute;
         struct shm_record_watchdog watchdog;
+        struct shm_record_short_io short_io;
         struct shm_record_ended ended;
         struct shm_record_net net;
         struct shm_record_send send;

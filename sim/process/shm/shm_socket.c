@@ -7,7 +7,6 @@
  * ready lists of their instances, and epoll_wait polls only the entries of that list. */
 #include "sim/process/shm/shm_socket.h"
 
-#include <errno.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 
@@ -74,7 +73,7 @@ uint32_t shm_queue_grow(struct shm *shm, struct shm_queue *queue, enum shm_page_
     } else if (net->page_end + 1 < SHM_PAGES) {
         index = ++net->page_end;
     } else {
-        shm->host_errno = ENOBUFS;
+        shm->lacks_pages = true;
         return 0;
     }
     net->page[index] = (struct shm_page){.kind = (uint32_t)kind};

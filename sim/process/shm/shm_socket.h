@@ -34,7 +34,7 @@ static inline bool shm_is_short_of_pages(const struct shm *shm)
     return shm->net.pages_used > SHM_PAGES / 2;
 }
 
-/* Appends an empty page. 0: none is left, and the run ends with a host error. */
+/* Appends an empty page. 0: none is left, and the run ends without a verdict. */
 uint32_t shm_queue_grow(struct shm *shm, struct shm_queue *queue, enum shm_page_kind kind);
 /* Removes the first page with its remaining data. */
 void shm_queue_pop(struct shm *shm, struct shm_queue *queue);

@@ -11,6 +11,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
+#include "sim/host/program/short_io.h"
 #include "sim/spec/program.h"
 #include "sim/worker/story/surroundings.h"
 #include "sim/worker/trace_format.h"
@@ -618,8 +619,10 @@ static void on_seen(struct recorder *recorder, const struct trace_record *record
 
 static void on_log(struct recorder *recorder, const struct trace_record *record, const char *line)
 {
-    struct story_event *event =
-        add(recorder, STORY_NOTE, STORY_ASIDE, record->node, record->time_ns);
+    const bool is_near = strncmp(line, SHORT_IO_LOG, strlen(SHORT_IO_LOG)) == 0 &&
+                         weight_of_node(recorder, record->node) != STORY_ASIDE;
+    struct story_event *event = add(recorder, STORY_NOTE, is_near ? STORY_NEAR : STORY_ASIDE,
+                                    record->node, record->time_ns);
     if (event != NULL) {
         story_set_text(recorder->story, event, line);
     }

@@ -7,6 +7,7 @@
  *   spin PERCENT    loops forever in that share of the seeds
  *   fork COUNT      starts that many processes, and exits if one fails to start
  *   sockets COUNT   opens that many sockets, and exits if one fails to open
+ *   unread COUNT    fills that many loopback connections, and exits
  *   sync            syncs a large mapped file, which is slow for squall and fast for the program */
 #include <fcntl.h>
 #include <netinet/in.h>
@@ -117,6 +118,27 @@ static int sync_forever(void)
     return 2;
 }
 
+static int fill_connections(long count)
+{
+    static const char data[65536];
+    const struct sockaddr_in address = {
+        .sin_family = AF_INET, .sin_port = htons(8080), .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    const int listener = socket(AF_INET, SOCK_STREAM, 0);
+    if (bind(listener, (const struct sockaddr *)&address, sizeof(address)) != 0 ||
+        listen(listener, (int)count) != 0) {
+        return 2;
+    }
+    for (long i = 0; i < count; i++) {
+        const int link = socket(AF_INET, SOCK_STREAM, 0);
+        if (connect(link, (const struct sockaddr *)&address, sizeof(address)) != 0) {
+            return 2;
+        }
+        while (send(link, data, sizeof(data), MSG_DONTWAIT) > 0) {
+        }
+    }
+    return 1;
+}
+
 int main(int count, char **words)
 {
     const long first = count > 2 ? strtol(words[2], NULL, 10) : 0;
@@ -131,6 +153,9 @@ int main(int count, char **words)
     }
     if (count > 2 && strcmp(words[1], "sockets") == 0) {
         return open_sockets(first);
+    }
+    if (count > 2 && strcmp(words[1], "unread") == 0) {
+        return fill_connections(first);
     }
     return count > 2 ? spin(first) : sync_forever();
 }

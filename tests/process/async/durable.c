@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- *   durable buffered|direct|aio before|during|twice|around|exit OFFSET LENGTH
+ *   durable buffered|direct|aio before|during|twice|around|exit|thread|killed OFFSET LENGTH
  *
  * Writes the third page of a file, and syncs a range. The write completes before the sync, starts
  * during it, does both (`twice`), or is in flight when it starts (`around`). With `exit`, a child
- * ends during its write. After a restart, the program fails if the page is lost. */
+ * ends during its write. With `thread`, another thread is in pwrite when the sync starts. With
+ * `killed`, a child is killed in pwrite, which must not overwrite a later write. After a restart,
+ * the program fails if the page is lost. */
 #include "ring.h"
 
+#include <pthread.h>
+#include <signal.h>
 #include <sys/wait.h>
 
 #define BLOCK 4096
@@ -48,8 +52,40 @@ static void finish(void)
     require((is_aio ? aio_wait().res : ring_wait().res) >= 0, "a request");
 }
 
+static void *write_block(void *unused)
+{
+    require(pwrite(file, block, BLOCK, PLACE) == BLOCK, "pwrite");
+    return unused;
+}
+
+static void overwrite_killed_write(void)
+{
+    const pid_t child = fork();
+    if (child == 0) {
+        block[0] = 'y';
+        write_block(NULL);
+        _exit(0);
+    }
+    usleep(2000);
+    require(kill(child, SIGKILL) == 0 && wait(NULL) == child, "kill");
+    file = open("file", O_WRONLY);
+    write_block(NULL);
+    require(fsync(file) == 0, "fsync");
+}
+
 static void store(const char *order, char **range)
 {
+    if (strcmp(order, "killed") == 0) {
+        overwrite_killed_write();
+        return;
+    }
+    if (strcmp(order, "thread") == 0) {
+        pthread_t thread;
+        require(pthread_create(&thread, NULL, write_block, NULL) == 0, "a thread");
+        usleep(2000);
+        require(fsync(file) == 0 && pthread_join(thread, NULL) == 0, "fsync");
+        return;
+    }
     if (strcmp(order, "exit") == 0) {
         if (fork() == 0) {
             start_write();

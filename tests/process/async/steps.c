@@ -106,13 +106,18 @@ static void *sleep_forever(void *unused)
     return unused;
 }
 
-/* A timeout expires during a sync, although few threads are left for workers. */
-static void crowd(void)
+static void start_threads(int count)
 {
-    for (int i = 0; i < 200; i++) {
+    for (int i = 0; i < count; i++) {
         pthread_t thread;
         require(pthread_create(&thread, NULL, sleep_forever, NULL) == 0, "a thread");
     }
+}
+
+/* A timeout expires during a sync, although few threads are left for workers. */
+static void crowd(void)
+{
+    start_threads(200);
     require(write(file, block, BLOCK) == BLOCK, "write");
     RING_ADD(FSYNC, .fd = file);
     RING_ADD(FSYNC, .fd = file);
@@ -120,6 +125,32 @@ static void crowd(void)
     require(ring_wait().res == -ETIME, "the timeout");
     require(ring_wait().res == 0, "the first sync");
     require(ring_wait().res == 0, "the second sync");
+}
+
+/* Three processes each have 64 syncs at the disk when the program starts its threads. */
+static void queue_deeply(void)
+{
+    for (int i = 0; i < 3; i++) {
+        if (fork() == 0) {
+            require(ring_open(0) >= 0, "a ring");
+            for (int k = 0; k < 64; k++) {
+                RING_ADD(FSYNC, .fd = file);
+                ring_enter(0);
+            }
+            pause();
+        }
+    }
+    usleep(5000);
+    start_threads(100);
+}
+
+static void use_all_threads(void)
+{
+    start_threads(255);
+    RING_ADD(FSYNC, .fd = file);
+    RING_ADD(TIMEOUT, .addr = ADDRESS((&(struct __kernel_timespec){0, 2000000})), .len = 1);
+    alarm(1);
+    ring_wait();
 }
 
 /* A write is sometimes still unfinished after 200 us. */
@@ -179,7 +210,7 @@ int main(int count, char **words)
     } steps[] = {{"order", print_order}, {"spin", spin},         {"share", share},
                  {"exit", exit_early},   {"thread", end_thread}, {"probe", probe},
                  {"tee", use_tee},       {"crowd", crowd},       {"late", start_late},
-                 {"overtake", overtake}};
+                 {"overtake", overtake}, {"deep", queue_deeply}, {"full", use_all_threads}};
     const uint32_t flags = count < 2                         ? 0
                            : strcmp(words[1], "sqpoll") == 0 ? IORING_SETUP_SQPOLL
                            : strcmp(words[1], "iopoll") == 0 ? IORING_SETUP_IOPOLL

@@ -55,6 +55,7 @@ static struct async_process *own_state(void)
 struct async_context *async_open(const struct async_ops *ops, size_t size)
 {
     uint32_t index = 0;
+    shm->has_async = true;
     while (index < CONTEXTS && tables()->context[index].ops != NULL) {
         index++;
     }
@@ -303,7 +304,7 @@ static void wake_worker(uint32_t process)
         state->workers++;
         task_start_worker(slot, work);
     } else {
-        outbox_refuse(REFUSAL_THREAD_LIMIT, "", EAGAIN);
+        shm->lacks_workers = true;
     }
 }
 
@@ -428,19 +429,22 @@ static bool is_on_its_way(const struct async_request *request)
     return request->state == ASYNC_WAITING && request->blocks;
 }
 
-static bool is_direct_transfer(const struct async_request *request)
+static bool is_disk_transfer(const struct async_request *request)
 {
     return request->state == ASYNC_RUNNING && request->blocks && request->count > 0 &&
-           request->file != NULL && (request->file->flags & O_DIRECT) != 0;
+           request->file != NULL && request->file->kind == FD_DISK;
 }
 
 /* The disk finishes a request that it has received, even if the process ends. */
 static void flush_process(void)
 {
+    if (!shm->has_async) {
+        return;
+    }
     for (int i = 0; i < FLUSH_TRIES && find_own(is_on_its_way) != NULL; i++) {
         scheduler_delay(DELAY_NS_MAX);
     }
-    while (own_process()->fatal_signal == 0 && find_own(is_direct_transfer) != NULL) {
+    while (own_process()->fatal_signal == 0 && find_own(is_disk_transfer) != NULL) {
         scheduler_delay(LATE_NS_MAX);
     }
 }
@@ -453,6 +457,9 @@ static bool is_any(const struct async_request *request)
 
 static void exit_process(void)
 {
+    if (!shm->has_async) {
+        return;
+    }
     struct async_process *own = own_state();
     own->is_ending = true;
     for (struct async_request *request; (request = find_own(is_any)) != NULL;) {

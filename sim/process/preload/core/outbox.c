@@ -14,7 +14,7 @@ static int64_t first_effect_ns(const struct shm_record *record)
     }
     const bool is_note = record->kind == RECORD_CALL || record->kind == RECORD_STEP ||
                          record->kind == RECORD_INPUT || record->kind == RECORD_PAUSE ||
-                         record->kind == RECORD_RESUME;
+                         record->kind == RECORD_RESUME || record->kind == RECORD_SHORT_IO;
     return is_note ? SHM_NEVER : 0;
 }
 

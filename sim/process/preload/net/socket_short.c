@@ -29,7 +29,12 @@ static size_t draw_size(struct short_io_method *method, size_t least, size_t who
     method->shortened++;
     const uint64_t draw = shm_random(&shm->short_io.rng);
     const size_t choices = (draw & 1) != 0 ? whole - least : smaller(whole - least, NEAR_BYTES);
-    return least + (draw >> 1) % choices;
+    const size_t size = least + (draw >> 1) % choices;
+    outbox_add(&(struct shm_record){.kind = RECORD_SHORT_IO,
+                                    .short_io = {(uint32_t)size, (uint32_t)whole,
+                                                 method == &shm->short_io.writes}},
+               NULL);
+    return size;
 }
 
 /* True once after a short call, for a call that does not block. */
