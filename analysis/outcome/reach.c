@@ -114,8 +114,7 @@ static void add_declared(struct judging *judging, const struct run_spec *spec)
                 continue;
             }
             /* Few programs have a watchdog, so no run is expected to reach its probe. */
-            const bool is_expected =
-                is_current && strcmp(name->name, "process.watchdog-reset") != 0;
+            const bool is_expected = is_current && strcmp(name->name, PROBE_NAME_WATCHDOG) != 0;
             if (!is_expected && !has_entry(judging->context, name->name)) {
                 continue;
             }

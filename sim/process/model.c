@@ -36,6 +36,7 @@
 #include "sim/process/deploy/trial.h"
 #include "sim/process/arch/timestamp.h"
 #include "models/models.h"
+#include "sim/base/probe_name.h"
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/program.h"
 #include "sim/host/traffic/traffic.h"
@@ -61,7 +62,7 @@ static const struct sq_name names[] = {
      "a program exited as the option 'expectedExit' allows, or for lack of memory"},
     {SQ_NAME_PROBE, "process.allocation-failed", "a memory fault made an allocation fail"},
     {SQ_NAME_PROBE, "process.oom-kill", "a memory fault killed a process"},
-    {SQ_NAME_PROBE, WATCHDOG_PROBE, "/dev/watchdog expired and reset its node"},
+    {SQ_NAME_PROBE, PROBE_NAME_WATCHDOG, "/dev/watchdog expired and reset its node"},
     {SQ_NAME_PROBE, "process.joined", "a spare node joined its cluster and became ready"},
     {SQ_NAME_PROBE, "process.left", "a node left its cluster and stopped"},
 #define PROTOCOL_NAME(...) {__VA_ARGS__},

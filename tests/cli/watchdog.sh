@@ -59,6 +59,15 @@ expect_outcome 1 'check("process.runs").fail == 1' -- idle "$brief"
 expect_outcome 1 'check("process.runs").fail == 1' -- idle "$brief" --set system.nodes=3
 expect_outcome 0 "$(resets 1)" -- idle 'kind: StressChaos, action: stall, maxDelay: 1ms, pauses: 0, at: 500ms, duration: forever'
 
+# A program that never pings does not pass. One that pings after its reboot shows that the fault was the cause.
+late()
+{
+    run --set "system.options.command=[sh, -c, 'exec 3>/dev/watchdog; while sleep 5; do $1; done']" --set time.limit=80s \
+        --set 'faults=[{name: f, kind: NodeChaos, action: pause, at: 1s, duration: 62s}]' "${@:2}"
+}
+expect_outcome 3 '.claims[.answer.claim].topic == "unpinged-watchdog"' -- late true
+expect_outcome 0 "$(resets 1)" -- late 'echo >&3'
+
 # ---------------------------------------------------------------------------------------------- containers
 "$root/scenarios/compose/make-image.sh" oci box busybox >/dev/null || exit 2
 contained()

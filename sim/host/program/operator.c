@@ -542,6 +542,9 @@ void operator_finish(struct world *world)
         }
     }
     state->jobs = NULL;
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        watchdog_finish(&world->nodes[i]);
+    }
     if (world->end == WORLD_TIME_LIMIT) {
         note_unfinished_stops(world);
         membership_finish(world->faults);

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/host/program/watchdog.h"
 
+#include "sim/base/probe_name.h"
 #include "sim/base/units.h"
 #include "sim/fault/fault.h"
 #include "sim/fault/reset.h"
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
+#include "sim/host/program/program_load.h"
 
 static void expire(void *context, struct sched_event *event)
 {
@@ -15,13 +17,25 @@ static void expire(void *context, struct sched_event *event)
     const int64_t reboot_ns = spec_program_of(node->group)->reboot_ns;
     (void)event;
     operator_watchdog(node)->timer = 0;
-    env->trace->sometimes(env, WATCHDOG_PROBE);
-    if (!fault_explains_reset(faults, node, reboot_ns)) {
+    env->trace->sometimes(env, PROBE_NAME_WATCHDOG);
+    if (fault_explains_reset(faults, node, reboot_ns)) {
+        operator_watchdog(node)->has_excused_reset = true;
+    } else {
         env->trace->always(env, false, "process.runs",
                            "the watchdog reset the node, although no fault had been active since "
                            "its host booted");
     }
     fault_reset_host(faults, node, reboot_ns);
+}
+
+void watchdog_finish(struct node *node)
+{
+    const struct watchdog *watchdog = operator_watchdog(node);
+    if (watchdog->has_excused_reset && !watchdog->has_keepalive) {
+        program_interfere(&node->env, INTERFERENCE_UNPINGED_WATCHDOG,
+                          "a watchdog that no program ever pinged reset its node after a fault, in "
+                          "the group");
+    }
 }
 
 bool watchdog_is_timer(const struct node *node, const struct sched_event *event)
@@ -40,6 +54,7 @@ void watchdog_update(struct sq_env *env, struct watchdog_device device, bool is_
     struct watchdog *watchdog = operator_watchdog(node);
     struct sched *sched = &node->world->sched;
     watchdog->device = device;
+    watchdog->has_keepalive |= device.has_keepalive;
     if (watchdog->timer != 0 && (is_ping || !device.is_running)) {
         sched_cancel(sched, watchdog->timer);
         watchdog->timer = 0;

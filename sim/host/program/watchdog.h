@@ -9,7 +9,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define WATCHDOG_PROBE     "process.watchdog-reset"
 #define WATCHDOG_TIMEOUT_S 60
 
 struct node;
@@ -22,12 +21,14 @@ struct watchdog_device {
     bool is_open;
     bool expects_close; /* the latest write had the magic character */
     bool was_pinged;    /* since the latest WDIOC_GETSTATUS */
+    bool has_keepalive; /* a program has written to it, or has called WDIOC_KEEPALIVE */
 };
 
-/* It lasts until the host loses power. */
 struct watchdog {
-    struct watchdog_device device;
-    uint64_t timer; /* a sched_handle; 0: none */
+    struct watchdog_device device; /* it lasts until the host loses power */
+    uint64_t timer;                /* a sched_handle; 0: none */
+    bool has_keepalive;            /* in any boot */
+    bool has_excused_reset;
 };
 
 static inline int32_t watchdog_timeout_s(const struct watchdog_device *device)
@@ -50,6 +51,8 @@ struct watchdog_device watchdog_device_of(struct sq_env *env);
 void watchdog_update(struct sq_env *env, struct watchdog_device device, bool is_ping);
 /* The node's processes end, or its host loses power. */
 void watchdog_on_stop(struct node *node, bool has_power);
+/* The run ends. Records interference if faults have excused a program that never pinged. */
+void watchdog_finish(struct node *node);
 bool watchdog_is_timer(const struct node *node, const struct sched_event *event);
 
 #endif

@@ -22,6 +22,13 @@ static void report(bool is_ping)
                device);
 }
 
+/* Other calls restart the timer too, but do not show that the program keeps doing so. */
+static void keep_alive(void)
+{
+    shm->watchdog.has_keepalive = true;
+    report(true);
+}
+
 /* A timer that is running keeps its deadline. */
 static void start(void)
 {
@@ -64,7 +71,7 @@ static long write_watchdog(struct shm_description *description, const struct fd_
     }
     if (io->size > 0) {
         shm->watchdog.expects_close = has_magic;
-        report(true);
+        keep_alive();
     }
     return (long)io->size;
 }
@@ -105,7 +112,7 @@ static long ioctl_watchdog(struct shm_description *description, const long *arg)
         set_options(*value);
         return 0;
     case WDIOC_KEEPALIVE:
-        report(true);
+        keep_alive();
         return 0;
     case WDIOC_SETTIMEOUT:
         if (*value < 1 || *value > TIMEOUT_S_MAX) {
