@@ -71,19 +71,13 @@ void tcp_set_client_reading(struct process *process, uint32_t socket, bool is_re
 
 /* ---------------------------------------------------------------------------- from the program */
 
-/* A receiver acknowledges immediately if it has more than its largest segment so far. */
 static void count_segments(struct stream *stream, int64_t now_ns)
 {
     struct tcp_output *out = &stream->out;
     out->segment_bytes_max = max_u32(max_u32(out->segment_bytes_max, TCP_PEER_SEGMENT_BYTES),
                                      (uint32_t)min_u64(out->sent - out->arrived, SEGMENT_BYTES));
     out->arrived = out->sent;
-    if (!out->is_peer_interactive || out->arrived > out->acknowledged + out->segment_bytes_max) {
-        out->acknowledged = out->arrived;
-        out->delayed_until_ns = 0;
-    } else if (out->delayed_until_ns == 0) {
-        out->delayed_until_ns = tcp_output_delay_end_ns(now_ns);
-    }
+    tcp_output_on_arrival(out, now_ns);
 }
 
 /* The client may respond or close its socket before this returns. */

@@ -71,9 +71,14 @@ static void acknowledge(struct tcp_output *out, uint64_t position)
     out->delayed_until_ns = out->acknowledged >= out->arrived ? 0 : out->delayed_until_ns;
 }
 
-int64_t tcp_output_delay_end_ns(int64_t arrival_ns)
+/* A receiver acknowledges immediately if it has more than its largest segment so far. */
+void tcp_output_on_arrival(struct tcp_output *out, int64_t at_ns)
 {
-    return ((arrival_ns + TCP_DELAYED_ACK_NS) / TICK_NS + 1) * TICK_NS;
+    if (!out->is_peer_interactive || out->arrived > out->acknowledged + out->segment_bytes_max) {
+        acknowledge(out, out->arrived);
+    } else if (out->delayed_until_ns == 0 && out->arrived > out->acknowledged) {
+        out->delayed_until_ns = ((at_ns + TCP_DELAYED_ACK_NS) / TICK_NS + 1) * TICK_NS;
+    }
 }
 
 void tcp_output_expire_delay(struct tcp_output *out, int64_t now_ns)
@@ -91,12 +96,7 @@ static void follow_acknowledgements(const struct sender *sender, const struct tc
         const int64_t at_ns = sender->now_ns - status->acked_ago_ns;
         tcp_output_expire_delay(out, at_ns);
         out->arrived = status->acked_bytes;
-        if (!out->is_peer_interactive ||
-            out->arrived > out->acknowledged + out->segment_bytes_max) {
-            acknowledge(out, out->arrived);
-        } else if (out->delayed_until_ns == 0 && out->arrived > out->acknowledged) {
-            out->delayed_until_ns = tcp_output_delay_end_ns(at_ns);
-        }
+        tcp_output_on_arrival(out, at_ns);
     }
     tcp_output_expire_delay(out, sender->now_ns);
 }

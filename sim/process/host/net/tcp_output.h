@@ -29,9 +29,9 @@ void tcp_output_update(struct process *process, uint32_t socket);
 
 /* These also serve connections with simulated clients. */
 void tcp_output_append(struct process *process, struct tcp_output *out, struct sq_buffer data);
-/* When the peer sends an acknowledgement that it delays. */
-int64_t tcp_output_delay_end_ns(int64_t arrival_ns);
-/* If that time has passed, the data is acknowledged, and the peer is no longer interactive. */
+/* `arrived` has grown at this time. The peer acknowledges the data, now or after a delay. */
+void tcp_output_on_arrival(struct tcp_output *out, int64_t at_ns);
+/* If that delay has passed, the data is acknowledged, and the peer is no longer interactive. */
 void tcp_output_expire_delay(struct tcp_output *out, int64_t now_ns);
 
 #endif
