@@ -102,17 +102,23 @@ mount -t devpts devpts /dev/pts
 for directory in /dev/shm /var/tmp; do mount -t tmpfs tmpfs $directory; done
 ln -s /proc/self/fd /dev/fd
 ip link set lo up
-until [ -b /dev/nvme0n2 ]; do sleep 0.1; done
-tar -xf /dev/nvme0n2 -C /guest
+[ -b /dev/nvme0n1p1 ] && exchange=/dev/nvme0n2 || exchange=/dev/nvme0n1
+until [ -b $exchange ]; do sleep 0.1; done
+head -c "$job_bytes" $exchange >/guest/job.sh
 { /guest/sh /guest/job.sh </dev/null 2>&1; echo $? >/status; } | cat
-tar -cf /dev/nvme0n2 -C / status out
-sync /dev/nvme0n2
+tar -cf $exchange -C / status out
+sync $exchange
 reboot -nf
 END
     chmod +x "$root/init"
     rm -f "$3"
     # The file is sparse, so free space costs nothing.
     mke2fs -q -t ext4 -O ^has_journal -d "$root" "$3" "$(($(du -sm "$root" | cut -f1) * 5 / 4 + 4096))M" >/dev/null
+    # Linux 6.12 numbers the disks in any order. A partition table, whose only partition covers the whole disk, identifies this one.
+    python3 -c 'import os, struct, sys
+with open(sys.argv[1], "r+b") as disk:
+    disk.seek(440)
+    disk.write(struct.pack("<I6xB3xII48xH", 1, 0x83, 0, os.path.getsize(sys.argv[1]) // 512, 0xaa55))' "$3"
 }
 
 run()
@@ -120,16 +126,17 @@ run()
     local emulator=qemu-system-x86_64 machine=q35 console=ttyS0
     [[ $2 != *arm64 ]] || emulator=qemu-system-aarch64 machine=virt console=ttyAMA0
     command -v $emulator >/dev/null || unavailable $emulator
-    cat >"$work/job.sh"
-    tar -cf "$work/exchange" -C "$work" job.sh
+    cat >"$work/exchange"
+    local job_bytes
+    job_bytes=$(wc -c <"$work/exchange")
     truncate -s 1G "$work/exchange"
     timeout --foreground "${GUEST_SECONDS:-1800}" $emulator -machine $machine -accel tcg -cpu "$3" -m "${GUEST_MEMORY:-2G}" \
         -nodefaults -nic none -display none -serial stdio -no-reboot -kernel "$2" -device nvme,serial=guest \
         -drive "file=$1,format=raw,if=none,id=root,snapshot=on" -device nvme-ns,drive=root \
         -drive "file=$work/exchange,format=raw,if=none,id=exchange,cache=unsafe" -device nvme-ns,drive=exchange \
-        -append "console=$console root=/dev/nvme0n1 rootwait rw init=/init loglevel=1 panic=-1 mitigations=off cryptomgr.notests \
-                 no_timer_check ${GUEST_APPEND:-}" </dev/null 2>&1 | sed -u "s/\r//; /TCG doesn't support/d" || true
-    tar -xf "$work/exchange" -C "$work" --no-same-owner
+        -append "console=$console root=PARTUUID=00000001-01 rootwait rw init=/init loglevel=1 panic=-1 mitigations=off \
+                 cryptomgr.notests no_timer_check job_bytes=$job_bytes ${GUEST_APPEND:-}" </dev/null 2>&1 | sed -u "s/\r//; /TCG doesn't support/d" || true
+    tar -xf "$work/exchange" -C "$work" --no-same-owner status out 2>/dev/null || true
     if [ ! -s "$work/status" ]; then
         echo 'guest.sh: the guest did not finish the script' >&2
         exit 125
