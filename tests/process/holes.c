@@ -62,7 +62,6 @@ static void check_space(void)
     MUST(ftruncate(log, sizeof(data)) == 0 && pages_of(log) == PAGES);
 }
 
-<<<<<<< Updated upstream
 static void check_removal(const char *path)
 {
     const int file = create(path);
@@ -73,8 +72,9 @@ static void check_removal(const char *path)
     MUST(view[PAGE - 1] == 'x' && view[PAGE] == 0 && view[3 * PAGE] == 'x');
     MUST(close(file) == 0 && unlink(path) == 0);
     MUST(madvise(view, PAGE, MADV_REMOVE) == 0 && view[0] == 0);
-=======
-/* Nothing reads the file, because ext4 takes the pages in its cache for data. */
+}
+
+/* ext4 takes the pages in its cache for data, so the cache must be empty. */
 static void check_reserved(void)
 {
     const int file = open("reserved", O_RDWR | O_CREAT | O_TRUNC, 0600);
@@ -83,8 +83,8 @@ static void check_reserved(void)
     MUST(pwrite(file, data, 3 * PAGE, 2 * PAGE) == 3 * PAGE && fsync(file) == 0);
     MUST(lseek(file, 0, SEEK_DATA) == 2 * PAGE && lseek(file, 2 * PAGE, SEEK_HOLE) == 5 * PAGE);
     MUST(fallocate(file, FALLOC_FL_ZERO_RANGE, 0, 3 * PAGE + 1) == 0 && pages_of(file) == PAGES);
+    MUST(fsync(file) == 0 && posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED) == 0);
     MUST(lseek(file, 0, SEEK_DATA) == 3 * PAGE);
->>>>>>> Stashed changes
 }
 
 static void punch_and_wait(const char *mode)
@@ -109,11 +109,8 @@ int main(int count, char **arguments)
         punch_and_wait(arguments[1]);
     }
     check_space();
-<<<<<<< Updated upstream
     check_removal("removed");
     check_removal("/dev/shm/removed");
-=======
     check_reserved();
->>>>>>> Stashed changes
     return 0;
 }
