@@ -3,6 +3,10 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
+if ! is_x86 "$topic"; then
+    finish
+    exit
+fi
 compile -iquote "$root" -o probes "$root/tests/process/kernel_version.c"
 scenario probes.yaml <<'END'
 time: {warmup: 0s, limit: 60s}

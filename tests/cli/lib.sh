@@ -39,7 +39,13 @@ unsanitized()
     if [ -z "${ASAN_OPTIONS:-}" ]; then "$@"; else skip "$topic: one case" 'it cannot run with sanitizers'; fi
 }
 
-# False on arm64, where squall is built without the model `process`.
+# is_x86 TEXT: on another CPU, it reports a skip and fails.
+is_x86()
+{
+    [ "$(uname -m)" = x86_64 ] || { skip "$1" 'the host cannot run x86-64 code' && false; }
+}
+
+# False if squall is built without the model `process`.
 has_programs()
 {
     squall list models | grep -q '^process '
@@ -413,7 +419,7 @@ finish()
     report_end
 }
 
-# These topics test nothing but programs. Some of their sources compile only for x86-64.
+# These topics test nothing but programs.
 case $topic in
 programs* | ci_guide | client* | clusters* | compose | container* | differential | durability | etcd* | first_boot | gdb* | go | \
     host_leaks | http | image_results | ipv6 | networks | one_network | operate | placeholders | protocols* | ready | requires | \

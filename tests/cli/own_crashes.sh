@@ -4,7 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 
 broken_plugin
-if [ "$(uname -m)" != x86_64 ] || [ -n "${EMULATED:-}" ] || ! has_programs; then
+if [ -n "${EMULATED:-}" ] || ! has_programs; then
     skip "$topic" 'the build omits the model process'
     finish
     exit
@@ -17,13 +17,15 @@ plant()
     mkdir crashing
     cp "$squall_path" "$(dirname "$squall_path")"/squall-load crashing/
     python3 - "crashing/$1" "$2" "$3" <<'END' || exit 2
-import re, subprocess, sys
+import os, re, subprocess, sys
 path, function, how = sys.argv[1:]
 listing = subprocess.run(["objdump", "-dF", "--disassemble=" + function, path], capture_output=True, text=True).stdout
 offset = int(re.search(rf"<{function}> \(File Offset: (\w+)\)", listing)[1], 16)
 with open(path, "r+b") as file:
     file.seek(offset)
-    file.write({"null": b"\xc6\x04\x25\0\0\0\0\0", "trap": b"\x0f\x0b"}[how])  # movb $0, 0 and ud2
+    # A store to the address 0, or an invalid instruction.
+    codes = {"x86_64": ("c604250000000000", "0f0b"), "aarch64": ("090080d23f010039", "00000000")}
+    file.write(bytes.fromhex(codes[os.uname().machine][how == "trap"]))
 END
 }
 

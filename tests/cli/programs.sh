@@ -63,7 +63,13 @@ int main(int count, char **words)
 {
     struct timespec now;
     clock_gettime(CLOCK_MONOTONIC, &now);
-    MUST(__builtin_ia32_rdtsc() == now.tv_sec * 1000000000 + now.tv_nsec);
+#ifdef __x86_64__
+    const unsigned long ticks = __builtin_ia32_rdtsc();
+#else
+    unsigned long ticks;
+    __asm__ volatile("mrs %0, cntvct_el0" : "=r"(ticks));
+#endif
+    MUST(ticks == now.tv_sec * 1000000000 + now.tv_nsec);
     MUST(timespec_get(&now, TIME_UTC) == TIME_UTC && now.tv_sec == time(NULL));
     signal(SIGSEGV, leap);
     if (sigsetjmp(place, 1) == 0) *(volatile int *)8 = 1;

@@ -68,7 +68,12 @@ static long result;
 static void nothing(void) {}
 static void (*choose(void))(void)
 {
+#ifdef __x86_64__
     __asm__ volatile("syscall" : "=a"(result) : "a"(SYS_creat), "D"("$work/escaped"), "S"(0600) : "rcx", "r11", "memory");
+#else /* openat(AT_FDCWD, path, O_WRONLY | O_CREAT, 0600) */
+    __asm__ volatile("mov x0, -100; mov x1, %1; mov x2, 0101; mov x3, 0600; mov x8, 56; svc 0; mov %0, x0"
+                     : "=r"(result) : "r"("$work/escaped") : "x0", "x1", "x2", "x3", "x8", "memory");
+#endif
     return nothing;
 }
 void chosen(void) __attribute__((ifunc("choose")));

@@ -57,8 +57,10 @@ int main(void)
     return 0;
 }
 END
-${CC:-cc} -I"$root" -o numbers numbers.c || exit 2
-holds 'every system call has exactly one row' ./numbers
+if is_x86 'the numbers of system calls'; then
+    ${CC:-cc} -I"$root" -o numbers numbers.c || exit 2
+    holds 'every system call has exactly one row' ./numbers
+fi
 
 # A call that succeeds and does nothing can break a program, so the reference must explain each one.
 cat >ignored.c <<'END'

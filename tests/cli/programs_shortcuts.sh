@@ -3,6 +3,10 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
+if ! is_x86 "$topic"; then
+    finish
+    exit
+fi
 ${CC:-cc} -O1 -D_GNU_SOURCE -o patched "$root/tests/process/patched.c" || exit 2
 ${CC:-cc} -O1 -D_GNU_SOURCE -static -o static "$root/tests/process/patched.c" || exit 2
 cat >patched.yaml <<'END'

@@ -3,6 +3,10 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
+if ! is_x86 "$topic"; then
+    finish
+    exit
+fi
 compile -o random "$root/tests/process/entropy.c"
 compile -o libuntested.so -shared -fPIC -DUNTESTED -Dmain=draw "$root/tests/process/entropy.c"
 compile -o librandom.so -shared -fPIC -Dmain=draw "$root/tests/process/entropy.c"

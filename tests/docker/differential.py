@@ -128,6 +128,9 @@ def main() -> int:
     if '\nprocess ' not in '\n' + subprocess.check_output([squall, 'list', 'models'], text=True):
         report.skip('containers', 'the build omits the model process')
         return report.finish()
+    if os.uname().machine != 'x86_64':
+        report.skip('containers', 'the host cannot run x86-64 code, on which they were recorded')
+        return report.finish()
     intended = {name: value for entry in yaml.safe_load(LIST.read_text()) for name, value in entry['facts'].items()}
     projects, used = inputs.projects(names), set()
     with tempfile.TemporaryDirectory() as temporary:

@@ -18,6 +18,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 models=$("$1" list models) || exit 2
 has_programs=$(echo "$models" | grep -c '^process ')
+[ "$(uname -m)" = x86_64 ] || has_programs=0 # the stored digests of programs are those of x86-64
 for level in O2 O0; do
     [ "$has_programs" -ne 0 ] || break
     mkdir "$work/$level" && cp tests/golden/*.yaml "$work/$level/" &&
@@ -121,7 +122,10 @@ expect "$(grep -c '^# engine ' "$file")" "$(sed -n 's/^# engine [0-9]* //p' "$fi
     'each number of the engine has digests of its own' # not squall's wording
 cases >"$work/cases"
 while read -r scenario seed until golden libraries; do
-    if ! can_run "$scenario" "$libraries"; then
+    if [[ $scenario == tests/golden/* && $(uname -m) != x86_64 ]]; then
+        skip "$scenario seed $seed" 'the host cannot run x86-64 code'
+        continue
+    elif ! can_run "$scenario" "$libraries"; then
         skip "$scenario seed $seed" 'the build omits its model'
         continue
     elif [ "$golden" = - ]; then

@@ -16,6 +16,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
 import report  # noqa: E402
 
+ARCHITECTURE = {'x86_64': 'amd64', 'aarch64': 'arm64'}[os.uname().machine]
 OCI = 'application/vnd.oci.image.'
 TYPES = {'file': tarfile.REGTYPE, 'directory': tarfile.DIRTYPE, 'symlink': tarfile.SYMTYPE, 'link': tarfile.LNKTYPE,
          'fifo': tarfile.FIFOTYPE, 'device': tarfile.CHRTYPE}
@@ -66,7 +67,7 @@ COMPRESSORS = {'': bytes, '+gzip': lambda data: gzip.compress(data, 1, mtime=0),
 
 
 def configuration(layers, **members):
-    return json.dumps({'architecture': 'amd64', 'os': 'linux', 'config': {},
+    return json.dumps({'architecture': ARCHITECTURE, 'os': 'linux', 'config': {},
                        'rootfs': {'type': 'layers', 'diff_ids': [digest(layer) for layer in layers]},
                        **members}).encode()
 

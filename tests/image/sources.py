@@ -281,5 +281,8 @@ def test_limits():
 
 for test in (test_formats, test_layer_forms, test_platforms, test_saved_platform, test_tags, test_names, test_engines,
              test_cache, test_limits):
+    if 'platform' in test.__name__ and os.uname().machine != 'x86_64':
+        report.skip(test.__name__, 'the host cannot run x86-64 code')
+        continue
     test()
 sys.exit(report.finish())

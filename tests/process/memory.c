@@ -114,7 +114,9 @@ static void calls(void)
     CHECK(munmap(hint + 1, PAGE) == -1 && errno == EINVAL);
     CHECK(fails(map(NULL, 0, 0), EINVAL) && fails(map(hint + 1, PAGE, MAP_FIXED), EINVAL));
     CHECK(fails(map(NULL, SIZE_MAX - PAGE, 0), ENOMEM) && fails(map(NULL, 1UL << 47, 0), ENOMEM));
+#ifdef MAP_32BIT
     CHECK((uintptr_t)map(NULL, PAGE, MAP_32BIT) < 1UL << 31);
+#endif
     char *reserved = mmap(NULL, 1UL << 44, PROT_NONE, ANONYMOUS, -1, 0);
     CHECK(reserved != MAP_FAILED && munmap(reserved, 1UL << 44) == 0);
     CHECK(mmap(NULL, PAGE, PROT_READ, MAP_SHARED_VALIDATE, open("/bin/sh", O_RDONLY), 0) !=

@@ -20,6 +20,9 @@ static const char *mode;
 int look_up(long index);
 int look_up_from(const int *table, long index);
 extern const int distant_table[];
+#ifdef __x86_64__
+#define SPIN_HINT() __builtin_ia32_pause()
+#define TABLE_BASE  0
 __asm__(".pushsection .text\n"
         "look_up: .cfi_startproc\n"
         "    lea 1f(%rip), %rax\n"
@@ -34,11 +37,30 @@ __asm__(".pushsection .text\n"
         "distant_table: .long 1, 2, 3\n"
         "    .cfi_endproc\n"
         ".popsection");
+#else
+#define SPIN_HINT() __asm__ volatile("yield")
+#define TABLE_BASE  (int)0xb9400000 /* ldr w0, [x0] */
+__asm__(".pushsection .text\n"
+        "look_up: .cfi_startproc\n"
+        "    adr x1, 1f\n"
+        "    b 2f\n"
+        "1:  .long 0xb9400001, 0xb9400002, 0xb9400003\n"
+        "2:  ldr w0, [x1, x0, lsl 2]\n"
+        "    ret\n"
+        "    .cfi_endproc\n"
+        "look_up_from: .cfi_startproc\n"
+        "    ldr w0, [x0, x1, lsl 2]\n"
+        "    ret\n"
+        "distant_table: .long 0xb9400001, 0xb9400002, 0xb9400003\n"
+        "    .cfi_endproc\n"
+        ".popsection");
+#endif
 
 static void read_tables(void)
 {
     for (int i = 0; i < 3; i++) {
-        if (look_up(i) != i + 1 || look_up_from(distant_table, i) != i + 1) {
+        if (look_up(i) != TABLE_BASE + i + 1 ||
+            look_up_from(distant_table, i) != TABLE_BASE + i + 1) {
             exit(1);
         }
     }
@@ -60,7 +82,7 @@ static void take_spin_lock(long tries_max, bool backs_off)
         }
         draw = (draw * 69069) + 1;
         for (unsigned left = backs_off ? draw >> 24 : 0; left > 0; left--) {
-            __builtin_ia32_pause();
+            SPIN_HINT();
         }
     }
     if (!is("spin")) { /* the call can stall, and the digest covers the length of the wait */

@@ -105,12 +105,20 @@ static void deposit_in_turn(volatile long *balance, bool is_fixed)
 
 static void deposit_and_trap(volatile long *balance, bool is_fixed)
 {
+#ifdef __x86_64__
     __asm__ volatile("int3");
+#else
+    __asm__ volatile("brk 0");
+#endif
     deposit(balance, is_fixed);
 }
 
-static void count_trap(int signal)
+static void count_trap(int signal, siginfo_t *info, void *context)
 {
+    (void)info, (void)context;
+#ifdef __aarch64__
+    ((ucontext_t *)context)->uc_mcontext.pc += 4;
+#endif
     __atomic_add_fetch(&traps, signal == SIGTRAP, __ATOMIC_SEQ_CST);
 }
 
@@ -198,7 +206,8 @@ static void run_with_own_code(void)
     char line[512];
     char *page = (char *)((size_t)deposit / PAGE * PAGE);
     memcpy(before, page, PAGE);
-    require(signal(SIGTRAP, count_trap) != SIG_ERR, "signal");
+    const struct sigaction action = {.sa_sigaction = count_trap, .sa_flags = SA_SIGINFO};
+    require(sigaction(SIGTRAP, &action, NULL) == 0, "sigaction");
     run_threads(deposit_and_trap);
     require(traps == WORKERS * ROUNDS, "the program has missed its own traps");
     require(memcmp(before, page, PAGE) != 0, "the code has no breakpoints");

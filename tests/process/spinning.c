@@ -74,7 +74,11 @@ static uint64_t back_off(void)
 {
     for (int pauses = 1; is_busy; pauses = pauses < 6 ? pauses + 1 : pauses) {
         for (int i = 0; i < pauses; i++) {
+#ifdef __x86_64__
             __builtin_ia32_pause();
+#else
+            __asm__ volatile("yield" : : : "memory");
+#endif
             local++;
         }
     }

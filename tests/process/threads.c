@@ -2,7 +2,6 @@
  *
  * Checks the state that each thread has for itself, and the file offset that threads share. It
  * passes on Linux and under squall. With an argument, it keeps running afterwards. */
-#include <asm/prctl.h>
 #include <fcntl.h>
 #include <fenv.h>
 #include <pthread.h>
@@ -13,7 +12,10 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#ifdef __x86_64__
+#include <asm/prctl.h>
 #include <xmmintrin.h>
+#endif
 
 #define MUST(condition) must(condition, #condition)
 #define THREADS         4
@@ -32,6 +34,7 @@ static void must(int holds, const char *condition)
     }
 }
 
+#ifdef __x86_64__
 /* Sleeps with a `syscall` instruction, which must change only rax, rcx and r11. */
 static void sleep_with_registers(long value)
 {
@@ -53,6 +56,44 @@ static void sleep_with_registers(long value)
     MUST(result == 0 && rdx == value + 5 && vector == (double)value && has_carry);
 }
 
+/* x86-64 has a second thread pointer, and a second rounding mode. */
+static void set_other_state(void *pointer)
+{
+    MUST(syscall(SYS_arch_prctl, ARCH_SET_GS, pointer) == 0);
+}
+
+static void check_other_state(const void *pointer)
+{
+    void *base = NULL;
+    MUST(_MM_GET_ROUNDING_MODE() == (unsigned)*(const int *)pointer << 3);
+    MUST(syscall(SYS_arch_prctl, ARCH_GET_GS, &base) == 0 && base == pointer);
+}
+#else
+/* Sleeps with an `svc` instruction, which must change only x0. */
+static void sleep_with_registers(long value)
+{
+    const struct timespec delay = {0, 1000};
+    register long x0 __asm__("x0") = (long)&delay;
+    register long x1 __asm__("x1") = 0;
+    register long x8 __asm__("x8") = SYS_nanosleep;
+    register long x9 __asm__("x9") = value + 1;
+    register long x16 __asm__("x16") = value + 2;
+    register long x17 __asm__("x17") = value + 3;
+    double vector = (double)value;
+    long has_carry = 0;
+    __asm__ volatile("cmp xzr, xzr; svc 0; cset %0, cs"
+                     : "=r"(has_carry), "+r"(x0), "+r"(x1), "+r"(x8), "+r"(x9), "+r"(x16),
+                       "+r"(x17), "+w"(vector)
+                     :
+                     : "cc", "memory");
+    MUST(x0 == 0 && x1 == 0 && x8 == SYS_nanosleep && x9 == value + 1 && x16 == value + 2 &&
+         x17 == value + 3 && vector == (double)value && has_carry);
+}
+
+#define set_other_state(pointer)
+#define check_other_state(pointer)
+#endif
+
 static int has_name(const char *wanted)
 {
     char name[16] = "";
@@ -63,17 +104,16 @@ static void *keep_state(void *argument)
 {
     const int rounding = *(const int *)argument;
     char name[16];
-    void *base = NULL;
     (void)snprintf(name, sizeof(name), "mode %d", rounding);
     MUST(has_name("parent") && prctl(PR_SET_NAME, name) == 0 && fesetround(rounding) == 0);
-    MUST(syscall(SYS_arch_prctl, ARCH_SET_GS, argument) == 0);
+    set_other_state(argument);
     local = argument;
     for (int i = 0; i < ROUNDS; i++) {
         usleep(100); /* squall replaces this function, so it does not trap */
-        MUST(fegetround() == rounding && _MM_GET_ROUNDING_MODE() == (unsigned)rounding << 3);
+        MUST(fegetround() == rounding);
         sleep_with_registers(rounding + i);
         MUST(fegetround() == rounding && local == argument && has_name(name));
-        MUST(syscall(SYS_arch_prctl, ARCH_GET_GS, &base) == 0 && base == argument);
+        check_other_state(argument);
     }
     return NULL;
 }

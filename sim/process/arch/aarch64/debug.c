@@ -14,7 +14,8 @@
 #define CALL_NUMBER 8 /* registers */
 #define LINK        30
 
-#define SYSTEM_CALL 0xd4000001U /* svc #0 */
+#define SYSTEM_CALL  0xd4000001U /* svc #0 */
+#define READ_COUNTER 0xd53be000U /* in generated code, which is not changed */
 
 /* The bits of a watchpoint's control register. A mask of the watched bytes follows. */
 #define WATCH_IN_PROGRAM 0x05U /* it is enabled, for unprivileged code */
@@ -125,7 +126,8 @@ uint64_t debug_breakpoint_address(const struct debug_registers *registers, const
 /* The loader's own breakpoints also continue with the next instruction. */
 static bool is_emulated(uint32_t instruction)
 {
-    return instruction >> 24 == ARM_EMULATED || instruction >> 24 == ARCH_BREAKPOINT;
+    return instruction >> 24 == ARM_EMULATED || instruction >> 24 == ARCH_BREAKPOINT ||
+           (instruction & ~0xffU) == READ_COUNTER;
 }
 
 struct debug_return debug_skip(const struct debug_registers *registers, const uint8_t *code)
