@@ -73,11 +73,12 @@ kernel()
 
 copy()
 {
-    local root=$1
+    local root
+    mkdir -p "$1"
+    root=$(realpath "$1")
     shift
-    mkdir -p "$root"
     { realpath -s "$@" && { ldd "$@" 2>/dev/null || true; } | sed -n 's|^\t[^/]*\(/.*\) (0x.*|\1|p'; } | sort -u |
-        xargs -d '\n' cp -RL --preserve=mode,timestamps --parents -t "$root"
+        (cd / && xargs -d '\n' cp -RL --preserve=mode,timestamps --parents -t "$root")
 }
 
 image()
