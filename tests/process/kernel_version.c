@@ -70,7 +70,7 @@ static int open_file(enum file_kind kind)
         return -1;
     }
     if (kind == HOST_FILE || kind == HOST_DIRECTORY) {
-        return open(kind == HOST_FILE ? own_path : "/bin", O_RDONLY);
+        return open(kind == HOST_FILE ? own_path : "/usr", O_RDONLY);
     }
     const int opened = kind == OWN_FILE ? open("own", O_RDWR | O_CREAT, 0600)
                                         : memfd_create("probe", MFD_ALLOW_SEALING);

@@ -7,6 +7,7 @@ from runner.item import ROOT
 EXPECTED = (
     r'it needs another version',  # of a library or a server than the installed one
     r'the host cannot ',  # a kernel feature or a privilege is missing
+    r'the kernel is unavailable',  # the mirror lacks the Debian release of a guest
     r'it cannot run (under an emulator|with sanitizers)',
     r'(etcd-3\.4\.16|consul|Kubernetes) is not installed',  # Debian has none of them
 )

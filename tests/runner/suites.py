@@ -148,6 +148,7 @@ def extra_items(build, squall, extra):
     yield script('keys', 'tests/keys/keys.py', squall)
     yield script('matrix', 'tests/matrix/matrix.py', squall, targets=('all', 'matrix-programs'))
     yield script('machines', 'tests/platform/machines.sh', squall)
+    yield script('guests', 'tests/platform/guests.sh', squall, f'{build}/mine.so')
     yield script('package', 'tests/platform/package.sh', squall)
     # Nothing else in CI compiles the benchmarks.
     yield script('omitted', 'tests/platform/omitted.sh', build, targets=('all', f'{build}/bench'))
@@ -177,6 +178,7 @@ def soak_items(build, squall):
         yield script(f'soak/forks/{name}', 'tests/scenarios/forks.sh', squall, '20', path, source='')
     minio = 'scenarios/compose/minio/minio.yml'
     yield script('soak/compose-minio', 'tests/scenarios/soak.sh', squall, minio, source=minio, is_too_long=True)
+    yield script('soak/guests', 'tests/platform/guests.sh', squall, f'{build}/mine.so', 'all', source='')
     yield script('soak/image/large', 'tests/image/large.py', squall)
     yield script('soak/golden', 'tests/golden/golden.sh', 'check', 'build/plain/squall', targets=('build-plain',))
     yield script('soak/compose', 'tests/compose/compare.py', f'{build}/compose-print',
