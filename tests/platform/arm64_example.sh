@@ -1,0 +1,23 @@
+#!/bin/bash
+# Runs the first seed of an example in the guest of arm64_programs.sh. It must give its known answer. FILE gets the digests of the runs.
+#   arm64_example.sh SQUALL MINE_SO redis|etcd|postgres|compose FILE
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/../cli/lib.sh"
+
+case $3 in
+redis) example=$root/scenarios/servers/redis-resync-loop.yaml ;;
+etcd) example=$root/scenarios/servers/etcd-stale-read.yaml ;;
+postgres) example=$root/scenarios/servers/postgres-async-commit.yaml ;;
+compose)
+    cp -R "$root/scenarios/compose" .
+    compose/shop/build.sh || exit 2
+    example=compose/shop/shop.yml
+    ;;
+*) exit 2 ;;
+esac
+
+expect_outcome 0 '.skipped != true' 'any(.claims[]; .kind == "expectation" and .result == "PASS")' -- \
+    squall run "$example" --allow-processes --seed 1 --recheck 0% --set time.cpuLimit=1h --out out
+sqlite3 out/results.sqlite 'SELECT cell_id, seed, trace_hash FROM run ORDER BY 1, 2' | tee "$4"
+
+finish
