@@ -156,7 +156,7 @@ static bool take_note(void *context, const struct results_row *row)
 
 static void compare_cpu(struct search *search, uint64_t stored)
 {
-    const uint64_t host = cpu_features_of_host();
+    const uint64_t host = cpu_features_of_run(search->spec);
     for (uint32_t bit = 0; cpu_features_name(bit) != NULL; bit++) {
         add(search, (struct difference){DIFFERENCE_CPU, cpu_features_name(bit),
                                         (stored >> bit & 1) != 0 ? "present" : "missing",

@@ -10,6 +10,8 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/host_view.h"
 #include "sim/campaign/recordings.h"
+#include "sim/worker/catalog.h"
+#include "sim/worker/software/inputs.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -44,12 +46,13 @@ struct search {
     struct err err;
 };
 
-static bool read_stored(struct search *search)
+/* Opens the results, and finds the run in them. NULL: there are none. */
+static struct results *open_stored(struct search *search)
 {
     struct stored_question any = *search->run;
     any.digest = NULL;
     if (!find_results_of(search->plan, search->out, &search->path)) {
-        return true;
+        return NULL;
     }
     model_sqlite_single.prepare(); /* configures SQLite before its first use */
     struct results *results = results_open(text_of(&search->path), RESULTS_READ, NULL);
@@ -61,6 +64,25 @@ static bool read_stored(struct search *search)
     if (results != NULL && stored->run_id == 0) {
         (void)stored_digest_find(results, &any, stored, NULL);
     }
+    return results;
+}
+
+/* Unreadable results are reported when the run is compared with them. */
+static void adopt_stored_cpu(struct search search)
+{
+    text_init(&search.path);
+    struct results *results = open_stored(&search);
+    if (search.stored.run_id != 0) {
+        (void)inputs_adopt_cpu(results, search.stored.run_id, NULL);
+    }
+    results_close(results, NULL); /* nothing was written */
+    text_release(&search.path);
+}
+
+static bool read_stored(struct search *search)
+{
+    struct results *results = open_stored(search);
+    const struct stored_digest *stored = &search->stored;
     const bool is_read = stored->run_id == 0 ||
                          recording_rows_read(results, stored->run_id, &search->kept, &search->err);
     results_close(results, NULL); /* nothing was written */
@@ -126,6 +148,9 @@ int given_recording_load(const struct plan *plan, const struct stored_question *
     cpu_recording_truncate(0);
     is_loaded = false;
     run_id = 0;
+    if (catalog_runs_programs(&run->cell->spec) && !host_view_is_rooted()) {
+        adopt_stored_cpu(search);
+    }
     if (!recordings_are_needed(&run->cell->spec)) {
         if (named_file != NULL) {
             diagnostics_warn(MISTAKE_NO_EFFECT,

@@ -12,8 +12,8 @@
 extern const struct argp given_recording_argp;
 
 /* Replaces the recording of this process, and warns if there is none that applies. run->digest is
- * the value of --expect-hash, and `out` that of --out. Returns an exit status, and prints the
- * error. */
+ * the value of --expect-hash, and `out` that of --out. It also adopts the virtual CPU of
+ * the stored run. Returns an exit status, and prints the error. */
 int given_recording_load(const struct plan *plan, const struct stored_question *run,
                          const char *out);
 /* True if the last call has loaded a recording. */

@@ -78,10 +78,11 @@ static void compare_machine(const struct run_bundle *bundle, struct plan *plan)
 {
     const struct run_spec *spec = &plan->cells[0].spec;
     const char *models = bundle_models(spec, &plan->arena);
-    if (catalog_runs_programs(spec) && bundle->cpu_features != cpu_features_of_host()) {
+    virtual_cpu_adopt(bundle->cpu_features);
+    if (catalog_runs_programs(spec) && bundle->cpu_features != cpu_features_of_run(spec)) {
         struct text difference;
         text_init(&difference);
-        cpu_features_describe(bundle->cpu_features, &difference);
+        cpu_features_describe(bundle->cpu_features, cpu_features_of_run(spec), &difference);
         diagnostics_warn(MISTAKE_CHANGED_CPU,
                          "the bundle was made with other CPU features (%s), so the run may differ",
                          text_of(&difference));

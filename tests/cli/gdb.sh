@@ -70,7 +70,7 @@ expect 0 -- "${terminal[@]}" "$prompt" '>break add\n' "$prompt" '>continue\n' '<
     '>\x03' '<SIGINT' '<loop_forever' "$prompt" '>quit\n' -- "${replay[@]}" --gdb --until 100ms
 
 # ---------------------------------------------------------------------------------------------------------- the run is kept
-# Single steps through system calls, the vDSO, rdtsc and other threads.
+# Single steps through system calls, the vDSO, cpuid, rdtsc and other threads.
 expect 0 "$same" -- script 'break observe' continue delete 'stepi 1500' continue -- --until 100ms
 # A child inherits no breakpoint, and a spin loop still ends.
 expect 0 "$same" 'already hit [0-9]+ times' -- script 'break add' 'ignore 1 1000' continue 'info breakpoints' -- --until 250ms

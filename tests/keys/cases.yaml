@@ -819,6 +819,9 @@ contexts:
     with: {system.options.command: [sh, -c, 'cat /proc/sys/net/core/somaxconn >&2; exec "$0"', ./node]}
     values: [{net.core.somaxconn: 64}]
   - {keys: model.process.cpuQuota, with: {system.options.cpuPerSystemCall: 100us}, values: [2ms]}
+  - keys: model.process.cpuModel
+    with: {system.options.command: [sh, -c, 'cat /proc/cpuinfo >&2; exec "$0"', ./node]}
+    values: [host]
   - {keys: model.process.hostname, values: [more]}
   - {keys: model.process.containerName, values: [more]}
   - {keys: model.process.aliases, values: [[more]]}

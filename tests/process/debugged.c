@@ -30,7 +30,12 @@ static long add(long amount)
 }
 
 #ifdef __x86_64__
-#define READ_COUNTER() __builtin_ia32_rdtsc()
+#define READ_COUNTER()                                                                             \
+    ({                                                                                             \
+        unsigned leaf = 0;                                                                         \
+        __asm__ volatile("cpuid" : "+a"(leaf) : : "rbx", "rcx", "rdx");                            \
+        __builtin_ia32_rdtsc() + leaf;                                                             \
+    })
 #else
 #define READ_COUNTER()                                                                             \
     ({                                                                                             \

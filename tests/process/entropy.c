@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Prints the results of rdrand and rdseed in each width. With UNTESTED, its only such instruction
- * looks like data, so squall cannot replace it. */
+ * follows an indirect jump, so squall cannot prove that it is code. */
 #include <inttypes.h>
 #include <stdio.h>
 
 #ifdef UNTESTED
-#define DRAW(instruction) ".fill 200, 1, 0x90; " instruction "; mov $1, %1"
+#define DRAW(instruction)                                                                          \
+    "lea 1f(%%rip), %%rcx; jmp *%%rcx; .fill 200, 1, 0x90; 1: " instruction "; mov $1, %1"
 #else
 #define DRAW(instruction) instruction "; setc %1"
 #endif
@@ -15,7 +16,7 @@ int main(void)
 {
     uint64_t wide = UINT64_MAX;
     uint8_t succeeded = 0;
-    __asm__ volatile(DRAW("rdrand %0") : "+S"(wide), "=d"(succeeded) : : "cc");
+    __asm__ volatile(DRAW("rdrand %0") : "+S"(wide), "=d"(succeeded) : : "rcx", "cc");
     printf("drawn %016" PRIx64 "\n", wide);
 #ifndef UNTESTED
     uint64_t half = UINT64_MAX;

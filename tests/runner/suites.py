@@ -179,6 +179,7 @@ def soak_items(build, squall):
     minio = 'scenarios/compose/minio/minio.yml'
     yield script('soak/compose-minio', 'tests/scenarios/soak.sh', squall, minio, source=minio, is_too_long=True)
     yield script('soak/guests', 'tests/platform/guests.sh', squall, f'{build}/mine.so', 'all', source='')
+    yield script('soak/sensitive', 'tests/process/sensitive_sites.py', targets=())
     yield script('soak/image/large', 'tests/image/large.py', squall)
     yield script('soak/golden', 'tests/golden/golden.sh', 'check', 'build/plain/squall', targets=('build-plain',))
     yield script('soak/compose', 'tests/compose/compare.py', f'{build}/compose-print',

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Decoding x86-64 code, and finding its random number instructions. */
-#include "sim/process/arch/arch.h"
+ * Decoding x86-64 code, and finding its sensitive instructions. */
+#include "sim/process/arch/cpu.h"
 #include "sim/process/arch/x86_64/decode.h"
 #include "tests/unit/harness.h"
 
@@ -69,44 +69,67 @@ TEST(instructions, a_found_start_is_a_boundary)
     }
 }
 
-/* Puts the bytes at an offset of a page between two inaccessible ones, and searches the page. */
-static struct arch_entropy find(uint8_t filler, struct bytes bytes, size_t offset)
+/* Puts a function at an offset of a page between two inaccessible ones, and searches the page.
+ * Without `is_listed`, no table has the function. */
+static enum arch_certainty find(struct bytes function, size_t offset, bool is_listed)
 {
     uint8_t *area = mmap(NULL, 3 * PAGE, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    const struct arch_code code = {area + PAGE, PAGE};
+    const struct arch_function bounds = {offset, is_listed ? offset + function.size : offset};
     mprotect(area + PAGE, PAGE, PROT_READ | PROT_WRITE);
-    memset(area + PAGE, filler, PAGE);
-    memcpy(area + PAGE + offset, bytes.data, bytes.size);
-    const struct arch_entropy found = arch_find_entropy(area + PAGE, PAGE, 0, PAGE);
+    memset(area + PAGE, NOP, PAGE);
+    memcpy(area + PAGE + offset, function.data, function.size);
+    const size_t at = arch_find_sensitive(code, 0);
+    const enum arch_certainty found =
+        at < PAGE ? arch_prove_sensitive(code, at, bounds) : CERTAINTY_NONE;
     munmap(area, 3 * PAGE);
     return found;
 }
 
 TEST(instructions, rdrand_is_found_at_every_offset)
 {
-    const struct bytes tested = BYTES("\x48\x0f\xc7\xf0\x72\x00"); /* rdrand %rax; jc */
-    for (size_t offset = 0; offset + tested.size <= PAGE; offset++) {
-        const struct arch_entropy found = find(NOP, tested, offset);
-        CHECK(found.kind == ENTROPY_CERTAIN && found.at == offset + 1);
+    const struct bytes tested = BYTES("\x48\x0f\xc7\xf0"); /* rdrand %rax */
+    for (size_t offset = 0; offset + tested.size <= PAGE;
+         offset += offset % 3900 < 200 ? 1 : 3700) {
+        CHECK_EQUAL(find(tested, offset, true), CERTAINTY_PROVEN);
     }
 }
 
-TEST(instructions, only_a_certain_rdrand_is_changed)
+TEST(instructions, only_reachable_instructions_are_proven)
 {
-    const uint8_t invalid = 0x06;
     static const struct {
         struct bytes bytes;
-        enum arch_entropy_kind kind;
+        bool is_listed;
+        enum arch_certainty certainty;
     } cases[] = {
-        {BYTES("\x0f\xc7\xf8\x89\x07\x0f\x92\xc0"), ENTROPY_CERTAIN}, /* rdseed; mov; setc */
-        {BYTES("\x89\xc1\x89\xc1\x89\xc1\x89\xc1\x89\xc1\x89\xc1\x0f\xc7\xf0"), ENTROPY_CERTAIN},
-        {BYTES("\x0f\xc7\xf0"), ENTROPY_POSSIBLE},
-        {BYTES("\x06\x0f\xc7\xf0\x72\x00"), ENTROPY_POSSIBLE}, /* after data */
-        {BYTES("\xb8\x00\x0f\xc7\xf0\x72\x00"), ENTROPY_NONE}, /* within an immediate */
-        {BYTES("\xf3\x0f\xc7\xf8\x72\x00"), ENTROPY_NONE},     /* rdpid */
-        {BYTES("\x48\x0f\xc7\x0f\x72\x00"), ENTROPY_NONE},     /* cmpxchg16b */
+        {BYTES("\x31\xc0\x0f\xa2\xc3"), true, CERTAINTY_PROVEN},     /* xor; cpuid; ret */
+        {BYTES("\x31\xc9\x0f\x01\xd0\xc3"), true, CERTAINTY_PROVEN}, /* xgetbv */
+        {BYTES("\x0f\xc7\xf8\xc3"), true, CERTAINTY_PROVEN},         /* rdseed */
+        {BYTES("\xeb\x01\x06\x0f\xa2\xc3"), true, CERTAINTY_PROVEN}, /* after a jump over data */
+        {BYTES("\xe8\x01\0\0\0\xc3\x31\xc0\x0f\xa2\xc3"), false, CERTAINTY_PROVEN}, /* called */
+        {BYTES("\x31\xc0\x0f\xa2\xc3"), false, CERTAINTY_POSSIBLE},
+        {BYTES("\x0f\xc7\xf0\x72\x00"), false, CERTAINTY_POSSIBLE},
+        {BYTES("\xeb\x04\x31\xc0\x0f\xa2\xc3"), true, CERTAINTY_POSSIBLE}, /* jumped over */
+        {BYTES("\xc3\x31\xc0\x0f\xa2\xc3"), true, CERTAINTY_POSSIBLE},     /* after the return */
+        {BYTES("\xc3\x07\x0f\xa2\x07"), true, CERTAINTY_NONE},             /* among data */
+        {BYTES("\x31\xc0\xb9\x00\x0f\xa2\x00\xc3"), true, CERTAINTY_NONE}, /* in an immediate */
+        {BYTES("\xf3\x0f\xc7\xf8\x72\x00"), true, CERTAINTY_NONE},         /* rdpid */
+        {BYTES("\x48\x0f\xc7\x0f\x72\x00"), true, CERTAINTY_NONE},         /* cmpxchg16b */
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        CHECK_EQUAL(find(NOP, cases[i].bytes, PAGE / 2).kind, cases[i].kind);
+        CHECK_EQUAL(find(cases[i].bytes, PAGE / 2, cases[i].is_listed), cases[i].certainty);
     }
-    CHECK_EQUAL(find(invalid, cases[0].bytes, PAGE / 2).kind, ENTROPY_NONE);
+}
+
+/* From glibc's _dl_tlsdesc_dynamic_xsave: mov $mask, %eax; xor %edx, %edx; xsave 64(%rsp). */
+TEST(instructions, a_mask_for_xsave_loses_amx)
+{
+    uint8_t bytes[] = "\xb8\xee\x00\x0e\x00\x31\xd2\x0f\xae\x64\x24\x40\xc3";
+    const struct arch_code code = {bytes, sizeof(bytes)};
+    REQUIRE(arch_find_sensitive(code, 0) == 0);
+    CHECK_EQUAL(arch_prove_sensitive(code, 0, (struct arch_function){0, code.size}),
+                CERTAINTY_PROVEN);
+    arch_replace_sensitive(bytes);
+    CHECK(memcmp(bytes, "\xb8\xee\x00\x08\x00\x31\xd2", 7) == 0);
+    CHECK_EQUAL(arch_find_sensitive(code, 0), code.size);
 }

@@ -404,7 +404,7 @@ static int pack(struct replay_arguments *arguments, struct opened *opened, pid_t
                    .file = scenario_file(opened->scenario),
                    .models = bundle_models(spec, &opened->plan.arena),
                    .seed = arguments->seed,
-                   .cpu_features = cpu_features_of_host(),
+                   .cpu_features = cpu_features_of_run(spec),
                    .architecture = host_condition("architecture", &opened->plan.arena),
                    .processor = host_condition("processor", &opened->plan.arena),
                    .kernel = host_condition("kernel", &opened->plan.arena),

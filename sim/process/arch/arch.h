@@ -145,23 +145,7 @@ void arch_finish_counter(mcontext_t *machine, uint64_t value);
 
 /* ----------------------------------------------------------------------------------- entropy.c */
 
-enum arch_entropy_kind {
-    ENTROPY_NONE,
-    ENTROPY_POSSIBLE, /* the bytes may also be data, so they must not be changed */
-    ENTROPY_CERTAIN,
-};
-
-/* An instruction that reads the CPU's random numbers. The positions are offsets in the code. */
-struct arch_entropy {
-    enum arch_entropy_kind kind;
-    size_t at;
-    size_t changed_at; /* with `byte` here, the instruction faults */
-    uint8_t byte;
-};
-
-/* The first such instruction at an offset in [from, to). It reads nothing beyond `size`. */
-struct arch_entropy arch_find_entropy(const uint8_t *code, size_t size, size_t from, size_t to);
-/* Did the program fault at such a changed instruction? */
+/* Did the program fault at a replaced instruction (cpu.h) that reads random numbers? */
 bool arch_reads_entropy(const mcontext_t *machine, const siginfo_t *info);
 /* Completes that instruction with this value. */
 void arch_finish_entropy(mcontext_t *machine, uint64_t value);

@@ -6,6 +6,7 @@
  * on every host. All of their processes are children of squall, and the
  * kernel kills them when squall ends for any reason (PR_SET_PDEATHSIG). */
 #include "sim/base/host_view.h"
+#include "sim/base/virtual_cpu.h"
 #include "sim/process/arch/host.h"
 #include "sim/process/host/children.h"
 #include "sim/process/host/container.h"
@@ -243,9 +244,11 @@ static void add_handoff(struct process *process, struct start *start,
     static char variable[HANDOFF_SIZE];
     const struct shm_process *own = &process->shm->process[process->shm->thread[slot].process];
     const struct shm_ulimits *ulimits = &process->shm->ulimits;
+    const bool is_virtual = program_options(process->env)->cpu_model == SPEC_CPU_VIRTUAL;
     struct handoff handoff = {.stack_limit = ulimits->is_set[RLIMIT_STACK]
                                                  ? ulimits->limit[RLIMIT_STACK].soft
                                                  : SHM_STACK_LIMIT,
+                              .cpu = is_virtual ? virtual_cpu_current() : virtual_cpu_host(),
                               .squall = (int32_t)syscall(SYS_getpid),
                               .memory = process->shm->memory,
                               .program = process->shm->has_image ? -1 : PROGRAM_DESCRIPTOR,

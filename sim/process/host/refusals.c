@@ -32,6 +32,12 @@ static const struct {
          "the file seems to read the CPU's random numbers, and squall cannot replace the "
          "instruction. If the program executes it, runs are not repeatable",
          false},
+    [REFUSAL_CPU_QUERY] =
+        {NULL,
+         "the file seems to ask for the CPU's features, and squall cannot replace the instruction. "
+         "If the program executes it, it sees the host's CPU, and runs may differ on other "
+         "machines",
+         false},
     [REFUSAL_NO_EFFECT] = {"the call", "the call succeeded, but this setting has no effect", false},
     [REFUSAL_DEVICE] = {"the device", NULL, false},
 };
@@ -162,6 +168,18 @@ static void note_hidden_file(struct sq_env *env, const char *call, const char *p
     env->trace->note(env, SQ_NOTE_REFUSED_CALL, subject, refusals[REFUSAL_HIDDEN].reason);
 }
 
+static void note_unreplaced(struct sq_env *env, const struct shm_record_refused *refused,
+                            const char *path)
+{
+    const bool is_query = refused->reason == REFUSAL_CPU_QUERY;
+    char subject[SHM_NAME + 64];
+    (void)snprintf(subject, sizeof(subject), "%s in %s", is_query ? "cpuid" : "rdrand or rdseed",
+                   path);
+    if (!is_query || refused->error != 0) {
+        env->trace->note(env, SQ_NOTE_REFUSED_CALL, subject, refusals[refused->reason].reason);
+    }
+}
+
 void note_refusal(struct process *process, const struct shm_record *record, const char *data)
 {
     struct sq_env *env = process->env;
@@ -193,9 +211,8 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
                           "in the group");
         return;
     }
-    if (reason == REFUSAL_ENTROPY) {
-        (void)snprintf(subject, sizeof(subject), "rdrand or rdseed in %s", argument);
-        env->trace->note(env, SQ_NOTE_REFUSED_CALL, subject, refusals[reason].reason);
+    if (reason == REFUSAL_ENTROPY || reason == REFUSAL_CPU_QUERY) {
+        note_unreplaced(env, &record->refused, argument);
         return;
     }
     if (reason == REFUSAL_UNSUPPORTED || reason == REFUSAL_ADDRESS || reason == REFUSAL_NO_EFFECT) {

@@ -4,9 +4,11 @@
  * checked them. */
 #include "sim/process/host/settings.h"
 
+#include "sim/base/virtual_cpu.h"
 #include "sim/process/host/kept_state.h"
 #include "sim/spec/ulimit.h"
 
+#include <stdio.h>
 #include <sys/resource.h>
 
 static void apply_sysctls(struct sysctls *settings, struct spec_entries entries)
@@ -31,6 +33,23 @@ static void apply_ulimits(struct shm_ulimits *ulimits, struct spec_entries entri
     }
 }
 
+static void note_smaller_cpu(struct sq_env *env)
+{
+    const uint64_t full = virtual_cpu_within(UINT64_MAX);
+    char subject[64];
+    char text[192];
+    if (virtual_cpu_current() == full) {
+        return;
+    }
+    (void)snprintf(subject, sizeof(subject), "virtual CPU %s",
+                   virtual_cpu_title(virtual_cpu_current()));
+    (void)snprintf(text, sizeof(text),
+                   "this host, or that of the replayed run, lacks features of %s with AES-NI. A "
+                   "seed may give another run on a host that has them",
+                   virtual_cpu_title(full));
+    env->trace->note(env, SQ_NOTE_REFUSED_CALL, subject, text);
+}
+
 void settings_begin(struct process *process)
 {
     struct shm *shm = process->shm;
@@ -40,6 +59,9 @@ void settings_begin(struct process *process)
         shm->settings = *written;
     } else {
         apply_sysctls(&shm->settings, options->sysctls);
+    }
+    if (options->cpu_model == SPEC_CPU_VIRTUAL) {
+        note_smaller_cpu(process->env);
     }
     apply_ulimits(&shm->ulimits, options->ulimits);
     const uint64_t hard = shm->ulimits.limit[RLIMIT_NOFILE].hard; /* 0: it is not set */

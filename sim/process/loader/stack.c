@@ -2,6 +2,7 @@
  *
  * Builds the main thread's stack, as execve(2) does, but at a fixed address and with the same
  * auxiliary vector on every kernel. */
+#include "sim/process/arch/cpu.h"
 #include "sim/process/loader/loader.h"
 
 #include <string.h>
@@ -57,7 +58,7 @@ static void fill_vector(struct tail *tail, const char *name)
     const Elf64_auxv_t vector[VECTOR_ENTRIES] = {
         {AT_SYSINFO_EHDR, {0}},
         {AT_MINSIGSTKSZ, {SIGNAL_STACK_BYTES}},
-        {AT_HWCAP, {kernel_value(AT_HWCAP)}},
+        {AT_HWCAP, {arch_cpu_capabilities(AT_HWCAP, kernel_value(AT_HWCAP))}},
         {AT_PAGESZ, {PAGE_BYTES}},
         {AT_CLKTCK, {TICKS_PER_S}},
         {AT_PHDR, {program->segments}},
@@ -72,7 +73,7 @@ static void fill_vector(struct tail *tail, const char *name)
         {AT_EGID, {effective.group}},
         {AT_SECURE, {effective.user != credentials.user || effective.group != credentials.group}},
         {AT_RANDOM, {(uintptr_t)tail->random}},
-        {AT_HWCAP2, {kernel_value(AT_HWCAP2)}},
+        {AT_HWCAP2, {arch_cpu_capabilities(AT_HWCAP2, kernel_value(AT_HWCAP2))}},
         {AT_EXECFN, {(uintptr_t)name}},
         {AT_PLATFORM, {(uintptr_t)tail->platform}},
         {AT_NULL, {0}},
@@ -94,6 +95,7 @@ void stack_build(void)
         (size_t)((char **)host_stack.vector - host_stack.words) - 1; /* no handoff */
     const size_t size =
         (1 + pointers) * sizeof(long) + sizeof(struct tail) + strings_size + name_size;
+    arch_cpu_begin(resident->handoff.cpu);
     SHM_ASSERT(host_stack.variable > strings && pointers >= 2);
     const long start = STACK_END - (long)(size / STRIDE_BYTES + 1) * STRIDE_BYTES;
     const long spare = spare_bytes();

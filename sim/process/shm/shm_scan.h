@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Remembers where the code of a file has random number instructions (preload/core/entropy.c), so
- * that each file is searched only once. The contents change only the speed of a run. */
+ * Remembers where the code of a file has sensitive instructions (preload/core/sensitive.h), so that
+ * each file is searched only once. The contents change only the speed of a run. */
 #ifndef SQUALL_PROCESS_SHM_SCAN_H
 #define SQUALL_PROCESS_SHM_SCAN_H
 
@@ -9,11 +9,15 @@
 #include <stdint.h>
 
 #define SHM_SCANS      2048
-#define SHM_SCAN_PARTS 64
+#define SHM_SCAN_SITES 27
 
+/* The result for a part of a mapped range. Its positions are offsets in that range. */
 struct shm_scan {
-    uint64_t key;   /* a hash of the file's identity and the mapped range */
-    uint64_t parts; /* bit i: part i of the range has such an instruction */
+    uint64_t key; /* a hash of the file's identity, the range, and the start of the part */
+    uint32_t end; /* of the part */
+    uint32_t count;
+    uint32_t proven; /* bit i: site i is an instruction. The other sites may be data. */
+    uint32_t site[SHM_SCAN_SITES];
 };
 
 struct shm_scans {

@@ -137,6 +137,8 @@ uint64_t setup_run_key(const struct node *node)
  * with different CPUs may share a cache. */
 uint64_t setup_run_code(const struct node *node)
 {
+    const bool is_virtual = node->group->program->cpu_model == SPEC_CPU_VIRTUAL;
+    const uint64_t cpu = is_virtual ? virtual_cpu_current() : virtual_cpu_host();
     const char *path = getenv("PATH");
     struct arena arena;
     arena_init(&arena);
@@ -144,7 +146,7 @@ uint64_t setup_run_code(const struct node *node)
         models_hash_program(spec_program_for_setup(node->group->program, &arena));
     arena_release(&arena);
     return hash_mix(hash_mix(programs, code_hash_file("/proc/self/exe")),
-                    hash_mix(hash_text(path != NULL ? path : ""), cpu_features_of_host()));
+                    hash_mix(hash_text(path != NULL ? path : ""), cpu));
 }
 
 /* ----------------------------------------------------------------------------------- the child */

@@ -320,10 +320,10 @@ void inputs_finish(struct inputs *inputs, struct run_result *result)
     vec_release(&sorted);
 }
 
-void inputs_add_cpu_features(struct run_result *result)
+void inputs_add_cpu_features(const struct run_spec *spec, struct run_result *result)
 {
-    result_add_input(
-        result, &(struct result_input){SQ_INPUT_FILE, cpu_features_of_host(), INPUT_CPU_FEATURES});
+    result_add_input(result, &(struct result_input){SQ_INPUT_FILE, cpu_features_of_run(spec),
+                                                    INPUT_CPU_FEATURES});
 }
 
 /* ---------------------------------------------------------------------------------- stored runs */
@@ -338,10 +338,10 @@ struct comparison {
 static bool has_other_cpu(void *context, const struct result_input *input)
 {
     struct text *difference = context;
-    const bool differs =
-        strcmp(input->path, INPUT_CPU_FEATURES) == 0 && input->state != cpu_features_of_host();
+    const bool differs = strcmp(input->path, INPUT_CPU_FEATURES) == 0 &&
+                         input->state != cpu_features_like(input->state);
     if (differs && difference->length == 0) {
-        cpu_features_describe(input->state, difference);
+        cpu_features_describe(input->state, cpu_features_like(input->state), difference);
     }
     return differs;
 }
@@ -415,4 +415,19 @@ bool inputs_compare_cpu_features(struct results *results, int64_t run_id, struct
     bool differs = false;
     return input_rows_test(results, run_id, &(struct input_test){has_other_cpu, difference},
                            &differs, err);
+}
+
+static bool adopt_cpu(void *context, const struct result_input *input)
+{
+    (void)context;
+    if (strcmp(input->path, INPUT_CPU_FEATURES) == 0) {
+        virtual_cpu_adopt(input->state);
+    }
+    return false;
+}
+
+bool inputs_adopt_cpu(struct results *results, int64_t run_id, struct err *err)
+{
+    bool differs = false;
+    return input_rows_test(results, run_id, &(struct input_test){adopt_cpu, NULL}, &differs, err);
 }

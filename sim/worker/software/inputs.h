@@ -45,8 +45,8 @@ void inputs_begin(struct inputs *inputs);
 void inputs_add(struct inputs *inputs, const struct vec *paths);
 /* Fills result->inputs. A file that changed during the run gets a state that never matches. */
 void inputs_finish(struct inputs *inputs, struct run_result *result);
-/* Adds the host's CPU features (cpu_features.h) to result->inputs. */
-void inputs_add_cpu_features(struct run_result *result);
+/* Adds the run's CPU features (cpu_features.h) to result->inputs. */
+void inputs_add_cpu_features(const struct run_spec *spec, struct run_result *result);
 
 /* Deletes the stored runs of the plan whose inputs have changed, and reports that on stderr.
  * `found` has the plan's cells in the results file. */
@@ -59,5 +59,7 @@ bool inputs_have_changed(struct results *results, int64_t run_id, bool *have_cha
  * or if the run has no CPU features. */
 bool inputs_compare_cpu_features(struct results *results, int64_t run_id, struct text *difference,
                                  struct err *err);
+/* Gives later runs the virtual CPU of a stored run, if the host can provide it. */
+bool inputs_adopt_cpu(struct results *results, int64_t run_id, struct err *err);
 
 #endif

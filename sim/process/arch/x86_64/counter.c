@@ -29,6 +29,9 @@ static int counter_bytes(const mcontext_t *machine)
 
 bool arch_reads_counter(const mcontext_t *machine, const siginfo_t *info)
 {
+    if (info->si_signo == SIGILL) { /* the virtual CPU has rdtscp even if the host does not */
+        return counter_bytes(machine) == RDTSCP_BYTES;
+    }
     return info->si_signo == SIGSEGV && info->si_code == SI_KERNEL && counter_bytes(machine) != 0;
 }
 

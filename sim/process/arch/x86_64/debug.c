@@ -3,6 +3,8 @@
  * The registers of x86-64 in ptrace(2) and in gdb's remote protocol. */
 #include "sim/process/arch/debug.h"
 
+#include "sim/process/arch/x86_64/sensitive.h"
+
 #include <asm/processor-flags.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -120,13 +122,15 @@ uint64_t debug_breakpoint_address(const struct debug_registers *registers, const
     return info->si_code == SI_KERNEL ? registers->general.rip - 1 : 0;
 }
 
-/* The length of syscall, rdtsc, rdtscp or a replaced rdrand (entropy.c); 0: it is none. */
+/* The length of syscall, or of an instruction that is emulated; 0: it is neither. */
 static uint32_t special_bytes(const uint8_t *code)
 {
-    uint32_t prefixes = code[0] == 0x66 ? 1 : 0;
-    prefixes += code[prefixes] >> 4 == 4 ? 1 : 0;
-    if (code[prefixes] == 0x0f && code[prefixes + 1] == 0xb9 && code[prefixes + 2] >= 0xf0) {
+    const uint32_t prefixes = x86_prefix_bytes(code);
+    if (x86_was_random(code + prefixes)) {
         return prefixes + 3;
+    }
+    if (x86_query_bytes(code) != 0) {
+        return x86_query_bytes(code);
     }
     return code[0] != 0x0f                      ? 0
            : code[1] == 0x05 || code[1] == 0x31 ? 2

@@ -13,7 +13,8 @@
  *   -  invalid or privileged     0  nothing             p  it is a prefix     r  it is REX
  *   b  1 byte     w  2 bytes     d  4 bytes             a  8 bytes
  *   z  2 or 4 bytes              v  2, 4 or 8 bytes     e  another opcode map
- *   m  ModRM      B  ModRM, b    Z  ModRM, z            t, T  as B and Z for `test`, else as m */
+ *   m  ModRM      B  ModRM, b    Z  ModRM, z            t, T  as B and Z for `test`, else as m
+ * 0f 06 is privileged, but stands for a replaced cpuid (sensitive.h). */
 static const char plain[16][17] = {
     "mmmmbz--mmmmbz-e", "mmmmbz--mmmmbz--", "mmmmbzp-mmmmbzp-", "mmmmbzp-mmmmbzp-",
     "rrrrrrrrrrrrrrrr", "0000000000000000", "--emppppzZbB----", "bbbbbbbbbbbbbbbb",
@@ -21,7 +22,7 @@ static const char plain[16][17] = {
     "BBw0eeBZ-0--0b--", "mmmm----mmmmmmmm", "bbbb----dd-b----", "p-pp00tT00--00mm",
 };
 static const char escaped[16][17] = {
-    "mmmm-0-----0-m0B", "mmmmmmmmmmmmmmmm", "--------mmmmmmmm", "-0-0----e-e-----",
+    "mmmm-00----0-m0B", "mmmmmmmmmmmmmmmm", "--------mmmmmmmm", "-0-0----e-e-----",
     "mmmmmmmmmmmmmmmm", "mmmmmmmmmmmmmmmm", "mmmmmmmmmmmmmmmm", "BBBBmmm0mmmmmmmm",
     "dddddddddddddddd", "mmmmmmmmmmmmmmmm", "000mBmmm00-mBmmm", "mmmmmmmmmmBmmmmm",
     "mmBmBBBm00000000", "mmmmmmmmmmmmmmmm", "mmmmmmmmmmmmmmmm", "mmmmmmmmmmmmmmm-",

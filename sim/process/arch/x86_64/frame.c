@@ -2,6 +2,7 @@
  *
  * Signal frames in the layout of Linux on x86-64. */
 #include "sim/process/arch/arch.h"
+#include "sim/process/arch/x86_64/cpu.h"
 #include "sim/process/shm/shm_base.h"
 
 #include <stddef.h>
@@ -11,6 +12,13 @@
 #define EXTENSION_AT   464         /* there the kernel stores a magic number and the full size */
 #define EXTENSION_MARK 0x46505853U /* FP_XSTATE_MAGIC1 */
 #define CLEARED_FLAGS  0x10500     /* trap, direction and resume flags */
+#define END_MARK       0x46505845U /* FP_XSTATE_MAGIC2 */
+#define HAS_XSAVE      1           /* UC_FP_XSTATE */
+#define UNUSED_AT      416         /* the rest of the area of fxsave has no registers */
+#define PAGE_FAULT     14
+#define AVX_AT         576
+#define AVX_END        832
+#define STATE_IGNORED  0x218 /* MPX and protection keys, which the host's kernel may have set */
 
 struct frame {
     uint64_t return_address;
@@ -61,7 +69,8 @@ void arch_return_quickly(const ucontext_t *context)
     const greg_t *registers = context->uc_mcontext.gregs;
     const char *state = (const char *)context->uc_mcontext.fpregs;
     uint32_t extension[4]; /* the magic number, the size, and the mask of the saved components */
-    if (state == NULL || registers[REG_RCX] != registers[REG_RIP]) {
+    if (state == NULL || (context->uc_flags & HAS_XSAVE) == 0 ||
+        registers[REG_RCX] != registers[REG_RIP]) {
         return;
     }
     memcpy(extension, state + EXTENSION_AT, sizeof(extension));
@@ -87,6 +96,39 @@ static bool is_fault(const siginfo_t *info)
                                  signal == SIGILL || signal == SIGTRAP);
 }
 
+/* Reduces the saved registers to those of the virtual CPU, and clears what depends on the host. A
+ * program that uses further registers without asking for them keeps the host's frame. */
+static void reduce_state(ucontext_t *context)
+{
+    struct _libc_fpstate *legacy = context->uc_mcontext.fpregs;
+    char *state = (char *)legacy;
+    const uint64_t components = x86_virtual_state();
+    uint64_t used = 0;
+    if (state == NULL || components == 0) {
+        return;
+    }
+    if ((context->uc_flags & HAS_XSAVE) != 0) {
+        memcpy(&used, state + LEGACY_BYTES, sizeof(used));
+    }
+    if ((used & ~(components | STATE_IGNORED)) != 0) {
+        return;
+    }
+    legacy->rip = legacy->rdp = legacy->fop = 0; /* AMD saves them only after an exception */
+    legacy->mxcr_mask = UINT16_MAX;
+    memset(state + UNUSED_AT, 0, LEGACY_BYTES - UNUSED_AT);
+    if ((components & X86_STATE_AVX) == 0 || (context->uc_flags & HAS_XSAVE) == 0) {
+        context->uc_flags &= ~(unsigned long)HAS_XSAVE;
+        return;
+    }
+    const uint32_t extension[] = {EXTENSION_MARK, AVX_END + sizeof(uint32_t), (uint32_t)components,
+                                  0, AVX_END};
+    memcpy(state + EXTENSION_AT, extension, sizeof(extension));
+    memset(state + LEGACY_BYTES, 0,
+           ((used & X86_STATE_AVX) != 0 ? AVX_AT : AVX_END) - LEGACY_BYTES);
+    memcpy(state + LEGACY_BYTES, &components, sizeof(components));
+    memcpy(state + AVX_END, &(uint32_t){END_MARK}, sizeof(uint32_t));
+}
+
 bool arch_push_frame(ucontext_t *context, const struct arch_signal *signal)
 {
     greg_t *registers = context->uc_mcontext.gregs;
@@ -95,6 +137,7 @@ bool arch_push_frame(ucontext_t *context, const struct arch_signal *signal)
         signal->switches ? base + signal->stack.ss_size : (uintptr_t)registers[REG_RSP] - RED_ZONE;
     SHM_ASSERT(signal->is_inside || !signal->switches);
     struct frame saved = {.return_address = signal->restorer, .info = *signal->info};
+    reduce_state(context);
     const uintptr_t used = arch_copy_context(&saved.context, context, top);
     const uintptr_t at = ((used - sizeof(saved)) & ~(uintptr_t)15) - 8;
     struct frame *frame = POINTER(struct frame, at);
@@ -105,6 +148,10 @@ bool arch_push_frame(ucontext_t *context, const struct arch_signal *signal)
     saved.context.mask = signal->mask;
     if (!is_fault(signal->info)) { /* these describe an earlier trap, which may be a single step */
         saved.context.machine.gregs[REG_TRAPNO] = saved.context.machine.gregs[REG_ERR] = 0;
+    }
+    if (saved.context.machine.gregs[REG_TRAPNO] !=
+        PAGE_FAULT) { /* the same holds for the address */
+        saved.context.machine.gregs[REG_CR2] = 0;
     }
     *frame = saved;
     registers[REG_RSP] = ARG(frame);

@@ -4,6 +4,7 @@
  * its file. They then replace parts of that range with the other segments. */
 #include "sim/process/preload/core/code.h"
 
+#include "sim/process/preload/core/generated.h"
 #include "sim/process/preload/core/kernel.h"
 
 #include <sys/mman.h>
@@ -43,6 +44,7 @@ void code_begin(void)
 void code_on_map(const long *arg)
 {
     const struct space_range range = {(uint64_t)arg[0], page_end((uint64_t)(arg[0] + arg[1]))};
+    generated_on_map(arg);
     if ((arg[3] & (MAP_TYPE | MAP_ANONYMOUS)) != MAP_PRIVATE) {
         return;
     }
@@ -65,6 +67,7 @@ void code_on_close(void)
 void code_forget(long address, long size)
 {
     const uint64_t start = (uint64_t)address;
+    generated_forget(address, size);
     for (uint32_t i = codes.count; size > 0 && i-- > 0;) {
         struct shm_code *code = &codes.code[i];
         if (start >= code->end || start + (uint64_t)size <= code->start) {

@@ -4,9 +4,11 @@
 #include "sim/process/preload/core/code.h"
 #include "sim/process/preload/core/coverage.h"
 #include "sim/process/preload/core/fd.h"
+#include "sim/process/preload/core/generated.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/locks.h"
 #include "sim/process/preload/core/pause.h"
+#include "sim/process/preload/core/sensitive.h"
 #include "sim/process/preload/core/stores.h"
 
 #define XXH_INLINE_ALL
@@ -106,12 +108,13 @@ static long run_handler(long number, const long *arg)
         linker_check_exit(number, arg);
     }
     stores_before_call(number, arg);
+    generated_before_call();
     const long result = trap_guarded(handler, arg);
     if (is_linker) {
         linker_observe(number, arg, result);
     }
     if (number == SYS_mmap) {
-        entropy_report(arg[4]);
+        sensitive_report(arg[4]);
     } else if (number == SYS_close) {
         code_on_close();
         coverage_update();

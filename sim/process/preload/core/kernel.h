@@ -177,14 +177,8 @@ bool memory_may_fork(void);
 /* Counts the memory of a new child, which has its thread. */
 void memory_fork(uint32_t child, bool shares_memory);
 
-/* --------------------------------------------------------- entropy.c, interpose.c and linker.c */
+/* -------------------------------------------------------------------- interpose.c and linker.c */
 
-/* Replaces the random number instructions in new code. It takes the arguments of an mmap(2) that
- * has succeeded, with the resulting address and a real descriptor. */
-void entropy_replace(const long *arg);
-/* Warns if entropy_replace has left an instruction. The warning names the file of a descriptor, or
- * with -1 the program. */
-void entropy_report(long descriptor);
 /* Call it for each library before it is relocated. It faults if the library is damaged. */
 void interpose_library(uintptr_t base);
 /* Adds the executable to interpose_found. It faults if the executable is damaged. */

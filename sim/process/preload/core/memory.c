@@ -8,6 +8,7 @@
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
 #include "sim/process/preload/core/pause.h"
+#include "sim/process/preload/core/sensitive.h"
 #include "sim/process/preload/core/stores.h"
 
 #include <sys/mman.h>
@@ -158,7 +159,7 @@ long memory_map(enum space_part part, const long *arg)
     const long address = end_call(stores_map(begin_call(), part, arg));
     if (address >= 0) {
         const long mapped[] = {address, arg[1], arg[2], arg[3], arg[4], arg[5]};
-        entropy_replace(mapped);
+        sensitive_replace(mapped);
         code_on_map(mapped);
     }
     const bool is_shared = address >= 0 && (arg[3] & MAP_TYPE) != MAP_PRIVATE;

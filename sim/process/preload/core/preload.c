@@ -5,6 +5,7 @@
 #include "sim/process/preload/core/coverage.h"
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/sensitive.h"
 
 #include <linux/futex.h>
 #include <sys/mman.h>
@@ -61,15 +62,17 @@ static struct shm *map_shm(void)
 static void prepare_code(const struct elf_image *image, long file)
 {
     const Elf64_Phdr *segments = POINTER(const Elf64_Phdr, image->segments);
+    sensitive_file_start = (long)image->offset;
     for (size_t i = 0; segments != NULL && i < image->segment_count; i++) {
         const Elf64_Phdr *segment = &segments[i];
         if (segment->p_type == PT_LOAD) {
-            entropy_replace((const long[]){(long)(image->base + segment->p_vaddr),
-                                           (long)segment->p_filesz, loader_protection(segment),
-                                           MAP_PRIVATE, file,
-                                           (long)(image->offset + segment->p_offset)});
+            sensitive_replace((const long[]){(long)(image->base + segment->p_vaddr),
+                                             (long)segment->p_filesz, loader_protection(segment),
+                                             MAP_PRIVATE, file,
+                                             (long)(image->offset + segment->p_offset)});
         }
     }
+    sensitive_file_start = 0;
     REAL(SYS_close, file);
 }
 
@@ -114,13 +117,13 @@ static void join(void)
         fd_begin();
         file_task_ops.begin();
     }
-    arch_begin(vector);
+    arch_begin(host_stack.vector);
     vdso_install(vector);
     auxv_vector = vector;
     task_begin();
     memory_begin();
     shm->compute.process[process_self()].shares_locks = false;
-    entropy_report(-1);
+    sensitive_report(-1);
     /* Programs seed generators with the time and their pid. If nodes started at one instant, their
      * randomized timeouts would be equal, and elections would always end in split votes. */
     scheduler_delay((int64_t)(shm_random(&shm->entropy) % START_NS_MAX));

@@ -8,9 +8,11 @@
  * handler of the program starts when the trap returns (signal_stack.c). The real signal mask stays
  * empty, and the real handlers never change. The node's kernel uses no thread-local storage,
  * because the current thread is always the holder of the turn. */
+#include "sim/process/arch/cpu.h"
 #include "sim/process/preload/core/breakpoint.h"
 #include "sim/process/preload/core/code.h"
 #include "sim/process/preload/core/coverage.h"
+#include "sim/process/preload/core/generated.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/pause.h"
 #include "sim/process/preload/core/spin.h"
@@ -332,6 +334,11 @@ static void on_fault(int signal, siginfo_t *info, void *argument)
     if (take_breakpoint(info, context)) {
         return;
     }
+    /* A query faults on some hosts only, so it must have no effect on the run. */
+    if (!is_in_trap(context) && arch_cpu_answer(&context->uc_mcontext, info)) {
+        generated_on_query(arch_instruction_pointer(&context->uc_mcontext));
+        return;
+    }
     const bool is_counter = arch_reads_counter(&context->uc_mcontext, info);
     const bool library_has_crashed = private_self()->recovery != NULL || is_in_trap(context) ||
                                      (shm->running == 0 && !is_counter);
@@ -357,7 +364,7 @@ static void on_signal(int signal, siginfo_t *info, void *argument)
     arch_handler *handler = signal == SIGSYS              ? on_trap
                             : signal == SHM_SAMPLE_SIGNAL ? on_sample
                                                           : on_fault;
-    if (stores_handle_fault(info)) {
+    if (stores_handle_fault(info) || generated_handle_fault(info, argument)) {
         return;
     }
     if (shm != NULL && !is_in_trap(argument)) {

@@ -67,6 +67,7 @@ static const char *const *build_lists(const struct request *request,
 {
     const bool has_name = request->words[0] != NULL;
     struct handoff handoff = {.stack_limit = own_process()->limit[RLIMIT_STACK].soft,
+                              .cpu = RESIDENT->handoff.cpu,
                               .squall = (int32_t)REAL(SYS_getppid),
                               .memory = shm->memory,
                               .program = (int32_t)target->file,

@@ -8,6 +8,7 @@
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
 #include "sim/process/preload/core/memfd.h"
+#include "sim/process/preload/core/sensitive.h"
 #include "sim/process/preload/core/stores.h"
 #include "sim/process/preload/fs/file.h"
 
@@ -53,8 +54,10 @@ long file_map(uint32_t number, uint32_t flags, const long *arg)
     }
     const struct fs_mapped mapped = last_mapped();
     const long offset = (long)((uint64_t)start + (uint64_t)arg[5]);
+    sensitive_file_start = start;
     const long address =
         memory_map(SPACE_PROGRAM, (const long[]){arg[0], arg[1], arg[2], arg[3], file, offset});
+    sensitive_file_start = 0;
     REAL(SYS_close, file);
     const long record = mapped.stores >= 0 ? frozen_reopen(mapped.stores, O_RDWR) : -1;
     if (record >= 0) {

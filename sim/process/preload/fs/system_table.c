@@ -3,6 +3,7 @@
  * The table of system files, and their contents in the formats of proc(5). They describe the same
  * machine as the system calls do (sysinfo.c). Of the memory figures, only the committed memory
  * changes. */
+#include "sim/process/arch/cpu.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
 #include "sim/process/preload/core/stores.h"
@@ -225,19 +226,12 @@ static void write_number(struct system_text *text)
     PUT(text, "%\n", text->number);
 }
 
-/* Only the features of every x86-64 CPU are listed. */
 static void write_cpuinfo(struct system_text *text)
 {
-    const int64_t cpus = shm->files.cpus;
-    for (int64_t cpu = 0; cpu < cpus; cpu++) {
-        PUT(text,
-            "processor\t: %\nvendor_id\t: squall\ncpu family\t: 6\nmodel\t\t: 1\n"
-            "model name\t: Simulated CPU\nstepping\t: 1\ncpu MHz\t\t: 1000.000\n"
-            "cache size\t: 1024 KB\nphysical id\t: 0\nsiblings\t: %\ncore id\t\t: %\n"
-            "cpu cores\t: %\nfpu\t\t: yes\n"
-            "flags\t\t: fpu tsc cx8 cmov clflush mmx fxsr sse sse2 syscall nx lm constant_tsc\n"
-            "bogomips\t: 2000.00\nclflush size\t: 64\ncache_alignment\t: 64\n\n",
-            cpu, cpus, cpu, cpus);
+    char entry[ARCH_CPUINFO_BYTES];
+    for (uint32_t cpu = 0; cpu < shm->files.cpus; cpu++) {
+        arch_cpu_describe(entry, cpu, shm->files.cpus);
+        put(text, entry);
     }
 }
 
