@@ -83,6 +83,27 @@ static const char *level_of(uint64_t features)
     }
     return has_crypto ? "x86-64-v3" : "x86-64-v3 without AES-NI";
 }
+#elif defined(__aarch64__)
+#include <sys/auxv.h>
+
+/* The bit of the row `aes` stands for all of these. arm64 has no other features. */
+#define EXTENDED UINT64_C(1)
+#define REQUIRED (HWCAP_AES | HWCAP_PMULL | HWCAP_SHA1 | HWCAP_SHA2 | HWCAP_CRC32 | HWCAP_ATOMICS)
+
+uint64_t virtual_cpu_host(void)
+{
+    return (getauxval(AT_HWCAP) & REQUIRED) == REQUIRED ? EXTENDED : 0;
+}
+
+uint64_t virtual_cpu_within(uint64_t features)
+{
+    return VIRTUAL_CPU | (features & EXTENDED);
+}
+
+static const char *level_of(uint64_t features)
+{
+    return (features & EXTENDED) != 0 ? "Armv8 with atomics and AES" : "Armv8";
+}
 #else
 uint64_t virtual_cpu_host(void)
 {

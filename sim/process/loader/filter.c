@@ -3,6 +3,7 @@
  * The seccomp(2) filter. It allows the calls of real_syscall, and the PASSED values of
  * madvise(2) and arch_prctl(2) in syscalls.def. Every other call raises SIGSYS, from any code. A
  * program cannot remove the filter. */
+#include "sim/process/arch/aarch64/restart.h"
 #include "sim/process/shm/syscall_table.h"
 #include "sim/process/shm/syscall_values.h"
 #include "sim/process/loader/loader.h"
@@ -67,6 +68,9 @@ static uint16_t build(struct sock_filter *code)
     *at++ = LOAD(arch, 0);
     *at++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCH_AUDIT, 1, 0);
     *at++ = RETURN(SECCOMP_RET_TRAP);
+#ifdef __aarch64__
+    at = restart_add_filter(at);
+#endif
     *at++ = LOAD(nr, 0);
     at = allow_values(at, (struct passed_argument){SYS_madvise, 2, FLAGS_MADVISE});
 #ifdef __x86_64__

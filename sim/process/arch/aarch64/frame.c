@@ -4,6 +4,7 @@
  * Programs see the same records on every host: those of a CPU without SVE and SME. */
 #include "sim/process/arch/aarch64/assembly.h"
 #include "sim/process/arch/aarch64/decode.h"
+#include "sim/process/arch/aarch64/restart.h"
 #include "sim/process/arch/arch.h"
 #include "sim/process/shm/shm_base.h"
 
@@ -29,8 +30,9 @@ _Static_assert(offsetof(struct arch_context, machine) == offsetof(ucontext_t, uc
 void arm_program_restorer(void);
 __asm__(".pushsection .text\n"
         "    .balign 4; .cfi_startproc simple; .cfi_signal_frame; .cfi_return_column 32\n"
-        "    .cfi_def_cfa sp, 312; .set n, 0; .rept 33; .cfi_offset n, 8 * n; .set n, n + 1\n"
-        "    .endr; nop\n"
+        "    .cfi_def_cfa sp, 312; .irp tens, , 1, 2; .irp ones, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9\n"
+        "    .cfi_offset \\tens\\ones, 8 * \\tens\\ones; .endr; .endr\n"
+        "    .cfi_offset 30, 240; .cfi_offset 31, 248; .cfi_offset 32, 256; nop\n"
         "function arm_program_restorer\n"
         "    mov x8, 139; svc 0; .cfi_endproc\n"
         ".popsection");
@@ -75,6 +77,7 @@ void arch_move_handler(arch_handler *handler, const siginfo_t *info, const ucont
     const uintptr_t distance = top - end;
     SHM_ASSERT(end - start < context->uc_stack.ss_size && distance % 16 == 0);
     struct frame *frame = memcpy(POINTER(void, start + distance), info, end - start);
+    restart_undo(&frame->context.machine, info);
     const long extra = find_record(&frame->context.machine, EXTRA_MAGIC);
     if (extra >= 0) { /* it points to the records that do not fit into the main area */
         ((struct extra_context *)(void *)(frame->context.machine.__reserved + extra))->datap +=

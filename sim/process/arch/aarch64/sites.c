@@ -6,7 +6,9 @@
 #include "sim/process/arch/arch.h"
 #include "sim/process/arch/flow.h"
 
-#define SVC 0xd4000001
+#define SVC              0xd4000001
+#define BR               0xd61f0000
+#define TABLE_JUMP_BYTES 12 /* from the `adr` to the `br` */
 
 enum indirect_kind { INDIRECT_JUMP, INDIRECT_CALL, INDIRECT_RETURN };
 
@@ -50,7 +52,17 @@ bool arch_is_atomic(const uint8_t *code)
                                            : decode_is_atomic_class(word) && !is_ldapr;
 }
 
-/* `adr` is no operand, because compilers use it for the targets of a jump through a table. */
+/* An `adr` may point to data, unless it is the base of the targets of a jump through a table. */
+static bool takes_data_address(const uint8_t *code)
+{
+    bool is_data = (arm_read_word(code) & 0x9f000000) == 0x10000000;
+    for (size_t at = ARM_INSTRUCTION_BYTES; is_data && at <= TABLE_JUMP_BYTES;
+         at += ARM_INSTRUCTION_BYTES) {
+        is_data = (arm_read_word(code + at) & 0xfffffc1f) != BR;
+    }
+    return is_data;
+}
+
 struct arch_flow arch_flow_of(const uint8_t *code)
 {
     const uint32_t word = arm_read_word(code);
@@ -59,7 +71,10 @@ struct arch_flow arch_flow_of(const uint8_t *code)
     if (flow.is_call) {
         return flow;
     }
-    if (decode_is_indirect(word)) {
+    if (takes_data_address(code)) {
+        flow.target = ARCH_TARGET_OPERAND;
+        flow.offset = decode_distance(word) + decode_bits(word, 30, 29) - ARM_INSTRUCTION_BYTES;
+    } else if (decode_is_indirect(word)) {
         flow.is_last = true;
         flow.target =
             decode_bits(word, 23, 21) == INDIRECT_JUMP ? ARCH_TARGET_COMPUTED : ARCH_TARGET_NONE;

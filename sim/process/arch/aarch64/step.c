@@ -89,7 +89,7 @@ static bool run(struct interpreter *own, const mcontext_t *machine)
     own->flags = (uint32_t)machine->pstate & DECODE_FLAGS;
     own->exclusive = own->word == CLREX ? 0 : exclusive;
     if ((own->word & ~31U) == READ_TPIDR) {
-        interpret_set(own, 0, arch_thread_pointer(arch_get_bases()));
+        interpret_set(own, 0, (uintptr_t)__builtin_thread_pointer());
         return true;
     }
     return own->word == CLREX || has_no_effect(own->word) ||

@@ -173,7 +173,7 @@ __attribute__((noinline)) long trap_guarded(syscall_handler *handler, const long
 {
     void *recovery[ARCH_JUMP_WORDS];
     void **const outer = private_self()->recovery;
-    long result = TRAP_FAULT;
+    volatile long result = TRAP_FAULT;
     if (ARCH_SET_JUMP(recovery) == 0) {
         private_self()->recovery = recovery;
         result = handler(arg);
