@@ -5,6 +5,7 @@
 #include "analysis/outcome/software.h"
 
 #include "analysis/outcome/judging.h"
+#include "sim/base/fixed_path.h"
 #include "sim/base/hash.h"
 
 #include <string.h>
@@ -144,7 +145,9 @@ static struct software_list load(struct judging *judging, const char *sql, enum 
 }
 
 #define USED_FILES                                                                                 \
-    "WITH used AS (SELECT DISTINCT r.cell_id, p.* FROM (SELECT DISTINCT cell_id, set_id FROM "     \
+    "WITH used AS (SELECT DISTINCT r.cell_id, iif(p.path GLOB '" FIXED_PATH_TOP "/*', "            \
+    "p.real_path, p.path) AS path, p.kind, p.real_path, p.package, p.version "                     \
+    "FROM (SELECT DISTINCT cell_id, set_id FROM "                                                  \
     "run_input CROSS JOIN run USING(run_id)) r JOIN input USING(set_id) JOIN input_package p "     \
     "USING(path, state)) "
 #define IMAGES_OF_KIND(kind)                                                                       \

@@ -206,7 +206,8 @@ static const char *find_directory(struct search *search, const struct spec_group
     return NULL;
 }
 
-/* The row has one column, the path. A checkout on a laptop has another directory than in CI. */
+/* The row has one column, the path. A checkout on a laptop has another directory than in CI, and
+ * the results of squall 0.4.0 have no fixed paths. */
 static bool locate_scenario(void *context, const struct results_row *row)
 {
     struct search *search = context;
@@ -230,15 +231,19 @@ static bool compare_input(void *context, const struct results_row *row)
         compare_cpu(search, stored);
         return true;
     }
-    const char *rest =
-        search->stored_directory != NULL ? below(search->stored_directory, values[0].text) : NULL;
+    const struct spec_paths *paths = spec_paths_of(search->spec);
+    const bool is_fixed = fixed_path_split(values[0].text).rest != NULL;
+    const char *rest = search->stored_directory != NULL && !is_fixed
+                           ? below(search->stored_directory, values[0].text)
+                           : NULL;
     const char *path = rest != NULL ? arena_printf(search->arena, "%s%s", search->directory, rest)
                                     : values[0].text;
     const struct result_input input = {
         .kind = input_rows_kind(values[4].text), .state = stored, .path = path};
-    if (!inputs_seem_same(&search->hashes, &input)) {
-        const uint64_t current = inputs_state(&search->hashes, input.kind, path, NULL);
-        add_file(search, values, path,
+    if (!inputs_seem_same(&search->hashes, paths, &input)) {
+        const uint64_t current = inputs_state(&search->hashes, paths, input.kind, path, NULL);
+        char room[PATH_MAX];
+        add_file(search, values, arena_strdup(search->arena, spec_paths_locate(paths, path, room)),
                  inputs_is_missing(current) == inputs_is_missing(stored) ? "changed"
                  : inputs_is_missing(current)                            ? "missing"
                                                                          : "present");

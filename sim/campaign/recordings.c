@@ -86,10 +86,9 @@ static const char *directory_of(const struct run_spec *spec, char directory[PATH
 
 void recordings_pack(const struct run_spec *spec, const struct run_result *result, struct vec *kept)
 {
-    char directory[PATH_MAX];
     const struct cpu_origin origin = {identity_scenario(spec), hash_programs(spec), result->seed,
                                       result->digest};
-    cpu_file_pack(&origin, directory_of(spec, directory), result, file_hashes(), kept);
+    cpu_file_pack(&origin, spec_paths_of(spec), result, file_hashes(), kept);
 }
 
 /* Returns why the file does not apply, or NULL. The text may be in `room`. */

@@ -11,6 +11,7 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/host_view.h"
 #include "sim/base/mistakes.h"
+#include "sim/spec/program_paths.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/software/packages.h"
 #include "sim/worker/software/processor.h"
@@ -112,11 +113,12 @@ bool software_record_images(struct results *results, const struct run_spec *spec
 struct recording {
     struct arena arena;
     const struct timespec *began;
-    struct vec inputs;          /* struct software_input */
-    struct vec programs;        /* struct named_program, of all cells in order */
-    uint32_t *ends;             /* for each cell: the end of its part of `programs` */
-    struct package_file *files; /* for `inputs`, and then for `programs` */
-    struct vec rows;            /* struct software_program, of one cell */
+    const struct spec_paths *paths; /* of the cells with programs */
+    struct vec inputs;              /* struct software_input */
+    struct vec programs;            /* struct named_program, of all cells in order */
+    uint32_t *ends;                 /* for each cell: the end of its part of `programs` */
+    struct package_file *files;     /* for `inputs`, and then for `programs` */
+    struct vec rows;                /* struct software_program, of one cell */
 };
 
 static const char *kind_of(const char *path, const struct stat *status)
@@ -135,13 +137,15 @@ static bool take_input(void *context, const struct results_row *row)
 {
     struct recording *recording = context;
     const struct timespec *began = recording->began;
-    const char *path = row->values[0].text;
+    char room[PATH_MAX];
+    const char *name = row->values[0].text;
+    const char *path = spec_paths_locate(recording->paths, name, room);
     struct stat status;
     if (path[0] == '/' && stat(path, &status) == 0 &&
         (status.st_ctim.tv_sec != began->tv_sec ? status.st_ctim.tv_sec < began->tv_sec
                                                 : status.st_ctim.tv_nsec <= began->tv_nsec)) {
         vec_append(&recording->inputs,
-                   &(struct software_input){.path = arena_strdup(&recording->arena, path),
+                   &(struct software_input){.path = arena_strdup(&recording->arena, name),
                                             .state = row->values[1].integer,
                                             .kind = kind_of(path, &status)});
     }
@@ -183,7 +187,10 @@ static void find_packages(struct recording *recording)
     const uint32_t count = first + recording->programs.count;
     recording->files = arena_alloc_array(&recording->arena, count, sizeof(*recording->files));
     for (uint32_t i = 0; i < count; i++) {
-        recording->files[i].path = i < first ? inputs[i].path : programs[i - first].path;
+        char room[PATH_MAX];
+        const char *path = i < first ? inputs[i].path : programs[i - first].path;
+        recording->files[i].path =
+            arena_strdup(&recording->arena, spec_paths_locate(recording->paths, path, room));
     }
     packages_find(recording->files, count, &recording->arena);
 }
@@ -269,14 +276,14 @@ bool software_record_programs(struct results *results, const struct plan *plan,
                               const int64_t *cell_ids, const struct timespec *began,
                               struct err *err)
 {
-    bool has_programs = false;
+    struct recording recording = {.began = began};
     for (uint32_t i = 0; i < plan->cell_count; i++) {
-        has_programs = has_programs || catalog_runs_programs(&plan->cells[i].spec);
+        const struct run_spec *spec = &plan->cells[i].spec;
+        recording.paths = catalog_runs_programs(spec) ? spec_paths_of(spec) : recording.paths;
     }
-    if (!has_programs) {
+    if (recording.paths == NULL) {
         return true;
     }
-    struct recording recording = {.began = began};
     arena_init(&recording.arena);
     vec_init(&recording.inputs, sizeof(struct software_input), UINT32_MAX);
     vec_init(&recording.programs, sizeof(struct named_program), UINT32_MAX);

@@ -159,8 +159,8 @@ bool stored_digest_find(struct results *results, const struct stored_question *q
         is_fine = results_query(results, text_of(&sql), parameters, 5, on_run, &search, err);
     }
     bool is_stale = false;
-    is_fine = is_fine &&
-              (!stored->is_ours || inputs_have_changed(results, stored->run_id, &is_stale, err));
+    is_fine = is_fine && (!stored->is_ours || inputs_have_changed(results, &cell->spec,
+                                                                  stored->run_id, &is_stale, err));
     stored->is_ours = stored->is_ours && !is_stale;
     if (is_fine && stored->run_id != 0) {
         text_clear(&settings);

@@ -8,6 +8,7 @@
 #include "sim/fault/fault.h"
 #include "sim/host/node.h"
 #include "sim/host/program/program_load.h"
+#include "sim/spec/program_paths.h"
 
 #include <stdio.h>
 
@@ -34,17 +35,23 @@ void env_check_bundle(struct sq_env *env)
     }
 }
 
+static void note_use(struct sq_env *env, enum host_record use, const char *path)
+{
+    char room[PATH_MAX];
+    host_view_note(use, spec_paths_locate(spec_paths_of(node_of(env)->world->spec), path, room));
+}
+
 void env_input(struct sq_env *env, enum sq_input kind, const char *path)
 {
     notes_add_input(&node_of(env)->world->notes, kind, path);
-    host_view_note(kind == SQ_INPUT_FILE ? HOST_READ : HOST_LISTED, path);
+    note_use(env, kind == SQ_INPUT_FILE ? HOST_READ : HOST_LISTED, path);
     env_check_bundle(env);
 }
 
 void env_input_status(struct sq_env *env, const char *path)
 {
     notes_add_input(&node_of(env)->world->notes, SQ_INPUT_FILE, path);
-    host_view_note(HOST_EXAMINED, path);
+    note_use(env, HOST_EXAMINED, path);
     env_check_bundle(env);
 }
 

@@ -15,12 +15,14 @@
 #include <string.h>
 #include <unistd.h>
 
-#define SURVEYS_MAX 6 /* each further one follows a redirect or tries another port */
+#define NAME_VARIABLE "COMPOSE_PROJECT_NAME"
+#define SURVEYS_MAX   6 /* each further one follows a redirect or tries another port */
 
 struct project {
     const char *files[2];
     uint32_t file_count;
     const struct import_options *options;
+    const char *name; /* NULL: the project has a name of its own, or cannot be read */
 };
 
 bool compose_fits(const struct yaml_node *document)
@@ -80,7 +82,8 @@ static struct outline *scenario_of(struct import *import, const struct project *
         outline_put(scenario, "name", outline_name(arena, real, "compose"), NULL);
     }
     struct outline *system = outline_at(scenario, "system");
-    if (project->file_count + options->image_path_count + options->variable_count == 1) {
+    if (project->file_count + options->image_path_count + options->variable_count == 1 &&
+        project->name == NULL) {
         outline_put(system, "compose", quoted_path(import, import->path),
                     "relative to this scenario");
         return scenario;
@@ -94,6 +97,10 @@ static struct outline *scenario_of(struct import *import, const struct project *
         const char *name = arena_strndup(arena, text, strcspn(text, "="));
         outline_put(outline_at(compose, "variables"), outline_quote(arena, name),
                     outline_quote(arena, text + strlen(name) + 1), NULL);
+    }
+    if (project->name != NULL) {
+        outline_put(outline_at(compose, "variables"), NAME_VARIABLE,
+                    outline_quote(arena, project->name), "the same in every checkout");
     }
     return scenario;
 }
@@ -145,15 +152,31 @@ static bool is_internal(const struct yaml_node *project, const struct yaml_node 
     return is_all;
 }
 
-/* `variables` is the value of that key in the scenario. */
-static void publish_ports(struct deployment *deployment, const struct project *project,
-                          const struct yaml_node *variables, struct diag *diag)
+/* Returns the project's tree, or NULL. A project that is named after its directory keeps that name,
+ * because the names of its containers and networks contain it. */
+static const struct yaml_node *read_project(struct import *import, struct project *project)
 {
-    const struct compose_request request = {
-        .files = project->files, .file_count = project->file_count, .variables = variables};
-    struct diag unread; /* the caller has read the same files */
+    const char *part = text_of_scenario(import, scenario_of(import, project, true));
+    bool is_unnamed = false;
+    struct diag unread; /* compose_expand reports the same mistakes */
     diag_init(&unread);
-    const struct yaml_node *whole = compose_read(&request, deployment->arena, &unread);
+    const struct yaml_node *written = yaml_parse("", part, strlen(part), import->arena, &unread);
+    const struct compose_request request = {
+        .files = project->files,
+        .file_count = project->file_count,
+        .variables = yaml_find(yaml_find(yaml_find(written, "system"), "compose"), "variables"),
+        .is_unnamed = &is_unnamed};
+    const struct yaml_node *whole = compose_read(&request, import->arena, &unread);
+    diag_release(&unread);
+    if (whole != NULL && is_unnamed && yaml_find(request.variables, NAME_VARIABLE) == NULL) {
+        project->name = yaml_find(whole, "name")->text;
+    }
+    return whole;
+}
+
+static void publish_ports(struct deployment *deployment, const struct yaml_node *whole,
+                          struct diag *diag)
+{
     const struct yaml_node *services = yaml_find(whole, "services");
     for (uint32_t i = 0; services != NULL && i < services->count; i++) {
         const struct yaml_node *ports = yaml_find(services->items[i], "ports");
@@ -173,7 +196,6 @@ static void publish_ports(struct deployment *deployment, const struct project *p
             }
         }
     }
-    diag_release(&unread);
 }
 
 /* False: it has not run, and `failure` has the reason. */
@@ -273,7 +295,8 @@ bool compose_write(struct import *import, const struct import_options *options, 
                    uint32_t *missed)
 {
     struct arena *arena = import->arena;
-    const struct project project = project_of(import, options);
+    struct project project = project_of(import, options);
+    const struct yaml_node *whole = read_project(import, &project);
     const char *part = text_of_scenario(import, scenario_of(import, &project, true));
     struct diag diag;
     diag_init(&diag);
@@ -289,9 +312,7 @@ bool compose_write(struct import *import, const struct import_options *options, 
     } else if (is_fine) {
         struct deployment deployment;
         deployment_init(&deployment, yaml_find(yaml_find(tree, "system"), "groups"), arena);
-        publish_ports(&deployment, &project,
-                      yaml_find(yaml_find(yaml_find(written, "system"), "compose"), "variables"),
-                      import->diag);
+        publish_ports(&deployment, whole, import->diag);
         write_test(import, &project, &deployment, out);
     }
     return is_fine;

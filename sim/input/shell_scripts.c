@@ -86,10 +86,16 @@ static const char *replace_word(const struct rewriting *how, const char *word)
             arena, "%s%s/%s", how->base_directory[0] == '/' ? "" : "./", how->base_directory, path);
         return !is_beside && find_file(how->directory, moved, found) ? quoted(moved, arena) : NULL;
     }
+    if (!is_beside) {
+        return NULL;
+    }
+    char directory[PATH_MAX];
+    char fixed[PATH_MAX];
+    const bool is_fixed = host_view_directory(how->directory, directory) &&
+                          host_view_fixed(directory, path, fixed) != NULL;
     own = quoted(own, arena);
-    return is_beside ? arena_printf(arena, "\"$(test -e %s && printf %%s %s%s%s)\"", own, own,
-                                    FALLBACK, quoted(found + 1, arena) + 1)
-                     : NULL;
+    return arena_printf(arena, "\"$(test -e %s && printf %%s %s%s%s)\"", own, own, FALLBACK,
+                        quoted((is_fixed ? fixed : found) + 1, arena) + 1);
 }
 
 /* ------------------------------------------------------------------------------------ syntax */

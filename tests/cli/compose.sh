@@ -91,7 +91,7 @@ expect 0 @no-effect WANTD -- squall check shop.yaml --set system.compose.variabl
 expect 2 'absent.yaml' -- squall check shop.yaml --set system.compose.files=absent.yaml
 
 # ------------------------------------------------------------------------------------------------- import
-expect 0 '^# compose.yaml:15: .*privileged' '^  compose: ./project/compose.yaml' -- squall import project/compose.yaml
+expect 0 '^# compose.yaml:15: .*privileged' '^    files: ./project/compose.yaml' 'COMPOSE_PROJECT_NAME: .*project' -- squall import project/compose.yaml
 echo 'services: {monitor: {privileged: false}, db1: {image: "x/etcd:v3"}, db2: {image: "x/etcd:v3"}}' >project/compose.override.yaml
 squall import project/compose.yaml >imported.yaml
 expect_json 0 'map(.options.protocol) == ["etcd", "etcd", "none", "none", "none"]' -- groups imported.yaml

@@ -49,7 +49,7 @@ int replay_recording_load(struct replay_arguments *arguments, const struct plan 
         return EXIT_USAGE;
     }
     inputs_init(&inputs);
-    inputs_begin(&inputs);
+    inputs_begin(&inputs, &run.cell->spec);
     return outfile_check(arguments->saved_recording, OUTFILE_OUTPUT, &err) ? EXIT_HELD : fail(&err);
 }
 

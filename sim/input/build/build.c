@@ -5,6 +5,7 @@
 
 #include "sim/input/build/build_dns.h"
 #include "sim/input/build/build_outages.h"
+#include "sim/input/build/build_paths.h"
 #include "sim/input/build/build_templates.h"
 #include "sim/input/language.h"
 #include "sim/input/mix.h"
@@ -419,6 +420,9 @@ bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, con
     spec->description = view_text(build.root, "description");
     build_time(&build);
     build_system(&build);
+    if (diag->count == 0) {
+        build_paths(&build);
+    }
     build_regions(&build);
     build_network(&build);
     build_disk(&build);

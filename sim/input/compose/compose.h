@@ -30,6 +30,10 @@ struct compose_request {
     /* A mapping of scalars, or NULL. It takes the place of the shell's environment, so it wins over
      * env files. squall's own environment is never read. */
     const struct yaml_node *variables;
+    /* PWD is the same in every checkout (sim/base/fixed_path.h), except in paths of the host. */
+    bool has_fixed_directory;
+    /* If not NULL, it is set to whether the project has only the name of its directory. */
+    bool *is_unnamed;
 };
 
 /* The tree lives as long as `arena`. NULL: `diag` says why. */

@@ -364,6 +364,7 @@ static const char *normalize_name(struct arena *arena, const char *text)
 }
 
 /* The name is needed before the files are interpolated, because they may use it. */
+/* NULL: neither a variable nor a file names the project. */
 static const char *project_name(struct reading *reading, const struct yaml_node *paths)
 {
     const char *name = reading_variable(reading->scope, "COMPOSE_PROJECT_NAME");
@@ -380,9 +381,7 @@ static const char *project_name(struct reading *reading, const struct yaml_node 
     }
     last = last == NULL ? NULL : reading_interpolate(reading, last);
     name = normalize_name(reading->arena, last == NULL ? "" : last->text);
-    name =
-        name[0] != '\0' ? name : normalize_name(reading->arena, strrchr(reading->directory, '/'));
-    return name[0] != '\0' ? name : "default";
+    return name[0] != '\0' ? name : NULL;
 }
 
 static const struct yaml_node *read_project(struct reading *reading,
@@ -401,10 +400,19 @@ static const struct yaml_node *read_project(struct reading *reading,
     collection_init(&scope->values, reading->arena, NULL);
     reading->scope = scope;
     reading->directory = parent_of(reading, paths->items[0]->text);
+    reading->project_directory = reading->directory;
     /* Many files use ${PWD}, and assume that Compose runs in their directory. */
-    collection_put_text(&scope->values, paths, "PWD", reading->directory);
+    collection_put_text(&scope->values, paths, "PWD",
+                        request->has_fixed_directory ? FIXED_PATH_SCENARIO : reading->directory);
     load_scope(reading, env_files, scope);
     const char *name = project_name(reading, paths);
+    if (request->is_unnamed != NULL) {
+        *request->is_unnamed = name == NULL;
+    }
+    if (name == NULL) {
+        name = normalize_name(reading->arena, strrchr(reading->directory, '/'));
+        name = name[0] != '\0' ? name : "default";
+    }
     collection_put_text(&given->values, paths, "COMPOSE_PROJECT_NAME", name);
     const struct yaml_node *project = load_project(reading, paths, NULL);
     if (reading->has_failed) {

@@ -39,6 +39,7 @@ struct reading {
     struct diag *diag;
     const struct reading_scope *scope;
     const char *directory; /* base of relative paths */
+    const char *project_directory;
     /* The keys from the root to the node that a rule gets. An item of a list has the key "[]". */
     const char *path[YAML_DEPTH_MAX + 8];
     uint32_t depth;
@@ -108,6 +109,8 @@ const struct yaml_node *reading_rewrite(struct reading *reading, const struct ya
                                         const struct reading_rule *rules);
 /* Joins a relative path to the directory, and removes `.`, `..` and extra slashes. */
 const char *reading_join(struct arena *arena, const char *directory, const char *path);
+/* The node, with the project directory in place of the fixed PWD at its start. */
+const struct yaml_node *reading_unfix(struct reading *reading, const struct yaml_node *path);
 
 /* ------------------------------------------------------------------------------- the steps */
 

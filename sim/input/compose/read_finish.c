@@ -49,13 +49,15 @@ static const struct yaml_node *bound_device(struct reading *reading, const struc
 {
     const struct yaml_node *options = yaml_find(node, "driver_opts");
     const char *device = reading_text(options, "device");
-    if (!has_text(node, "driver", "local") || !has_text(options, "o", "bind") || device == NULL ||
-        device[0] == '/' || device[0] == '~') {
+    if (device == NULL) {
         return node;
     }
-    const struct yaml_node *path =
-        reading_string(reading, yaml_find(options, "device"),
-                       reading_join(reading->arena, reading->directory, device));
+    const struct yaml_node *path = reading_unfix(reading, yaml_find(options, "device"));
+    if (has_text(node, "driver", "local") && has_text(options, "o", "bind") && device[0] != '/' &&
+        device[0] != '~') {
+        path =
+            reading_string(reading, path, reading_join(reading->arena, reading->directory, device));
+    }
     return reading_with(reading, node, "driver_opts",
                         reading_with(reading, options, "device", path));
 }

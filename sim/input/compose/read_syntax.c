@@ -290,10 +290,12 @@ static const struct yaml_node *host_path(struct reading *reading, const struct y
         return node;
     }
     if (path[0] == '/' || (path[0] != '\0' && path[1] == ':')) {
-        return node;
+        return reading_unfix(reading, node);
     }
     path = path[0] == '~' ? arena_printf(reading->arena, "%s/%s", home, path + 1) : path;
-    return reading_string(reading, node, reading_join(reading->arena, reading->directory, path));
+    return reading_unfix(
+        reading,
+        reading_string(reading, node, reading_join(reading->arena, reading->directory, path)));
 }
 
 static const struct yaml_node *build_context(struct reading *reading, const struct yaml_node *node)

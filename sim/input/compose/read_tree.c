@@ -2,6 +2,7 @@
  *
  * Builds and rewrites the trees of the Compose reader, and limits its total work. */
 #include "sim/base/base.h"
+#include "sim/base/fixed_path.h"
 #include "sim/base/hash.h"
 #include "sim/input/compose/read.h"
 
@@ -283,6 +284,16 @@ const struct yaml_node *reading_rewrite(struct reading *reading, const struct ya
         }
     }
     return changed.values == NULL ? node : collect(&changed, node, node->kind);
+}
+
+const struct yaml_node *reading_unfix(struct reading *reading, const struct yaml_node *path)
+{
+    const size_t length = strlen(FIXED_PATH_SCENARIO);
+    return strncmp(path->text, FIXED_PATH_SCENARIO, length) != 0
+               ? path
+               : reading_string(reading, path,
+                                arena_printf(reading->arena, "%s%s", reading->project_directory,
+                                             path->text + length));
 }
 
 const char *reading_join(struct arena *arena, const char *directory, const char *path)

@@ -267,7 +267,8 @@ static bool read_project(struct compose_map *map, const struct yaml_node *node, 
     node = node->kind == YAML_MAPPING ? node : compose_with(map, NULL, "files", node);
     node = schema_complete(&compose_object, node, COMPOSE_PATH, SCHEMA_FILL_ALL, map->arena,
                            map->diag);
-    struct compose_request request = {.variables = yaml_find(node, "variables")};
+    struct compose_request request = {.variables = yaml_find(node, "variables"),
+                                      .has_fixed_directory = true};
     request.files = texts_of(map, yaml_find(node, "files"), folder, &request.file_count);
     request.env_files = texts_of(map, yaml_find(node, "envFiles"), folder, &request.env_file_count);
     request.profiles = texts_of(map, yaml_find(node, "profiles"), NULL, &request.profile_count);

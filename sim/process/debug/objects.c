@@ -5,6 +5,7 @@
 #include "sim/process/debug/objects.h"
 
 #include "sim/base/host_view.h"
+#include "sim/process/host/paths.h"
 
 #include <limits.h>
 #include <link.h>
@@ -112,6 +113,7 @@ static bool next_object(const struct tracee *tracee, struct object *object)
         return false;
     }
     object->path[tracee_read(tracee, object->map.name, object->path, PATH_MAX - 1)] = '\0';
+    paths_to_host(tracee->threads.shm, object->path, object->path);
     return true;
 }
 

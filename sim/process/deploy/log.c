@@ -14,6 +14,7 @@
 #include "sim/host/program/services.h"
 #include "sim/process/host/blame.h"
 #include "sim/process/host/memory.h"
+#include "sim/process/host/paths.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -132,7 +133,7 @@ void log_split_abandon(struct process *process, struct log_splitter *splitter)
     }
     const char *line = escape(splitter->data, splitter->size);
     splitter->size = 0;
-    program_print(process->env, line);
+    program_print(process->env, paths_restore(process, line));
     if (splitter->is_checked && program_is_observed(process->env)) {
         process->has_ended_log = true;
         check_seam(process, splitter, line, false);
@@ -171,12 +172,13 @@ static void on_line(struct process *process, void *context, const char *line)
 {
     SHM_ASSERT(process->log != NULL);
     (void)context;
-    program_print(process->env, line);
+    const char *shown = paths_restore(process, line);
+    program_print(process->env, shown);
     if (line[0] != '\0') {
-        keep_line(process->log, line);
-        blame_on_line(process, line);
-        fatal_line_read(&process->log->fatal, line, program_now(process->env));
-        uncaught_line_read(&process->log->uncaught, line, program_now(process->env));
+        keep_line(process->log, shown);
+        blame_on_line(process, shown);
+        fatal_line_read(&process->log->fatal, shown, program_now(process->env));
+        uncaught_line_read(&process->log->uncaught, shown, program_now(process->env));
     }
     ready_see_line(process, line);
     roles_read_line(process, line);
@@ -204,7 +206,7 @@ static void on_sanitizer_line(struct process *process, void *context, const char
     on_line(process, context, line);
     log->sanitizer_kept = log->kept;
     log->sanitizer_time = program_now(process->env);
-    if (line[0] != '\0' && sanitizer_report_read(&log->report, line)) {
+    if (line[0] != '\0' && sanitizer_report_read(&log->report, paths_restore(process, line))) {
         fail_for_report(process);
     }
 }

@@ -39,9 +39,11 @@ static const char *read_path(const char *at, char path[PATH_SIZE])
 }
 
 /* Returns the hash in the name of the copy's directory. */
-static uint64_t copy_script(struct process *process, const char *path)
+static uint64_t copy_script(struct process *process, const char *input)
 {
     struct sq_env *env = process->env;
+    char name[PATH_SIZE];
+    const char *path = spec_paths_locate(program_paths(env), input, name);
     struct stat status;
     const long file = syscall(SYS_openat, AT_FDCWD, host_view_read(path), O_RDONLY | O_CLOEXEC);
     if (file < 0 || syscall(SYS_fstat, file, &status) != 0) {
@@ -56,11 +58,10 @@ static uint64_t copy_script(struct process *process, const char *path)
                         "squall cannot copy it into the container, because it is unreadable or "
                         "exceeds 64 MiB. Add it to the option 'mounts'");
     }
-    env->trace->input(env, SQ_INPUT_FILE, path);
+    env->trace->input(env, SQ_INPUT_FILE, input);
     const uint64_t hash = hash_bytes(data, size);
     const uint32_t mode = S_IFREG | ((status.st_mode & S_IXUSR) != 0 ? 0755 : 0644);
-    char name[PATH_SIZE];
-    (void)snprintf(name, sizeof(name), DIRECTORY "%s", hash, strrchr(path, '/'));
+    (void)snprintf(name, sizeof(name), DIRECTORY "%s", hash, strrchr(input, '/'));
     /* It may exist from an earlier command. After another error, the shell reports the file. */
     (void)fs_install(env,
                      &(struct fs_content){.path = name, .mode = mode, .data = data, .size = size});

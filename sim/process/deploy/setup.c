@@ -116,10 +116,11 @@ static bool is_initial(struct sq_env *env, uint32_t index)
 static int install_file(struct sq_env *env, const struct spec_entry *entry, bool is_due,
                         bool is_container)
 {
+    const char *text = spec_paths_show(program_paths(env), entry->text);
     const struct fs_content file = {.path = entry->name,
                                     .mode = S_IFREG | (is_container ? 0444 : 0600),
-                                    .data = entry->text,
-                                    .size = strlen(entry->text),
+                                    .data = text,
+                                    .size = strlen(text),
                                     .replaces = is_container && is_due};
     if (is_due) {
         return fs_install(env, &file);

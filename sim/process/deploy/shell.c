@@ -6,6 +6,7 @@
 #include "sim/process/deploy/log_checks.h"
 #include "sim/process/deploy/scripts.h"
 #include "sim/process/host/blame.h"
+#include "sim/process/host/paths.h"
 #include "sim/process/host/spawn.h"
 #include "sim/host/program/program.h"
 
@@ -67,13 +68,14 @@ static void print_line(struct process *process, const struct shell *shell, const
 static void on_line(struct process *process, void *context, const char *line)
 {
     struct shell *shell = context;
+    const char *shown = paths_restore(process, line);
     if (line[0] != '\0') {
-        keep_line(shell, line);
-        blame_on_line(process, line);
-        fatal_line_read(&shell->fatal, line, program_now(process->env));
+        keep_line(shell, shown);
+        blame_on_line(process, shown);
+        fatal_line_read(&shell->fatal, shown, program_now(process->env));
     }
     if (shell->options.label != NULL) {
-        print_line(process, shell, line);
+        print_line(process, shell, shown);
         log_checks_read_line(process, line);
     }
 }

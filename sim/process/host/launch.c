@@ -12,6 +12,7 @@
 #include "sim/process/host/container.h"
 #include "sim/process/host/coverage/hits.h"
 #include "sim/process/host/cpu_pin.h"
+#include "sim/process/host/paths.h"
 #include "sim/process/host/process.h"
 #include "sim/process/host/requires.h"
 #include "sim/process/host/settings.h"
@@ -138,12 +139,13 @@ static void add_words(struct process *process, struct start *start,
                       const struct executable *program, const char *const *words)
 {
     const struct spec_program *options = program_options(process->env);
+    const struct spec_paths *paths = program_paths(process->env);
     for (uint32_t i = 0; i < program->word_count; i++) {
         add_word(start, program->words[i]);
     }
     if (words != NULL) {
         for (words += process->shm->has_image ? 0 : 1; *words != NULL; words++) {
-            add_word(start, *words);
+            add_word(start, spec_paths_show(paths, *words));
         }
         return;
     }
@@ -152,11 +154,11 @@ static void add_words(struct process *process, struct start *start,
             options, (const char **)(uintptr_t)(start->words + start->word_count));
     }
     for (uint32_t i = 1; !process->shm->has_image && i < options->command.count; i++) {
-        add_word(start, options->command.items[i]);
+        add_word(start, spec_paths_show(paths, options->command.items[i]));
     }
     for (uint32_t i = 0; i < options->arguments.count; i++) {
         if (strcmp(options->arguments.items[i].name, process->env->name) == 0) {
-            add_word(start, options->arguments.items[i].text);
+            add_word(start, spec_paths_show(paths, options->arguments.items[i].text));
         }
     }
 }
@@ -192,7 +194,7 @@ static void add_image_variables(struct process *process, struct start *start)
 static void add_host_variables(struct process *process, struct start *start)
 {
     char search_path[PATH_SIZE];
-    requires_search_path(program_options(process->env), search_path);
+    requires_search_path(process, search_path);
     add_variable(process, start, "PATH", search_path);
     add_variable(process, start, "HOME", "/squall-node");
     add_variable(process, start, "LANG", "C.UTF-8");
@@ -216,6 +218,7 @@ static void keep_assertions(struct process *process, struct start *start)
 
 static void add_variables(struct process *process, struct start *start, const char *const *further)
 {
+    const struct spec_paths *paths = program_paths(process->env);
     const struct spec_entries variables = program_options(process->env)->environment;
     (process->shm->has_image ? add_image_variables : add_host_variables)(process, start);
     for (const char *const *at = assertions_variables(process->env); *at != NULL; at += 2) {
@@ -223,7 +226,8 @@ static void add_variables(struct process *process, struct start *start, const ch
     }
     for (uint32_t i = 0; i < variables.count; i++) {
         if (variables.items[i].name[0] != '\0') {
-            add_variable(process, start, variables.items[i].name, variables.items[i].text);
+            add_variable(process, start, variables.items[i].name,
+                         spec_paths_show(paths, variables.items[i].text));
         }
     }
     keep_assertions(process, start);
@@ -259,7 +263,8 @@ static void add_handoff(struct process *process, struct start *start,
     handoff.effective = handoff.credentials;
     handoff.random[0] = shm_random(&process->shm->entropy);
     handoff.random[1] = shm_random(&process->shm->entropy);
-    handoff_build(variable, &handoff, program->path);
+    char name[PATH_SIZE];
+    handoff_build(variable, &handoff, paths_show_file(process, program->path, name));
     append_variable(process, start, variable, "");
 }
 
@@ -397,6 +402,7 @@ static void fill_shm(struct process *process, struct shm *shm)
     const struct sq_env *env = process->env;
     shm->version = SHM_VERSION;
     container_begin(process);
+    paths_begin(process);
     shm->timer_ns = SHM_NEVER;
     shm->sched_rng = env->rand->u64(process->env);
     shm->entropy = env->rand->u64(process->env);
@@ -538,6 +544,17 @@ static uint32_t add_process(struct process *process, int32_t pid, const struct s
     return slot;
 }
 
+/* Gives the words of the executable and its scripts their fixed paths. `path` stays the host's. */
+static void show_program(const struct process *process, struct executable *program)
+{
+    char name[PATH_SIZE];
+    (void)paths_show_target(process, program->path, name);
+    for (uint32_t i = 0; i < program->word_count; i++) {
+        const char *word = paths_show_file(process, program->words[i], name);
+        memmove(program->words[i], word, strlen(word) + 1);
+    }
+}
+
 /* In an image, the process looks up its program itself (preload/core/enter.c). `words` is NULL for
  * the option `command`. */
 static const char *find_program(const struct process *process, const char *const *words,
@@ -547,6 +564,9 @@ static const char *find_program(const struct process *process, const char *const
         const struct spec_program *options = program_options(process->env);
         const char *name = words != NULL ? words[0] : options->command.items[0];
         const char *failure = executable_find(options, name, program);
+        if (failure == NULL) {
+            show_program(process, program);
+        }
         env_check_bundle(process->env);
         return failure;
     }

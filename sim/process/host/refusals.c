@@ -6,6 +6,7 @@
 #include "sim/host/env_notes.h"
 #include "sim/process/arch/arch.h"
 #include "sim/process/host/blame.h"
+#include "sim/process/host/paths.h"
 #include "sim/process/host/process.h"
 #include "sim/host/program/dns_zone.h"
 #include "sim/host/program/program.h"
@@ -195,6 +196,10 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
     char subject[SHM_NAME + 64];
     char text[SHM_NAME + 96];
     (void)snprintf(argument, sizeof(argument), "%.*s", (int)record->size, data);
+    const char *restored = paths_restore(process, argument);
+    if (restored != argument) {
+        (void)snprintf(argument, sizeof(argument), "%s", restored);
+    }
     suspect(process, &record->refused, call, argument);
     if (reason == REFUSAL_DEVICE || (reason == REFUSAL_CONNECT && is_injected(env, argument))) {
         return;
@@ -246,12 +251,13 @@ void note_command(struct process *process, const char *program, const char *oper
     if (process->shm->has_image) { /* its digest covers the program */
         return;
     }
-    process->env->trace->input(process->env, SQ_INPUT_FILE, program);
+    char directory[PATH_SIZE];
+    process->env->trace->input(process->env, SQ_INPUT_FILE,
+                               paths_show_input(process, program, directory));
     if (strncmp(name == NULL ? program : name + 1, "python", strlen("python")) != 0 ||
         operand == NULL || operand[0] != '/') {
         return;
     }
-    char directory[PATH_SIZE];
     (void)snprintf(directory, sizeof(directory), "%.*s", (int)(strrchr(operand, '/') - operand),
                    operand);
     if (strcmp(directory, process->script_directory) != 0) {

@@ -5,6 +5,7 @@
 
 #include "models/models.h"
 #include "sim/base/host_view.h"
+#include "sim/process/host/paths.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -108,22 +109,24 @@ static void add_directory(char list[PATH_SIZE], const char *file)
     }
 }
 
-void requires_search_path(const struct spec_program *options, char list[PATH_SIZE])
+void requires_search_path(const struct process *process, char list[PATH_SIZE])
 {
+    const struct spec_program *options = program_options(process->env);
+    const struct spec_paths *paths = program_paths(process->env);
     char path[PATH_SIZE];
     char target[PATH_SIZE];
     list[0] = '\0';
     for (uint32_t i = 0; i < options->program_path.count; i++) {
         snprintf(list + strlen(list), PATH_SIZE - strlen(list),
-                 "%s:", options->program_path.items[i]);
+                 "%s:", spec_paths_show(paths, options->program_path.items[i]));
     }
     snprintf(list + strlen(list), PATH_SIZE - strlen(list), "%s", MODELS_SYSTEM_PATH);
     for (uint32_t i = 0; i < options->required.count; i++) {
         const char *name = options->required.items[i].name;
         if (strchr(name, '/') == NULL && requires_find_program(options, name, path)) {
-            add_directory(list, path);
+            add_directory(list, paths_show_file(process, path, target));
             /* A link to a server: its tools are in the same directory. */
-            if (host_view_realpath(path, target) != NULL) {
+            if (paths_show_target(process, path, target) != NULL) {
                 add_directory(list, target);
             }
         }

@@ -14,6 +14,6 @@ bool requires_find_program(const struct spec_program *options, const char *name,
  * leads to a program in another directory. */
 uint64_t requires_hash(const struct spec_program *options, uint64_t hash);
 /* The PATH of a node: `programPath`, the system directories, and those of the required programs. */
-void requires_search_path(const struct spec_program *options, char list[PATH_SIZE]);
+void requires_search_path(const struct process *process, char list[PATH_SIZE]);
 
 #endif

@@ -29,13 +29,15 @@ static struct {
     uint64_t runs;
 } memory;
 
-static bool is_current(const struct setup_result *result)
+static bool is_current(const struct setup_result *result, const struct world *world)
 {
+    const struct spec_paths *paths = spec_paths_of(world->spec);
     const char *input = result->inputs;
     for (uint64_t i = 0; i < result->input_count; i++, input += strlen(input) + 1) {
         uint64_t state = 0;
         memcpy(&state, result->states + (i * sizeof(state)), sizeof(state));
-        if (inputs_state(&memory.hashes, (enum sq_input)(*input - '0'), input + 1, NULL) != state) {
+        if (inputs_state(&memory.hashes, paths, (enum sq_input)(*input - '0'), input + 1, NULL) !=
+            state) {
             return false;
         }
     }
@@ -46,7 +48,8 @@ static void load(struct setup_result *result, struct node *node, uint64_t key)
 {
     const uint64_t file_key = hash_mix(key, setup_run_code(node));
     const int lock = setup_cache_lock(file_key);
-    if (!setup_result_open(result, setup_cache_open(file_key)) || !is_current(result)) {
+    if (!setup_result_open(result, setup_cache_open(file_key)) ||
+        !is_current(result, node->world)) {
         struct setup_draft draft;
         setup_result_close(result);
         setup_cache_begin(&draft, file_key);
@@ -110,7 +113,7 @@ const struct startup_image *setup_find_image(struct world *world, sq_node node)
     while (loaded != NULL && loaded->key != key) {
         loaded = loaded->next;
     }
-    if (loaded == NULL || !is_current(&loaded->result)) {
+    if (loaded == NULL || !is_current(&loaded->result, world)) {
         loaded = calloc(1, sizeof(*loaded));
         ASSERT(loaded != NULL);
         load(&loaded->result, &world->nodes[node], key);

@@ -22,6 +22,7 @@
 #include "sim/spec/cluster.h"
 #include "sim/spec/dns.h"
 #include "sim/spec/program.h"
+#include "sim/spec/program_paths.h"
 #include "sim/worker/software/code_hash.h"
 #include "sim/worker/software/cpu_features.h"
 #include "sim/worker/software/inputs.h"
@@ -111,6 +112,23 @@ static uint64_t dns_key(const struct spec_dns *dns, uint32_t node_count)
     return dns->topology != NULL ? hash_mix(key, topology_key(dns->topology, node_count)) : key;
 }
 
+/* A fixed path stands for other files in each checkout. 0: the options have none. */
+static uint64_t checkout_key(const struct node *node, const struct spec_program *program)
+{
+    const struct spec_paths *paths = spec_paths_of(node->world->spec);
+    struct spec_group group = *node->group;
+    group.program = program;
+    for (uint32_t option = 0; option < SPEC_PROGRAM_OPTIONS; option++) {
+        const char *text = NULL;
+        for (uint32_t i = 0; (text = spec_option_text(&group, option, i)) != NULL; i++) {
+            if (strstr(spec_paths_show(paths, text), FIXED_PATH_TOP) != NULL) {
+                return hash_mix(hash_text(paths->directory), paths->umask);
+            }
+        }
+    }
+    return 0;
+}
+
 uint64_t setup_run_key(const struct node *node)
 {
     const struct run_spec *spec = node->world->spec;
@@ -128,7 +146,7 @@ uint64_t setup_run_key(const struct node *node)
         key = hash_mix(hash_mix(key, hash_text(other->name)), other->count);
         key = hash_mix(hash_mix(key, other->spare_count), hash_text(other->model->name));
     }
-    key = hash_mix(key, spec_program_hash(program));
+    key = hash_mix(hash_mix(key, spec_program_hash(program)), checkout_key(node, program));
     arena_release(&arena);
     return key;
 }
@@ -168,6 +186,7 @@ static struct run_spec *derive(const struct node *node, struct arena *arena)
     const struct spec_link link = {
         .latency_ns = NS_PER_MS, .is_fifo = true, .is_tcp = true, .tcp_retries = 15};
     *spec = (struct run_spec){
+        .paths = whole->paths,
         .name = whole->name,
         .limit_ns = NS_PER_S, /* only the startup phase runs */
         .cpu_limit_ns = whole->cpu_limit_ns,
@@ -251,8 +270,8 @@ static void print_context(void *context, FILE *out)
     (void)fputs("  while running the option 'setup' or 'cacheFirstBoot'\n", out);
 }
 
-static void write_inputs(const struct notes *notes, const struct timespec *began,
-                         struct trailer *trailer, FILE *out)
+static void write_inputs(const struct notes *notes, const struct spec_paths *paths,
+                         const struct timespec *began, struct trailer *trailer, FILE *out)
 {
     const char *inputs = notes->inputs.items;
     struct map hashes;
@@ -263,7 +282,7 @@ static void write_inputs(const struct notes *notes, const struct timespec *began
     }
     for (size_t at = 0; at < notes->inputs.count; at += strlen(inputs + at) + 1) {
         const uint64_t state =
-            inputs_state(&hashes, (enum sq_input)(inputs[at] - '0'), inputs + at + 1, began);
+            inputs_state(&hashes, paths, (enum sq_input)(inputs[at] - '0'), inputs + at + 1, began);
         (void)fwrite(&state, sizeof(state), 1, out);
         trailer->input_count++;
     }
@@ -302,7 +321,7 @@ static void encode(const struct content *content, FILE *out)
     if (ferror(out) != 0) { /* errno has the reason */
         return;
     }
-    write_inputs(notes, &content->began, &trailer, out);
+    write_inputs(notes, spec_paths_of(content->node->world->spec), &content->began, &trailer, out);
     if (failure->length > 0) {
         (void)fwrite(&failed->signature, sizeof(failed->signature), 1, out);
         (void)fwrite(text_of(failure), 1, failure->length + 1, out);

@@ -47,9 +47,10 @@ static bool is_around(const char *path, const char *directory)
            (directory[length] == '/' || directory[length] == '\0');
 }
 
-void cpu_file_pack(const struct cpu_origin *origin, const char *directory,
+void cpu_file_pack(const struct cpu_origin *origin, const struct spec_paths *paths,
                    const struct run_result *result, struct map *hashes, struct vec *bytes)
 {
+    const char *directory = paths->directory;
     struct head head = {.version = VERSION, .recording_size = result->recording.count};
     struct result_input input;
     struct text plain;
@@ -59,9 +60,11 @@ void cpu_file_pack(const struct cpu_origin *origin, const char *directory,
     text_add_bytes(&plain, directory, strlen(directory) + 1);
     for (uint32_t at = 0; result_next_input(result, &at, &input);) {
         uint64_t contents = 0;
-        if (!is_around(input.path, directory) && inputs_find_contents(hashes, &input, &contents)) {
+        char room[PATH_MAX];
+        const char *path = spec_paths_locate(paths, input.path, room);
+        if (!is_around(path, directory) && inputs_find_contents(hashes, paths, &input, &contents)) {
             text_add_bytes(&plain, &contents, sizeof(contents));
-            text_add_bytes(&plain, input.path, strlen(input.path) + 1);
+            text_add_bytes(&plain, path, strlen(path) + 1);
         }
     }
     memcpy(head.magic, MAGIC, sizeof(head.magic));

@@ -11,6 +11,7 @@
 #include "sim/base/err.h"
 #include "sim/base/map.h"
 #include "sim/base/text.h"
+#include "sim/spec/program_paths.h"
 
 #define CPU_FILE_BYTES_MAX (UINT32_C(160) << 20) /* with and without compression */
 
@@ -28,9 +29,9 @@ struct cpu_file {
     struct text inputs;   /* the scenario's directory, then a hash and a path for each file */
 };
 
-/* Replaces `bytes` with the kept form of result->recording and result->inputs. `directory` is the
- * absolute one of the scenario, and `hashes` is as for inputs_state. */
-void cpu_file_pack(const struct cpu_origin *origin, const char *directory,
+/* Replaces `bytes` with the kept form of result->recording and result->inputs. `paths` and `hashes`
+ * are as for inputs_state. */
+void cpu_file_pack(const struct cpu_origin *origin, const struct spec_paths *paths,
                    const struct run_result *result, struct map *hashes, struct vec *bytes);
 
 void cpu_file_init(struct cpu_file *file);

@@ -192,13 +192,23 @@ struct state {
     uint64_t whole;
 };
 
-static struct state state_of(struct map *hashes, enum sq_input kind, const char *path,
-                             const struct timespec *since, struct map *plain)
+/* All members but the first may be NULL. */
+struct lookup {
+    struct map *hashes;
+    const struct spec_paths *paths;
+    const struct timespec *since;
+    struct map *plain;
+};
+
+static struct state state_of(const struct lookup *lookup, enum sq_input kind, const char *name)
 {
+    char room[PATH_MAX];
+    const char *path = lookup->paths != NULL ? spec_paths_locate(lookup->paths, name, room) : name;
+    const struct timespec *since = lookup->since;
     struct stat status;
     uint64_t rest = 0;
     uint64_t contents = STATE_SPECIAL;
-    if (!hash_links(plain, path, since, &rest)) {
+    if (!hash_links(lookup->plain, path, since, &rest)) {
         return (struct state){STATE_UNSTABLE, STATE_UNSTABLE};
     }
     if (stat(path, &status) != 0) {
@@ -208,8 +218,11 @@ static struct state state_of(struct map *hashes, enum sq_input kind, const char 
     if ((S_ISREG(status.st_mode) || kind == SQ_INPUT_LISTING) && is_changed(&status, since)) {
         return (struct state){STATE_UNSTABLE, STATE_UNSTABLE};
     }
+    if (path != name) {
+        status.st_mode = fixed_path_mode(status.st_mode, lookup->paths->umask);
+    }
     if (S_ISREG(status.st_mode)) {
-        contents = state_of_file(hashes, path, &status);
+        contents = state_of_file(lookup->hashes, path, &status);
     } else if (S_ISDIR(status.st_mode)) {
         contents = kind == SQ_INPUT_FILE
                        ? STATE_DIRECTORY
@@ -218,31 +231,33 @@ static struct state state_of(struct map *hashes, enum sq_input kind, const char 
     return (struct state){contents, hash_mix(hash_mix(contents, rest), hash_status(path, status))};
 }
 
-static uint64_t whole_state(struct map *hashes, enum sq_input kind, const char *path,
-                            const struct timespec *since, struct map *plain)
+static uint64_t whole_state(const struct lookup *lookup, enum sq_input kind, const char *path)
 {
     /* The files of a bundle never change. */
-    return host_view_is_rooted() ? STATE_SPECIAL : state_of(hashes, kind, path, since, plain).whole;
+    return host_view_is_rooted() ? STATE_SPECIAL : state_of(lookup, kind, path).whole;
 }
 
-uint64_t inputs_state(struct map *hashes, enum sq_input kind, const char *path,
-                      const struct timespec *since)
+uint64_t inputs_state(struct map *hashes, const struct spec_paths *paths, enum sq_input kind,
+                      const char *path, const struct timespec *since)
 {
-    return whole_state(hashes, kind, path, since, NULL);
+    return whole_state(&(struct lookup){hashes, paths, since, NULL}, kind, path);
 }
 
-bool inputs_seem_same(struct map *hashes, const struct result_input *stored)
+bool inputs_seem_same(struct map *hashes, const struct spec_paths *paths,
+                      const struct result_input *stored)
 {
-    const struct state state = state_of(hashes, stored->kind, stored->path, NULL, NULL);
+    const struct state state =
+        state_of(&(struct lookup){.hashes = hashes, .paths = paths}, stored->kind, stored->path);
     return host_view_is_rooted() || stored->state == state.whole || stored->state == state.contents;
 }
 
 uint64_t inputs_contents(struct map *hashes, const char *path)
 {
-    return state_of(hashes, SQ_INPUT_FILE, path, NULL, NULL).contents;
+    return state_of(&(struct lookup){.hashes = hashes}, SQ_INPUT_FILE, path).contents;
 }
 
-bool inputs_find_contents(struct map *hashes, const struct result_input *input, uint64_t *contents)
+bool inputs_find_contents(struct map *hashes, const struct spec_paths *paths,
+                          const struct result_input *input, uint64_t *contents)
 {
     if (host_view_is_rooted() || strcmp(input->path, INPUT_CPU_FEATURES) == 0) {
         return false;
@@ -251,7 +266,8 @@ bool inputs_find_contents(struct map *hashes, const struct result_input *input, 
         *contents = STATE_MISSING;
         return true;
     }
-    const struct state state = state_of(hashes, input->kind, input->path, NULL, NULL);
+    const struct state state =
+        state_of(&(struct lookup){.hashes = hashes, .paths = paths}, input->kind, input->path);
     const bool is_stable = state.whole == input->state || state.contents == STATE_DIRECTORY;
     *contents = is_stable ? state.contents : STATE_UNSTABLE;
     return state.contents != STATE_SPECIAL;
@@ -279,8 +295,9 @@ void inputs_init(struct inputs *inputs)
     map_init(&inputs->hashes);
 }
 
-void inputs_begin(struct inputs *inputs)
+void inputs_begin(struct inputs *inputs, const struct run_spec *spec)
 {
+    inputs->checkout = spec_paths_of(spec);
     vec_clear(&inputs->paths);
     clock_gettime(CLOCK_REALTIME, &inputs->began);
 }
@@ -301,6 +318,7 @@ void inputs_finish(struct inputs *inputs, struct run_result *result)
     }
     struct map plain;
     map_init(&plain);
+    const struct lookup lookup = {&inputs->hashes, inputs->checkout, &inputs->began, &plain};
     vec_init(&sorted, sizeof(const char *), UINT32_MAX);
     for (const char *at = paths; at < paths + inputs->paths.count; at += strlen(at) + 1) {
         vec_append(&sorted, &at);
@@ -311,8 +329,7 @@ void inputs_finish(struct inputs *inputs, struct run_result *result)
         if (i == 0 || strcmp(entries[i - 1], entries[i]) != 0) {
             struct result_input input = {.kind = (enum sq_input)(entries[i][0] - '0'),
                                          .path = entries[i] + 1};
-            input.state =
-                whole_state(&inputs->hashes, input.kind, input.path, &inputs->began, &plain);
+            input.state = whole_state(&lookup, input.kind, input.path);
             result_add_input(result, &input);
         }
     }
@@ -329,6 +346,7 @@ void inputs_add_cpu_features(const struct run_spec *spec, struct run_result *res
 /* ---------------------------------------------------------------------------------- stored runs */
 
 struct comparison {
+    const struct spec_paths *paths;
     struct map hashes;
     struct text changed; /* the first path that has changed */
     struct text other_cpu;
@@ -352,10 +370,11 @@ static bool has_changed(void *context, const struct result_input *input)
     if (strcmp(input->path, INPUT_CPU_FEATURES) == 0) {
         return has_other_cpu(&comparison->other_cpu, input);
     }
-    const bool is_same =
-        inputs_state(&comparison->hashes, input->kind, input->path, NULL) == input->state;
+    const bool is_same = inputs_state(&comparison->hashes, comparison->paths, input->kind,
+                                      input->path, NULL) == input->state;
     if (!is_same && comparison->changed.length == 0) {
-        text_add(&comparison->changed, input->path);
+        char room[PATH_MAX];
+        text_add(&comparison->changed, spec_paths_locate(comparison->paths, input->path, room));
     }
     return !is_same;
 }
@@ -372,6 +391,7 @@ bool inputs_drop_stale(struct results *results, const struct plan *plan,
     const struct input_test test = {has_changed, &comparison};
     for (uint32_t i = 0; i < plan->cell_count && is_fine; i++) {
         uint64_t dropped = 0;
+        comparison.paths = spec_paths_of(&plan->cells[i].spec);
         if (found[i].cell_id != 0) {
             is_fine = input_rows_drop(results, found[i].cell_id, &test,
                                       catalog_runs_programs(&plan->cells[i].spec), &dropped, err);
@@ -394,10 +414,10 @@ bool inputs_drop_stale(struct results *results, const struct plan *plan,
     return is_fine;
 }
 
-bool inputs_have_changed(struct results *results, int64_t run_id, bool *have_changed,
-                         struct err *err)
+bool inputs_have_changed(struct results *results, const struct run_spec *spec, int64_t run_id,
+                         bool *have_changed, struct err *err)
 {
-    struct comparison comparison;
+    struct comparison comparison = {.paths = spec_paths_of(spec)};
     map_init(&comparison.hashes);
     text_init(&comparison.changed);
     text_init(&comparison.other_cpu);

@@ -26,7 +26,7 @@ struct exec_target {
  * may be AT_SYMLINK_NOFOLLOW. It may block. */
 long exec_find(const char *name, long flags, struct exec_target *target);
 
-/* The target of a link such as /proc/self/exe. NULL: it is another path. */
+/* The host path of the target of a link such as /proc/self/exe. NULL: it is another path. */
 const char *exec_link_target(const char *path);
 
 #endif

@@ -2,6 +2,7 @@
  *
  * Calls that read metadata, of the node's files and of the host's. */
 #include "sim/process/preload/fs/exec.h"
+#include "sim/process/preload/fs/host_root.h"
 #include "sim/process/preload/fs/system_file.h"
 
 #include <dirent.h>
@@ -184,6 +185,7 @@ long sys_readlinkat(const long *arg)
     const char *program = exec_link_target(path.given);
     if (program != NULL) {
         syscall_uncounted();
+        program = host_root_name(program, path.buffer);
         return file_put_link(&call, program, (long)strlen(program));
     }
     if (strcmp(path.given, "/proc/self") == 0) {

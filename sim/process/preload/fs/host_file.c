@@ -15,9 +15,10 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-#define HOST_DEVICE   0x802       /* /dev/sda2 */
-#define LISTING_BYTES (64L << 20) /* address space for the entries of one directory */
-#define ENTRY_MIN     24          /* bytes of the shortest entry */
+#define HOST_DEVICE    0x802       /* /dev/sda2 */
+#define LISTING_BYTES  (64L << 20) /* address space for the entries of one directory */
+#define PARENT_NUMBERS 0x7ffffff0  /* inode numbers of the parents of the scenario's directory */
+#define ENTRY_MIN      24          /* bytes of the shortest entry */
 
 /* Writes the path of a descriptor or of AT_FDCWD, and returns its length or -errno. */
 static long path_of(long descriptor, char name[FS_PATH_SIZE])
@@ -94,7 +95,10 @@ static long open_readable(const struct path *path, long flags)
     const long file =
         host_checked(error != 0 ? error : REAL(SYS_openat, AT_FDCWD, ARG(real), flags));
     const bool has_content = file >= 0 && (flags & O_PATH) == 0;
-    outbox_input(path->text, has_content && S_ISDIR(status.st_mode));
+    host_root_input(path->text, has_content && S_ISDIR(status.st_mode));
+    if (file >= 0) {
+        host_root_reach(path->text, (flags & O_NOFOLLOW) == 0);
+    }
     if (has_content && kind_of_device(&status) != FD_FREE) {
         return fd_adopt(file, &(struct shm_description){.kind = kind_of_device(&status),
                                                         .flags = (uint32_t)flags});
@@ -114,7 +118,7 @@ static bool is_directory(const char *name)
     struct stat status = {0};
     const bool is_found = host_root_stat(name, &status, 0) == 0 && S_ISDIR(status.st_mode);
     if (is_found) {
-        outbox_input(name, false);
+        host_root_input(name, false);
     }
     return is_found;
 }
@@ -184,12 +188,55 @@ static uint64_t number_of(const struct stat *status)
     return number;
 }
 
-static void normalize(struct stat *status)
+/* The place of a path or a descriptor below FIXED_PATH_TOP. Its rest is in the text or in `name`.
+ */
+static struct fixed_place place_of(const char *text, long descriptor, char name[FS_PATH_SIZE])
 {
+    if (text == NULL) {
+        text = shm->paths.branch_count > 0 && path_of(descriptor, name) > 0 ? name : "";
+    }
+    return fixed_path_split(text);
+}
+
+/* The level of a parent of the scenario's directory that a fixed path has led to, or else 0.
+ * Several levels can be the host's root. */
+static uint32_t level_of(struct fixed_place place, const struct stat *status)
+{
+    if (place.rest == NULL || !S_ISDIR(status->st_mode)) {
+        return 0;
+    }
+    if (place.rest[strspn(place.rest, "/")] == '\0') {
+        return place.level;
+    }
+    for (uint32_t i = 0; i < FIXED_PATH_LEVELS; i++) {
+        if (shm->paths.parent[i].inode == status->st_ino &&
+            shm->paths.parent[i].device == status->st_dev) {
+            return i + 1;
+        }
+    }
+    return 0;
+}
+
+/* In one checkout, a parent may be a directory that the node knows by its host path. */
+static uint64_t number_at(struct fixed_place place, const struct stat *status)
+{
+    const uint32_t level = level_of(place, status);
+    return level > 0 ? PARENT_NUMBERS + level : number_of(status);
+}
+
+static void normalize(const struct path *path, struct stat *status)
+{
+    char name[FS_PATH_SIZE];
+    const bool is_same_anywhere = !S_ISDIR(status->st_mode) && shm->paths.umask == 0;
+    const struct fixed_place place =
+        place_of(is_same_anywhere ? "" : path->text, path->descriptor, name);
+    if (place.rest != NULL) {
+        status->st_mode = fixed_path_mode(status->st_mode, shm->paths.umask);
+    }
     if (linker_is_caller()) {
         resident_number_file(status);
     } else {
-        status->st_ino = number_of(status);
+        status->st_ino = number_at(place, status);
         status->st_dev = HOST_DEVICE;
     }
     host_status_normalize(status, shm->host_root[0] != '\0');
@@ -206,10 +253,10 @@ static long stat_host(struct path *path, const struct fs_call *call)
         error = -ENOENT;
     } else {
         error = host_root_stat(path->text, status, call->flags & AT_SYMLINK_NOFOLLOW);
-        outbox_input(path->text, false);
+        host_root_input(path->text, false);
     }
     if (error == 0) {
-        normalize(status);
+        normalize(path, status);
     }
     return error;
 }
@@ -237,13 +284,14 @@ static long readlink_host(struct path *path, const struct fs_call *call)
         return REAL(SYS_readlinkat, path->descriptor, ARG(""), ARG(call->data), call->size);
     }
     syscall_uncounted();
-    outbox_input(path->text, false);
+    host_root_input(path->text, false);
     char room[FS_PATH_SIZE];
     const char *real = host_root_locate(path->text, false, room);
-    if (real == path->text || call->size <= 0) {
+    if (!(path_is_of_kernel(path->text) || mount_after(path->text, "dev") != NULL) ||
+        call->size <= 0) {
         return REAL(SYS_readlinkat, AT_FDCWD, ARG(real), ARG(call->data), call->size);
     }
-    /* The links in /proc/self/fd lead into the bundle. */
+    /* The links in /proc/self/fd have the names of the host's kernel. */
     const long length = REAL(SYS_readlinkat, AT_FDCWD, ARG(real), ARG(room), sizeof(room) - 1);
     return file_put_link(call, room, host_root_rename(room, length));
 }
@@ -254,11 +302,14 @@ static long enter_host(struct path *path, const struct fs_call *call)
     char room[FS_PATH_SIZE];
     (void)call;
     if (path->text != NULL) {
-        outbox_input(path->text, false);
+        host_root_input(path->text, false);
     }
     const long error = path->text != NULL
                            ? REAL(SYS_chdir, ARG(host_root_locate(path->text, true, room)))
                            : REAL(SYS_fchdir, path->descriptor);
+    if (error == 0 && path->text != NULL) {
+        host_root_reach(path->text, true);
+    }
     if (error == 0) {
         path_enter(path, FS_ROOT);
     }
@@ -270,8 +321,9 @@ static long load_host(struct path *path, const struct fs_call *call)
     SHM_ASSERT(path->is_descriptor);
     path_of(path->descriptor, call->data);
     if (!path_begins(call->data, "/memfd:")) {
-        outbox_input(call->data, false);
+        host_root_input(call->data, false);
     }
+    host_root_plain(call->data, call->data);
     return REAL(SYS_fcntl, path->descriptor, F_DUPFD_CLOEXEC, 0);
 }
 
@@ -350,10 +402,13 @@ static void sort_listing(const struct listing *listing)
 /* Some file systems report no types, and overlayfs reports other inode numbers than stat(2). */
 static void describe_entry(long descriptor, struct dirent64 *entry)
 {
+    char name[FS_PATH_SIZE];
     struct stat status;
     if (REAL(SYS_newfstatat, descriptor, ARG(entry->d_name), ARG(&status), AT_SYMLINK_NOFOLLOW) ==
         0) {
-        entry->d_ino = number_of(&status);
+        struct fixed_place place = place_of(S_ISDIR(status.st_mode) ? NULL : "", descriptor, name);
+        place.rest = place.rest != NULL ? entry->d_name : NULL;
+        entry->d_ino = number_at(place, &status);
         entry->d_type = (uint8_t)IFTODT(status.st_mode);
     } else {
         entry->d_ino = 1; /* number_of starts at 2 */

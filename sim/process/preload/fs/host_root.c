@@ -20,9 +20,10 @@ static long read_link(void *context, const char *path, char *target, size_t size
 static const char *resolve(const char *text, bool follows, char real[FS_PATH_SIZE])
 {
     char room[FS_PATH_SIZE];
-    const char *rest = rooted_path_resolve(
-        &(struct rooted_lookup){shm->host_root, follows, read_link, NULL}, text, real, room);
-    const char *name = host_root_name(real);
+    const char *rest =
+        rooted_path_resolve(&(struct rooted_lookup){shm->host_root, follows, read_link, NULL},
+                            host_root_plain(text, room), real, room);
+    const char *name = rooted_path_inside(shm->host_root, real);
     const size_t length = strlen(name);
     if ((path_is_of_kernel(name) || mount_after(name, "dev") != NULL) &&
         strstr(rest, "..") == NULL && length + strlen(rest) < FS_PATH_SIZE) {
@@ -33,7 +34,7 @@ static const char *resolve(const char *text, bool follows, char real[FS_PATH_SIZ
 
 const char *host_root_locate(const char *text, bool follows, char real[FS_PATH_SIZE])
 {
-    return shm->host_root[0] != '\0' ? resolve(text, follows, real) : text;
+    return shm->host_root[0] != '\0' ? resolve(text, follows, real) : host_root_plain(text, real);
 }
 
 long host_root_stat(const char *text, struct stat *status, long flags)
@@ -43,15 +44,38 @@ long host_root_stat(const char *text, struct stat *status, long flags)
     return REAL(SYS_newfstatat, AT_FDCWD, ARG(real), ARG(status), flags);
 }
 
-const char *host_root_name(const char *real)
+const char *host_root_plain(const char *text, char room[FS_PATH_SIZE])
 {
-    return rooted_path_inside(shm->host_root, real);
+    return fixed_path_to_host(shm_paths_roots(&shm->paths), text, room);
+}
+
+void host_root_input(const char *text, bool is_listed)
+{
+    char room[FS_PATH_SIZE];
+    outbox_input(fixed_path_split(text).rest != NULL ? text : host_root_plain(text, room),
+                 is_listed);
+}
+
+void host_root_reach(const char *text, bool follows)
+{
+    char real[FS_PATH_SIZE];
+    char room[FS_PATH_SIZE];
+    const struct rooted_lookup lookup = {shm->host_root, follows, read_link, NULL};
+    if (fixed_path_split(text).rest != NULL) {
+        shm_paths_reach(&shm->paths, fixed_path_follow(&lookup, shm->paths.scenario,
+                                                       host_root_plain(text, room), real, room));
+    }
+}
+
+const char *host_root_name(const char *real, char room[FS_PATH_SIZE])
+{
+    return shm_paths_show(&shm->paths, rooted_path_inside(shm->host_root, real), room);
 }
 
 long host_root_rename(char name[FS_PATH_SIZE], long length)
 {
     SHM_ASSERT(length < FS_PATH_SIZE);
     name[length > 0 ? length : 0] = '\0';
-    const char *inside = host_root_name(name);
-    return inside == name ? length : (long)strlen(memmove(name, inside, strlen(inside) + 1));
+    const char *inside = host_root_name(name, name);
+    return length <= 0 ? length : (long)strlen(memmove(name, inside, strlen(inside) + 1));
 }

@@ -221,7 +221,7 @@ static long set_absolute(struct path *path, const char *text)
         return set_in_container(path, text, false);
     }
     const char *program = exec_link_target(text);
-    text = program != NULL ? program : replace_own_pid(path, text);
+    text = program != NULL ? host_root_name(program, path->buffer) : replace_own_pid(path, text);
     const char *rest = after_descriptor(text, &descriptor);
     if (rest != NULL && descriptor == HOME_ALIAS && !fd_is_open(descriptor)) {
         path->mount = &mounts[MOUNT_HOME];

@@ -578,9 +578,10 @@ static bool put_mapping(const struct mapping *mapping, void *context)
     } else if (shm->has_image) {
         put_container_file(text, mapping);
     } else {
+        char name[FS_PATH_SIZE];
         system_append(text, mapping->line, mapping->device_at);
         put(text, "08:02 1 ");
-        put(text, host_root_name(mapping->name));
+        put(text, host_root_name(mapping->name, name));
         put(text, "\n");
     }
     return true;
