@@ -16,6 +16,19 @@ static const char *limit_text(struct arena *arena, const struct yaml_node *value
                                                       compose_text(value, "hard"));
 }
 
+/* Returns the reason why the setting is left out, or NULL. */
+static const char *apply_setting(struct sysctls *settings, const char *name, const char *text,
+                                 struct arena *arena)
+{
+    const uint32_t row = sysctl_find(name);
+    if (row == SYSCTL_ROW_rmem_default || row == SYSCTL_ROW_rmem_max ||
+        row == SYSCTL_ROW_wmem_default || row == SYSCTL_ROW_wmem_max) {
+        return "a container cannot change this setting of its host. Write the host's value in the "
+               "group's option 'sysctls'";
+    }
+    return kernel_settings_apply(settings, name, text, arena);
+}
+
 static const struct yaml_node *entries_of(struct compose_map *map, const struct yaml_node *service,
                                           const char *key)
 {
@@ -33,7 +46,7 @@ static const struct yaml_node *entries_of(struct compose_map *map, const struct 
         const char *text =
             is_limit ? limit_text(map->arena, all->items[i]) : compose_text(all->items[i], "");
         const char *wrong = is_limit ? ulimit_read(name, text, &limit)
-                                     : kernel_settings_apply(&settings, name, text, map->arena);
+                                     : apply_setting(&settings, name, text, map->arena);
         if (wrong == NULL) {
             applied = compose_with(map, applied, name, compose_scalar(map, all->items[i], text));
         } else {
