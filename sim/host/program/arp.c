@@ -6,7 +6,10 @@
 #include "sim/host/program/networks.h"
 #include "sim/host/program/operator.h"
 
+#include <string.h>
+
 #define FRAME_BYTES 28           /* of an ARP request or reply */
+#define QUEUE_MAX   256          /* about as many small datagrams as unres_qlen_bytes holds */
 #define LOCK_NS     ARP_RETRY_NS /* locktime */
 
 /* What one node knows about one virtual address. */
@@ -21,6 +24,8 @@ struct entry {
     int64_t probe_ns;   /* of the next probe; 0: none is scheduled */
     int64_t retry_ns;   /* the earliest time of the next broadcast */
     struct arp_rounds rounds;
+    struct packet **queue; /* datagrams that wait for a holder, the oldest first */
+    uint32_t queued;
 };
 
 struct arp {
@@ -107,11 +112,20 @@ uint32_t arp_address(struct sq_env *env, uint32_t index)
     return arp != NULL && index < arp->count ? arp->address[index] : 0;
 }
 
+static void discard_queue(const struct node *node, struct entry *entry)
+{
+    while (entry->queued > 0) {
+        packet_unref(node->world->net, entry->queue[--entry->queued]);
+    }
+}
+
 void arp_forget(struct node *node)
 {
     const struct arp *arp = node->world->arp;
     for (uint32_t i = 0; arp != NULL && i < arp->count; i++) {
-        arp->entries[i][node->index] = (struct entry){.is_held = false};
+        struct entry *entry = &arp->entries[i][node->index];
+        discard_queue(node, entry);
+        *entry = (struct entry){.queue = entry->queue};
     }
 }
 
@@ -159,6 +173,11 @@ static void set_holder(struct node *node, struct entry *entry, sq_node holder)
     entry->holder = holder;
     entry->updated_ns = entry->stale_ns = kernel_now(&node->env);
     entry->probe_ns = 0;
+    for (uint32_t i = 0; i < entry->queued; i++) {
+        entry->queue[i]->to = holder;
+        net_send_datagram(node->world->net, entry->queue[i]);
+    }
+    entry->queued = 0;
 }
 
 /* The first reply wins. */
@@ -167,6 +186,10 @@ static void broadcast(struct node *node, struct entry *entry, uint32_t address)
     const struct world *world = node->world;
     const int64_t now_ns = kernel_now(&node->env);
     int64_t best_ns = INT64_MAX;
+    sq_node best = SQ_NODE_NONE;
+    if (now_ns >= entry->rounds.fails_ns) {
+        discard_queue(node, entry);
+    }
     arp_rounds_start(&entry->rounds, now_ns);
     if (now_ns < entry->retry_ns) {
         return;
@@ -176,9 +199,12 @@ static void broadcast(struct node *node, struct entry *entry, uint32_t address)
         const int64_t ns = exchange_ns(node, &world->nodes[other], address);
         if (ns < best_ns) {
             best_ns = ns;
-            set_holder(node, entry, other);
-            confirm(node, entry);
+            best = other;
         }
+    }
+    if (best != SQ_NODE_NONE) {
+        set_holder(node, entry, best);
+        confirm(node, entry);
     }
 }
 
@@ -196,6 +222,20 @@ static void schedule_probe(struct node *node, uint32_t address, int64_t delay_ns
     event->words[1] = address;
 }
 
+/* Repeats the request for the queued datagrams, until its round ends. */
+static void ask_again(struct node *node, struct entry *entry, uint32_t address)
+{
+    const int64_t now_ns = kernel_now(&node->env);
+    if (now_ns >= entry->rounds.fails_ns) {
+        discard_queue(node, entry);
+        return;
+    }
+    broadcast(node, entry, address);
+    if (!entry->is_resolved) {
+        schedule_probe(node, address, entry->retry_ns - now_ns);
+    }
+}
+
 static void on_probe(void *context, struct sched_event *event)
 {
     struct node *node = context;
@@ -204,7 +244,9 @@ static void on_probe(void *context, struct sched_event *event)
     if (entry->probe_ns != kernel_now(&node->env)) { /* the entry has changed since */
         return;
     }
-    if (entry->probes == ARP_PROBES) {
+    if (!entry->is_resolved) {
+        ask_again(node, entry, address);
+    } else if (entry->probes == ARP_PROBES) {
         entry->is_resolved = false;
     } else if (exchange_ns(node, &node->world->nodes[entry->holder], address) != INT64_MAX) {
         confirm(node, entry);
@@ -230,6 +272,24 @@ sq_node arp_resolve(struct sq_env *env, uint32_t address)
         schedule_probe(node, address, ARP_DELAY_NS);
     }
     return entry->is_resolved ? entry->holder : SQ_NODE_NONE;
+}
+
+void arp_enqueue(struct node *node, struct packet *packet)
+{
+    const uint32_t address = packet->flow.destination_address;
+    struct entry *entry = entry_of(node, address);
+    ASSERT(entry != NULL && !entry->is_resolved);
+    if (entry->queue == NULL) {
+        entry->queue = arena_alloc_array(&node->world->arena, QUEUE_MAX, sizeof(struct packet *));
+    }
+    if (entry->queued == 0) {
+        schedule_probe(node, address, entry->retry_ns - kernel_now(&node->env));
+    } else if (entry->queued == QUEUE_MAX) {
+        packet_unref(node->world->net, entry->queue[0]);
+        memmove((void *)entry->queue, (const void *)(entry->queue + 1),
+                --entry->queued * sizeof(struct packet *));
+    }
+    entry->queue[entry->queued++] = packet;
 }
 
 int64_t arp_failure_ns(const struct node *node, uint32_t address, int64_t sent_ns)
@@ -278,7 +338,7 @@ void arp_hear(struct node *node, const struct packet *packet)
 {
     const struct flow *flow = &packet->flow;
     struct entry *entry = entry_of(node, flow->source_address);
-    if (entry == NULL || !entry->is_used || entry->is_held) {
+    if (entry == NULL || !entry->is_used) {
         return;
     }
     const bool is_known = entry->is_resolved && entry->holder == packet->from;

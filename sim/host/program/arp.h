@@ -54,6 +54,9 @@ bool arp_passes(struct sq_env *env, sq_node peer, const struct flow *flow);
 
 bool arp_is_virtual(const struct world *world, uint32_t address);
 bool arp_holds(const struct node *node, uint32_t address);
+/* Keeps a datagram for which arp_resolve has found no holder, until one answers or the round of
+ * requests ends. */
+void arp_enqueue(struct node *node, struct packet *packet);
 /* When a connection request for a virtual address fails, like arp_rounds_failure_ns. */
 int64_t arp_failure_ns(const struct node *node, uint32_t address, int64_t sent_ns);
 /* True if the node ignores a packet: it lacks the destination address, or has the source. */

@@ -188,11 +188,14 @@ void kernel_send(struct sq_env *env, struct kernel_peer to, struct tcp *tcp,
 void kernel_send_datagram(struct sq_env *env, struct kernel_peer to,
                           const struct sq_buffer parts[2])
 {
-    const struct node *node = node_of(env);
+    struct node *node = node_of(env);
     first_boot_decline(env, CONTACT);
     lifecycle_on_contact(env);
     if (to.flow.protocol != FLOW_ARP && arp_is_virtual(node->world, to.flow.destination_address)) {
         to.node = arp_resolve(env, to.flow.destination_address);
+        if (to.node == SQ_NODE_NONE) {
+            arp_enqueue(node, packet_to(node, to, parts));
+        }
     }
     if (to.node != SQ_NODE_NONE) {
         ASSERT(to.node < node->world->node_count);
