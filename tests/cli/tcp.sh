@@ -135,10 +135,9 @@ expect_outcome 99 '.cells[0].ok >= 190' -- "${web[@]}"
 expect 0 -- "${web[@]}" --set 'system.options.command=[python3, ./web.py, nodelay]'
 expect 0 -- "${web[@]}" --set load.api.rate=10/s
 
-# A full accept queue delays connections, or resets them. The server forgets them after its retries.
-between 6 6 overflow 6
+# A full accept queue delays connections, or resets them. The server forgets those that have a SYN cookie.
+between 2 2 overflow 6
 between 2 2 overflow 6 "$(setting server 'net.ipv4.tcp_abort_on_overflow: 1')"
-between 2 2 overflow 6 "$(setting server 'net.ipv4.tcp_synack_retries: 0')"
 between 6 6 overflow 6 "$(setting server 'net.ipv4.tcp_synack_retries: 0, net.ipv4.tcp_syncookies: 0')"
 
 # Every byte arrives in order under any mix of options and faults.

@@ -37,6 +37,8 @@ passes isolated "$partition"
 passes unannounced
 passes shared
 passes vacant
+passes queued '' ' n2 +received'
+passes handed_on
 passes unreachable "$partition"
 passes killed 'kind: NodeChaos, action: kill' ' n2 +restarted'
 passes powered_off 'kind: NodeChaos, action: power-loss' ' n2 +restarted'

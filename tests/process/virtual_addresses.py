@@ -7,9 +7,9 @@ import threading
 import time
 from socket import AF_INET, AF_PACKET, SOCK_DGRAM, SOCK_RAW
 
-from addresses import ARP, DELADDR, NEWADDR, arp, change, echo, listed, result
+from addresses import ACK, ARP, DELADDR, NEWADDR, arp, attribute, change, echo, listed, request, result
 
-VIRTUAL, PORT = '10.0.0.100', 80
+VIRTUAL, PORT, GETROUTE = '10.0.0.100', 80, 26
 NODE = socket.gethostname()
 START = time.monotonic()
 
@@ -115,6 +115,35 @@ def vacant() -> None:
     hold(deletes=True)
     at(1.5)
     assert result(connect) == 'EHOSTUNREACH' and round(time.monotonic() - START, 1) == 4.5
+
+
+def queued() -> None:
+    """A datagram waits up to 3 s for a holder."""
+    own = socket.socket(AF_INET, SOCK_DGRAM)
+    own.bind(('', PORT))
+    if NODE == 'n1':
+        for seconds, data in (0.5, b'lost'), (4, b'kept'):
+            at(seconds)
+            own.sendto(data, (VIRTUAL, PORT))
+    elif NODE == 'n2':
+        change(NEWADDR, VIRTUAL)
+        change(DELADDR, VIRTUAL)
+        at(5.5)
+        change(NEWADDR, VIRTUAL)
+        assert own.recv(9) == b'kept' and round(time.monotonic() - START, 1) == 6
+        print('received', flush=True)
+
+
+def handed_on() -> None:
+    """A node hears an announcement while it holds the address itself."""
+    hold(takes_over=True, announces=True)
+    assert connect().recv(2) == b'n2'
+    change(NEWADDR, VIRTUAL)
+    at(1.5)
+    change(DELADDR, VIRTUAL)
+    assert connect().recv(2) == b'n3'
+    error, (route,) = request(GETROUTE, ACK, struct.pack('BB10x', AF_INET, 32) + attribute(1, socket.inet_aton(VIRTUAL)))
+    assert error == 0 and route.endswith(socket.inet_aton('10.0.0.1'))
 
 
 def unreachable() -> None:

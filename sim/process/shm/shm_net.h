@@ -93,6 +93,8 @@ enum shm_socket_option {
     SOCKET_NO_DELAY,
     SOCKET_CORK,
     SOCKET_QUICK_ACK,
+    SOCKET_DEFER_ACCEPT_S,
+    SOCKET_FIN_TIMEOUT_S, /* 0: net.ipv4.tcp_fin_timeout; negative: there is no FIN_WAIT2 */
     SOCKET_IPV6_ONLY,
     SOCKET_IPV6_CLASS,
     SOCKET_IPV6_HOPS,
@@ -143,6 +145,7 @@ struct shm_tcp {
     bool is_local;    /* the peer is on this node */
     bool has_program; /* the peer is no simulated client or name server */
     bool is_accepted;
+    bool has_cookie; /* its listener has answered with a SYN cookie */
     bool has_written;
     bool is_holding; /* on one node: written data waits for more data or for an acknowledgement */
     bool awaits_answer; /* it has written since it last received data */
@@ -169,6 +172,7 @@ struct shm_raw {
 struct shm_udp {
     struct shm_queue errors;      /* for MSG_ERRQUEUE */
     uint32_t charged;             /* bytes of SO_RCVBUF that both queues use */
+    uint32_t drops;               /* datagrams that did not fit */
     uint32_t multicast_source;    /* IP_MULTICAST_IF, in host order */
     uint32_t multicast_interface; /* enum shm_interface */
     uint32_t group_count;

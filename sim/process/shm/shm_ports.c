@@ -116,6 +116,24 @@ void shm_ports_expire(struct shm_ports *ports, int64_t now_ns)
     }
 }
 
+/* Sockets have their own timeouts of FIN_WAIT2, so a new entry need not expire last. */
+static void insert_by_age(struct shm_ports *ports, uint32_t owner, uint32_t list)
+{
+    const int64_t until_ns = ports->wait[owner - SHM_SOCKETS].until_ns;
+    const uint32_t first = ports->first[list];
+    uint32_t next = 0; /* the earliest entry that expires later */
+    while (next != first) {
+        const uint32_t previous = ports->link[next != 0 ? next : first][INDEX_AGE].previous;
+        if (ports->wait[previous - SHM_SOCKETS].until_ns <= until_ns) {
+            break;
+        }
+        next = previous;
+    }
+    ports->first[list] = next != 0 ? next : first; /* the end of a circle precedes its start */
+    append(ports, owner, list);
+    ports->first[list] = next == first ? owner : first;
+}
+
 void shm_ports_add_wait(struct shm *shm, const struct shm_time_wait *wait)
 {
     struct shm_ports *ports = &shm->ports;
@@ -135,7 +153,7 @@ void shm_ports_add_wait(struct shm *shm, const struct shm_time_wait *wait)
     const uint32_t owner = unused != 0 ? unused : SHM_SOCKETS + ports->wait_end++;
     ports->wait_count++;
     ports->wait[owner - SHM_SOCKETS] = *wait;
-    append(ports, owner, wait->awaits_fin ? LIST_FIN_WAIT : LIST_TIME_WAIT);
+    insert_by_age(ports, owner, wait->awaits_fin ? LIST_FIN_WAIT : LIST_TIME_WAIT);
     append(ports, owner, (wait->is_bound ? LIST_BOUND : LIST_CONNECTED) + wait->own.port);
     append(ports, owner, list_of_ends(wait->own, wait->peer));
 }
@@ -148,7 +166,12 @@ void shm_ports_close(struct shm *shm, uint32_t socket, int64_t now_ns)
     if (is_open ? own->tcp.has_fin || shm_close_resets(own) : !own->tcp.closed_first) {
         return;
     }
-    const int64_t wait_ns = is_open ? shm->settings.tcp_fin_timeout * SECOND_NS : SHM_TIME_WAIT_NS;
+    const int32_t chosen_s = own->options.value[SOCKET_FIN_TIMEOUT_S];
+    if (is_open && chosen_s < 0) {
+        return;
+    }
+    const int32_t fin_timeout_s = chosen_s != 0 ? chosen_s : shm->settings.tcp_fin_timeout;
+    const int64_t wait_ns = is_open ? fin_timeout_s * SECOND_NS : SHM_TIME_WAIT_NS;
     shm_ports_expire(&shm->ports, now_ns);
     shm_ports_add_wait(shm,
                        &(struct shm_time_wait){

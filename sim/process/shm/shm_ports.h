@@ -86,7 +86,7 @@ uint32_t shm_ports_find_wait(const struct shm_ports *ports, const struct shm_ine
 
 /* Deletes the entries whose time has passed. */
 void shm_ports_expire(struct shm_ports *ports, int64_t now_ns);
-/* Adds an entry, unless there are net.ipv4.tcp_max_tw_buckets. It must expire last. */
+/* Adds an entry, unless there are net.ipv4.tcp_max_tw_buckets. */
 void shm_ports_add_wait(struct shm *shm, const struct shm_time_wait *wait);
 /* Call it before a TCP socket is closed. It adds an entry if this end closes first. */
 void shm_ports_close(struct shm *shm, uint32_t socket, int64_t now_ns);

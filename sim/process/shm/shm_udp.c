@@ -122,6 +122,9 @@ bool shm_udp_put(struct shm *shm, struct shm_socket *socket, const struct shm_ud
     const bool is_queued = enqueue(shm, socket, &socket->queue, entry, data);
     if (is_queued) {
         shm_notify(shm, socket->description, EPOLLIN | EPOLLRDNORM);
+    } else if (shm_is_udp(socket)) {
+        socket->udp.drops++;
+        shm->net.counters.udp_drops++;
     }
     return is_queued;
 }

@@ -2,7 +2,10 @@
  *
  * A full accept queue ignores a SYN, which the client repeats. It also ignores the final ACK of a
  * client that then takes itself for connected. The next attempt follows when the server repeats its
- * SYN, or when the client retransmits data (net/ipv4/tcp_minisocks.c: tcp_check_req). */
+ * SYN, or when the client retransmits data (net/ipv4/tcp_minisocks.c: tcp_check_req).
+ *
+ * A listener that has answered with a SYN cookie remembers nothing, so it repeats nothing. A client
+ * that waits for the server to speak first then waits forever. */
 #include "sim/process/host/net/tcp_accept.h"
 
 #include "sim/base/order.h"
@@ -18,6 +21,9 @@
 #define SYN_RETRY_NS  NS_PER_S /* the first interval; later ones double */
 #define DATA_RETRY_NS (200 * NS_PER_MS)
 #define RETRY_NS_MAX  (120 * NS_PER_S)
+#define COOKIE_NS     (90 * NS_PER_S) /* a cookie is valid for 60 to 120 s */
+
+enum cookies { COOKIES_NEVER, COOKIES_IF_FULL, COOKIES_ALWAYS }; /* net.ipv4.tcp_syncookies */
 
 /* How well a socket matches the destination of a connection; 0: not at all. A simulated client
  * also reaches a listener that is bound to a loopback address or only to IPv6. */
@@ -97,7 +103,9 @@ bool tcp_is_backlog_full(const struct process *process, uint32_t port, struct sh
 {
     const struct shm_inet ends = client_ends(process, port, source);
     const struct shm_socket *listener = find_listener(process, &ends, true);
-    return listener != NULL && is_full(listener);
+    const bool overflows = listener != NULL && is_full(listener);
+    process->shm->net.counters.listen_overflows += overflows;
+    return overflows;
 }
 
 uint32_t tcp_open_client(struct process *process, uint32_t port, struct shm_address source,
@@ -148,21 +156,45 @@ static bool answer_again(struct process *process, sq_node from, const struct mes
     return false;
 }
 
-/* With SYN cookies, a listener needs no room for unfinished handshakes. */
+/* A request with the endpoints of an old connection shows that the client has lost that one. Linux
+ * learns this from the reset that answers its ACK (RFC 5961). It chooses ephemeral ports at random,
+ * so their repetition here means nothing. */
+static void reset_old_connection(struct process *process, const struct message *message)
+{
+    const struct shm_inet ends = tcp_message_ends(message);
+    for (uint32_t i = 1; (message->flags & MESSAGE_IS_BOUND) != 0 && i < process->streams->end;
+         i++) {
+        const struct shm_inet *old = &tcp_socket(process, i)->inet;
+        if (tcp_stream(process, i)->kind == STREAM_NODE &&
+            tcp_socket(process, i)->tcp.is_accepted && old->own.port == ends.own.port &&
+            old->peer.port == ends.peer.port &&
+            shm_address_equals(old->own.address, ends.own.address) &&
+            shm_address_equals(old->peer.address, ends.peer.address)) {
+            tcp_fail(process, i, ECONNRESET);
+        }
+    }
+}
+
+/* An unfinished handshake with a SYN cookie needs no room. */
 static bool is_syn_queue_full(struct process *process, const struct shm_socket *listener)
 {
     const struct sysctls *settings = &process->shm->settings;
     int64_t count = 0;
-    if (settings->tcp_syncookies != 0) {
-        return false;
-    }
     for (uint32_t i = 1; i < process->streams->end; i++) {
         const struct stream *stream = tcp_stream(process, i);
         count += stream->kind == STREAM_NODE && stream->is_pending &&
+                 !tcp_socket(process, i)->tcp.has_cookie &&
                  stream->flow.source_port == listener->inet.own.port;
     }
     return count > listener->backlog_max ||
-           settings->tcp_max_syn_backlog - count < settings->tcp_max_syn_backlog / 4;
+           (settings->tcp_syncookies == COOKIES_NEVER &&
+            settings->tcp_max_syn_backlog - count < settings->tcp_max_syn_backlog / 4);
+}
+
+static void on_overflow(struct process *process, const struct shm_socket *listener)
+{
+    process->shm->net.counters.listen_overflows++;
+    tcp_hint(process, TCP_HINT_OVERFLOW, listener->inet.own.port);
 }
 
 void tcp_accept_on_request(struct process *process, sq_node from, const struct message *message)
@@ -171,20 +203,25 @@ void tcp_accept_on_request(struct process *process, sq_node from, const struct m
     if (answer_again(process, from, message)) {
         return;
     }
+    reset_old_connection(process, message);
     const struct shm_socket *listener = find_listener(process, &ends, false);
     if (listener == NULL) {
         tcp_message_reply_reset(process, from, message->from);
         return;
     }
     if (is_full(listener)) {
-        tcp_hint(process, TCP_HINT_OVERFLOW, listener->inet.own.port);
+        on_overflow(process, listener);
+        return;
     }
-    const bool has_room = !is_full(listener) && !is_syn_queue_full(process, listener);
+    const int32_t cookies = process->shm->settings.tcp_syncookies;
+    const bool needs_cookie = cookies == COOKIES_ALWAYS || is_syn_queue_full(process, listener);
+    const bool has_room = !needs_cookie || cookies != COOKIES_NEVER;
     const uint32_t socket = has_room ? new_socket(process, listener, &ends) : 0;
     if (socket == 0) {
         return;
     }
     tcp_socket(process, socket)->tcp.is_local = from == process->env->self;
+    tcp_socket(process, socket)->tcp.has_cookie = needs_cookie;
     const uint32_t source =
         shm_address_is_loopback(ends.peer.address) ? 0 : shm_address_route(ends.peer.address);
     struct stream *stream = tcp_start_stream(process, socket, (struct shm_route){from, source});
@@ -203,8 +240,12 @@ void tcp_accept_on_request(struct process *process, sq_node from, const struct m
 }
 
 /* When the listener stops repeating its SYN, and forgets the client. */
-static int64_t expiry_ns(const struct process *process, const struct stream *stream)
+static int64_t expiry_ns(struct process *process, uint32_t socket)
 {
+    const struct stream *stream = tcp_stream(process, socket);
+    if (tcp_socket(process, socket)->tcp.has_cookie) {
+        return stream->pending_ns + COOKIE_NS;
+    }
     int64_t waited_ns = 0;
     for (int32_t i = 0; i <= process->shm->settings.tcp_synack_retries; i++) {
         waited_ns += min_i64(waited_ns + SYN_RETRY_NS, RETRY_NS_MAX);
@@ -219,7 +260,16 @@ bool tcp_accept_on_message(struct process *process, uint32_t socket)
     SHM_ASSERT(stream->is_pending && stream->is_established);
     struct shm_socket *listener = find_listener(process, &own->inet, false);
     const int64_t now_ns = kernel_now(process->env);
-    const int64_t end_ns = expiry_ns(process, stream);
+    const bool has_data = stream->in.received > 0 || own->tcp.has_fin;
+    const int64_t defer_ns =
+        own->tcp.has_cookie ? 0 : own->options.value[SOCKET_DEFER_ACCEPT_S] * NS_PER_S;
+    const int64_t due_ns = stream->pending_ns + defer_ns;
+    const int64_t end_ns = max_i64(expiry_ns(process, socket), due_ns + SYN_RETRY_NS);
+    if (listener != NULL && !has_data && now_ns < due_ns) {
+        stream->probe_ns = due_ns;
+        kernel_set_timer(process->env, due_ns);
+        return false;
+    }
     if (listener != NULL && !is_full(listener) && now_ns < end_ns) {
         stream->is_pending = false;
         own->tcp.phase = CONNECT_DONE;
@@ -227,20 +277,21 @@ bool tcp_accept_on_message(struct process *process, uint32_t socket)
         tcp_timer_run(process, socket);
         return true;
     }
-    const bool has_data = stream->in.received > 0 || own->tcp.has_fin;
     const bool is_refused = listener == NULL || process->shm->settings.tcp_abort_on_overflow != 0;
     if (is_refused || now_ns >= end_ns) {
-        if (is_refused || has_data || stream->active_ns == now_ns) {
+        if (has_data || stream->active_ns == now_ns) { /* a reset only answers a segment */
             tcp_message_send_once(process, stream,
                                   (struct message){.kind = MESSAGE_RESET, .to = stream->peer_id});
         }
         tcp_fail(process, socket, ECONNRESET);
         return false;
     }
-    tcp_hint(process, TCP_HINT_OVERFLOW, listener->inet.own.port);
+    on_overflow(process, listener);
     const int64_t interval_ns = has_data ? now_ns - stream->active_ns + DATA_RETRY_NS
                                          : now_ns - stream->pending_ns + SYN_RETRY_NS;
-    stream->probe_ns = min_i64(now_ns + min_i64(interval_ns, RETRY_NS_MAX), end_ns);
+    stream->probe_ns = has_data || !own->tcp.has_cookie
+                           ? min_i64(now_ns + min_i64(interval_ns, RETRY_NS_MAX), end_ns)
+                           : end_ns;
     kernel_set_timer(process->env, stream->probe_ns);
     return false;
 }

@@ -91,14 +91,15 @@ void tcp_message_open_route(struct process *process, struct stream *stream)
 void tcp_message_send_request(struct process *process, struct stream *stream,
                               const struct shm_inet *ends, uint32_t window)
 {
-    const struct message request = {.kind = MESSAGE_OPEN,
-                                    .flags =
-                                        ends->peer.address.family == AF_INET6 ? MESSAGE_IS_IPV6 : 0,
-                                    .word = (uint32_t)ends->own.port << PORT_BITS | ends->peer.port,
-                                    .received = window,
-                                    .from = stream->id,
-                                    .to = (uint64_t)shm_address_route(ends->own.address) << 32 |
-                                          shm_address_route(ends->peer.address)};
+    const struct message request = {
+        .kind = MESSAGE_OPEN,
+        .flags = (ends->peer.address.family == AF_INET6 ? MESSAGE_IS_IPV6 : 0) |
+                 (ends->is_port_bound ? MESSAGE_IS_BOUND : 0),
+        .word = (uint32_t)ends->own.port << PORT_BITS | ends->peer.port,
+        .received = window,
+        .from = stream->id,
+        .to = (uint64_t)shm_address_route(ends->own.address) << 32 |
+              shm_address_route(ends->peer.address)};
     tcp_message_open_route(process, stream);
     stream->sent = 1;
     transmit(process, stream, &request, (struct sq_buffer){NULL, 0});

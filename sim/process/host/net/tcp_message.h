@@ -26,6 +26,7 @@ enum message_flag {
     MESSAGE_IS_QUEUED = 2, /* the program has put the data into the peer's socket itself */
     MESSAGE_IS_ANSWER = 4, /* the sender delays its acknowledgements from now on */
     MESSAGE_IS_QUICK = 8,  /* it stops delaying them */
+    MESSAGE_IS_BOUND = 16, /* the program has chosen the source port of this request */
 };
 
 struct message {

@@ -127,7 +127,8 @@ void system_write_netstat(struct system_text *text)
 {
     const struct shm_traffic *in = &shm->net.counters.in;
     const struct shm_traffic *out = &shm->net.counters.out;
-    put(text, "TcpExt: SyncookiesSent SyncookiesRecv SyncookiesFailed\nTcpExt: 0 0 0\n");
+    const int64_t overflows = shm->net.counters.listen_overflows;
+    PUT(text, "TcpExt: ListenOverflows ListenDrops\nTcpExt: % %\n", overflows, overflows);
     PUT(text, "IpExt: InOctets OutOctets\nIpExt: % %\n", in->loopback.bytes + in->ethernet.bytes,
         out->loopback.bytes + out->ethernet.bytes);
 }
@@ -178,8 +179,8 @@ void system_write_snmp(struct system_text *text)
         counters->in.segments, counters->out.segments);
     PUT(text,
         "Udp: InDatagrams NoPorts InErrors OutDatagrams RcvbufErrors SndbufErrors InCsumErrors "
-        "IgnoredMulti MemErrors\nUdp: % 0 0 % 0 0 0 0 0\n",
-        counters->in.datagrams, counters->out.datagrams);
+        "IgnoredMulti MemErrors\nUdp: % 0 % % % 0 0 0 0\n",
+        counters->in.datagrams, counters->udp_drops, counters->out.datagrams, counters->udp_drops);
 }
 
 void system_write_sockstat(struct system_text *text)

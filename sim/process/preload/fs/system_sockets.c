@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Writes the socket tables in the formats of proc_net(5). Send queues, kernel addresses and the
+ * Writes the socket tables in the formats of proc_net(5). Kernel addresses and the
  * timers of open sockets are 0. */
 #include "sim/process/preload/fs/system_sockets.h"
 
@@ -85,6 +85,27 @@ static void put_endpoint(struct system_text *text, uint32_t family, struct shm_e
     put_hex(text, ":", endpoint.port, 4);
 }
 
+static bool is_sending(const struct shm_socket *socket)
+{
+    return shm_is_tcp(socket) && socket->state == SOCKET_OPEN && socket->tcp.has_program &&
+           socket->tcp.has_written;
+}
+
+/* Only squall knows what the peers have acknowledged. */
+static void update_send_queues(uint32_t family)
+{
+    bool has_any = false;
+    for (uint32_t i = 1; i <= shm->net.socket_end; i++) {
+        if (shm->net.socket[i].family == family && is_sending(&shm->net.socket[i])) {
+            outbox_add(&(struct shm_record){.kind = RECORD_OPTIONS, .net = {i}}, NULL);
+            has_any = true;
+        }
+    }
+    if (has_any) {
+        scheduler_flush_outbox();
+    }
+}
+
 static void put_inet_row(struct system_text *text, uint32_t row, const struct shm_socket *socket)
 {
     const uint8_t state = state_of(socket);
@@ -97,13 +118,15 @@ static void put_inet_row(struct system_text *text, uint32_t row, const struct sh
     put_endpoint(text, socket->family, socket->inet.own);
     put_endpoint(text, socket->family, has_peer ? socket->inet.peer : (struct shm_endpoint){0});
     put_hex(text, " ", state, 2);
-    put_hex(text, " 00000000:", queued, 8);
+    put_hex(text, " ", is_sending(socket) ? socket->tcp.unacknowledged : 0, 8);
+    put_hex(text, ":", queued, 8);
     put(text, " 00:00000000 00000000 ");
     put_decimal(text, credentials_self().user, 5); /* as fstat reports it */
     put(text, "        0 ");
     put_decimal(text, inode_of(socket), 0);
-    put(text,
-        shm_is_udp(socket) ? " 2 0000000000000000 0\n" : " 1 0000000000000000 100 0 0 10 0\n");
+    put(text, shm_is_udp(socket) ? " 2 0000000000000000 " : " 1 0000000000000000 100 0 0 10 ");
+    put_decimal(text, shm_is_udp(socket) ? socket->udp.drops : 0, 0);
+    put(text, "\n");
 }
 
 static void put_wait_row(struct system_text *text, uint32_t row, const struct shm_time_wait *wait)
@@ -153,11 +176,13 @@ static void put_inet_table(struct system_text *text, uint32_t family, uint32_t t
 
 void system_write_tcp(struct system_text *text)
 {
+    update_send_queues(AF_INET);
     put_inet_table(text, AF_INET, IPPROTO_TCP);
 }
 
 void system_write_tcp6(struct system_text *text)
 {
+    update_send_queues(AF_INET6);
     put_inet_table(text, AF_INET6, IPPROTO_TCP);
 }
 

@@ -297,6 +297,32 @@ static long get_link(struct response *response, struct netlink_request *request)
     return 0;
 }
 
+/* The route to one address, as `ip route get` asks for it. */
+static long get_route(struct response *response, struct netlink_request *request)
+{
+    const struct iovec given = netlink_attribute(request, sizeof(struct rtmsg), RTA_DST);
+    uint32_t number = 0;
+    if (request->body[0] != AF_INET || given.iov_len != sizeof(number) ||
+        request->size != sizeof(struct rtmsg) + RTA_SPACE(sizeof(number))) {
+        return outbox_refuse(REFUSAL_UNSUPPORTED, "this netlink request", EOPNOTSUPP);
+    }
+    memcpy(&number, given.iov_base, sizeof(number));
+    const struct shm_address to = shm_address_from_ipv4(ntohl(number));
+    const struct shm_address source = inet_source_for(shm_address_interface(to), to);
+    const bool is_local = inet_interface_of(to) != INTERFACE_NONE;
+    const struct rtmsg route = {.rtm_family = AF_INET,
+                                .rtm_dst_len = 32,
+                                .rtm_table = RT_TABLE_MAIN,
+                                .rtm_type = is_local ? RTN_LOCAL : RTN_UNICAST,
+                                .rtm_flags = RTM_F_CLONED};
+    add_message(response, RTM_NEWROUTE, &route, sizeof(route));
+    add_attribute(response, RTA_DST, &number, sizeof(number));
+    add_attribute(response, RTA_OIF, &(int){is_local ? INTERFACE_LOOPBACK : INTERFACE_ETHERNET},
+                  sizeof(int));
+    add_attribute(response, RTA_PREFSRC, source.bytes, sizeof(number));
+    return 0;
+}
+
 /* A notification has the sequence number and the port of the request. */
 static long change_addresses(const struct response *response, struct netlink_request *request)
 {
@@ -331,13 +357,15 @@ static void respond(struct response *response, struct netlink_request *request)
         return;
     } else if (type == RTM_GETLINK) {
         error = get_link(response, request);
+    } else if (type == RTM_GETROUTE) {
+        error = get_route(response, request);
     } else if (type == RTM_NEWADDR || type == RTM_DELADDR) {
         error = change_addresses(response, request);
     } else {
         error = outbox_refuse(REFUSAL_UNSUPPORTED, "this netlink request", EOPNOTSUPP);
     }
     if (error != 0 || (flags & NLM_F_ACK) != 0) {
-        if (type == RTM_GETLINK) {
+        if (type == RTM_GETLINK || type == RTM_GETROUTE) {
             flush(response); /* programs expect one message per datagram, except in a dump */
         }
         add_message(response, NLMSG_ERROR, &(struct nlmsgerr){(int)error, request->header},

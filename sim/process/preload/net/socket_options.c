@@ -14,6 +14,7 @@
 #define BOOLEAN        0, 1, CLAMP_BOOLEAN
 #define ANY            INT_MIN, INT_MAX, CLAMP_NONE
 #define RANGE(lo, hi)  lo, hi, CLAMP_NONE
+#define RETRY_S_MAX    120
 #define CONGESTION_MAX 16 /* TCP_CA_NAME_MAX */
 
 enum clamp {
@@ -21,6 +22,8 @@ enum clamp {
     CLAMP_BOOLEAN,
     CLAMP_BUFFER, /* doubled, and at least the minimum */
     CLAMP_RANGE,
+    CLAMP_NEAREST, /* unlike CLAMP_RANGE, a negative value does not select the maximum */
+    CLAMP_RETRIES, /* rounded up to the time of a retransmitted SYN */
     CLAMP_BYTE,    /* higher bits are discarded */
     CLAMP_DEFAULT, /* like CLAMP_NONE, but -1 selects the initial value */
 };
@@ -69,6 +72,8 @@ static const struct integer_option {
     [SOCKET_NO_DELAY] = {SOL_TCP, TCP_NODELAY, 0, BOOLEAN},
     [SOCKET_CORK] = {SOL_TCP, TCP_CORK, 0, BOOLEAN},
     [SOCKET_QUICK_ACK] = {SOL_TCP, TCP_QUICKACK, 1, BOOLEAN},
+    [SOCKET_DEFER_ACCEPT_S] = {SOL_TCP, TCP_DEFER_ACCEPT, 0, 0, INT_MAX, CLAMP_RETRIES},
+    [SOCKET_FIN_TIMEOUT_S] = {SOL_TCP, TCP_LINGER2, 0, -1, RETRY_S_MAX, CLAMP_NEAREST},
     [SOCKET_IPV6_ONLY] = {SOL_IPV6, IPV6_V6ONLY, 0, BOOLEAN},
     [SOCKET_IPV6_CLASS] = {SOL_IPV6, IPV6_TCLASS, 0, 0, UINT8_MAX, CLAMP_DEFAULT},
     [SOCKET_IPV6_HOPS] = {SOL_IPV6, IPV6_UNICAST_HOPS, 64, 0, UINT8_MAX, CLAMP_DEFAULT},
@@ -98,8 +103,6 @@ static const struct integer_option {
     {SOL_SOCKET, SO_INCOMING_CPU, -1, ANY},
     {SOL_SOCKET, SO_MAX_PACING_RATE, -1, ANY},
     {SOL_SOCKET, SO_PASSSEC, 0, BOOLEAN},
-    {SOL_TCP, TCP_LINGER2, 60, ANY},
-    {SOL_TCP, TCP_DEFER_ACCEPT, 0, ANY},
     {SOL_TCP, TCP_WINDOW_CLAMP, 0, ANY},
     {SOL_TCP, TCP_THIN_LINEAR_TIMEOUTS, 0, RANGE(0, 1)},
     {SOL_TCP, TCP_FASTOPEN, 0, RANGE(0, INT_MAX)},
@@ -240,6 +243,15 @@ static int buffer_size(size_t index, int wanted)
     return 2 * (size < INT_MAX / 2 ? size : INT_MAX / 2);
 }
 
+static int retry_time_s(int wanted_s)
+{
+    int time_s = 0;
+    for (int retries = 0; retries < UINT8_MAX && time_s < wanted_s; retries++) {
+        time_s += time_s < RETRY_S_MAX ? time_s + 1 : RETRY_S_MAX;
+    }
+    return time_s;
+}
+
 static long set_integer(struct shm_socket *socket, size_t index, int value)
 {
     const struct integer_option *option = &integers[index];
@@ -264,6 +276,12 @@ static long set_integer(struct shm_socket *socket, size_t index, int value)
     case CLAMP_BUFFER:
         value = buffer_size(index, value);
         value = value < option->min ? option->min : value;
+        break;
+    case CLAMP_NEAREST:
+        value = value < option->min ? option->min : value > option->max ? option->max : value;
+        break;
+    case CLAMP_RETRIES:
+        value = retry_time_s(value);
         break;
     case CLAMP_RANGE:
         value = value < 0 ? option->max : value < option->min ? option->min : value;
@@ -495,6 +513,9 @@ static long get_value(struct shm_socket *socket, const long *arg, union option_v
     }
     if (index < INTEGER_COUNT) {
         value->integer = shm_effective_options(shm, socket).value[index];
+        if (index == SOCKET_FIN_TIMEOUT_S && value->integer == 0) {
+            value->integer = shm->settings.tcp_fin_timeout;
+        }
         return sizeof(value->integer);
     }
     if (level == SOL_SOCKET) {

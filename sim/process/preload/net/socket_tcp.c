@@ -142,6 +142,10 @@ static long find_peer(struct shm_socket *socket, const struct socket_address *to
     if (own.family != AF_UNSPEC && own.family != peer->address.family) {
         return -EAFNOSUPPORT;
     }
+    if (own.family == AF_INET && !shm_address_is_any(own) &&
+        inet_interface_of(own) == INTERFACE_NONE) { /* the node has lost it, or never had it */
+        return -ENETUNREACH;
+    }
     if (shm_address_is_loopback(own) && inet_interface_of(peer->address) == INTERFACE_NONE) {
         return own.family == AF_INET ? -EINVAL : -ENETUNREACH;
     }
@@ -283,7 +287,9 @@ static bool is_direct(const struct shm_socket *socket, enum shm_push push)
     const struct shm_socket *peer = &shm->net.socket[socket->tcp.peer];
     return socket->tcp.peer != 0 && peer->state == SOCKET_OPEN && shm_is_tcp(peer) &&
            peer->tcp.peer == socket_index(socket) && !peer->is_ended &&
-           peer->tcp.phase != CONNECT_NONE && !peer->tcp.is_holding && !socket->tcp.is_holding &&
+           peer->tcp.phase != CONNECT_NONE &&
+           (!peer->tcp.is_accepted || peer->tcp.phase == CONNECT_DONE) && !peer->tcp.is_holding &&
+           !socket->tcp.is_holding &&
            (push == PUSH_NOW || (push == PUSH_NAGLE && !socket->tcp.awaits_answer));
 }
 
