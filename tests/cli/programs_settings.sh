@@ -47,6 +47,14 @@ gives binding EACCES,1 "$ip.ip_unprivileged_port_start: 81, net.ipv6.bindv6only:
 scenario 'python3, -S, ./kernel_settings.py, limits' "ulimits: {nofile: '64:5000', stack: unlimited}"
 expect 0 ' n2 +result=63,4999,-1;' -- replay
 
+# In a container, SYS_RESOURCE raises a hard limit.
+"$root/scenarios/compose/make-image.sh" oci box busybox >/dev/null || exit 2
+for pair in SYS_RESOURCE:0 SYS_NICE:1; do
+    scenario "sh, -c, 'ulimit -n 200 && ulimit -c 9; echo status \$?; sleep 999'" \
+        "image: ./oci, ulimits: {nofile: 100, core: 0}, extraCapabilities: [${pair%:*}]"
+    expect 0 " n2 +status ${pair#*:}" -- replay --set 'accept=[nothing-checked]'
+done
+
 # sysctl(8) expects "." and ".." in each directory.
 scenario "sh, -c, 'ls -f /proc/sys/net | xargs; sleep 999'" ''
 expect 0 ' n2 +\. \.\. core ipv4 ipv6' -- replay

@@ -49,7 +49,8 @@ def accept_deferred():
 
 def server():
     accept_deferred()
-    small, large, returning = (socket.create_server(('', port), backlog=size) for port, size in ((2, 1), (3, 9), (4, 9)))
+    small = socket.create_server(('', 2), backlog=1)
+    large, returning = (socket.create_server(('', port)) for port in (3, 4))
     receiver = socket.socket(type=socket.SOCK_DGRAM)
     receiver.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1)
     receiver.bind(('', 5))

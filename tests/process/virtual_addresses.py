@@ -142,7 +142,8 @@ def handed_on() -> None:
     at(1.5)
     change(DELADDR, VIRTUAL)
     assert connect().recv(2) == b'n3'
-    error, (route,) = request(GETROUTE, ACK, struct.pack('BB10x', AF_INET, 32) + attribute(1, socket.inet_aton(VIRTUAL)))
+    destination = attribute(1, socket.inet_aton(VIRTUAL))
+    error, (route,) = request(GETROUTE, ACK, struct.pack('BB10x', AF_INET, 32) + destination)
     assert error == 0 and route.endswith(socket.inet_aton('10.0.0.1'))
 
 

@@ -91,10 +91,13 @@ static long set_limit(struct shm_process *process, int resource, struct shm_limi
         return -EINVAL;
     }
     const bool is_files = resource == RLIMIT_NOFILE;
-    const bool can_grow = is_files && shm->has_image && !shm->ulimits.is_set[resource];
-    if (new.hard > (can_grow ? IMAGE_FILES_MAX : limit->hard)) {
+    const bool can_grow = shm->has_image && (credentials_can(CAP_SYS_RESOURCE) ||
+                                             (is_files && !shm->ulimits.is_set[resource]));
+    if (new.hard > (!can_grow ? limit->hard : is_files ? IMAGE_FILES_MAX : RLIM_INFINITY)) {
         return -EPERM;
     }
+    /* The node's limit came from `ulimits`, which no longer binds this process. */
+    shm->is_file_limit_own |= is_files && shm->ulimits.is_set[resource] && new.hard > limit->hard;
     if (new.soft != RLIM_INFINITY && flag_class(FLAGS_RLIMIT, resource) == CLASS_REFUSED) {
         outbox_refuse(REFUSAL_NO_EFFECT, flag_name(FLAGS_RLIMIT, resource), 0);
     }
