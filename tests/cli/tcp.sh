@@ -82,6 +82,12 @@ host=127.0.0.1 between 120 160 crowd 110
 
 # The data of a killed program still arrives, although the reader sends window updates to it.
 between 450 600 bulk 60000 "$(link 'bandwidth: 1mbit')" "$(stop kill 100ms 5s)"
+# A power loss discards what a closed socket could not yet send, even if the host is back before the first read.
+between 200000 200000 orphan 200000 "$(stop kill 1s forever)"
+between 100000 100000 orphan 100000 "$(stop power-loss 1s forever)"
+between 100000 131072 orphan 200000 "$(stop power-loss 1s forever)"
+between 100000 131072 orphan 200000 "$(stop power-loss 1s 100ms)"
+between 100000 131072 orphan 200000 "$(stop power-loss 1s forever)" "$(link 'transport: datagram')"
 # A window update that a dead host does not acknowledge neither delays keepalive nor ends the connection.
 probes=$(setting client 'net.ipv4.tcp_keepalive_time: 3, net.ipv4.tcp_keepalive_intvl: 1, net.ipv4.tcp_keepalive_probes: 2, net.ipv4.tcp_retries2: 6')
 between 5000 5100 keepalive 80000 "$probes" "$(stop power-loss 1s forever)"

@@ -15,10 +15,13 @@
  *            server then sends no more. With `half`, the client has shut down its side.
  *   crowd    the MiB that NUMBER connections within the client's host buffer
  *   late     the bytes that arrive if the client writes after the server has sent NUMBER bytes and
- * closed mix      the milliseconds for NUMBER echoed writes with random sizes, options and pauses
- *   overflow how many of NUMBER connections a listener with a backlog of 1 serves
- *   nagle, nodelay, quickack, cork, more, vector, corked, sendfile
- *            the mean microseconds of NUMBER requests, whose replies have a header and a body */
+ *            closed
+ *   orphan   the bytes that arrive within 1 s of each other, if the client starts to read after 2
+ * s. The server has closed after NUMBER bytes. An end of file must follow only all of them. mix the
+ * milliseconds for NUMBER echoed writes with random sizes, options and pauses overflow how many of
+ * NUMBER connections a listener with a backlog of 1 serves nagle, nodelay, quickack, cork, more,
+ * vector, corked, sendfile the mean microseconds of NUMBER requests, whose replies have a header
+ * and a body */
 #include <errno.h>
 #include <netdb.h>
 #include <netinet/in.h>
@@ -168,7 +171,7 @@ static void answer(int link, const struct request *request, long accepted)
         CHECK(setsockopt(link, SOL_SOCKET, SO_SNDBUF, &(int){128 << 10}, sizeof(int)) == 0);
         send_pattern(link, request->number);
     } else if (is(request, "bulk") || is(request, "piece") || is(request, "lost") ||
-               is(request, "late")) {
+               is(request, "late") || is(request, "orphan")) {
         send_pattern(link, request->number);
     } else if (is_silent(request)) {
         send_pattern(link, request->number);
@@ -352,6 +355,17 @@ static void exchange(int link, const struct request *request)
     }
 }
 
+static long receive_later(int link, long size)
+{
+    CHECK(setsockopt(link, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){1, 0},
+                     sizeof(struct timeval)) == 0);
+    sleep(2);
+    errno = 0;
+    const long done = receive_all(link);
+    CHECK(errno == (done == size ? 0 : EAGAIN));
+    return done;
+}
+
 static long measure(const struct request *request)
 {
     if (is(request, "greet")) {
@@ -367,6 +381,9 @@ static long measure(const struct request *request)
         while (recv(link, block, BLOCK_BYTES, 0) > 0) {
         }
         return count;
+    }
+    if (is(request, "orphan")) {
+        return receive_later(link, request->number);
     }
     if (is(request, "late")) {
         sleep(2);

@@ -107,6 +107,13 @@ void *kernel_memory(struct sq_env *env, size_t size)
     return node->kernel.memory;
 }
 
+const void *kernel_memory_of(struct sq_env *env, sq_node node)
+{
+    const struct world *world = node_of(env)->world;
+    ASSERT(node < world->node_count);
+    return world->nodes[node].kernel.memory;
+}
+
 static void on_broken(const struct tcp_owner *owner, enum sq_status how)
 {
     struct node *node = owner->context;

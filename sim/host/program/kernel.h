@@ -77,6 +77,8 @@ int64_t kernel_monotonic(struct sq_env *env);
 void kernel_set_timer(struct sq_env *env, int64_t at_ns);
 /* Memory that survives the process and is zero after a power loss. `size` must not change. */
 void *kernel_memory(struct sq_env *env, size_t size);
+/* That memory of any node. NULL: it has not asked for it since its last power loss. */
+const void *kernel_memory_of(struct sq_env *env, sq_node node);
 /* Zeroed memory that lasts until the run ends. */
 void *kernel_alloc(struct sq_env *env, size_t size);
 

@@ -119,6 +119,7 @@ void tcp_fail(struct process *process, uint32_t socket, int error)
     } else if (stream->kind == STREAM_NODE && own->state == SOCKET_OPEN) {
         tcp_input_abort(process, socket);
     }
+    tcp_input_release(process, socket);
     stream->kind = STREAM_NONE;
     if (stream->is_pending) {
         shm_socket_free(process->shm, socket);
@@ -210,7 +211,7 @@ static bool on_numbered(struct process *process, uint32_t socket, const struct m
         establish(process, socket);
     } else if (message->kind == MESSAGE_END) {
         traffic_receive_end(stream->traffic);
-        tcp_receive_fin(process, own);
+        tcp_input_end(process, socket);
     } else if (message->kind == MESSAGE_DATA) {
         if ((message->flags & MESSAGE_IS_QUEUED) == 0 && own->is_ended && own->is_shut) {
             reset(process, socket, message->from);
@@ -318,6 +319,7 @@ static void close_stream(struct process *process, uint32_t socket, uint32_t stat
         }
         kernel_close(stream->tcp);
     }
+    tcp_input_release(process, socket);
     stream->kind = STREAM_NONE;
     if (kind == STREAM_CLIENT && stream->client != NULL) {
         process->hooks->on_client_close(process, stream->client, resets);

@@ -40,6 +40,11 @@ struct tcp_input {
     int64_t taken_ns;
     int64_t period_ns; /* the start of the current round trip */
     uint64_t period_bytes;
+    /* Data beyond `limit`, which Linux would still have at the sender. */
+    struct tcp_chunk *withheld;
+    struct tcp_chunk *withheld_last;
+    uint64_t withheld_bytes;
+    bool withholds_fin;
     bool is_interactive; /* the peer knows that this end delays its acknowledgements */
 };
 

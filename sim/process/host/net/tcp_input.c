@@ -1,14 +1,26 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * A window update follows each quarter of the window that the program reads. The buffer grows with
- * the bytes that the program reads in one round trip, like Linux's (tcp_rcv_space_adjust). */
+ * the bytes that the program reads in one round trip, like Linux's (tcp_rcv_space_adjust).
+ *
+ * A closed socket sends all its data without regard to the window, and so does a socket on a link
+ * with datagrams. The receiver withholds the excess from the program until its window advances. */
 #include "sim/process/host/net/tcp_input.h"
 
 #include "sim/base/order.h"
+#include "sim/host/program/program_load.h"
+#include "sim/process/host/kept_state.h"
 
 #define OVERHEAD_SHARE 8 /* 1/8 of a buffer holds no payload */
 #define UPDATES        4 /* for each window */
 #define GROWTH         4 /* slow start doubles twice before the sender can use an update */
+
+struct tcp_chunk {
+    struct tcp_chunk *next;
+    uint32_t start;
+    uint32_t end;
+    uint8_t data[];
+};
 
 static uint32_t window_of(const struct process *process, const struct shm_socket *socket)
 {
@@ -29,16 +41,95 @@ uint32_t tcp_input_begin(struct process *process, uint32_t socket)
     return (uint32_t)in->limit;
 }
 
+static void withhold(struct process *process, struct tcp_input *in, struct sq_buffer data)
+{
+    struct tcp_chunk *chunk = process->env->mem->alloc(process->env, sizeof(*chunk) + data.size);
+    *chunk = (struct tcp_chunk){.end = (uint32_t)data.size};
+    memcpy(chunk->data, data.data, data.size);
+    *(in->withheld != NULL ? &in->withheld_last->next : &in->withheld) = chunk;
+    in->withheld_last = chunk;
+    in->withheld_bytes += data.size;
+    process->streams->withheld_bytes += data.size;
+    if (process->streams->withheld_bytes > (uint64_t)SHM_PAGES * SHM_PAGE) {
+        program_reach_io_limit(process->env, "256 MiB of TCP data waited for one node");
+    }
+}
+
+static void drop_chunk(struct process *process, struct tcp_input *in)
+{
+    struct tcp_chunk *chunk = in->withheld;
+    in->withheld = chunk->next;
+    in->withheld_bytes -= chunk->end - chunk->start;
+    process->streams->withheld_bytes -= chunk->end;
+    process->env->mem->free(process->env, chunk);
+}
+
+static bool has_peer_lost_power(struct process *process, const struct stream *stream)
+{
+    const struct kept_state *peer = kernel_memory_of(process->env, stream->peer);
+    return peer == NULL || peer->first_stream_id == 0 || stream->peer_id < peer->first_stream_id;
+}
+
+/* Gives the program the withheld data that fits the window, if the sender would still have it. */
+static void admit(struct process *process, uint32_t socket)
+{
+    struct stream *stream = tcp_stream(process, socket);
+    struct tcp_input *in = &stream->in;
+    if (in->withheld == NULL || has_peer_lost_power(process, stream)) {
+        return;
+    }
+    while (in->withheld != NULL && in->received - in->withheld_bytes < in->limit) {
+        struct tcp_chunk *chunk = in->withheld;
+        const uint32_t size = (uint32_t)min_u64(chunk->end - chunk->start,
+                                                in->limit - (in->received - in->withheld_bytes));
+        shm_put_part(process->shm, socket, chunk->data + chunk->start, size);
+        chunk->start += size;
+        in->withheld_bytes -= size;
+        if (chunk->start == chunk->end) {
+            drop_chunk(process, in);
+        }
+    }
+    if (in->withholds_fin) {
+        tcp_input_end(process, socket);
+    }
+}
+
+void tcp_input_end(struct process *process, uint32_t socket)
+{
+    struct tcp_input *in = &tcp_stream(process, socket)->in;
+    in->withholds_fin = in->withheld != NULL;
+    if (!in->withholds_fin) {
+        tcp_receive_fin(process, tcp_socket(process, socket));
+    }
+}
+
+void tcp_input_release(struct process *process, uint32_t socket)
+{
+    struct tcp_input *in = &tcp_stream(process, socket)->in;
+    while (in->withheld != NULL) {
+        drop_chunk(process, in);
+    }
+    SHM_ASSERT(in->withheld_bytes == 0);
+}
+
 void tcp_input_receive(struct process *process, uint32_t socket, const struct message *message,
                        struct sq_buffer data)
 {
     struct shm_socket *own = tcp_socket(process, socket);
     struct stream *stream = tcp_stream(process, socket);
+    struct tcp_input *in = &stream->in;
+    const uint64_t room = in->withheld == NULL ? in->limit - min_u64(in->limit, in->received) : 0;
+    const size_t size = stream->peer == process->env->self ? data.size : min_u64(data.size, room);
     traffic_receive(stream->traffic, data.data, data.size);
-    stream->in.received += data.size;
-    stream->in.data_ns = kernel_now(process->env);
+    in->received += data.size;
+    in->data_ns = kernel_now(process->env);
+    if (size < data.size) {
+        withhold(process, in, (struct sq_buffer){(const char *)data.data + size, data.size - size});
+    }
     if ((message->flags & MESSAGE_IS_QUEUED) == 0) {
-        shm_put_part(process->shm, socket, data.data, (uint32_t)data.size);
+        if (size > 0) {
+            shm_put_part(process->shm, socket, data.data, (uint32_t)size);
+        }
         own->messages += message->word;
         own->tcp.awaits_answer = false;
     }
@@ -90,6 +181,7 @@ void tcp_input_update(struct process *process, struct shm_record_taken taken)
         send_update(
             process, stream,
             (struct message){.word = (uint32_t)(stream->in.taken + window - stream->in.limit)});
+        admit(process, taken.socket);
     }
 }
 
@@ -102,8 +194,7 @@ void tcp_input_hurry(struct process *process, uint32_t socket)
     }
 }
 
-/* Such data comes from this node or from a closed socket. Linux would still have it at the sender.
- */
+/* Within a node, the socket has the data beyond the window too. */
 void tcp_input_abort(struct process *process, uint32_t socket)
 {
     struct shm_socket *own = tcp_socket(process, socket);

@@ -8,7 +8,7 @@
 
 /* Returns the window for a message of the handshake. */
 uint32_t tcp_input_begin(struct process *process, uint32_t socket);
-/* Appends the data of a message to the socket's queue. */
+/* Appends the data of a message to the socket's queue, or withholds it. */
 void tcp_input_receive(struct process *process, uint32_t socket, const struct message *message,
                        struct sq_buffer data);
 /* The program has read this many bytes, or has changed SO_RCVBUF. */
@@ -17,5 +17,9 @@ void tcp_input_update(struct process *process, struct shm_record_taken taken);
 void tcp_input_hurry(struct process *process, uint32_t socket);
 /* The connection has failed. Data beyond the window is discarded, and so is a FIN after it. */
 void tcp_input_abort(struct process *process, uint32_t socket);
+/* The peer's FIN has arrived. The program sees it after all data. */
+void tcp_input_end(struct process *process, uint32_t socket);
+/* Frees the withheld data. */
+void tcp_input_release(struct process *process, uint32_t socket);
 
 #endif

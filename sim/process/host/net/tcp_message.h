@@ -42,8 +42,9 @@ struct message {
 
 struct streams {
     uint64_t made;
-    uint64_t changes; /* messages that it has received, and connections that have failed */
-    uint32_t end;     /* higher entries are not initialized */
+    uint64_t changes;        /* messages that it has received, and connections that have failed */
+    uint64_t withheld_bytes; /* in the chunks of all connections (tcp_input.c) */
+    uint32_t end;            /* higher entries are not initialized */
     uint32_t local_count;
     uint32_t hints;       /* a bit for each enum tcp_hint that the log has */
     bool has_due_clients; /* see tcp_client_on_timer */
