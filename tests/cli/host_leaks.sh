@@ -21,7 +21,7 @@ system: {model: process, nodes: 1, options: {protocol: none, command: [python3, 
 checks: [{always: process.runs}]
 seeds: 1
 END
-expect_outcome 0 "[claims(\"unmet\").name] | length == 1 and (.[0] | contains(\"$work/app/uptime\"))" -- \
+expect_outcome 0 "[claims(\"unmet\") | .name, .observed] | length == 2 and all(contains(\"$work/app/uptime\"))" -- \
     squall run app/host.yaml -j1 --allow-processes --recheck 100%
 
 # ---------------------------------------------------------------------------------------------- doctor

@@ -33,7 +33,8 @@ expect 0 '!refused-' -- probe run_and_home
 expect 0 '!refused-' -- probe system_v
 expect 0 -- python3 system_files.py system_v natively
 expect 0 '!refused-' -- probe memory --recheck 100%
-expect_outcome 0 '[claims("unmet").name | scan("/(?:proc|sys)/[^)]*")] | unique == ["/proc/N/sched", "/proc/interrupts", "/sys/block/sda/size"]' -- \
+expect_outcome 0 '[claims("unmet").name | scan("/(?:proc|sys)/[^)]*")] | unique == ["/proc/N/sched", "/proc/interrupts", "/sys/block/sda/size"]' \
+    '[claims("unmet").observed | scan("/(?:proc|sys)/[a-z0-9/]+")] | any(. == "/proc/interrupts") and any(test("^/proc/[0-9a-z]+/sched$"))' -- \
     probe unsimulated
 snapshot unsimulated grep 'refused-call: '
 if /usr/bin/python3 -c 'import psutil' 2>/dev/null; then

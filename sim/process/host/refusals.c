@@ -158,6 +158,7 @@ static void suspect_copied_breakpoint(struct process *process,
 static void note_hidden_file(struct sq_env *env, const char *call, const char *path)
 {
     char subject[SHM_NAME + 64];
+    char text[SHM_NAME + 96];
     size_t size = (size_t)snprintf(subject, sizeof(subject), "%s (", call);
     for (const char *at = path; *at != '\0' && size + sizeof("N)") < sizeof(subject); at++) {
         const size_t digits = at > path && at[-1] == '/' ? strspn(at, "0123456789") : 0;
@@ -166,7 +167,9 @@ static void note_hidden_file(struct sq_env *env, const char *call, const char *p
         at += is_number ? digits - 1 : 0;
     }
     memcpy(subject + size, ")", sizeof(")"));
-    env->trace->note(env, SQ_NOTE_REFUSED_CALL, subject, refusals[REFUSAL_HIDDEN].reason);
+    (void)snprintf(text, sizeof(text), "%s (the first call was for `%s`)",
+                   refusals[REFUSAL_HIDDEN].reason, path);
+    env->trace->note(env, SQ_NOTE_REFUSED_CALL, subject, text);
 }
 
 static void note_unreplaced(struct sq_env *env, const struct shm_record_refused *refused,
