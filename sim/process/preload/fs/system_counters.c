@@ -12,11 +12,6 @@
 #define NS_PER_MILLI 1000000
 #define FLAGS_DIGITS 11 /* octal ones in 32 bits */
 
-static void put(struct system_text *text, const char *string)
-{
-    system_append(text, string, strlen(string));
-}
-
 /* ---------------------------------------------------------------------------------------- disk */
 
 static struct fs_device_counts device_counts(void)
@@ -45,9 +40,9 @@ void system_write_block_stat(struct system_text *text)
 
 void system_write_diskstats(struct system_text *text)
 {
-    put(text, "   8       0 sda ");
+    system_put(text, "   8       0 sda ");
     system_write_block_stat(text);
-    put(text, "   8       1 sda1 ");
+    system_put(text, "   8       1 sda1 ");
     system_write_block_stat(text);
 }
 
@@ -100,7 +95,7 @@ void system_write_fdinfo(struct system_text *text)
             PUT(text, "%", flags >> 3 * digit & 7);
         }
     }
-    put(text, "\nmnt_id:\t1\n");
+    system_put(text, "\nmnt_id:\t1\n");
 }
 
 /* ------------------------------------------------------------------------------------- network */
@@ -108,16 +103,17 @@ void system_write_fdinfo(struct system_text *text)
 static void put_interface(struct system_text *text, const char *name, struct shm_count in,
                           struct shm_count out)
 {
-    put(text, name);
+    system_put(text, name);
     PUT(text, ": % % 0 0 0 0 0 0 % % 0 0 0 0 0 0\n", in.bytes, in.items, out.bytes, out.items);
 }
 
 void system_write_interfaces(struct system_text *text)
 {
     const struct shm_net_counters *counters = &shm->net.counters;
-    put(text, "Inter-|   Receive                                                |  Transmit\n"
-              " face |bytes    packets errs drop fifo frame compressed multicast|"
-              "bytes    packets errs drop fifo colls carrier compressed\n");
+    system_put(text,
+               "Inter-|   Receive                                                |  Transmit\n"
+               " face |bytes    packets errs drop fifo frame compressed multicast|"
+               "bytes    packets errs drop fifo colls carrier compressed\n");
     put_interface(text, "    lo", counters->in.loopback, counters->out.loopback);
     put_interface(text, "  eth0", counters->in.ethernet, counters->out.ethernet);
 }

@@ -46,6 +46,7 @@ struct system_row {
 extern const struct system_row system_rows[];
 
 void system_append(struct system_text *text, const char *data, size_t size);
+void system_put(struct system_text *text, const char *string);
 /* Appends the format, with the next number for each % in it. */
 void system_put_numbers(struct system_text *text, const char *format, const int64_t *numbers);
 #define PUT(text, format, ...) system_put_numbers(text, format, (const int64_t[]){__VA_ARGS__})

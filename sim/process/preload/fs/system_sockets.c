@@ -13,16 +13,11 @@
 #define ACCEPTS_CONNECTIONS 0x10000 /* the flag of a Unix socket that listens */
 #define TICK_NS             (NS_PER_S / 100)
 
-static void put(struct system_text *text, const char *string)
-{
-    system_append(text, string, strlen(string));
-}
-
 /* Appends the separator, and then the value in uppercase. */
 static void put_hex(struct system_text *text, const char *separator, uint32_t value, int digits)
 {
     SHM_ASSERT(digits <= 8);
-    put(text, separator);
+    system_put(text, separator);
     while (digits-- > 0) {
         system_append(text, &"0123456789ABCDEF"[value >> digits * 4 & 15], 1);
     }
@@ -33,9 +28,9 @@ static void put_decimal(struct system_text *text, uint64_t value, size_t width)
     char digits[24];
     append_decimal(digits, value);
     for (size_t size = strlen(digits); size < width; size++) {
-        put(text, " ");
+        system_put(text, " ");
     }
-    put(text, digits);
+    system_put(text, digits);
 }
 
 static bool is_open(const struct shm_socket *socket, uint32_t family)
@@ -114,40 +109,41 @@ static void put_inet_row(struct system_text *text, uint32_t row, const struct sh
                             : state == TCP_LISTEN ? socket->backlog_count
                                                   : shm_unread(socket);
     put_decimal(text, row, shm_is_udp(socket) ? 5 : 4);
-    put(text, ":");
+    system_put(text, ":");
     put_endpoint(text, socket->family, socket->inet.own);
     put_endpoint(text, socket->family, has_peer ? socket->inet.peer : (struct shm_endpoint){0});
     put_hex(text, " ", state, 2);
     put_hex(text, " ", is_sending(socket) ? socket->tcp.unacknowledged : 0, 8);
     put_hex(text, ":", queued, 8);
-    put(text, " 00:00000000 00000000 ");
+    system_put(text, " 00:00000000 00000000 ");
     put_decimal(text, credentials_self().user, 5); /* as fstat reports it */
-    put(text, "        0 ");
+    system_put(text, "        0 ");
     put_decimal(text, inode_of(socket), 0);
-    put(text, shm_is_udp(socket) ? " 2 0000000000000000 " : " 1 0000000000000000 100 0 0 10 ");
+    system_put(text,
+               shm_is_udp(socket) ? " 2 0000000000000000 " : " 1 0000000000000000 100 0 0 10 ");
     put_decimal(text, shm_is_udp(socket) ? socket->udp.drops : 0, 0);
-    put(text, "\n");
+    system_put(text, "\n");
 }
 
 static void put_wait_row(struct system_text *text, uint32_t row, const struct shm_time_wait *wait)
 {
     put_decimal(text, row, 4);
-    put(text, ":");
+    system_put(text, ":");
     put_endpoint(text, wait->family, wait->own);
     put_endpoint(text, wait->family, wait->peer);
     put_hex(text, " ", wait->awaits_fin ? TCP_FIN_WAIT2 : TCP_TIME_WAIT, 2);
     put_hex(text, " 00000000:00000000 03:", (uint32_t)((wait->until_ns - shm->now_ns) / TICK_NS),
             8);
-    put(text, " 00000000     0        0 0 3 0000000000000000\n");
+    system_put(text, " 00000000     0        0 0 3 0000000000000000\n");
 }
 
 static void put_inet_header(struct system_text *text, uint32_t family, uint32_t transport)
 {
-    put(text, family == AF_INET6 ? "  sl  local_address                         "
-                                   "remote_address                        "
-                                 : "  sl  local_address rem_address   ");
-    put(text, "st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode");
-    put(text, transport == IPPROTO_TCP ? "\n" : " ref pointer drops\n");
+    system_put(text, family == AF_INET6 ? "  sl  local_address                         "
+                                          "remote_address                        "
+                                        : "  sl  local_address rem_address   ");
+    system_put(text, "st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode");
+    system_put(text, transport == IPPROTO_TCP ? "\n" : " ref pointer drops\n");
 }
 
 /* Linux lists a TCP socket once it listens or connects, and a UDP socket once it has a port. */
@@ -230,17 +226,17 @@ static void put_group(struct system_text *text, struct shm_membership entry)
         memcpy(&word, entry.group.bytes, sizeof(word));
         put_hex(text, "\t\t\t\t", word, 8);
         put_decimal(text, users, 6);
-        put(text, " 0:00000000\t\t0\n");
+        system_put(text, " 0:00000000\t\t0\n");
         return;
     }
-    put(text,
-        entry.interface == INTERFACE_LOOPBACK ? "1    lo              " : "2    eth0            ");
+    system_put(text, entry.interface == INTERFACE_LOOPBACK ? "1    lo              "
+                                                           : "2    eth0            ");
     for (size_t i = 0; i < 2 * sizeof(entry.group.bytes); i++) {
         system_append(
             text, &"0123456789abcdef"[entry.group.bytes[i / 2] >> (i % 2 == 0 ? 4 : 0) & 15], 1);
     }
     put_decimal(text, users, 6);
-    put(text, " 00000004 0\n");
+    system_put(text, " 00000004 0\n");
 }
 
 /* Lists each group once, at its first membership. Without `text`, it only counts the groups. */
@@ -274,11 +270,11 @@ static uint32_t put_groups(struct system_text *text, uint32_t family, enum shm_i
 
 void system_write_igmp(struct system_text *text)
 {
-    put(text, "Idx\tDevice    : Count Querier\tGroup    Users Timer\tReporter\n");
+    system_put(text, "Idx\tDevice    : Count Querier\tGroup    Users Timer\tReporter\n");
     for (enum shm_interface i = INTERFACE_LOOPBACK; i <= INTERFACE_ETHERNET; i++) {
-        put(text, i == INTERFACE_LOOPBACK ? "1\tlo        :" : "2\teth0      :");
+        system_put(text, i == INTERFACE_LOOPBACK ? "1\tlo        :" : "2\teth0      :");
         put_decimal(text, put_groups(NULL, AF_INET, i), 6);
-        put(text, "      V3\n");
+        system_put(text, "      V3\n");
         put_groups(text, AF_INET, i);
     }
 }
@@ -302,18 +298,18 @@ static void put_unix_row(struct system_text *text, const struct shm_socket *sock
     put_hex(text, " 00000000 ", socket->state == SOCKET_LISTENING ? ACCEPTS_CONNECTIONS : 0, 8);
     put_hex(text, " ", socket->type, 4);
     put_hex(text, " ", state, 2);
-    put(text, " ");
+    system_put(text, " ");
     put_decimal(text, inode_of(socket), 5);
-    put(text, name->size > 0 ? " " : "");
+    system_put(text, name->size > 0 ? " " : "");
     for (uint32_t i = 0; i < name->size; i++) {
         system_append(text, name->text[i] != '\0' ? &name->text[i] : "@", 1);
     }
-    put(text, "\n");
+    system_put(text, "\n");
 }
 
 void system_write_unix(struct system_text *text)
 {
-    put(text, "Num       RefCount Protocol Flags    Type St Inode Path\n");
+    system_put(text, "Num       RefCount Protocol Flags    Type St Inode Path\n");
     for (uint32_t i = 1; i <= shm->net.socket_end; i++) {
         if (is_open(&shm->net.socket[i], AF_UNIX)) {
             put_unix_row(text, &shm->net.socket[i]);

@@ -22,7 +22,7 @@
 #define RESIDENT_KIB 16384
 #define PAGE_KIB     (PAGE_BYTES / 1024)
 
-static void put(struct system_text *text, const char *string)
+void system_put(struct system_text *text, const char *string)
 {
     system_append(text, string, strlen(string));
 }
@@ -37,7 +37,7 @@ void system_put_numbers(struct system_text *text, const char *format, const int6
             append_decimal(digits + (*numbers < 0), *numbers < 0 ? 0 - number : number);
             numbers++;
         }
-        put(text, digits);
+        system_put(text, digits);
     }
 }
 
@@ -53,7 +53,7 @@ static void put_hex(struct system_text *text, uint64_t value, int digits)
 static void pad(struct system_text *text, size_t size)
 {
     while (text->size < size) {
-        put(text, " ");
+        system_put(text, " ");
     }
 }
 
@@ -61,14 +61,14 @@ static void pad(struct system_text *text, size_t size)
 
 static void write_host_name(struct system_text *text)
 {
-    put(text, shm_hosts_name(&shm->hosts, shm_hosts_own(&shm->hosts)));
-    put(text, "\n");
+    system_put(text, shm_hosts_name(&shm->hosts, shm_hosts_own(&shm->hosts)));
+    system_put(text, "\n");
 }
 
 static void write_domain_name(struct system_text *text)
 {
-    put(text, shm_hosts_domain(&shm->hosts));
-    put(text, "\n");
+    system_put(text, shm_hosts_domain(&shm->hosts));
+    system_put(text, "\n");
 }
 
 /* The first label of a container's host name is an alias, as in Docker. */
@@ -78,24 +78,24 @@ static void put_host(struct system_text *text, const struct shm_host *host, stru
     const char *dot = shm->hosts.is_container ? strchr(name, '.') : NULL;
     char address[SHM_ADDRESS_TEXT];
     shm_address_text(own, address);
-    put(text, address);
-    put(text, "\t");
-    put(text, name);
+    system_put(text, address);
+    system_put(text, "\t");
+    system_put(text, name);
     if (shm->hosts.domain != 0 && !shm_address_is_loopback(host->address)) {
-        put(text, ".");
-        put(text, shm_hosts_domain(&shm->hosts));
-        put(text, " ");
+        system_put(text, ".");
+        system_put(text, shm_hosts_domain(&shm->hosts));
+        system_put(text, " ");
         system_append(text, name, dot != NULL ? (size_t)(dot - name) : strlen(name));
     } else if (dot != NULL) {
-        put(text, " ");
+        system_put(text, " ");
         system_append(text, name, (size_t)(dot - name));
     } else if (shm->dns.domain[0] != '\0' && !shm_address_is_loopback(host->address)) {
-        put(text, ".");
-        put(text, shm->dns.domain);
-        put(text, " ");
-        put(text, name);
+        system_put(text, ".");
+        system_put(text, shm->dns.domain);
+        system_put(text, " ");
+        system_put(text, name);
     }
-    put(text, "\n");
+    system_put(text, "\n");
 }
 
 /* A name in this file never reaches the name server. Docker puts the extra hosts before the
@@ -108,10 +108,11 @@ static void write_hosts(struct system_text *text)
         if (shm->dns.lists_nodes || host->node == shm_hosts_own(&shm->hosts)->node) {
             put_host(text, host, host->address);
             if (shm->has_image && shm_address_is_loopback(host->address)) {
-                put(text, "::1\tlocalhost ip6-localhost ip6-loopback\nfe00::0\tip6-localnet\n"
-                          "ff00::0\tip6-mcastprefix\nff02::1\tip6-allnodes\n"
-                          "ff02::2\tip6-allrouters\n");
-                put(text, extra);
+                system_put(text,
+                           "::1\tlocalhost ip6-localhost ip6-loopback\nfe00::0\tip6-localnet\n"
+                           "ff00::0\tip6-mcastprefix\nff02::1\tip6-allnodes\n"
+                           "ff02::2\tip6-allrouters\n");
+                system_put(text, extra);
             } else if (shm->dns.has_ipv6) {
                 put_host(text, host, shm_address_ipv6_of(host->address));
             }
@@ -121,15 +122,15 @@ static void write_hosts(struct system_text *text)
         put_host(text, shm_hosts_own(&shm->hosts),
                  shm_address_from_ipv4(shm->hosts.others[i].address));
     }
-    put(text, shm->has_image ? "" : extra);
+    system_put(text, shm->has_image ? "" : extra);
 }
 
 static void put_setting(struct system_text *text, const char *keyword, const char *value)
 {
     if (value[0] != '\0') {
-        put(text, keyword);
-        put(text, value);
-        put(text, "\n");
+        system_put(text, keyword);
+        system_put(text, value);
+        system_put(text, "\n");
     }
 }
 
@@ -138,7 +139,7 @@ static void write_resolver(struct system_text *text)
     put_setting(text, "nameserver ", SHM_DNS_ADDRESS_TEXT);
     put_setting(text, "search ", shm->dns.domain);
     if (shm->hosts.is_container && shm->dns.domain[0] == '\0') {
-        put(text, "options ndots:0\n"); /* as in Docker */
+        system_put(text, "options ndots:0\n"); /* as in Docker */
     }
     put_setting(text, "options ", shm->dns.options);
 }
@@ -150,7 +151,7 @@ static void write_time_zone(struct system_text *text)
         'T', 'Z', 'i', 'f', '2', [39] = 1, [43] = 4, [50] = 'U', 'T', 'C'};
     system_append(text, block, sizeof(block));
     system_append(text, block, sizeof(block));
-    put(text, "\nUTC0\n");
+    system_put(text, "\nUTC0\n");
 }
 
 static void write_machine_id(struct system_text *text)
@@ -158,7 +159,7 @@ static void write_machine_id(struct system_text *text)
     uint64_t state = node_address(shm_hosts_own(&shm->hosts)->node, 0);
     put_hex(text, shm_random(&state), 16);
     put_hex(text, shm_random(&state), 16);
-    put(text, "\n");
+    system_put(text, "\n");
 }
 
 /* --------------------------------------------------------------------------------- the machine */
@@ -178,25 +179,25 @@ static void put_uuid(struct system_text *text, uint64_t state)
 static void write_ipv6_addresses(struct system_text *text)
 {
     const struct shm_address own = shm_address_ipv6_of(shm_own_address(shm));
-    put(text, "00000000000000000000000000000001 01 80 10 80       lo\n");
+    system_put(text, "00000000000000000000000000000001 01 80 10 80       lo\n");
     if (shm->hosts.is_container && !shm->dns.has_ipv6) {
         return;
     }
     for (size_t i = 0; i < sizeof(own.bytes); i++) {
         put_hex(text, own.bytes[i], 2);
     }
-    put(text, " 02 40 00 80     eth0\n");
+    system_put(text, " 02 40 00 80     eth0\n");
 }
 
 /* The address that netlink reports. */
 static void write_hardware_address(struct system_text *text)
 {
-    put(text, "02:00");
+    system_put(text, "02:00");
     for (size_t i = 0; i < sizeof(struct in_addr); i++) {
-        put(text, ":");
+        system_put(text, ":");
         put_hex(text, shm_own_address(shm).bytes[i], 2);
     }
-    put(text, "\n");
+    system_put(text, "\n");
 }
 
 #define ZEROS "00000000000000000000000000000000"
@@ -231,7 +232,7 @@ static void write_cpuinfo(struct system_text *text)
     char entry[ARCH_CPUINFO_BYTES];
     for (uint32_t cpu = 0; cpu < shm->files.cpus; cpu++) {
         arch_cpu_describe(entry, cpu, shm->files.cpus);
-        put(text, entry);
+        system_put(text, entry);
     }
 }
 
@@ -249,10 +250,10 @@ static void write_meminfo(struct system_text *text)
     char digits[24];
     const size_t start = text->size;
     const char *end = append_decimal(digits, shm->memory_use.committed_bytes >> 10);
-    put(text, "Committed_AS:");
+    system_put(text, "Committed_AS:");
     pad(text, start + 28 - (size_t)(end - digits)); /* the file's size is part of the digest */
-    put(text, digits);
-    put(text, " kB\n");
+    system_put(text, digits);
+    system_put(text, " kB\n");
 }
 
 /* The threads of a process, or of all if it is SHM_PROCESSES. */
@@ -296,12 +297,13 @@ static void write_loadavg(struct system_text *text)
 /* The default route that netlink reports. Linux pads each line to 128 bytes. */
 static void write_routes(struct system_text *text)
 {
-    put(text,
+    system_put(
+        text,
         "Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT");
     pad(text, 127);
-    put(text, "\neth0\t00000000\t00000000\t0001\t0\t0\t0\t00000000\t0\t0\t0");
+    system_put(text, "\neth0\t00000000\t00000000\t0001\t0\t0\t0\t00000000\t0\t0\t0");
     pad(text, 255);
-    put(text, "\n");
+    system_put(text, "\n");
 }
 
 static const char neighbors[] =
@@ -321,14 +323,14 @@ static void put_command(struct system_text *text)
 {
     const struct shm_process *process = &shm->process[text->process];
     if (process->state == PROCESS_LIVE) {
-        put(text, thread_of(text) != NULL ? thread_of(text)->name : process->name);
+        system_put(text, thread_of(text) != NULL ? thread_of(text)->name : process->name);
     }
 }
 
 static void write_command(struct system_text *text)
 {
     put_command(text);
-    put(text, "\n");
+    system_put(text, "\n");
 }
 
 static const char *state_of(const struct system_text *text)
@@ -349,7 +351,7 @@ static void write_stat(struct system_text *text)
     const struct shm_thread *thread = thread_of(text);
     PUT(text, "% (", thread != NULL ? thread->tid : process->pid);
     put_command(text);
-    put(text, ") ");
+    system_put(text, ") ");
     system_append(text, state_of(text), 1);
     PUT(text, " % % % 0 -1 4194304 0 0 0 0 % 0 % 0 % % % 0 % % % 18446744073709551615",
         task_parent_pid(process), process->group, process->session,
@@ -379,13 +381,13 @@ static void put_signals(struct system_text *text)
         ignored |= process->action[signal].handler == 1 ? SIGNAL_BIT(signal) : 0;
         caught |= process->action[signal].handler > 1 ? SIGNAL_BIT(signal) : 0;
     }
-    put(text, "SigBlk:\t");
+    system_put(text, "SigBlk:\t");
     put_hex(text, blocked, 16);
-    put(text, "\nSigIgn:\t");
+    system_put(text, "\nSigIgn:\t");
     put_hex(text, ignored, 16);
-    put(text, "\nSigCgt:\t");
+    system_put(text, "\nSigCgt:\t");
     put_hex(text, caught, 16);
-    put(text, "\n");
+    system_put(text, "\n");
 }
 
 static void put_user(struct system_text *text, const struct shm_user *user)
@@ -397,7 +399,7 @@ static void put_user(struct system_text *text, const struct shm_user *user)
     for (uint32_t i = 0; i < user->privileges.group_count; i++) {
         PUT(text, "% ", user->privileges.groups[i]);
     }
-    put(text, "\n");
+    system_put(text, "\n");
 }
 
 static void put_capabilities(struct system_text *text, const struct shm_user *user)
@@ -407,7 +409,7 @@ static void put_capabilities(struct system_text *text, const struct shm_user *us
     const uint64_t sets[] = {user->inheritable, user->permitted, user->privileges.capabilities,
                              user->bounding, user->ambient};
     for (size_t i = 0; i < sizeof(sets) / sizeof(sets[0]); i++) {
-        put(text, labels[i]);
+        system_put(text, labels[i]);
         put_hex(text, sets[i], 16);
     }
     PUT(text, "\nNoNewPrivs:\t%\n", user->has_no_new_privileges);
@@ -417,12 +419,12 @@ static void write_status(struct system_text *text)
 {
     SHM_ASSERT(text->process < SHM_PROCESSES);
     const struct shm_process *process = &shm->process[text->process];
-    put(text, "Name:\t");
+    system_put(text, "Name:\t");
     put_command(text);
-    put(text, "\nUmask:\t");
+    system_put(text, "\nUmask:\t");
     const uint32_t mask = shm->files.directory[text->process].umask;
     PUT(text, "0%%%\nState:\t", mask >> 6 & 7, mask >> 3 & 7, mask & 7);
-    put(text, state_of(text));
+    system_put(text, state_of(text));
     PUT(text, "\nTgid:\t%\nPid:\t%\nPPid:\t%\nTracerPid:\t0\n", process->pid,
         text->number != 0 ? text->number : process->pid, task_parent_pid(process));
     put_user(text, &process->user);
@@ -431,10 +433,10 @@ static void write_status(struct system_text *text)
     put_signals(text);
     PUT(text, "Threads:\t%", count_threads(text->process));
     put_capabilities(text, &process->user);
-    put(text, "Cpus_allowed_list:\t");
+    system_put(text, "Cpus_allowed_list:\t");
     write_cpus(text);
-    put(text, "Mems_allowed_list:\t0\nvoluntary_ctxt_switches:\t0\n"
-              "nonvoluntary_ctxt_switches:\t0\n");
+    system_put(text, "Mems_allowed_list:\t0\nvoluntary_ctxt_switches:\t0\n"
+                     "nonvoluntary_ctxt_switches:\t0\n");
 }
 
 static void put_limit(struct system_text *text, uint64_t limit)
@@ -454,16 +456,17 @@ static void write_limits(struct system_text *text)
         {"address space", "bytes"}, {"file locks", "locks"},     {"pending signals", "signals"},
         {"msgqueue size", "bytes"}, {"nice priority", ""},       {"realtime priority", ""},
         {"realtime timeout", "us"}};
-    put(text, "Limit                     Soft Limit           Hard Limit           Units     \n");
+    system_put(text,
+               "Limit                     Soft Limit           Hard Limit           Units     \n");
     for (int resource = 0; resource < SHM_LIMITS; resource++) {
         const size_t start = text->size;
-        put(text, "Max ");
-        put(text, names[resource][0]);
+        system_put(text, "Max ");
+        system_put(text, names[resource][0]);
         pad(text, start + 26);
         put_limit(text, shm->process[text->process].limit[resource].soft);
         put_limit(text, shm->process[text->process].limit[resource].hard);
-        put(text, names[resource][1]);
-        put(text, "\n");
+        system_put(text, names[resource][1]);
+        system_put(text, "\n");
     }
 }
 
@@ -520,11 +523,12 @@ static void put_container_file(struct system_text *text, const struct mapping *m
     const char *after_range = mapping->line + strcspn(mapping->line, " ");
     system_append(text, mapping->line, (size_t)(after_range - mapping->line) + strlen(" rw-s "));
     put_hex(text, offset >= 0 ? (uint64_t)offset : mapping->offset, 8);
-    put(text, " 08:01 1 ");
-    put(text, offset >= 0                                    ? shm->files.disk[self].rest
-              : path_begins(mapping->name, "/memfd:program") ? shm->process[text->process].program
-                                                             : mapping->name);
-    put(text, "\n");
+    system_put(text, " 08:01 1 ");
+    system_put(text, offset >= 0 ? shm->files.disk[self].rest
+                     : path_begins(mapping->name, "/memfd:program")
+                         ? shm->process[text->process].program
+                         : mapping->name);
+    system_put(text, "\n");
 }
 
 /* Adjacent anonymous mappings with equal permissions share a line. Whether the host merges them
@@ -545,13 +549,13 @@ static void put_pending(struct maps_writer *writer)
     const struct space_range range = writer->pending;
     if (range.end != 0) {
         put_address(writer->text, range.start);
-        put(writer->text, "-");
+        system_put(writer->text, "-");
         put_address(writer->text, range.end);
-        put(writer->text, writer->permissions);
-        put(writer->text, "00000000 00:00 0 ");
-        put(writer->text, range.end == STACK_END        ? "[stack]\n"
-                          : range.start == HEAP_ADDRESS ? "[heap]\n"
-                                                        : "\n");
+        system_put(writer->text, writer->permissions);
+        system_put(writer->text, "00000000 00:00 0 ");
+        system_put(writer->text, range.end == STACK_END        ? "[stack]\n"
+                                 : range.start == HEAP_ADDRESS ? "[heap]\n"
+                                                               : "\n");
     }
     writer->pending = (struct space_range){0, 0};
 }
@@ -580,9 +584,9 @@ static bool put_mapping(const struct mapping *mapping, void *context)
     } else {
         char name[FS_PATH_SIZE];
         system_append(text, mapping->line, mapping->device_at);
-        put(text, "08:02 1 ");
-        put(text, host_root_name(mapping->name, name));
-        put(text, "\n");
+        system_put(text, "08:02 1 ");
+        system_put(text, host_root_name(mapping->name, name));
+        system_put(text, "\n");
     }
     return true;
 }
