@@ -141,9 +141,11 @@ struct shm_tcp {
     uint32_t taken_max;      /* an update follows after this many */
     uint32_t unacknowledged; /* bytes, at the last RECORD_OPTIONS */
     uint32_t unsent;
-    uint32_t peer;    /* its socket, if both ends are on this node and connected; else 0 */
-    bool is_local;    /* the peer is on this node */
-    bool has_program; /* the peer is no simulated client or name server */
+    uint32_t peer;      /* its socket, if both ends are on this node and connected; else 0 */
+    bool is_local;      /* the peer is on this node */
+    bool has_program;   /* the peer is no simulated client or name server */
+    bool is_classified; /* socket_count has set `uses_loopback` for this connection */
+    bool uses_loopback;
     bool is_accepted;
     bool has_cookie; /* its listener has answered with a SYN cookie */
     bool has_written;

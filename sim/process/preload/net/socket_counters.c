@@ -15,7 +15,7 @@ static bool uses_loopback(const struct shm_socket *socket, const struct socket_c
            (!shm_address_is_any(own) && shm_address_equals(own, peer));
 }
 
-long socket_count(struct shm_traffic *traffic, const struct shm_socket *socket,
+long socket_count(struct shm_traffic *traffic, struct shm_socket *socket,
                   const struct socket_call *call, long result)
 {
     const bool is_tcp = shm_is_tcp(socket);
@@ -23,7 +23,11 @@ long socket_count(struct shm_traffic *traffic, const struct shm_socket *socket,
         (call->flags & (MSG_PEEK | MSG_ERRQUEUE)) != 0) {
         return result;
     }
-    const bool is_loopback = uses_loopback(socket, call);
+    if (is_tcp && !socket->tcp.is_classified) {
+        socket->tcp.is_classified = true;
+        socket->tcp.uses_loopback = uses_loopback(socket, call);
+    }
+    const bool is_loopback = is_tcp ? socket->tcp.uses_loopback : uses_loopback(socket, call);
     const long segment = (is_loopback ? SHM_LOOPBACK_MTU : SHM_ETHERNET_MTU) - TCP_HEADER_BYTES;
     const long packets = is_tcp ? (result + segment - 1) / segment : 1;
     struct shm_count *count = is_loopback ? &traffic->loopback : &traffic->ethernet;

@@ -7,7 +7,7 @@
 #include "sim/process/preload/net/socket.h"
 
 /* Adds a send or a receive with this result, and returns the result. */
-long socket_count(struct shm_traffic *traffic, const struct shm_socket *socket,
+long socket_count(struct shm_traffic *traffic, struct shm_socket *socket,
                   const struct socket_call *call, long result);
 
 #endif

@@ -177,6 +177,7 @@ static long start_connection(struct shm_socket *socket, const struct socket_addr
         return -EADDRNOTAVAIL;
     }
     tcp->is_local = is_local;
+    tcp->is_classified = false;
     tcp->has_program = false; /* squall sets these two */
     tcp->peer = 0;
     tcp->phase = CONNECT_STARTED;
