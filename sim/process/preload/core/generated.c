@@ -15,6 +15,7 @@
 #define SEARCHES_MAX 128
 #define WRITABLE     (PROT_READ | PROT_WRITE)
 #define EXECUTABLE   (PROT_READ | PROT_EXEC)
+#define UNWATCHED    (PROT_READ | PROT_WRITE | PROT_EXEC)
 
 static struct window {
     long start;
@@ -52,7 +53,7 @@ static void end_watch(void)
 void generated_on_map(const long *arg)
 {
     const long kind = arg[3] & (MAP_TYPE | MAP_ANONYMOUS | MAP_STACK | MAP_GROWSDOWN);
-    if (arg[2] == (WRITABLE | EXECUTABLE) && kind == (MAP_PRIVATE | MAP_ANONYMOUS) &&
+    if (arg[2] == UNWATCHED && kind == (MAP_PRIVATE | MAP_ANONYMOUS) &&
         (RESIDENT->handoff.cpu & VIRTUAL_CPU) != 0 && window_count < WINDOWS_MAX &&
         searches < SEARCHES_MAX) {
         struct window *window = &windows[window_count++];
@@ -68,7 +69,7 @@ void generated_forget(long address, long size)
     for (struct window *window = windows; window < windows + window_count; window++) {
         if (window->size != 0 && size != 0 && start < (uint64_t)(window->start + window->size) &&
             (uint64_t)window->start < start + (uint64_t)size) {
-            protect(window, WRITABLE | EXECUTABLE);
+            protect(window, UNWATCHED);
             window->size = 0;
         }
     }
