@@ -35,11 +35,12 @@ struct search {
     const struct run_spec *spec;
     struct arena *arena;
     struct vec *differences;
-    struct vec files;             /* struct stored_file */
-    struct vec programs;          /* struct named_program */
-    struct map hashes;            /* for inputs_state */
-    const char *directory;        /* directory of the scenario file */
-    const char *stored_directory; /* the same for the stored run; NULL: unknown */
+    struct vec files;               /* struct stored_file */
+    struct vec programs;            /* struct named_program */
+    struct map hashes;              /* for inputs_state */
+    const char *directory;          /* directory of the scenario file */
+    const char *stored_directory;   /* the same for the stored run; NULL: unknown */
+    const char *recorded_directory; /* the same, if the results have recorded it */
 };
 
 const char *differences_kind_name(enum difference_kind kind)
@@ -108,6 +109,9 @@ static void compare_condition(struct search *search, enum difference_kind kind, 
     const char *name = differences_kind_name(kind);
     const char *current = kind == DIFFERENCE_DIRECTORY ? search->directory
                                                        : software_host_version(name, search->arena);
+    if (kind == DIFFERENCE_DIRECTORY && stored[0] != '\0') {
+        search->recorded_directory = arena_strdup(search->arena, stored);
+    }
     if (stored[0] != '\0' && current != NULL &&
         (has_programs || (kind != DIFFERENCE_KERNEL && kind != DIFFERENCE_DIRECTORY))) {
         add(search, (struct difference){kind, name, stored, current, "",
@@ -277,12 +281,25 @@ static const char *describe_program(const struct package_file *file, struct aren
                : arena_printf(arena, "%s (%s %s)", file->real_path, file->package, file->version);
 }
 
+/* True if a program has moved with the checkout. */
+static bool has_moved(const struct search *search, const char *then, const char *now)
+{
+    if (search->recorded_directory == NULL) {
+        return false;
+    }
+    const struct fixed_place before = fixed_path_place(search->recorded_directory, then);
+    const struct fixed_place after = fixed_path_place(search->directory, now);
+    return before.rest != NULL && after.rest != NULL && before.level == after.level &&
+           strcmp(before.rest, after.rest) == 0;
+}
+
 static void compare_file(struct search *search, const struct stored_file *file,
                          const struct package_file *now)
 {
     const struct package_file *then = &file->then;
     if (file->change == NULL) {
-        if (strcmp(then->real_path, now->real_path) != 0) {
+        if (strcmp(then->real_path, now->real_path) != 0 &&
+            !has_moved(search, then->real_path, now->real_path)) {
             add(search, (struct difference){DIFFERENCE_PROGRAM, file->name,
                                             describe_program(then, search->arena),
                                             describe_program(now, search->arena), "", false});

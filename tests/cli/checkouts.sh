@@ -103,7 +103,8 @@ for checkout in "$one" "$other"; do
         "map .* $checkout/build/lib/libanswer.so$" "file $checkout/common/data 100644 " "link $work/outside/data$" \
         "check $checkout/common/say.sh $checkout/build data$" '!inconsistent' '!/squall-host' -- "${replay[@]}" "$checkout/tests/test.yaml"
 done
-expect 0 -- "${replay[@]}" "$other/tests/test.yaml" --pack run.tgz
+expect 0 -- "${replay[@]}" "$other/tests/test.yaml" --pack run.tgz --format "json=$json"
+json "$json" 'all(.differences[]; .kind == "directory")'
 expect 0 "digest $digest" -- squall replay run.tgz --allow-processes
 
 # A stored run depends on the files of the current checkout, whether or not the first one still exists.
@@ -120,7 +121,7 @@ echo 'services: {a: {image: a, environment: {HERE: $PWD}, volumes: ["$PWD/common
 squall import compose.yaml 2>/dev/null | tee "$other/site.yaml" >site.yaml
 cd "$work" || exit 2
 for checkout in "$one" "$other"; do
-    expect 0 '/common.: .\./common.$' 'HERE: .*/squall-scenario' 'containerName: .a-a-' "!$work" -- squall check --normalise "$checkout/site.yaml"
+    expect 0 '/common.: .\./common.$' 'HERE: .*/squall-scenario' '/squall-host' 'containerName: .a-a-' "!$work" -- squall check --normalise "$checkout/site.yaml"
 done
 
 finish
