@@ -537,7 +537,27 @@ struct maps_writer {
     struct system_text *text;
     struct space_range pending; /* empty: none */
     char permissions[sizeof(" rw-p ")];
+    bool has_sizes; /* as in smaps */
 };
+
+/* Every accessible page counts as resident, and every writable one as dirty. A forked process that
+ * has not executed a program shares them all. */
+static void put_sizes(const struct maps_writer *writer, struct space_range range,
+                      const char *permissions)
+{
+    const int64_t kib = (int64_t)(range.end - range.start) >> 10;
+    const int64_t resident = permissions[1] == 'r' ? kib : 0;
+    const int64_t dirty = permissions[2] == 'w' ? resident : 0;
+    const struct shm_process *process = &shm->process[writer->text->process];
+    const bool is_copy = process->exec_calls == 0 && !process->is_launched;
+    const int64_t shared = permissions[4] == 's' || is_copy ? dirty : 0;
+    if (writer->has_sizes) {
+        PUT(writer->text,
+            "Size: % kB\nRss: % kB\nPss: % kB\nShared_Clean: 0 kB\nShared_Dirty: % kB\n"
+            "Private_Clean: % kB\nPrivate_Dirty: % kB\nSwap: 0 kB\n",
+            kib, resident, resident, shared, resident - dirty, dirty - shared);
+    }
+}
 
 static void put_address(struct system_text *text, uint64_t address)
 {
@@ -556,6 +576,7 @@ static void put_pending(struct maps_writer *writer)
         system_put(writer->text, range.end == STACK_END        ? "[stack]\n"
                                  : range.start == HEAP_ADDRESS ? "[heap]\n"
                                                                : "\n");
+        put_sizes(writer, range, writer->permissions);
     }
     writer->pending = (struct space_range){0, 0};
 }
@@ -579,7 +600,9 @@ static bool put_mapping(const struct mapping *mapping, void *context)
     if (mapping->name[0] == '\0') {
         writer->pending = (struct space_range){mapping->start, mapping->end};
         memcpy(writer->permissions, permissions, sizeof(writer->permissions) - 1);
-    } else if (shm->has_image) {
+        return true;
+    }
+    if (shm->has_image) {
         put_container_file(text, mapping);
     } else {
         char name[FS_PATH_SIZE];
@@ -588,12 +611,13 @@ static bool put_mapping(const struct mapping *mapping, void *context)
         system_put(text, host_root_name(mapping->name, name));
         system_put(text, "\n");
     }
+    put_sizes(writer, (struct space_range){mapping->start, mapping->end}, permissions);
     return true;
 }
 
 static void write_maps(struct system_text *text)
 {
-    struct maps_writer writer = {.text = text};
+    struct maps_writer writer = {text, .has_sizes = strcmp(text->path, "/proc/#/smaps") == 0};
     if (shm->process[text->process].state == PROCESS_LIVE) {
         stores_reveal();
         mappings_visit(text->process, put_mapping, &writer);
@@ -692,6 +716,10 @@ const struct system_row system_rows[] = {
     NETWORK("/proc/#/net"),
     STATISTICS("/proc/#/net"),
     TEXT("/proc/#/oom_score_adj", "0\n"),
+#ifdef __aarch64__ /* Redis reads it there to test for a bug of the kernel, and exits without it   \
+                    */
+    WRITTEN("/proc/#/smaps", write_maps),
+#endif
     WRITTEN("/proc/#/stat", write_stat),
     WRITTEN("/proc/#/statm", write_statm),
     WRITTEN("/proc/#/status", write_status),
