@@ -285,6 +285,13 @@ static void probe_memfd(const struct memory *memory, long value)
     }
 }
 
+static void probe_open(const struct memory *memory, long value)
+{
+    (void)memory;
+    file = open(own_path, O_RDONLY | (value == 0 ? O_DIRECT : O_NOATIME));
+    record(file == -1 ? -1 : pread(file, (char[1]){0}, 1, 1));
+}
+
 static void probe_priority(const struct memory *memory, long value)
 {
     (void)memory;
@@ -336,6 +343,7 @@ static const struct probe {
     {"lseek", probe_seek, ON_FILES, 6},
     {"close_range bit", probe_close_range, ON_FILES, 33},
     {"memfd_create bit", probe_memfd, ON_NOTHING, 33},
+    {"open of a host file", probe_open, ON_NOTHING, 2},
     {"sched_get_priority", probe_priority, ON_NOTHING, 16},
 #ifdef __x86_64__
     {"arch_prctl", probe_arch, ON_NOTHING, 6 * 64},

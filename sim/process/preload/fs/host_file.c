@@ -92,8 +92,8 @@ static long open_readable(const struct path *path, long flags)
     if (error == 0 && (flags & O_PATH) == 0 && is_hardware(&status)) {
         return outbox_refuse(REFUSAL_HIDDEN, path->text, ENOENT);
     }
-    const long file =
-        host_checked(error != 0 ? error : REAL(SYS_openat, AT_FDCWD, ARG(real), flags));
+    const long file = host_checked(
+        error != 0 ? error : REAL(SYS_openat, AT_FDCWD, ARG(real), flags & ~FD_HOST_IGNORED_FLAGS));
     const bool has_content = file >= 0 && (flags & O_PATH) == 0;
     host_root_input(path->text, has_content && S_ISDIR(status.st_mode));
     if (file >= 0) {
