@@ -49,6 +49,7 @@ const struct architecture *architecture_of_elf(uint16_t elf_machine)
 uint32_t architecture_rank_image(const struct architecture *architecture,
                                  struct image_platform platform)
 {
+    ASSERT(architecture != NULL);
     if ((platform.system[0] != '\0' && strcmp(platform.system, "linux") != 0) ||
         (platform.architecture[0] != '\0' &&
          architecture_find(platform.architecture) != architecture)) {

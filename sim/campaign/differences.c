@@ -46,9 +46,9 @@ struct search {
 const char *differences_kind_name(enum difference_kind kind)
 {
     static const char *const names[] = {
-        "architecture", "scenario",  "squall",  "model",     "program",    "image",
-        "mount",        "code",      "package", "file",      "cpu",        "recording",
-        "kernel",       "processor", "glibc",   "directory", "instruction"};
+        "architecture", "scenario", "squall",  "model",     "program",    "image",
+        "mount",        "code",     "package", "file",      "cpu",        "recording",
+        "kernel",       "host-cpu", "glibc",   "directory", "instruction"};
     static_assert(ARRAY_COUNT(names) == DIFFERENCE_KIND_COUNT, "a name for each kind");
     return names[kind];
 }
@@ -123,7 +123,7 @@ static void compare_condition(struct search *search, enum difference_kind kind, 
 static bool compare_host(void *context, const struct results_row *row)
 {
     static const enum difference_kind kinds[] = {DIFFERENCE_ARCHITECTURE, DIFFERENCE_KERNEL,
-                                                 DIFFERENCE_PROCESSOR, DIFFERENCE_GLIBC,
+                                                 DIFFERENCE_HOST_CPU, DIFFERENCE_GLIBC,
                                                  DIFFERENCE_DIRECTORY};
     struct search *search = context;
     const char *name = row->values[0].text;
@@ -417,7 +417,7 @@ void differences_find_in_bundle(const struct run_bundle *bundle, const struct ru
     compare_squall(&search, bundle->version, bundle->engine != ENGINE_NUMBER);
     compare_condition(&search, DIFFERENCE_ARCHITECTURE, bundle->architecture);
     compare_condition(&search, DIFFERENCE_KERNEL, bundle->kernel);
-    compare_condition(&search, DIFFERENCE_PROCESSOR, bundle->processor);
+    compare_condition(&search, DIFFERENCE_HOST_CPU, bundle->host_cpu);
     compare_condition(&search, DIFFERENCE_GLIBC, bundle->glibc);
     if (catalog_runs_programs(spec)) {
         compare_cpu(&search, bundle->cpu_features);
@@ -450,9 +450,12 @@ bool differences_find(struct results *results, int64_t run_id, const struct run_
     };
     /* A cell shows the newest build that has reused its runs, which may not have made this one. */
     static const char build_sql[] =
-        "SELECT b.version, %s FROM run JOIN cell c USING(cell_id) JOIN build b ON b.build_id IN "
-        "(c.build_id, (SELECT build_id FROM run_cost k JOIN shard_plan USING(shard_id) WHERE "
-        "k.run_id=run.run_id))" OF_RUN;
+        "SELECT b.version, (SELECT engine FROM cell_identity i WHERE i.cell_id=c.cell_id) FROM run "
+        "JOIN cell c USING(cell_id) JOIN build b ON b.build_id IN (c.build_id, (SELECT build_id "
+        "FROM run_cost k JOIN shard_plan USING(shard_id) WHERE k.run_id=run.run_id))" OF_RUN;
+    /* The earliest results have neither `cell_identity` nor `shard_plan`. */
+    static const char early_build_sql[] =
+        "SELECT version, 0 FROM run JOIN cell USING(cell_id) JOIN build USING(build_id)" OF_RUN;
     static const char code_sql[] = "SELECT code FROM run JOIN cell_identity USING(cell_id)" OF_RUN;
 #undef OF_RUN
     const char *const parameters[] = {arena_printf(arena, "%" PRId64, run_id)};
@@ -466,11 +469,8 @@ bool differences_find(struct results *results, int64_t run_id, const struct run_
     bool is_fine = results_query_integer(
         results, "SELECT count(*) FROM sqlite_schema WHERE name='cell_identity'", 0,
         &has_identities, err);
-    const char *engine = has_identities != 0
-                             ? "(SELECT engine FROM cell_identity i WHERE i.cell_id=c.cell_id)"
-                             : "0";
-    is_fine = is_fine && results_query(results, arena_printf(arena, build_sql, engine), parameters,
-                                       1, compare_build, &search, err);
+    is_fine = is_fine && results_query(results, has_identities != 0 ? build_sql : early_build_sql,
+                                       parameters, 1, compare_build, &search, err);
     for (uint32_t i = 0; i < ARRAY_COUNT(queries) && is_fine; i++) {
         is_fine =
             results_query(results, queries[i].sql, parameters, 1, queries[i].on_row, &search, err);

@@ -24,7 +24,7 @@ enum difference_kind {
     DIFFERENCE_CPU,         /* a feature that programs see */
     DIFFERENCE_RECORDING,   /* of measured CPU time */
     DIFFERENCE_KERNEL,      /* this and the later kinds are always candidates */
-    DIFFERENCE_PROCESSOR,   /* the real CPU's vendor and model */
+    DIFFERENCE_HOST_CPU,    /* the real CPU's vendor and model */
     DIFFERENCE_GLIBC,       /* the one in squall's own process */
     DIFFERENCE_DIRECTORY,   /* of the scenario file */
     DIFFERENCE_INSTRUCTION, /* one that squall could not replace, so the real CPU may answer it */

@@ -14,7 +14,7 @@
 #include "sim/spec/program_paths.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/software/packages.h"
-#include "sim/worker/software/processor.h"
+#include "sim/worker/software/host_cpu.h"
 #include "sim/worker/software/programs.h"
 
 #include <gnu/libc-version.h>
@@ -33,7 +33,7 @@ const char *software_host_version(const char *name, struct arena *arena)
         return arena_printf(arena, "%s %s %s", host.sysname, host.release, host.machine);
     }
     return strcmp(name, "architecture") == 0 ? architecture_own()->name
-           : strcmp(name, "processor") == 0  ? processor_of_host(arena)
+           : strcmp(name, "host-cpu") == 0   ? host_cpu_read(arena)
            : strcmp(name, "glibc") == 0      ? gnu_get_libc_version()
            : strcmp(name, "sqlite") == 0     ? software_rows_sqlite_version()
                                              : NULL;
@@ -49,7 +49,7 @@ const char *software_directory(const struct run_spec *spec, struct arena *arena)
 bool software_record_host(struct results *results, int64_t shard_id, const struct plan *plan,
                           struct err *err)
 {
-    static const char *const names[] = {"kernel", "glibc", "sqlite", "architecture", "processor"};
+    static const char *const names[] = {"kernel", "glibc", "sqlite", "architecture", "host-cpu"};
     struct arena arena;
     bool is_fine = true;
     arena_init(&arena);

@@ -10,7 +10,7 @@
 
 #include <time.h>
 
-/* This host's "architecture" or "processor", or its version of "kernel", "glibc" or "sqlite". NULL:
+/* This host's "architecture" or "host-cpu", or its version of "kernel", "glibc" or "sqlite". NULL:
  * it is unknown. */
 const char *software_host_version(const char *name, struct arena *arena);
 /* The host's directory of the scenario file, without links. */

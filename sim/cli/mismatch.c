@@ -171,7 +171,7 @@ static void print_difference(const struct difference *difference, FILE *out)
     case DIFFERENCE_ARCHITECTURE:
     case DIFFERENCE_SQUALL:
     case DIFFERENCE_KERNEL:
-    case DIFFERENCE_PROCESSOR:
+    case DIFFERENCE_HOST_CPU:
     case DIFFERENCE_GLIBC:
     case DIFFERENCE_DIRECTORY:
         fprintf(out, "    %s: was %s, is now %s\n", difference->name, difference->stored,

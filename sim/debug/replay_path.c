@@ -132,7 +132,8 @@ static void find_stored(const struct plan *plan, const struct replay_path *path,
                         const char *service, struct stored_path *stored)
 {
     static const char sql[] =
-        "SELECT e.worst_hash, s.yaml FROM estimate e JOIN run r USING(run_id) JOIN cell c USING(cell_id) "
+        "SELECT e.worst_hash, s.yaml FROM estimate e JOIN run r USING(run_id) "
+        "JOIN cell c USING(cell_id) "
         "JOIN scenario s USING(scenario_id) JOIN build b USING(build_id) WHERE s.name=?1 AND "
         "c.label=?2 AND e.worst_path=?3 AND e.service=?4 AND b.version=?5";
     char file[4096];

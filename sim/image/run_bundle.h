@@ -24,7 +24,7 @@ struct run_bundle {
     uint64_t cpu_features;
     const char *architecture; /* a name of sim/base/architecture.h */
     /* Of the host that made it; "": unknown. */
-    const char *processor;
+    const char *host_cpu;
     const char *kernel;
     const char *glibc;
     bool has_machine_code; /* the reader has found an image or an ELF file */

@@ -186,7 +186,7 @@ static bool read_omitted(struct reader *reader, const char *json, struct host_vi
 /* Bundles of squall 0.5.0 and earlier lack these members. They have CPU features only on x86-64. */
 static void read_host(struct reader *reader, const char *json, struct run_bundle *bundle)
 {
-    (void)read_string(reader, json_find(json, "processor"), &bundle->processor);
+    (void)read_string(reader, json_find(json, "host_cpu"), &bundle->host_cpu);
     (void)read_string(reader, json_find(json, "kernel"), &bundle->kernel);
     (void)read_string(reader, json_find(json, "glibc"), &bundle->glibc);
     if (!read_string(reader, json_find(json, "architecture"), &bundle->architecture)) {

@@ -223,7 +223,7 @@ static bool put_manifest(struct writer *writer, const struct run_bundle *bundle)
     json_add_string(&out, "verdict", bundle->verdict);
     json_add_string(&out, "reason", bundle->reason);
     json_add_string(&out, "architecture", bundle->architecture);
-    json_add_string(&out, "processor", bundle->processor);
+    json_add_string(&out, "host_cpu", bundle->host_cpu);
     json_add_string(&out, "kernel", bundle->kernel);
     json_add_string(&out, "glibc", bundle->glibc);
     json_add_string(&out, "directory", bundle->view.directory);

@@ -13,7 +13,7 @@ variant()
 }
 
 other_digest="UPDATE run SET trace_hash='$other'; UPDATE recheck SET trace_hash='$other'"
-other_host="UPDATE shard SET host='other'; REPLACE INTO shard_host SELECT shard_id, 'processor', 'Other CPU' FROM shard"
+other_host="UPDATE shard SET host='other'; REPLACE INTO shard_host SELECT shard_id, 'host-cpu', 'Other CPU' FROM shard"
 kinds='[.differences[].kind]'
 
 # ---------------------------------------------------------------------------------------------- unknown causes
@@ -21,7 +21,7 @@ expect 0 -- squall run tiny.yaml --seed 1 -j1 --out here
 expect_replay 0 'is({identical: true, cause: null, second_digest: null})' -- squall replay here
 variant here there "$other_digest; $other_host"
 expect_replay 4 'is({identical: false, nondeterministic: false, cause: "unknown"})' '.second_digest == .digest' \
-    '.differences | length == 1 and (.[0] | is({kind: "processor", stored: "Other CPU", candidate: true}))' -- squall replay there
+    '.differences | length == 1 and (.[0] | is({kind: "host-cpu", stored: "Other CPU", candidate: true}))' -- squall replay there
 variant there failed "UPDATE run SET verdict='fail', reason='linearizable'"
 for command in trace shrink pinpoint 'replay --until 1s'; do
     # shellcheck disable=SC2086
@@ -40,7 +40,7 @@ expect 3 @no-failure @unknown-cause 'Other CPU' -- squall trace failed
 expect_replay 4 'is({cause: "change", second_digest: null})' "$kinds == [\"scenario\"]" -- \
     squall replay tiny.yaml --seed 1 --out there --expect-hash $other --set load.steady.rate=40/s
 variant there build "UPDATE build SET version=version||' (another build)'"
-expect_replay 0 '.cause == "unknown"' "$kinds == [\"squall\", \"processor\"]" -- squall replay build
+expect_replay 0 '.cause == "unknown"' "$kinds == [\"squall\", \"host-cpu\"]" -- squall replay build
 variant build engine 'UPDATE cell_identity SET engine=engine+1'
 expect_replay 0 '.cause == "change"' "$kinds == [\"squall\"]" -- squall replay engine
 
@@ -54,7 +54,7 @@ expect 4 @nondeterministic-run -- squall trace leak-there --expect-hash $other
 
 # ---------------------------------------------------------------------------------------------- merged results
 expect 0 -- squall merge two-hosts here there
-expect_outcome 3 '.nondeterministic == 0' '[claims("determinism") | select(.status == 3).observed | test("processor")] == [true]' -- \
+expect_outcome 3 '.nondeterministic == 0' '[claims("determinism") | select(.status == 3).observed | test("host-cpu")] == [true]' -- \
     squall gate two-hosts
 stored two-hosts 'SELECT count(*) FROM v_nondeterministic' 0
 variant here again "$other_digest; UPDATE shard SET started_at='2001-01-01T00:00:00Z'"
@@ -82,7 +82,7 @@ END
 expect 0 -- squall run sleep.yaml --allow-processes -j1 --out sleep
 stored sleep "SELECT version FROM shard_host WHERE name='directory'" "$(pwd -P)"
 variant sleep moved "$other_digest; $other_host; UPDATE shard_host SET version='/other' WHERE name IN ('kernel', 'directory')"
-expect_replay 4 '.cause == "unknown"' "$kinds == [\"kernel\", \"processor\", \"directory\"]" -- squall replay moved --allow-processes
+expect_replay 4 '.cause == "unknown"' "$kinds == [\"kernel\", \"host-cpu\", \"directory\"]" -- squall replay moved --allow-processes
 variant sleep noted "$other_digest; INSERT INTO note(run_id, ord, kind, node, subject, text, n)
     SELECT run_id, 99, 'refused-call', 'n1', 'cpuid in /bin/sleep', '', 1 FROM run"
 expect_replay 4 '.cause == "unknown"' "$kinds == [\"instruction\"]" -- squall replay noted --allow-processes

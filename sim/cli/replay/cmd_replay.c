@@ -145,9 +145,9 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
     replayed.reason = result->reason;
     replayed.digest = result->digest;
     replayed.status = untested != NULL                               ? EXIT_UNKNOWN
-                       : !is_whole || result->verdict == VERDICT_PASS ? EXIT_HELD
-                       : result->verdict == VERDICT_UNKNOWN           ? EXIT_UNKNOWN
-                                                                      : EXIT_CHECK_FAILED;
+                      : !is_whole || result->verdict == VERDICT_PASS ? EXIT_HELD
+                      : result->verdict == VERDICT_UNKNOWN           ? EXIT_UNKNOWN
+                                                                     : EXIT_CHECK_FAILED;
     return exit_worse(compared, replay_compare(arguments, &opened->plan, &replayed));
 }
 
@@ -596,7 +596,11 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     crash_unwatch();
     const struct repetition again = {&run, &readers.trace};
     const struct mismatch_rerun rerun = {arguments->is_debugged ? NULL : repeat_run, &again};
-    int status = tell(arguments, opened, (struct replayed){.is_whole = is_whole, .whole_digest = whole_digest, .result = &result, .rerun = rerun});
+    int status = tell(arguments, opened,
+                      (struct replayed){.is_whole = is_whole,
+                                        .whole_digest = whole_digest,
+                                        .result = &result,
+                                        .rerun = rerun});
     print_and_release(&story);
     print_and_release(&swarm);
     status = end_trace(&readers, status);
@@ -657,7 +661,9 @@ static int replay_estimate(const struct replay_arguments *arguments, struct open
         replay_print_estimate(cell, vec_at(&result.estimates, i));
     }
     const struct estimate_run again = {&cell->spec, arguments->seed};
-    int status = tell(arguments, opened, (struct replayed){.is_whole = true, .result = &result, .rerun = {repeat_estimate, &again}});
+    int status = tell(
+        arguments, opened,
+        (struct replayed){.is_whole = true, .result = &result, .rerun = {repeat_estimate, &again}});
     struct err err = {0};
     if (arguments->record != NULL && !record_estimate(arguments->record, &result, &err)) {
         status = fail(&err);

@@ -406,7 +406,7 @@ static int pack(struct replay_arguments *arguments, struct opened *opened, pid_t
                    .seed = arguments->seed,
                    .cpu_features = cpu_features_of_run(spec),
                    .architecture = host_condition("architecture", &opened->plan.arena),
-                   .processor = host_condition("processor", &opened->plan.arena),
+                   .host_cpu = host_condition("host-cpu", &opened->plan.arena),
                    .kernel = host_condition("kernel", &opened->plan.arena),
                    .glibc = host_condition("glibc", &opened->plan.arena),
                    .view.directory = host_view_getcwd(directory) != NULL ? directory : "/"}};

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The keys are those that Linux prints on x86-64 and on arm64. */
-#include "sim/worker/software/processor.h"
+#include "sim/worker/software/host_cpu.h"
 
 #include "sim/base/base.h"
 
@@ -26,7 +26,7 @@ static const char *find_value(const char *cpuinfo, const char *key, struct arena
     return NULL;
 }
 
-const char *processor_describe(const char *cpuinfo, struct arena *arena)
+const char *host_cpu_describe(const char *cpuinfo, struct arena *arena)
 {
     static const struct {
         const char *key;
@@ -48,7 +48,7 @@ const char *processor_describe(const char *cpuinfo, struct arena *arena)
     return text;
 }
 
-const char *processor_of_host(struct arena *arena)
+const char *host_cpu_read(struct arena *arena)
 {
     char start[1024];
     const int file = open("/proc/cpuinfo", O_RDONLY | O_CLOEXEC);
@@ -58,5 +58,5 @@ const char *processor_of_host(struct arena *arena)
     const ssize_t size = read(file, start, sizeof(start) - 1);
     close(file);
     start[size > 0 ? size : 0] = '\0';
-    return processor_describe(start, arena);
+    return host_cpu_describe(start, arena);
 }

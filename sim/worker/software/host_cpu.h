@@ -2,15 +2,15 @@
  *
  * The vendor and model of the host's real CPU. They enter no digest, and only help to explain why a
  * run differs on another machine. */
-#ifndef SQUALL_WORKER_PROCESSOR_H
-#define SQUALL_WORKER_PROCESSOR_H
+#ifndef SQUALL_WORKER_HOST_CPU_H
+#define SQUALL_WORKER_HOST_CPU_H
 
 #include "sim/base/arena.h"
 
-/* Describes the first processor of a text in the format of /proc/cpuinfo, as in "AuthenticAMD, AMD
+/* Describes the first CPU of a text in the format of /proc/cpuinfo, as in "AuthenticAMD, AMD
  * EPYC 7763, family 25, model 1". NULL: the text names none. */
-const char *processor_describe(const char *cpuinfo, struct arena *arena);
+const char *host_cpu_describe(const char *cpuinfo, struct arena *arena);
 /* The same for this host. */
-const char *processor_of_host(struct arena *arena);
+const char *host_cpu_read(struct arena *arena);
 
 #endif
