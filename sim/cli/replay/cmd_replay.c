@@ -102,9 +102,9 @@ static const char *find_untested(const struct run_spec *spec, const struct run_r
     return NULL;
 }
 
-/* The caller sets the result, the extent and the rerun of `replayed`. */
+/* The caller sets the result and the extent of `replayed`. */
 static int tell(const struct replay_arguments *arguments, struct opened *opened,
-                struct replayed replayed)
+                struct replayed replayed, struct mismatch_rerun rerun)
 {
     const struct run_result *result = replayed.result;
     const bool is_whole = replayed.is_whole;
@@ -141,6 +141,7 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
     if (limit_note_lacking(result) != NULL) {
         diagnostics_warn(MISTAKE_INCOMPLETE_BUNDLE, "%s", limit_note_lacking(result));
     }
+    replayed.rerun = arguments->is_debugged ? (struct mismatch_rerun){0} : rerun;
     replayed.verdict = verdict;
     replayed.reason = result->reason;
     replayed.digest = result->digest;
@@ -539,7 +540,8 @@ static void explain_run(const struct failure_trace *run, struct replay_arguments
 
 static int replay(struct replay_arguments *arguments, struct opened *opened)
 {
-    const struct run_spec *spec = &opened->plan.cells[arguments->cell].spec;
+    const struct cell *cell = &opened->plan.cells[arguments->cell];
+    const struct run_spec *spec = &cell->spec;
     struct run_spec derived;
     struct episode episode;
     uint64_t seed;
@@ -548,7 +550,6 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     }
     struct runner runner;
     open_runner(&runner, arguments);
-    const struct cell *cell = &opened->plan.cells[arguments->cell];
     struct arms arms;
     arms_init(&arms);
     struct readers readers;
@@ -595,12 +596,9 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     }
     crash_unwatch();
     const struct repetition again = {&run, &readers.trace};
-    const struct mismatch_rerun rerun = {arguments->is_debugged ? NULL : repeat_run, &again};
-    int status = tell(arguments, opened,
-                      (struct replayed){.is_whole = is_whole,
-                                        .whole_digest = whole_digest,
-                                        .result = &result,
-                                        .rerun = rerun});
+    const struct replayed ended = {
+        .is_whole = is_whole, .whole_digest = whole_digest, .result = &result};
+    int status = tell(arguments, opened, ended, (struct mismatch_rerun){repeat_run, &again});
     print_and_release(&story);
     print_and_release(&swarm);
     status = end_trace(&readers, status);
@@ -661,9 +659,8 @@ static int replay_estimate(const struct replay_arguments *arguments, struct open
         replay_print_estimate(cell, vec_at(&result.estimates, i));
     }
     const struct estimate_run again = {&cell->spec, arguments->seed};
-    int status = tell(
-        arguments, opened,
-        (struct replayed){.is_whole = true, .result = &result, .rerun = {repeat_estimate, &again}});
+    int status = tell(arguments, opened, (struct replayed){.is_whole = true, .result = &result},
+                      (struct mismatch_rerun){repeat_estimate, &again});
     struct err err = {0};
     if (arguments->record != NULL && !record_estimate(arguments->record, &result, &err)) {
         status = fail(&err);
