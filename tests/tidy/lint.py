@@ -33,6 +33,9 @@ C_FLAGS = ['-std=c17', '-xc', '-D_GNU_SOURCE=', '-DHAVE_RAFT', '-DRAFT_VERSION="
            '-DDQLITE_VERSION=""', '-DSQUALL_COMMIT=""',
            '-DSQUALL_FLAGS=""', '-iquote', '.', '-Isim/include', '-Wreserved-identifier',
            '-Xclang', '-analyzer-config', '-Xclang', 'max-nodes=12000']
+# Code for arm64 is read with the cross compiler's headers. Other libraries have the same headers for every CPU.
+ARM64_FLAGS = ['--target=aarch64-linux-gnu', '-fsigned-char', '-isystem', '/usr/aarch64-linux-gnu/include',
+               '-idirafter', '/usr/include']
 # How a file names another one, the suffix of that name, and where it is searched after the file's own directory.
 INCLUDES = {
     'c': (r'^\s*#\s*include\s*["<]([^">]+)', '', ['.', 'sim/include', '/usr/local/include', '/usr/include',
@@ -64,7 +67,7 @@ def commands(path: str, build: str) -> list[Command]:
     """The lints of one file."""
     kind = language(path)
     if kind == 'c':
-        return [('clang-tidy', '--quiet', 'FILES', '--', *C_FLAGS)]
+        return [('clang-tidy', '--quiet', 'FILES', '--', *C_FLAGS, *(ARM64_FLAGS if 'aarch64' in path else []))]
     if kind == 'shell':
         return [('shellcheck', '--external-sources', '--format=gcc', 'FILES')]
     style = ('flake8', '--isolated', '--jobs=1', '--max-line-length=120', 'FILES')

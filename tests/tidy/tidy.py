@@ -155,8 +155,9 @@ def check_names(texts):
 
 def check_headers(names):
     """Each header compiles alone."""
-    command = ('cc', '-std=c17', '-D_GNU_SOURCE', '-fsyntax-only', '-iquote', '.', '-Isim/include', '-x', 'c', 'FILES')
-    return lint.run([(command, name) for name in names if name.endswith('.h')])
+    flags = ('-std=c17', '-D_GNU_SOURCE', '-fsyntax-only', '-iquote', '.', '-Isim/include', '-x', 'c', 'FILES')
+    return lint.run([(('clang', *lint.ARM64_FLAGS, *flags) if 'aarch64' in name else ('cc', *flags), name)
+                     for name in names if name.endswith('.h')])
 
 
 def main():

@@ -110,16 +110,24 @@ static bool has_all_inputs(struct outcome start, const struct outcome *end, cons
     }
     struct outcome other = start;
     mcontext_t expected = end->machine;
-    bool is_same = run(&other, false) && other.machine.pc == expected.pc &&
-                   other.machine.pstate == expected.pstate &&
-                   memcmp(other.memory, end->memory, sizeof(memory)) == 0;
+    bool is_equal = run(&other, false) && other.machine.pc == expected.pc &&
+                    other.machine.pstate == expected.pstate &&
+                    memcmp(other.memory, end->memory, sizeof(memory)) == 0;
     for (uint32_t i = 0; i < STEP_REGISTERS; i++) {
         const uint64_t value = *arch_step_register(&other.machine, i);
         const uint64_t own = *arch_step_register(&expected, i);
-        is_same &= value == own ||
-                   (value == *arch_step_register(&start.machine, i) && own == step->value[i]);
+        is_equal &= value == own ||
+                    (value == *arch_step_register(&start.machine, i) && own == step->value[i]);
     }
-    return is_same;
+    return is_equal;
+}
+
+static bool is_same(const struct outcome *one, const struct outcome *other)
+{
+    return memcmp(one->machine.regs, other->machine.regs, sizeof(one->machine.regs)) == 0 &&
+           one->machine.sp == other->machine.sp && one->machine.pc == other->machine.pc &&
+           one->machine.pstate == other->machine.pstate &&
+           memcmp(one->memory, other->memory, sizeof(memory)) == 0;
 }
 
 /* Returns how many of the instructions the interpreter knows. */
@@ -127,7 +135,9 @@ static uint32_t compare_class(uint32_t *code, uint32_t mask, uint32_t value)
 {
     uint32_t known = 0;
     for (uint32_t i = 0; i < TRIALS; i++) {
-        static struct outcome start, real, interpreted;
+        static struct outcome start;
+        static struct outcome real;
+        static struct outcome interpreted;
         struct step step;
         const uint32_t word = ((uint32_t)draw() & ~mask) | value;
         *code = word;
@@ -137,8 +147,8 @@ static uint32_t compare_class(uint32_t *code, uint32_t mask, uint32_t value)
         }
         real = interpreted = start;
         known += run(&real, true) && run(&interpreted, false);
-        const bool is_right = memcmp(&real, &interpreted, sizeof(real)) == 0 &&
-                              has_all_inputs(start, &interpreted, &step);
+        const bool is_right =
+            is_same(&real, &interpreted) && has_all_inputs(start, &interpreted, &step);
         CHECK_EQUAL(is_right ? 0 : word, 0);
     }
     return known;

@@ -124,7 +124,7 @@ void arch_replace_sensitive(uint8_t *instruction)
 }
 
 /* Runtimes for arm64 take the CPU's features from the auxiliary vector, and generate no queries. */
-void arch_replace_generated(uint8_t *code, size_t size, size_t entry)
+void arch_replace_generated(uint8_t *bytes, size_t size, size_t entry)
 {
-    (void)code, (void)size, (void)entry;
+    (void)bytes, (void)size, (void)entry;
 }
