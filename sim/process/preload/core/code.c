@@ -46,6 +46,11 @@ void code_on_map(const long *arg)
     const struct space_range range = {(uint64_t)arg[0], page_end((uint64_t)(arg[0] + arg[1]))};
     generated_on_map(arg);
     if ((arg[3] & (MAP_TYPE | MAP_ANONYMOUS)) != MAP_PRIVATE) {
+        /* glibc reserves the range of a library with large alignment, as on arm64, in this way. */
+        library =
+            (arg[3] & MAP_FIXED) == 0 && range.start < library.end && library.start < range.end
+                ? (struct space_range){0, 0}
+                : library;
         return;
     }
     if ((arg[3] & MAP_FIXED) == 0 || range.start < library.start || range.end > library.end) {
