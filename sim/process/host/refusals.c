@@ -16,6 +16,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#ifdef __aarch64__
+#define QUERY_NAME   "mrs of an identification register"
+#define ENTROPY_NAME "mrs of the counter or of random numbers"
+#else
+#define QUERY_NAME   "cpuid"
+#define ENTROPY_NAME "rdrand or rdseed"
+#endif
+
 static const struct {
     const char *action; /* for the trace: "refused ACTION ARGUMENT" */
     const char *reason; /* for the summary */
@@ -177,7 +185,7 @@ static void note_unreplaced(struct sq_env *env, const struct shm_record_refused 
 {
     const bool is_query = refused->reason == REFUSAL_CPU_QUERY;
     char subject[SHM_NAME + 64];
-    (void)snprintf(subject, sizeof(subject), "%s in %s", is_query ? "cpuid" : "rdrand or rdseed",
+    (void)snprintf(subject, sizeof(subject), "%s in %s", is_query ? QUERY_NAME : ENTROPY_NAME,
                    path);
     if (!is_query || refused->error != 0) {
         env->trace->note(env, SQ_NOTE_REFUSED_CALL, subject, refusals[refused->reason].reason);
