@@ -35,7 +35,7 @@ replay()
     cat >differential.yaml <<END
 squall: 2
 name: differential
-time: {warmup: 0s, limit: 3600s, window: 600s}
+time: {warmup: 0s, limit: 3600s, window: 600s, cpuLimit: 30m}
 system:
   model: process
   nodes: 1
@@ -96,7 +96,7 @@ compare_addresses()
     cat >addresses.yaml <<END
 squall: 2
 name: addresses
-time: {warmup: 0s, limit: 60s}
+time: {warmup: 0s, limit: 60s, cpuLimit: 30m}
 system: {model: process, nodes: 1, options: {command: [$command], protocol: none, oneShot: true}}
 END
     squall replay addresses.yaml --seed 1 --allow-processes --program-log=n1 | sed -nE 's/^ *[^ ]+ +n1 +@ //p' >squall.txt

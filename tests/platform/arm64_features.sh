@@ -1,8 +1,15 @@
 #!/bin/bash
 # A few cases of features whose whole topics take too long in the guest of arm64_programs.sh, and what arm64 refuses.
-#   arm64_features.sh SQUALL MINE_SO deadlocks|go|rust|races|coverage|measured|refusals
+#   arm64_features.sh SQUALL MINE_SO PART
+# PART is the name of a function below, without `test_`.
 # shellcheck source=tests/cli/lib.sh disable=SC2016,SC2317 # sh and awk expand their variables, and the argument selects a function
 . "$(dirname "$0")/../cli/lib.sh"
+
+exec </dev/null
+# gdb would spend most of its time on the debug files of libc.
+export XDG_CONFIG_HOME=$work/config
+mkdir -p config/gdb
+echo 'set debug-file-directory' >config/gdb/gdbinit
 
 sources=$root/tests/process
 scenario s.yaml <<'END'
@@ -15,6 +22,45 @@ with() { run --set "system.options.command=[$1]" "${@:2}"; }
 job=(--set system.options.oneShot=true)
 deadlocked() { echo "[.. | .signature? | strings] == [\"process.runs deadlocked$1\"]"; }
 noted() { echo "[claims(\"interference\").topic] == [$1]"; }
+
+test_interpreter()
+{
+    holds 'the unit tests of arm64 fail' "$(dirname "$squall_path")/unit" aarch64
+}
+
+test_cpu()
+{
+    compile -o aarch64 "$sources/aarch64.c"
+    expect 0 -- with ./aarch64 "${job[@]}" --recheck 100%
+}
+
+test_spin()
+{
+    compile -O2 -fno-inline -pthread -o spinning "$sources/spinning.c"
+    expect 0 -- with ./spinning "${job[@]}" --set system.options.cpus=4 --set time.limit=10s --recheck 100%
+}
+
+# The stack leads through a signal handler to the fault.
+test_stacks()
+{
+    compile -g -O0 -pthread -o crashing "$sources/crashing.c"
+    expect_replay 1 '.stacks[0] | .signal == "SIGSEGV" and .address == "0x10"' \
+        '[.stacks[0].threads[0].frames[].function] | indices(["abort", "on_fault", "store", "main"]) != []' -- \
+        replay --set 'system.options.command=[./crashing, handled]'
+}
+
+# It steps through the counter, the vDSO and a system call. The exit status would be 4 if that changed the run.
+test_debugger()
+{
+    local command commands=()
+    compile -g -O0 -pthread -o debugged "$sources/debugged.c"
+    for command in 'taas bt' 'break add if amount == 2' continue delete 'watch total' continue delete finish \
+        'tbreak observe' continue 'stepi 150' 'watch received' continue delete continue; do
+        commands+=(--gdb-command "$command")
+    done
+    expect 0 'in work ' 'Breakpoint 1, add \(amount=2\)' 'New value = [0-9]' 'Value returned' 'New value = "child' -- \
+        replay --set 'system.options.command=[./debugged]' --set time.limit=1s --until 100ms "${commands[@]}"
+}
 
 test_deadlocks()
 {
@@ -87,9 +133,7 @@ test_refusals()
 
     expect 0 -- replay --pack own.tgz
     expect 0 -- squall replay own.tgz --allow-processes
-    # The manifest keeps its size.
-    gzip -dc own.tgz | LC_ALL=C sed 's/"architecture":"arm64"/"architecture":"x86-64"/; s/"kernel":"./"kernel":"/' >foreign.tar
-    expect 2 @other-architecture x86-64 -- squall replay foreign.tar --allow-processes
+    expect 2 @other-architecture x86-64 -- squall replay "$root/tests/released/0.4.0/program.tgz" --allow-processes
 
     cat >pages.c <<'END'
 #include <dlfcn.h>

@@ -9,8 +9,8 @@ directory=$(realpath "$1")
 shift
 cd "$(dirname "$0")/../.."
 examples='redis etcd postgres compose'
-features='deadlocks go rust races coverage measured refusals'
-parts=${*:-differential programs_threads programs_stacks gdb $features $examples}
+features='interpreter cpu spin stacks debugger deadlocks go rust races coverage measured refusals'
+parts=${*:-differential programs_threads $features $examples}
 root=$(realpath "$directory/root")
 sysroot=$(realpath "$directory/sysroot")
 guest=tests/platform/guest.sh
@@ -19,7 +19,7 @@ read -r first_kernel second_kernel <<<"${ARM64_KERNELS:-6.12 6.1}"
 build()
 {
     PKG_CONFIG_LIBDIR=$sysroot/usr/lib/aarch64-linux-gnu/pkgconfig make --no-print-directory -j"$(nproc)" BUILD="$directory/programs" \
-        CC="aarch64-linux-gnu-gcc --sysroot=$sysroot" CFLAGS=-g1 WERROR=1 all
+        CC="aarch64-linux-gnu-gcc --sysroot=$sysroot" CFLAGS=-g1 WERROR=1 all "$directory/programs/release/unit"
 }
 
 # Does what the scripts of the packages would have done.
@@ -41,7 +41,7 @@ add_checkout()
     rm -rf "$root/squall"
     mkdir -p "$root/squall/build/release"
     git ls-files -z --cached --others --exclude-standard | tar -c --null --files-from=- --ignore-failed-read | tar -x -C "$root/squall"
-    cp "$directory"/programs/release/{squall,squall-load,libvoidstar.so,mine.so} "$root/squall/build/release/"
+    cp "$directory"/programs/release/{squall,unit,squall-load,libvoidstar.so,mine.so} "$root/squall/build/release/"
 }
 
 # boot KERNEL PART...: the guest's results go to DIRECTORY/linux-KERNEL.
