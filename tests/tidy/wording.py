@@ -64,7 +64,9 @@ KEPT: dict[str, str] = {
     'docs/reference/models.md': r'processor, time|time, processor',  # the values of an option
     'scenarios/merging/bitemporal-query.yaml': r'name: everybody',  # the name of a fault
     'scenarios/metastable/osdi-garbage-collection.yaml': r'gcUses: processor',  # the value of an option
-    'sim/process/preload/fs/system_table.c': r'processor|nobody',  # in /proc/cpuinfo and /etc/passwd
+    'sim/process/preload/fs/system_table.c': r'nobody',  # in /etc/passwd
+    'sim/process/arch/aarch64/cpu.c': r'processor',  # in /proc/cpuinfo
+    'sim/process/arch/x86_64/cpu.c': r'processor',  # the same
     'sim/input/build/build_host.c': r'uses: processor',  # the value of an option
     'models/server/options.c': r'uses:? processor|\(processor\)',  # the value of an option
     'analysis/results/results.c': r'ADD COLUMN judge',  # an SQL column

@@ -8,7 +8,7 @@
 
 #define EH_HEADER     0x1b01      /* version 1, and a relative pointer of 32 bits to .eh_frame */
 #define GO_MAGIC      0xfffffff0U /* its lowest 4 bits give the version */
-#define GO_SIZES      0x08000000U /* of a pointer, and in the next byte of the shortest instruction */
+#define GO_SIZES      0x08000000U /* of a pointer, and of the shortest instruction, */
 #define GO_SIZES_MASK 0xfffaffffU /* which has 1 or 4 bytes */
 #define GO_BUILD_INFO "\xff Go buildinf:"
 

@@ -716,8 +716,7 @@ const struct system_row system_rows[] = {
     NETWORK("/proc/#/net"),
     STATISTICS("/proc/#/net"),
     TEXT("/proc/#/oom_score_adj", "0\n"),
-#ifdef __aarch64__ /* Redis reads it there to test for a bug of the kernel, and exits without it   \
-                    */
+#ifdef __aarch64__ /* some servers test for a bug of its kernels, and exit without this file */
     WRITTEN("/proc/#/smaps", write_maps),
 #endif
     WRITTEN("/proc/#/stat", write_stat),
