@@ -94,6 +94,7 @@ holds 'the commands leave nothing behind' test -z "$(find scratch -mindepth 1)"
 # The released bundles have a built-in model, and a tiny program that fails after it has read a file of the host or of its image.
 # With their own release and engine, another digest would give the status 4.
 for bundle in "$root"/tests/released/*/*.tgz; do
+    [[ $bundle == */model.tgz ]] || is_x86 "$bundle" || continue
     expect_replay 1 '.failure_recurred and .nondeterministic == false' -- squall replay "$bundle" --allow-processes
 done
 finish

@@ -57,7 +57,7 @@ int main(void)
     return 0;
 }
 END
-if is_x86 'the numbers of system calls'; then
+if is_x86 numbers.c; then
     ${CC:-cc} -I"$root" -o numbers numbers.c || exit 2
     holds 'every system call has exactly one row' ./numbers
 fi
