@@ -153,7 +153,7 @@ python3 listen.py >heard &
 listener_pid=$!
 while [ ! -s heard ]; do sleep 0.1; done
 port=$(head -n 1 heard)
-own=$(hostname -I 2>/dev/null | tr ' ' '\n' | grep -m 1 '^[0-9.]*$')
+own=$(hostname -I 2>/dev/null | tr ' ' '\n' | grep -v '^10\.' | grep -m 1 '^[0-9.]*$') # 10/8 is the nodes' subnet
 expect 0 '127.0.0.1: Connection refused' -- squall replay ticking.yaml --seed 1 --allow-processes --log node=n1 \
     --set "system.options.command=[./asking, \"$port\", 127.0.0.1]"
 if [ -n "$own" ]; then

@@ -37,11 +37,21 @@ passes isolated "$partition"
 passes unannounced
 passes shared
 passes vacant
+if [ -x /usr/sbin/ip ]; then
+    passes flushed
+else
+    skip 'ip neighbor' 'iproute2 is not installed'
+fi
 passes queued '' ' n2 +received'
 passes handed_on
 passes unreachable "$partition"
 passes killed 'kind: NodeChaos, action: kill' ' n2 +restarted'
 passes powered_off 'kind: NodeChaos, action: power-loss' ' n2 +restarted'
+
+scenario early
+expect_outcome 0 '[claims("unmet")] == []' -- squall run virtual.yaml --allow-processes -j1
+expect_outcome 3 '[claims("unmet").name] == ["refused-connection: \"10.0.0.100:80\""]' -- \
+    squall run virtual.yaml --allow-processes -j1 --set time.limit=4s
 
 scenario unsupported
 expect_outcome 0 '[claims("unmet").name | select(startswith("refused-call"))] | length == 5' -- \

@@ -117,6 +117,29 @@ def vacant() -> None:
     assert result(connect) == 'EHOSTUNREACH' and round(time.monotonic() - START, 1) == 4.5
 
 
+def early() -> None:
+    """The client starts before any node has had the address."""
+    if NODE == 'n1':
+        assert result(connect) == 'EHOSTUNREACH' and round(time.monotonic() - START, 1) == 3
+        assert connect().recv(2) == b'n2'
+    elif NODE == 'n2':
+        at(4.5)
+        change(NEWADDR, VIRTUAL)
+        serve()
+
+
+def flushed() -> None:
+    hold(deletes=True, takes_over=True)
+    assert ping(VIRTUAL)
+    at(1.5)
+    assert not ping(VIRTUAL)
+    assert os.popen('/usr/sbin/ip neighbor').read().split()[:5:4] == [VIRTUAL, '02:00:0a:00:00:02']
+    assert os.system('/usr/sbin/ip neighbor flush all') == 0
+    assert connect().recv(2) == b'n3' and time.monotonic() - START < 2
+    assert os.system(f'/usr/sbin/ip neighbor delete {VIRTUAL} dev eth0') == 0
+    assert os.popen('/usr/sbin/ip neighbor').read() == ''
+
+
 def queued() -> None:
     """A datagram waits up to 3 s for a holder."""
     own = socket.socket(AF_INET, SOCK_DGRAM)

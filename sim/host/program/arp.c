@@ -2,15 +2,18 @@
 #include "sim/host/program/arp.h"
 
 #include "sim/base/base.h"
+#include "sim/base/node_address.h"
 #include "sim/host/node.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/program/operator.h"
 
 #include <string.h>
+#include <strings.h>
 
-#define FRAME_BYTES 28           /* of an ARP request or reply */
-#define QUEUE_MAX   256          /* about as many small datagrams as unres_qlen_bytes holds */
-#define LOCK_NS     ARP_RETRY_NS /* locktime */
+#define FRAME_BYTES 28  /* of an ARP request or reply */
+#define QUEUE_MAX   256 /* about as many small datagrams as unres_qlen_bytes holds */
+#define AWAITED_MAX (ARP_ADDRESSES / 2) /* a scan must leave room for added addresses */
+#define LOCK_NS     ARP_RETRY_NS        /* locktime */
 
 /* What one node knows about one virtual address. */
 struct entry {
@@ -28,10 +31,17 @@ struct entry {
     uint32_t queued;
 };
 
+/* The first use of an address that no node has added yet. */
+struct awaited {
+    const char *target; /* NULL: a node has added it */
+    sq_node node;
+};
+
 struct arp {
     uint32_t count;
     uint32_t address[ARP_ADDRESSES];
     struct entry *entries[ARP_ADDRESSES]; /* by node */
+    struct awaited awaited[ARP_ADDRESSES];
     uint64_t exchanges;
 };
 
@@ -102,8 +112,64 @@ bool arp_set_holder(struct sq_env *env, uint32_t address, bool holds)
             arena_alloc_array(&world->arena, world->node_count, sizeof(struct entry));
         operator_refresh(world);
     }
+    for (uint32_t i = 0; holds && i < arp->count; i++) {
+        if (arp->address[i] == address) {
+            arp->awaited[i].target = NULL;
+        }
+    }
     entry_of(node, address)->is_held = holds;
     return true;
+}
+
+static bool may_add_addresses(struct node *node)
+{
+    if (operator_ops_of(node) == NULL) {
+        return false;
+    }
+    const struct spec_program *options = spec_program_of(node->group);
+    bool may_add = options->image[0] == '\0';
+    for (uint32_t i = 0; i < options->extra_capabilities.count; i++) {
+        const char *name = options->extra_capabilities.items[i];
+        may_add = may_add || strcasecmp(name, "NET_ADMIN") == 0 ||
+                  strcasecmp(name, "CAP_NET_ADMIN") == 0 || strcasecmp(name, "ALL") == 0;
+    }
+    return may_add;
+}
+
+bool arp_await(struct sq_env *env, uint32_t address, const char *target)
+{
+    struct world *world = node_of(env)->world;
+    const bool is_of_node = node_address_generation(address) < NODE_ADDRESS_GENERATIONS &&
+                            node_address_node(address) < world->node_count;
+    bool may_come = false;
+    for (sq_node i = 0; i < world->node_count; i++) {
+        if (networks_first_address(&world->nodes[i]) == address) {
+            return false;
+        }
+        may_come = may_come || may_add_addresses(&world->nodes[i]);
+    }
+    if (!may_come || is_of_node || arp_is_virtual(world, address) ||
+        (world->arp != NULL && world->arp->count >= AWAITED_MAX)) {
+        return false;
+    }
+    arp_set_holder(env, address, false);
+    ASSERT(world->arp != NULL);
+    world->arp->awaited[world->arp->count - 1] =
+        (struct awaited){arena_strdup(&world->arena, target), env->self};
+    return true;
+}
+
+void arp_finish(struct world *world)
+{
+    for (uint32_t i = 0; world->arp != NULL && i < world->arp->count; i++) {
+        const struct awaited *awaited = &world->arp->awaited[i];
+        if (awaited->target != NULL) {
+            struct sq_env *env = &world->nodes[awaited->node].env;
+            env->trace->note(
+                env, SQ_NOTE_REFUSED_CONNECTION, awaited->target,
+                arena_printf(&world->arena, "address `%s` is not a node", awaited->target));
+        }
+    }
 }
 
 uint32_t arp_address(struct sq_env *env, uint32_t index)
@@ -117,6 +183,24 @@ static void discard_queue(const struct node *node, struct entry *entry)
     while (entry->queued > 0) {
         packet_unref(node->world->net, entry->queue[--entry->queued]);
     }
+}
+
+sq_node arp_cached(struct sq_env *env, uint32_t address)
+{
+    const struct entry *entry = entry_of(node_of(env), address);
+    return entry != NULL && entry->is_resolved ? entry->holder : SQ_NODE_NONE;
+}
+
+/* A round of requests that is in progress continues. */
+bool arp_delete(struct sq_env *env, uint32_t address)
+{
+    struct entry *entry = entry_of(node_of(env), address);
+    const bool was_used = entry != NULL && entry->is_used;
+    if (was_used && entry->is_resolved) {
+        ASSERT(entry->queued == 0);
+        *entry = (struct entry){.is_held = entry->is_held, .queue = entry->queue};
+    }
+    return was_used;
 }
 
 void arp_forget(struct node *node)

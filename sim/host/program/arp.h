@@ -4,7 +4,7 @@
  * a packet reaches. They follow Linux's net/ipv4/arp.c and net/core/neighbour.c with the defaults
  * of arp(7).
  *
- * An address is virtual from the time at which any node first adds it. Until one is, `world->arp`
+ * An address is virtual once any node adds or awaits it. Until one is, `world->arp`
  * is NULL. ARP requests and replies of the kernel suffer the links' losses and faults, but the
  * sender knows their result immediately. Addresses are IPv4 in host order, and times are those of
  * kernel_now. */
@@ -42,6 +42,13 @@ int64_t arp_reachable_ns(const struct node *node);
 
 /* The node adds or removes an address. False: the run has too many virtual addresses. */
 bool arp_set_holder(struct sq_env *env, uint32_t address, bool holds);
+/* The node sends to an address of its subnet that no node has ever had. True: a program may still
+ * add it, so it is now virtual. `target` names the destination for arp_finish. */
+bool arp_await(struct sq_env *env, uint32_t address, const char *target);
+/* The holder in the node's cache; SQ_NODE_NONE: there is none. */
+sq_node arp_cached(struct sq_env *env, uint32_t address);
+/* Removes that holder from the cache. False: the cache lacks the address. */
+bool arp_delete(struct sq_env *env, uint32_t address);
 /* The virtual addresses in the order of their first use. 0: there are no more. */
 uint32_t arp_address(struct sq_env *env, uint32_t index);
 /* The node to which this one sends a packet for a virtual address now; SQ_NODE_NONE: none. */
@@ -65,5 +72,7 @@ bool arp_discards(const struct node *node, const struct packet *packet);
 void arp_hear(struct node *node, const struct packet *packet);
 /* The node loses its virtual addresses and its cache. */
 void arp_forget(struct node *node);
+/* The run ends. An awaited address that no node has added counts as a refused connection. */
+void arp_finish(struct world *world);
 
 #endif

@@ -364,7 +364,7 @@ static void read_record(struct process *process, const struct shm_record *record
         dns_receive_datagram(process, data, record->size);
         return;
     case RECORD_ADDRESSES:
-        hosts_record(process);
+        hosts_record(process, data, record->size);
         return;
     case RECORD_MEMORY:
         memory_record(process, data);

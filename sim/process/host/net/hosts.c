@@ -6,9 +6,13 @@
 
 #include "sim/base/text.h"
 #include "sim/host/program/arp.h"
+#include "sim/host/program/dns_zone.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/program/program.h"
 #include "sim/process/host/kept_state.h"
+#include "sim/process/shm/shm_neighbor.h"
+
+#include <errno.h>
 
 _Static_assert(SHM_VIRTUAL == ARP_ADDRESSES, "the table has room for every virtual address");
 
@@ -144,8 +148,44 @@ static void report_missing(struct process *process, const struct shm_added_list 
     }
 }
 
-void hosts_record(struct process *process)
+/* The address from which a node's hardware address derives. */
+static uint32_t main_address(const struct shm_hosts *hosts, sq_node node)
 {
+    return shm_address_to_ipv4(hosts->host[entry_of(hosts, node)].address);
+}
+
+static int64_t answer(struct process *process, const struct shm_neighbor_request *request)
+{
+    char target[SHM_ENDPOINT_TEXT];
+    if (request->op == NEIGHBOR_DELETE) {
+        return arp_delete(process->env, request->address) ? 0 : -ENOENT;
+    }
+    if (request->op == NEIGHBOR_LOOK_UP) {
+        const sq_node holder = arp_cached(process->env, request->address);
+        return holder != SQ_NODE_NONE ? main_address(&process->shm->hosts, holder) : 0;
+    }
+    shm_endpoint_text(
+        (struct shm_endpoint){shm_address_from_ipv4(request->address), (uint16_t)request->port},
+        target);
+    const bool is_awaited = !dns_zone_is_random(process->env, request->address) &&
+                            arp_await(process->env, request->address, target);
+    if (is_awaited) {
+        process->env->trace->log(process->env, "sends to %s, whose address no node has added",
+                                 target);
+    }
+    return is_awaited;
+}
+
+void hosts_record(struct process *process, const void *data, size_t size)
+{
+    struct shm_neighbor_request request;
+    if (size > 0) {
+        SHM_ASSERT(size == sizeof(request));
+        memcpy(&request, data, sizeof(request));
+        SHM_ASSERT(request.thread < SHM_THREADS);
+        process->shm->files.disk[request.thread].result = answer(process, &request);
+        return;
+    }
     struct shm_added_list *before = &kept_state_of(process->env)->added;
     const struct shm_added_list *now = &process->shm->hosts.added;
     report_missing(process, before, now, false);

@@ -10,7 +10,7 @@
 void hosts_configure(struct process *process);
 /* Takes over the other nodes' new addresses in subnets. */
 void hosts_update(struct process *process);
-/* Handles a RECORD_ADDRESSES. */
-void hosts_record(struct process *process);
+/* Handles a RECORD_ADDRESSES, which may have a struct shm_neighbor_request. */
+void hosts_record(struct process *process, const void *data, size_t size);
 
 #endif

@@ -4,6 +4,8 @@
  * returns. */
 #include "sim/process/preload/net/addresses.h"
 
+#include "sim/process/shm/shm_neighbor.h"
+
 #include <linux/capability.h>
 #include <linux/rtnetlink.h>
 
@@ -242,4 +244,69 @@ long addresses_change(struct netlink_request *request, struct address_changes *c
         scheduler_flush_outbox();
     }
     return error;
+}
+
+/* ------------------------------------------------------------------------------- the ARP cache */
+
+static long ask(struct shm_neighbor_request request)
+{
+    request.thread = (uint32_t)self;
+    outbox_add(&(struct shm_record){.kind = RECORD_ADDRESSES, .size = sizeof(request)}, &request);
+    scheduler_flush_outbox();
+    return shm->files.disk[self].result;
+}
+
+uint32_t neighbor_look_up(uint32_t address)
+{
+    return (uint32_t)ask((struct shm_neighbor_request){.op = NEIGHBOR_LOOK_UP, .address = address});
+}
+
+/* The addresses of nodes need no ARP, so deleting their entries changes nothing. */
+long neighbor_delete(struct netlink_request *request)
+{
+    const struct iovec given = netlink_attribute(request, sizeof(struct ndmsg), NDA_DST);
+    uint32_t address = 0;
+    if (!socket_can(CAP_NET_ADMIN)) {
+        return -EPERM;
+    }
+    if (request->body[0] != AF_INET) {
+        return refuse("deleting a neighbor that is not IPv4");
+    }
+    if (given.iov_len < sizeof(address)) {
+        return -EINVAL;
+    }
+    memcpy(&address, given.iov_base, sizeof(address));
+    address = ntohl(address);
+    if (!shm_hosts_is_virtual(&shm->hosts, address)) {
+        return shm_hosts_route(&shm->hosts, shm_address_from_ipv4(address)) != NULL ? 0 : -ENOENT;
+    }
+    return ask((struct shm_neighbor_request){.op = NEIGHBOR_DELETE, .address = address});
+}
+
+static bool is_on_link(uint32_t address)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i <= shm->hosts.other_count; i++) {
+        const struct shm_own_address own = shm_hosts_own_address(&shm->hosts, i);
+        is_found =
+            is_found || shm_is_in_subnet(address, own.address,
+                                         own.prefix_bits != 0 ? own.prefix_bits : SHM_PREFIX_BITS);
+    }
+    return is_found;
+}
+
+const struct shm_host *neighbor_route(struct shm_endpoint to)
+{
+    const struct shm_host *host = shm_hosts_route(&shm->hosts, to.address);
+    if (host != NULL || to.address.family != AF_INET) {
+        return host;
+    }
+    const uint32_t address = shm_address_to_ipv4(to.address);
+    const bool is_client = shm_is_in_subnet(address, SHM_CLIENTS, 32 - NODE_ADDRESS_NODE_BITS);
+    if (is_on_link(address) && !is_client && !shm_is_group(&shm->hosts, address) &&
+        ask((struct shm_neighbor_request){
+            .op = NEIGHBOR_AWAIT, .address = address, .port = to.port}) != 0) {
+        return shm_hosts_route(&shm->hosts, to.address);
+    }
+    return NULL;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The requests of rtnetlink(7) that add and delete IPv4 addresses. */
+ * The requests of rtnetlink(7) that add and delete IPv4 addresses, and the ARP cache. */
 #ifndef SQUALL_PRELOAD_ADDRESSES_H
 #define SQUALL_PRELOAD_ADDRESSES_H
 
@@ -29,5 +29,13 @@ struct address_changes {
 
 /* Handles RTM_NEWADDR or RTM_DELADDR. Returns 0 or -errno. */
 long addresses_change(struct netlink_request *request, struct address_changes *changes);
+
+/* The main address of the node that the ARP cache has for a virtual address; 0: there is none. */
+uint32_t neighbor_look_up(uint32_t address);
+/* Handles RTM_DELNEIGH. Returns 0 or -errno. */
+long neighbor_delete(struct netlink_request *request);
+/* shm_hosts_route for a packet. An unknown address of the node's subnet may become virtual, so that
+ * the packet waits for ARP. */
+const struct shm_host *neighbor_route(struct shm_endpoint to);
 
 #endif

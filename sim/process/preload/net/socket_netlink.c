@@ -243,6 +243,26 @@ static void add_ipv6_address(struct response *response, enum shm_interface inter
     add_attribute(response, IFA_ADDRESS, &own, sizeof(own));
 }
 
+/* Only virtual addresses have entries. */
+static void add_neighbors(struct response *response)
+{
+    const struct ndmsg neighbor = {.ndm_family = AF_INET,
+                                   .ndm_ifindex = INTERFACE_ETHERNET,
+                                   .ndm_state = NUD_REACHABLE,
+                                   .ndm_type = RTN_UNICAST};
+    for (uint32_t i = 0; i < shm->hosts.virtual_count; i++) {
+        const uint32_t holder = neighbor_look_up(shm->hosts.virtual_address[i]);
+        const uint32_t address = htonl(shm->hosts.virtual_address[i]);
+        uint8_t hardware[SHM_HARDWARE_SIZE];
+        if (holder != 0) {
+            shm_raw_hardware_of(holder, hardware);
+            add_message(response, RTM_NEWNEIGH, &neighbor, sizeof(neighbor));
+            add_attribute(response, NDA_DST, &address, sizeof(address));
+            add_attribute(response, NDA_LLADDR, hardware, sizeof(hardware));
+        }
+    }
+}
+
 static void dump(struct response *response, const struct netlink_request *request)
 {
     const uint16_t type = request->header.nlmsg_type;
@@ -276,6 +296,9 @@ static void dump(struct response *response, const struct netlink_request *reques
     }
     if (type == RTM_GETROUTE && wants_ipv6 && has_ipv6) {
         add_default_route(response, AF_INET6);
+    }
+    if (type == RTM_GETNEIGH && (request->body[0] == AF_INET || request->body[0] == AF_UNSPEC)) {
+        add_neighbors(response);
     }
     add_message(response, NLMSG_DONE, &(int){0}, sizeof(int));
 }
@@ -348,7 +371,8 @@ static void respond(struct response *response, struct netlink_request *request)
     const uint16_t flags = request->header.nlmsg_flags;
     long error = 0;
     response->header.nlmsg_seq = request->header.nlmsg_seq;
-    response->is_dump = (type == RTM_GETLINK || type == RTM_GETADDR || type == RTM_GETROUTE) &&
+    response->is_dump = (type == RTM_GETLINK || type == RTM_GETADDR || type == RTM_GETROUTE ||
+                         type == RTM_GETNEIGH) &&
                         (flags & NLM_F_DUMP) != 0;
     if (response->socket->transport == NETLINK_SOCK_DIAG) {
         error = -ENOENT;
@@ -361,6 +385,8 @@ static void respond(struct response *response, struct netlink_request *request)
         error = get_route(response, request);
     } else if (type == RTM_NEWADDR || type == RTM_DELADDR) {
         error = change_addresses(response, request);
+    } else if (type == RTM_DELNEIGH) {
+        error = neighbor_delete(request);
     } else {
         error = outbox_refuse(REFUSAL_UNSUPPORTED, "this netlink request", EOPNOTSUPP);
     }

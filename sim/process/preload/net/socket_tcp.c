@@ -4,6 +4,7 @@
  * received data into the queue of the socket. The order of checks, and so each errno, follows
  * Linux's net/ipv4/af_inet.c and tcp.c. Only addresses of simulated nodes are reachable. Any other
  * is refused and reported. */
+#include "sim/process/preload/net/addresses.h"
 #include "sim/process/preload/net/ports.h"
 #include "sim/process/preload/net/socket.h"
 
@@ -162,8 +163,8 @@ static long start_connection(struct shm_socket *socket, const struct socket_addr
         return error;
     }
     const struct shm_published *published = shm_hosts_find_published(&shm->hosts, peer);
-    const struct shm_host *host = published != NULL ? &shm->hosts.host[published->host]
-                                                    : shm_hosts_route(&shm->hosts, peer.address);
+    const struct shm_host *host =
+        published != NULL ? &shm->hosts.host[published->host] : neighbor_route(peer);
     const bool is_local = host != NULL && host->node == shm_hosts_own(&shm->hosts)->node;
     if (host == NULL) {
         return inet_refuse(peer);

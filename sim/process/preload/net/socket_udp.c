@@ -4,6 +4,7 @@
  * returns. One for another node goes into the outbox (host/udp.c), so a send never blocks. The
  * order of checks, and so each errno, follows Linux's udp.c and datagram.c in net/ipv4 and
  * net/ipv6. Raw IP sockets and ICMP sockets use the same methods (raw.h). */
+#include "sim/process/preload/net/addresses.h"
 #include "sim/process/preload/net/ports.h"
 #include "sim/process/preload/net/raw.h"
 
@@ -181,7 +182,7 @@ static long make_packet(const struct shm_socket *socket, const struct socket_cal
     error = error != 0 ? error : udp_route(socket, packet);
     if (error == 0 && !shm_address_is_multicast(packet->destination) &&
         !shm_is_broadcast(&shm->hosts, shm_address_route(packet->destination)) &&
-        shm_hosts_route(&shm->hosts, packet->destination) == NULL) {
+        neighbor_route((struct shm_endpoint){packet->destination, to.port}) == NULL) {
         return inet_refuse(to);
     }
     return error;
