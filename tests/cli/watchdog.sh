@@ -59,13 +59,14 @@ expect_outcome 1 'check("process.runs").fail == 1' -- idle "$brief"
 expect_outcome 1 'check("process.runs").fail == 1' -- idle "$brief" --set system.nodes=3
 expect_outcome 0 "$(resets 1)" -- idle 'kind: StressChaos, action: stall, maxDelay: 1ms, pauses: 0, at: 500ms, duration: forever'
 
-# A program that never pings does not pass. One that pings after its reboot shows that the fault was the cause.
+# A program that pings never or once does not pass. One that keeps pinging after its reboot shows that the fault was the cause.
 late()
 {
-    run --set "system.options.command=[sh, -c, 'exec 3>/dev/watchdog; while sleep 5; do $1; done']" --set time.limit=80s \
+    run --set "system.options.command=[sh, -c, 'exec 3>/dev/watchdog; while sleep 5; do $1; done']" --set time.limit=95s \
         --set 'faults=[{name: f, kind: NodeChaos, action: pause, at: 1s, duration: 62s}]' "${@:2}"
 }
 expect_outcome 3 '.claims[.answer.claim].topic == "unpinged-watchdog"' -- late true
+expect_outcome 3 '.claims[.answer.claim].topic == "unpinged-watchdog"' -- late 'echo >&3; sleep 999'
 expect_outcome 0 "$(resets 1)" -- late 'echo >&3'
 
 # ---------------------------------------------------------------------------------------------- containers

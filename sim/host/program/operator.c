@@ -9,6 +9,7 @@
 #include "sim/fault/fault.h"
 #include "sim/fault/membership.h"
 #include "sim/host/disk/disk_image.h"
+#include "sim/host/program/arp.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
 #include "sim/host/program/operator_check.h"
@@ -18,6 +19,7 @@
 #include "sim/host/program/services.h"
 #include "sim/host/program/short_io.h"
 #include "sim/host/program/watchdog.h"
+#include "sim/host/program/watchdog_pings.h"
 #include "sim/spec/outage.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
@@ -33,6 +35,7 @@ struct operator_node {
     struct operator_stalls stalls;
     struct short_io short_io;
     struct watchdog watchdog;
+    struct watchdog_pings watchdog_pings;
     struct program_memory memory;
     struct ready_watch watch;
 };
@@ -179,6 +182,11 @@ struct operator_stalls *operator_stalls(struct node *node)
 struct watchdog *operator_watchdog(struct node *node)
 {
     return &state_of(node)->watchdog;
+}
+
+struct watchdog_pings *operator_watchdog_pings(struct node *node)
+{
+    return &state_of(node)->watchdog_pings;
 }
 
 struct short_io *operator_short_io(struct node *node)
@@ -545,6 +553,7 @@ void operator_finish(struct world *world)
     for (uint32_t i = 0; i < world->node_count; i++) {
         watchdog_finish(&world->nodes[i]);
     }
+    arp_finish(world);
     if (world->end == WORLD_TIME_LIMIT) {
         note_unfinished_stops(world);
         membership_finish(world->faults);

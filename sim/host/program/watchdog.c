@@ -8,6 +8,9 @@
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/program/program_load.h"
+#include "sim/host/program/watchdog_pings.h"
+
+#define SPAN_DIVISOR 4 /* regular pings span at least this part of the timeout */
 
 static void expire(void *context, struct sched_event *event)
 {
@@ -28,13 +31,42 @@ static void expire(void *context, struct sched_event *event)
     fault_reset_host(faults, node, reboot_ns);
 }
 
+/* Another node's pings count too, because a cluster manager may ping only while it is the leader.
+ */
+static bool pings_regularly(struct node *node)
+{
+    struct world *world = node->world;
+    bool is_found = false;
+    for (sq_node i = 0; i < world->node_count; i++) {
+        struct node *other = &world->nodes[i];
+        is_found = is_found ||
+                   (other->group == node->group && operator_watchdog_pings(other)->are_regular);
+    }
+    return is_found && operator_watchdog(node)->has_keepalive;
+}
+
+static void count_ping(struct node *node, const struct watchdog_device *device, bool is_ping)
+{
+    struct watchdog_pings *pings = operator_watchdog_pings(node);
+    const int64_t now_ns = world_now(node->world);
+    if (!device->is_open) {
+        pings->has_first = false;
+    } else if (is_ping && device->has_keepalive) {
+        pings->first_ns = pings->has_first ? pings->first_ns : now_ns;
+        pings->has_first = true;
+        pings->are_regular |=
+            now_ns - pings->first_ns >= watchdog_timeout_s(device) * NS_PER_S / SPAN_DIVISOR;
+    }
+}
+
 void watchdog_finish(struct node *node)
 {
     const struct watchdog *watchdog = operator_watchdog(node);
-    if (watchdog->has_excused_reset && !watchdog->has_keepalive) {
-        program_interfere(&node->env, INTERFERENCE_UNPINGED_WATCHDOG,
-                          "a watchdog that no program ever pinged reset its node after a fault, in "
-                          "the group");
+    if (watchdog->has_excused_reset && !pings_regularly(node)) {
+        program_interfere(
+            &node->env, INTERFERENCE_UNPINGED_WATCHDOG,
+            "a watchdog that no program kept pinging reset its node after a fault, in "
+            "the group");
     }
 }
 
@@ -55,6 +87,7 @@ void watchdog_update(struct sq_env *env, struct watchdog_device device, bool is_
     struct sched *sched = &node->world->sched;
     watchdog->device = device;
     watchdog->has_keepalive |= device.has_keepalive;
+    count_ping(node, &device, is_ping);
     if (watchdog->timer != 0 && (is_ping || !device.is_running)) {
         sched_cancel(sched, watchdog->timer);
         watchdog->timer = 0;
