@@ -84,9 +84,10 @@ static void print_limits(FILE *out)
         "| `nofile` | At least 32. The hard limit is the default of `openFiles`, up to 16,384. |\n"
         "| `stack` | At least 262,144 bytes |\n"
         "| `nproc`, `sigpending` | At least 256 and 1,024, which are the limits of every node |\n"
-        "| `cpu`, `fsize` | Only `unlimited` |\n"
+        "| `cpu` | Only `unlimited` |\n"
         "| `nice`, `rtprio` | Only 0 |\n"
-        "| `as`, `core`, `data`, `locks`, `memlock`, `msgqueue`, `rss`, `rttime` | All |\n",
+        "| `as`, `core`, `data`, `fsize`, `locks`, `memlock`, `msgqueue`, `rss`, `rttime` | All "
+        "|\n",
         out);
 }
 

@@ -26,7 +26,7 @@ static const struct row {
     {"core", RLIMIT_CORE, ANY},
     {"cpu", RLIMIT_CPU, UNLIMITED},
     {"data", RLIMIT_DATA, ANY},
-    {"fsize", RLIMIT_FSIZE, UNLIMITED},
+    {"fsize", RLIMIT_FSIZE, ANY},
     {"locks", RLIMIT_LOCKS, ANY},
     {"memlock", RLIMIT_MEMLOCK, ANY},
     {"msgqueue", RLIMIT_MSGQUEUE, ANY},

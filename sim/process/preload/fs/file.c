@@ -5,7 +5,7 @@
  * OFFSET_UNKNOWN. The copy saves a switch to squall when a program only asks for the offset. */
 #include "sim/process/loader/resident.h"
 #include "sim/process/preload/core/locks.h"
-#include "sim/process/preload/fs/file.h"
+#include "sim/process/preload/fs/file_limit.h"
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -193,20 +193,28 @@ static long write_file(struct shm_description *description, const struct fd_io *
                            (thread_self()->is_worker ? O_ASYNC : 0) |
                            ((io->flags & RWF_APPEND) != 0 ? O_APPEND : 0) |
                            ((io->flags & (RWF_DSYNC | RWF_SYNC)) != 0 ? O_DSYNC : 0);
+    const struct fs_call whole = {.op = FS_WRITE,
+                                  .file = description->object,
+                                  .flags = flags,
+                                  .offset = offset_after(io, 0),
+                                  .size = (int64_t)io->size};
+    const int64_t allowed = file_limit_write(&whole);
+    if (allowed < 0) {
+        return allowed;
+    }
     size_t done = 0;
     long wrote = 0;
     do {
-        const size_t size = io->size - done < SHM_STAGE_MAX ? io->size - done : SHM_STAGE_MAX;
+        const size_t left = (size_t)allowed - done;
+        const size_t size = left < SHM_STAGE_MAX ? left : SHM_STAGE_MAX;
         send_data(io, done, (uint32_t)size);
-        const struct fs_call call = {.op = FS_WRITE,
-                                     .file = description->object,
-                                     .flags = flags,
-                                     .offset = offset_after(io, done),
-                                     .size = (int64_t)size};
+        struct fs_call call = whole;
+        call.offset = offset_after(io, done);
+        call.size = (int64_t)size;
         wrote = file_call_moving(description, &call);
         SHM_ASSERT(wrote <= call.size);
         done += wrote > 0 ? (size_t)wrote : 0;
-    } while (wrote == SHM_STAGE_MAX && done < io->size);
+    } while (wrote == SHM_STAGE_MAX && done < (size_t)allowed);
     return done > 0 ? (long)done : wrote;
 }
 
@@ -246,13 +254,17 @@ long sys_copy_file_range(const long *arg)
     if (from == NULL || to == NULL) {
         return fd_peek(arg[0]) == NULL || fd_peek(arg[2]) == NULL ? -EXDEV : -EINVAL;
     }
-    const struct fs_call call = {.op = FS_COPY,
-                                 .file = file_number(from),
-                                 .other_file = file_number(to),
-                                 .flags = to->flags & (O_APPEND | O_DSYNC),
-                                 .offset = from_offset != NULL ? *from_offset : FS_AT_POSITION,
-                                 .other_offset = to_offset != NULL ? *to_offset : FS_AT_POSITION,
-                                 .size = arg[4] < 0 ? INT64_MAX : arg[4]};
+    struct fs_call call = {.op = FS_COPY,
+                           .file = file_number(from),
+                           .other_file = file_number(to),
+                           .flags = to->flags & (O_APPEND | O_DSYNC),
+                           .offset = from_offset != NULL ? *from_offset : FS_AT_POSITION,
+                           .other_offset = to_offset != NULL ? *to_offset : FS_AT_POSITION,
+                           .size = arg[4] < 0 ? INT64_MAX : arg[4]};
+    call.size = file_limit_write(&call);
+    if (call.size < 0) {
+        return call.size;
+    }
     count_move(from, MOVES_BEGUN);
     count_move(to, MOVES_BEGUN);
     const long copied = file_call(&call);
@@ -483,10 +495,27 @@ long sys_readahead(const long *arg)
     return type == S_IFREG ? 0 : -EINVAL;
 }
 
+static long check_size(long file, const struct fs_call *call)
+{
+    const bool can_grow = (call->flags & FALLOC_FL_KEEP_SIZE) == 0 && call->offset >= 0 &&
+                          call->size > 0 && call->size <= INT64_MAX - call->offset;
+    struct stat status;
+    if (!can_grow || !file_limit_is_exceeded(call->offset + call->size) ||
+        sys_fstat((const long[]){file, ARG(&status)}) != 0) {
+        return 0;
+    }
+    return file_limit_resize(&status, call->offset + call->size);
+}
+
 /* The only writable files without a description are those of memfd_create(2). */
 static long resize(long number, const long *arg, struct fs_call call)
 {
     const struct shm_description *description = fd_get(arg[0]);
+    const long error =
+        description == NULL || description->kind == FD_DISK ? check_size(arg[0], &call) : 0;
+    if (error != 0) {
+        return error;
+    }
     if (description == NULL) {
         return host_checked(REAL(number, arg[0], arg[1], arg[2], arg[3]));
     }

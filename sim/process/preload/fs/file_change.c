@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Calls that change names or metadata. They are refused outside the node's directory. */
-#include "sim/process/preload/fs/file.h"
+#include "sim/process/preload/fs/file_limit.h"
 
 #include <fcntl.h>
 #include <sys/time.h>
@@ -32,7 +32,13 @@ static long change_descriptor(long descriptor, struct fs_call call)
 
 long sys_truncate(const long *arg)
 {
-    return change(AT_FDCWD, arg[0], (struct fs_call){.op = FS_TRUNCATE, .size = arg[1]});
+    struct stat status;
+    const bool is_large =
+        file_limit_is_exceeded(arg[1]) && sys_stat((const long[]){arg[0], ARG(&status)}) == 0;
+    const long error = is_large ? file_limit_resize(&status, arg[1]) : 0;
+    return error != 0
+               ? error
+               : change(AT_FDCWD, arg[0], (struct fs_call){.op = FS_TRUNCATE, .size = arg[1]});
 }
 
 /* --------------------------------------------------------------------------------------- names */
