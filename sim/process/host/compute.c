@@ -67,7 +67,6 @@ static int64_t take_quota(struct sq_env *env, int64_t wanted_ns)
             const int64_t ns = min_i64(min_i64(wanted_ns, QUOTA_SLICE_NS),
                                        min_i64(quota->left_ns, quota->end_ns - now_ns));
             quota->left_ns -= ns;
-            quota->used_ns += ns;
             program_use_quota(env, ns * CPU_QUOTA_PERIOD_NS / quota->ns);
             return ns;
         }
@@ -148,6 +147,7 @@ static void work(struct sq_env *env, void *argument)
     for (int64_t left_ns = thread->owed_ns; left_ns > 0;) {
         const int64_t ns = has_quota ? take_quota(env, left_ns) : left_ns;
         spend(env, thread, ns);
+        process_of(env)->shm->compute.quota.used_ns += ns; /* /proc/stat needs it without a quota */
         left_ns -= ns;
     }
     env->fiber->post(env, finish, argument);

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The table of system files, and their contents in the formats of proc(5). They describe the same
- * machine as the system calls do (sysinfo.c). Of the memory figures, only the committed memory
- * changes. */
+ * machine as the system calls do (sysinfo.c). */
 #include "sim/process/arch/cpu.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
@@ -14,13 +13,12 @@
 #include "sim/process/preload/fs/system_mounts.h"
 #include "sim/process/preload/fs/system_settings.h"
 #include "sim/process/preload/fs/system_sockets.h"
+#include "sim/process/preload/fs/system_usage.h"
 
 #include <fcntl.h>
 #include <sys/resource.h>
 
-#define PROCESS_KIB  65536 /* the virtual size of every process */
-#define RESIDENT_KIB 16384
-#define PAGE_KIB     (PAGE_BYTES / 1024)
+#define PAGE_KIB (PAGE_BYTES / 1024)
 
 void system_put(struct system_text *text, const char *string)
 {
@@ -267,24 +265,10 @@ static int64_t count_threads(uint32_t process)
     return count;
 }
 
-/* Computation takes no virtual time, so the CPUs are always idle. */
-static void write_machine_stat(struct system_text *text)
-{
-    const int64_t ticks = (BOOT_NS + shm->now_ns) / SYSTEM_TICK_NS;
-    PUT(text, "cpu  0 0 0 % 0 0 0 0 0 0\n", ticks * shm->files.cpus);
-    for (int64_t cpu = 0; cpu < shm->files.cpus; cpu++) {
-        PUT(text, "cpu% 0 0 0 % 0 0 0 0 0 0\n", cpu, ticks);
-    }
-    PUT(text,
-        "intr 0\nctxt 0\nbtime %\nprocesses %\nprocs_running 1\nprocs_blocked 0\n"
-        "softirq 0 0 0 0 0 0 0 0 0 0 0\n",
-        (shm->date_ns - BOOT_NS) / NS_PER_S, shm->last_id);
-}
-
 static void write_uptime(struct system_text *text)
 {
     const int64_t up = (BOOT_NS + shm->now_ns) / SYSTEM_TICK_NS;
-    const int64_t idle = up * shm->files.cpus;
+    const int64_t idle = system_cpu_ticks().idle;
     PUT(text, "%.%% %.%%\n", up / 100, up / 10 % 10, up % 10, idle / 100, idle / 10 % 10,
         idle % 10);
 }
@@ -349,6 +333,7 @@ static void write_stat(struct system_text *text)
     SHM_ASSERT(text->process < SHM_PROCESSES);
     const struct shm_process *process = &shm->process[text->process];
     const struct shm_thread *thread = thread_of(text);
+    const struct system_sizes sizes = system_process_sizes(text->process);
     PUT(text, "% (", thread != NULL ? thread->tid : process->pid);
     put_command(text);
     system_put(text, ") ");
@@ -358,14 +343,15 @@ static void write_stat(struct system_text *text)
         (thread != NULL ? thread->cpu_ns : process->cpu_ns) / SYSTEM_TICK_NS,
         process->children_cpu_ns / SYSTEM_TICK_NS, 20 + process->nice, process->nice,
         count_threads(text->process), (BOOT_NS + process->start_ns) / SYSTEM_TICK_NS,
-        PROCESS_KIB * INT64_C(1024), RESIDENT_KIB / PAGE_KIB);
+        sizes.virtual_kib * INT64_C(1024), sizes.resident_kib / PAGE_KIB);
     PUT(text, " 0 0 0 0 0 0 0 0 0 0 0 0 % 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n", process->exit_signal);
 }
 
 static void write_statm(struct system_text *text)
 {
-    PUT(text, "% % 0 0 0 % 0\n", PROCESS_KIB / PAGE_KIB, RESIDENT_KIB / PAGE_KIB,
-        RESIDENT_KIB / PAGE_KIB);
+    const struct system_sizes sizes = system_process_sizes(text->process);
+    PUT(text, "% % 0 0 0 % 0\n", sizes.virtual_kib / PAGE_KIB, sizes.resident_kib / PAGE_KIB,
+        sizes.resident_kib / PAGE_KIB);
 }
 
 static void put_signals(struct system_text *text)
@@ -428,8 +414,9 @@ static void write_status(struct system_text *text)
     PUT(text, "\nTgid:\t%\nPid:\t%\nPPid:\t%\nTracerPid:\t0\n", process->pid,
         text->number != 0 ? text->number : process->pid, task_parent_pid(process));
     put_user(text, &process->user);
+    const struct system_sizes sizes = system_process_sizes(text->process);
     PUT(text, "VmPeak:\t% kB\nVmSize:\t% kB\nVmHWM:\t% kB\nVmRSS:\t% kB\nVmSwap:\t0 kB\n",
-        PROCESS_KIB, PROCESS_KIB, RESIDENT_KIB, RESIDENT_KIB);
+        sizes.virtual_kib, sizes.virtual_kib, sizes.resident_kib, sizes.resident_kib);
     put_signals(text);
     PUT(text, "Threads:\t%", count_threads(text->process));
     put_capabilities(text, &process->user);
@@ -733,7 +720,7 @@ const struct system_row system_rows[] = {
     WRITTEN("/proc/mounts", system_write_mounts),
     NETWORK("/proc/net"),
     STATISTICS("/proc/net"),
-    WRITTEN("/proc/stat", write_machine_stat),
+    WRITTEN("/proc/stat", system_write_machine_stat),
     TEXT("/proc/sys/fs/file-max", "32768\n"),
     WRITTEN("/proc/sys/fs/file-nr", system_write_file_count),
     TEXT("/proc/sys/fs/inotify/max_queued_events", "16384\n"),
