@@ -153,7 +153,14 @@ static void remove_membership(struct shm_udp *udp, uint32_t index)
     udp->group[index] = udp->group[--udp->group_count];
 }
 
-/* A membership for one source replaces a membership for all sources. */
+/* A membership for no source. No packet has a group as its source. */
+static struct shm_membership without_sources(struct shm_membership membership)
+{
+    membership.source = membership.group;
+    return membership;
+}
+
+/* A membership for one source replaces a membership for all sources or for none. */
 static long join_group(struct shm_socket *socket, struct shm_membership wanted)
 {
     struct shm_udp *udp = &socket->udp;
@@ -166,6 +173,10 @@ static long join_group(struct shm_socket *socket, struct shm_membership wanted)
             return wanted.source.family == AF_UNSPEC ? -EADDRINUSE : -EADDRNOTAVAIL;
         }
         remove_membership(udp, index);
+    }
+    const uint32_t empty = shm_udp_find_group(socket, without_sources(wanted));
+    if (empty < udp->group_count) {
+        remove_membership(udp, empty);
     }
     if (udp->group_count == SHM_MEMBERSHIPS) {
         return -ENOBUFS;
@@ -183,7 +194,11 @@ static long leave_group(struct shm_socket *socket, struct shm_membership wanted)
     if (has_source && shm_udp_find_group(socket, any_source) == udp->group_count) {
         return wanted.interface == INTERFACE_NONE ? -ENODEV : -EINVAL;
     }
-    if (index == udp->group_count || (has_source && udp->group[index].source.family == AF_UNSPEC)) {
+    if (index == udp->group_count) {
+        return -EADDRNOTAVAIL;
+    }
+    if (has_source && udp->group[index].source.family == AF_UNSPEC) {
+        udp->group[index] = without_sources(wanted); /* Linux changes the mode, and then fails */
         return -EADDRNOTAVAIL;
     }
     for (; index < udp->group_count; index = shm_udp_find_group(socket, wanted)) {
