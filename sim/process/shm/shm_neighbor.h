@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * A request to the node's ARP cache (sim/host/program/arp.h). It is the data of a RECORD_ADDRESSES
- * that changes no address. squall responds at once, in the `result` of the thread's shm_disk. */
+ * that changes no address. The response is the `result` of the thread's shm_disk. */
 #ifndef SQUALL_PROCESS_SHM_NEIGHBOR_H
 #define SQUALL_PROCESS_SHM_NEIGHBOR_H
 
