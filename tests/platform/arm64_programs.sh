@@ -13,13 +13,15 @@ features='interpreter cpu spin stacks debugger deadlocks go rust races coverage 
 parts=${*:-differential programs_threads $features $examples}
 root=$(realpath "$directory/root")
 sysroot=$(realpath "$directory/sysroot")
+files=("$directory"/programs/release/{squall,squall-load,libvoidstar.so,mine.so})
+[[ $parts != *interpreter* ]] || files+=("$directory/programs/release/unit")
 guest=tests/platform/guest.sh
 read -r first_kernel second_kernel <<<"${ARM64_KERNELS:-6.12 6.1}"
 
 build()
 {
     PKG_CONFIG_LIBDIR=$sysroot/usr/lib/aarch64-linux-gnu/pkgconfig make --no-print-directory -j"$(nproc)" BUILD="$directory/programs" \
-        CC="aarch64-linux-gnu-gcc --sysroot=$sysroot" CFLAGS=-g1 WERROR=1 all "$directory/programs/release/unit"
+        CC="aarch64-linux-gnu-gcc --sysroot=$sysroot" CFLAGS=-g1 WERROR=1 "${files[@]}"
 }
 
 # Does what the scripts of the packages would have done.
@@ -41,7 +43,7 @@ add_checkout()
     rm -rf "$root/squall"
     mkdir -p "$root/squall/build/release"
     git ls-files -z --cached --others --exclude-standard | tar -c --null --files-from=- --ignore-failed-read | tar -x -C "$root/squall"
-    cp "$directory"/programs/release/{squall,unit,squall-load,libvoidstar.so,mine.so} "$root/squall/build/release/"
+    cp "${files[@]}" "$root/squall/build/release/"
 }
 
 # boot KERNEL PART...: the guest's results go to DIRECTORY/linux-KERNEL.
