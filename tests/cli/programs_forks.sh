@@ -5,7 +5,7 @@
 
 compile -iquote "$root" -o bin/like-docker "$root/tests/process/like_docker.c" "$root/sim/cli/doctor/container_filter.c"
 compile -pthread -o forked "$root/tests/process/forked.c"
-compile -o effects "$root/tests/process/fork_effects.c"
+compile -iquote "$root" -I "$root/sim/include" -o effects "$root/tests/process/fork_effects.c"
 compile -o slow "$root/tests/process/slow_server.c"
 mkdir host
 seq 100 >host/early
@@ -133,7 +133,7 @@ starts $((12 + own_opens))
 expect 0 -- run unconfirmed "${failing[@]}" --record-only
 starts $((4 + own_opens))
 # A failure that only forks have is discarded.
-expect 0 @not-forked 'differed' -- effect maps
+expect 0 @not-forked 'differed' -- effect peek
 for name in seal grow; do
     expect 0 @not-forked '!differed' -- effect $name
 done

@@ -203,7 +203,7 @@ mkdir -p root/bundles root/usr/local/bin
 for subject in "${subjects[@]}"; do
     "pack_$subject"
 done
-"$guest" copy root "$squall_path" "${squall_path%/*}"/{squall-load,libvoidstar.so} /usr/lib/x86_64-linux-gnu/libarchive.so.13
+"$guest" copy root "$squall_path" "${squall_path%/*}"/{squall-load,libvoidstar.so} /usr/lib/x86_64-linux-gnu/{libarchive.so.13,libdw.so.1}
 ln -s "$squall_path" root/usr/local/bin/squall
 "$guest" image amd64 root disk.img 2>"$log"
 case $? in

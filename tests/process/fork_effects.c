@@ -2,7 +2,10 @@
  *
  * Aborts if it notices a snapshot, the advice for huge pages, or the host's date in a Python cache.
  *
- *   fork_effects maps|huge|seal|grow|tail|FILE.pyc */
+ *   fork_effects peek|huge|seal|grow|tail|FILE.pyc */
+#include "sim/process/shm/shm.h"
+#include "sim/process/shm/shm_layout.h"
+
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -39,17 +42,12 @@ static char *map_memory(long size, int flags)
     return memset(mmap(NULL, (size_t)size, BOTH, flags, memory, 0), 1, (size_t)size);
 }
 
-/* This one does abort in a fork. */
-static void rejoin(void)
+/* This one does abort in a fork. No system call reveals it, so it looks into squall's memory. */
+static void peek(void)
 {
-    static char maps[16 * PAGE];
-    char *area = map_memory(2 * PAGE, MAP_PRIVATE);
-    require(mprotect(area, PAGE, PROT_READ) == 0);
+    const volatile struct shm *shared = (const struct shm *)SHM_ADDRESS;
     pass_time_zero();
-    require(mprotect(area, PAGE, BOTH) == 0);
-    require(read(open("/proc/self/maps", O_RDONLY), maps, sizeof(maps) - 1) > 0);
-    const char *line = strstr(maps, "memfd:memory");
-    require(line != NULL && strstr(line + 1, "memfd:memory") == NULL);
+    require(shared->frozen.twin_pid == 0);
 }
 
 static void remap_huge(void)
@@ -111,8 +109,8 @@ static void read_cache(const char *path)
 int main(int count, char **words)
 {
     const char *mode = words[count - 1];
-    if (strcmp(mode, "maps") == 0) {
-        rejoin();
+    if (strcmp(mode, "peek") == 0) {
+        peek();
     } else if (strcmp(mode, "huge") == 0) {
         remap_huge();
     } else if (strcmp(mode, "seal") == 0) {

@@ -502,28 +502,30 @@ static void write_environment(struct system_text *text)
     }
 }
 
-/* In a container, the host's kernel knows only packs and memfds. squall names the node's file. */
-static void put_container_file(struct system_text *text, const struct mapping *mapping)
+/* Returns the name that the node has for a mapping, and corrects `offset`. In a container, the
+ * host's kernel knows only packs and memfds. */
+static const char *name_mapping(const struct system_text *text, const struct mapping *mapping,
+                                uint64_t *offset, char room[FS_PATH_SIZE])
 {
-    const long offset = file_call(&(struct fs_call){
+    if (mapping->is_anonymous || !shm->has_image) {
+        return mapping->is_anonymous ? "" : host_root_name(mapping->name, room);
+    }
+    const long in_file = file_call(&(struct fs_call){
         .op = FS_MAP_NAME, .path = mapping->name, .offset = (int64_t)mapping->offset});
-    const char *after_range = mapping->line + strcspn(mapping->line, " ");
-    system_append(text, mapping->line, (size_t)(after_range - mapping->line) + strlen(" rw-s "));
-    put_hex(text, offset >= 0 ? (uint64_t)offset : mapping->offset, 8);
-    system_put(text, " 08:01 1 ");
-    system_put(text, offset >= 0 ? shm->files.disk[self].rest
-                     : path_begins(mapping->name, "/memfd:program")
-                         ? shm->process[text->process].program
-                         : mapping->name);
-    system_put(text, "\n");
+    *offset = in_file >= 0 ? (uint64_t)in_file : *offset;
+    return in_file >= 0                                   ? shm->files.disk[self].rest
+           : path_begins(mapping->name, "/memfd:program") ? shm->process[text->process].program
+                                                          : mapping->name;
 }
 
-/* Adjacent anonymous mappings with equal permissions share a line. Whether the host merges them
- * depends on its version, and on whether the process is a copy from a snapshot. */
+/* A mapping that continues the previous one shares its line. Whether the host merges them depends
+ * on its version, and on whether the process is a copy from a snapshot. */
 struct maps_writer {
     struct system_text *text;
     struct space_range pending; /* empty: none */
+    uint64_t offset;
     char permissions[sizeof(" rw-p ")];
+    char name[FS_PATH_SIZE];
     bool has_sizes; /* as in smaps */
 };
 
@@ -559,10 +561,16 @@ static void put_pending(struct maps_writer *writer)
         system_put(writer->text, "-");
         put_address(writer->text, range.end);
         system_put(writer->text, writer->permissions);
-        system_put(writer->text, "00000000 00:00 0 ");
-        system_put(writer->text, range.end == STACK_END        ? "[stack]\n"
-                                 : range.start == HEAP_ADDRESS ? "[heap]\n"
-                                                               : "\n");
+        const bool is_file = writer->name[0] != '\0';
+        put_hex(writer->text, writer->offset, 8);
+        system_put(writer->text, !is_file         ? " 00:00 0 "
+                                 : shm->has_image ? " 08:01 1 "
+                                                  : " 08:02 1 ");
+        system_put(writer->text, is_file                       ? writer->name
+                                 : range.end == STACK_END      ? "[stack]"
+                                 : range.start == HEAP_ADDRESS ? "[heap]"
+                                                               : "");
+        system_put(writer->text, "\n");
         put_sizes(writer, range, writer->permissions);
     }
     writer->pending = (struct space_range){0, 0};
@@ -572,33 +580,24 @@ static void put_pending(struct maps_writer *writer)
 static bool put_mapping(const struct mapping *mapping, void *context)
 {
     struct maps_writer *writer = context;
-    struct system_text *text = writer->text;
     const char *permissions = mapping->line + strcspn(mapping->line, " ");
     if ((mapping->start >= OWN_START && mapping->start < OWN_END) ||
         mapping->start == TRAMPOLINES_ADDRESS || mapping->name[0] == '[') {
         return true;
     }
-    if (mapping->name[0] == '\0' && mapping->start == writer->pending.end &&
-        path_begins(permissions, writer->permissions)) {
-        writer->pending.end = mapping->end;
-        return true;
-    }
-    put_pending(writer);
-    if (mapping->name[0] == '\0') {
-        writer->pending = (struct space_range){mapping->start, mapping->end};
+    char room[FS_PATH_SIZE];
+    uint64_t offset = mapping->offset;
+    const char *name = name_mapping(writer->text, mapping, &offset, room);
+    if (mapping->start != writer->pending.end || !path_begins(permissions, writer->permissions) ||
+        strcmp(name, writer->name) != 0 ||
+        (name[0] != '\0' && offset != writer->offset + mapping->start - writer->pending.start)) {
+        put_pending(writer);
+        writer->pending.start = mapping->start;
+        writer->offset = offset;
         memcpy(writer->permissions, permissions, sizeof(writer->permissions) - 1);
-        return true;
+        stpcpy(writer->name, name);
     }
-    if (shm->has_image) {
-        put_container_file(text, mapping);
-    } else {
-        char name[FS_PATH_SIZE];
-        system_append(text, mapping->line, mapping->device_at);
-        system_put(text, "08:02 1 ");
-        system_put(text, host_root_name(mapping->name, name));
-        system_put(text, "\n");
-    }
-    put_sizes(writer, (struct space_range){mapping->start, mapping->end}, permissions);
+    writer->pending.end = mapping->end;
     return true;
 }
 
