@@ -90,7 +90,7 @@ echo '{squall: 2, extends: ../common/base.yaml}' >tests/test.yaml
 
 # The copy has other inode numbers, dates and permissions, and its entries are created in another order.
 mkdir -p "$other"
-(umask 077 && find . -mindepth 1 | sort -r | tar -c --no-recursion -T - | tar -x -m --no-same-permissions -C "$other")
+(umask 027 && find . -mindepth 1 | sort -r | tar -c --no-recursion -T - | tar -x -m --no-same-permissions -C "$other")
 chmod 700 "$other"
 cd "$work" || exit 2
 
@@ -113,6 +113,10 @@ expect 0 '!@changed-input' -- "${run[@]}" "$other/tests/test.yaml"
 mv gone "$one"
 echo other >"$other/common/note"
 expect 0 '@changed-input' "$other/.*common/note" -- "${run[@]}" "$other/tests/test.yaml"
+
+# A private file stays private, even if the scenario's own file is.
+chmod 600 "$one/tests/test.yaml" "$one/common/data"
+expect 0 "file $one/common/data 100600 " -- squall replay "$one/tests/test.yaml" --seed 1 --allow-processes --program-log
 
 # Compose's PWD is fixed, except in the source of a mount. The import pins the project's name.
 cd "$one" || exit 2

@@ -32,14 +32,15 @@ static void collect(struct collecting *collecting, const struct yaml_node *node)
     }
 }
 
-/* git creates every file with the same umask, so the scenario's own file shows it. */
+/* git creates every file with the same umask, so the scenario's own file shows it. The umask 077
+ * is not undone, because servers reject a private key that others can read. */
 static uint32_t umask_of(const char *file)
 {
     struct stat status;
     const bool is_found =
         file != NULL && stat(host_view_probe(file), &status) == 0 && S_ISREG(status.st_mode);
     const uint32_t unreadable = is_found ? ~status.st_mode & (S_IRGRP | S_IROTH) : 0;
-    return unreadable | unreadable >> 2;
+    return unreadable == (S_IRGRP | S_IROTH) ? 0 : unreadable | unreadable >> 2;
 }
 
 void build_paths(struct build *build)
