@@ -23,7 +23,7 @@ enum shm_record_kind {
     RECORD_STEP,      /* no member; struct shm_step. Later records belong to its timer. */
     RECORD_DATAGRAM,  /* no member; struct shm_datagram and its payload, for other nodes */
     RECORD_QUERY,     /* the same over IPv4, for the name server */
-    RECORD_ADDRESSES, /* no member: shm_hosts.added has changed */
+    RECORD_ADDRESSES, /* no member; shm_hosts.added has changed, or struct shm_neighbor_request */
     RECORD_MEMORY,    /* no member; struct shm_memory_event */
     RECORD_PAUSE,     /* no member; struct shm_pause */
     RECORD_RESUME,    /* no member; struct shm_resume */
