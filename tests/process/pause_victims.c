@@ -18,11 +18,14 @@ static const char *mode;
 
 /* These functions contain constants, which decode as instructions that access memory. */
 int look_up(long index);
-int look_up_from(const int *table, long index);
-extern const int distant_table[];
+__attribute__((visibility("hidden"))) int look_up_from(const int *table, long index);
+/* On arm64, the linker cannot put a local label into the global offset table. */
+extern const int distant_table[] __attribute__((visibility("hidden")));
 #ifdef __x86_64__
 #define SPIN_HINT() __builtin_ia32_pause()
 #define TABLE_BASE  0
+#define ORIGINAL    "\x8b\x04\xb7\xc3" /* look_up_from */
+#define TRAP        "\xcc\x0f\x0b\xf4"
 __asm__(".pushsection .text\n"
         "look_up: .cfi_startproc\n"
         "    lea 1f(%rip), %rax\n"
@@ -40,6 +43,8 @@ __asm__(".pushsection .text\n"
 #else
 #define SPIN_HINT() __asm__ volatile("yield")
 #define TABLE_BASE  (int)0xb9400000 /* ldr w0, [x0] */
+#define ORIGINAL    "\x00\x78\x61\xb8\xc0\x03\x5f\xd6"
+#define TRAP        "\x00\x00\x20\xd4\xc0\x03\x5f\xd6"
 __asm__(".pushsection .text\n"
         "look_up: .cfi_startproc\n"
         "    adr x1, 1f\n"
@@ -107,7 +112,7 @@ static void *work(void *unused)
 /* The function has never run, so it has its breakpoints. */
 static bool has_original_code(void)
 {
-    return memcmp((const void *)(size_t)look_up_from, "\x8b\x04\xb7\xc3", 4) == 0;
+    return memcmp((const void *)(size_t)look_up_from, ORIGINAL, sizeof(ORIGINAL) - 1) == 0;
 }
 
 static int run_copy(const void *code)
@@ -116,7 +121,8 @@ static int run_copy(const void *code)
     int (*copy)(const int *, long) = NULL;
     void *page =
         mmap(NULL, PAGE, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-    *(void **)&copy = memcpy(page, code, 4);
+    *(void **)&copy = memcpy(page, code, sizeof(ORIGINAL) - 1);
+    __builtin___clear_cache(page, (char *)page + PAGE);
     return copy(table, 0);
 }
 
@@ -136,5 +142,5 @@ int main(int argc, char **argv)
     if (is("copy")) { /* the original has never run, so it has its breakpoint */
         return run_copy((const void *)(size_t)look_up_from);
     }
-    return is("trap") ? run_copy("\xcc\x0f\x0b\xf4") : 0;
+    return is("trap") ? run_copy(TRAP) : 0;
 }
