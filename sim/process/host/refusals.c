@@ -17,11 +17,13 @@
 #include <stdlib.h>
 
 #ifdef __aarch64__
-#define QUERY_NAME   "mrs of an identification register"
-#define ENTROPY_NAME "mrs of the counter or of random numbers"
+#define BREAKPOINT_SIGNAL "SIGILL"
+#define QUERY_NAME        "mrs of an identification register"
+#define ENTROPY_NAME      "mrs of the counter or of random numbers"
 #else
-#define QUERY_NAME   "cpuid"
-#define ENTROPY_NAME "rdrand or rdseed"
+#define BREAKPOINT_SIGNAL "SIGTRAP"
+#define QUERY_NAME        "cpuid"
+#define ENTROPY_NAME      "rdrand or rdseed"
 #endif
 
 static const struct {
@@ -156,7 +158,7 @@ static void suspect_copied_breakpoint(struct process *process,
     static const char what[] = "to run a copy of code that has its breakpoints (omit --coverage, "
                                "and set a stall's 'pauses: false' or faultMix's 'skip: [races]')";
     blame_on_refusal(process, &(struct blame_refusal){.what = what,
-                                                      .path = "SIGTRAP",
+                                                      .path = BREAKPOINT_SIGNAL,
                                                       .pid = refused->pid,
                                                       .group = refused->group,
                                                       .calls = refused->calls});
