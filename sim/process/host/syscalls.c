@@ -53,7 +53,7 @@ static const char introduction[] =
     "`model: process`.\nPrograms get the answers of Linux 6.1, whichever kernel the host has.\n\n"
     "| Class | Meaning |\n|---|---|\n"
     "| simulated | squall implements it as Linux does, except for what the note says. |\n"
-    "| passed through | The host's kernel runs it. All supported kernels act alike. |\n"
+    "| passed through | The host's kernel runs it. It is the same in all supported kernels. |\n"
     "| ignored | Harmless. It succeeds and has no effect. |\n"
     "| refused | It fails, and the summary of the campaign names it. |\n\n"
     "A call that is not listed is refused with `ENOSYS`. A refused call does not change the "

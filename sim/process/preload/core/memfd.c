@@ -6,7 +6,7 @@
 #include <fcntl.h>
 #include <sys/mman.h>
 
-#define SEALS        (F_SEAL_SEAL | F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_WRITE | F_SEAL_FUTURE_WRITE)
+#define SEALS        0x1f /* from F_SEAL_SEAL to F_SEAL_FUTURE_WRITE */
 #define LINK_SIZE    32
 #define INVALID_SEAL 0x40000000
 #define EXECUTABLE   0x10 /* MFD_EXEC of Linux 6.3; without it, vm.memfd_noexec would add a seal */
