@@ -224,6 +224,9 @@ static const char *file_exclusion_of(long number, const long *arg)
     if (number == SYS_creat && is_fifo((const char *)arg[0])) {
         return "peer: only the peer may block";
     }
+    if (number == SYS_openat && (arg[2] & O_DIRECT) != 0 && is_fifo((const char *)arg[1])) {
+        return "limit: an open FIFO causes no events, and Linux opens it before it fails";
+    }
     if (number == SYS_sendfile && has_type(arg[1], S_IFIFO)) {
         return "limit: sendfile fails with EINVAL unless its input is seekable";
     }
