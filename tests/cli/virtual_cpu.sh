@@ -48,7 +48,7 @@ expect 0 "${virtual[@]}" -- "${untrapped[@]}" "${replay[@]}" cpu.yaml
 expect 0 "${virtual[@]}" -- "${untrapped[@]}" "${replay[@]}" image.yaml
 expect 0 "${virtual[@]}" -- "${untrapped[@]}" "${replay[@]}" cpu.yaml --set 'system.options.command=[env, ./bin/probe-static]'
 expect 0 'flags.* sse4_2 .* avx2 ' '!avx512|rdrand' 'Simulated CPU' -- \
-    "${replay[@]}" cpu.yaml --set 'system.options.command=[cat, /proc/cpuinfo]'
+    "${replay[@]}" cpu.yaml --set 'system.options.command=[cat, /proc/cpuinfo]' # not squall's wording
 expect 0 '!Simulated CPU' 'constant a2' -- "${replay[@]}" cpu.yaml --set system.options.cpuModel=host
 
 # Bytes that may be data stay unchanged. Only a host that cannot trap them has a note, and the same run.
