@@ -115,6 +115,11 @@ TEST(instructions, only_reachable_instructions_are_proven)
         {BYTES("\x31\xc0\xb9\x00\x0f\xa2\x00\xc3"), true, CERTAINTY_NONE}, /* in an immediate */
         {BYTES("\xf3\x0f\xc7\xf8\x72\x00"), true, CERTAINTY_NONE},         /* rdpid */
         {BYTES("\x48\x0f\xc7\x0f\x72\x00"), true, CERTAINTY_NONE},         /* cmpxchg16b */
+        /* After a call: code, a table, and two tables whose address the callee pops. */
+        {BYTES("\xff\xd3\x31\xc0\x0f\xa2\xc3"), true, CERTAINTY_PROVEN},
+        {BYTES("\xff\xd3\x0f\xa2\x07\x07"), true, CERTAINTY_POSSIBLE},
+        {BYTES("\xe8\x02\0\0\0\x0f\xa2\x58\xc3"), true, CERTAINTY_NONE},
+        {BYTES("\xe8\x05\0\0\0\x31\xc0\x0f\xa2\xc3\x58\xc3"), true, CERTAINTY_POSSIBLE},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         CHECK_EQUAL(find(cases[i].bytes, PAGE / 2, cases[i].is_listed), cases[i].certainty);

@@ -15,6 +15,8 @@
 #define MOVE_TO_EAX    0xb8
 #define CALL           0xe8
 #define JUMP           0xe9
+#define POP            0x58 /* its lowest 3 bits give the register */
+#define REX_B          0x41
 #define BRANCH_BYTES   5
 #define XSAVE          0xae
 #define AMX_BITS       0x06        /* in the third byte of a mask for xsave */
@@ -204,8 +206,9 @@ size_t arch_find_sensitive(struct arch_code code, size_t from)
     for (size_t at = find_opcode(code, from); at < code.size; at = find_opcode(code, at + 1)) {
         const uint8_t opcode = code.bytes[at + 1];
         struct excerpt excerpt;
-        if (opcode == XSAVE && find_mask(code, from, at) < code.size) {
-            return find_mask(code, from, at);
+        const size_t mask = opcode == XSAVE ? find_mask(code, from, at) : code.size;
+        if (mask < code.size) {
+            return mask;
         }
         if (opcode != XSAVE && opcode != X86_CLTS) {
             excerpt_init(&excerpt, code, at);
@@ -258,6 +261,33 @@ static void add_branch(struct search *search, size_t target)
     }
 }
 
+/* The target of the call or the jump of 32 bits whose last 5 bytes are at a position, or SIZE_MAX.
+ */
+static size_t branch_target(struct arch_code code, size_t at)
+{
+    const uint8_t *bytes = code.bytes + at;
+    int32_t distance = 0;
+    memcpy(&distance, bytes + 1, sizeof(distance));
+    return bytes[0] == CALL || bytes[0] == JUMP ||
+                   (bytes[0] >> 4 == 8 && at > 0 && bytes[-1] == X86_ESCAPE)
+               ? at + BRANCH_BYTES + (size_t)(int64_t)distance
+               : SIZE_MAX;
+}
+
+/* Code finds the address of a table by calling over it, and popping the return address. */
+static bool calls_over_data(struct arch_code code, size_t at)
+{
+    if (code.bytes[at] != CALL || code.size - at < BRANCH_BYTES) {
+        return false;
+    }
+    const size_t target = branch_target(code, at);
+    if (target >= code.size - 1) {
+        return false;
+    }
+    const uint8_t *first = code.bytes + target;
+    return first[first[0] == REX_B] >> 3 == POP >> 3;
+}
+
 static bool leads_to_goal(struct search *search, size_t entry)
 {
     const uint8_t *bytes = search->code.bytes;
@@ -276,24 +306,12 @@ static bool leads_to_goal(struct search *search, size_t entry)
         if (flow.target == ARCH_TARGET_JUMP) {
             add_branch(search, next + (size_t)flow.offset);
         }
-        if (!flow.is_last && (search->passes_calls || !flow.is_call)) {
+        if (!flow.is_last &&
+            (!flow.is_call || (search->passes_calls && !calls_over_data(search->code, at)))) {
             add_branch(search, next);
         }
     }
     return false;
-}
-
-/* The target of the call or the jump of 32 bits whose last 5 bytes are at a position, or SIZE_MAX.
- */
-static size_t branch_target(struct arch_code code, size_t at)
-{
-    const uint8_t *bytes = code.bytes + at;
-    int32_t distance = 0;
-    memcpy(&distance, bytes + 1, sizeof(distance));
-    return bytes[0] == CALL || bytes[0] == JUMP ||
-                   (bytes[0] >> 4 == 8 && at > 0 && bytes[-1] == X86_ESCAPE)
-               ? at + BRANCH_BYTES + (size_t)(int64_t)distance
-               : SIZE_MAX;
 }
 
 /* Assembly code may be missing from the tables, but other code calls it. This reads all code. */
@@ -319,9 +337,15 @@ enum arch_certainty arch_prove_sensitive(struct arch_code code, size_t at,
                                          struct arch_function function)
 {
     struct search *search = begin_search(code, at, function);
-    search->passes_calls = true;
     if (leads_to_goal(search, function.start)) {
         return CERTAINTY_PROVEN;
+    }
+    search = begin_search(code, at, function);
+    search->passes_calls = true;
+    if (leads_to_goal(search, function.start)) {
+        /* The call may never return, and a table may follow it. */
+        return code.bytes[at] == MOVE_TO_EAX || looks_like_code(code, at) ? CERTAINTY_PROVEN
+                                                                          : CERTAINTY_POSSIBLE;
     }
     if (search->overlaps || !looks_like_code(code, at)) {
         return CERTAINTY_NONE;

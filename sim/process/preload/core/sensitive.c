@@ -63,7 +63,6 @@ static void apply(struct target *target, const struct shm_scan *scan)
         if ((scan->proven >> i & 1) != 0 && open_pages(target, site)) {
             arch_replace_sensitive(site);
             arch_publish_code(site, ARCH_SENSITIVE_BYTES);
-            arch_publish_code(site, ARCH_SENSITIVE_BYTES);
         } else {
             has_unreplaced[kind] = true;
             has_exposed_query |= kind == SENSITIVE_QUERY && !arch_cpu_traps(site);
