@@ -82,7 +82,8 @@ END
 compile -o escape escape.c -Wl,-z,now
 compile -o escape-static -static escape.c
 holds 'the program creates the file outside squall' sh -c './escape && rm escaped && ./escape-static && rm escaped'
-expect 3 'result -13' fatal-refusal -- replay --set 'system.options.command=[./escape]'
+expect 3 'result -13' fatal-refusal -- replay --set 'system.options.command=[./escape]' --format "json=$json"
+json "$json" '.verdict == "unknown" and .reason == "fatal-refusal" and .status == 3'
 for program in escape escape-static; do
     script "env -i \$HOST/$program; LD_PRELOAD= setsid \$HOST/$program"
     expect 0 'result -13' '!result [0-9]' -- replay # not squall's wording

@@ -142,8 +142,8 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
         diagnostics_warn(MISTAKE_INCOMPLETE_BUNDLE, "%s", limit_note_lacking(result));
     }
     replayed.rerun = arguments->is_debugged ? (struct mismatch_rerun){0} : rerun;
-    replayed.verdict = verdict;
-    replayed.reason = result->reason;
+    replayed.verdict = untested != NULL ? verdict_name(VERDICT_UNKNOWN) : verdict;
+    replayed.reason = reason;
     replayed.digest = result->digest;
     replayed.status = untested != NULL                               ? EXIT_UNKNOWN
                       : !is_whole || result->verdict == VERDICT_PASS ? EXIT_HELD

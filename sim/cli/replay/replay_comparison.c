@@ -53,8 +53,9 @@ static enum answer has_recurred(const struct comparison *comparison)
         comparison->arguments->has_episode) {
         return ANSWER_NONE;
     }
-    /* Another release may judge the same events differently. */
+    /* Another release may judge the same events differently. A slow host can leave them open. */
     const bool is_same_run = stored->hex[0] != '\0' && strcmp(comparison->hex, stored->hex) == 0 &&
+                             replayed->status != EXIT_UNKNOWN &&
                              !(replay_bundle_original() != NULL && bundle_is_foreign());
     return is_same_run || strcmp(replayed->reason, stored->reason) == 0 ||
                    (replayed->result != NULL &&
