@@ -163,6 +163,8 @@ await()
     return 1
 }
 
+# Only an absolute path appears in the programs' command lines, and tells them from those of other tests.
+sed -i "s|, ./forked]|, $work/forked]|" forked.yaml
 for signal in KILL TERM; do
     squall run "$work/forked.yaml" --allow-processes --jobs 1 --out killed --set $mode=spin >"$log" 2>&1 &
     holds 'two frozen processes and their copies exist' await 4 "^$work/.*host spin"
