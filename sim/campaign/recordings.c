@@ -77,13 +77,6 @@ static uint64_t hash_programs(const struct run_spec *spec)
     return hash;
 }
 
-static const char *directory_of(const struct run_spec *spec, char directory[PATH_MAX])
-{
-    char file[PATH_MAX];
-    (void)snprintf(file, sizeof(file), "%s", spec->file);
-    return realpath(dirname(file), directory) != NULL ? directory : "";
-}
-
 void recordings_pack(const struct run_spec *spec, const struct run_result *result, struct vec *kept)
 {
     const struct cpu_origin origin = {identity_scenario(spec), hash_programs(spec), result->seed,
@@ -95,14 +88,13 @@ void recordings_pack(const struct run_spec *spec, const struct run_result *resul
 static const char *find_change(const struct cpu_file *file, const struct run_spec *spec,
                                uint64_t seed, struct text *room)
 {
-    char directory[PATH_MAX];
     if (file->origin.seed != seed) {
         return "it is of another seed";
     }
     if (file->origin.scenario != identity_scenario(spec)) {
         return "the scenario or its settings have changed";
     }
-    if (cpu_file_find_change(file, directory_of(spec, directory), file_hashes(), room)) {
+    if (cpu_file_find_change(file, spec_paths_of(spec)->directory, file_hashes(), room)) {
         text_add(room, " has changed");
         return text_of(room);
     }

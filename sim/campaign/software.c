@@ -42,6 +42,9 @@ const char *software_host_version(const char *name, struct arena *arena)
 const char *software_directory(const struct run_spec *spec, struct arena *arena)
 {
     char path[PATH_MAX];
+    if (spec->paths != NULL) {
+        return spec->paths->directory;
+    }
     const char *directory = dirname(arena_strdup(arena, spec->file));
     return realpath(directory, path) != NULL ? arena_strdup(arena, path) : directory;
 }

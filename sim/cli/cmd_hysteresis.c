@@ -16,10 +16,10 @@
 #include "sim/campaign/staircase.h"
 #include "sim/cli/experiment.h"
 #include "sim/input/base_paths.h"
+#include "sim/spec/program_paths.h"
 #include "sim/worker/runner.h"
 
 #include <errno.h>
-#include <libgen.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -395,16 +395,13 @@ static int climb(struct staircase *stairs, struct experiment_options *given)
 
 /* Appends the scenario of the ramp. Paths such as ./server still name the same files when the text
  * is stored in the results directory. */
-static void add_scenario(struct experiment *experiment, struct text *out)
+static void add_scenario(struct experiment *experiment, const char *path, struct text *out)
 {
     const struct plan *plan = &experiment->opened.plan;
     const struct yaml_node *tree = yaml_parse_own(plan->canonical, &experiment->arena);
-    const struct yaml_node *moved = tree;
-    char source[PATH_MAX];
-    char *file = arena_strdup(&experiment->arena, plan->cells[0].spec.file);
-    if (realpath(dirname(file), source) != NULL) {
-        moved = base_paths_rebase(tree, experiment->folder.name, source, &experiment->arena);
-    }
+    const struct run_spec *spec = &plan->cells[0].spec;
+    const struct yaml_node *moved =
+        base_paths_move(tree, spec->file, path, spec_runs_host_programs(spec), &experiment->arena);
     if (moved == tree) {
         text_add(out, plan->canonical);
     } else {
@@ -421,7 +418,7 @@ static bool write_scenario(struct staircase *stairs, struct err *err)
         arena_printf(&experiment->arena, "%s/staircase.yaml", experiment->folder.name);
     struct text text;
     text_init(&text);
-    add_scenario(experiment, &text);
+    add_scenario(experiment, path, &text);
     const bool is_written = outfile_write(path, OUTFILE_SCENARIO, text.data, text.length, err);
     text_release(&text);
     if (!is_written) {

@@ -4,6 +4,7 @@
 #include "sim/base/base.h"
 #include "sim/base/outfile.h"
 #include "sim/base/units.h"
+#include "sim/input/base_paths.h"
 #include "sim/input/cpu_costs.h"
 #include "sim/spec/cluster.h"
 
@@ -30,6 +31,7 @@ bool cost_file_init(struct cost_file *file, const struct run_spec *spec, struct 
         .folder =
             slash == NULL ? "." : arena_strndup(arena, spec->file, (size_t)(slash - spec->file)),
         .arena = arena};
+    file->folder = base_paths_directory(file->scenario, file->folder, arena);
     file->path = cpu_costs_path(file->scenario, file->folder, arena);
     if (file->path == NULL) {
         return true;

@@ -12,6 +12,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#define KEY "directory"
+
 static bool exists_in(const char *directory, const char *path, struct arena *arena)
 {
     path = path[0] == '/' ? path : arena_printf(arena, "%s/%s", directory, path);
@@ -43,9 +45,34 @@ static const struct yaml_node *rebase(const struct yaml_node *tree, const char *
     return image_paths_rebase(tree, own, directory, arena);
 }
 
+/* NULL removes the key. */
+static const struct yaml_node *with_directory(const struct yaml_node *tree, const char *directory,
+                                              struct arena *arena)
+{
+    const struct yaml_node *system = yaml_find(tree, "system");
+    const struct yaml_node *key = yaml_find_key(system, KEY);
+    key = key != NULL ? key : yaml_scalar_new(arena, system->place, KEY);
+    system = yaml_with(arena, system, key,
+                       directory != NULL ? yaml_scalar_new(arena, key->place, directory) : NULL);
+    return yaml_with(arena, tree, yaml_find_key(tree, "system"), system);
+}
+
+const char *base_paths_directory(const struct yaml_node *tree, const char *folder,
+                                 struct arena *arena)
+{
+    const struct yaml_node *node = yaml_find(yaml_find(tree, "system"), KEY);
+    if (node == NULL || node->kind != YAML_SCALAR) {
+        return folder;
+    }
+    return node->text[0] == '/' ? node->text : arena_printf(arena, "%s/%s", folder, node->text);
+}
+
 const struct yaml_node *base_paths_rebase(const struct yaml_node *tree, const char *own,
                                           const char *directory, struct arena *arena)
 {
+    const char *start = base_paths_directory(tree, directory, arena);
+    tree = start != directory ? with_directory(tree, NULL, arena) : tree;
+    directory = start;
     return shell_scripts_rebase(rebase(tree, own, directory, arena), own, directory, arena);
 }
 
@@ -93,7 +120,7 @@ static const struct yaml_node *move_images(const struct yaml_node *tree, const c
 }
 
 const struct yaml_node *base_paths_move(const struct yaml_node *tree, const char *from,
-                                        const char *to, struct arena *arena)
+                                        const char *to, bool has_programs, struct arena *arena)
 {
     const char *old = directory_of(from, arena);
     const char *own = directory_of(to, arena);
@@ -101,5 +128,8 @@ const struct yaml_node *base_paths_move(const struct yaml_node *tree, const char
         return tree;
     }
     const char *directory = path_between(own, old, arena);
+    if (has_programs || base_paths_directory(tree, directory, arena) != directory) {
+        return with_directory(tree, base_paths_directory(tree, directory, arena), arena);
+    }
     return base_paths_rebase(move_images(tree, directory, arena), own, directory, arena);
 }

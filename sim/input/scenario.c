@@ -113,16 +113,23 @@ static const struct yaml_node *resolve(struct scenario *scenario, const struct y
     diag_set_version(diag, scenario->file, own);
     scenario->own = tree;
     tree = about_named(scenario->file, tree, arena);
-    tree = samples_take(tree, scenario->folder, arena, diag);
-    tree = access_log_take(tree, "", scenario->folder, arena, diag);
+    const char *folder = base_paths_directory(tree, scenario->folder, arena);
+    if (base != NULL && folder != scenario->folder) {
+        const struct yaml_node *node = yaml_find(yaml_find(tree, "system"), "directory");
+        diag_error(diag, node->place, node->width, MISTAKE_CONFLICTING_KEYS,
+                   "'directory' cannot be combined with 'extends'; remove one of them");
+    }
+    tree = samples_take(tree, folder, arena, diag);
+    tree = access_log_take(tree, "", folder, arena, diag);
     tree = version_raise(&scenario->version, scenario_without(arena, tree, "extends"), arena, diag);
     if (base == NULL) {
         return tree;
     }
     const struct version version = version_of(below);
     diag_set_version(diag, base->place.file, below);
-    base = samples_take(base, folder_of(arena, base->place.file), arena, diag);
-    base = access_log_take(base, "", folder_of(arena, base->place.file), arena, diag);
+    folder = base_paths_directory(base, folder_of(arena, base->place.file), arena);
+    base = samples_take(base, folder, arena, diag);
+    base = access_log_take(base, "", folder, arena, diag);
     base = base_paths_rebase(base, scenario->folder,
                              folder_of(arena, yaml_find(scenario->own, "extends")->text), arena);
     base = version_raise(&version, about_inherited(base, tree, arena), arena, diag);

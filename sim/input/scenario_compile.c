@@ -5,6 +5,7 @@
 #include "sim/input/scenario_private.h"
 
 #include "sim/base/base.h"
+#include "sim/input/base_paths.h"
 #include "sim/input/build/build.h"
 #include "sim/input/compose/system.h"
 #include "sim/input/cpu_costs.h"
@@ -103,6 +104,12 @@ static const struct yaml_node *apply_some(const struct scenario *scenario,
     return tree;
 }
 
+static const char *folder_for(const struct scenario *scenario, const struct yaml_node *tree,
+                              struct arena *arena)
+{
+    return base_paths_directory(tree, scenario->folder, arena);
+}
+
 static const struct yaml_node *with_written_system(const struct scenario *scenario,
                                                    const struct yaml_node *tree,
                                                    struct arena *arena)
@@ -120,9 +127,9 @@ static const struct yaml_node *apply(const struct scenario *scenario, const stru
     const struct yaml_node *written = with_written_system(scenario, tree, arena);
     const struct yaml_node *changed =
         apply_some(scenario, written, settings, count, true, arena, diag);
-    tree = changed == written ? tree : compose_expand(changed, scenario->folder, arena, diag);
+    tree = changed == written ? tree : compose_expand(changed, folder_for(scenario, changed, arena), arena, diag);
     tree = tree == NULL ? NULL : apply_some(scenario, tree, settings, count, false, arena, diag);
-    tree = compose_expand(tree, scenario->folder, arena, diag);
+    tree = compose_expand(tree, folder_for(scenario, tree, arena), arena, diag);
     return compose_share_among_replicas(tree, arena, diag);
 }
 
@@ -175,7 +182,7 @@ const struct yaml_node *scenario_read_compose(struct scenario *scenario,
             tree = apply_some(scenario, tree, &first, 1, true, arena, diag);
         }
     }
-    return compose_expand(tree, scenario->folder, arena, diag);
+    return compose_expand(tree, folder_for(scenario, tree, arena), arena, diag);
 }
 
 /* Call it after all settings, which may name another file or change a program. */
@@ -183,12 +190,12 @@ static const struct yaml_node *with_cpu_costs(const struct scenario *scenario,
                                               const struct yaml_node *tree, bool is_quiet,
                                               struct arena *arena, struct diag *diag)
 {
-    if (!is_quiet || cpu_costs_path(tree, scenario->folder, arena) == NULL) {
-        return cpu_costs_expand(tree, scenario->folder, arena, diag);
+    if (!is_quiet || cpu_costs_path(tree, folder_for(scenario, tree, arena), arena) == NULL) {
+        return cpu_costs_expand(tree, folder_for(scenario, tree, arena), arena, diag);
     }
     struct diag unread;
     diag_init(&unread);
-    const struct yaml_node *expanded = cpu_costs_expand(tree, scenario->folder, arena, &unread);
+    const struct yaml_node *expanded = cpu_costs_expand(tree, folder_for(scenario, tree, arena), arena, &unread);
     diag_release(&unread);
     return expanded != NULL ? expanded : tree;
 }
@@ -235,7 +242,7 @@ static const struct yaml_node *complete(const struct scenario *scenario,
                                         struct arena *arena, struct diag *diag)
 {
     tree = fill(scenario, tree, mode, arena, diag);
-    return build_options(tree, scenario->catalog, scenario->folder, arena, diag);
+    return build_options(tree, scenario->catalog, folder_for(scenario, tree, arena), arena, diag);
 }
 
 static bool has_many_models(const struct scenario *scenario)
@@ -273,7 +280,7 @@ bool scenario_compile(const struct scenario *scenario, const struct scenario_set
     }
     const struct yaml_node *own = outages_expand(tree, arena);
     const struct yaml_node *whole = complete(scenario, own, EXPAND_INHERITED, arena, diag);
-    build_spec(whole, scenario->catalog, scenario->folder, arena, spec, diag);
+    build_spec(whole, scenario->catalog, folder_for(scenario, whole, arena), arena, spec, diag);
     if (diag->count > before) {
         return false;
     }
@@ -614,7 +621,7 @@ const char *scenario_canonical(const struct scenario *scenario,
     }
     tree = fill(scenario, tree, EXPAND_WRITTEN, arena, diag);
     const struct yaml_node *whole =
-        build_options(tree, scenario->catalog, scenario->folder, arena, diag);
+        build_options(tree, scenario->catalog, folder_for(scenario, tree, arena), arena, diag);
     /* Another model does not know the options of the first one. */
     tree = has_many_models(scenario) ? tree : whole;
     return diag->count == before ? print_tree(tree, arena) : NULL;

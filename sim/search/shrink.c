@@ -16,6 +16,7 @@
 #include "sim/base/units.h"
 #include "sim/campaign/recordings.h"
 #include "sim/input/base_paths.h"
+#include "sim/spec/program_paths.h"
 #include "sim/input/outages.h"
 #include "sim/search/ddmin.h"
 #include "sim/search/pin.h"
@@ -593,7 +594,8 @@ static void write_scenario(struct shrink *shrink, const struct shrink_options *o
         add_comment(&found->scenario, "The duration of a fault was shortened.");
     }
     if (options->output != NULL) {
-        tree = base_paths_move(tree, spec->file, options->output, arena);
+        tree = base_paths_move(tree, spec->file, options->output, spec_runs_host_programs(spec),
+                               arena);
     }
     yaml_write(tree, &found->scenario);
     keep_recording(shrink, tree, options->output != NULL ? options->output : spec->file, found);

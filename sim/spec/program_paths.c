@@ -4,10 +4,22 @@
  * scenario's directory. In /tmp, for example, it may name a file of the node. */
 #include "sim/spec/program_paths.h"
 
+#include "sim/spec/cluster.h"
+#include "sim/spec/program.h"
+
 const struct spec_paths *spec_paths_of(const struct run_spec *spec)
 {
     static const struct spec_paths empty = {.directory = ""};
     return spec->paths != NULL ? spec->paths : &empty;
+}
+
+bool spec_runs_host_programs(const struct run_spec *spec)
+{
+    bool is_found = false;
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        is_found |= at.part->program != NULL && !spec_has_image(at.part->program);
+    }
+    return is_found;
 }
 
 const char *spec_paths_show(const struct spec_paths *paths, const char *text)

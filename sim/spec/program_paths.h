@@ -23,6 +23,8 @@ struct spec_paths {
 
 /* All members are empty for a scenario without programs. */
 const struct spec_paths *spec_paths_of(const struct run_spec *spec);
+/* True if some program is not in a container. */
+bool spec_runs_host_programs(const struct run_spec *spec);
 /* The fixed path if the scenario has written this text of the options as a relative path, or else
  * the text itself. */
 const char *spec_paths_show(const struct spec_paths *paths, const char *text);

@@ -114,6 +114,16 @@ mv gone "$one"
 echo other >"$other/common/note"
 expect 0 '@changed-input' "$other/.*common/note" -- "${run[@]}" "$other/tests/test.yaml"
 
+# A scenario in another directory can have the same run. A scenario that extends it finds its files too.
+mkdir outside/moved
+squall check --normalise "$one/tests/test.yaml" | sed 's|^system:$|&\n  directory: ../../a/tests|' >outside/moved/test.yaml
+expect 0 "digest $digest" -- squall replay outside/moved/test.yaml --seed 1 --allow-processes
+expect 0 "digest $digest" -- squall replay outside/moved/test.yaml --seed 1 --allow-processes --set "system.directory=$one/tests"
+echo '{squall: 2, extends: ./moved/test.yaml}' >outside/again.yaml
+expect 0 'answer 42' -- squall replay outside/again.yaml --seed 1 --allow-processes --program-log
+echo '{squall: 2, extends: ./moved/test.yaml, system: {directory: ..}}' >outside/both.yaml
+expect 2 @conflicting-keys -- squall check outside/both.yaml
+
 # A private file stays private, even if the scenario's own file is.
 chmod 600 "$one/tests/test.yaml" "$one/common/data"
 expect 0 "file $one/common/data 100600 " -- squall replay "$one/tests/test.yaml" --seed 1 --allow-processes --program-log

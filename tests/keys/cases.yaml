@@ -920,6 +920,8 @@ exceptions:
     reason: They apply only with --baseline, which is no key.
   - keys: "system.programPath model.process.programPath"
     reason: They need other builds of a program, which tests/cli/tested_software.sh has.
+  - keys: "system.directory"
+    reason: It needs files in another directory, which tests/cli/checkouts.sh has.
   - keys: "time.cpuLimit system*.allowCalls"
     reason: They are safeguards for host CPU time and for calls of plugins. These runs trigger neither.
   - keys: "client.{lateAnswers,dropped}"

@@ -47,10 +47,8 @@ void build_paths(struct build *build)
 {
     char directory[PATH_MAX];
     bool has_programs = false;
-    bool has_host_programs = false;
     for (struct spec_parts at = {.spec = build->spec}; spec_next_part(&at);) {
         has_programs |= at.part->program != NULL;
-        has_host_programs |= at.part->program != NULL && !spec_has_image(at.part->program);
     }
     if (!has_programs || !host_view_directory(build->folder, directory)) {
         return;
@@ -58,7 +56,7 @@ void build_paths(struct build *build)
     struct spec_paths paths = {.directory = arena_strdup(build->arena, directory)};
     struct collecting collecting = {.build = build, .directory = directory};
     vec_init(&collecting.items, sizeof(struct spec_path), UINT32_MAX);
-    if (has_host_programs) {
+    if (spec_runs_host_programs(build->spec)) {
         collect(&collecting, view_node(build->root, "system"));
         paths.umask = umask_of(build->root.node->place.file);
     }
