@@ -3,6 +3,7 @@
 import collections
 import dataclasses
 import functools
+import platform
 import re
 import subprocess
 from typing import NamedTuple
@@ -10,6 +11,8 @@ from typing import NamedTuple
 from runner.item import ROOT, Item
 
 DECLARATION = re.compile(r'^(LONG_)?TEST\(\s*(\w+),\s*(\w+)\s*\)', re.M)
+# The Makefile builds the tests of only one architecture's instructions.
+OTHER_ARCHITECTURE = 'test_aarch64.c' if platform.machine() == 'x86_64' else 'test_instructions.c'
 
 
 class Test(NamedTuple):
@@ -24,6 +27,8 @@ def modules():
     """Returns the tests of each module. They are read from the sources, because a build may omit some."""
     tests = collections.defaultdict(list)
     for path in sorted(ROOT.glob('tests/unit/*.c')):
+        if path.name == OTHER_ARCHITECTURE:
+            continue
         text = path.read_text()
         for found in DECLARATION.finditer(text):
             line = text.count('\n', 0, found.start()) + 1
