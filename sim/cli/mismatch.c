@@ -73,8 +73,7 @@ void mismatch_compare_bundle(struct mismatch *mismatch)
     }
     differences_find_in_bundle(bundle, mismatch->spec, &mismatch->arena, &mismatch->differences);
     text_init(&other_cpu);
-    cpu_features_describe(bundle->cpu_features, cpu_features_of_run(mismatch->spec),
-                          &other_cpu);
+    cpu_features_describe(bundle->cpu_features, cpu_features_of_run(mismatch->spec), &other_cpu);
     mismatch->other_cpu = arena_strdup(&mismatch->arena, text_of(&other_cpu));
     text_release(&other_cpu);
 }

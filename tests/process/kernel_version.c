@@ -346,7 +346,7 @@ static const struct probe {
     {"open of a host file", probe_open, ON_NOTHING, 2},
     {"sched_get_priority", probe_priority, ON_NOTHING, 16},
 #ifdef __x86_64__
-    {"arch_prctl", probe_arch, ON_NOTHING, 6 * 64},
+    {"arch_prctl", probe_arch, ON_NOTHING, 6L * 64},
 #endif
 };
 

@@ -12,7 +12,7 @@ static char *handler_frame;
 static void on_signal(int number)
 {
     (void)number;
-    handler_frame = __builtin_frame_address(0);
+    handler_frame = __builtin_frame_address(0); /* NOLINT(bugprone-signal-handler) */
 }
 
 static void print_leaves(unsigned first)
