@@ -127,7 +127,9 @@ static const struct yaml_node *apply(const struct scenario *scenario, const stru
     const struct yaml_node *written = with_written_system(scenario, tree, arena);
     const struct yaml_node *changed =
         apply_some(scenario, written, settings, count, true, arena, diag);
-    tree = changed == written ? tree : compose_expand(changed, folder_for(scenario, changed, arena), arena, diag);
+    if (changed != written) {
+        tree = compose_expand(changed, folder_for(scenario, changed, arena), arena, diag);
+    }
     tree = tree == NULL ? NULL : apply_some(scenario, tree, settings, count, false, arena, diag);
     tree = compose_expand(tree, folder_for(scenario, tree, arena), arena, diag);
     return compose_share_among_replicas(tree, arena, diag);
@@ -195,7 +197,8 @@ static const struct yaml_node *with_cpu_costs(const struct scenario *scenario,
     }
     struct diag unread;
     diag_init(&unread);
-    const struct yaml_node *expanded = cpu_costs_expand(tree, folder_for(scenario, tree, arena), arena, &unread);
+    const struct yaml_node *expanded =
+        cpu_costs_expand(tree, folder_for(scenario, tree, arena), arena, &unread);
     diag_release(&unread);
     return expanded != NULL ? expanded : tree;
 }

@@ -382,9 +382,10 @@ static const struct schema_key system_keys[] = {
      .example = "[socket]"},
     {.name = "directory",
      .type = SCHEMA_TEXT,
-     .description = "The directory at which the scenario's relative paths start, and which programs "
-                    "see at the fixed path. By default it is that of the scenario file. `squall "
-                    "shrink` sets it if it writes a scenario with programs to another directory",
+     .description = "The directory at which the scenario's relative paths start, and which "
+                    "programs see at the fixed path. By default it is that of the scenario file. "
+                    "`squall shrink` sets it if it writes a scenario with programs to another "
+                    "directory",
      .example = ".."},
     {.name = "programPath",
      .form = SCHEMA_ONE_OR_MANY,
