@@ -12,8 +12,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#define KEY "directory"
-
 static bool exists_in(const char *directory, const char *path, struct arena *arena)
 {
     path = path[0] == '/' ? path : arena_printf(arena, "%s/%s", directory, path);
@@ -50,8 +48,8 @@ static const struct yaml_node *with_directory(const struct yaml_node *tree, cons
                                               struct arena *arena)
 {
     const struct yaml_node *system = yaml_find(tree, "system");
-    const struct yaml_node *key = yaml_find_key(system, KEY);
-    key = key != NULL ? key : yaml_scalar_new(arena, system->place, KEY);
+    const struct yaml_node *key = yaml_find_key(system, BASE_PATHS_KEY);
+    key = key != NULL ? key : yaml_scalar_new(arena, system->place, BASE_PATHS_KEY);
     system = yaml_with(arena, system, key,
                        directory != NULL ? yaml_scalar_new(arena, key->place, directory) : NULL);
     return yaml_with(arena, tree, yaml_find_key(tree, "system"), system);
@@ -60,7 +58,7 @@ static const struct yaml_node *with_directory(const struct yaml_node *tree, cons
 const char *base_paths_directory(const struct yaml_node *tree, const char *folder,
                                  struct arena *arena)
 {
-    const struct yaml_node *node = yaml_find(yaml_find(tree, "system"), KEY);
+    const struct yaml_node *node = yaml_find(yaml_find(tree, "system"), BASE_PATHS_KEY);
     if (node == NULL || node->kind != YAML_SCALAR) {
         return folder;
     }

@@ -6,6 +6,8 @@
 
 #include "sim/input/yaml.h"
 
+#define BASE_PATHS_KEY "directory" /* of `system` */
+
 /* The directory at which the relative paths of a scenario in `folder` start. It is `folder` itself
  * unless the scenario has the key `system.directory`. */
 const char *base_paths_directory(const struct yaml_node *tree, const char *folder,

@@ -115,7 +115,7 @@ static const struct yaml_node *resolve(struct scenario *scenario, const struct y
     tree = about_named(scenario->file, tree, arena);
     const char *folder = base_paths_directory(tree, scenario->folder, arena);
     if (base != NULL && folder != scenario->folder) {
-        const struct yaml_node *node = yaml_find(yaml_find(tree, "system"), "directory");
+        const struct yaml_node *node = yaml_find(yaml_find(tree, "system"), BASE_PATHS_KEY);
         diag_error(diag, node->place, node->width, MISTAKE_CONFLICTING_KEYS,
                    "'directory' cannot be combined with 'extends'; remove one of them");
     }
