@@ -120,6 +120,11 @@ TEST(instructions, only_reachable_instructions_are_proven)
         {BYTES("\xff\xd3\x0f\xa2\x07\x07"), true, CERTAINTY_POSSIBLE},
         {BYTES("\xe8\x02\0\0\0\x0f\xa2\x58\xc3"), true, CERTAINTY_NONE},
         {BYTES("\xe8\x05\0\0\0\x31\xc0\x0f\xa2\xc3\x58\xc3"), true, CERTAINTY_POSSIBLE},
+        /* A table that looks like code: lea and cmpb refer to it, and the constant of cmp does not.
+         */
+        {BYTES("\x48\x8d\x3d\x02\0\0\0\xff\xd3\x31\xc0\x0f\xa2\xc3"), true, CERTAINTY_POSSIBLE},
+        {BYTES("\x80\x3d\x02\0\0\0\x07\xff\xd3\x31\xc0\x0f\xa2\xc3"), true, CERTAINTY_POSSIBLE},
+        {BYTES("\x3d\x02\0\0\0\xff\xd3\x31\xc0\x0f\xa2\xc3"), true, CERTAINTY_PROVEN},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         CHECK_EQUAL(find(cases[i].bytes, PAGE / 2, cases[i].is_listed), cases[i].certainty);

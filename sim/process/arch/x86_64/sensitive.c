@@ -18,6 +18,8 @@
 #define POP            0x58 /* its lowest 3 bits give the register */
 #define REX_B          0x41
 #define BRANCH_BYTES   5
+#define OPCODE_BYTES   3 /* at most, of a sensitive instruction */
+#define MODRM_RELATIVE 0x05
 #define XSAVE          0xae
 #define AMX_BITS       0x06        /* in the third byte of a mask for xsave */
 #define MASK_BYTES_MAX 96          /* from the load of that mask to xsave */
@@ -230,6 +232,7 @@ struct search {
     size_t end;
     bool passes_calls; /* false: data may follow a call that does not return */
     bool overlaps;     /* the goal lies within another instruction */
+    size_t resumed;    /* the last return address before the goal; 0: no call was passed */
     uint32_t count;
     uint32_t pending[BRANCHES_MAX];    /* relative to `start` */
     uint8_t seen[2 * REACH_BYTES / 8]; /* one bit for each byte from `start` on */
@@ -309,6 +312,51 @@ static bool leads_to_goal(struct search *search, size_t entry)
         if (!flow.is_last &&
             (!flow.is_call || (search->passes_calls && !calls_over_data(search->code, at)))) {
             add_branch(search, next);
+            if (flow.is_call && next <= search->goal && next > search->resumed) {
+                search->resumed = next;
+            }
+        }
+    }
+    return false;
+}
+
+/* The address of the operand whose ModRM byte is at a position. SIZE_MAX: the byte is no such one,
+ * or the operand is not relative to the instruction pointer. */
+static size_t operand_target(struct arch_code code, size_t modrm)
+{
+    struct excerpt excerpt;
+    excerpt_init(&excerpt, code, modrm);
+    const uint8_t *at = decode_find_start(excerpt.floor, excerpt.at);
+    for (struct instruction found; at != NULL && at < excerpt.at; at += found.size) {
+        found = decode_instruction(at);
+        if (found.size == 0) {
+            break;
+        }
+        if (found.is_rip_relative && at + found.modrm_at == excerpt.at) {
+            int32_t distance = 0;
+            memcpy(&distance, excerpt.at + 1, sizeof(distance));
+            return modrm + found.size - found.modrm_at + (size_t)(int64_t)distance;
+        }
+    }
+    return SIZE_MAX;
+}
+
+/* True if nearby code has an operand between the last call and the goal. That call then never
+ * returns, and a table follows it. */
+static bool is_table(const struct search *search)
+{
+    const struct arch_code code = search->code;
+    const size_t from = search->resumed;
+    const size_t last = search->goal + OPCODE_BYTES - 1;
+    size_t at = from > REACH_BYTES ? from - REACH_BYTES : 0;
+    for (; from != 0 && at + BRANCH_BYTES <= code.size && at < last + REACH_BYTES; at++) {
+        int32_t distance = 0;
+        memcpy(&distance, code.bytes + at + 1, sizeof(distance));
+        /* An immediate of up to 4 bytes may follow the distance. */
+        const size_t nearest = at + BRANCH_BYTES + (size_t)(int64_t)distance;
+        if ((code.bytes[at] & 0xc7) == MODRM_RELATIVE && nearest + 4 >= from && nearest <= last &&
+            operand_target(code, at) - from <= last - from) {
+            return true;
         }
     }
     return false;
@@ -344,15 +392,15 @@ enum arch_certainty arch_prove_sensitive(struct arch_code code, size_t at,
     search->passes_calls = true;
     if (leads_to_goal(search, function.start)) {
         /* The call may never return, and a table may follow it. */
-        return code.bytes[at] == MOVE_TO_EAX || looks_like_code(code, at) ? CERTAINTY_PROVEN
-                                                                          : CERTAINTY_POSSIBLE;
+        const bool is_typical = code.bytes[at] == MOVE_TO_EAX || looks_like_code(code, at);
+        return is_typical && !is_table(search) ? CERTAINTY_PROVEN : CERTAINTY_POSSIBLE;
     }
     if (search->overlaps || !looks_like_code(code, at)) {
         return CERTAINTY_NONE;
     }
     search = begin_search(code, at, (struct arch_function){0, code.size});
     search->passes_calls = true;
-    return is_called(search) ? CERTAINTY_PROVEN : CERTAINTY_POSSIBLE;
+    return is_called(search) && !is_table(search) ? CERTAINTY_PROVEN : CERTAINTY_POSSIBLE;
 }
 
 enum arch_sensitive arch_sensitive_kind(const uint8_t *instruction)
