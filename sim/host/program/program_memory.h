@@ -6,6 +6,7 @@
 #ifndef SQUALL_SIM_PROGRAM_MEMORY_H
 #define SQUALL_SIM_PROGRAM_MEMORY_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct program_memory {
@@ -16,6 +17,9 @@ struct program_memory {
     uint64_t peak_bytes;
     uint64_t allocations; /* under a limit */
     uint64_t exceeded;    /* of these, the ones that failed or caused a kill */
+    /* See struct shm_sizes. The first is an input of the run, and the second a result. */
+    bool has_host_sizes;
+    int64_t size_error_kib;
 };
 
 #endif

@@ -30,6 +30,7 @@
 #include "sim/process/shm/shm_settings.h"
 #include "sim/process/shm/shm_task.h"
 #include "sim/process/shm/shm_terminal.h"
+#include "sim/process/shm/shm_usage.h"
 
 #include <string.h>
 
@@ -133,6 +134,8 @@ struct shm {
     struct short_io short_io; /* a copy for the current turn */
     struct watchdog_device watchdog;
     struct shm_memory memory_use;
+    struct shm_load load;
+    struct shm_sizes sizes;
     struct shm_compute compute;
     struct shm_meter meter;
     struct shm_debug debug;

@@ -80,6 +80,7 @@ struct shm_thread {
     uint64_t stack_base;
     uint64_t stack_size;
 
+    uint64_t spare_bytes; /* of its stack, which do not count as resident */
     uint64_t clear_tid;   /* address from set_tid_address(2) */
     uint64_t robust_list; /* address from set_robust_list(2) */
     int64_t cpu_ns;
@@ -89,6 +90,7 @@ struct shm_thread {
     uint64_t ticket;    /* position in the queue for a global lock: the lowest pays; 0: none */
     bool is_computing;  /* it waits until the simulated CPU has spent them */
     bool has_waited;    /* in the current system call */
+    bool is_spinning;   /* squall lets it sleep, but on Linux it would be running */
     bool is_worker;     /* it runs only in the node's kernel, and programs do not see it */
     bool polls_console; /* its current poll(2) or select(2) includes the input of a console */
 
@@ -166,6 +168,7 @@ struct shm_process {
     bool is_thp_disabled; /* PR_SET_THP_DISABLE */
     bool is_subreaper;    /* PR_SET_CHILD_SUBREAPER */
     bool is_required;     /* the run cannot continue if its program is not in the image */
+    bool exceeds_nproc;   /* its latest change of user has exceeded RLIMIT_NPROC */
     uint32_t is_stopped;
     uint32_t is_launched; /* squall has started it, with `streams` */
     struct shm_streams streams;
