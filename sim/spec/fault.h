@@ -32,6 +32,22 @@ static inline bool spec_changes_members(enum spec_fault_action action)
     return action == SPEC_ACTION_JOIN || action == SPEC_ACTION_LEAVE;
 }
 
+/* True for the actions that go through the API server, and last until Kubernetes has done them. */
+static inline bool spec_is_pod_operation(enum spec_fault_action action)
+{
+    return action == SPEC_ACTION_DELETE || action == SPEC_ACTION_ROLLOUT ||
+           action == SPEC_ACTION_DRAIN;
+}
+
+/* True for the actions that discard unsynced data, and keep the rest of the disk. */
+static inline bool spec_is_power_loss(enum spec_fault_action action)
+{
+    return action == SPEC_ACTION_POWER_LOSS || action == SPEC_ACTION_NODE_LOSS;
+}
+
+/* The values of the key `to`. */
+enum spec_rollout_version { SPEC_ROLLOUT_CURRENT, SPEC_ROLLOUT_UPGRADE, SPEC_ROLLOUT_ORIGINAL };
+
 enum spec_mode {
     SPEC_MODE_ONE,
     SPEC_MODE_ALL,   /* all selected nodes together */

@@ -119,6 +119,9 @@ struct spec_fleet {
     /* each machine in turn is down for maintenance_ns, never two simultaneously; 0: never */
     int64_t maintenance_every_ns;
     int64_t maintenance_ns;
+    /* Planned outages of a Kubernetes workload, only with the estimator decompose; 0: never. */
+    int64_t rollout_every_ns;
+    int64_t drain_every_ns;                    /* of each machine */
     const struct spec_node_group *node_groups; /* only with the estimators exact and decompose */
     uint32_t node_group_count;
     struct spec_service *services;
