@@ -59,7 +59,7 @@ static inline uint32_t spec_pod_share(int64_t share, uint32_t total, bool rounds
 }
 
 /* A PodDisruptionBudget. */
-struct spec_budget {
+struct spec_disruption_budget {
     const char *name;
     struct node_set nodes; /* of main containers, with the spares */
     bool is_minimum;       /* `share` is minAvailable, and otherwise maxUnavailable */

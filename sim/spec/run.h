@@ -320,7 +320,7 @@ struct run_spec {
     uint32_t link_rule_count;
     const struct spec_dns *dns;             /* NULL: the scenario lacks the key */
     const struct spec_templates *templates; /* NULL: no image is searched for test templates */
-    const struct spec_budget *budgets; /* of disruptions (controller.h) */
+    const struct spec_disruption_budget *budgets; /* controller.h */
     uint32_t budget_count;
     struct spec_disk disk;
     struct spec_disk_rule *disk_rules; /* the last one that has the node wins */
