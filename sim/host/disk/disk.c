@@ -522,7 +522,7 @@ static void begin_sync(struct disk *disk, struct disk_call *call)
     struct flight *flight = take_flight(disk, &call->ticket);
     flight->inode = inode;
     disk_inode_reference(inode);
-    flight->frontier = inode->sequence;
+    flight->frontier = inode->sequence - call->uncovered;
     flight->directory_frontier = disk->directory.sequence;
     flight->dirty_bytes = bytes;
     inode->dirty_bytes -= bytes;

@@ -51,6 +51,7 @@ struct disk_call {
     const void *source; /* WRITE: taken by disk_begin */
     size_t size;        /* SYNC: of the range; 0: the whole file */
     uint64_t offset; /* READ, WRITE, SYNC; TRUNCATE: new size */
+    uint64_t uncovered; /* SYNC: it leaves out this many of the file's latest operations */
     /* out, valid after disk_end */
     enum sq_status status;
     size_t got;         /* READ; WRITE: a beginning of the data, all where status is SQ_OK and no
