@@ -36,7 +36,7 @@ const struct spec_program_field spec_program_fields[] = {
 
 /* The address of an option's member, in the one pointer that has its type. */
 struct member {
-    int64_t *duration;
+    int64_t *duration; /* or a size */
     uint32_t *count;
     bool *flag;
     const char **word; /* it has no placeholders */
@@ -53,7 +53,7 @@ static struct member member_of(const struct spec_program *program, uint32_t opti
     const enum spec_option_type type = field->type;
     struct spec_health *health = type == SPEC_OPTION_HEALTH ? at : NULL;
     return (struct member){
-        .duration = type == SPEC_OPTION_DURATION ? at : NULL,
+        .duration = type == SPEC_OPTION_DURATION || type == SPEC_OPTION_SIZE ? at : NULL,
         .count = type == SPEC_OPTION_COUNT || type == SPEC_OPTION_CHOICE ? at : NULL,
         .flag = type == SPEC_OPTION_BOOLEAN ? at : NULL,
         .word = type == SPEC_OPTION_WORD || type == SPEC_OPTION_GROUP ? at : NULL,

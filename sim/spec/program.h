@@ -14,12 +14,13 @@
 
 /* ---------------------------------------------------------------------------- values of options */
 
-/* These six enums have the order of their option's choices. */
+/* These enums have the order of their option's choices. */
 enum spec_protocol {
 #define PROTOCOL(id, name) SPEC_PROTOCOL_##id,
 #include "sim/spec/protocols.def"
 };
 enum spec_cpu_model { SPEC_CPU_VIRTUAL, SPEC_CPU_HOST };
+enum spec_fs_group_policy { SPEC_FS_GROUP_ALWAYS, SPEC_FS_GROUP_ON_ROOT_MISMATCH };
 enum spec_reads { SPEC_READS_PRIMARY, SPEC_READS_ANY };
 enum spec_isolation {
     SPEC_ISOLATION_AUTO,
@@ -92,6 +93,7 @@ struct spec_health {
  * keys and the checks of each kind of map. */
 #define SPEC_OPTION_TYPES(ROW)                                                                     \
     ROW(DURATION, int64_t, SQ_OPTION_DURATION)                                                     \
+    ROW(SIZE, int64_t, SQ_OPTION_SIZE)                                                             \
     ROW(COUNT, uint32_t, SQ_OPTION_COUNT)                                                          \
     ROW(BOOLEAN, bool, SQ_OPTION_BOOLEAN)                                                          \
     ROW(CHOICE, uint32_t, SQ_OPTION_CHOICE)                                                        \

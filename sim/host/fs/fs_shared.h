@@ -30,6 +30,10 @@ struct fs_shared_outage {
 
 /* Applies a power loss or a wipe of a crashed node to all shared volumes. */
 void fs_shared_power_off(const struct node *node, struct fs_shared_outage *outage);
+/* Call these with a pod's main node while its containers are down: before the first one of a new
+ * pod starts, and after the pod has been deleted. A reboot of its machine needs neither. */
+void fs_shared_begin_pod(const struct node *main);
+void fs_shared_end_pod(const struct node *main);
 /* The largest disk_states of the node's changes on any shared volume, and at least 1. */
 uint64_t fs_shared_states(const struct node *node);
 /* The disk of the index-th volume, or NULL. */

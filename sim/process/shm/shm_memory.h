@@ -19,6 +19,9 @@ struct shm;
 struct shm_memory {
     uint64_t fail_bytes; /* an allocation that would exceed it fails; 0: no limit */
     uint64_t kill_bytes; /* above it, the largest process is killed; 0: no limit */
+    uint64_t limit_bytes; /* that the control group shows; 0: no limit */
+    bool has_cgroup;      /* even without a CPU quota */
+    bool kills_all;       /* `kill_bytes` ends the main program, as with memory.oom.group */
     uint64_t committed_bytes;
     uint64_t peak_bytes;
     uint64_t allocations; /* under a limit */
