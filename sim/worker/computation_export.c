@@ -20,8 +20,8 @@ static void add_figure(struct run_result *result, const char *figure, uint32_t l
     result_add_metric(result, name, (double)value);
 }
 
-/* With measured time, only the figures from COMPUTATION_LOCK_MAX to COMPUTATION_EARLY can be above
- * 0. */
+/* With measured time, only the figures from COMPUTATION_LOCK_MAX to COMPUTATION_SKIPPED can be
+ * above 0. */
 static void add_group(const struct world *world, const struct spec_group *group,
                       struct run_result *result)
 {

@@ -48,6 +48,8 @@ void recording_after_turn(struct process *process)
         backlog_add_misorder(process->env, COMPUTATION_DEADLINES, misorder->deadlines);
         backlog_add_misorder(process->env, COMPUTATION_EARLY_MAX, misorder->early_ns_max);
         backlog_add_misorder(process->env, COMPUTATION_EARLY, misorder->early_ns);
+        backlog_add_misorder(process->env, COMPUTATION_EARLY_SENDS, misorder->early_sends);
+        backlog_add_misorder(process->env, COMPUTATION_SKIPPED, misorder->skipped_ns);
         *misorder = (struct shm_misorder){0};
     }
 }

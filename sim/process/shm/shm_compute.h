@@ -61,6 +61,15 @@ struct shm_misorder {
     int64_t deadlines;    /* the computations that an alarm or a timeout may have cancelled */
     int64_t early_ns_max; /* the longest time by which a result may have been sent too early */
     int64_t early_ns;     /* the sum of that time over all sends */
+    int64_t early_sends;  /* that may have depended on a state which a computation has skipped */
+    int64_t skipped_ns;   /* the length of such computations, if they kept other threads waiting */
+};
+
+/* What the threads that share its memory have done while a thread pays for measured code. */
+struct shm_stretch {
+    bool is_paying;
+    uint32_t outputs;
+    int64_t timer_ns; /* the shortest wait that has timed out; SHM_NEVER: none */
 };
 
 struct shm_compute {
@@ -73,6 +82,7 @@ struct shm_compute {
     struct shm_misorder misorder;   /* squall collects and clears it */
     struct shm_parallelism sharing; /* each process that shares locks counts as one thread */
     struct shm_process_compute process[SHM_PROCESSES];
+    struct shm_stretch stretch[SHM_THREADS];
 };
 
 static inline void shm_compute_update(struct shm_compute *compute, uint32_t cpus)
