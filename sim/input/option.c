@@ -13,6 +13,7 @@
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/input/build/build_lifecycle.h"
+#include "sim/input/build/build_pod.h"
 #include "sim/input/build/build_program.h"
 #include "sim/spec/node_names.h"
 #include "sim/spec/program.h"
@@ -522,4 +523,5 @@ void option_check(struct build *build, struct view view, const struct spec_group
         }
     }
     build_check_lifecycle(build, subject.view, group);
+    build_check_pod(build, view, subject.view, group);
 }

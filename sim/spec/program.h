@@ -112,6 +112,7 @@ struct spec_health {
     ROW(CREDENTIALS, struct spec_entries, SQ_OPTION_MAP)                                           \
     ROW(SYSCTLS, struct spec_entries, SQ_OPTION_MAP)                                               \
     ROW(ULIMITS, struct spec_entries, SQ_OPTION_MAP)                                               \
+    ROW(PROBE, struct spec_entries, SQ_OPTION_MAP)                                                 \
     ROW(ROLES, struct spec_entries, SQ_OPTION_MAP)                                                 \
     ROW(CONTROLLER, struct spec_entries, SQ_OPTION_MAP)                                            \
     ROW(EXITS, struct spec_entries, SQ_OPTION_MAP)

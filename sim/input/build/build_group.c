@@ -13,6 +13,7 @@
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/input/build/build_controller.h"
+#include "sim/input/build/build_pod.h"
 #include "sim/input/build/build_program.h"
 #include "sim/input/build/cluster.h"
 #include "sim/input/mix.h"
@@ -279,8 +280,9 @@ static void apply_program_costs(struct build *build, struct view view, struct sp
 static void build_group(struct build *build, struct view view, const char *name,
                         struct spec_group *group)
 {
-    const uint32_t spares = build_spare_count(view);
-    const uint32_t count = (uint32_t)view_number(view, "nodes", 1) + spares;
+    const struct view sizer = build_pod_sizer(build, view);
+    const uint32_t spares = build_spare_count(sizer);
+    const uint32_t count = (uint32_t)view_number(sizer, "nodes", 1) + spares;
     *group = (struct spec_group){
         .name = name,
         .model_name = view_text(view, "model"),
@@ -362,7 +364,8 @@ static uint32_t read_entries(struct build *build, struct view system)
     for (uint32_t i = 0; i < view_count(system, "groups"); i++) {
         struct view view = view_item(system, "groups", i);
         struct build_entry *entry = &build->entries[build->entry_count];
-        const uint32_t nodes = (uint32_t)view_number(view, "nodes", 1) + build_spare_count(view);
+        const struct view sizer = build_pod_sizer(build, view);
+        const uint32_t nodes = (uint32_t)view_number(sizer, "nodes", 1) + build_spare_count(sizer);
         const bool has_copies = view_has(view, "copies") && !view_has(view, "cluster");
         *entry = (struct build_entry){
             .name = item_name(build, system, i),

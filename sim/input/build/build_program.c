@@ -9,6 +9,7 @@
 #include "sim/base/units.h"
 #include "sim/spec/cpu_quota.h"
 #include "sim/base/vec.h"
+#include "sim/input/build/build_pod.h"
 #include "sim/input/build/build_controller.h"
 #include "sim/input/kernel_settings.h"
 #include "sim/input/option.h"
@@ -319,6 +320,7 @@ static const struct map_type {
     [SPEC_OPTION_CREDENTIALS] = {.object = &credential_object},
     [SPEC_OPTION_SYSCTLS] = {.has_single_values = true, .read = read_sysctl},
     [SPEC_OPTION_ULIMITS] = {.has_single_values = true, .read = read_ulimit},
+    [SPEC_OPTION_PROBE] = {.object = &build_probe_object, .read = build_probe_entry},
     [SPEC_OPTION_ROLES] = {.object = &role_object, .read = read_pattern},
     [SPEC_OPTION_CONTROLLER] = {.object = &build_controller_object, .read = build_controller_entry},
     [SPEC_OPTION_EXITS] = {.object = &exit_object, .read = read_exit},
