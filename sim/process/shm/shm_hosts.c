@@ -92,6 +92,16 @@ bool shm_hosts_is_virtual(const struct shm_hosts *hosts, uint32_t address)
     return false;
 }
 
+bool shm_hosts_is_service(const struct shm_hosts *hosts, struct shm_address address)
+{
+    for (uint32_t i = 0; i < hosts->service_count && address.family == AF_INET; i++) {
+        if (hosts->service_address[i] == shm_address_to_ipv4(address)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool shm_added_has(const struct shm_added_list *list, uint32_t address)
 {
     for (uint32_t i = 0; i < list->count; i++) {
@@ -113,6 +123,9 @@ const struct shm_host *shm_hosts_route(const struct shm_hosts *hosts, struct shm
     const struct shm_assigned *assigned = find_assigned(hosts, number);
     if (assigned != NULL) {
         return &hosts->host[assigned->host];
+    }
+    if (shm_hosts_is_service(hosts, address)) {
+        return &holder;
     }
     if (address.family == AF_INET && shm_hosts_is_virtual(hosts, number)) {
         return shm_added_has(&hosts->added, number) ? shm_hosts_own(hosts) : &holder;

@@ -22,6 +22,7 @@
 #define SHM_VIRTUAL       256              /* the same for all nodes of a run */
 #define SHM_SOME_NODE     (UINT32_MAX - 1) /* whichever other node holds a virtual address */
 #define SHM_PUBLISHED     1024
+#define SHM_SERVICES      1024
 #define SHM_GATEWAY       0xac110001 /* 172.17.0.1, which is Docker's host */
 
 struct shm_host {
@@ -70,10 +71,13 @@ struct shm_added_list {
 struct shm_hosts {
     uint32_t count;
     uint32_t names_size;
-    uint32_t own;    /* the entry with the name and address of this node */
-    uint32_t extra;  /* offset in `names` of further lines for /etc/hosts; 0: there are none */
-    uint32_t domain; /* offset in `names` of the option `domainName`; 0: it has none */
+    uint32_t own;        /* the entry with the name and address of this node */
+    uint32_t extra;      /* offset in `names` of further lines for /etc/hosts; 0: there are none */
+    uint32_t domain;     /* offset in `names` of the option `domainName`; 0: it has none */
+    uint32_t hosts_file; /* offsets of a whole /etc/hosts and /etc/resolv.conf; 0: generate it */
+    uint32_t resolver_file;
     bool is_container;
+    bool has_siblings;       /* other containers of its pod share its addresses and ports */
     uint32_t default_source; /* for packets to default addresses; 0: the address of `own` */
     uint32_t other_count;
     uint32_t prefix_bits; /* of the address of `own`; 0: it is the default address */
@@ -85,6 +89,9 @@ struct shm_hosts {
     struct shm_assigned assigned[SHM_ASSIGNED];
     uint32_t published_count;
     struct shm_published published[SHM_PUBLISHED];
+    uint32_t service_count;
+    uint32_t
+        service_address[SHM_SERVICES]; /* the cluster addresses, for which squall picks a pod */
     struct shm_host host[SHM_HOSTS];
     char names[SHM_HOST_NAMES];
 };
@@ -128,7 +135,8 @@ const struct shm_host *shm_hosts_own(const struct shm_hosts *hosts);
 const char *shm_hosts_name(const struct shm_hosts *hosts, const struct shm_host *host);
 /* The host that receives the packets for an address. Every loopback address leads to `localhost`.
  * An old address of a node still leads to it, and the packets are lost there. NULL: no node has
- * ever had the address. A virtual address that this node lacks leads to SHM_SOME_NODE. */
+ * ever had the address. A cluster address, and a virtual address that this node lacks, lead to
+ * SHM_SOME_NODE. */
 const struct shm_host *shm_hosts_route(const struct shm_hosts *hosts, struct shm_address address);
 
 /* The way to an address that shm_hosts_route knows. */
@@ -152,6 +160,7 @@ struct shm_own_address shm_hosts_own_address(const struct shm_hosts *hosts, uint
 /* The one of these that is on the same network as a virtual address. */
 uint32_t shm_hosts_neighbor(const struct shm_hosts *hosts, uint32_t address);
 bool shm_hosts_is_virtual(const struct shm_hosts *hosts, uint32_t address);
+bool shm_hosts_is_service(const struct shm_hosts *hosts, struct shm_address address);
 bool shm_added_has(const struct shm_added_list *list, uint32_t address);
 /* True if eth0 has the IPv4 address, or a program has added it. */
 bool shm_hosts_is_own(const struct shm_hosts *hosts, struct shm_address address);
