@@ -136,25 +136,29 @@ static void write_path(struct copy *copy, const struct disk_inode *inode)
     text_release(&path);
 }
 
-/* `volume` is NULL for the node's own disk. */
+/* `place` is NULL for the node's own disk. Files outside a mount's subpath are left out. */
 static void copy_entry(struct copy *copy, const struct node *node, const struct disk_name *name,
-                       const struct fs_volume *volume)
+                       const struct fs_volume_place *place)
 {
     const struct disk_inode *inode = name->cached;
+    const struct disk_inode *top = inode;
     const uint32_t mode = inode->attributes.mode;
+    vec_clear(&copy->names);
+    vec_clear(&copy->modes);
+    for (; name != NULL && (place == NULL || top->serial != place->root_serial);
+         name = top->entry) {
+        push_name(copy, name->text, name->cached->attributes.mode);
+        top = name->parent;
+    }
+    if (place != NULL && top->serial != place->root_serial) {
+        return;
+    }
     if (!S_ISREG(mode) && !S_ISDIR(mode) && !S_ISLNK(mode)) {
         copy->count->special++;
         return;
     }
-    vec_clear(&copy->names);
-    vec_clear(&copy->modes);
-    for (; name != NULL && (volume == NULL || name->cached != volume->top);
-         name = name->parent->entry) {
-        push_name(copy, name->text, name->cached->attributes.mode);
-    }
-    if (volume != NULL) {
-        const char *point = volume->users[node->index].path;
-        push_name(copy, point + strspn(point, "/"), volume->top->attributes.mode);
+    if (place != NULL) {
+        push_name(copy, place->path + strspn(place->path, "/"), top->attributes.mode);
     }
     if (copy->options->node == NULL) {
         push_name(copy, node->env.name, 0777);
@@ -162,13 +166,32 @@ static void copy_entry(struct copy *copy, const struct node *node, const struct 
     write_path(copy, inode);
 }
 
-static void copy_disk(struct copy *copy, const struct node *node, const struct fs_volume *volume)
+static void copy_disk(struct copy *copy, const struct node *node)
 {
-    struct disk *disk = volume != NULL ? volume->disk : node->disk;
-    const struct vec *listing = disk_directory_listing(disk_tree(disk, world_now(node->world)));
+    const struct vec *listing =
+        disk_directory_listing(disk_tree(node->disk, world_now(node->world)));
     for (uint32_t i = 0; i < listing->count; i++) {
-        if (!disk_is_from_image(disk, i)) {
-            copy_entry(copy, node, *(struct disk_name **)vec_at(listing, i), volume);
+        if (!disk_is_from_image(node->disk, i)) {
+            copy_entry(copy, node, *(struct disk_name **)vec_at(listing, i), NULL);
+        }
+    }
+}
+
+/* A pod's volume has a file that no node has created only where another mount covers it. */
+static void copy_volume(struct copy *copy, const struct node *node, const struct fs_volume *volume)
+{
+    const bool is_of_pod = volume->pod_kind != FS_POD_NONE;
+    const struct vec *listing =
+        disk_directory_listing(disk_tree(volume->disk, world_now(node->world)));
+    for (uint32_t k = 0; k < volume->places.count && !(is_of_pod && volume->is_temporary); k++) {
+        const struct fs_volume_place *place = vec_at(&volume->places, k);
+        for (uint32_t i = 0; place->node == node->index && i < listing->count; i++) {
+            const struct disk_name *name = *(struct disk_name **)vec_at(listing, i);
+            const bool is_cover = is_of_pod && name->cached->authors.creator == 0 &&
+                                  !disk_inode_is_directory(name->cached) && name->cached->size == 0;
+            if (!disk_is_from_image(volume->disk, i) && !is_cover) {
+                copy_entry(copy, node, name, place);
+            }
         }
     }
 }
@@ -228,12 +251,10 @@ bool copy_files(struct world *world, const struct copy_files_options *options,
         if (!node_set_has(&nodes, i)) {
             continue;
         }
-        copy_disk(&copy, &world->nodes[i], NULL);
+        copy_disk(&copy, &world->nodes[i]);
         for (const struct fs_volume *volume = world->volumes; volume != NULL;
              volume = volume->next) {
-            if (volume->users[i].path != NULL) {
-                copy_disk(&copy, &world->nodes[i], volume);
-            }
+            copy_volume(&copy, &world->nodes[i], volume);
         }
     }
     vec_release(&copy.modes);

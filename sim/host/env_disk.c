@@ -32,9 +32,10 @@ __attribute__((always_inline)) static inline enum sq_status
 end(struct node *node, struct disk *disk, struct disk_call *call, uint64_t content)
 {
     struct world *world = node->world;
+    const struct spec_disk *spec = disk->spec;
     task_sleep(node->running, call->done_ns - call->began_ns, TRACE_DISK);
     if (disk != node->disk) { /* another node may have used it meanwhile */
-        disk_use_spec(disk, node->disk->spec);
+        disk_use_spec(disk, spec);
     }
     disk_end(disk, call);
     if (call->method == DISK_READ && call->status == SQ_OK) {

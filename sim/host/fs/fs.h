@@ -14,6 +14,7 @@
 
 struct disk_call;
 struct fs;
+struct fs_content;
 struct pack;
 
 /* A mask of struct fs_event: another node has released a lock in a shared volume. */
@@ -43,6 +44,25 @@ enum fs_source {
     FS_SOURCE_OUTSIDE,     /* not simulated: a lookup fails, and calls fs_options.on_outside */
 };
 
+enum fs_pod_kind {
+    FS_POD_NONE,
+    FS_POD_CLAIM,        /* all pods of one replica have it, one after the other */
+    FS_POD_SHARED_CLAIM, /* all pods have it */
+    FS_POD_EMPTY,        /* emptyDir */
+    FS_POD_PROJECTED,    /* the files of a ConfigMap, a Secret or the downward API */
+};
+
+/* What a volume of a pod has besides the properties of FS_SOURCE_SHARED. */
+struct fs_pod_point {
+    enum fs_pod_kind kind;
+    bool has_group;   /* fsGroup */
+    bool trusts_root; /* fsGroupChangePolicy is OnRootMismatch */
+    uint32_t group;
+    /* Of a projected volume. The paths are relative and plain, and none is below another. */
+    const struct fs_content *files;
+    uint32_t file_count;
+};
+
 /* A mount of a container. */
 struct fs_point {
     const char *path; /* absolute; valid until the node crashes */
@@ -53,7 +73,8 @@ struct fs_point {
     bool starts_empty;      /* a volume does not get the image's files */
     bool moves_directories; /* directories of the image can be renamed, unlike on overlayfs */
     bool is_temporary;      /* a shared volume is a tmpfs, which lasts while a node mounts it */
-    /* These four describe a tmpfs. */
+    bool is_discarded;      /* an image or a volume starts anew with each start of the container */
+    /* These four describe a tmpfs. A pod's volume has a mode and a capacity too. */
     bool has_covered_mode; /* if the mount point exists, its mode replaces `mode` */
     uint32_t mode;
     struct credentials owner;
@@ -64,6 +85,7 @@ struct fs_point {
     const char *shared_name;
     const struct pack *seed;
     uint32_t seed_inode;
+    struct fs_pod_point pod;
 };
 
 #define FS_POINTS_MAX 250
@@ -81,6 +103,9 @@ struct fs_options {
 
 /* Has no effect if the node has mounted its disk already. */
 void fs_mount(struct sq_env *env, const struct fs_options *options);
+
+/* An error of fs_mount_container: two mounts describe one volume of a pod differently. */
+#define FS_OTHER_OPTIONS (-5004)
 
 struct fs_container_result {
     bool is_new;     /* the container is new or was recreated, so it has only the image's files */

@@ -68,7 +68,8 @@ static void detach_all(struct fs *fs, bool is_stale[FS_POINTS_MAX])
         if (inode->origin.stamp == 0) {
             continue;
         }
-        if (index >= container->count || container->mounts[index].stamp != inode->origin.stamp) {
+        if (index >= container->count || container->mounts[index].stamp != inode->origin.stamp ||
+            container->mounts[index].point.is_discarded) {
             is_stale[index] = true;
         } else if (!is_system(&container->mounts[index].point)) {
             ASSERT(container->mounts[index].root == NULL);
@@ -138,8 +139,9 @@ static struct disk_inode *new_root(struct fs *disk, uint32_t index)
         number = number != PACK_NONE && S_ISDIR(pack_inode(point->pack, number)->mode) ? number
                                                                                        : PACK_NONE;
     }
-    const uint32_t part =
-        point->subpath != NULL ? pack_resolve(point->seed, point->subpath) : PACK_NONE;
+    const uint32_t part = point->subpath != NULL && point->seed != NULL
+                              ? pack_resolve(point->seed, point->subpath)
+                              : PACK_NONE;
     const bool is_file = point->source == FS_SOURCE_SYSTEM_FILE || fs_point_is_shared_file(point) ||
                          (part != PACK_NONE && !S_ISDIR(pack_inode(point->seed, part)->mode));
     struct disk_inode *root = new_point(disk, index, is_file ? S_IFREG : S_IFDIR);
@@ -216,7 +218,8 @@ static void cover_shared(struct fs_attached *mount, const struct fs_place *place
     mount->covered_serial = inode->serial;
 }
 
-/* Makes the mount's subpath its root. Docker creates a missing one for root. */
+/* Makes the mount's subpath its root. Docker and the kubelet create a missing one for root. The
+ * kubelet gives it the mode of the volume. */
 static int enter_subpath(struct fs_attached *mount)
 {
     char rest[FS_PATH_SIZE];
@@ -232,6 +235,12 @@ static int enter_subpath(struct fs_attached *mount)
         const int64_t now = fs_now(mount->fs);
         place.inode = disk_directory_install_directory(mount->fs->tree, fs_disk_place(&place));
         place.inode->attributes = (struct disk_attributes){S_IFDIR | 0755, 0, 0, now, now, now};
+        if (mount->point.pod.kind != FS_POD_NONE) {
+            const struct disk_attributes *top = &mount->root->attributes;
+            place.inode->attributes.mode = top->mode;
+            place.inode->attributes.group = (top->mode & S_ISGID) != 0 ? top->group : 0;
+        }
+        disk_directory_label_all(mount->fs->tree);
     }
     disk_inode_reference(place.inode);
     disk_inode_unreference(mount->fs->tree->inodes, mount->root);
@@ -248,6 +257,59 @@ static uint32_t mode_of_tmpfs(const struct fs_container *container, const struct
     return covered != PACK_NONE ? pack_inode(image, covered)->mode & 07777 : mount->point.mode;
 }
 
+/* Gives the mount point an inode with the mount's stamp. */
+static void cover(struct fs *disk, uint32_t index, const struct fs_place *place,
+                  struct disk_inode *inode)
+{
+    struct fs_attached *mount = &disk->container->mounts[index];
+    if (place->inode != NULL && place->fs->volume == NULL) {
+        disk_directory_erase(place->fs->tree, place->entry);
+    }
+    if (place->fs == disk) {
+        disk_directory_install(disk->tree, fs_disk_place(place), inode);
+    } else if (place->fs->volume != NULL) {
+        cover_shared(mount, place);
+        install_covered(disk, mount->path, inode);
+    } else {
+        disk_directory_install(place->fs->tree, fs_disk_place(place),
+                               new_point(place->fs, index, inode->attributes.mode & S_IFMT));
+        install_covered(disk, mount->path, inode);
+    }
+}
+
+/* Replaces the mount's root by that in its shared volume. */
+static int enter_volume(struct fs *disk, struct fs_attached *mount, uint32_t memory)
+{
+    disk_inode_unreference(disk->tree->inodes, mount->root);
+    mount->fs = fs_in_volume(disk, memory, mount);
+    mount->root = mount->fs->volume->top;
+    disk_inode_reference(mount->root);
+    if (!fs_pod_agrees(mount->fs->volume, &mount->point)) {
+        return FS_OTHER_OPTIONS;
+    }
+    mount->point.is_temporary = mount->fs->volume->is_temporary;
+    return mount->point.subpath != NULL ? enter_subpath(mount) : 0;
+}
+
+/* Another container may have made the subpath a file, so only the volume tells the type of the
+ * mount point. */
+static int attach_pod_volume(struct fs *disk, uint32_t index, uint32_t memory)
+{
+    struct fs_attached *mount = &disk->container->mounts[index];
+    struct fs_place place;
+    mount->path = strdup(mount->point.path);
+    ASSERT(mount->path != NULL);
+    int error = enter_volume(disk, mount, memory);
+    free(mount->path);
+    mount->path = NULL;
+    error = error != 0 ? error : find_point(disk, mount, &place);
+    if (error == 0) {
+        const uint32_t type = disk_inode_is_directory(mount->root) ? S_IFDIR : S_IFREG;
+        cover(disk, index, &place, new_point(disk, index, type));
+    }
+    return error;
+}
+
 /* `memory` is the number of its file system, if it is a tmpfs or a shared volume. */
 static int attach(struct fs *disk, uint32_t index, uint32_t memory)
 {
@@ -255,23 +317,14 @@ static int attach(struct fs *disk, uint32_t index, uint32_t memory)
     struct fs_place place;
     mount->is_new = mount->root == NULL;
     mount->root = mount->is_new ? new_root(disk, index) : mount->root;
+    if (mount->point.pod.kind != FS_POD_NONE) {
+        return attach_pod_volume(disk, index, memory);
+    }
     const int error = find_point(disk, mount, &place);
     if (error != 0) {
         return error;
     }
-    if (place.inode != NULL && place.fs->volume == NULL) {
-        disk_directory_erase(place.fs->tree, place.entry);
-    }
-    if (place.fs == disk) {
-        disk_directory_install(disk->tree, fs_disk_place(&place), mount->root);
-    } else if (place.fs->volume != NULL) {
-        cover_shared(mount, &place);
-        install_covered(disk, mount->path, mount->root);
-    } else {
-        disk_directory_install(place.fs->tree, fs_disk_place(&place),
-                               new_point(place.fs, index, mount->root->attributes.mode & S_IFMT));
-        install_covered(disk, mount->path, mount->root);
-    }
+    cover(disk, index, &place, mount->root);
     if (is_in_memory(&mount->point)) {
         disk_inode_unreference(disk->tree->inodes, mount->root);
         mount->fs = fs_in_memory(disk, memory);
@@ -282,14 +335,8 @@ static int attach(struct fs *disk, uint32_t index, uint32_t memory)
         disk_use_spec(mount->fs->disk, fs_memory_spec(disk->node, &mount->point));
         stamp(mount->root, disk->container, index);
         disk_inode_reference(mount->root);
-    } else if (is_shared(&mount->point)) {
-        disk_inode_unreference(disk->tree->inodes, mount->root);
-        mount->fs = fs_in_volume(disk, memory, mount);
-        mount->root = mount->fs->volume->top;
-        disk_inode_reference(mount->root);
-        mount->point.is_temporary = mount->fs->volume->is_temporary;
     }
-    return mount->point.subpath != NULL ? enter_subpath(mount) : 0;
+    return is_shared(&mount->point) ? enter_volume(disk, mount, memory) : 0;
 }
 
 static uint32_t depth_of(const char *path)
@@ -319,6 +366,9 @@ static int attach_all(struct fs *disk, uint32_t *failed)
             if (error != 0) {
                 *failed = i;
                 return error;
+            }
+            if (is_shared(point)) {
+                fs_volume_on_attach(container->mounts[i].fs);
             }
             left--;
         }
@@ -357,7 +407,7 @@ int fs_mount_container(struct sq_env *env, const struct fs_point *points, uint32
     ASSERT(count > 0 && count <= FS_POINTS_MAX && points[0].source == FS_SOURCE_IMAGE);
     static const bool none[FS_POINTS_MAX];
     struct disk_inode *root = disk->tree->root;
-    bool is_stale[FS_POINTS_MAX] = {[0] = disk->disk->discards_layer};
+    bool is_stale[FS_POINTS_MAX] = {[0] = disk->disk->discards_layer || points[0].is_discarded};
     disk->disk->discards_layer = false;
     disk_release_memories(disk->disk);
     disk->container = container_new(disk, points, count);

@@ -80,7 +80,8 @@ static uint32_t find_path(const struct fs_layer *layer, const char *path)
 /* Jobs and clients are not expected to keep files. */
 static bool is_in_layer(const struct fs *fs, const struct disk_inode *inode)
 {
-    if (fs->container == NULL || fs->mount != FS_MOUNT_DISK || inode->origin.mount != 0 ||
+    if (fs->container == NULL || fs->mount != FS_MOUNT_DISK ||
+        (inode->origin.mount != 0 && !fs_point_of(fs, inode)->is_discarded) ||
         !S_ISREG(inode->attributes.mode) || inode->size == 0) {
         return false;
     }

@@ -17,7 +17,9 @@ static const struct spec_disk memory_spec = {.read.kind = DIST_CONSTANT,
 
 const struct spec_disk *fs_spec(const struct fs *fs)
 {
-    return fs->volume != NULL && !fs_is_in_memory(fs) ? fs->node->disk->spec : fs->disk->spec;
+    return fs->volume == NULL || fs_is_in_memory(fs) ? fs->disk->spec
+           : fs->volume->spec != NULL                ? fs->volume->spec
+                                                     : fs->node->disk->spec;
 }
 
 const struct spec_disk *fs_memory_spec(const struct node *node, const struct fs_point *point)

@@ -7,7 +7,8 @@
  * No node holds the whole volume. Each unsynced change belongs to the node that made it, and only a
  * power loss of that node can lose it. Each file belongs to the node that created it, and a wipe of
  * that node removes it. What cannot be assigned to the affected nodes survives, and is reported as
- * interference. */
+ * interference. The containers of a pod count as one node, and fs_pod.c has their volumes' rules.
+ */
 #ifndef SQUALL_SIM_FS_SHARED_H
 #define SQUALL_SIM_FS_SHARED_H
 

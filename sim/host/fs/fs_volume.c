@@ -10,7 +10,7 @@
 #include "sim/host/fs/fs_shared.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/image/pack.h"
-#include "sim/spec/cluster.h"
+#include "sim/spec/pod.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -168,15 +168,26 @@ void fs_volume_report(const struct fs_volume *volume, const struct node *node,
 
 /* --------------------------------------------------------------------------------------- life */
 
+uint32_t fs_author_of(const struct node *node)
+{
+    return spec_main_node(node->world->spec, node->index) + 1;
+}
+
+void fs_volume_erase(struct fs_volume *volume)
+{
+    struct disk_directory *tree = &volume->disk->directory;
+    disk_directory_settle(tree, tree->sequence);
+    for (uint32_t i = disk_directory_listing(tree)->count; i-- > 0;) {
+        disk_directory_erase(tree, *(struct disk_name **)vec_at(&tree->listing, i));
+    }
+}
+
 /* Linux mounts a new tmpfs for the first container, so the image's files are not in it. */
 static void renew(struct fs_volume *volume, const struct node *node, const struct fs_point *point)
 {
     struct disk_directory *tree = &volume->disk->directory;
     disk_use_spec(volume->disk, fs_memory_spec(node, point));
-    disk_directory_settle(tree, tree->sequence);
-    for (uint32_t i = disk_directory_listing(tree)->count; i-- > 0;) {
-        disk_directory_erase(tree, *(struct disk_name **)vec_at(&tree->listing, i));
-    }
+    fs_volume_erase(volume);
     tree->root->attributes = (struct disk_attributes){.mode = S_IFDIR | point->mode,
                                                       .user = point->owner.user,
                                                       .group = point->owner.group,
@@ -187,9 +198,10 @@ static struct fs_volume *find_or_create(struct node *node, const struct fs_point
 {
     struct world *world = node->world;
     struct fs_volume **link = &world->volumes;
+    const uint32_t scope = fs_pod_scope(node, point);
     uint64_t index = 0;
     for (; *link != NULL; link = &(*link)->next, index++) {
-        if (strcmp((*link)->name, point->shared_name) == 0) {
+        if ((*link)->scope == scope && strcmp((*link)->name, point->shared_name) == 0) {
             return *link;
         }
     }
@@ -198,6 +210,8 @@ static struct fs_volume *find_or_create(struct node *node, const struct fs_point
     ASSERT(volume != NULL);
     volume->name = strdup(point->shared_name);
     ASSERT(volume->name != NULL);
+    volume->scope = scope;
+    volume->pod_kind = point->pod.kind;
     volume->user_count = world->node_count;
     volume->filter.apply = ask_caller;
     volume->seed = point->seed;
@@ -205,6 +219,7 @@ static struct fs_volume *find_or_create(struct node *node, const struct fs_point
     volume->needs_owner = point->source == FS_SOURCE_SHARED_BIND &&
                           pack_inode(point->seed, PACK_ROOT)->host_mode != 0;
     vec_init(&volume->windows, sizeof(struct fs_window *), FS_ITEMS_MAX);
+    vec_init(&volume->places, sizeof(struct fs_volume_place), FS_ITEMS_MAX);
     volume->disk = disk_new(NULL);
     /* The name may be a path of the host, so it must not key the stream. */
     disk_reset(volume->disk, node->disk->spec,
@@ -225,7 +240,9 @@ static struct fs_volume *find_or_create(struct node *node, const struct fs_point
 struct fs_volume *fs_volume_open(struct node *node, const struct fs_point *point)
 {
     struct fs_volume *volume = find_or_create(node, point);
-    if (volume->is_temporary && volume->mounts == NULL) {
+    if (volume->pod_kind != FS_POD_NONE) {
+        fs_pod_set_up(volume, node, point);
+    } else if (volume->is_temporary && volume->mounts == NULL) {
         renew(volume, node, point);
     }
     return volume;
@@ -242,6 +259,10 @@ static void free_if_unused(struct fs_volume *volume)
     for (uint32_t i = 0; i < volume->user_count; i++) {
         free(volume->users[i].path);
     }
+    for (uint32_t i = 0; i < volume->places.count; i++) {
+        free(((struct fs_volume_place *)vec_at(&volume->places, i))->path);
+    }
+    vec_release(&volume->places);
     free(volume->name);
     free(volume);
 }
@@ -273,9 +294,27 @@ void fs_volume_join(struct fs *fs, struct fs_volume *volume, const struct fs_att
     }
     *link = fs;
     fs->volume = volume;
+    fs->author = fs_author_of(fs->node);
     fs->attached = mount;
     fs->windows = &volume->windows;
     fs_volume_enter(fs);
+}
+
+void fs_volume_on_attach(const struct fs *fs)
+{
+    struct vec *places = &fs->volume->places;
+    const struct fs_attached *mount = fs->attached;
+    fs_volume_enter(fs);
+    for (uint32_t i = 0; i < places->count; i++) {
+        struct fs_volume_place *place = vec_at(places, i);
+        if (place->node == fs->node->index && strcmp(place->path, mount->path) == 0) {
+            place->root_serial = mount->root->serial;
+            return;
+        }
+    }
+    char *path = strdup(mount->path);
+    ASSERT(path != NULL);
+    vec_append(places, &(struct fs_volume_place){fs->node->index, path, mount->root->serial});
 }
 
 void fs_volume_leave(struct fs *fs)
@@ -291,8 +330,8 @@ void fs_volume_leave(struct fs *fs)
     }
     fs_volume_on_unlock(fs);
     /* A completed program never runs again, so it could not restore what a power loss took. */
-    if (!volume->has_ended && lifecycle_is_beyond_faults(fs->node)) {
-        fs_volume_settle(volume, fs->node);
+    if (!volume->has_ended && lifecycle_is_beyond_faults(&fs->node->world->nodes[fs->author - 1])) {
+        fs_volume_settle(volume, fs->author);
     }
     while (*link != fs) {
         ASSERT(*link != NULL);
@@ -317,15 +356,15 @@ void fs_volume_enter(const struct fs *fs)
         user->subpath_length = subpath != NULL ? strlen(subpath) : 0;
     }
     volume->caller = fs;
-    volume->change_authors[fs->tree->sequence % FS_VOLUME_CHANGES] = fs_author_of(fs->node);
+    volume->change_authors[fs->tree->sequence % FS_VOLUME_CHANGES] = fs->author;
     if (!volume->is_temporary) {
-        disk_use_spec(volume->disk, fs->node->disk->spec);
+        disk_use_spec(volume->disk, fs_spec(fs));
     }
 }
 
 void fs_volume_on_create(const struct fs *fs, struct disk_inode *inode)
 {
-    inode->authors.creator = fs->volume != NULL ? fs_author_of(fs->node) : 0;
+    inode->authors.creator = fs->volume != NULL ? fs->node->index + 1 : 0;
 }
 
 void fs_volume_on_change(const struct fs *fs, struct disk_inode *inode)
@@ -334,9 +373,11 @@ void fs_volume_on_change(const struct fs *fs, struct disk_inode *inode)
     if (fs->volume == NULL) {
         return;
     }
-    fs->volume->users[fs->node->index].has_written = !fs->volume->is_temporary;
-    if (authors->latest != fs_author_of(fs->node)) {
-        authors->latest = fs_author_of(fs->node);
+    /* The ends of a FIFO belong to nodes, also within a pod. */
+    const uint32_t author = S_ISFIFO(inode->attributes.mode) ? fs->node->index + 1 : fs->author;
+    fs->volume->users[fs->author - 1].has_written = !fs->volume->is_temporary;
+    if (authors->latest != author) {
+        authors->latest = author;
         authors->handover = authors->sequence;
     }
     authors->sequence = inode->sequence;
@@ -350,7 +391,7 @@ void fs_volume_on_channel(const struct fs *fs, struct disk_inode *inode)
         return;
     }
     const uint32_t other = is_socket ? inode->authors.creator : inode->authors.latest;
-    inode->authors.latest = fs_author_of(fs->node);
+    inode->authors.latest = fs->node->index + 1;
     if (other != 0 && other != inode->authors.latest) {
         fs_volume_report(fs->volume, fs->node, INTERFERENCE_SHARED_IPC,
                          is_socket ? "could not reach another node through the Unix socket"

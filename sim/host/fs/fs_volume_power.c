@@ -7,6 +7,7 @@
 #include "sim/host/fs/fs_shared.h"
 #include "sim/host/fs/fs_volume.h"
 #include "sim/host/program/lifecycle.h"
+#include "sim/spec/pod.h"
 
 static struct disk_inode *slot_at(const struct fs_volume *volume, uint32_t index)
 {
@@ -29,21 +30,26 @@ static bool is_mixed(const struct disk_inode *inode)
     return inode->is_live && inode->authors.handover > inode->sequence - inode->undo_count;
 }
 
-void fs_volume_settle(struct fs_volume *volume, const struct node *node)
+static void use_spec(struct fs_volume *volume, const struct node *node)
+{
+    disk_use_spec(volume->disk, volume->spec != NULL ? volume->spec : node->disk->spec);
+}
+
+void fs_volume_settle(struct fs_volume *volume, uint32_t author)
 {
     struct disk_directory *tree = &volume->disk->directory;
     for (uint32_t i = 0; i < tree->inodes->slot_count; i++) {
         struct disk_inode *inode = slot_at(volume, i);
-        if (inode->is_live && inode->authors.latest == fs_author_of(node) && !is_mixed(inode)) {
+        if (inode->is_live && inode->authors.latest == author && !is_mixed(inode)) {
             disk_inode_settle(tree->inodes, inode, inode->sequence);
         }
     }
     for (uint32_t i = 0; i < disk_directory_pending(tree); i++) {
         struct disk_change *change = disk_directory_change(tree, i);
-        change->is_marked = author_of(volume, change) == fs_author_of(node);
+        change->is_marked = author_of(volume, change) == author;
     }
     disk_directory_settle_marked(tree);
-    volume->users[node->index].has_written = false;
+    volume->users[author - 1].has_written = false;
 }
 
 /* --------------------------------------------------------------------------------- power loss */
@@ -121,7 +127,7 @@ static void repair_files(struct fs_volume *volume)
 
 static void report_settled(const struct fs_volume *volume, const struct node *node)
 {
-    const struct fs_volume_user *user = &volume->users[node->index];
+    const struct fs_volume_user *user = &volume->users[fs_author_of(node) - 1];
     const int64_t age_ns = node->disk->spec->name_age_ns;
     if (user->has_settled && (age_ns == 0 || world_now(node->world) - user->settled_ns < age_ns)) {
         fs_volume_report(volume, node, INTERFERENCE_SHARED_DURABILITY,
@@ -134,10 +140,10 @@ static void lose_power(struct fs_volume *volume, const struct node *node,
                        struct fs_shared_outage *outage)
 {
     const int64_t now_ns = world_now(node->world);
-    disk_use_spec(volume->disk, node->disk->spec);
+    use_spec(volume, node);
     disk_write_back(volume->disk, now_ns);
     const struct disk_inode *mixed = spare_files(volume, outage->nodes);
-    if (mixed != NULL && volume->users[node->index].has_written) {
+    if (mixed != NULL) {
         fs_volume_report(volume, node, INTERFERENCE_SHARED_DURABILITY,
                          "lost power, but squall kept the unsynced writes of several nodes to",
                          mixed->label);
@@ -182,34 +188,68 @@ static void wipe(struct fs_volume *volume, const struct node *node, const struct
     }
 }
 
+/* A container of the node's pod that has mounted the volume, or NULL. */
+static const struct node *find_user(const struct fs_volume *volume, const struct node *node)
+{
+    const uint32_t author = fs_author_of(node);
+    for (uint32_t i = 0; i < volume->places.count; i++) {
+        const struct fs_volume_place *place = vec_at(&volume->places, i);
+        if (fs_author_of(&node->world->nodes[place->node]) == author) {
+            return &node->world->nodes[place->node];
+        }
+    }
+    return NULL;
+}
+
+static void power_off(struct fs_volume *volume, const struct node *node,
+                      struct fs_shared_outage *outage)
+{
+    const uint32_t author = fs_author_of(node);
+    struct fs_volume_user *user = &volume->users[author - 1];
+    if (fs_pod_power_off(volume, author, outage->is_wipe) || volume->is_temporary) {
+        return;
+    }
+    if (!outage->is_wipe) {
+        report_settled(volume, node);
+    }
+    if (user->has_written) {
+        lose_power(volume, node, outage);
+    }
+    if (outage->is_wipe) {
+        wipe(volume, node, outage->nodes);
+    }
+    user->has_written = false;
+    user->has_settled = false;
+}
+
 void fs_shared_power_off(const struct node *node, struct fs_shared_outage *outage)
 {
-    for (struct fs_volume *volume = node->world->volumes; volume != NULL; volume = volume->next) {
-        struct fs_volume_user *user = &volume->users[node->index];
-        if (user->path == NULL || volume->is_temporary || lifecycle_is_beyond_faults(node)) {
-            continue;
-        }
-        if (!outage->is_wipe) {
-            report_settled(volume, node);
-        }
-        if (user->has_written) {
-            lose_power(volume, node, outage);
-        }
-        if (outage->is_wipe) {
-            wipe(volume, node, outage->nodes);
-        }
-        user->has_written = false;
-        user->has_settled = false;
+    const struct world *world = node->world;
+    if (world->volumes == NULL ||
+        lifecycle_is_beyond_faults(&world->nodes[fs_author_of(node) - 1])) {
+        return;
     }
+    const struct node_set *struck = outage->nodes;
+    struct node_set nodes = spec_pod_nodes(world->spec, node->index);
+    node_set_join(&nodes, struck);
+    outage->nodes = &nodes;
+    for (struct fs_volume *volume = world->volumes; volume != NULL; volume = volume->next) {
+        const struct node *user = find_user(volume, node);
+        if (user != NULL) {
+            power_off(volume, user, outage);
+        }
+    }
+    outage->nodes = struck;
 }
 
 uint64_t fs_shared_states(const struct node *node)
 {
-    const struct node_set nodes = node_set_range(node->index, 1);
     uint64_t most = 1;
     for (struct fs_volume *volume = node->world->volumes; volume != NULL; volume = volume->next) {
-        if (volume->users[node->index].has_written) {
-            disk_use_spec(volume->disk, node->disk->spec);
+        const sq_node main = fs_author_of(node) - 1;
+        const struct node_set nodes = node_set_range(main, 1);
+        if (volume->users[main].has_written) {
+            use_spec(volume, node);
             spare_files(volume, &nodes);
             most = max_u64(most, disk_states(volume->disk, world_now(node->world)));
         }

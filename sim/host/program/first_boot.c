@@ -9,7 +9,7 @@
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/startup.h"
-#include "sim/spec/program.h"
+#include "sim/spec/pod.h"
 
 bool first_boot_is_trial(struct sq_env *env)
 {
@@ -45,7 +45,7 @@ bool first_boot_is_wanted(const struct node *node)
 {
     const struct spec_program *program = spec_program_of(node->group);
     const bool is_server_image = spec_has_image(program) && !spec_is_job(program);
-    return node_is_member(node) && program->setup.count == 0 &&
+    return node_is_member(node) && program->setup.count == 0 && !spec_is_container(node->group) &&
            (program->cache_first_boot == SPEC_FIRST_BOOT_TRUE ||
             (program->cache_first_boot == SPEC_FIRST_BOOT_AUTO && is_server_image));
 }

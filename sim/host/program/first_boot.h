@@ -32,7 +32,7 @@ bool first_boot_install(struct sq_env *env);
 /* ------------------------------------------------------------------------------ for the engine */
 
 void first_boot_set_abrupt(bool is_abrupt);
-/* True if the node's options ask for a trial. */
+/* True if the node's options ask for a trial. A pod keeps nothing on its nodes' disks. */
 bool first_boot_is_wanted(const struct node *node);
 /* True if the node starts the run from a cached disk. */
 bool first_boot_is_cached(const struct node *node);

@@ -8,6 +8,7 @@
 #include "sim/host/node.h"
 #include "sim/spec/client_group.h"
 #include "sim/spec/node_names.h"
+#include "sim/spec/pod.h"
 
 /* The system as it is at the start of the run. */
 static struct placeholder_scope initial_scope(const struct node *node)
@@ -57,6 +58,12 @@ static const struct spec_program *expand_options(const struct node *node,
 const struct spec_program *program_options(const struct sq_env *env)
 {
     return ((const struct node *)env)->program;
+}
+
+const struct spec_program *program_pod_options(const struct sq_env *env)
+{
+    const struct world *world = ((const struct node *)env)->world;
+    return world->nodes[spec_main_node(world->spec, env->self)].group->program;
 }
 
 const struct spec_paths *program_paths(const struct sq_env *env)

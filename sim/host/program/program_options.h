@@ -9,6 +9,8 @@
 
 /* The options with which the node runs. */
 const struct spec_program *program_options(const struct sq_env *env);
+/* The options of the main container of the node's pod, which have their placeholders. */
+const struct spec_program *program_pod_options(const struct sq_env *env);
 /* The scenario's directory and relative paths (sim/spec/program_paths.h). */
 const struct spec_paths *program_paths(const struct sq_env *env);
 /* Expands the placeholders of the options, unless that has been done in this run. */

@@ -122,8 +122,10 @@ const char *container_check_options(const struct spec_program *options)
         return "workingDirectory: the path is relative. Write an absolute path, such as /app";
     }
     for (uint32_t i = 0; i < options->extra_groups.count; i++) {
-        if (options->extra_groups.items[i][0] == '\0' || i + 1 == GROUPS_MAX) {
-            return "extraGroups: write at most 63 names or numbers, none of them empty";
+        if (options->extra_groups.items[i][0] == '\0' ||
+            i + 1 + (options->fs_group[0] != '\0') >= GROUPS_MAX) {
+            return "extraGroups: write at most 63 names or numbers, counting 'fsGroup', none of "
+                   "them empty";
         }
     }
     for (uint32_t i = 0; i < options->devices.count; i++) {
@@ -201,7 +203,7 @@ void container_begin(struct process *process)
     }
     const char *user = or_image(options->user, image->config.user);
     const char *directory = or_image(options->working_directory, image->config.working_directory);
-    size_t groups_size = 0;
+    size_t groups_size = strlen(options->fs_group) + (options->fs_group[0] != '\0');
     for (uint32_t i = 0; i < options->extra_groups.count; i++) {
         groups_size += strlen(options->extra_groups.items[i]) + 1;
     }
@@ -216,5 +218,8 @@ void container_begin(struct process *process)
     char *end = settings->groups;
     for (uint32_t i = 0; i < options->extra_groups.count; i++) {
         end = stpcpy(end, options->extra_groups.items[i]) + 1;
+    }
+    if (options->fs_group[0] != '\0') {
+        stpcpy(end, options->fs_group);
     }
 }

@@ -12,6 +12,7 @@
 #define BYTES_MAX    (INT64_C(1) << 50)
 #define PAGE_BYTES   4096
 #define ANY_FILES    (MOUNT_OPTIONS_OTHER - 1)
+#define OF_POD       (MOUNT_OPTIONS_CLAIM | MOUNT_OPTIONS_EMPTY | MOUNT_OPTIONS_PROJECTED)
 
 enum word { EXEC, NOEXEC, SIZE, MODE, UID, GID, TMPFS, NOCOPY, REDIRECT, SUBPATH };
 
@@ -22,15 +23,19 @@ static const struct {
 } words[] = {
     [EXEC] = {"exec", ANY_FILES, "a mount with files"},
     [NOEXEC] = {"noexec", ANY_FILES, "a mount with files"},
-    [SIZE] = {"size=", MOUNT_OPTIONS_TMPFS, "a tmpfs and a size such as 64m"},
-    [MODE] = {"mode=", MOUNT_OPTIONS_TMPFS, "a tmpfs and an octal mode or 'image'"},
-    [UID] = {"uid=", MOUNT_OPTIONS_TMPFS, "a tmpfs and a number"},
-    [GID] = {"gid=", MOUNT_OPTIONS_TMPFS, "a tmpfs and a number"},
-    [TMPFS] = {"tmpfs", MOUNT_OPTIONS_SHARED_VOLUME, "'shared:NAME'"},
+    [SIZE] = {"size=", MOUNT_OPTIONS_TMPFS | MOUNT_OPTIONS_CLAIM,
+              "a tmpfs or a claim, and a size such as 64m"},
+    [MODE] = {"mode=", MOUNT_OPTIONS_TMPFS | OF_POD,
+              "a tmpfs or a pod's volume, and an octal mode. A tmpfs outside a pod's volumes also "
+              "takes 'image'"},
+    [UID] = {"uid=", MOUNT_OPTIONS_TMPFS | OF_POD, "a tmpfs or a pod's volume, and a number"},
+    [GID] = {"gid=", MOUNT_OPTIONS_TMPFS | OF_POD, "a tmpfs or a pod's volume, and a number"},
+    [TMPFS] = {"tmpfs", MOUNT_OPTIONS_SHARED_VOLUME | MOUNT_OPTIONS_EMPTY,
+               "'shared:NAME' or 'pod:NAME'"},
     [NOCOPY] = {"nocopy", MOUNT_OPTIONS_VOLUME | MOUNT_OPTIONS_SHARED_VOLUME, "a volume"},
     [REDIRECT] = {"redirect_dir=on", MOUNT_OPTIONS_IMAGE, "the path '/'"},
-    [SUBPATH] = {"subpath=", MOUNT_OPTIONS_SHARED_BIND,
-                 "'shared:PATH' and a relative path without '..'"},
+    [SUBPATH] = {"subpath=", MOUNT_OPTIONS_SHARED_BIND | OF_POD,
+                 "'shared:PATH' or a pod's volume, and a relative path without '..'"},
 };
 
 /* Reads "65536", "64m", "1.5GB" or "50%". All units are binary, as in Docker. */
@@ -76,7 +81,7 @@ static bool read_number(const char *text, const char *end, int base, uint32_t *n
            value <= (base == 8 ? 07777 : UINT32_MAX - 1);
 }
 
-static bool is_plain_path(const char *path)
+bool mount_options_is_plain_path(const char *path)
 {
     for (const char *at = path;; at += strcspn(at, "/") + 1) {
         const size_t length = strcspn(at, "/");
@@ -116,7 +121,7 @@ static bool apply(enum word word, const char *value, const char *end, struct fs_
         return true;
     case SUBPATH:
         point->subpath = value;
-        return is_plain_path(value);
+        return mount_options_is_plain_path(value);
     }
     UNREACHABLE();
 }
@@ -150,7 +155,8 @@ const char *mount_options_read(const char *text, enum mount_options_kind kind,
             return message;
         }
         if ((words[word].kinds & (kind | (point->is_temporary ? MOUNT_OPTIONS_TMPFS : 0))) == 0 ||
-            !apply((enum word)word, text + strlen(words[word].text), text + length, point)) {
+            !apply((enum word)word, text + strlen(words[word].text), text + length, point) ||
+            (point->has_covered_mode && (kind & OF_POD) != 0)) {
             (void)snprintf(message, sizeof(message), "'%.*s' needs %s", shown, text,
                            words[word].needs);
             return message;

@@ -14,8 +14,14 @@ enum mount_options_kind {
     MOUNT_OPTIONS_BIND = 1 << 3,
     MOUNT_OPTIONS_SHARED_VOLUME = 1 << 4,
     MOUNT_OPTIONS_SHARED_BIND = 1 << 5,
-    MOUNT_OPTIONS_OTHER = 1 << 6,
+    MOUNT_OPTIONS_CLAIM = 1 << 6,
+    MOUNT_OPTIONS_EMPTY = 1 << 7,
+    MOUNT_OPTIONS_PROJECTED = 1 << 8,
+    MOUNT_OPTIONS_OTHER = 1 << 9,
 };
+
+/* True for a relative path without empty components, `.` and `..`. */
+bool mount_options_is_plain_path(const char *path);
 
 /* Applies the options in order. `point->subpath` then points into `text`. Returns NULL, or a
  * message that is valid until the next call. */

@@ -17,6 +17,7 @@
 #include "sim/host/program/start_order.h"
 #include "sim/process/host/images.h"
 #include "sim/process/host/mount_options.h"
+#include "sim/process/host/pod_mounts.h"
 #include "sim/process/host/sdk_library.h"
 #include "sim/process/shm/shm_device.h"
 
@@ -32,7 +33,7 @@
 #define SHM_PATH   "/dev/shm"
 #define SHM_BYTES  (64 << 20) /* as in Docker */
 
-_Static_assert(TMPFS_MAX + 1 <= FS_MOUNTS_MAX - FS_MOUNTS, "/dev is a tmpfs too");
+_Static_assert(TMPFS_MAX + 3 <= FS_MOUNTS_MAX - FS_MOUNTS, "/dev, and two more in a pod");
 
 struct table {
     struct process *process;
@@ -136,8 +137,22 @@ static bool is_shared(const char *source)
     return strncmp(source, SHARED, strlen(SHARED)) == 0;
 }
 
+/* True if the mount has a disk of its own (fs_shared.h). */
+static bool is_separate(const char *source)
+{
+    return is_shared(source) || pod_mounts_kind(source) != FS_POD_NONE;
+}
+
+static bool is_in_pod(const struct spec_program *options)
+{
+    return options->pod[0] != '\0';
+}
+
 static const char *check_source(const char *target, const char *source)
 {
+    if (pod_mounts_kind(source) != FS_POD_NONE) {
+        return NULL;
+    }
     if (is_shared(source)) {
         const char *name = source + strlen(SHARED);
         return images_is_host_path(source) || (name[0] != '\0' && strchr(name, '/') == NULL)
@@ -173,12 +188,12 @@ static const char *check_mounts(struct spec_entries mounts, bool has_setup)
         if (count_path(mounts, target) > 1) {
             return message("mounts: '%.200s' has more than one source; keep one", target);
         }
-        if (has_setup && is_shared(source)) {
+        if (has_setup && is_separate(source)) {
             return message("mounts: 'setup' cannot prepare the shared volume '%.200s'; prepare it "
                            "in a group with 'oneShot: true'",
                            target);
         }
-        in_memory += strcmp(source, "tmpfs") == 0 || is_shared(source);
+        in_memory += strcmp(source, "tmpfs") == 0 || is_separate(source);
     }
     return in_memory > TMPFS_MAX
                ? message("mounts: a container can have at most %d tmpfs mounts and shared volumes",
@@ -193,6 +208,12 @@ static enum mount_options_kind kind_of(const struct spec_program *options, const
         return is_same_path(path, "/")        ? MOUNT_OPTIONS_IMAGE
                : is_same_path(path, SHM_PATH) ? MOUNT_OPTIONS_TMPFS
                                               : MOUNT_OPTIONS_OTHER;
+    }
+    const enum fs_pod_kind pod = pod_mounts_kind(source);
+    if (pod != FS_POD_NONE) {
+        return pod == FS_POD_EMPTY       ? MOUNT_OPTIONS_EMPTY
+               : pod == FS_POD_PROJECTED ? MOUNT_OPTIONS_PROJECTED
+                                         : MOUNT_OPTIONS_CLAIM;
     }
     if (images_is_host_path(source)) {
         return is_shared(source) ? MOUNT_OPTIONS_SHARED_BIND : MOUNT_OPTIONS_BIND;
@@ -244,7 +265,8 @@ const char *root_check_options(const struct spec_program *options)
                    : message("%s: only a container has mounts; add 'image', or remove the option",
                              mounts.count > 0 ? "mounts" : "readOnly");
     }
-    const char *wrong = check_mounts(mounts, options->setup.count > 0);
+    const char *wrong = pod_mounts_check(options);
+    wrong = wrong != NULL ? wrong : check_mounts(mounts, options->setup.count > 0);
     for (uint32_t i = 0; wrong == NULL && i < read_only.count; i++) {
         const char *path = read_only.items[i];
         if (path[0] != '/' || (!is_same_path(path, "/") && count_path(mounts, path) == 0)) {
@@ -342,10 +364,13 @@ const char *root_refuse(const struct spec_program *options)
     for (uint32_t i = 0; wrong == NULL && i < mounts.count; i++) {
         const char *path = mounts.items[i].name;
         const struct pack *image = images_root(options);
+        /* Only a run shows whether the subpath of a pod's volume is a file. */
+        const bool is_unknown =
+            strcmp(mounts.items[i].text, "outside") == 0 ||
+            (pod_mounts_kind(mounts.items[i].text) != FS_POD_NONE &&
+             with_options(options, (struct fs_point){.path = path}).subpath != NULL);
         const uint32_t covered =
-            is_nested(mounts, path) || strcmp(mounts.items[i].text, "outside") == 0
-                ? PACK_NONE
-                : pack_resolve(image, path);
+            is_nested(mounts, path) || is_unknown ? PACK_NONE : pack_resolve(image, path);
         const bool is_directory = is_source_directory(options, &mounts.items[i]);
         if (covered != PACK_NONE && S_ISDIR(pack_inode(image, covered)->mode) != is_directory) {
             wrong = message(is_directory ? "mounts: '%.200s' is a file in the image, but '%.200s' "
@@ -397,6 +422,15 @@ static void add_system(struct table *table)
         shm = with_options(options, shm);
     }
     add(table, shm);
+    if (is_in_pod(options) && count_path(options->mounts, SHM_PATH) == 0) {
+        pod_mounts_describe(table->process->env, "pod:" SHM_PATH, &shm);
+        shm.is_temporary = true;
+        shm.pod.has_group = false;
+        add(table, shm);
+    }
+    if (options->service_account[0] != '\0') {
+        add_default(table, pod_mounts_service_account(table->process->env));
+    }
     for (size_t i = 0; i < ARRAY_COUNT(files); i++) {
         add_default(table, (struct fs_point){.path = files[i],
                                              .source = FS_SOURCE_SYSTEM_FILE,
@@ -471,7 +505,7 @@ static uint32_t device_of(struct spec_entries mounts, uint32_t index)
 {
     for (uint32_t i = 0; i < mounts.count; i++) {
         const char *other = mounts.items[i].name;
-        if (is_shared(mounts.items[i].text) &&
+        if (is_separate(mounts.items[i].text) &&
             strncmp(mounts.items[index].name, other, strlen(other)) == 0 &&
             mounts.items[index].name[strlen(other)] == '/') {
             return 0;
@@ -485,16 +519,22 @@ static void add_mounts(struct table *table, const struct pack *image)
     const struct spec_program *options = program_options(table->process->env);
     const char *path = image->config.volumes.text;
     for (uint32_t i = 0; i < image->config.volumes.count; i++, path = next_text(path)) {
-        add_default(table,
-                    (struct fs_point){.path = path, .source = FS_SOURCE_VOLUME, .pack = image});
+        add_default(table, (struct fs_point){.path = path,
+                                             .source = FS_SOURCE_VOLUME,
+                                             .pack = image,
+                                             .is_discarded = is_in_pod(options)});
     }
     for (uint32_t i = 0; i < options->mounts.count; i++) {
         path = options->mounts.items[i].name;
         const char *source = options->mounts.items[i].text;
+        const bool is_of_pod = pod_mounts_kind(source) != FS_POD_NONE;
         struct fs_point point = with_options(
-            options, (struct fs_point){
-                         .path = path, .is_read_only = is_read_only(options, path), .mode = 01777});
-        if (strcmp(source, "tmpfs") == 0) {
+            options, (struct fs_point){.path = path,
+                                       .is_read_only = is_read_only(options, path),
+                                       .mode = is_of_pod ? POD_MOUNTS_NO_MODE : 01777});
+        if (is_of_pod) {
+            pod_mounts_describe(table->process->env, source, &point);
+        } else if (strcmp(source, "tmpfs") == 0) {
             point.source = FS_SOURCE_MEMORY;
         } else if (strcmp(source, "volume") == 0) {
             point.source = FS_SOURCE_VOLUME;
@@ -522,7 +562,10 @@ static _Noreturn void fail(struct process *process, const char *path, int error)
     note_host_error(process, what,
                     error == -EISDIR ? "the source is a file, but the image has a directory there"
                     : error == -ENOTDIR ? "the image has a file where a directory is needed"
-                                        : strerror(-error));
+                    : error == FS_OTHER_OPTIONS
+                        ? "another mount of this volume has other 'mountOptions'; make them equal, "
+                          "apart from noexec and subpath"
+                        : strerror(-error));
 }
 
 /* The scenario's own mount at the same path stays. */
@@ -578,10 +621,16 @@ bool root_mount(struct process *process)
     struct table table = {.process = process};
     struct fs_container_result result;
     SHM_ASSERT(image != NULL);
+    /* The placeholders in the names of files are expanded only now. */
+    const char *wrong = pod_mounts_check(options);
+    if (wrong != NULL) {
+        note_host_error(process, "cannot start the container", wrong);
+    }
     add(&table,
         with_options(options, (struct fs_point){.path = "/",
                                                 .source = FS_SOURCE_IMAGE,
                                                 .pack = image,
+                                                .is_discarded = is_in_pod(options),
                                                 .is_read_only = is_read_only(options, "/")}));
     add_system(&table);
     /* Unchanged files of a volume stay in the pack of the first image. */
@@ -597,7 +646,10 @@ bool root_mount(struct process *process)
         fail(process, table.points[result.failed].path, error);
     }
     fill_devices(process);
-    if (result.is_new) {
+    if (is_in_pod(options)) {
+        install(process,
+                (struct fs_content){.path = "/dev/termination-log", .mode = S_IFREG | 0666});
+    } else if (result.is_new) {
         install(process, (struct fs_content){.path = "/.dockerenv", .mode = S_IFREG | 0755});
     }
     /* Docker creates the working directory even on a read-only root. enter.c reports a failure. */
