@@ -248,7 +248,7 @@ void operate_exit(struct process *process)
                             is_replaced(process, status) ||
                             (status == 0 && operator_is_leaving(env)) ||
                             (process->has_status && memory_explains_exit(process, status));
-    const char *cause = memory_was_exhausted(process) ? " after a fault exhausted its memory" : "";
+    const char *cause = memory_cause(process);
     (void)snprintf(text, sizeof(text), "the program %s%s%s", process->end, cause,
                    is_completed                ? ", and has completed"
                    : is_correct && !is_orderly ? ", as expected"

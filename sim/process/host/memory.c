@@ -17,10 +17,30 @@ static void print_bytes(struct process *process, const char *event, uint64_t byt
     program_print(process->env, line);
 }
 
+static bool is_in_pod(const struct process *process)
+{
+    return program_options(process->env)->pod[0] != '\0';
+}
+
+/* True if the killer acts at the option `memoryLimit`, because no fault has a lower limit. */
+static bool is_own_limit_lowest(const struct process *process)
+{
+    const struct spec_program *options = program_options(process->env);
+    const uint64_t fault_bytes = process->memory->kill_bytes;
+    return options->is_killed_at_limit &&
+           (fault_bytes == 0 || (uint64_t)options->memory_limit_bytes < fault_bytes);
+}
+
+/* The kubelet sets memory.oom.group, and Docker does not. */
 void memory_load(struct process *process)
 {
-    process->shm->memory_use.fail_bytes = process->memory->fail_bytes;
-    process->shm->memory_use.kill_bytes = process->memory->kill_bytes;
+    struct shm_memory *shared = &process->shm->memory_use;
+    const bool is_own = is_own_limit_lowest(process);
+    shared->limit_bytes = (uint64_t)program_options(process->env)->memory_limit_bytes;
+    shared->has_cgroup = shared->limit_bytes != 0 || is_in_pod(process);
+    shared->fail_bytes = process->memory->fail_bytes;
+    shared->kill_bytes = is_own ? shared->limit_bytes : process->memory->kill_bytes;
+    shared->kills_all = is_own && is_in_pod(process);
 }
 
 void memory_save(struct process *process)
@@ -33,16 +53,17 @@ void memory_save(struct process *process)
     if (shared->peak_bytes > memory->peak_bytes) {
         memory->peak_bytes = shared->peak_bytes;
     }
-    if (shared->exceeded != 0) {
+    const bool has_fault = memory->fail_bytes != 0 || memory->kill_bytes != 0;
+    if (has_fault && shared->exceeded != 0) {
         process->is_exhausted = true;
         process->exhausted_at = program_now(process->env);
     }
-    memory->allocations += shared->allocations;
-    memory->exceeded += shared->exceeded;
+    memory->allocations += has_fault ? shared->allocations : 0;
+    memory->exceeded += has_fault ? shared->exceeded : 0;
     shared->allocations = shared->exceeded = 0;
 }
 
-void memory_record(struct process *process, const void *data)
+static void record(struct process *process, const void *data, bool is_over_limit)
 {
     struct shm_memory_event event;
     char name[PROGRAM_ESCAPED_SIZE(sizeof(event.name))];
@@ -56,9 +77,15 @@ void memory_record(struct process *process, const void *data)
     print_bytes(process, text, event.bytes);
     process->is_exhausted = true;
     process->exhausted_at = program_now(process->env);
+    process->is_over_limit = is_over_limit && event.is_kill;
     process->is_oom_killed |= event.is_kill && event.pid == process->shm->main_pid;
     process->env->trace->sometimes(process->env, event.is_kill ? "process.oom-kill"
                                                                : "process.allocation-failed");
+}
+
+void memory_record(struct process *process, const void *data)
+{
+    record(process, data, is_own_limit_lowest(process));
 }
 
 static bool kill_largest(struct process *process)
@@ -66,7 +93,7 @@ static bool kill_largest(struct process *process)
     struct shm_memory_event event;
     const bool has_victim = shm_memory_kill(process->shm, &event);
     if (has_victim) {
-        memory_record(process, &event);
+        record(process, &event, false);
     }
     return has_victim;
 }
@@ -103,12 +130,23 @@ bool memory_was_exhausted(const struct process *process)
     return process->is_exhausted;
 }
 
-/* An invalid access is a bug in the handling of the shortage, and not a way to give up. */
+const char *memory_cause(const struct process *process)
+{
+    return process->is_over_limit  ? " after it exceeded its 'memoryLimit'"
+           : process->is_exhausted ? " after a fault exhausted its memory"
+                                   : "";
+}
+
+/* An invalid access is a bug in the handling of the shortage, and not a way to give up. A program
+ * that outgrows its own limit has failed, unless the kubelet restarts it. */
 bool memory_explains_exit(const struct process *process, int status)
 {
     const int signal = WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status) - SIGNAL_STATUS;
     const bool is_invalid_access =
         signal == SIGSEGV || signal == SIGBUS || signal == SIGILL || signal == SIGFPE;
+    if (process->is_over_limit && !is_in_pod(process)) {
+        return false;
+    }
     return process->is_oom_killed || (process->is_exhausted && !is_invalid_access &&
                                       program_now(process->env) - process->exhausted_at <= EXIT_NS);
 }

@@ -17,8 +17,10 @@ void memory_record(struct process *process, const void *data);
 /* The functions `limit_memory` and `oom_kill` of struct operator_ops. */
 void memory_apply_limit(struct sq_env *env, void *unused);
 void memory_oom_kill(struct sq_env *env, void *unused);
-/* True if a memory fault has failed an allocation or killed a process since the node started. */
+/* True if a memory limit has failed an allocation or killed a process since the node started. */
 bool memory_was_exhausted(const struct process *process);
+/* The end of a sentence about the program's exit that names the shortage, or "". */
+const char *memory_cause(const struct process *process);
 /* True if a memory fault explains this end of the main program, a status as from wait(2). */
 bool memory_explains_exit(const struct process *process, int status);
 

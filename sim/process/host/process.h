@@ -75,6 +75,7 @@ struct process {
     struct shm_record_ended ended; /* the latest RECORD_ENDED */
     sq_time exhausted_at;          /* when a memory fault last failed an allocation or killed */
     bool is_exhausted;             /* that has happened since the start */
+    bool is_over_limit;            /* the latest kill was for the option `memoryLimit` */
     bool is_oom_killed;            /* the main program was the victim */
     char probe_result[256];        /* the latest log line about `roleCommand` */
     bool has_announced_exit;       /* a log line has matched the option `expectedExit` */

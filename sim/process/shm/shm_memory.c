@@ -32,10 +32,15 @@ bool shm_memory_is_exhausted(const struct shm_memory *memory)
 bool shm_memory_kill(struct shm *shm, struct shm_memory_event *event)
 {
     const struct shm_process *victim = NULL;
+    const bool kills_all = shm->memory_use.kills_all && shm_memory_is_exhausted(&shm->memory_use);
     /* Entries are used lowest first and keep their pid. Reading the rest would allocate pages. */
     for (uint32_t i = 0; shm_has_process(shm, i); i++) {
         const struct shm_process *process = &shm->process[i];
         const uint64_t bytes = process->memory.bytes;
+        if (bytes > 0 && kills_all && process->pid == shm->main_pid) {
+            victim = process;
+            break;
+        }
         if (bytes > 0 && (victim == NULL || bytes > victim->memory.bytes ||
                           (bytes == victim->memory.bytes && process->pid > victim->pid))) {
             victim = process;

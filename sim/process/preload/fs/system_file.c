@@ -63,12 +63,12 @@ static bool is_read_only(const struct entry *entry)
            (path_begins(path, "/proc/sys/") || path_begins(path, "/sys/"));
 }
 
-/* Only a node with an image has /sys/class, and only one with a CPU quota has a control group. */
+/* Only a node with an image has /sys/class, and not every node has a control group. */
 static bool is_hidden(uint16_t row)
 {
     const char *path = system_rows[row].path;
     if (path_begins(path, SYSTEM_CGROUP) || strcmp(path, "/proc/cgroups") == 0) {
-        return shm->compute.quota.ns == 0 && system_rows[row].type != SYSTEM_ABSENT;
+        return !system_has_cgroup() && system_rows[row].type != SYSTEM_ABSENT;
     }
     return !shm->has_image && path_begins(path, "/sys/class/");
 }

@@ -45,6 +45,11 @@ struct system_row {
 /* The rows of each subdirectory of /proc and /sys are adjacent. A row without a path ends it. */
 extern const struct system_row system_rows[];
 
+static inline bool system_has_cgroup(void)
+{
+    return shm->compute.quota.ns > 0 || shm->memory_use.has_cgroup;
+}
+
 void system_append(struct system_text *text, const char *data, size_t size);
 void system_put(struct system_text *text, const char *string);
 /* Appends the format, with the next number for each % in it. */

@@ -76,7 +76,7 @@ static void put_all(struct listing *listing)
             put_mount(listing, mount, false);
         }
     }
-    if (shm->compute.quota.ns > 0) {
+    if (system_has_cgroup()) {
         put_mount(listing,
                   &(struct mount){.point = SYSTEM_CGROUP,
                                   .type = "cgroup2",

@@ -9,6 +9,7 @@
 #include "sim/process/preload/core/sysinfo.h"
 #include "sim/process/preload/fs/host_root.h"
 #include "sim/process/preload/fs/sanitizer_options.h"
+#include "sim/process/preload/fs/system_cgroup.h"
 #include "sim/process/preload/fs/system_counters.h"
 #include "sim/process/preload/fs/system_mounts.h"
 #include "sim/process/preload/fs/system_settings.h"
@@ -617,27 +618,6 @@ static const char controllers[] = "#subsys_name\thierarchy\tnum_cgroups\tenabled
                                   "cpuset\t0\t1\t1\ncpu\t0\t1\t1\ncpuacct\t0\t1\t1\n"
                                   "blkio\t0\t1\t1\nmemory\t0\t1\t1\npids\t0\t1\t1\n";
 
-static void write_cpu_max(struct system_text *text)
-{
-    PUT(text, "% %\n", shm->compute.quota.ns / 1000, CPU_QUOTA_PERIOD_NS / 1000);
-}
-
-static void write_cpu_stat(struct system_text *text)
-{
-    const struct shm_quota *quota = &shm->compute.quota;
-    PUT(text,
-        "usage_usec %\nuser_usec %\nsystem_usec 0\nnr_periods %\nnr_throttled %\nthrottled_usec "
-        "%\n",
-        quota->used_ns / 1000, quota->used_ns / 1000, quota->periods, quota->throttled_periods,
-        quota->throttled_ns / 1000);
-}
-
-/* The node's memory is half used, as in /proc/meminfo. */
-static void write_memory_current(struct system_text *text)
-{
-    PUT(text, "%\n", SYSTEM_MEMORY / 2);
-}
-
 /* --------------------------------------------------------------------------------------- table */
 
 #define TEXT(path, content)                                                                        \
@@ -775,17 +755,21 @@ const struct system_row system_rows[] = {
     WRITTEN(CPU "/possible", write_cpus),
     WRITTEN(CPU "/present", write_cpus),
 
-    /* Only a node with a CPU quota has these. */
+    /* Only a node with a control group has these. */
     TEXT(SYSTEM_CGROUP "/cgroup.controllers", "cpuset cpu memory pids\n"),
-    WRITTEN(SYSTEM_CGROUP "/cpu.max", write_cpu_max),
-    WRITTEN(SYSTEM_CGROUP "/cpu.stat", write_cpu_stat),
+    WRITTEN(SYSTEM_CGROUP "/cpu.max", system_write_cpu_max),
+    WRITTEN(SYSTEM_CGROUP "/cpu.stat", system_write_cpu_stat),
     TEXT(SYSTEM_CGROUP "/cpu.weight", "100\n"),
     TEXT(SYSTEM_CGROUP "/cpuset.cpus", "\n"),
     WRITTEN(SYSTEM_CGROUP "/cpuset.cpus.effective", write_cpus),
     TEXT(SYSTEM_CGROUP "/cpuset.mems", "\n"),
     TEXT(SYSTEM_CGROUP "/cpuset.mems.effective", "0\n"),
-    WRITTEN(SYSTEM_CGROUP "/memory.current", write_memory_current),
-    TEXT(SYSTEM_CGROUP "/memory.max", "max\n"),
+    WRITTEN(SYSTEM_CGROUP "/memory.current", system_write_memory_current),
+    TEXT(SYSTEM_CGROUP "/memory.high", "max\n"),
+    WRITTEN(SYSTEM_CGROUP "/memory.max", system_write_memory_max),
+    WRITTEN(SYSTEM_CGROUP "/memory.stat", system_write_memory_stat),
+    TEXT(SYSTEM_CGROUP "/memory.swap.current", "0\n"),
+    TEXT(SYSTEM_CGROUP "/memory.swap.max", "0\n"),
     TEXT(SYSTEM_CGROUP "/pids.max", "max\n"),
     TEXT("/proc/cgroups", controllers),
 
