@@ -8,6 +8,7 @@
 #include "sim/input/base_paths.h"
 #include "sim/input/build/build.h"
 #include "sim/input/compose/system.h"
+#include "sim/input/system_files.h"
 #include "sim/input/cpu_costs.h"
 #include "sim/input/expand.h"
 #include "sim/input/lint/discard.h"
@@ -73,12 +74,12 @@ static const struct yaml_node *apply_some(const struct scenario *scenario,
     for (uint32_t index = 0; index < count; index++) {
         const struct scenario_setting *setting = &settings[index];
         const struct yaml_node *system =
-            compose_change_groups(is_compose ? yaml_find(tree, "system") : scenario->system,
+            system_files_change_groups(is_compose ? yaml_find(tree, "system") : scenario->system,
                                   setting->path, setting->value, arena);
         if (system != NULL && is_compose) {
             tree = yaml_with(arena, tree, yaml_find_key(tree, "system"), system);
         }
-        if (compose_has_path(setting->path) != is_compose ||
+        if (system_files_have_path(setting->path) != is_compose ||
             (system != NULL && yaml_is_removal(setting->value))) {
             continue;
         }
@@ -128,10 +129,10 @@ static const struct yaml_node *apply(const struct scenario *scenario, const stru
     const struct yaml_node *changed =
         apply_some(scenario, written, settings, count, true, arena, diag);
     if (changed != written) {
-        tree = compose_expand(changed, folder_for(scenario, changed, arena), arena, diag);
+        tree = system_files_expand(changed, folder_for(scenario, changed, arena), arena, diag);
     }
     tree = tree == NULL ? NULL : apply_some(scenario, tree, settings, count, false, arena, diag);
-    tree = compose_expand(tree, folder_for(scenario, tree, arena), arena, diag);
+    tree = system_files_expand(tree, folder_for(scenario, tree, arena), arena, diag);
     return compose_share_among_replicas(tree, arena, diag);
 }
 
@@ -155,14 +156,14 @@ const struct yaml_node *scenario_read_compose(struct scenario *scenario,
 {
     struct arena *arena = &scenario->arena;
     scenario->system = yaml_find(tree, "system");
-    if (yaml_find(scenario->system, "compose") == NULL) {
+    if (!system_files_are_used(scenario->system)) {
         return tree;
     }
     for (uint32_t i = 0; i < scenario->set_count && tree != NULL; i++) {
         const char *set = scenario->sets[i];
         struct scenario_setting setting;
         const bool is_group = text_glob("system.groups.*", set);
-        if (!is_group && !text_glob("system.compose*", set)) {
+        if (!is_group && !system_files_have_path(set)) {
             continue;
         }
         if (!scenario_setting_parse(scenario, set, arena, &setting, diag)) {
@@ -179,12 +180,12 @@ const struct yaml_node *scenario_read_compose(struct scenario *scenario,
          tree != NULL && sweep != NULL && sweep->kind == YAML_MAPPING && i < sweep->count; i++) {
         const char *path = version_path_of_axis(sweep->keys[i]->text);
         const struct yaml_node *values = sweep->items[i];
-        if (compose_has_path(path) && values->kind == YAML_SEQUENCE && values->count > 0) {
+        if (system_files_have_path(path) && values->kind == YAML_SEQUENCE && values->count > 0) {
             const struct scenario_setting first = {path, sweep->keys[i]->place, values->items[0]};
             tree = apply_some(scenario, tree, &first, 1, true, arena, diag);
         }
     }
-    return compose_expand(tree, folder_for(scenario, tree, arena), arena, diag);
+    return system_files_expand(tree, folder_for(scenario, tree, arena), arena, diag);
 }
 
 /* Call it after all settings, which may name another file or change a program. */
@@ -214,8 +215,8 @@ static void check_discards(const struct scenario *scenario, const struct yaml_no
     for (uint32_t index = 0; index < count; index++) {
         const struct scenario_setting *setting = &settings[index];
         const struct yaml_node *system =
-            compose_change_groups(scenario->system, setting->path, setting->value, &arena);
-        if (compose_has_path(setting->path) || system != NULL) {
+            system_files_change_groups(scenario->system, setting->path, setting->value, &arena);
+        if (system_files_have_path(setting->path) || system != NULL) {
             break; /* the groups come from other files, so the steps cannot be repeated */
         }
         struct err err = {0};
@@ -606,7 +607,7 @@ const char *scenario_as_written(const struct scenario *scenario,
     diag_release(&diag);
     ASSERT(tree != NULL);
     for (uint32_t axis = 0; axis < scenario->axis_count; axis++) {
-        if (compose_has_path(scenario->axes[axis].path)) {
+        if (system_files_have_path(scenario->axes[axis].path)) {
             tree = with_written_system(scenario, tree, arena);
         }
     }

@@ -18,7 +18,9 @@
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/vec.h"
+#include "sim/input/collection.h"
 #include "sim/input/yaml_graph.h"
+#include "sim/input/yaml_manifests.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -26,6 +28,7 @@
 #include <yaml.h>
 
 #define DOCUMENTS_MAX 64
+#define MANIFESTS_MAX 2000
 
 struct loader {
     yaml_document_t document;
@@ -36,6 +39,7 @@ struct loader {
     bool has_failed;
     bool has_no_places;
     bool is_compose;
+    bool is_manifest; /* as a Compose file, but without its tags, and a key may be repeated */
 };
 
 static struct spec_place place_of(const struct loader *loader, yaml_mark_t mark)
@@ -250,6 +254,26 @@ static bool merge_all(struct loader *loader, struct yaml_node *mapping)
     return true;
 }
 
+/* kubectl and Helm keep the last value of a repeated key, and many charts repeat a label. */
+static void keep_last_keys(struct loader *loader, struct yaml_node *mapping)
+{
+    struct collection entries;
+    collection_init(&entries, loader->arena, NULL);
+    for (uint32_t index = 0; index < mapping->count; index++) {
+        const struct yaml_node *key = mapping->keys[index];
+        const struct yaml_node *old = collection_find(&entries, key->text);
+        if (old != NULL && !yaml_is_same(old, mapping->items[index])) {
+            diag_warn(loader->diag, key->place, key->width, MISTAKE_DUPLICATE_KEY,
+                      "this value of '%s' replaces the one in line %" PRIu32, key->text,
+                      old->place.line);
+        }
+        collection_put(&entries, key, mapping->items[index]);
+    }
+    mapping->count = entries.count;
+    mapping->keys = entries.keys;
+    mapping->items = entries.values;
+}
+
 static const struct yaml_node *copy_mapping(struct loader *loader, const yaml_node_t *from,
                                             struct yaml_node *node, uint32_t depth)
 {
@@ -283,7 +307,10 @@ static const struct yaml_node *copy_mapping(struct loader *loader, const yaml_no
     }
     node->keys = keys;
     node->items = values;
-    loader->has_failed = !check_keys(loader, keys, node->count) || loader->has_failed;
+    if (loader->is_manifest && !has_merge_key) {
+        keep_last_keys(loader, node);
+    }
+    loader->has_failed = !check_keys(loader, node->keys, node->count) || loader->has_failed;
     return !has_merge_key || merge_all(loader, node) ? node : NULL;
 }
 
@@ -327,9 +354,10 @@ static const struct yaml_node *copy_node(struct loader *loader, int id, uint32_t
         return refuse_count(loader, from->start_mark);
     }
     struct yaml_node *node = arena_alloc(loader->arena, sizeof(*node));
-    if (has_tag(from) && !(loader->is_compose && read_compose_tag(from, &node->tag))) {
+    const bool has_own_tags = loader->is_compose && !loader->is_manifest;
+    if (has_tag(from) && !(has_own_tags && read_compose_tag(from, &node->tag))) {
         return fail(loader, from->start_mark, MISTAKE_UNSUPPORTED_YAML,
-                    loader->is_compose ? "unknown tag: Compose has '!reset' and '!override'"
+                    has_own_tags ? "unknown tag: Compose has '!reset' and '!override'"
                                        : "tags ('!') are not supported");
     }
     node->place = place_of(loader, from->start_mark);
@@ -522,13 +550,14 @@ const struct yaml_node *yaml_load(const char *path, struct arena *arena, struct 
 
 static const struct yaml_node *read_documents(yaml_parser_t *parser, struct loader *loader)
 {
+    const uint32_t count_max = loader->is_manifest ? MANIFESTS_MAX : DOCUMENTS_MAX;
     const struct yaml_node **roots =
-        arena_alloc_array(loader->arena, DOCUMENTS_MAX, sizeof(const struct yaml_node *));
+        arena_alloc_array(loader->arena, count_max, sizeof(const struct yaml_node *));
     uint32_t count = 0;
     while (!loader->has_failed && load_document(parser, loader)) {
         const yaml_node_t *root = yaml_document_get_root_node(&loader->document);
         const bool is_end = root == NULL;
-        if (!is_end && count == DOCUMENTS_MAX) {
+        if (!is_end && count == count_max) {
             fail(loader, root->start_mark, MISTAKE_TOO_MANY, "too many YAML documents");
         } else if (!is_end) {
             roots[count++] = copy_node(loader, 1, 1);
@@ -542,25 +571,43 @@ static const struct yaml_node *read_documents(yaml_parser_t *parser, struct load
     return NULL;
 }
 
+static const struct yaml_node *parse_documents(struct loader *loader, struct source source)
+{
+    const struct yaml_node *documents = NULL;
+    if (source_read(loader->file, &source, loader->arena, loader->diag) &&
+        check_shape(loader, source.text, source.size)) {
+        yaml_parser_t parser;
+        start_parser(&parser, source.text, source.size);
+        documents = read_documents(&parser, loader);
+        yaml_parser_delete(&parser);
+    }
+    return documents;
+}
+
 const struct yaml_node *yaml_load_compose(const char *path, size_t limit, struct arena *arena,
                                           struct diag *diag)
 {
     struct loader loader = {
         .file = arena_strdup(arena, path), .arena = arena, .diag = diag, .is_compose = true};
-    const struct yaml_node *documents = NULL;
     struct text content;
     text_init(&content);
-    const bool is_loaded = source_load(path, limit, &content, diag);
-    struct source source = {text_of(&content), content.length};
-    if (is_loaded && source_read(path, &source, arena, diag) &&
-        check_shape(&loader, source.text, source.size)) {
-        yaml_parser_t parser;
-        start_parser(&parser, source.text, source.size);
-        documents = read_documents(&parser, &loader);
-        yaml_parser_delete(&parser);
-    }
+    const struct yaml_node *documents =
+        source_load(path, limit, &content, diag)
+            ? parse_documents(&loader, (struct source){text_of(&content), content.length})
+            : NULL;
     text_release(&content);
     return documents;
+}
+
+const struct yaml_node *yaml_parse_manifests(const char *file, const struct text *content,
+                                             struct arena *arena, struct diag *diag)
+{
+    struct loader loader = {.file = arena_strdup(arena, file),
+                            .arena = arena,
+                            .diag = diag,
+                            .is_compose = true,
+                            .is_manifest = true};
+    return parse_documents(&loader, (struct source){text_of(content), content->length});
 }
 
 /* ------------------------------------------------------------------------------- trees */

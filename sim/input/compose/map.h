@@ -6,7 +6,7 @@
 #define SQUALL_INPUT_COMPOSE_MAP_H
 
 #include "sim/base/vec.h"
-#include "sim/input/yaml.h"
+#include "sim/input/convert.h"
 
 struct compose_map {
     struct arena *arena;
@@ -16,11 +16,9 @@ struct compose_map {
     const struct yaml_node *services;   /* those that run */
     const struct yaml_node *changes;    /* the scenario's, by the name of the service */
     const struct yaml_node *image_path; /* a list, or NULL */
-    const struct yaml_node *ignored;    /* a list of keys, or NULL */
-    bool *is_ignore_used;               /* for each of them */
-    bool measures_cpu;                  /* `system.cpuTime` is `measured` */
-    struct vec mounts;                  /* of all services (map_mounts.c) */
-    struct map warned;                  /* hashes of the keys that have had their warning */
+    struct convert_ignored ignored;
+    bool measures_cpu; /* `system.cpuTime` is `measured` */
+    struct vec mounts; /* of all services (map_mounts.c) */
 };
 
 /* ---------------------------------------------------------------------------------- map_keys.c */
@@ -40,21 +38,6 @@ void compose_warn(struct compose_map *map, const struct yaml_node *node, const c
 
 /* ------------------------------------------------------------------------------- map_service.c */
 
-/* The value at a path of keys, such as "deploy.replicas". NULL: it is absent or null. */
-const struct yaml_node *compose_at(const struct yaml_node *node, const char *path);
-/* Its text; "" unless it is a scalar. */
-const char *compose_text(const struct yaml_node *node, const char *path);
-/* Returns the mapping with a key set. A NULL value changes nothing. */
-const struct yaml_node *compose_with(struct compose_map *map, const struct yaml_node *mapping,
-                                     const char *key, const struct yaml_node *value);
-/* Returns the list, which may be NULL, with one more item. */
-const struct yaml_node *compose_append(struct compose_map *map, const struct yaml_node *list,
-                                       const struct yaml_node *item);
-/* A quoted scalar at the place of `cause`. */
-const struct yaml_node *compose_scalar(struct compose_map *map, const struct yaml_node *cause,
-                                       const char *text);
-/* A copy in which no text is a placeholder of squall's options. `node` may be NULL. */
-const struct yaml_node *compose_literal(struct compose_map *map, const struct yaml_node *node);
 uint64_t compose_replicas(const struct yaml_node *service);
 const struct yaml_node *compose_group(struct compose_map *map, uint32_t index);
 

@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Turns the CPU limits of a service into the options `cpus` and `cpuQuota`. On Docker a program
- * sees all CPUs of the host, unless it has a `cpuset`. Their number is unknown, so a node gets the
- * fewest that can use its quota. */
+ * Turns the CPU limits of a service into the options `cpus` and `cpuQuota`. */
 #include "sim/input/compose/map.h"
 
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/spec/cpu_quota.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -21,9 +18,9 @@
 static int64_t read_integer(struct compose_map *map, const struct yaml_node *service,
                             const char *key)
 {
-    const struct yaml_node *node = compose_at(service, key);
+    const struct yaml_node *node = convert_at(service, key);
     char *end = NULL;
-    const int64_t value = strtoll(compose_text(node, ""), &end, 10);
+    const int64_t value = strtoll(convert_text(node, ""), &end, 10);
     if (node != NULL && (node->kind != YAML_SCALAR || *end != '\0')) {
         compose_refuse(map, node, key, "It must be an integer.");
         return 0;
@@ -50,9 +47,9 @@ static int64_t read_quota(struct compose_map *map, const struct yaml_node *servi
     const int64_t period_us = read_integer(map, service, "cpu_period");
     const char *reason = "The period is always 100 ms, and the quota is scaled to it.";
     if (quota_us > 0 && period_us > PERIOD_US) {
-        compose_refuse(map, compose_at(service, "cpu_period"), "cpu_period", reason);
+        compose_refuse(map, convert_at(service, "cpu_period"), "cpu_period", reason);
     } else if (quota_us > 0 && period_us > 0 && period_us < PERIOD_US) {
-        compose_warn(map, compose_at(service, "cpu_period"), "cpu_period", reason);
+        compose_warn(map, convert_at(service, "cpu_period"), "cpu_period", reason);
     }
     return quota_us * CPU_QUOTA_PERIOD_NS / (period_us > 0 ? period_us : PERIOD_US);
 }
@@ -82,9 +79,9 @@ static int64_t count_cpus(const char *text)
 /* 0: the service does not say how many CPUs it has. */
 static int64_t read_cpus(struct compose_map *map, const struct yaml_node *service)
 {
-    const int64_t listed = count_cpus(compose_text(service, "cpuset"));
+    const int64_t listed = count_cpus(convert_text(service, "cpuset"));
     if (listed < 0) {
-        compose_warn(map, compose_at(service, "cpuset"), "cpuset",
+        compose_warn(map, convert_at(service, "cpuset"), "cpuset",
                      "It must be a list of CPUs, such as 0-3,8.");
     }
     return min_i64(max_i64(listed, 0), CPUS_MAX);
@@ -93,29 +90,18 @@ static int64_t read_cpus(struct compose_map *map, const struct yaml_node *servic
 const struct yaml_node *compose_add_cpus(struct compose_map *map, const struct yaml_node *service,
                                          const struct yaml_node *options)
 {
-    const struct yaml_node *limit = compose_at(service, "deploy.resources.limits.cpus");
-    limit = limit != NULL ? limit : compose_at(service, "cpus");
-    const int64_t limit_ns = read_fraction(compose_text(limit, ""));
+    const struct yaml_node *limit = convert_at(service, "deploy.resources.limits.cpus");
+    limit = limit != NULL ? limit : convert_at(service, "cpus");
+    const int64_t limit_ns = read_fraction(convert_text(limit, ""));
     if (limit_ns < 0) {
-        return compose_with(map, options, "cpus", limit); /* the option's type reports it */
+        return convert_with(map->arena, options, "cpus", limit); /* the option's type reports it */
     }
     int64_t ns = read_quota(map, service);
     if (ns > 0 && limit_ns > 0) {
-        compose_refuse(map, compose_at(service, "cpu_quota"), "cpu_quota",
+        compose_refuse(map, convert_at(service, "cpu_quota"), "cpu_quota",
                        "Docker does not accept it together with `cpus`.");
     }
     ns = limit_ns > 0 ? limit_ns : ns;
-    int64_t cpus = read_cpus(map, service);
-    cpus =
-        cpus > 0 ? cpus : min_i64((ns + CPU_QUOTA_PERIOD_NS - 1) / CPU_QUOTA_PERIOD_NS, CPUS_MAX);
-    const struct yaml_node *cause = limit != NULL ? limit : service;
-    if (ns > 0) {
-        ns = min_i64(max_i64(ns, CPU_QUOTA_NS_MIN), cpus * CPU_QUOTA_PERIOD_NS);
-        const char *text = arena_printf(map->arena, "%" PRId64 "us", ns / NS_PER_US);
-        options = compose_with(map, options, "cpuQuota", compose_scalar(map, cause, text));
-    }
-    const char *text = arena_printf(map->arena, "%" PRId64, cpus);
-    /* 0 puts a failure in doubt, which only measured time can do. */
-    const bool is_set = cpus > 0 || map->measures_cpu;
-    return compose_with(map, options, "cpus", is_set ? compose_scalar(map, cause, text) : NULL);
+    const struct convert_cpus cpus = {ns, read_cpus(map, service), map->measures_cpu};
+    return convert_with_cpus(map->arena, options, limit != NULL ? limit : service, cpus);
 }

@@ -4,7 +4,6 @@
 #include "sim/input/compose/map.h"
 
 #include "sim/base/base.h"
-#include "sim/base/hash.h"
 #include "sim/input/compose/system.h"
 
 #include <string.h>
@@ -24,13 +23,7 @@ static const struct row {
 
 bool compose_is_ignored(struct compose_map *map, const char *key)
 {
-    bool is_found = false;
-    for (uint32_t i = 0; map->ignored != NULL && i < map->ignored->count; i++) {
-        if (strcmp(map->ignored->items[i]->text, key) == 0) {
-            map->is_ignore_used[i] = is_found = true;
-        }
-    }
-    return is_found;
+    return convert_is_ignored(&map->ignored, key);
 }
 
 void compose_refuse(struct compose_map *map, const struct yaml_node *node, const char *key,
@@ -47,9 +40,7 @@ void compose_refuse(struct compose_map *map, const struct yaml_node *node, const
 void compose_warn(struct compose_map *map, const struct yaml_node *node, const char *key,
                   const char *reason)
 {
-    const uint64_t hash = hash_text(key);
-    if (!compose_is_ignored(map, key) && map_find(&map->warned, hash) == NULL) {
-        map_put(&map->warned, hash, 0);
+    if (convert_needs_warning(&map->ignored, key)) {
         diag_warn(map->diag, node->place, node->width, MISTAKE_UNENFORCED_COMPOSE_KEY,
                   "squall does not enforce '%s'. %s To silence this warning, list '%s' under "
                   "'system.compose.ignore'",

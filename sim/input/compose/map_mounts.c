@@ -97,8 +97,8 @@ static void read_tmpfs_options(struct compose_map *map, struct compose_mount *mo
 /* The key `tmpfs` of the long syntax. Its mode is a number, which the reader has made decimal. */
 static void read_tmpfs(struct compose_map *map, struct compose_mount *mount)
 {
-    const char *size = compose_text(mount->node, "tmpfs.size");
-    const char *text = compose_text(mount->node, "tmpfs.mode");
+    const char *size = convert_text(mount->node, "tmpfs.size");
+    const char *text = convert_text(mount->node, "tmpfs.mode");
     const unsigned long mode = strtoul(text, NULL, 0) & 07777;
     mount->options = TMPFS_DEFAULTS;
     if (*size != '\0' && strcmp(size, "0") != 0) {
@@ -113,25 +113,25 @@ static void read_tmpfs(struct compose_map *map, struct compose_mount *mount)
 static void read_volume(struct compose_map *map, struct compose_mount *mount)
 {
     const struct yaml_node *volume = yaml_find(yaml_find(map->project, "volumes"), mount->source);
-    const struct yaml_node *options = compose_at(volume, "driver_opts");
-    const char *driver = compose_text(volume, "driver");
-    compose_check_keys(map, "volumes", compose_at(mount->node, "source"), volume);
+    const struct yaml_node *options = convert_at(volume, "driver_opts");
+    const char *driver = convert_text(volume, "driver");
+    compose_check_keys(map, "volumes", convert_at(mount->node, "source"), volume);
     if (*driver != '\0' && strcmp(driver, "local") != 0) {
-        compose_refuse(map, compose_at(volume, "driver"), "driver", "Volumes must be local.");
-    } else if (strcmp(compose_text(options, "type"), "tmpfs") == 0) {
+        compose_refuse(map, convert_at(volume, "driver"), "driver", "Volumes must be local.");
+    } else if (strcmp(convert_text(options, "type"), "tmpfs") == 0) {
         mount->kind = KIND_TMPFS_VOLUME;
         mount->options = "tmpfs";
-        read_tmpfs_options(map, mount, "driver_opts", compose_text(options, "o"));
-    } else if (strstr(compose_text(options, "o"), "bind") != NULL &&
-               compose_text(options, "device")[0] == '/') {
+        read_tmpfs_options(map, mount, "driver_opts", convert_text(options, "o"));
+    } else if (strstr(convert_text(options, "o"), "bind") != NULL &&
+               convert_text(options, "device")[0] == '/') {
         mount->kind = KIND_BIND;
-        mount->source = compose_text(options, "device");
+        mount->source = convert_text(options, "device");
     } else if (options != NULL && options->count > 0) {
         compose_refuse(map, options, "driver_opts",
                        "A volume can be a tmpfs or a bind mount, but no other file system.");
     }
-    if (mount->kind != KIND_BIND && *compose_text(volume, "name") != '\0') {
-        mount->source = compose_text(volume, "name");
+    if (mount->kind != KIND_BIND && *convert_text(volume, "name") != '\0') {
+        mount->source = convert_text(volume, "name");
     }
 }
 
@@ -162,16 +162,16 @@ static bool is_simulated_device(const char *path)
 static bool read_mount(struct compose_map *map, uint32_t index, const struct yaml_node *item,
                        struct compose_mount *mount)
 {
-    const char *type = compose_text(item, "type");
+    const char *type = convert_text(item, "type");
     *mount = (struct compose_mount){.service = index,
                                     .node = item,
                                     .kind = strcmp(type, "bind") == 0    ? KIND_BIND
                                             : strcmp(type, "tmpfs") == 0 ? KIND_TMPFS
                                                                          : KIND_VOLUME,
-                                    .source = compose_text(item, "source"),
-                                    .target = compose_text(item, "target"),
+                                    .source = convert_text(item, "source"),
+                                    .target = convert_text(item, "target"),
                                     .is_read_only =
-                                        strcmp(compose_text(item, "read_only"), "true") == 0};
+                                        strcmp(convert_text(item, "read_only"), "true") == 0};
     if (mount->kind == KIND_VOLUME && strcmp(type, "volume") != 0) {
         compose_refuse(map, item, "volumes.type", "It must be a bind mount, a volume or a tmpfs.");
         return false;
@@ -188,7 +188,7 @@ static bool read_mount(struct compose_map *map, uint32_t index, const struct yam
         }
         mount->source = name;
     }
-    if (mount->kind == KIND_VOLUME && strcmp(compose_text(item, "volume.nocopy"), "true") == 0) {
+    if (mount->kind == KIND_VOLUME && strcmp(convert_text(item, "volume.nocopy"), "true") == 0) {
         add_option(map, mount, "nocopy");
     } else if (mount->kind == KIND_TMPFS) {
         read_tmpfs(map, mount);
@@ -210,8 +210,8 @@ static bool read_mount(struct compose_map *map, uint32_t index, const struct yam
 static void collect_own(struct compose_map *map, uint32_t index, struct vec *mounts)
 {
     const struct yaml_node *service = map->services->items[index];
-    const struct yaml_node *volumes = compose_at(service, "volumes");
-    const struct yaml_node *tmpfs = compose_at(service, "tmpfs");
+    const struct yaml_node *volumes = convert_at(service, "volumes");
+    const struct yaml_node *tmpfs = convert_at(service, "tmpfs");
     struct compose_mount mount;
     for (uint32_t i = 0; volumes != NULL && i < volumes->count; i++) {
         if (read_mount(map, index, volumes->items[i], &mount)) {
@@ -219,7 +219,7 @@ static void collect_own(struct compose_map *map, uint32_t index, struct vec *mou
         }
     }
     for (uint32_t i = 0; tmpfs != NULL && i < tmpfs->count; i++) {
-        const char *text = compose_text(tmpfs->items[i], "");
+        const char *text = convert_text(tmpfs->items[i], "");
         const size_t length = strcspn(text, ":");
         mount = (struct compose_mount){.service = index,
                                        .node = tmpfs->items[i],
@@ -236,7 +236,7 @@ static void collect_own(struct compose_map *map, uint32_t index, struct vec *mou
 static void collect_from(struct compose_map *map, uint32_t index, const struct yaml_node *entry,
                          struct vec *mounts, uint32_t count)
 {
-    const char *text = compose_text(entry, "");
+    const char *text = convert_text(entry, "");
     const size_t length = strcspn(text, ":");
     const struct yaml_node *other =
         yaml_find(map->services, arena_strndup(map->arena, text, length));
@@ -250,7 +250,7 @@ static void collect_from(struct compose_map *map, uint32_t index, const struct y
             *(struct compose_mount *)vec_push(mounts) = mount;
         }
     }
-    if (!is_found || compose_at(other, "volumes_from") != NULL) {
+    if (!is_found || convert_at(other, "volumes_from") != NULL) {
         compose_refuse(map, entry, "volumes_from",
                        "It must name a running service that lists all its mounts under 'volumes'.");
     }
@@ -264,7 +264,7 @@ void compose_collect_mounts(struct compose_map *map)
     }
     const uint32_t count = map->mounts.count;
     for (uint32_t i = 0; i < map->services->count; i++) {
-        const struct yaml_node *others = compose_at(map->services->items[i], "volumes_from");
+        const struct yaml_node *others = convert_at(map->services->items[i], "volumes_from");
         for (uint32_t k = 0; others != NULL && k < others->count; k++) {
             collect_from(map, i, others->items[k], &map->mounts, count);
         }
@@ -276,7 +276,7 @@ void compose_collect_mounts(struct compose_map *map)
 static bool has_setup(const struct compose_map *map, const struct compose_mount *mount)
 {
     const char *name = map->services->keys[mount->service]->text;
-    return compose_at(yaml_find(map->changes, name), "options.setup") != NULL;
+    return convert_at(yaml_find(map->changes, name), "options.setup") != NULL;
 }
 
 /* False if a symbolic link leads from the outer source to the inner one. */
@@ -311,7 +311,7 @@ static bool needs_sharing(const struct compose_map *map, const struct compose_mo
                             host_view_realpath(outer->source, directory) != NULL &&
                             is_within(file, directory);
     return !is_project ||
-           strcmp(compose_text(dependency, "condition"), "service_completed_successfully") == 0 ||
+           strcmp(convert_text(dependency, "condition"), "service_completed_successfully") == 0 ||
            (inner->is_read_only &&
             (stat(host_view_examine(inner->source), &status) != 0 || S_ISDIR(status.st_mode)));
 }
@@ -411,25 +411,28 @@ static const struct yaml_node *add_options(struct compose_map *map, const struct
         return options;
     }
     const struct yaml_node *value =
-        compose_literal(map, compose_scalar(map, mount.node, mount.options));
-    return compose_with(map, options, "mountOptions",
-                        compose_with(map, yaml_find(options, "mountOptions"), mount.target, value));
+        convert_literal(map->arena, convert_scalar(map->arena, mount.node, mount.options));
+    return convert_with(
+        map->arena, options, "mountOptions",
+        convert_with(map->arena, yaml_find(options, "mountOptions"), mount.target, value));
 }
 
 static const struct yaml_node *add_mount(struct compose_map *map, const struct yaml_node *options,
                                          const struct compose_mount *mount, const char *source)
 {
     struct yaml_node *value = arena_alloc(map->arena, sizeof(*value));
-    *value = *compose_literal(map, compose_scalar(map, mount->node, source));
+    *value = *convert_literal(map->arena, convert_scalar(map->arena, mount->node, source));
     value->is_plain = mount->is_anonymous; /* for is_common_to_replicas */
     options = add_options(map, options, *mount);
-    options = compose_with(map, options, "mounts",
-                           compose_with(map, yaml_find(options, "mounts"), mount->target, value));
+    options =
+        convert_with(map->arena, options, "mounts",
+                     convert_with(map->arena, yaml_find(options, "mounts"), mount->target, value));
     return !mount->is_read_only
                ? options
-               : compose_with(map, options, "readOnly",
-                              compose_append(map, yaml_find(options, "readOnly"),
-                                             compose_scalar(map, mount->node, mount->target)));
+               : convert_with(
+                     map->arena, options, "readOnly",
+                     convert_append(map->arena, yaml_find(options, "readOnly"),
+                                    convert_scalar(map->arena, mount->node, mount->target)));
 }
 
 /* `section` is "configs" or "secrets". `directory` is where a relative target goes. */
@@ -437,25 +440,26 @@ static const struct yaml_node *add_files(struct compose_map *map, const struct y
                                          const char *section, const char *directory,
                                          const struct yaml_node *options)
 {
-    const struct yaml_node *uses = compose_at(service, section);
+    const struct yaml_node *uses = convert_at(service, section);
     for (uint32_t i = 0; uses != NULL && i < uses->count; i++) {
         const struct yaml_node *use = uses->items[i];
-        const char *name = compose_text(use, "source");
-        const char *target = compose_at(use, "target") != NULL ? compose_text(use, "target") : name;
+        const char *name = convert_text(use, "source");
+        const char *target = convert_at(use, "target") != NULL ? convert_text(use, "target") : name;
         const struct yaml_node *entry = yaml_find(yaml_find(map->project, section), name);
         const struct compose_mount mount = {
             .node = use,
             .target = arena_printf(map->arena, "%s%s", *target == '/' ? "" : directory, target),
             .is_read_only = true};
-        compose_check_keys(map, "configs", compose_scalar(map, use, name), entry);
-        if (*compose_text(entry, "file") != '\0') {
+        compose_check_keys(map, "configs", convert_scalar(map->arena, use, name), entry);
+        if (*convert_text(entry, "file") != '\0') {
             options =
-                add_mount(map, options, &mount, relative_path(map, compose_text(entry, "file")));
-        } else if (compose_at(entry, "content") != NULL) {
-            options = compose_with(map, options, "files",
-                                   compose_with(map, yaml_find(options, "files"), mount.target,
-                                                compose_literal(map, yaml_find(entry, "content"))));
-        } else if (compose_at(entry, "external") == NULL) {
+                add_mount(map, options, &mount, relative_path(map, convert_text(entry, "file")));
+        } else if (convert_at(entry, "content") != NULL) {
+            options = convert_with(
+                map->arena, options, "files",
+                convert_with(map->arena, yaml_find(options, "files"), mount.target,
+                             convert_literal(map->arena, yaml_find(entry, "content"))));
+        } else if (convert_at(entry, "external") == NULL) {
             diag_error(map->diag, use->place, use->width, MISTAKE_MISSING_VALUE,
                        "'%s' has no content. Give it a 'file', or set its variable under "
                        "'system.compose.variables'",
@@ -469,9 +473,11 @@ const struct yaml_node *compose_add_mounts(struct compose_map *map, uint32_t ind
                                            const struct yaml_node *options)
 {
     const struct yaml_node *service = map->services->items[index];
-    if (strcmp(compose_text(service, "read_only"), "true") == 0) {
-        const struct yaml_node *root = compose_scalar(map, compose_at(service, "read_only"), "/");
-        options = compose_with(map, options, "readOnly", compose_append(map, NULL, root));
+    if (strcmp(convert_text(service, "read_only"), "true") == 0) {
+        const struct yaml_node *root =
+            convert_scalar(map->arena, convert_at(service, "read_only"), "/");
+        options =
+            convert_with(map->arena, options, "readOnly", convert_append(map->arena, NULL, root));
     }
     for (uint32_t i = 0; i < map->mounts.count; i++) {
         const struct compose_mount *mount = vec_at(&map->mounts, i);
@@ -480,8 +486,8 @@ const struct yaml_node *compose_add_mounts(struct compose_map *map, uint32_t ind
             options = add_mount(map, options, mount, source_of(map, mount));
         }
     }
-    const struct yaml_node *shm_size = compose_at(service, "shm_size");
-    if (*compose_text(shm_size, "") != '\0' && strcmp(shm_size->text, "0") != 0 &&
+    const struct yaml_node *shm_size = convert_at(service, "shm_size");
+    if (*convert_text(shm_size, "") != '\0' && strcmp(shm_size->text, "0") != 0 &&
         yaml_find(yaml_find(options, "mounts"), "/dev/shm") == NULL) {
         const char *text = arena_printf(map->arena, "size=%s", shm_size->text);
         options = add_options(
@@ -503,7 +509,7 @@ static bool is_common_to_replicas(const struct yaml_node *options, const struct 
     }
     const struct yaml_node *read_only = yaml_find(options, "readOnly");
     for (uint32_t i = 0; read_only != NULL && i < read_only->count; i++) {
-        if (strcmp(compose_text(read_only->items[i], ""), target->text) == 0) {
+        if (strcmp(convert_text(read_only->items[i], ""), target->text) == 0) {
             return false;
         }
     }
@@ -515,15 +521,15 @@ static bool is_common_to_replicas(const struct yaml_node *options, const struct 
 static const struct yaml_node *share_among_nodes(struct compose_map *map,
                                                  const struct yaml_node *group)
 {
-    const struct yaml_node *options = compose_at(group, "options");
-    const struct yaml_node *all = compose_at(options, "mounts");
+    const struct yaml_node *options = convert_at(group, "options");
+    const struct yaml_node *all = convert_at(options, "mounts");
     const struct yaml_node *mounts = all;
     for (uint32_t i = 0; all != NULL && all->kind == YAML_MAPPING && i < all->count; i++) {
         const struct yaml_node *source = all->items[i];
         if (!is_common_to_replicas(options, all->keys[i], source)) {
             continue;
         }
-        if (compose_at(options, "setup") != NULL) {
+        if (convert_at(options, "setup") != NULL) {
             diag_warn(map->diag, source->place, source->width, MISTAKE_UNENFORCED_COMPOSE_KEY,
                       "each node gets its own copy of this mount, because the group has a 'setup'. "
                       "On Docker, replicas share it");
@@ -531,30 +537,31 @@ static const struct yaml_node *share_among_nodes(struct compose_map *map,
         }
         const char *text =
             strcmp(source->text, "volume") == 0
-                ? arena_printf(map->arena, "shared:%s:%u", compose_text(group, "name"), i + 1)
+                ? arena_printf(map->arena, "shared:%s:%u", convert_text(group, "name"), i + 1)
                 : arena_printf(map->arena, "shared:%s", source->text);
-        mounts = yaml_with(map->arena, mounts, all->keys[i], compose_scalar(map, source, text));
+        mounts =
+            yaml_with(map->arena, mounts, all->keys[i], convert_scalar(map->arena, source, text));
     }
-    return mounts == all
-               ? group
-               : compose_with(map, group, "options", compose_with(map, options, "mounts", mounts));
+    return mounts == all ? group
+                         : convert_with(map->arena, group, "options",
+                                        convert_with(map->arena, options, "mounts", mounts));
 }
 
 const struct yaml_node *compose_share_among_replicas(const struct yaml_node *tree,
                                                      struct arena *arena, struct diag *diag)
 {
     struct compose_map map = {.arena = arena, .diag = diag};
-    const struct yaml_node *all = compose_at(tree, "system.groups");
+    const struct yaml_node *all = convert_at(tree, "system.groups");
     const struct yaml_node *groups = all;
     for (uint32_t i = 0; all != NULL && all->kind == YAML_SEQUENCE && i < all->count; i++) {
         const struct yaml_node *group = all->items[i];
-        const struct yaml_node *changed = strtoull(compose_text(group, "nodes"), NULL, 10) > 1
+        const struct yaml_node *changed = strtoull(convert_text(group, "nodes"), NULL, 10) > 1
                                               ? share_among_nodes(&map, group)
                                               : group;
         groups = changed == group ? groups : yaml_with_item(arena, groups, i, changed);
     }
     return groups == all
                ? tree
-               : compose_with(&map, tree, "system",
-                              compose_with(&map, yaml_find(tree, "system"), "groups", groups));
+               : convert_with(arena, tree, "system",
+                              convert_with(arena, yaml_find(tree, "system"), "groups", groups));
 }

@@ -11,9 +11,9 @@
 
 static const char *limit_text(struct arena *arena, const struct yaml_node *value)
 {
-    return value->kind != YAML_MAPPING ? compose_text(value, "")
-                                       : arena_printf(arena, "%s:%s", compose_text(value, "soft"),
-                                                      compose_text(value, "hard"));
+    return value->kind != YAML_MAPPING ? convert_text(value, "")
+                                       : arena_printf(arena, "%s:%s", convert_text(value, "soft"),
+                                                      convert_text(value, "hard"));
 }
 
 /* Returns the reason why the setting is left out, or NULL. */
@@ -32,7 +32,7 @@ static const char *apply_setting(struct sysctls *settings, const char *name, con
 static const struct yaml_node *entries_of(struct compose_map *map, const struct yaml_node *service,
                                           const char *key)
 {
-    const struct yaml_node *all = compose_at(service, key);
+    const struct yaml_node *all = convert_at(service, key);
     const struct yaml_node *applied = NULL;
     const bool is_limit = strcmp(key, "ulimits") == 0;
     struct sysctls settings;
@@ -44,11 +44,12 @@ static const struct yaml_node *entries_of(struct compose_map *map, const struct 
     for (uint32_t i = 0; i < all->count; i++) {
         const char *name = all->keys[i]->text;
         const char *text =
-            is_limit ? limit_text(map->arena, all->items[i]) : compose_text(all->items[i], "");
+            is_limit ? limit_text(map->arena, all->items[i]) : convert_text(all->items[i], "");
         const char *wrong = is_limit ? ulimit_read(name, text, &limit)
                                      : apply_setting(&settings, name, text, map->arena);
         if (wrong == NULL) {
-            applied = compose_with(map, applied, name, compose_scalar(map, all->items[i], text));
+            applied = convert_with(map->arena, applied, name,
+                                   convert_scalar(map->arena, all->items[i], text));
         } else {
             compose_warn(map, all->keys[i], arena_printf(map->arena, "%s.%s", key, name),
                          arena_printf(map->arena, "The service runs without it: %s.", wrong));
@@ -61,6 +62,6 @@ const struct yaml_node *compose_add_settings(struct compose_map *map,
                                              const struct yaml_node *service,
                                              const struct yaml_node *options)
 {
-    options = compose_with(map, options, "sysctls", entries_of(map, service, "sysctls"));
-    return compose_with(map, options, "ulimits", entries_of(map, service, "ulimits"));
+    options = convert_with(map->arena, options, "sysctls", entries_of(map, service, "sysctls"));
+    return convert_with(map->arena, options, "ulimits", entries_of(map, service, "ulimits"));
 }

@@ -13,7 +13,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define FILES_MAX 1000
 #define CHAIN_MAX 32
 
 /* One step in a chain of `include` or `extends`. */
@@ -37,7 +36,7 @@ static bool is_directory(const char *path)
 
 static const char *parent_of(const struct reading *reading, const char *path)
 {
-    return reading_join(reading->arena, path, "..");
+    return convert_join(reading->arena, path, "..");
 }
 
 /* Returns false, after a report, if the newest step closes a cycle or the chain is too long. */
@@ -71,16 +70,16 @@ static bool check_chain(struct reading *reading, const struct chain *chain,
 static const struct yaml_node *parse_file(struct reading *reading, const struct yaml_node *path)
 {
     struct stat status;
-    if (++reading->file_count > FILES_MAX) {
+    if (++reading->file_count > CONVERT_FILES_MAX) {
         return reading_fail(reading, path, MISTAKE_TOO_MANY,
-                            "the Compose project reads more than %d files", FILES_MAX);
+                            "the Compose project reads more than %d files", CONVERT_FILES_MAX);
     }
     if (stat(host_view_examine(path->text), &status) != 0) {
         return reading_fail(reading, path, MISTAKE_UNREADABLE_FILE,
                             "cannot read the Compose file '%s': %s", path->text, strerror(errno));
     }
     const struct yaml_node *documents =
-        yaml_load_compose(path->text, READING_FILE_BYTES_MAX, reading->arena, reading->diag);
+        yaml_load_compose(path->text, CONVERT_FILE_BYTES_MAX, reading->arena, reading->diag);
     reading->has_failed = reading->has_failed || documents == NULL;
     return documents;
 }
@@ -206,7 +205,7 @@ static void load_scope(struct reading *reading, const struct yaml_node *paths,
     for (uint32_t index = 0; paths != NULL && index < paths->count; index++) {
         reading_load_variables(reading, paths->items[index], false, scope);
     }
-    const char *path = reading_join(reading->arena, reading->directory, ".env");
+    const char *path = convert_join(reading->arena, reading->directory, ".env");
     if ((paths == NULL || paths->count == 0) && is_file(path)) {
         const struct spec_place place = {path, 0, 0};
         reading_load_variables(reading, yaml_scalar_new(reading->arena, place, path), false, scope);
@@ -281,7 +280,7 @@ static bool add_default(struct reading *reading, const struct yaml_node *directo
                         const char *const names[4], struct collection *paths)
 {
     for (uint32_t index = 0; index < 4; index++) {
-        const char *path = reading_join(reading->arena, directory->text, names[index]);
+        const char *path = convert_join(reading->arena, directory->text, names[index]);
         if (is_file(path)) {
             collection_append(paths, reading_string(reading, directory, path));
             return true;
@@ -297,7 +296,7 @@ static const struct yaml_node *absolute_paths(struct reading *reading, const cha
     struct collection paths;
     collection_init(&paths, reading->arena, NULL);
     for (uint32_t index = 0; index < count; index++) {
-        const char *path = reading_join(reading->arena, reading->directory, names[index]);
+        const char *path = convert_join(reading->arena, reading->directory, names[index]);
         collection_append(&paths, reading_string(reading, &nowhere, path));
     }
     return collection_sequence(&paths, &nowhere);
@@ -316,7 +315,7 @@ static bool add_listed(struct reading *reading, const struct yaml_node *director
     separator = separator == NULL || *separator == '\0' ? ":" : separator;
     for (const char *at = listed; at != NULL && *at != '\0'; at += strspn(at, separator)) {
         const char *name = arena_strndup(reading->arena, at, strcspn(at, separator));
-        const char *path = reading_join(reading->arena, directory->text, name);
+        const char *path = convert_join(reading->arena, directory->text, name);
         collection_append(paths, reading_string(reading, directory, path));
         at += strlen(name);
     }

@@ -13,19 +13,9 @@
 #ifndef SQUALL_INPUT_COMPOSE_READ_H
 #define SQUALL_INPUT_COMPOSE_READ_H
 
+#include "sim/input/collection.h"
 #include "sim/input/compose/compose.h"
-
-#define READING_FILE_BYTES_MAX ((size_t)4 << 20)
-
-/* Builds a sequence, or a mapping with a hash index. All its memory is in the arena. */
-struct collection {
-    struct arena *arena;
-    const struct yaml_node **keys;
-    const struct yaml_node **values;
-    uint32_t *slots; /* index + 1 of a key, or 0. There are twice `capacity` slots. */
-    uint32_t count;
-    uint32_t capacity;
-};
+#include "sim/input/convert.h"
 
 /* Variables for interpolation. The outermost scope that has a name wins. */
 struct reading_scope {
@@ -61,23 +51,6 @@ struct reading_rule {
 
 /* ------------------------------------------------------------------------------- read_tree.c */
 
-/* `from` is NULL, or a sequence or mapping whose entries are copied. */
-void collection_init(struct collection *collection, struct arena *arena,
-                     const struct yaml_node *from);
-void collection_append(struct collection *collection, const struct yaml_node *value);
-/* A key keeps its first position. The value NULL removes the key. */
-void collection_put(struct collection *collection, const struct yaml_node *key,
-                    const struct yaml_node *value);
-/* Puts a string under a new key. Both get the place of `origin`. */
-void collection_put_text(struct collection *collection, const struct yaml_node *origin,
-                         const char *key, const char *text);
-const struct yaml_node *collection_find(const struct collection *collection, const char *key);
-/* The result has the place and the tag of `origin`. */
-const struct yaml_node *collection_sequence(const struct collection *collection,
-                                            const struct yaml_node *origin);
-const struct yaml_node *collection_mapping(const struct collection *collection,
-                                           const struct yaml_node *origin);
-
 /* Reports an error at the node, and returns NULL. */
 const struct yaml_node *reading_fail(struct reading *reading, const struct yaml_node *node,
                                      struct err_kind kind, const char *format, ...)
@@ -107,8 +80,6 @@ const char *reading_path(const struct reading *reading);
  * do not see nodes with the tag `!reset`, unless their pattern is "**". */
 const struct yaml_node *reading_rewrite(struct reading *reading, const struct yaml_node *node,
                                         const struct reading_rule *rules);
-/* Joins a relative path to the directory, and removes `.`, `..` and extra slashes. */
-const char *reading_join(struct arena *arena, const char *directory, const char *path);
 /* The node, with the project directory in place of the fixed PWD at its start. */
 const struct yaml_node *reading_unfix(struct reading *reading, const struct yaml_node *path);
 

@@ -56,7 +56,7 @@ static const struct yaml_node *bound_device(struct reading *reading, const struc
     if (has_text(node, "driver", "local") && has_text(options, "o", "bind") && device[0] != '/' &&
         device[0] != '~') {
         path =
-            reading_string(reading, path, reading_join(reading->arena, reading->directory, device));
+            reading_string(reading, path, convert_join(reading->arena, reading->directory, device));
     }
     return reading_with(reading, node, "driver_opts",
                         reading_with(reading, options, "device", path));

@@ -295,7 +295,7 @@ static const struct yaml_node *host_path(struct reading *reading, const struct y
     path = path[0] == '~' ? arena_printf(reading->arena, "%s/%s", home, path + 1) : path;
     return reading_unfix(
         reading,
-        reading_string(reading, node, reading_join(reading->arena, reading->directory, path)));
+        reading_string(reading, node, convert_join(reading->arena, reading->directory, path)));
 }
 
 static const struct yaml_node *build_context(struct reading *reading, const struct yaml_node *node)
@@ -325,7 +325,7 @@ static const struct yaml_node *volume_paths(struct reading *reading, const struc
     const char *type = reading_text(node, "type");
     const struct yaml_node *target = yaml_find(node, "target");
     if (target->kind == YAML_SCALAR && target->text[0] == '/') {
-        const char *clean = reading_join(reading->arena, "/", target->text);
+        const char *clean = convert_join(reading->arena, "/", target->text);
         node = reading_with(reading, node, "target", reading_string(reading, target, clean));
     }
     if (type == NULL || strcmp(type, "bind") != 0) {

@@ -416,7 +416,7 @@ void reading_load_variables(struct reading *reading, const struct yaml_node *pat
     }
     struct text content;
     text_init(&content);
-    if (source_load(path->text, READING_FILE_BYTES_MAX, &content, reading->diag)) {
+    if (source_load(path->text, CONVERT_FILE_BYTES_MAX, &content, reading->diag)) {
         struct env_file file = {.reading = reading,
                                 .scope = scope,
                                 .at = text_of(&content),

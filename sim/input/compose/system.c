@@ -18,11 +18,8 @@
 #include <strings.h>
 
 #define COMPOSE_PATH "system.compose"
-#define GROUPS_PATH  "system.groups."
-#define SERVICES_MAX 200
-/* Building the groups takes time and memory that are quadratic in these numbers. */
-#define ENTRIES_MAX 2000
-#define MOUNTS_MAX  5000
+/* Building the groups takes time and memory that are quadratic in this number. */
+#define MOUNTS_MAX 5000
 
 static const struct schema_key compose_keys[] = {
     {.name = "files",
@@ -65,12 +62,6 @@ static const struct schema_key compose_keys[] = {
 };
 const struct schema_object compose_object = OBJECT_SHORT("compose", compose_keys, "files");
 
-bool compose_has_path(const char *path)
-{
-    const size_t length = strlen(COMPOSE_PATH);
-    return strncmp(path, COMPOSE_PATH, length) == 0 && strchr(".[", path[length]) != NULL;
-}
-
 /* ------------------------------------------------------------------------------------ clusters */
 
 /* "etcd" of "etcd-1". NULL: the name has no final number. */
@@ -87,8 +78,8 @@ static const char *stem_of(const char *name, struct arena *arena)
 
 static bool has_same_image(const struct yaml_node *one, const struct yaml_node *other)
 {
-    const char *key = compose_at(one, "image") != NULL ? "image" : "build.context";
-    return strcmp(compose_text(one, key), compose_text(other, key)) == 0;
+    const char *key = convert_at(one, "image") != NULL ? "image" : "build.context";
+    return strcmp(convert_text(one, key), convert_text(other, key)) == 0;
 }
 
 /* Services form a cluster if they have one image, and names that differ only in a final number.
@@ -111,63 +102,6 @@ static const char *cluster_of(const struct yaml_node *services, uint32_t index, 
 
 /* ------------------------------------------------------------------------------------- changes */
 
-/* The scenario's `groups` as a mapping by group name. NULL after a report. */
-static const struct yaml_node *changes_of(struct compose_map *map, const struct yaml_node *system)
-{
-    const struct yaml_node *groups = yaml_find(system, "groups");
-    const struct yaml_node *changes = yaml_mapping_new(map->arena, system->place, NULL, NULL, 0);
-    for (uint32_t i = 0; groups != NULL && (i < groups->count || groups->kind == YAML_SCALAR);
-         i++) {
-        const bool is_map = groups->kind == YAML_MAPPING;
-        const struct yaml_node *group = groups->kind == YAML_SCALAR ? groups : groups->items[i];
-        const struct yaml_node *name = is_map ? groups->keys[i] : yaml_find(group, "name");
-        if (name == NULL || name->kind != YAML_SCALAR) {
-            diag_error(map->diag, group->place, group->width, MISTAKE_WRONG_TYPE,
-                       "with 'compose', 'groups' maps the names of services to their changes, such "
-                       "as '{db: {nodes: 3}}'");
-            return NULL;
-        }
-        group = is_map ? group : yaml_with(map->arena, group, yaml_find_key(group, "name"), NULL);
-        changes = yaml_with(map->arena, changes, name, group);
-    }
-    return changes;
-}
-
-const struct yaml_node *compose_change_groups(const struct yaml_node *system, const char *path,
-                                              const struct yaml_node *value, struct arena *arena)
-{
-    if (yaml_find(system, "compose") == NULL || !text_glob(GROUPS_PATH "*", path)) {
-        return NULL;
-    }
-    const char *rest = path + strlen(GROUPS_PATH);
-    const char *name = arena_strndup(arena, rest, strcspn(rest, ".["));
-    rest += strlen(name);
-    const bool removes = *rest == '\0' && yaml_is_removal(value);
-    if (!removes && (strcmp(rest, ".options.protocol") != 0 || yaml_is_removal(value))) {
-        return NULL;
-    }
-    struct diag unread; /* compose_expand reports the same errors */
-    diag_init(&unread);
-    struct compose_map map = {.arena = arena, .diag = &unread};
-    const struct yaml_node *changes = changes_of(&map, system);
-    diag_release(&unread);
-    const struct yaml_node *old = yaml_find(changes, name);
-    if (changes == NULL || yaml_find(old, "model") != NULL ||
-        (!removes && old != NULL && old->kind != YAML_MAPPING)) {
-        return NULL;
-    }
-    const struct yaml_node *options = compose_at(old, "options");
-    if (options != NULL && options->kind != YAML_MAPPING) {
-        return NULL;
-    }
-    const struct yaml_node *change =
-        removes
-            ? value
-            : compose_with(&map, old, "options", compose_with(&map, options, "protocol", value));
-    changes = yaml_with(arena, changes, compose_scalar(&map, value, name), change);
-    return compose_with(&map, system, "groups", changes);
-}
-
 /* Returns the scenario's change to a service's group, or NULL. A change to a cluster applies to all
  * its members, and a member's own change is laid over it. */
 static const struct yaml_node *change_of(struct compose_map *map, const struct yaml_node *changes,
@@ -176,7 +110,7 @@ static const struct yaml_node *change_of(struct compose_map *map, const struct y
     const struct yaml_node *own = yaml_find(changes, name);
     const struct yaml_node *chosen = yaml_find(own, "cluster");
     if (chosen != NULL) {
-        *cluster = compose_at(chosen, "") != NULL ? chosen->text : NULL;
+        *cluster = convert_at(chosen, "") != NULL ? chosen->text : NULL;
     }
     const bool has_own_name =
         *cluster != NULL && yaml_find(yaml_find(map->project, "services"), *cluster) == NULL;
@@ -204,10 +138,11 @@ static const struct yaml_node *choose_services(struct compose_map *map,
         const struct yaml_node *change = change_of(map, changes, key->text, &cluster);
         const bool runs = !is_removed(change) && compose_replicas(all->items[i]) > 0;
         if (cluster != NULL && yaml_find(all, cluster) == NULL) {
-            result = yaml_with(map->arena, result, compose_scalar(map, key, cluster), NULL);
+            result = yaml_with(map->arena, result, convert_scalar(map->arena, key, cluster), NULL);
         }
         if (found != NULL) {
-            *clusters = compose_with(map, *clusters, key->text, compose_scalar(map, key, found));
+            *clusters = convert_with(map->arena, *clusters, key->text,
+                                     convert_scalar(map->arena, key, found));
         }
         result = yaml_with(map->arena, result, key, runs ? change : NULL);
         map->services = runs ? map->services : yaml_with(map->arena, map->services, key, NULL);
@@ -217,61 +152,21 @@ static const struct yaml_node *choose_services(struct compose_map *map,
 
 /* --------------------------------------------------------------------------------------- files */
 
-static const char *const *texts_of(struct compose_map *map, const struct yaml_node *list,
-                                   const char *folder, uint32_t *count)
-{
-    *count = list != NULL ? list->count : 0;
-    const char **texts = arena_alloc_array(map->arena, *count + 1, sizeof(*texts));
-    for (uint32_t i = 0; i < *count; i++) {
-        const char *text = list->items[i]->text;
-        text += folder != NULL && strncmp(text, "./", 2) == 0 && text[2] != '\0' ? 2 : 0;
-        texts[i] = folder == NULL || text[0] == '/' || strcmp(folder, ".") == 0
-                       ? text
-                       : arena_printf(map->arena, "%s/%s", folder, text);
-    }
-    return texts;
-}
-
-/* Options take a relative path only with a leading "./". */
-static const struct yaml_node *image_path_of(struct compose_map *map, const struct yaml_node *list)
-{
-    for (uint32_t i = 0; list != NULL && i < list->count; i++) {
-        const struct yaml_node *item = list->items[i];
-        if (!text_glob("/*", item->text) && !text_glob("./*", item->text) &&
-            !text_glob("../*", item->text)) {
-            list = yaml_with_item(
-                map->arena, list, i,
-                compose_scalar(map, item, arena_printf(map->arena, "./%s", item->text)));
-        }
-    }
-    return list;
-}
-
-/* YAML_DEPTH_MAX limits the recursion. */
-static void check_entries(struct compose_map *map, const struct yaml_node *node)
-{
-    if (node->count > ENTRIES_MAX) {
-        diag_error(map->diag, node->place, 1, MISTAKE_TOO_MANY,
-                   "a list or mapping of a service can have at most %d entries", ENTRIES_MAX);
-        return;
-    }
-    for (uint32_t i = 0; i < node->count; i++) {
-        check_entries(map, node->items[i]);
-    }
-}
-
 /* False after a report. */
 static bool read_project(struct compose_map *map, const struct yaml_node *node, const char *folder)
 {
     const uint32_t before = map->diag->count;
-    node = node->kind == YAML_MAPPING ? node : compose_with(map, NULL, "files", node);
+    node = node->kind == YAML_MAPPING ? node : convert_with(map->arena, NULL, "files", node);
     node = schema_complete(&compose_object, node, COMPOSE_PATH, SCHEMA_FILL_ALL, map->arena,
                            map->diag);
     struct compose_request request = {.variables = yaml_find(node, "variables"),
                                       .has_fixed_directory = true};
-    request.files = texts_of(map, yaml_find(node, "files"), folder, &request.file_count);
-    request.env_files = texts_of(map, yaml_find(node, "envFiles"), folder, &request.env_file_count);
-    request.profiles = texts_of(map, yaml_find(node, "profiles"), NULL, &request.profile_count);
+    request.files =
+        convert_paths_of(map->arena, yaml_find(node, "files"), folder, &request.file_count);
+    request.env_files =
+        convert_paths_of(map->arena, yaml_find(node, "envFiles"), folder, &request.env_file_count);
+    request.profiles =
+        convert_paths_of(map->arena, yaml_find(node, "profiles"), NULL, &request.profile_count);
     if (map->diag->count == before && request.file_count == 0) {
         diag_error(map->diag, node->place, node->width, MISTAKE_WRONG_LENGTH,
                    "'files' needs at least one Compose file");
@@ -283,16 +178,14 @@ static bool read_project(struct compose_map *map, const struct yaml_node *node, 
     if (map->project != NULL && (services == NULL || services->count == 0)) {
         diag_error(map->diag, node->place, node->width, MISTAKE_MISSING_KEY,
                    "the Compose files have no service in the active profiles");
-    } else if (services != NULL && services->count > SERVICES_MAX) {
+    } else if (services != NULL && services->count > CONVERT_GROUPS_MAX) {
         diag_error(map->diag, node->place, node->width, MISTAKE_TOO_MANY,
-                   "the Compose files have more than %d services", SERVICES_MAX);
+                   "the Compose files have more than %d services", CONVERT_GROUPS_MAX);
     } else if (services != NULL) {
-        check_entries(map, services);
+        convert_check_entries(services, map->diag);
     }
-    map->image_path = image_path_of(map, yaml_find(node, "imagePath"));
-    map->ignored = yaml_find(node, "ignore");
-    map->is_ignore_used =
-        arena_alloc_array(map->arena, map->ignored != NULL ? map->ignored->count : 0, sizeof(bool));
+    map->image_path = convert_image_path_of(map->arena, yaml_find(node, "imagePath"));
+    map->ignored = convert_ignored_of(yaml_find(node, "ignore"), map->arena);
     return map->project != NULL && map->diag->count == before;
 }
 
@@ -307,20 +200,12 @@ static void check_rest(struct compose_map *map)
             compose_refuse(map, key, key->text, "squall does not know the key.");
         }
     }
-    for (uint32_t i = 0; map->ignored != NULL && i < map->ignored->count; i++) {
-        const struct yaml_node *key = map->ignored->items[i];
-        if (!map->is_ignore_used[i]) {
-            diag_warn(map->diag, key->place, key->width, MISTAKE_NO_EFFECT,
-                      "'ignore: %s' has no effect, because squall has no message about that key",
-                      key->text);
-        }
-    }
+    convert_check_ignored(&map->ignored, map->diag);
 }
 
 static const struct yaml_node *groups_of(struct compose_map *map, const struct yaml_node *clusters)
 {
     const struct yaml_node *groups = yaml_sequence_new(map->arena, map->project->place, NULL, 0);
-    map_init(&map->warned);
     compose_collect_mounts(map);
     if (map->mounts.count > MOUNTS_MAX) {
         diag_error(map->diag, map->services->place, 1, MISTAKE_TOO_MANY,
@@ -330,15 +215,14 @@ static const struct yaml_node *groups_of(struct compose_map *map, const struct y
     compose_share_nested_mounts(map);
     for (uint32_t i = 0; i < map->services->count; i++) {
         const struct yaml_node *group = compose_group(map, i);
-        if (strcmp(compose_text(group, "options.oneShot"), "true") != 0) {
-            group = compose_with(map, group, "cluster",
+        if (strcmp(convert_text(group, "options.oneShot"), "true") != 0) {
+            group = convert_with(map->arena, group, "cluster",
                                  yaml_find(clusters, map->services->keys[i]->text));
         }
-        groups = compose_append(map, groups, group);
+        groups = convert_append(map->arena, groups, group);
     }
     check_rest(map);
     vec_release(&map->mounts);
-    map_release(&map->warned);
     return groups;
 }
 
@@ -349,37 +233,20 @@ static const struct yaml_node *with_networks(struct compose_map *map,
     const struct yaml_node *none = yaml_sequence_new(map->arena, groups->place, NULL, 0);
     const struct yaml_node *all = NULL;
     for (uint32_t i = 0; i < groups->count; i++) {
-        const struct yaml_node *own = compose_at(groups->items[i], "options.networks");
+        const struct yaml_node *own = convert_at(groups->items[i], "options.networks");
         for (uint32_t k = 0; own != NULL && own->kind == YAML_MAPPING && k < own->count; k++) {
-            all = compose_with(map, all, own->keys[k]->text, none);
+            all = convert_with(map->arena, all, own->keys[k]->text, none);
         }
     }
     for (uint32_t i = 0; i < groups->count; i++) {
         const struct yaml_node *group = groups->items[i];
-        const struct yaml_node *options = compose_at(group, "options");
+        const struct yaml_node *options = convert_at(group, "options");
         if (options != NULL && options->kind == YAML_MAPPING &&
-            spec_is_process_model(compose_text(group, "model")) &&
-            compose_at(options, "networks") == NULL) {
-            options = compose_with(map, options, "networks", all);
-            groups =
-                yaml_with_item(map->arena, groups, i, compose_with(map, group, "options", options));
-        }
-    }
-    return groups;
-}
-
-/* The scenario's own programs look for their images where the services do. */
-static const struct yaml_node *with_image_path(struct compose_map *map,
-                                               const struct yaml_node *groups)
-{
-    for (uint32_t i = 0; i < groups->count; i++) {
-        const struct yaml_node *group = groups->items[i];
-        const struct yaml_node *options = compose_at(group, "options");
-        if (compose_at(options, "image") != NULL && yaml_find(options, "imagePath") == NULL &&
-            yaml_find(map->services, compose_text(group, "name")) == NULL) {
-            options = compose_with(map, options, "imagePath", map->image_path);
-            groups =
-                yaml_with_item(map->arena, groups, i, compose_with(map, group, "options", options));
+            spec_is_process_model(convert_text(group, "model")) &&
+            convert_at(options, "networks") == NULL) {
+            options = convert_with(map->arena, options, "networks", all);
+            groups = yaml_with_item(map->arena, groups, i,
+                                    convert_with(map->arena, group, "options", options));
         }
     }
     return groups;
@@ -393,13 +260,13 @@ static const struct yaml_node *only_port_of(struct compose_map *map,
     static const char *const keys[] = {"ports", "expose"};
     const struct yaml_node *found = NULL;
     for (uint32_t k = 0; k < ARRAY_COUNT(keys) && found == NULL; k++) {
-        const struct yaml_node *list = compose_at(service, keys[k]);
+        const struct yaml_node *list = convert_at(service, keys[k]);
         for (uint32_t i = 0; list != NULL && i < list->count; i++) {
             const struct yaml_node *item = list->items[i];
             const bool is_long = item->kind == YAML_MAPPING;
-            const char *text = compose_text(item, is_long ? "target" : "");
+            const char *text = convert_text(item, is_long ? "target" : "");
             const char *port = arena_strndup(map->arena, text, strcspn(text, "/"));
-            const char *protocol = is_long ? compose_text(item, "protocol") : strchr(text, '/');
+            const char *protocol = is_long ? convert_text(item, "protocol") : strchr(text, '/');
             protocol = protocol == NULL ? "" : protocol + (*protocol == '/');
             if ((*protocol != '\0' && !text_is_same_word(protocol, "tcp")) ||
                 strcmp(port, "443") == 0) {
@@ -409,7 +276,7 @@ static const struct yaml_node *only_port_of(struct compose_map *map,
                 (found != NULL && strcmp(found->text, port) != 0)) {
                 return NULL;
             }
-            found = compose_scalar(map, item, port);
+            found = convert_scalar(map->arena, item, port);
         }
     }
     return found;
@@ -421,44 +288,17 @@ static const struct yaml_node *with_http_ports(struct compose_map *map,
 {
     for (uint32_t i = 0; i < groups->count; i++) {
         const struct yaml_node *group = groups->items[i];
-        const struct yaml_node *options = compose_at(group, "options");
+        const struct yaml_node *options = convert_at(group, "options");
         const struct yaml_node *port =
-            only_port_of(map, yaml_find(map->services, compose_text(group, "name")));
-        if (port != NULL && strcmp(port->text, "80") != 0 && compose_at(options, "port") == NULL &&
-            text_is_same_word(compose_text(options, "protocol"), "http")) {
-            options = compose_with(map, options, "port", port);
-            groups =
-                yaml_with_item(map->arena, groups, i, compose_with(map, group, "options", options));
+            only_port_of(map, yaml_find(map->services, convert_text(group, "name")));
+        if (port != NULL && strcmp(port->text, "80") != 0 && convert_at(options, "port") == NULL &&
+            text_is_same_word(convert_text(options, "protocol"), "http")) {
+            options = convert_with(map->arena, options, "port", port);
+            groups = yaml_with_item(map->arena, groups, i,
+                                    convert_with(map->arena, group, "options", options));
         }
     }
     return groups;
-}
-
-/* 0 for a group that clients can call, 1 for a replicated one, and 2 for the others. */
-static uint32_t rank_of(const struct yaml_node *group)
-{
-    const char *protocol = compose_text(group, "options.protocol");
-    if (*protocol != '\0' && strcmp(protocol, "none") != 0 && strcmp(protocol, "client") != 0) {
-        return 0;
-    }
-    return compose_at(group, "cluster") != NULL || strcmp(compose_text(group, "nodes"), "1") != 0
-               ? 1
-               : 2;
-}
-
-/* Puts the servers first, because the first group is the default target of loads and estimates. */
-static const struct yaml_node *with_servers_first(struct compose_map *map,
-                                                  const struct yaml_node *groups)
-{
-    const struct yaml_node *sorted = NULL;
-    for (uint32_t rank = 0; rank <= 2; rank++) {
-        for (uint32_t i = 0; i < groups->count; i++) {
-            if (rank_of(groups->items[i]) == rank) {
-                sorted = compose_append(map, sorted, groups->items[i]);
-            }
-        }
-    }
-    return sorted;
 }
 
 const struct yaml_node *compose_expand(const struct yaml_node *tree, const char *folder,
@@ -473,22 +313,24 @@ const struct yaml_node *compose_expand(const struct yaml_node *tree, const char 
     struct compose_map map = {.arena = arena,
                               .diag = diag,
                               .folder = host_view_realpath(folder, real) != NULL ? real : ""};
-    map.measures_cpu = strcasecmp(compose_text(system, "cpuTime"), "measured") == 0;
-    const struct yaml_node *changes = changes_of(&map, system);
+    map.measures_cpu = strcasecmp(convert_text(system, "cpuTime"), "measured") == 0;
+    const struct yaml_node *changes = convert_changes_of(system, arena, diag);
     if (changes == NULL || !read_project(&map, yaml_find(system, "compose"), folder)) {
         return NULL;
     }
     const struct yaml_node *clusters = NULL;
     changes = choose_services(&map, changes, &clusters);
     map.changes = changes;
-    const struct yaml_node *base = compose_with(&map, NULL, "groups", groups_of(&map, clusters));
-    system = compose_with(&map, yaml_with(arena, system, key, NULL), "groups", changes);
-    tree = base_groups_merge(compose_with(&map, NULL, "system", base),
+    const struct yaml_node *base = convert_with(arena, NULL, "groups", groups_of(&map, clusters));
+    system = convert_with(arena, yaml_with(arena, system, key, NULL), "groups", changes);
+    tree = base_groups_merge(convert_with(arena, NULL, "system", base),
                              yaml_with(arena, tree, yaml_find_key(tree, "system"), system),
                              "the Compose project", arena, diag);
     system = yaml_find(tree, "system");
     const struct yaml_node *groups = with_networks(&map, yaml_find(system, "groups"));
-    groups = with_http_ports(&map, with_image_path(&map, groups));
-    return compose_with(&map, tree, "system",
-                        compose_with(&map, system, "groups", with_servers_first(&map, groups)));
+    groups =
+        with_http_ports(&map, convert_with_image_path(arena, groups, map.services, map.image_path));
+    return convert_with(
+        arena, tree, "system",
+        convert_with(arena, system, "groups", convert_with_servers_first(arena, groups)));
 }

@@ -18,12 +18,6 @@ const struct yaml_node *compose_expand(const struct yaml_node *tree, const char 
  * mounts, also if only the scenario's `nodes` has replicated it. `tree` may be NULL. */
 const struct yaml_node *compose_share_among_replicas(const struct yaml_node *tree,
                                                      struct arena *arena, struct diag *diag);
-/* Is the path of an override or an axis at or below `system.compose`? */
-bool compose_has_path(const char *path);
-/* Returns `system` with an override in its `groups`, if the groups of the Compose files depend on
- * it: the override removes a service or cluster, or sets its protocol. Otherwise returns NULL. */
-const struct yaml_node *compose_change_groups(const struct yaml_node *system, const char *path,
-                                              const struct yaml_node *value, struct arena *arena);
 /* Prints the body of docs/reference/compose-keys.md. */
 void compose_keys_page(FILE *out);
 
