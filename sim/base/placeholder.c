@@ -98,7 +98,8 @@ static void add_property(const struct expansion *expansion, enum kind kind,
                     address >> 16 & 0xff, address >> 8 & 0xff, address & 0xff);
     } else if (kind == KIND_INDEX) {
         text_printf(expansion->out, "%" PRIu32, member + 1);
-    } else if (expansion->scope->group_count == 1 && expansion->scope->groups->part_count == 0) {
+    } else if (expansion->scope->group_count == 1 && expansion->scope->groups->part_count == 0 &&
+               !group->counts_from_zero) {
         text_printf(expansion->out, "n%" PRIu32, member + 1);
     } else {
         const uint32_t node = group->first + member;
@@ -106,7 +107,8 @@ static void add_property(const struct expansion *expansion, enum kind kind,
         for (uint32_t i = 0; i < group->part_count && group->parts[i].first <= node; i++) {
             part = &group->parts[i];
         }
-        text_printf(expansion->out, "%s-%" PRIu32, part->name, node - part->first + 1);
+        text_printf(expansion->out, "%s-%" PRIu32, part->name,
+                    node - part->first + (part->counts_from_zero ? 0 : 1));
     }
 }
 

@@ -13,6 +13,7 @@ struct placeholder_group {
     uint32_t first; /* the index of its first node in the system */
     uint32_t count;
     uint32_t spare_count;                  /* its last nodes, which are not members at first */
+    bool counts_from_zero;                 /* in the names of its nodes, as pods do */
     uint32_t part_count;                   /* 0: it is no cluster */
     const struct placeholder_group *parts; /* the groups that form it and name its nodes */
 };

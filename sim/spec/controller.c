@@ -3,6 +3,8 @@
  * The defaults are those of Kubernetes' API server (pkg/apis/apps/v1/defaults.go). */
 #include "sim/spec/controller.h"
 
+#include "sim/spec/pod.h"
+
 #include <stdio.h>
 
 #define TOLERATION_SECONDS 300
@@ -13,7 +15,10 @@ struct spec_controller spec_controller_of(const struct spec_group *part)
     const struct spec_entries entries = spec_program_of(part)->controller;
     const uint32_t replicas = part->count - part->spare_count;
     const char *name = spec_find_entry(entries, "name");
+    const bool is_bare =
+        entries.count == 0 && spec_program_of(part)->restart_policy != SPEC_RESTART_ALWAYS;
     int64_t numbers[SPEC_CONTROLLER_KEY_COUNT] = {
+        [SPEC_CONTROLLER_KIND] = is_bare ? SPEC_BARE_POD : SPEC_STATEFUL_SET,
         [SPEC_CONTROLLER_POLICY] = entries.count == 0,
         [SPEC_CONTROLLER_SURGE] = spec_pod_percentage(25),
         [SPEC_CONTROLLER_UNAVAILABLE] = spec_pod_percentage(25),
@@ -40,6 +45,9 @@ struct spec_controller spec_controller_of(const struct spec_group *part)
                            : unavailable < replicas ? unavailable
                                                     : replicas,
         .partition = (uint32_t)numbers[SPEC_CONTROLLER_PARTITION],
+        .has_moving_partition = spec_find_entry(entries, "strategy") != NULL &&
+                                numbers[SPEC_CONTROLLER_STRATEGY] == SPEC_STRATEGY_ROLLING &&
+                                spec_find_entry(entries, "partition") == NULL,
         .min_ready_ns = numbers[SPEC_CONTROLLER_MIN_READY] * NS_PER_S,
         .backoff_limit = (uint32_t)numbers[SPEC_CONTROLLER_BACKOFF_LIMIT],
         .parallelism = (uint32_t)numbers[SPEC_CONTROLLER_PARALLELISM],
@@ -53,7 +61,7 @@ const char *spec_label(const struct spec_group *part, sq_node node, const char *
     const bool is_name = strcmp(name, "statefulset.kubernetes.io/pod-name") == 0;
     const bool is_index = strcmp(name, "apps.kubernetes.io/pod-index") == 0;
     const struct spec_controller controller = spec_controller_of(part);
-    if ((!is_name && !is_index) || controller.kind != SPEC_STATEFUL_SET) {
+    if ((!is_name && !is_index) || controller.kind != SPEC_STATEFUL_SET || !spec_is_pod(part)) {
         return spec_find_entry(spec_program_of(part)->labels, name);
     }
     (void)snprintf(buffer, SPEC_LABEL_SIZE, "%s%s%u", is_name ? controller.name : "",

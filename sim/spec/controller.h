@@ -40,11 +40,25 @@ struct spec_controller {
     uint32_t surge_max;
     uint32_t unavailable_max;
     uint32_t partition;
+    /* `strategy: RollingUpdate` without `partition` leaves the API's field `rollingUpdate` empty. A
+     * deleted pod is then updated unless its ordinal is below the number of old pods. */
+    bool has_moving_partition;
     int64_t min_ready_ns;
     uint32_t backoff_limit;
     uint32_t parallelism;
     int64_t toleration_ns; /* INT64_MAX: a lost machine keeps its pod */
 };
+
+static inline bool spec_can_roll_out(const struct spec_controller *controller)
+{
+    return controller->kind == SPEC_STATEFUL_SET || controller->kind == SPEC_DEPLOYMENT;
+}
+
+static inline bool spec_has_upgrade(const struct spec_group *group)
+{
+    const struct spec_program *program = spec_program_of(group);
+    return program->upgrade.count > 0 || program->upgrade_image[0] != '\0';
+}
 
 /* A number of pods is stored as such, and a percentage P as -1 - P. */
 static inline int64_t spec_pod_percentage(int64_t percent)

@@ -3,6 +3,7 @@
  * The frame of the build: what belongs to no part, and the order of the parts. */
 #include "sim/input/build/build.h"
 
+#include "sim/input/build/build_controller.h"
 #include "sim/input/build/build_dns.h"
 #include "sim/input/build/build_outages.h"
 #include "sim/input/build/build_paths.h"
@@ -424,6 +425,7 @@ bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, con
         build_paths(&build);
     }
     build_regions(&build);
+    build_controllers(&build);
     build_network(&build);
     build_disk(&build);
     build_loads(&build);

@@ -9,6 +9,7 @@
 #include "sim/input/build/build.h"
 
 #include "sim/base/units.h"
+#include "sim/input/build/build_controller.h"
 #include "sim/input/build/build_dns.h"
 #include "sim/input/language.h"
 #include "sim/input/mix.h"
@@ -337,15 +338,20 @@ static void read_when(struct build *build, struct view view, const struct action
     }
     const bool is_reset =
         row != NULL && (row->action == SPEC_ACTION_RESET || row->action == SPEC_ACTION_OOM_KILL);
+    const bool is_drain = row != NULL && row->action == SPEC_ACTION_DRAIN;
     bool is_instant =
         is_reset ||
-        (row != NULL && (spec_is_restart(row->action) || spec_changes_members(row->action)));
-    bool may_last = row == NULL || row->action != SPEC_ACTION_SIGNAL;
+        (row != NULL && (spec_is_restart(row->action) || spec_changes_members(row->action) ||
+                         (spec_is_pod_operation(row->action) && !is_drain)));
+    bool may_last = row == NULL || (row->action != SPEC_ACTION_SIGNAL && !is_drain);
     if (is_instant && (duration != NULL || is_span(view))) {
         build_complain(build, view, duration != NULL ? "duration" : "between",
                        MISTAKE_INAPPLICABLE_KEY, "the action '%s' has no duration: %s", row->name,
                        spec_is_restart(row->action) ? "use 'kill' with a duration"
                                                     : "write 'every' to repeat it");
+    } else if (is_drain && is_span(view)) {
+        build_complain(build, view, "between", MISTAKE_INAPPLICABLE_KEY,
+                       "a drain cannot fill a time range: write 'at' or 'every'");
     } else if (!is_instant && may_last && duration == NULL && !is_span(view)) {
         build_complain(
             build, view, NULL, MISTAKE_MISSING_KEY,
@@ -592,8 +598,7 @@ static void read_program_fault(struct build *build, struct view view, struct spe
                            "'%s: %s' needs real programs, but the model is '%s': write "
                            "'model: process'%s",
                            key, view_text(view, key), group->model_name, advice);
-        } else if (is_upgrade && spec_program_of(group)->upgrade.count == 0 &&
-                   spec_program_of(group)->upgrade_image[0] == '\0') {
+        } else if (is_upgrade && !spec_has_upgrade(group)) {
             build_complain(
                 build, view, key, MISTAKE_MISSING_PREREQUISITE,
                 "the group '%s' has no second command: write the option 'upgrade: "
@@ -619,6 +624,7 @@ static void read_others(struct build *build, struct view view, struct spec_fault
 {
     fault->factor = (uint32_t)view_number(view, "factor", UNITS_RATIO_ONE);
     read_program_fault(build, view, fault);
+    build_pod_fault(build, view, fault);
     build_membership_fault(build, view, fault);
     if (fault->kind == SPEC_TIME_CHAOS || fault->action == SPEC_ACTION_CPU) {
         build_host_fault(build, view, fault);

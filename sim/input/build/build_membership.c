@@ -8,6 +8,7 @@
 #include "sim/spec/client_group.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/lifecycle.h"
+#include "sim/spec/pod.h"
 
 #include <string.h>
 
@@ -68,7 +69,9 @@ static void select_spares(struct build *build, struct view view, struct spec_fau
     struct node_set spares = {{0}};
     for (uint32_t i = 0; i < build->spec->group_count; i++) {
         const struct node_set own = spares_of(&build->spec->groups[i]);
-        node_set_join(&spares, &own);
+        if (!spec_is_container(&build->spec->groups[i])) {
+            node_set_join(&spares, &own);
+        }
     }
     node_set_keep(&fault->selector.nodes, &spares);
     if (node_set_is_empty(&spares)) {
@@ -147,6 +150,7 @@ void build_check_spares(struct build *build)
         const struct build_entry *entry = &build->entries[i];
         const struct view view = build_part_view(build, i, entry->item_count - 1);
         if (spec->groups[entry->first].spare_count == 0 ||
+            spec_is_container(spec_part(&spec->groups[entry->first], entry->item_count - 1)) ||
             !check_group(build, view, "spares", &spec->groups[entry->first])) {
             continue;
         }

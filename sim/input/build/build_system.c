@@ -5,10 +5,12 @@
 #include "sim/input/build/build.h"
 
 #include "sim/input/compose/system.h"
+#include "sim/input/build/build_controller.h"
+#include "sim/input/build/build_labels.h"
 #include "sim/input/language.h"
 #include "sim/input/mix.h"
 #include "sim/spec/cluster.h"
-#include "sim/spec/program.h"
+#include "sim/spec/pod.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -453,6 +455,12 @@ static const struct schema_key system_keys[] = {
                     "shard. To spread every shard over racks, list the racks under 'regions' "
                     "instead: squall divides each shard's nodes evenly among the regions",
      .example = "[{name: a, nodes: 2}, {name: b, nodes: 1}]"},
+    {.name = "disruptionBudgets",
+     .form = SCHEMA_LIST,
+     .object = &build_budget_object,
+     .description = "Kubernetes' PodDisruptionBudgets, which limit the evictions of the fault "
+                    "action 'drain'",
+     .example = "[{name: db, selector: {labels: {app: db}}, maxUnavailable: 1}]"},
     MIX_FAULT_MODEL_KEY,
 };
 const struct schema_object system_object = OBJECT("system", system_keys);
@@ -481,6 +489,22 @@ static const struct schema_key selector_keys[] = {
      .type = SCHEMA_HOST,
      .description = "Select the nodes in these groups or clusters",
      .example = "store"},
+    {.name = "labels",
+     .form = SCHEMA_MAP,
+     .type = SCHEMA_TEXT,
+     .description = "Select the nodes that have all these labels (see the option 'labels')",
+     .example = "{app: db}"},
+    {.name = "expressions",
+     .form = SCHEMA_LIST,
+     .object = &build_expression_object,
+     .description = "Select the nodes whose labels meet all these conditions, as with Kubernetes' "
+                    "matchExpressions",
+     .example = "[{key: app, operator: In, values: [db, cache]}]"},
+    {.name = "namespace",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description = "Select the nodes in these Kubernetes namespaces",
+     .example = "default"},
     {.name = "role",
      .type = SCHEMA_CHOICE,
      .choices = "follower|candidate|leader",
@@ -655,14 +679,15 @@ static struct node_set find_nodes(struct build *build, struct view view,
     const struct spec_group *only = &build->spec->groups[0];
     for (uint32_t i = 0; domain == DOMAIN_NODE && build->spec->group_count == 1 && i < only->count;
          i++) { /* its nodes are n1 and so on, but also GROUP-1 */
-        if (only->part_count == 0 && spec_runs_programs(only) &&
+        if (only->part_count == 0 && spec_runs_programs(only) && !spec_is_container(only) &&
             strcmp(wanted, arena_printf(build->arena, "%s-%u", only->name, i + 1)) == 0) {
             return node_set_range(i, 1);
         }
     }
     const struct spec_group *part = spec_find_part(build->spec, wanted);
     if (part != NULL && (domain == DOMAIN_GROUP ||
-                         (domain == DOMAIN_NODE && part->count == 1 && spec_runs_programs(part)))) {
+                         (domain == DOMAIN_NODE && spec_runs_programs(part) &&
+ (spec_is_container(part) ? part->count - part->spare_count : part->count) == 1))) {
         return node_set_range(part->first, part->count);
     }
     if ((view.node != NULL && view.node->is_bad) || view_at(build->root, "system").node == NULL ||
@@ -713,8 +738,9 @@ void build_selector(struct build *build, struct view view, struct spec_selector 
         }
         node_set_keep(&selector->nodes, &named);
     }
+    build_labels(build, view, &selector->nodes);
     if (view_has(view, "node") || view_has(view, "zone") || view_has(view, "group") ||
-        view_has(view, "role") || view_has(view, "as")) {
+        view_has(view, "role") || view_has(view, "as") || build_has_labels(view)) {
         selector->regions = 0;
     }
     if (is_found && node_set_is_empty(&selector->nodes) && selector->regions == 0) {
