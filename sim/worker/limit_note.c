@@ -169,12 +169,28 @@ const char *limit_note_lacking(const struct run_result *result)
     return find_text(result, INTERFERENCE_INCOMPLETE_BUNDLE);
 }
 
-void limit_note_discard(struct run_result *result)
+/* A program that cannot reach its peer may fail in any way. */
+static bool may_lack_channel(const struct run_spec *spec, const struct run_result *result)
+{
+    const char *word = interference_row_of(INTERFERENCE_SHARED_IPC)->word;
+    for (uint32_t i = 0; i < result->notes.count; i++) {
+        const struct result_note *note = vec_at(&result->notes, i);
+        if (note->kind == interference_note(INTERFERENCE_SHARED_IPC) &&
+            !spec_accepts(spec, word, note->subject)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void limit_note_discard(const struct run_spec *spec, struct run_result *result)
 {
     if (limit_note_lacking(result) != NULL) {
         limit_note_void(result, INTERFERENCE_INCOMPLETE_BUNDLE);
     } else if (find_text(result, INTERFERENCE_IO_LIMIT) != NULL) {
         limit_note_void(result, INTERFERENCE_IO_LIMIT);
+    } else if (result->verdict == VERDICT_FAIL && may_lack_channel(spec, result)) {
+        limit_note_void(result, INTERFERENCE_SHARED_IPC);
     }
 }
 
@@ -191,6 +207,12 @@ void limit_note_void(struct run_result *result, enum interference_kind cause)
     result->cpu_ns = whole.cpu_ns;
     result->programs_cpu_ns = whole.programs_cpu_ns;
     limit_note_adopt(&whole, result);
+    for (uint32_t i = 0; cause == INTERFERENCE_SHARED_IPC && i < whole.notes.count; i++) {
+        const struct result_note *note = vec_at(&whole.notes, i);
+        if (note->kind == interference_note(cause)) {
+            result_add_note(result, note);
+        }
+    }
     result_release(&whole);
 }
 
