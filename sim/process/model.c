@@ -20,6 +20,7 @@
 #include "sim/process/host/images.h"
 #include "sim/process/host/stack/deadlock.h"
 #include "sim/process/host/stack/inspect.h"
+#include "sim/process/host/net/unix_bridge.h"
 #include "sim/process/host/root.h"
 #include "sim/process/host/sdk_library.h"
 #include "sim/process/deploy/health.h"
@@ -140,6 +141,7 @@ static void end(struct sq_env *env)
         timestamp_restore();
     }
     inspect_release(process_of(env));
+    unix_bridge_end(process_of(env));
     launch_stop(process_of(env));
 }
 

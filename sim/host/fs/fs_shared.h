@@ -39,6 +39,8 @@ void fs_shared_end_pod(const struct node *main);
 uint64_t fs_shared_states(const struct node *node);
 /* The disk of the index-th volume, or NULL. */
 struct disk *fs_shared_disk(const struct world *world, uint32_t index);
+/* True if the inode is in a shared volume. Its number is then the same for all nodes. */
+bool fs_shared_has_inode(uint64_t number);
 /* Ends the run's volumes. Each is freed when its last node unmounts it. */
 void fs_shared_end(struct world *world);
 

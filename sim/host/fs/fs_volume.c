@@ -286,6 +286,11 @@ struct disk *fs_shared_disk(const struct world *world, uint32_t index)
     return volume != NULL ? volume->disk : NULL;
 }
 
+bool fs_shared_has_inode(uint64_t number)
+{
+    return number >> FS_MOUNT_SHIFT >= FS_MOUNTS_MAX;
+}
+
 void fs_volume_join(struct fs *fs, struct fs_volume *volume, const struct fs_attached *mount)
 {
     struct fs **link = &volume->mounts;
@@ -383,7 +388,8 @@ void fs_volume_on_change(const struct fs *fs, struct disk_inode *inode)
     authors->sequence = inode->sequence;
 }
 
-/* Each node has its own sockets and pipes, so the file would lead to nothing. */
+/* Each node has its own sockets and pipes, so the file would lead to nothing. Only the containers
+ * of a pod can reach each other's sockets. */
 void fs_volume_on_channel(const struct fs *fs, struct disk_inode *inode)
 {
     const bool is_socket = S_ISSOCK(inode->attributes.mode);
@@ -392,7 +398,8 @@ void fs_volume_on_channel(const struct fs *fs, struct disk_inode *inode)
     }
     const uint32_t other = is_socket ? inode->authors.creator : inode->authors.latest;
     inode->authors.latest = fs->node->index + 1;
-    if (other != 0 && other != inode->authors.latest) {
+    if (other != 0 && other != inode->authors.latest &&
+        !(is_socket && fs_author_of(&fs->node->world->nodes[other - 1]) == fs->author)) {
         fs_volume_report(fs->volume, fs->node, INTERFERENCE_SHARED_IPC,
                          is_socket ? "could not reach another node through the Unix socket"
                                    : "could not reach another node through the FIFO",

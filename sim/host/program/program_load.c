@@ -7,6 +7,7 @@
 #include "sim/spec/http_aws.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/part.h"
+#include "sim/spec/pod.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -194,6 +195,20 @@ bool program_excuse_failure(struct sq_env *env, const char *name)
                    name);
     program_interfere(env, INTERFERENCE_THREAD_LIMIT, text);
     return true;
+}
+
+void *program_sibling_state(struct sq_env *env, uint32_t index)
+{
+    const struct world *world = node_of(env)->world;
+    const struct node_set pod = spec_pod_nodes(world->spec, env->self);
+    for (sq_node i = 0; i < world->node_count; i++) {
+        const struct node *other = &world->nodes[i];
+        if (node_set_has(&pod, i) && i != env->self && other->state != NODE_DOWN &&
+            other->env.state != NULL && index-- == 0) {
+            return other->env.state;
+        }
+    }
+    return NULL;
 }
 
 void *program_peer_state(struct sq_env *env, uint32_t index)

@@ -57,7 +57,8 @@ struct process {
     struct spawned *spawned;      /* a list (spawn.c) */
     uint8_t *staged[SHM_THREADS]; /* by thread: the data of a large write, or NULL */
     struct streams *streams;
-    struct dns_server *dns; /* NULL until the first query */
+    struct unix_bridge *bridges; /* a list */
+    struct dns_server *dns;      /* NULL until the first query */
     sq_timer timer;
     sq_time timer_at;
     const struct protocol_ops *protocol;
@@ -85,6 +86,7 @@ struct process {
     bool has_status;               /* false: a protocol has ended the program, or it is running */
     bool has_sent;                 /* data to another node or a client */
     bool is_killed;                /* on the host, because the run was cut */
+    bool is_stopping;              /* the node goes down, so no timer may start */
     bool is_running;
     bool awaits_input; /* it was paused, and its queued input is being delivered */
     uint32_t pauses;   /* program_pauses() when it last ran */

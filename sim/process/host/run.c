@@ -22,6 +22,7 @@
 #include "sim/host/program/operator.h"
 #include "sim/process/shm/shm_signal.h"
 #include "sim/process/shm/syscall_table.h"
+#include "sim/process/host/net/unix_bridge.h"
 #include "sim/process/host/spawn.h"
 #include "sim/process/host/stack/threads.h"
 #include "sim/process/host/stalls.h"
@@ -380,6 +381,9 @@ static void read_record(struct process *process, const struct shm_record *record
     case RECORD_SHORT_IO:
         log_short_io(process->env, &record->short_io);
         return;
+    case RECORD_UNIX:
+        unix_bridge_record(process, data);
+        return;
     case RECORD_STEP:
         SHM_ASSERT(process->shm->skips > 0);
         process->shm->skips--;
@@ -520,12 +524,13 @@ static sq_time set_clock(struct process *process)
     return now;
 }
 
-/* Thread stalls, memory limits and a clock that was set back need squall at every step. */
+/* Thread stalls, memory limits, sockets to other containers and a clock that was set back need
+ * squall at every step. */
 static void set_horizon(struct process *process, sq_time now)
 {
     struct shm *shm = process->shm;
     if (shm->stalls.probability != 0 || shm_memory_is_limited(&shm->memory_use) ||
-        shm->now_ns != now) {
+        process->bridges != NULL || shm->now_ns != now) {
         return;
     }
     const struct lookahead ahead = lookahead_of(
@@ -631,6 +636,9 @@ static void run(struct process *process, enum run_cause cause)
             backlog_on_listen(env);
         }
         read_outbox(process, &step);
+    }
+    if (process->bridges != NULL) {
+        unix_bridge_pump(process);
     }
     const bool is_ahead = process->outbox_read != 0;
     step = is_ahead ? step : (struct shm_step){shm_next_time(shm), shm->calls, shm->history};

@@ -190,9 +190,10 @@ struct shm_unix_name {
 
 /* A process as a Unix socket reports it. */
 struct shm_identity {
-    int32_t pid; /* 0: there is none */
+    int32_t pid; /* 0: there is none; SHM_OTHER_PID: it is in another container of the pod */
     struct credentials credentials;
 };
+#define SHM_OTHER_PID (-1)
 
 struct shm_unix {
     uint32_t peer;
@@ -202,6 +203,14 @@ struct shm_unix {
     struct shm_identity peer_owner; /* for SO_PEERCRED; it outlasts the peer */
     uint64_t file; /* inode number of its path; 0: it has none in the node's directory */
     bool is_bound; /* it owns the name; an accepted socket only shows it */
+    bool is_proxy; /* it stands for a socket in another container (host/net/unix_bridge.h) */
+    struct shm_unix_name name;
+};
+
+/* A socket that a program has not found in its own container. */
+struct shm_unix_target {
+    uint64_t file;
+    uint32_t type;
     struct shm_unix_name name;
 };
 

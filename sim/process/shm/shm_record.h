@@ -30,6 +30,7 @@ enum shm_record_kind {
     RECORD_NO_PAUSES, /* no member; the name of a program that has no pause points */
     RECORD_WATCHDOG,  /* watchdog; struct watchdog_device */
     RECORD_SHORT_IO,  /* short_io */
+    RECORD_UNIX,      /* no member; struct shm_unix_target */
     RECORD_ENDED,     /* ended */
     RECORD_EXIT,      /* ended, for the first process */
 };

@@ -2,7 +2,8 @@
  *
  * unix(7): stream, datagram and sequenced-packet sockets between the processes of one node, after
  * Linux's net/unix/af_unix.c. Their names exist only in the node. A path in the node's directory is
- * a file on its disk. Abstract names and other paths belong to the bound socket.
+ * a file on its disk. Abstract names and other paths belong to the bound socket. Proxies stand for
+ * the sockets of the pod's other containers (host/net/unix_bridge.h).
  *
  * A control page precedes each datagram, and each write to a stream that passes descriptors.
  * Descriptors that are in flight in a cycle are never closed. */
@@ -136,6 +137,12 @@ static long find_target(const struct shm_socket *socket, const struct socket_add
         return error;
     }
     *target = find_bound(&name, file, socket->type);
+    if (*target == NULL && shm->hosts.has_siblings && (file != 0 || name.text[0] == '\0')) {
+        const struct shm_unix_target wanted = {file, socket->type, name};
+        outbox_add(&(struct shm_record){.kind = RECORD_UNIX, .size = sizeof(wanted)}, &wanted);
+        scheduler_flush_outbox();
+        *target = find_bound(&name, file, socket->type);
+    }
     if (*target == NULL) {
         return file == 0 && name.text[0] != '\0' ? -ENOENT : -ECONNREFUSED;
     }
@@ -216,7 +223,8 @@ static struct shm_identity own_identity(void)
 static struct ucred ucred_of(struct shm_identity identity)
 {
     SHM_ASSERT(identity.pid != 0);
-    return (struct ucred){identity.pid, identity.credentials.user, identity.credentials.group};
+    return (struct ucred){identity.pid != SHM_OTHER_PID ? identity.pid : 0,
+                          identity.credentials.user, identity.credentials.group};
 }
 
 void unix_pair(struct shm_socket *first, struct shm_socket *second)
@@ -327,6 +335,7 @@ static long connect_unix(struct shm_socket *socket, const struct socket_address 
         listener->options.value[SOCKET_PASS_CREDENTIALS];
     unix_pair(socket, accepted);
     accepted->local.name = listener->local.name;
+    accepted->local.is_proxy = listener->local.is_proxy;
     accepted->local.owner = socket->local.peer_owner = listener->local.owner;
     shm_backlog_push(shm, listener, index);
     return 0;
@@ -525,6 +534,10 @@ static long send_stream(struct shm_socket *socket, const struct socket_call *cal
     long error = 0;
     if (call->address != NULL || peer == NULL) {
         return call->address == NULL ? -ENOTCONN : peer != NULL ? -EISCONN : -EOPNOTSUPP;
+    }
+    if (peer->local.is_proxy && (message->right_count > 0 || message->is_claimed)) {
+        return outbox_refuse(REFUSAL_UNSUPPORTED, "ancillary data for another container",
+                             EOPNOTSUPP);
     }
     while (!socket->is_shut && !peer->is_ended && done < call->io.size) {
         if (charge_of(peer) < send_buffer_of(socket)) {
