@@ -95,6 +95,8 @@ limits 2 'cpu_quota: 75000, cpu_period: 500000' @unsupported-compose-key
 limits 2 'cpu_quota: 75000, cpus: 1' @unsupported-compose-key
 limits 2 'cpu_quota: much' @unsupported-compose-key
 limits 2 'cpus: half'
+limits 0 'mem_limit: 1.5g' 'memoryLimit: "?(1610612736B|1536MiB|1.5GiB)' @unenforced-compose-key
+limits 0 'deploy: {resources: {limits: {memory: 64M}}}' 'memoryLimit: "?(67108864B|64MiB)'
 
 # A service without a limit could use more CPUs than the one that it gets. Each request needs about 25 ms.
 expect 0 -- "$root/scenarios/compose/make-image.sh" images app "$PWD/locks"

@@ -47,6 +47,12 @@ const struct yaml_node *compose_group(struct compose_map *map, uint32_t index);
 const struct yaml_node *compose_add_cpus(struct compose_map *map, const struct yaml_node *service,
                                          const struct yaml_node *options);
 
+/* -------------------------------------------------------------------------------- map_memory.c */
+
+/* Adds the option `memoryLimit`. */
+const struct yaml_node *compose_add_memory(struct compose_map *map, const struct yaml_node *service,
+                                           const struct yaml_node *options);
+
 /* ------------------------------------------------------------------------------ map_settings.c */
 
 /* Adds the options `sysctls` and `ulimits`. */

@@ -166,6 +166,7 @@ static const struct yaml_node *program_options(struct compose_map *map,
                                convert_scalar(map->arena, name, "true"));
     }
     options = convert_with(map->arena, options, "environment", environment_of(map, service));
+    options = compose_add_memory(map, service, options);
     return compose_add_settings(map, service, compose_add_cpus(map, service, options));
 }
 

@@ -109,6 +109,9 @@ const char *container_check_options(const struct spec_program *options)
         return "stopSignal: it is no signal. Write a name or a number, such as SIGINT, INT, 2 or "
                "SIGRTMIN+3";
     }
+    if (options->is_killed_at_limit && options->memory_limit_bytes == 0) {
+        return "memoryLimitKills: there is no limit. Set 'memoryLimit', or remove this option";
+    }
     if (!spec_has_image(options)) {
         return options->command.count == 0
                    ? "command: no program is given; for example, write 'command: [redis-server]'"
