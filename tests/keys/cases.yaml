@@ -819,6 +819,10 @@ contexts:
     with: {system.options.command: [sh, -c, 'cat /proc/sys/net/core/somaxconn >&2; exec "$0"', ./node]}
     values: [{net.core.somaxconn: 64}]
   - {keys: model.process.cpuQuota, with: {system.options.cpuPerSystemCall: 100us}, values: [2ms]}
+  - keys: model.process.memoryLimit
+    with: {system.options.command: [sh, -c, 'cat /sys/fs/cgroup/memory.max >&2; exec "$0"', ./node]}
+    values: [64MiB]
+  - {keys: model.process.memoryLimitKills, with: {system.options.memoryLimit: 4KiB}, values: [true]}
   - keys: model.process.cpuModel
     with: {system.options.command: [sh, -c, 'cat /proc/cpuinfo >&2; exec "$0"', ./node]}
     values: [host]
@@ -959,6 +963,9 @@ exceptions:
   - keys: "model.process.{mounts,readOnly,mountOptions,hostPermissions,stdinOpen,extraCapabilities} faults[].recreate"
     kinds: anywhere
     reason: They need an image, which tests/cli/container_files.sh and container_mounts.sh have.
+  - keys: "model.process.{volumeFiles,volumeFileOptions,fsGroup,fsGroupChangePolicy,serviceAccount}"
+    kinds: anywhere
+    reason: They need a pod with an image, which tests/cli/pod_files.sh has.
   - keys: "model.process.unconfined"
     kinds: anywhere
     reason: It needs an image, which tests/cli/async_io.sh has.
