@@ -40,6 +40,17 @@
     "files of the first boot do not fit on the disk; raise disk.default.capacity"
 #define PHRASE_SETUP_TOO_BIG "files of setup do not fit on the disk; raise disk.default.capacity"
 
+#define PHRASE_RESTART_LOOP     "is in a restart loop"
+#define PHRASE_POD_UNREADY      "kept its pod from becoming ready"
+#define PHRASE_POD_FAILED       "was in a pod that failed"
+#define PHRASE_STARTUP_PROBE    "failed its startup probe"
+#define PHRASE_READINESS_PROBE  "failed its readiness probe"
+#define PHRASE_LIVENESS_PROBE   "failed its liveness probe"
+#define PHRASE_POST_START       "failed its postStart hook"
+#define PHRASE_HOOK_BUSY        "did not finish its hook"
+#define PHRASE_CONTAINER_BUSY   "did not complete"
+#define PHRASE_CONTAINER_EXITED "has exited"
+
 #define PHRASE_CLIENT_ENDED                                                                        \
     "client on %s %s before its first response, %u times (if it starts before its server, give "   \
     "the server the option 'ready'); %s"

@@ -371,9 +371,9 @@ int64_t audit_end_ns(const struct audit *audit)
     return audit->end_ns;
 }
 
-bool audit_extend(struct audit *audit)
+bool audit_extend(struct audit *audit, bool is_recovering)
 {
-    const bool is_progressing = audit->progress_ns > audit->end_ns - PROGRESS_NS;
+    const bool is_progressing = is_recovering || audit->progress_ns > audit->end_ns - PROGRESS_NS;
     audit->end_ns += is_progressing ? AUDIT_NS : 0;
     return is_progressing;
 }

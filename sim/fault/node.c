@@ -226,7 +226,7 @@ static bool has_acted_since(const struct fault_process *process, int64_t since_n
     return has_acted;
 }
 
-static bool was_disturbed_since(const struct fault_set *set, int64_t since_ns)
+bool fault_has_acted_since(const struct fault_set *set, int64_t since_ns)
 {
     const struct run_spec *spec = set->world->spec;
     bool was_disturbed = !node_set_is_empty(&set->away);
@@ -246,7 +246,7 @@ static bool was_disturbed_since(const struct fault_set *set, int64_t since_ns)
 bool fault_explains_reset(struct fault_set *set, const struct node *node, int64_t reboot_ns)
 {
     const int64_t boot_ns = set->powered_ns[node->index];
-    if (!was_disturbed_since(set, boot_ns)) {
+    if (!fault_has_acted_since(set, boot_ns)) {
         return set->outage_end_ns > boot_ns;
     }
     set->outage_end_ns = max_i64(set->outage_end_ns, time_add(world_now(set->world), reboot_ns));

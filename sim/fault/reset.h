@@ -20,4 +20,7 @@ bool fault_is_rebooting(const struct fault_set *set, sq_node node);
 /* Ends all reboots now. */
 void fault_end_reboots(struct fault_set *set);
 
+/* True if a fault or a surge of load has been active at any time since this instant. */
+bool fault_has_acted_since(const struct fault_set *set, int64_t since_ns);
+
 #endif

@@ -11,6 +11,7 @@
 #include "sim/host/program/arp.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/program/operator.h"
+#include "sim/host/program/pod.h"
 #include "sim/host/program/watchdog.h"
 #include "sim/host/plugin/plugin.h"
 #include "sim/spec/model.h"
@@ -131,6 +132,9 @@ static void take_new_address(struct node *node)
 
 void node_boot(struct node *node)
 {
+    if (pod_defers_boot(node)) {
+        return;
+    }
     ASSERT(node->state == NODE_DOWN);
     ASSERT(!node->host->is_off);
     const bool has_moved = networks_on_start(node);
@@ -180,6 +184,7 @@ void node_renew_chance(struct node *node, uint64_t chance)
 void node_crash(struct node *node, enum sq_life how)
 {
     ASSERT(!node->is_running);
+    pod_on_stop(node, how);
     kernel_stop(node, how != SQ_LIFE_POWER);
     watchdog_on_stop(node, how != SQ_LIFE_POWER);
     if (node->state == NODE_DOWN) {

@@ -7,6 +7,7 @@
 #include "sim/host/supervisor.h"
 
 #include "sim/base/time.h"
+#include "sim/base/units.h"
 #include "sim/fault/fault.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
@@ -56,21 +57,35 @@ static void restart(void *context, struct sched_event *event)
     }
 }
 
-static int64_t next_delay_ns(const struct node *node)
+static bool begins_series(const struct node *node, const struct spec_restart *policy)
 {
-    const struct spec_restart *policy = &node->group->host.restart;
-    const struct supervisor *supervisor = &node->supervisor;
-    const int64_t ran_ns = world_now(node->world) - supervisor->started_ns;
+    const int64_t ran_ns = world_now(node->world) - node->supervisor.started_ns;
     const int64_t reset_ns = policy->reset_ns != 0 ? policy->reset_ns : 2 * policy->delay_max_ns;
-    const bool is_first = supervisor->delay_ns == 0 || ran_ns >= reset_ns;
-    const int64_t delay_ns = is_first ? policy->delay_ns : 2 * supervisor->delay_ns;
+    return node->supervisor.delay_ns == 0 || ran_ns >= reset_ns;
+}
+
+static int64_t next_delay_ns(const struct node *node, const struct spec_restart *policy)
+{
+    const int64_t delay_ns =
+        begins_series(node, policy) ? policy->delay_ns : 2 * node->supervisor.delay_ns;
     return delay_ns < policy->delay_max_ns ? delay_ns : policy->delay_max_ns;
+}
+
+/* The kubelet's delays lag by one restart, so the first restart of a series is immediate. */
+int64_t supervisor_back_off(struct node *node)
+{
+    static const struct spec_restart policy = {.delay_ns = 10 * NS_PER_S,
+                                               .delay_max_ns = 300 * NS_PER_S};
+    const int64_t delay_ns = begins_series(node, &policy) ? 0 : node->supervisor.delay_ns;
+    node->supervisor.delay_ns = next_delay_ns(node, &policy);
+    return delay_ns;
 }
 
 bool supervisor_will_restart(const struct node *node)
 {
-    return node->group->host.restart.is_on &&
-           is_below_limit(node, time_add(world_now(node->world), next_delay_ns(node)));
+    const struct spec_restart *policy = &node->group->host.restart;
+    return policy->is_on &&
+           is_below_limit(node, time_add(world_now(node->world), next_delay_ns(node, policy)));
 }
 
 void supervisor_ended(struct node *node)
@@ -80,7 +95,7 @@ void supervisor_ended(struct node *node)
     if (!node->group->host.restart.is_on || lifecycle_has_completed(node)) {
         return;
     }
-    supervisor->delay_ns = next_delay_ns(node);
+    supervisor->delay_ns = next_delay_ns(node, &node->group->host.restart);
     supervisor->is_pending = true;
     struct sched_event *event = sched_push(
         &node->world->sched, time_add(world_now(node->world), supervisor->delay_ns), NULL);

@@ -28,6 +28,7 @@
 #include "sim/process/deploy/log.h"
 #include "sim/process/deploy/operate.h"
 #include "sim/process/host/watcher.h"
+#include "sim/process/protocol/kubelet.h"
 #include "sim/process/protocol/protocol.h"
 #include "sim/process/deploy/ready.h"
 #include "sim/process/deploy/setup.h"
@@ -98,6 +99,7 @@ static enum sq_status boot(struct sq_env *env)
     process->prepare = process->protocol->prepare;
     env->state = process;
     operate_begin(process);
+    kubelet_begin(process);
     if (first_boot_is_trial(env)) {
         trial_begin(process);
     }
@@ -115,9 +117,11 @@ static enum sq_status boot(struct sq_env *env)
         if (!process->is_client) {
             launch_main(process);
         }
-        hooks_after_start(process);
-        health_begin(process);
-        ready_begin(process);
+        if (!program_is_in_pod(env)) {
+            hooks_after_start(process);
+            health_begin(process);
+            ready_begin(process);
+        }
         roles_begin(process);
     }
     tcp_begin(process);

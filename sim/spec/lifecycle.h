@@ -48,7 +48,7 @@ static inline bool spec_declares_service(const struct spec_group *group)
 {
     const struct spec_program *program = spec_program_of(group);
     return spec_runs_programs(group) &&
-           (spec_has_image(program) || program->after.count > 0 ||
+           (spec_has_image(program) || program->pod[0] != '\0' || program->after.count > 0 ||
             program->one_shot != SPEC_ONE_SHOT_FALSE || group->host.restart.is_always ||
             program->healthcheck.is_declared || program->post_start.count > 0);
 }

@@ -11,6 +11,9 @@
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
 
+/* Starts the lines that the kubelet adds to a container's log. */
+#define POD_LOG_PREFIX "[kubelet] "
+
 /* These two enums have the order of their option's choices. */
 enum spec_container { SPEC_CONTAINER_APP, SPEC_CONTAINER_INIT, SPEC_CONTAINER_SIDECAR };
 enum spec_restart_policy { SPEC_RESTART_ALWAYS, SPEC_RESTART_ON_FAILURE, SPEC_RESTART_NEVER };
@@ -111,6 +114,12 @@ static inline struct spec_entries spec_probe_of(const struct spec_program *progr
            : kind == SPEC_PROBE_READINESS ? program->readiness_probe
                                           : program->liveness_probe;
 }
+
+#define SPEC_HOOK_UNKNOWN UINT32_MAX
+
+/* The option `postStart` or `preStop` of a container, with the keys of a probe. NAME.sleep becomes
+ * the initial delay, and an unknown setting has the kind SPEC_HOOK_UNKNOWN. */
+struct spec_entries spec_hook_of(struct spec_entries option, struct arena *arena);
 
 /* The first entry with this key, or NULL. */
 static inline const struct spec_entry *spec_probe_entry(struct spec_entries probe,

@@ -52,6 +52,9 @@ static inline struct spec_readiness spec_readiness_of(const struct spec_program 
                                                       enum spec_start start, bool has_image_check,
                                                       bool has_waiter)
 {
+    if (program->pod[0] != '\0') { /* its probes decide */
+        return (struct spec_readiness){.is_awaited = true};
+    }
     if (start != SPEC_START_FIRST && program->ready_after_restart.count > 0) {
         return (struct spec_readiness){program->ready_after_restart, .is_awaited = true};
     }

@@ -9,6 +9,7 @@
 #include "sim/host/disk/disk_state.h"
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
+#include "sim/host/program/pod.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/services.h"
 #include "sim/host/program/startup.h"
@@ -111,12 +112,14 @@ bool lifecycle_is_service(const struct node *node)
 
 bool lifecycle_starts_late(const struct node *node)
 {
+    node = pod_main(node);
     return node_is_member(node) && spec_starts_late(node->group, service_of(node).order);
 }
 
 bool lifecycle_is_awaited(const struct node *node)
 {
-    return node_is_member(node) && spec_is_awaited_at_start(node->group, service_of(node).order);
+    return node_is_member(node) && pod_main(node) == node &&
+           spec_is_awaited_at_start(node->group, service_of(node).order);
 }
 
 static bool meets(struct node *node, enum spec_after condition, const void *unready)
@@ -221,7 +224,7 @@ void lifecycle_on_boot(struct sq_env *env)
 {
     const struct node *node = node_of(env);
     const struct spec_program *program = spec_program_of(node->group);
-    if (program->post_start.count > 0 && node->world->lifecycle != NULL) {
+    if (program->post_start.count > 0 && node->world->lifecycle != NULL && !pod_has(node)) {
         state_of(node)->owes_hooks |=
             env->incarnation == 1 ||
             (spec_has_image(program) && (node->disk->discards_layer || disk_image_is_blank(env)));
@@ -293,7 +296,7 @@ bool lifecycle_has_listened(const struct node *node)
 void lifecycle_on_contact(struct sq_env *env)
 {
     if (node_of(env)->world->lifecycle != NULL) {
-        state_of(node_of(env))->has_contacted = true;
+        state_of(pod_main(node_of(env)))->has_contacted = true;
     }
 }
 
@@ -314,7 +317,7 @@ static bool has_observed_system(struct node *node)
     const struct world *world = node->world;
     bool has_others = false;
     for (uint32_t i = 0; i < world->node_count; i++) {
-        has_others |= node_is_member(&world->nodes[i]) && !is_workload(&world->nodes[i]);
+        has_others |= node_is_member(&world->nodes[i]) && !is_workload(pod_main(&world->nodes[i]));
     }
     return !has_others || state_of(node)->has_contacted || lifecycle_has_shared_volume(&node->env);
 }
@@ -395,13 +398,14 @@ const char *lifecycle_hint(struct sq_env *env)
 
 void lifecycle_on_failure(struct sq_env *env)
 {
-    if (is_workload(node_of(env))) {
+    if (is_workload(node_of(env)) && !pod_has(node_of(env))) {
         state_of(node_of(env))->has_failed = true;
     }
 }
 
 bool lifecycle_has_completed(const struct node *node)
 {
+    node = pod_main(node);
     return node->world->lifecycle != NULL &&
            (state_of(node)->has_failed ||
             (state_of(node)->has_succeeded && !node->group->host.restart.is_always));
@@ -417,7 +421,8 @@ bool lifecycle_is_beyond_faults(const struct node *node)
 void lifecycle_on_power_loss(const struct node *job)
 {
     const struct world *world = job->world;
-    const bool is_job = lifecycle_has_completed(job) && !lifecycle_is_beyond_faults(job);
+    const bool is_job =
+        lifecycle_has_completed(job) && !pod_has(job) && !lifecycle_is_beyond_faults(job);
     for (uint32_t i = 0; i < world->node_count && is_job; i++) {
         const struct node *node = &world->nodes[i];
         if (lifecycle_is_service(node) && node_is_member(node) && !is_workload(node) &&
@@ -493,6 +498,21 @@ void lifecycle_on_exit(struct node *node)
     }
 }
 
+void lifecycle_on_pod_success(struct node *main)
+{
+    state_of(main)->has_succeeded = true;
+    state_of(main)->is_completing = true;
+    main->world->is_unchecked &= !is_workload(main) || !has_observed_system(main);
+    startup_release(main);
+    lifecycle_on_exit(main);
+}
+
+void lifecycle_on_pod_failure(struct node *main)
+{
+    state_of(main)->has_failed = is_workload(main);
+    lifecycle_on_exit(main);
+}
+
 static void reach_limit(void *context, struct sched_event *event)
 {
     (void)context, (void)event;
@@ -519,7 +539,8 @@ bool lifecycle_awaits_workload(const struct world *world)
 {
     for (uint32_t i = 0; world->lifecycle != NULL && i < world->node_count; i++) {
         const struct node *node = &world->nodes[i];
-        if (is_unfinished(node) && (node->state != NODE_DOWN || node->supervisor.is_pending)) {
+        if (is_unfinished(node) &&
+            (node->state != NODE_DOWN || node->supervisor.is_pending || pod_has(node))) {
             return true;
         }
     }

@@ -105,6 +105,9 @@ bool lifecycle_has_listened(const struct node *node);
 void lifecycle_on_early_loss(const struct node *node);
 /* Call when the node has gone down by itself. */
 void lifecycle_on_exit(struct node *node);
+/* A pod has succeeded, or has failed and will not be replaced. */
+void lifecycle_on_pod_success(struct node *main);
+void lifecycle_on_pod_failure(struct node *main);
 /* Call at time 0. */
 void lifecycle_start(struct world *world);
 /* True if a workload has not completed yet. */

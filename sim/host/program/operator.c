@@ -15,6 +15,7 @@
 #include "sim/host/program/operator_check.h"
 #include "sim/host/program/operator_compare.h"
 #include "sim/host/program/operator_ready.h"
+#include "sim/host/program/pod.h"
 #include "sim/host/program/program_options.h"
 #include "sim/host/program/services.h"
 #include "sim/host/program/short_io.h"
@@ -158,7 +159,7 @@ bool operator_tests_recreation(struct sq_env *env)
 
 bool operator_awaits_ready(struct node *node)
 {
-    return ready_watch_is_active(&state_of(node)->watch);
+    return pod_has(node) ? pod_awaits_ready(node) : ready_watch_is_active(&state_of(node)->watch);
 }
 
 bool operator_is_late(struct node *node)
@@ -405,7 +406,7 @@ bool operator_replaces_container(const struct node *node, const struct spec_faul
  * a cached first boot has no fault. */
 static bool has_stop_hooks(const struct node *node, const struct spec_fault *fault)
 {
-    return spec_program_of(node->group)->pre_stop.count > 0 && fault != NULL &&
+    return spec_program_of(node->group)->pre_stop.count > 0 && fault != NULL && !pod_has(node) &&
            !operator_replaces_container(node, fault);
 }
 
@@ -426,14 +427,21 @@ void operator_stop(struct node *node, const struct spec_fault *fault)
         kill_now(node);
         return;
     }
-    if (!has_stop_hooks(node, fault) || node->is_paused || own->stopping_life == node->life) {
+    if (pod_has(node)) {
+        pod_stop_container(node,
+                           fault->grace_ns == SPEC_GRACE_OF_NODE ? POD_OWN_GRACE : fault->grace_ns,
+                           own->is_swapped != own->is_upgraded);
+    } else if (!has_stop_hooks(node, fault) || node->is_paused ||
+               own->stopping_life == node->life) {
         begin_grace_period(node, fault);
     }
     if (own->stopping_life != node->life) {
         own->stopping_life = node->life;
         own->stopping_fault = fault;
         node->world->operator_state->stop_count++;
-        node_post(node, (struct item){.kind = ITEM_POST, .run = own->ops->stop});
+        if (!pod_has(node)) {
+            node_post(node, (struct item){.kind = ITEM_POST, .run = own->ops->stop});
+        }
     }
 }
 

@@ -8,6 +8,7 @@
 #include "sim/fault/fault.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
+#include "sim/host/program/pod.h"
 #include "sim/spec/program.h"
 
 #define POLL_NS        (50 * NS_PER_MS)
@@ -20,7 +21,7 @@ struct disturbance disturbance_of(const struct world *world)
     for (uint32_t i = 0; i < world->node_count; i++) {
         struct node *node = &world->nodes[i];
         if (spec_runs_programs(node->group) && node_is_member(node) &&
-            !lifecycle_has_completed(node)) {
+            !lifecycle_has_completed(node) && !(pod_has(node) && pod_is_idle(node))) {
             disturbance.is_active |=
                 node->state == NODE_DOWN || node->is_paused || operator_is_stopping(node);
             disturbance.count += (uint64_t)node->life + node->pauses;

@@ -51,6 +51,10 @@ bool pod_is_machine_up(const struct node *node);
 /* True from the creation of the pod's sandbox until the pod has ended or lost its power. Its
  * address exists for that long, even while no container runs. */
 bool pod_has_sandbox(const struct node *node);
+/* True while a pod that is no job should be ready, and is not. */
+bool pod_awaits_ready(const struct node *node);
+/* True if this container is not meant to run now, such as an init container that has succeeded. */
+bool pod_is_idle(const struct node *node);
 /* The number of pods that have been created on these nodes. */
 uint32_t pod_generation(const struct node *node);
 /* How often the present pod's containers have been restarted, in total. */
@@ -74,6 +78,8 @@ void pod_wake(const struct node *node);
 
 /* Call before any node boots. Sets world->pods. */
 void pod_begin(struct world *world);
+/* A fault stops this container in an orderly way. The pod's restart policy applies afterwards. */
+void pod_stop_container(struct node *node, int64_t grace_ns, bool has_new_image);
 /* For node_boot, with any node. True: it is a container, which boots when its turn has come. */
 bool pod_defers_boot(struct node *node);
 /* For node_crash, with any node, even one that is down. */

@@ -8,6 +8,7 @@
 #include <stdbool.h>
 
 struct node;
+struct world;
 
 /* The first start of a member is due, because the conditions of its `after` hold. */
 void pod_events_on_due(struct node *main);
@@ -18,5 +19,7 @@ void pod_events_on_sandbox(struct node *main, bool is_new);
 void pod_events_on_start(struct node *container);
 /* The phase, the readiness, the sandbox, the restart count or the machine's state has changed. */
 void pod_events_on_change(struct node *main);
+/* True while a controller is about to create or delete a pod by itself. */
+bool pod_events_are_pending(const struct world *world);
 
 #endif

@@ -4,6 +4,7 @@
 #include "sim/base/base.h"
 #include "sim/host/disk/disk_state.h"
 #include "sim/host/node.h"
+#include "sim/host/program/pod.h"
 #include "sim/host/usage.h"
 
 #include <string.h>
@@ -93,6 +94,11 @@ bool program_is_member(const struct sq_env *env, sq_node node)
 const struct spec_program *program_node_options(const struct sq_env *env, sq_node node)
 {
     return node_at(env, node)->group->program;
+}
+
+bool program_is_in_pod(struct sq_env *env)
+{
+    return pod_has(node_of(env));
 }
 
 const char *program_other_model(const struct sq_env *env, sq_node node)

@@ -39,6 +39,8 @@ uint32_t program_node_address(const struct sq_env *env, sq_node node);
 uint32_t program_address_generation(const struct sq_env *env, sq_node node);
 /* False if the node is a spare, or has left its cluster. */
 bool program_is_member(const struct sq_env *env, sq_node node);
+/* True for a container of a pod, unless it is running its `setup`. */
+bool program_is_in_pod(struct sq_env *env);
 /* The options of any node, with their placeholders. NULL: it runs no program. */
 const struct spec_program *program_node_options(const struct sq_env *env, sq_node node);
 /* The model of a node that runs no program; NULL: it runs one. */

@@ -11,6 +11,8 @@
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/program/operator_ready.h"
+#include "sim/host/program/pod.h"
+#include "sim/host/program/pod_watch.h"
 #include "sim/host/program/program.h"
 #include "sim/spec/dns.h"
 #include "sim/spec/lifecycle.h"
@@ -74,9 +76,11 @@ static const struct spec_group *group_of(const struct node *node)
     return spec_part_of(&node->world->spec->groups[node->group_index], node->index);
 }
 
+/* pod_watch.h judges the containers of pods. */
 static bool is_service(const struct node *node)
 {
-    return spec_is_service_part(node->world->spec, group_of(node)) && node_is_member(node);
+    return spec_is_service_part(node->world->spec, group_of(node)) && node_is_member(node) &&
+           !pod_has(node);
 }
 
 /* With the restart policy `never`, the scenario wants an expected exit to be final. */
@@ -378,8 +382,17 @@ static bool has_closed_published_port(const struct node *node)
     return false;
 }
 
-/* A recovery test and an availability estimate need runs of a fixed length. */
-static bool can_wait(const struct world *world)
+bool services_lacks_dependency(struct node *node)
+{
+    return any_dependency(node, is_lost);
+}
+
+bool services_has_violation(const struct world *world)
+{
+    return world->services->has_violation;
+}
+
+bool services_can_wait(const struct world *world)
 {
     return !world->spec->metastability.is_asked && !world->spec->fleet.is_asked;
 }
@@ -415,7 +428,7 @@ static const char *find_defect(struct node *node)
     if (service->was_abandoned) {
         return "had exited, and nothing had restarted it";
     }
-    if (!can_wait(node->world)) {
+    if (!services_can_wait(node->world)) {
         return NULL;
     }
     if (node->state == NODE_DOWN && !healing_is_unstable(node)) {
@@ -557,7 +570,12 @@ bool services_record(struct world *world)
         struct node *node = &world->nodes[i];
         struct service *service = service_of(node);
         const char *defect = NULL;
-        if (!is_service(node) || world->services->has_violation) {
+        if (pod_has(node) && services_can_wait(world) && !world->services->has_violation) {
+            defect = pod_watch_defect(node);
+            service->state = defect != NULL                  ? SERVICE_BROKEN
+                             : lifecycle_has_completed(node) ? SERVICE_COMPLETED
+                                                             : SERVICE_RUNNING;
+        } else if (!is_service(node) || world->services->has_violation) {
             service->state = SERVICE_RUNNING;
         } else if (lifecycle_has_completed(node) || is_unmarked_job(node)) {
             service->state = judge_completion(node, &defect);

@@ -43,6 +43,13 @@ void services_on_connect(struct sq_env *env, sq_node peer, bool is_accepted);
 void services_on_loopback_refusal(struct sq_env *env, uint32_t port);
 struct healing *services_healing(const struct node *node);
 
+/* False for a recovery test and an availability estimate, which need runs of a fixed length. */
+bool services_can_wait(const struct world *world);
+/* True after a violation that no entry of `knownDefects` can cover. */
+bool services_has_violation(const struct world *world);
+/* True if the node depends on a program that is permanently down, or has been reported. */
+bool services_lacks_dependency(struct node *node);
+
 /* Two closing steps (sim/run.c). The first waits for broken nodes. The second records the state of
  * each node, before a test command can destroy it, and returns false. */
 bool services_begin_waiting(struct world *world);

@@ -15,6 +15,8 @@
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
+#include "sim/host/program/pod.h"
+#include "sim/host/program/pod_watch.h"
 #include "sim/host/program/program.h"
 #include "sim/spec/program.h"
 
@@ -119,6 +121,7 @@ static void set_ready(struct startup *startup, sq_node node)
     if (!node_set_has(&startup->were_ready, node)) {
         node_set_add(&startup->were_ready, node);
         extend(startup, world_now(world), startup->retry_ns);
+        pod_watch_on_progress(world);
     }
     wake_waiting(startup);
     settle_if_ready(startup);
@@ -155,6 +158,25 @@ void startup_release(struct node *node)
         node_set_remove(&node->world->startup->awaited, node->index);
         set_ready(node->world->startup, node->index);
     }
+}
+
+void startup_on_pod(struct node *main)
+{
+    if (!startup_is_tracking(main)) {
+        return;
+    }
+    const bool is_due = !lifecycle_must_complete(&main->env) ||
+                        lifecycle_waiter(&main->env, SPEC_AFTER_READY) != NULL;
+    if (pod_is_ready(main) && is_due) {
+        set_ready(main->world->startup, main->index);
+    } else {
+        node_set_add(&main->world->startup->unready, main->index);
+    }
+}
+
+void startup_prolong(struct world *world, int64_t ns)
+{
+    extend(world->startup, world_now(world), ns);
 }
 
 /* ------------------------------------------------------------------------------- for the model */
@@ -279,7 +301,8 @@ static void relay_life(void *context, const struct sq_life_event *life)
     const struct sq_observer *observer = startup->observer;
     struct sq_life_event copy = *life;
     if ((life->what == SQ_LIFE_CRASH || life->what == SQ_LIFE_EXIT) &&
-        node_set_has(&startup->awaited, life->node)) {
+        node_set_has(&startup->awaited, life->node) &&
+        !pod_has(&startup->world->nodes[life->node])) {
         node_set_add(&startup->unready, life->node);
         const struct node *node = &startup->world->nodes[life->node];
         startup->is_hopeless |= !node->group->host.restart.is_on;
@@ -495,6 +518,7 @@ bool startup_begin(struct world *world)
     }
     startup->unready = startup->awaited;
     start_waiting(startup, NULL);
+    pod_watch_begin(world);
     settle_if_ready(startup);
     return true;
 }
@@ -573,6 +597,9 @@ bool startup_end(struct world *world)
 {
     const struct startup *startup = world->startup;
     const bool is_ready = startup_is_ready(world);
+    const bool is_pod_reported = !is_ready && world->end == WORLD_RUNNING && !world->stop_asked &&
+                                 pod_watch_report_startup(world);
+    pod_watch_end(world);
     post_wait(world, "");
     rewind_world(world);
     world->startup = NULL;
@@ -582,6 +609,8 @@ bool startup_end(struct world *world)
     world->trace.is_starting = false;
     if (is_ready) {
         tell_ready(world);
+    } else if (world->end == WORLD_RUNNING && is_pod_reported) {
+        world->stop_asked = true;
     } else if (world->end == WORLD_RUNNING) {
         report_unready(world, &startup->unready);
     }

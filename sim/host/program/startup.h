@@ -70,6 +70,10 @@ bool startup_is_tracking(const struct node *node);
 void startup_wake(struct world *world);
 /* The phase, if it is running, no longer waits for the node. */
 void startup_release(struct node *node);
+/* The readiness of a pod may have changed. The phase need not be running. */
+void startup_on_pod(struct node *main);
+/* The phase may last at least this much longer. */
+void startup_prolong(struct world *world, int64_t ns);
 /* No event after this instant belongs to the phase. */
 int64_t startup_deadline_ns(const struct world *world);
 bool startup_is_ready(const struct world *world);

@@ -184,7 +184,9 @@ void build_victims(struct build *build, struct view fault, struct view view,
 static void check_probe(struct build *build, struct view view, const char *name)
 {
     const struct sq_name *own = build->catalog->shown;
-    for (uint32_t i = 0; own != NULL && own[i].name != NULL; i++) {
+    const bool is_health =
+        strcmp(name, "process.healthy") == 0 || strcmp(name, "process.unhealthy") == 0;
+    for (uint32_t i = 0; !is_health && own != NULL && own[i].name != NULL; i++) {
         if (own[i].kind == SQ_NAME_PROBE && strcmp(own[i].name, name) == 0) {
             build_complain(build, view, "probe", MISTAKE_INVALID_TRIGGER,
                            "'%s' is observed by squall, not by a node: a fault can wait only for a "

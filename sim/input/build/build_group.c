@@ -314,6 +314,9 @@ static void build_group(struct build *build, struct view view, const char *name,
         read_options(build, view, group);
         apply_program_costs(build, view, group);
     }
+    if (spec_is_container(group)) { /* the kubelet replaces the supervisor */
+        group->host.restart = (struct spec_restart){0};
+    }
 }
 
 /* ------------------------------------------------------------------------------- copies */

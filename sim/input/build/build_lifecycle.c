@@ -3,6 +3,7 @@
  * Checks the options of the life cycle against each other and against the other groups. */
 #include "sim/input/build/build_lifecycle.h"
 
+#include "sim/spec/pod.h"
 #include "sim/spec/readiness.h"
 
 /* Returns a chain of dependencies from `group` back to itself, such as "a -> b -> a", or NULL. */
@@ -34,6 +35,9 @@ static const char *refuse_target(const struct spec_group *target, enum spec_afte
     if (!spec_runs_programs(target) || target->client_count > 0) {
         return "that group boots at time 0; remove the entry";
     }
+    if (spec_is_container(target) && !spec_is_pod(target)) {
+        return "a start can wait only for a whole pod; name the pod's main group";
+    }
     if (condition == SPEC_AFTER_READY && !spec_can_become_ready(spec_program_of(target))) {
         return "that group has no readiness condition; give it 'healthcheck' or 'ready', or write "
                "'started'";
@@ -49,7 +53,7 @@ static const char *refuse_target(const struct spec_group *target, enum spec_afte
 static void demand_image_check(const struct spec_group *group)
 {
     struct spec_program *program = (struct spec_program *)(uintptr_t)group->program;
-    program->healthcheck.is_declared |= program->ready.count == 0;
+    program->healthcheck.is_declared |= program->ready.count == 0 && !spec_is_container(group);
 }
 
 static void check_dependency(struct build *build, struct view options,

@@ -29,8 +29,9 @@ static const struct schema_key probe_keys[] = {
                          .example = "/healthz"},
     [SPEC_PROBE_HOST] = {.name = "host",
                          .type = SCHEMA_TEXT,
-                         .description = "IPv4 address to connect to, or 'localhost'. The default "
-                                        "is the pod's address",
+                         .description =
+                             "A loopback address or 'localhost'. As in Kubernetes, it means the "
+                             "machine and not the pod, so the connection is refused",
                          .example = "127.0.0.1"},
     [SPEC_PROBE_HEADERS] = {.name = "headers",
                             .form = SCHEMA_ONE_OR_MANY,
@@ -88,8 +89,9 @@ static const char *refuse_text(const struct spec_entry *entry)
         return "write 'NAME: VALUE'";
     }
     if (entry->kind == SPEC_PROBE_HOST && strcmp(entry->text, "localhost") != 0 &&
-        inet_pton(AF_INET, entry->text, &address) != 1) {
-        return "write an IPv4 address or 'localhost'";
+        (inet_pton(AF_INET, entry->text, &address) != 1 ||
+         ntohl(address.s_addr) >> IN_CLASSA_NSHIFT != IN_LOOPBACKNET)) {
+        return "squall simulates only a loopback address here; remove 'host' to probe the pod";
     }
     return NULL;
 }
@@ -207,6 +209,34 @@ static void check_further(struct build *build, struct view view, struct view opt
     }
 }
 
+static void check_hook(struct build *build, struct view options, const char *name,
+                       struct spec_entries option)
+{
+    const struct spec_entries hook = spec_hook_of(option, build->arena);
+    const bool sleeps = spec_probe_entry(hook, SPEC_PROBE_INITIAL_DELAY) != NULL;
+    const char *wrong = NULL;
+    for (uint32_t i = 0; i < hook.count && wrong == NULL; i++) {
+        struct spec_entry *entry = &hook.items[i];
+        const size_t length = strcspn(entry->name, ".");
+        if (length != strcspn(hook.items[0].name, ".") ||
+            strncmp(entry->name, hook.items[0].name, length) != 0) {
+            wrong = "a pod's container can have only one such hook";
+        } else if (entry->kind == SPEC_HOOK_UNKNOWN) {
+            wrong = "in a pod, a hook's settings are '.sleep', '.port', '.path', '.host' and "
+                    "'.headers'";
+        } else {
+            wrong = build_probe_entry(&probe_keys[entry->kind], entry, build->arena);
+        }
+    }
+    if (wrong == NULL && hook.count > 0 && (!sleeps || hook.count > 1)) {
+        wrong = sleeps ? "a hook with '.sleep' has no other entry"
+                       : refuse_probe(hook, SPEC_PROBE_LIVENESS);
+    }
+    if (wrong != NULL) {
+        build_complain(build, options, name, MISTAKE_INVALID_OPTION, "%s: %s", name, wrong);
+    }
+}
+
 static void check_container(struct build *build, struct view view, struct view options,
                             const struct spec_group *group)
 {
@@ -214,8 +244,8 @@ static void check_container(struct build *build, struct view view, struct view o
     refuse_options(build, options, program,
                    ROWS(SPEC_ROW_healthcheck, SPEC_ROW_ready, SPEC_ROW_ready_after_restart),
                    "only probes decide whether a pod is ready; write 'readinessProbe'");
-    refuse_options(build, options, program, ROWS(SPEC_ROW_expected_exit),
-                   "a pod's 'restartPolicy' decides what an exit means; remove the option");
+    check_hook(build, options, "postStart", program->post_start);
+    check_hook(build, options, "preStop", program->pre_stop);
     if (program->cache_first_boot == SPEC_FIRST_BOOT_TRUE) {
         build_complain(
             build, options, "cacheFirstBoot", MISTAKE_CONFLICTING_KEYS,

@@ -86,6 +86,9 @@ static const char *check_hooks(const char *option, struct spec_entries entries, 
 
 const char *hooks_check_options(const struct spec_program *options)
 {
+    if (options->pod[0] != '\0') { /* the scenario's parser checks the kubelet's hooks */
+        return NULL;
+    }
     const char *wrong = check_hooks("postStart", options->post_start, spec_has_image(options));
     return wrong != NULL ? wrong
                          : check_hooks("preStop", options->pre_stop, spec_has_image(options));

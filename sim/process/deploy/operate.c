@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/deploy/operate.h"
+#include "sim/host/program/pod_action.h"
 #include "sim/host/program/program_load.h"
 #include "sim/process/deploy/hooks.h"
 #include "sim/process/deploy/log.h"
@@ -231,9 +232,41 @@ static bool is_replaced(const struct process *process, int status)
            operator_tests_recreation(process->env);
 }
 
+/* The kubelet handles any exit. Only a crash or one of squall's refusals is a violation. */
+_Noreturn static void exit_container(struct process *process)
+{
+    struct sq_env *env = process->env;
+    const int status = process->end_status & ~WCOREFLAG;
+    const int signal = process->stop_signal;
+    char text[512];
+    log_flush(process, 0);
+    const bool is_orderly = signal != 0 && (status == W_EXITCODE(0, signal) ||
+                                            status == W_EXITCODE(SIGNAL_STATUS + signal, 0));
+    const bool is_correct =
+        process->has_status && (status == 0 || is_orderly || is_expected(process, status) ||
+                                memory_explains_exit(process, status) ||
+                                (!healing_is_crash(status) && blame_exit(process) == NULL &&
+                                 log_fatal_report(process) == NULL));
+    (void)snprintf(text, sizeof(text), "the program %s%s", process->end, memory_cause(process));
+    print_event(process, "squall", text);
+    describe_exit(process, memory_cause(process), text, sizeof(text));
+    if (!is_correct) {
+        (void)inspect_blame_crash(process);
+    }
+    const struct lifecycle_failure failure = {text, sign_exit(process)};
+    pod_on_exit(env, status, &failure, !is_correct);
+    if (is_correct) {
+        operator_expected_exit(env);
+    }
+    program_fail(env, text, failure.signature);
+}
+
 void operate_exit(struct process *process)
 {
     SHM_ASSERT(process->end[0] != '\0');
+    if (program_is_in_pod(process->env)) {
+        exit_container(process);
+    }
     struct sq_env *env = process->env;
     const int status = process->end_status & ~WCOREFLAG;
     const int signal = process->stop_signal;

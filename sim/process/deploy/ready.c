@@ -29,7 +29,8 @@
 #define PAUSE_NS_MIN    (50 * NS_PER_MS) /* between two runs of a command; it grows with each */
 #define PAUSE_NS_MAX    (1000 * NS_PER_MS)
 #define PORT_MAX        65535
-#define VIOLATION_BYTES 500      /* that a result keeps */
+#define VIOLATION_BYTES 500 /* that a result keeps */
+#define TEXT_SIZE       1000
 #define INDENT          "\n    " /* as log_last_lines writes it */
 #define MARKS_BYTES     40       /* that ready_fail adds to 10 lines */
 
@@ -73,28 +74,44 @@ void ready_name_waiter(struct sq_env *env, char *text, size_t size)
                    waiter != NULL ? waiter : "", waiter != NULL ? " waits for," : "");
 }
 
-void ready_fail(struct process *process, const char *what, struct signature_program cause,
-                const char *refusal)
+/* Writes `what` and the node's last lines of output. False: only log_last_line has any. */
+static bool add_output(struct process *process, const char *what, char text[TEXT_SIZE])
 {
-    SHM_ASSERT(cause.phrase != NULL);
     char lines[VIOLATION_BYTES];
-    char text[2 * VIOLATION_BYTES];
-    size_t length = (size_t)snprintf(text, sizeof(text), "%.400s" PHRASE_OUTPUT, what);
-    char phrase[VIOLATION_BYTES];
+    size_t length = (size_t)snprintf(text, TEXT_SIZE, "%.400s" PHRASE_OUTPUT, what);
     log_flush(process, 0);
     log_last_lines(process, lines, VIOLATION_BYTES - length - MARKS_BYTES);
     if (lines[0] == '\0') {
-        (void)snprintf(text + length, sizeof(text) - length, " %s", log_last_line(process));
-        cause.last_line = log_last_line(process);
-    } else {
-        (void)snprintf(phrase, sizeof(phrase), "%.400s" PHRASE_OUTPUT, cause.phrase);
-        cause.phrase = phrase;
+        (void)snprintf(text + length, TEXT_SIZE - length, " %s", log_last_line(process));
     }
     /* The marks set the program's lines apart from squall's own in the summary. */
     for (const char *line = lines; *line != '\0'; line += strcspn(line, "\n")) {
         line += strlen(INDENT);
-        length += (size_t)snprintf(text + length, sizeof(text) - length, INDENT "  | %.*s",
+        length += (size_t)snprintf(text + length, TEXT_SIZE - length, INDENT "  | %.*s",
                                    (int)strcspn(line, "\n"), line);
+    }
+    return lines[0] != '\0';
+}
+
+void ready_report_pod(struct sq_env *env, const char *what, struct signature signature)
+{
+    char text[TEXT_SIZE];
+    inspect_unready(process_of(env));
+    (void)add_output(process_of(env), what, text);
+    program_violate(env, text, signature);
+}
+
+void ready_fail(struct process *process, const char *what, struct signature_program cause,
+                const char *refusal)
+{
+    SHM_ASSERT(cause.phrase != NULL);
+    char text[TEXT_SIZE];
+    char phrase[VIOLATION_BYTES];
+    if (add_output(process, what, text)) {
+        (void)snprintf(phrase, sizeof(phrase), "%.400s" PHRASE_OUTPUT, cause.phrase);
+        cause.phrase = phrase;
+    } else {
+        cause.last_line = log_last_line(process);
     }
     const struct signature signature =
         refusal == NULL

@@ -22,6 +22,9 @@ void ready_name_waiter(struct sq_env *env, char *text, size_t size);
 void ready_fail(struct process *process, const char *what, struct signature_program cause,
                 const char *refusal);
 
+/* The member `report` of struct pod_ops. */
+void ready_report_pod(struct sq_env *env, const char *what, struct signature signature);
+
 /* The members of struct operator_ops. */
 struct operator_readiness ready_observe(struct sq_env *env);
 bool ready_is_listening(struct sq_env *env);

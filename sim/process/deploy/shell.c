@@ -9,6 +9,7 @@
 #include "sim/process/host/paths.h"
 #include "sim/process/host/spawn.h"
 #include "sim/host/program/program.h"
+#include "sim/process/shm/shm_container.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -106,6 +107,15 @@ static void on_stderr(struct process *process, void *context, const char *data, 
     log_split(process, &shell->errors, data, size);
 }
 
+/* A shell exits with the same statuses as preload/core/enter.c, but has other messages. */
+static bool is_missing(const struct shell *shell, int status)
+{
+    const char *line = shell->last_line;
+    return (status == W_EXITCODE(CANNOT_EXECUTE, 0) || status == W_EXITCODE(NOT_FOUND, 0)) &&
+           (strncmp(line, CONTAINER_LACKS, strlen(CONTAINER_LACKS)) == 0 ||
+            strncmp(line, CONTAINER_CANNOT_EXECUTE, strlen(CONTAINER_CANNOT_EXECUTE)) == 0);
+}
+
 static void on_exit_status(struct process *process, void *context, int status)
 {
     struct shell *shell = context;
@@ -148,6 +158,7 @@ static void on_exit_status(struct process *process, void *context, int status)
                                         .has_timed_out = shell->has_timed_out,
                                         .is_unstarted = status == W_EXITCODE(CANNOT_EXECUTE, 0) ||
                                                         status == W_EXITCODE(NOT_FOUND, 0),
+                                        .is_missing = is_missing(shell, status),
                                         .ending = how,
                                         .tail = shell->tail,
                                         .error = error,
@@ -203,7 +214,8 @@ int32_t shell_start(struct process *process, const struct shell_options *options
         const struct shell_result result = {.failure = pid == -EAGAIN           ? PHRASE_NO_PROCESS
                                                        : options->words != NULL ? PHRASE_NO_PROGRAM
                                                                                 : PHRASE_NO_SHELL,
-                                            .is_unstarted = true};
+                                            .is_unstarted = true,
+                                            .is_missing = pid == -ENOENT};
         env->mem->free(env, shell);
         options->on_done(process, options->context, &result);
         return pid;

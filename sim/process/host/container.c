@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/host/container.h"
 
+#include "sim/host/program/program.h"
 #include "sim/process/host/images.h"
 #include "sim/process/shm/shm_device.h"
 #include "sim/process/host/kept_state.h"
@@ -199,6 +200,7 @@ void container_begin(struct process *process)
         return;
     }
     settings->is_stdin_open = options->is_stdin_open;
+    settings->adopts_all = program_is_in_pod(process->env);
     settings->is_confined = !options->is_unconfined;
     settings->capabilities = CONTAINER_CAPABILITIES;
     for (uint32_t i = 0; i < options->extra_capabilities.count; i++) {

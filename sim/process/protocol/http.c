@@ -140,7 +140,9 @@ static struct http_link *take_link(struct process *process, struct http_client *
     if (unused == NULL) {
         unused = env->mem->alloc(env, sizeof(*unused));
         *unused = (struct http_link){
-            .connection = {.protocol = process->protocol, .socket = SHM_SOCKETS},
+            .connection = {.protocol =
+                               client->kubelet != NULL ? client->kubelet : process->protocol,
+                           .socket = SHM_SOCKETS},
             .next = client->links,
             .process = process,
             .is_generic = client->is_generic,
@@ -148,9 +150,10 @@ static struct http_link *take_link(struct process *process, struct http_client *
         client->links = unused;
     }
     disconnect(unused);
-    unused->connection.socket =
-        tcp_open_client(process, client->port, shm_client_address(client->opened++ % ADDRESSES),
-                        &unused->connection);
+    const struct shm_address source = client->kubelet != NULL
+                                          ? tcp_kubelet_address(client->opened++)
+                                          : shm_client_address(client->opened++ % ADDRESSES);
+    unused->connection.socket = tcp_open_client(process, client->port, source, &unused->connection);
     if (unused->connection.socket == SHM_SOCKETS) {
         return NULL;
     }
@@ -424,6 +427,12 @@ size_t http_receive(struct process *process, struct connection *connection, cons
         link->call != NULL ? http_parser_execute(&link->parser, &settings, data, size) : 0;
     const enum http_errno error = HTTP_PARSER_ERRNO(&link->parser);
     const bool is_invalid = link->call != NULL && error != HPE_OK && error != HPE_PAUSED;
+    if (connection->protocol != process->protocol &&
+        (is_invalid || link->is_complete)) { /* a probe */
+        disconnect(link);
+        end_call(link, is_invalid ? HTTP_EVENT_CLOSED : HTTP_EVENT_RESPONSE);
+        return size;
+    }
     if (is_invalid) {
         char problem[128];
         snprintf(problem, sizeof(problem), "it is not HTTP (%s)", http_errno_description(error));

@@ -20,12 +20,14 @@ void http_buffer_add(struct sq_env *env, struct http_buffer *buffer, const void 
 /* Removes the first `size` bytes. */
 void http_buffer_drop(struct http_buffer *buffer, size_t size);
 
-/* The connections of a node. The caller sets the first two members and zeroes the rest. */
+/* The connections of a node. The caller sets the first three members and zeroes the rest. */
 struct http_client {
     uint32_t port;
     /* The server is arbitrary. The client then closes connections with FIN, ignores data that no
      * request waits for, and finds the accept queue limited. */
     bool is_generic;
+    /* Not NULL: it sends probes. It then reuses no connection, and tolerates any response. */
+    const struct protocol_ops *kubelet;
     struct http_link *links;
     uint32_t opened; /* connections so far; each has its own source address */
 };

@@ -21,12 +21,17 @@
  * NET_BIND_SERVICE, NET_RAW, SYS_CHROOT, MKNOD, AUDIT_WRITE and SETFCAP. */
 #define CONTAINER_CAPABILITIES 0xa80425fbU
 
+/* The message of a process whose program cannot start begins with one of these. */
+#define CONTAINER_LACKS          "the image has no "
+#define CONTAINER_CANNOT_EXECUTE "cannot execute '"
+
 struct shm_container {
     char user[CONTAINER_NAME_SIZE]; /* USER or USER:GROUP; "": root */
     char groups[4096];              /* `extraGroups`, each with a NUL; "" ends the list */
     char directory[4096];
     uint64_t capabilities; /* of root */
     bool is_stdin_open;
+    bool adopts_all;  /* process 1 also gets the orphans of squall's commands */
     bool is_confined; /* by Docker's default seccomp profile */
     /* The pipes behind the standard output and error of the main program. */
     struct shm_container_pipe {

@@ -85,6 +85,15 @@ bool tcp_route_request(struct process *process, uint32_t socket, struct shm_endp
 /* Handles a KERNEL_RESET. False: the connection no longer exists. */
 bool tcp_route_reset(struct process *process);
 
+#define TCP_KUBELET_CLIENT  (1U << 20) /* the first that no load uses */
+#define TCP_KUBELET_SOURCES 65536U
+
+/* The source of a probe's connection. Such connections do not count as traffic. */
+static inline struct shm_address tcp_kubelet_address(uint32_t connection)
+{
+    return shm_client_address(TCP_KUBELET_CLIENT + (connection % TCP_KUBELET_SOURCES));
+}
+
 /* The header of the socket's segments without payload (tcp_flow.c). */
 struct flow tcp_flow_of(const struct shm_socket *socket);
 /* Applies the maximum segment size of the handshake message that is being received. */

@@ -122,8 +122,10 @@ uint32_t tcp_open_client(struct process *process, uint32_t port, struct shm_addr
         ends.peer.address = shm_address_ipv6_of(source);
     }
     const uint32_t socket = listener != NULL ? new_socket(process, listener, &ends) : 0;
+    const bool is_probe = shm_address_route(source) >= shm_address_route(tcp_kubelet_address(0));
     const struct traffic_end end =
-        traffic_client_connect(process->env, (uint16_t)port, socket != 0);
+        is_probe ? (struct traffic_end){0}
+                 : traffic_client_connect(process->env, (uint16_t)port, socket != 0);
     if (socket == 0) {
         return SHM_SOCKETS;
     }

@@ -296,7 +296,7 @@ static const char *search(const char *name, const char *directories, char path[P
             }
         }
         if (at[length] == '\0') {
-            FAIL(NOT_FOUND, "the image has no executable '", name, "' in its PATH (", directories,
+            FAIL(NOT_FOUND, CONTAINER_LACKS "executable '", name, "' in its PATH (", directories,
                  ")");
         }
     }
@@ -310,13 +310,13 @@ _Noreturn static void execute(char **words, char **variables)
         strchr(words[0], '/') != NULL ? words[0] : search(words[0], directories, buffer);
     const long error = CALL(SYS_execve, ARG(path), ARG(words), ARG(variables));
     if (error != -ENOENT) {
-        FAIL(CANNOT_EXECUTE, "cannot execute '", path, "': ", describe(error));
+        FAIL(CANNOT_EXECUTE, CONTAINER_CANNOT_EXECUTE, path, "': ", describe(error));
     }
     if (is_executable(path)) {
-        FAIL(NOT_FOUND, "cannot execute '", path,
+        FAIL(NOT_FOUND, CONTAINER_CANNOT_EXECUTE, path,
              "': the image lacks its dynamic linker, or the interpreter in its #! line");
     }
-    FAIL(NOT_FOUND, "the image has no file '", path, "'",
+    FAIL(NOT_FOUND, CONTAINER_LACKS "file '", path, "'",
          strcmp(path, CONTAINER_SHELL) == 0
              ? ", so squall cannot run a shell command in it. Use an image with a shell"
              : "");

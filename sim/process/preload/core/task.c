@@ -346,13 +346,21 @@ static bool is_awaited(const struct shm_process *process)
 }
 
 /* The nearest ancestor that adopts orphans. SHM_PROCESSES: squall adopts and reaps them. The
- * orphans of squall's commands thus stay invisible to the process 1 of an image. */
+ * orphans of squall's commands thus stay invisible to the process 1 of an image, except in a pod.
+ */
 static uint32_t find_reaper(void)
 {
     uint32_t index = own_process()->parent;
     while (index != SHM_PROCESSES && !shm->process[index].is_subreaper &&
            shm->process[index].pid != CONTAINER_PID) {
         index = shm->process[index].parent;
+    }
+    for (uint32_t i = 0; shm->container.adopts_all && shm_has_process(shm, i); i++) {
+        const struct shm_process *other = &shm->process[i];
+        if (index == SHM_PROCESSES && other->pid == CONTAINER_PID && other->state == PROCESS_LIVE &&
+            i != process_self()) {
+            return i;
+        }
     }
     return index;
 }

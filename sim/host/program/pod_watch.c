@@ -1,0 +1,430 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/host/program/pod_watch.h"
+
+#include "sim/base/order.h"
+#include "sim/base/time.h"
+#include "sim/base/units.h"
+#include "sim/fault/reset.h"
+#include "sim/host/program/pod_events.h"
+#include "sim/host/program/pod_state.h"
+#include "sim/host/program/program.h"
+#include "sim/host/program/program_load.h"
+#include "sim/host/program/services.h"
+#include "sim/host/program/startup.h"
+#include "sim/spec/interference.h"
+
+#include <stdio.h>
+
+#define POLL_NS         NS_PER_S
+#define STABLE_NS       (10 * NS_PER_S)
+#define STABLE_NS_MAX   (600 * NS_PER_S) /* after which the kubelet forgets a backoff */
+#define CALM_KILLS      3                /* in a row make a loop, even if it ends with the load */
+#define LATE_FAILURES   5 /* starts that are no progress any more; their backoff is over a minute */
+#define JOB_NS          (600 * NS_PER_S)
+#define PATIENCE_NS_MAX (6 * 3600 * NS_PER_S)
+
+static bool is_job(const struct pod *pod)
+{
+    return spec_is_job(spec_program_of(pod->main->group));
+}
+
+static bool is_up(const struct container *container)
+{
+    return container->step == CONTAINER_RUNNING && container->node->state == NODE_UP;
+}
+
+/* ------------------------------------------------------------------------------------- failures */
+
+/* The uptime that shows that the failures have ended. */
+static int64_t proof_ns(const struct container *container)
+{
+    const struct container_failures *failures = &container->failures;
+    const int64_t twice_ns = time_add(failures->life_ns_max, failures->life_ns_max);
+    return failures->latest != NULL ? min_i64(max_i64(STABLE_NS, twice_ns), STABLE_NS_MAX) : 0;
+}
+
+static bool has_outlived_failures(const struct container *container)
+{
+    return container->failures.latest == NULL ||
+           (container->step == CONTAINER_EXITED && container->has_succeeded) ||
+           (container_is_alive(container) && container->start_ns > container->failures.started_ns &&
+            pod_now(container->node->world) - container->start_ns >= proof_ns(container));
+}
+
+static void note_restart(const struct container *container, const char *cause)
+{
+    struct node *node = container->node;
+    char subject[NOTES_SUBJECT_SIZE];
+    char text[96];
+    cause = cause != NULL ? cause : "exited";
+    (void)snprintf(subject, sizeof(subject), "%s, %s",
+                   spec_part_with(node->world->spec, node->index)->name, cause);
+    (void)snprintf(text, sizeof(text), "%s, and was restarted", cause);
+    notes_add(&node->world->notes, NOTE_HEALED_EXIT, node->index, subject, text);
+}
+
+void pod_watch_on_failure(struct container *container, const struct lifecycle_failure *failure,
+                          const char *cause)
+{
+    struct world *world = container->node->world;
+    struct container_failures *failures = &container->failures;
+    const bool is_late = world->pods->is_watching && container->start_ns >= world->pods->watch_ns;
+    const bool is_calm =
+        is_late || !fault_has_acted_since(world->faults, container->start_ns - world->startup_ns);
+    if (has_outlived_failures(container)) {
+        failures->streak = 0;
+        failures->calm_kills = 0;
+    }
+    failures->latest = lifecycle_copy_failure(world, failure);
+    failures->is_reported = false;
+    failures->streak++;
+    failures->late_count += is_late ? 1 : 0;
+    failures->calm_kills = is_calm && cause != NULL ? failures->calm_kills + 1 : 0;
+    failures->started_ns = container->start_ns;
+    if (is_calm) {
+        failures->life_ns_max =
+            max_i64(failures->life_ns_max, pod_now(world) - container->start_ns);
+    }
+    if (world->startup == NULL &&
+        spec_program_of(container->pod->main->group)->restart_policy != SPEC_RESTART_NEVER) {
+        note_restart(container, cause);
+    }
+}
+
+static bool is_looping(const struct container *container)
+{
+    return container->failures.streak >= 2 && !has_outlived_failures(container);
+}
+
+/* -------------------------------------------------------------------------------------- waiting */
+
+void pod_watch_on_progress(struct world *world)
+{
+    if (world->pods != NULL) {
+        world->pods->progress_ns = pod_now(world);
+    }
+}
+
+/* A readiness that comes and goes is progress only once in each start. */
+void pod_watch_on_step(struct container *container)
+{
+    if (container->failures.late_count < LATE_FAILURES &&
+        !(container->is_ready && container->was_ready)) {
+        pod_watch_on_progress(container->node->world);
+    }
+    container->was_ready |= container->is_ready;
+}
+
+/* A liveness probe that has not run yet may still kill the container. */
+static bool is_stable(const struct container *container)
+{
+    const enum pod_result liveness = container->probes[SPEC_PROBE_LIVENESS].latest;
+    return container->kind == SPEC_CONTAINER_INIT ||
+           (is_up(container) && has_outlived_failures(container) &&
+            container->probes[SPEC_PROBE_READINESS].latest != POD_FAILURE &&
+            liveness != POD_FAILURE &&
+            (liveness != POD_PENDING || container->node->program->liveness_probe.count == 0));
+}
+
+/* An absent pod waits for another one. lifecycle.h judges the jobs that run after time 0. */
+static bool is_settled(const struct pod *pod)
+{
+    if (pod->phase == POD_ABSENT || pod->phase == POD_SUCCEEDED || pod->is_reported) {
+        return true;
+    }
+    if (pod->main->world->startup != NULL) {
+        return !startup_awaits(&pod->main->env);
+    }
+    bool is_settled = pod->phase == POD_RUNNING && pod->is_ready;
+    for (uint32_t i = 0; i < pod->container_count; i++) {
+        is_settled = is_settled && is_stable(pod->containers[i]);
+    }
+    return is_settled || is_job(pod);
+}
+
+/* The time that a pod gets after the latest progress. */
+static int64_t timeout_ns(const struct pod *pod)
+{
+    int64_t own_ns = is_job(pod) ? JOB_NS : 0;
+    for (uint32_t i = 0; i < pod->container_count; i++) {
+        const struct container *container = pod->containers[i];
+        const bool is_job_like = container->kind == SPEC_CONTAINER_INIT && is_up(container);
+        own_ns = max_i64(own_ns, is_job_like ? JOB_NS : pod_probes_allowance_ns(container));
+    }
+    lifecycle_allow(&pod->main->env, own_ns);
+    return lifecycle_ready_timeout_ns(&pod->main->env);
+}
+
+static bool is_hopeless(const struct pod *pod)
+{
+    const struct world *world = pod->main->world;
+    int64_t since_ns = world->pods->progress_ns;
+    bool is_hopeless = false;
+    for (uint32_t i = 0; i < pod->container_count; i++) {
+        const struct container *container = pod->containers[i];
+        const struct container_failures *failures = &container->failures;
+        is_hopeless |= is_looping(container) && failures->late_count >= LATE_FAILURES &&
+                       failures->started_ns >= world->pods->progress_ns;
+        since_ns = max_i64(since_ns, time_add(container->start_ns, proof_ns(container)));
+        since_ns =
+            max_i64(since_ns, container_is_stopping(container) ? container->grace_end_ns : 0);
+    }
+    return is_hopeless || pod_now(world) >= time_add(since_ns, timeout_ns(pod));
+}
+
+static bool may_settle(const struct world *world)
+{
+    const struct pods *pods = world->pods;
+    bool may_settle = pod_events_are_pending(world);
+    for (uint32_t i = 0; i < pods->count && !may_settle; i++) {
+        may_settle = !is_settled(&pods->items[i]) && !is_hopeless(&pods->items[i]);
+    }
+    return may_settle && pod_now(world) - pods->watch_ns < PATIENCE_NS_MAX;
+}
+
+/* Virtual time stops at the last event, and idle programs cause none. */
+static void poll_pods(void *context, struct sched_event *fired)
+{
+    struct world *world = context;
+    (void)fired;
+    if (world->startup != NULL && may_settle(world)) {
+        startup_prolong(world, POLL_NS);
+    }
+    struct sched_event *event =
+        sched_push(&world->sched, time_add(world_now(world), POLL_NS), &world->pods->poll);
+    event->fire = poll_pods;
+    event->context = world;
+}
+
+void pod_watch_end(struct world *world)
+{
+    if (world->pods != NULL && world->pods->is_watching) {
+        world->pods->is_watching = false;
+        sched_cancel(&world->sched, world->pods->poll);
+    }
+}
+
+bool pod_watch_is_recovering(const struct world *world)
+{
+    const struct pods *pods = world->pods;
+    return pods != NULL && pods->is_watching && services_can_wait(world) &&
+           (may_settle(world) || pod_now(world) - pods->progress_ns < STABLE_NS);
+}
+
+bool pod_watch_is_over(const struct world *world)
+{
+    return !may_settle(world) || services_has_violation(world);
+}
+
+bool pod_watch_begin_waiting(struct world *world)
+{
+    if (world->pods == NULL || !services_can_wait(world) || pod_watch_is_over(world)) {
+        return false;
+    }
+    world->closing_ns = time_add(max_i64(world_now(world), world->limit_ns), PATIENCE_NS_MAX);
+    return true;
+}
+
+/* -------------------------------------------------------------------------------------- reports */
+
+/* A refusal that has already hit a program may be the cause of any pod's state. */
+static bool has_fatal_refusal(const struct world *world)
+{
+    bool is_found = false;
+    for (sq_node i = 0; i < world->node_count; i++) {
+        is_found =
+            is_found || notes_has(&world->notes, interference_note(INTERFERENCE_FATAL_REFUSAL), i,
+                                  world->nodes[i].group->name);
+    }
+    return is_found;
+}
+
+static void violate(struct container *container, const char *text, struct signature signature)
+{
+    struct node *node = container->node;
+    container->pod->is_reported = true;
+    if ((container->failures.is_reported && !has_outlived_failures(container)) ||
+        has_fatal_refusal(node->world)) {
+        return;
+    }
+    if (node->state == NODE_UP && container->failures.latest == NULL) {
+        container->ops->report(&node->env, text, signature);
+    } else {
+        program_violate(&node->env, text, signature);
+    }
+}
+
+/* The signature is that of the latest failure, after a phrase for the loop. */
+static void report_loop(struct container *container, const char *when)
+{
+    const struct container_failures *failures = &container->failures;
+    struct node *node = container->node;
+    const char *own = failures->latest->signature.text;
+    struct signature signature = {.text = ""};
+    (void)snprintf(signature.text, sizeof(signature.text),
+                   "process.runs " PHRASE_RESTART_LOOP ":%s", own + strcspn(own, " "));
+    violate(container,
+            arena_printf(&node->world->arena,
+                         "%s " PHRASE_RESTART_LOOP "%s, with %u failures in a row: %s",
+                         node->env.name, when, failures->streak, failures->latest->text),
+            signature);
+}
+
+/* Completes "its pod was not ready, because NAME". NULL: the container does not hold it up. */
+static const char *find_obstacle(const struct container *container, const char **detail)
+{
+    const struct pod_probe *probe =
+        &container->probes[container->has_started ? SPEC_PROBE_READINESS : SPEC_PROBE_STARTUP];
+    if (!container_is_alive(container)) {
+        *detail = container->failures.latest != NULL ? container->failures.latest->text : "";
+        return container->step == CONTAINER_EXITED && container->kind != SPEC_CONTAINER_INIT
+                   ? PHRASE_CONTAINER_EXITED
+                   : NULL;
+    }
+    *detail = probe->latest != POD_PENDING && probe->latest != POD_SUCCESS ? probe->text : "";
+    if (container->kind == SPEC_CONTAINER_INIT ||
+        (container->kind == SPEC_CONTAINER_APP && is_job(container->pod))) {
+        return PHRASE_CONTAINER_BUSY;
+    }
+    return container->is_ready         ? NULL
+           : container->hook.is_active ? PHRASE_HOOK_BUSY
+           : container->has_started    ? PHRASE_READINESS_PROBE
+                                       : PHRASE_STARTUP_PROBE;
+}
+
+static void report_unready(struct container *container, const char *obstacle, const char *detail)
+{
+    struct node *node = container->node;
+    struct world *world = node->world;
+    const char *excuse = container->probes[SPEC_PROBE_READINESS].action.excuse;
+    const char *phrase = arena_printf(&world->arena, PHRASE_POD_UNREADY ": %s", obstacle);
+    char duration[32];
+    units_format_duration((pod_now(world) - world->pods->watch_ns) / NS_PER_S * NS_PER_S, duration,
+                          sizeof(duration));
+    if (excuse == NULL && node->state == NODE_UP) {
+        excuse = container->ops->blame(&node->env, timeout_ns(container->pod));
+    }
+    violate(container,
+            arena_printf(&world->arena, "%s kept its pod from becoming ready for %s%s: it %s%s%s",
+                         node->env.name, duration, world->is_auditing ? " after the faults" : "",
+                         obstacle,
+                         detail[0] == '\0'  ? ""
+                         : is_up(container) ? ", which "
+                                            : ": ",
+                         detail),
+            excuse != NULL ? program_sign_refusal("did not become ready", excuse)
+                           : signature_of_program(&(struct signature_program){.phrase = phrase}));
+}
+
+static bool report_looping(struct pod *pod)
+{
+    for (uint32_t i = 0; i < pod->container_count; i++) {
+        if (is_looping(pod->containers[i])) {
+            report_loop(pod->containers[i],
+                        pod->main->world->is_auditing ? " that has outlasted all faults" : "");
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool report_obstacle(struct pod *pod)
+{
+    for (uint32_t i = 0; i < pod->container_count; i++) {
+        const char *detail = "";
+        const char *obstacle = find_obstacle(pod->containers[i], &detail);
+        if (obstacle != NULL) {
+            report_unready(pod->containers[i], obstacle, detail);
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A loop is the likelier cause if other pods are only unready. */
+static bool report_first(struct world *world)
+{
+    static bool (*const reporters[])(struct pod *) = {report_looping, report_obstacle};
+    for (size_t k = 0; k < ARRAY_COUNT(reporters); k++) {
+        for (uint32_t i = 0; i < world->pods->count; i++) {
+            struct pod *pod = &world->pods->items[i];
+            if (!is_settled(pod) && is_hopeless(pod) && !services_lacks_dependency(pod->main) &&
+                reporters[k](pod)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+bool pod_watch_report_startup(struct world *world)
+{
+    return world->pods != NULL && report_first(world);
+}
+
+bool pod_watch_report(struct world *world)
+{
+    /* With `knownDefects`, one pod's violation must not hide that of another. */
+    while (world->pods != NULL && services_can_wait(world) && !services_has_violation(world) &&
+           report_first(world)) {
+    }
+    return false;
+}
+
+const char *pod_watch_defect(const struct node *node)
+{
+    const struct pod *pod = container_of_node(node)->pod;
+    const bool has_settled = is_settled(pod) || (pod->is_ready && is_hopeless(pod));
+    return node == pod->main && !has_settled && !services_lacks_dependency(pod->main)
+               ? "was in a pod that was not ready"
+               : NULL;
+}
+
+/* A loop that the load sustains would end with the load, so it counts at the time limit. */
+void pod_watch_begin(struct world *world)
+{
+    struct pods *pods = world->pods;
+    if (pods == NULL) {
+        return;
+    }
+    pods->is_watching = true;
+    pods->watch_ns = pods->progress_ns = pod_now(world);
+    for (sq_node i = 0; i < world->node_count; i++) {
+        struct container *container = pods->by_node[i];
+        if (container == NULL) {
+            continue;
+        }
+        container->failures.late_count = 0;
+        if (is_looping(container) && container->failures.calm_kills >= CALM_KILLS &&
+            !container->is_ready && !container->pod->is_reported && services_can_wait(world)) {
+            report_loop(container, " that has outlasted all faults");
+        }
+    }
+    poll_pods(world, NULL);
+}
+
+void pod_report_failure(struct node *node)
+{
+    struct pod *pod = container_of_node(node)->pod;
+    struct container *cause = container_of_node(pod->main);
+    struct world *world = node->world;
+    for (uint32_t i = 0; i < pod->container_count; i++) {
+        struct container *container = pod->containers[i];
+        if (container->failures.latest != NULL && !container->has_succeeded &&
+            (cause->failures.latest == NULL || container->kind != SPEC_CONTAINER_SIDECAR)) {
+            cause = container;
+        }
+    }
+    const struct lifecycle_failure *failure = cause->failures.latest;
+    if (!pod->is_reported) {
+        violate(
+            cause,
+            arena_printf(&world->arena, "the pod of %s has failed, and nothing replaces it: %s",
+                         pod->main->env.name, failure != NULL ? failure->text : "a fault ended it"),
+            failure != NULL
+                ? failure->signature
+                : signature_of_program(&(struct signature_program){.phrase = PHRASE_POD_FAILED}));
+    }
+    lifecycle_on_pod_failure(pod->main);
+    world->stop_asked |= world->startup != NULL;
+}
