@@ -5,6 +5,7 @@
 
 #include "sim/input/compose/system.h"
 #include "sim/input/convert.h"
+#include "sim/input/kubernetes/system.h"
 
 #include <string.h>
 
@@ -29,7 +30,14 @@ bool system_files_have_path(const char *path)
 const struct yaml_node *system_files_expand(const struct yaml_node *tree, const char *folder,
                                             struct arena *arena, struct diag *diag)
 {
-    return compose_expand(tree, folder, arena, diag);
+    const struct yaml_node *system = yaml_find(tree, "system");
+    const struct yaml_node *key = yaml_find_key(system, "kubernetes");
+    if (key != NULL && yaml_find(system, "compose") != NULL) {
+        diag_error(diag, key->place, key->width, MISTAKE_CONFLICTING_KEYS,
+                   "'kubernetes' and 'compose' both describe the system: remove one of them");
+        return NULL;
+    }
+    return (key != NULL ? kubernetes_expand : compose_expand)(tree, folder, arena, diag);
 }
 
 const struct yaml_node *system_files_change_groups(const struct yaml_node *system, const char *path,

@@ -3,8 +3,13 @@
  * Prints squall's reading of a Compose project as one JSON object, for tests/compose/compare.py.
  * The object has the `project` or null, and the identifiers and lines of `errors` and `warnings`.
  *
- *   compose-print [-f FILE]... [--profile NAME]... [--env-file FILE]... [NAME=VALUE]... */
+ *   compose-print [-f FILE]... [--profile NAME]... [--env-file FILE]... [NAME=VALUE]...
+ *   compose-print --manifests -f FILE...
+ *
+ * With --manifests, the files are Kubernetes manifests, and `project` is the list of their objects.
+ */
 #include "sim/input/compose/compose.h"
+#include "sim/input/kubernetes/manifests.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -52,6 +57,7 @@ int main(int argc, char **argv)
     const char *profiles[ARGUMENTS_MAX];
     const char *env_files[ARGUMENTS_MAX];
     struct compose_request request = {.files = files, .profiles = profiles, .env_files = env_files};
+    bool has_manifests = false;
     struct arena arena;
     struct diag diag;
     arena_init(&arena);
@@ -64,6 +70,8 @@ int main(int argc, char **argv)
             request.variables =
                 yaml_with(&arena, request.variables, yaml_scalar_new(&arena, nowhere, argv[index]),
                           yaml_scalar_new(&arena, nowhere, equals + 1));
+        } else if (strcmp(argv[index], "--manifests") == 0) {
+            has_manifests = true;
         } else if (index + 1 < argc && strcmp(argv[index], "-f") == 0) {
             files[request.file_count++] = argv[++index];
         } else if (index + 1 < argc && strcmp(argv[index], "--profile") == 0) {
@@ -81,7 +89,9 @@ int main(int argc, char **argv)
     struct text out;
     text_init(&out);
     text_add(&out, "{\"project\":");
-    add_node(&out, compose_read(&request, &arena, &diag));
+    const struct kubernetes_request manifests = {files, request.file_count, "default"};
+    add_node(&out, has_manifests ? kubernetes_read(&manifests, &arena, &diag)
+                                 : compose_read(&request, &arena, &diag));
     add_messages(&out, "errors", diag.entries, diag.kept);
     add_messages(&out, "warnings", diag.warnings, diag.warnings_kept);
     printf("%s}\n", text_of(&out));

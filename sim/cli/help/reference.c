@@ -11,6 +11,7 @@
 #include "sim/cli/help/index.h"
 #include "sim/input/compose/system.h"
 #include "sim/input/kernel_settings.h"
+#include "sim/input/kubernetes/system.h"
 #include "sim/input/option.h"
 #include "sim/input/schema.h"
 #include "sim/spec/model.h"
@@ -415,6 +416,13 @@ static bool print_compose_keys(struct err *err)
     return true;
 }
 
+static bool print_kubernetes_keys(struct err *err)
+{
+    (void)err;
+    kubernetes_keys_page(stdout);
+    return true;
+}
+
 static bool print_kernel_settings(struct err *err)
 {
     (void)err;
@@ -431,6 +439,7 @@ static const struct reference_page pages[] = {
     {"checks", "Checks, metrics, faults and workloads", print_checks},
     {"scenarios", "Example scenarios", print_scenarios},
     {"compose-keys", "Compose keys", print_compose_keys},
+    {"kubernetes-keys", "Kubernetes kinds and fields", print_kubernetes_keys},
     {"kernel-settings", "Kernel settings", print_kernel_settings},
     {"errors", "Error identifiers", print_errors},
     {"system-calls", "System calls", print_system_calls},

@@ -5,6 +5,7 @@
 #include "sim/input/build/build.h"
 
 #include "sim/input/compose/system.h"
+#include "sim/input/kubernetes/system.h"
 #include "sim/input/build/build_controller.h"
 #include "sim/input/build/build_labels.h"
 #include "sim/input/language.h"
@@ -368,6 +369,14 @@ static const struct schema_key system_keys[] = {
                     "of nodes that run its image. 'groups' then changes services and clusters by "
                     "name, as in '{db: {options: {protocol: redis}}, grafana: null}'",
      .example = "./compose.yaml"},
+    {.name = "kubernetes",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_TEXT,
+     .object = &kubernetes_object,
+     .description = "Rendered Kubernetes manifests that describe the system. Each workload becomes "
+                    "a group of pods. 'groups' then changes workloads by name, as in '{db: {nodes: "
+                    "5, options: {protocol: redis}}, grafana: null}'",
+     .example = "./manifests.yaml"},
     {.name = "groups",
      .form = SCHEMA_LIST,
      .object = &group_object,
