@@ -22,7 +22,7 @@ struct outage_view {
     int64_t start_ns;   /* of the first fault; -1: none so far */
     int64_t end_ns;
     uint32_t active_count;
-    struct node_set replaced; /* by the case OUTAGE_RECREATE */
+    struct node_set replaced; /* by a recreation or a deletion */
 };
 
 static void init(void *state)
@@ -94,8 +94,9 @@ static void on_life(struct measure *measure, const struct sq_life_event *life)
 {
     struct outage_view *view = measure->state;
     const struct run_spec *spec = measure->run->spec;
-    if (spec->outage->kind == OUTAGE_RECREATE && view->start_ns >= 0 &&
-        life->what == SQ_LIFE_BOOT && node_set_has(&spec->faults[0].selector.nodes, life->node) &&
+    if ((spec->outage->kind == OUTAGE_RECREATE || spec->outage->kind == OUTAGE_DELETE) &&
+        view->start_ns >= 0 && life->what == SQ_LIFE_BOOT &&
+        node_set_has(&spec->faults[0].selector.nodes, life->node) &&
         !node_set_has(&view->replaced, life->node)) {
         node_set_add(&view->replaced, life->node);
         view->end_ns = max_i64(view->end_ns, life->time);

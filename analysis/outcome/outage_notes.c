@@ -159,6 +159,26 @@ static void add_case(struct judging *judging, const struct outage_case *outage)
                        : ""));
 }
 
+/* The table has no columns for the cases of pods, in which requests should hardly fail. */
+static void add_pod_case(struct judging *judging, const struct outage_case *outage)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const struct outage_load *worst = NULL;
+    for (uint32_t i = 0; i < outage->spec->load_count; i++) {
+        const struct outage_load *load = &outage->loads[i];
+        if (load->is_measured &&
+            load->worst.away_failed > (worst != NULL ? worst->worst.away_failed : 0)) {
+            worst = load;
+        }
+    }
+    if (worst != NULL) {
+        add_note(judging, "pod-case",
+                 arena_printf(arena, "Load %s during the %s of %s: %s.", worst->spec->name,
+                              outage_case_noun(outage), outage->spec->outage->service,
+                              outage_away_phrase(arena, &worst->worst)));
+    }
+}
+
 /* A note that quotes the server may add advice for a wrong login. */
 static void take_error(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
@@ -209,6 +229,8 @@ static void load(struct judging *judging, uint32_t cell)
     for (uint32_t i = 0; i < review.case_count; i++) {
         if (review.cases[i].kind >= OUTAGE_FRESH) {
             add_case(judging, &review.cases[i]);
+        } else if (review.cases[i].kind >= OUTAGE_ROLLOUT) {
+            add_pod_case(judging, &review.cases[i]);
         }
         const struct outage_load *slowest = review.cases[i].slowest;
         if (slowest != NULL && slowest->worst.recovery == RECOVERY_NEVER) {

@@ -47,6 +47,10 @@ static const char *const kind_words[] = {[OUTAGE_KILL] = "kill",
                                          [OUTAGE_PARTITION] = "partition",
                                          [OUTAGE_POWER_LOSS] = "power-loss",
                                          [OUTAGE_RECREATE] = "recreate",
+                                         [OUTAGE_DELETE] = "delete",
+                                         [OUTAGE_ROLLOUT] = "rollout",
+                                         [OUTAGE_DRAIN] = "drain",
+                                         [OUTAGE_NODE_LOSS] = "node-loss",
                                          [OUTAGE_FRESH] = "fresh-power-loss",
                                          [OUTAGE_RANDOM] = "random"};
 

@@ -12,13 +12,14 @@
 
 static const char doc[] =
     "Converts another tool's faults, load, client policy or measurements to a scenario. For a "
-    "Compose file, it writes an outage test that refers to the file. Comments "
+    "Compose file or Kubernetes manifests, it writes an outage test that refers to them. Comments "
     "in the scenario list every value that was not used, with its line. If the file omits a "
     "setting, the other tool's default applies. If KIND is omitted, squall detects it from the "
     "file's structure.\v"
     "Examples:\n"
     "  squall import chaos.yaml >scenario.yaml\n"
     "  squall import compose.yaml --allow-processes >scenario.yaml\n"
+    "  squall import manifests.yaml --allow-processes >scenario.yaml\n"
     "  squall import --part envoy.yaml\n\n"
     "Exit status: 0 on success; 2 if the file cannot be read, is not of a supported kind, or "
     "contains nothing that can be imported.";
@@ -34,11 +35,11 @@ static const struct argp_option options[] = {
      "'protocol: http'",
      0},
     {"image-path", KEY_IMAGE_PATH, "PATH", 0,
-     "look for a Compose file's images in this archive or OCI layout; may be repeated", 0},
+     "look for a deployment's images in this archive or OCI layout; may be repeated", 0},
     {"variable", KEY_VARIABLE, "NAME=VALUE", 0, "set a variable of a Compose file; may be repeated",
      0},
     {"allow-processes", KEY_ALLOW_PROCESSES, NULL, 0,
-     "run a Compose file's services without faults, to find their ports, pages and jobs", 0},
+     "run a deployment without faults, to find its ports, pages and jobs", 0},
     {0},
 };
 

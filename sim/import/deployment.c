@@ -5,6 +5,7 @@
 #include "sim/import/deployment.h"
 
 #include "sim/base/base.h"
+#include "sim/base/node_set.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/input/yaml_text.h"
@@ -15,6 +16,7 @@
 #define SENTINEL_PORT      26379
 #define REDIRECTS_MAX      3
 #define HEALTH_INTERVAL_NS (30 * NS_PER_S) /* Docker's default */
+#define PROBE_NS_MAX       (3600 * NS_PER_S)
 #define HTTP_NOT_FOUND     404
 #define HTTP_PORT          80
 
@@ -100,6 +102,18 @@ static void read_health_check(struct service *service, struct arena *arena)
     }
 }
 
+static void read_probes(struct service *service)
+{
+    static const char *const keys[] = {"livenessProbe", "readinessProbe"}; /* the last one wins */
+    for (uint32_t i = 0; i < ARRAY_COUNT(keys); i++) {
+        const struct yaml_node *probe = yaml_find(yaml_find(service->group, "options"), keys[i]);
+        if (is_plain_path(yaml_text_at(probe, "path"))) {
+            service->health_port = (uint16_t)strtoul(yaml_text_at(probe, "port"), NULL, 10);
+            service->health_path = yaml_text_at(probe, "path");
+        }
+    }
+}
+
 static void guess_requests(struct service *service)
 {
     const bool has_path = service->port_count > 0 && service->ports[0] == service->health_port;
@@ -124,10 +138,21 @@ static bool has_sentinel(const struct deployment *deployment)
     return is_found;
 }
 
+/* Do the nodes of a store's group replicate one another? In a StatefulSet of Redis, a script
+ * usually chooses the primary, and Sentinel shows that there is one. */
+static bool shares_data(const struct deployment *deployment, const struct service *service)
+{
+    const struct store *store = &service->store;
+    return store->members != NULL || store->primary != NULL ||
+           matches(yaml_find_text(service->group, "nodes"), "1") ||
+           (service->pod != NULL && store->kind == STORE_REDIS && has_sentinel(deployment));
+}
+
 /* NULL: the service gets a load. */
 static const char *why_no_load(const struct deployment *deployment, const struct service *service)
 {
     const struct store *store = &service->store;
+    const char *hidden = service->pod != NULL ? "no Service exposes it" : "it publishes no port";
     if (service->is_job) {
         return "it is a job";
     }
@@ -135,30 +160,29 @@ static const char *why_no_load(const struct deployment *deployment, const struct
         return "Docker publishes no port on an internal network";
     }
     if (store->protocol == NULL) {
-        return !service->is_public        ? "it publishes no port"
+        return !service->is_public        ? hidden
                : service->port_count == 0 ? "none of its ports is a likely HTTP port"
                                           : NULL;
     }
     if (store->primary != NULL && (store->kind != STORE_REDIS || !has_sentinel(deployment))) {
         return "it is a replica";
     }
-    if (store->members == NULL && store->primary == NULL &&
-        !matches(yaml_find_text(service->group, "nodes"), "1")) {
-        return "its replicas do not share their data";
+    if (!shares_data(deployment, service)) {
+        return service->pod != NULL ? "squall cannot tell whether its pods share their data"
+                                    : "its replicas do not share their data";
     }
     const struct service *primary = service; /* whose load a replica shares */
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         primary = matches(store->primary, deployment->services[i].name) ? &deployment->services[i]
                                                                         : primary;
     }
-    return primary->store.volatile_because != NULL && !primary->is_public ? "it publishes no port"
-                                                                          : NULL;
+    return primary->store.volatile_because != NULL && !primary->is_public ? hidden : NULL;
 }
 
 /* True if one client would use both services, and fail over between them. No HTTP client does. */
 static bool serves_with(const struct service *one, const struct service *other)
 {
-    if (one->no_load != NULL || other->no_load != NULL ||
+    if (one->no_load != NULL || other->no_load != NULL || one->pod != NULL ||
         !matches(one->store.protocol, other->store.protocol)) {
         return false;
     }
@@ -324,6 +348,25 @@ static int64_t health_ns(const struct service *service, const char *key, int64_t
     return text != NULL && units_duration(text, &ns, NULL) ? ns : default_ns;
 }
 
+/* The time until a pod's probes first can report it ready, for each pod that starts in turn. */
+static int64_t probes_ns(const struct service *service)
+{
+    static const char *const probes[] = {"startupProbe", "readinessProbe"};
+    static const char *const keys[] = {"initialDelay", "period"};
+    const struct yaml_node *options = yaml_find(service->group, "options");
+    int64_t sum_ns = 0;
+    for (uint32_t i = 0; i < 4; i++) {
+        int64_t ns = 0;
+        (void)units_duration(yaml_text_at(yaml_find(options, probes[i / 2]), keys[i % 2]), &ns,
+                             NULL);
+        sum_ns += min_i64(ns, PROBE_NS_MAX);
+    }
+    const bool is_ordered = matches(
+        yaml_find_text(yaml_find(options, "controller"), "podManagementPolicy"), "OrderedReady");
+    const int64_t count = strtoll(yaml_text_at(service->group, "nodes"), NULL, 10);
+    return sum_ns * (is_ordered ? min_i64(count, NODE_SET_MAX) : 1);
+}
+
 int64_t deployment_start_ns(const struct deployment *deployment)
 {
     const uint32_t count = deployment->service_count;
@@ -332,6 +375,7 @@ int64_t deployment_start_ns(const struct deployment *deployment)
     for (uint32_t i = 0; i < count; i++) {
         longest_ns = max_i64(longest_ns, health_ns(&deployment->services[i], "startPeriod", 0));
         longest_ns = max_i64(longest_ns, health_ns(&deployment->services[i], "interval", 0));
+        longest_ns = max_i64(longest_ns, probes_ns(&deployment->services[i]));
     }
     /* Each round follows the chains of dependencies by at least one step. */
     bool has_grown = true;
@@ -396,14 +440,18 @@ void deployment_init(struct deployment *deployment, const struct yaml_node *grou
     for (uint32_t i = 0; i < count; i++) {
         const struct yaml_node *group = groups->items[i];
         struct service *service = &deployment->services[i];
+        const char *one_shot = yaml_find_text(yaml_find(group, "options"), "oneShot");
         *service = (struct service){
             .name = yaml_find_text(group, "name"),
             .group = group,
             .found_cluster = yaml_find_text(group, "cluster"),
             .store = store_of(group, arena),
-            .is_job = matches(yaml_find_text(yaml_find(group, "options"), "oneShot"), "true"),
+            .pod = yaml_find_text(yaml_find(group, "options"), "pod"),
+            .is_job = matches(one_shot, "true") || matches(one_shot, "setup"),
         };
+        deployment->has_pods |= service->pod != NULL;
         read_health_check(service, arena);
+        read_probes(service);
     }
     for (uint32_t i = 0; i < count; i++) {
         struct store *store = &deployment->services[i].store;
@@ -469,7 +517,8 @@ void deployment_hide(struct deployment *deployment, const char *name)
 /* In a deployment that publishes no HTTP port, users call the services that nothing depends on. */
 static bool is_front(const struct deployment *deployment, const struct service *service)
 {
-    bool is_found = service->store.protocol == NULL && !service->is_job && !service->is_public;
+    bool is_found = service->store.protocol == NULL && !service->is_job && !service->is_public &&
+                    (service->pod == NULL || matches(service->pod, service->name));
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         const struct service *other = &deployment->services[i];
         const struct yaml_node *after = yaml_find(yaml_find(other->group, "options"), "after");
@@ -664,7 +713,8 @@ bool deployment_learn(struct deployment *deployment, const struct survey *survey
         service->calls = node.calls;
         service->requests_received = node.requests;
         /* A server that has exited is no job. Its load stays, and fails. */
-        if (node.has_completed && !service->is_public && service->store.protocol == NULL) {
+        if (node.has_completed && service->pod == NULL && !service->is_public &&
+            service->store.protocol == NULL) {
             service->is_job = true;
             service->no_load = why_no_load(deployment, service);
         } else if (node.has_completed && service->store.protocol != NULL) {

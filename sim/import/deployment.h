@@ -31,6 +31,7 @@ struct service {
     const char *found_cluster; /* by its name and image; NULL: none */
     const char *cluster;       /* in the test; NULL: none */
     struct store store;
+    const char *pod; /* the group of its pods' main container; NULL: it is no pod */
     bool is_job;
     bool is_unreachable; /* it publishes ports, but only on internal networks */
     bool is_published;   /* it publishes a port that users can reach */
@@ -60,6 +61,7 @@ struct deployment {
     uint32_t service_count;
     struct survey survey; /* the latest; without nodes if there was none */
     bool will_survey;
+    bool has_pods;
 };
 
 /* `groups` is the sequence `system.groups`. */

@@ -32,6 +32,12 @@ static bool is_same(const char *left, const char *right)
     return left == NULL || right == NULL ? left == right : strcmp(left, right) == 0;
 }
 
+/* A fault on a pod selects its main container. */
+static bool is_further_container(const struct service *service)
+{
+    return service->pod != NULL && !is_same(service->pod, service->name);
+}
+
 static bool is_durable(const struct service *service)
 {
     return service->store.protocol != NULL && service->store.volatile_because == NULL;
@@ -101,7 +107,8 @@ static void put_system(const struct deployment *deployment, struct outline *scen
                         service->cluster != NULL ? quoted(deployment, service->cluster) : "null",
                         NULL);
         }
-        if (service->is_job && !is_same(yaml_find(options, "oneShot")->text, "true")) {
+        if (service->is_job && service->pod == NULL &&
+            !is_same(yaml_find(options, "oneShot")->text, "true")) {
             outline_put(outline_at(group_of(deployment, scenario, service->name), "options"),
                         "oneShot", "setup", "it completed in a run without faults");
         }
@@ -126,6 +133,10 @@ static struct outline *add_load(const struct deployment *deployment, const struc
     struct outline *load = outline_at(outline_at(scenario, "load"), name);
     outline_put(load, "target", quoted(deployment, target_of(service)), NULL);
     outline_put(load, "rate", is_durable(service) ? "5/s" : "2/s", NULL);
+    if (service->pod != NULL && service->store.kind == STORE_REDIS &&
+        !is_same(yaml_find(service->group, "nodes")->text, "1")) {
+        outline_put(load, "service", "none", "the client finds the primary among the pods");
+    }
     return load;
 }
 
@@ -332,7 +343,7 @@ static bool put_loads(const struct deployment *deployment, struct outline *scena
             add_load(deployment, service, scenario, load_name(deployment, service, scenario));
         if (service->store.protocol == NULL) {
             put_requests(deployment, service, load);
-            if (!is_same(yaml_find(service->group, "nodes")->text, "1")) {
+            if (!is_same(yaml_find(service->group, "nodes")->text, "1") && service->pod == NULL) {
                 outline_put(load, "client", "{route: round-robin}", "users reach every replica");
             }
             load->remark = service->is_confirmed ? NULL : "a guess: check the port and the path";
@@ -372,7 +383,8 @@ static void put_outages(const struct deployment *deployment, struct outline *sce
             recreate = arena_printf(deployment->arena, "%s, %s", recreate,
                                     quoted(deployment, service->name));
         }
-        if (service->is_job || (service->no_load == NULL && is_durable(service))) {
+        if (service->is_job || is_further_container(service) ||
+            (service->no_load == NULL && is_durable(service))) {
             continue;
         }
         if (service->store.kind == STORE_OTHER || store_has_writable_mount(service->group)) {
@@ -387,8 +399,16 @@ static void put_outages(const struct deployment *deployment, struct outline *sce
     outline_put(outages, "partition", "all", NULL);
     outline_put(outages, "powerLoss", arena_printf(deployment->arena, "[%s]", power),
                 "'stores' are the services to which a load writes");
-    outline_put(outages, "recreate", arena_printf(deployment->arena, "[%s]", recreate),
-                "a new container keeps only its volumes");
+    if (deployment->has_pods) {
+        outline_put(outages, "delete", "all",
+                    "all pods of a workload at once; new pods keep only their claims");
+        outline_put(outages, "rollout", "all", NULL);
+        outline_put(outages, "drain", "all", "one machine after the other");
+        outline_put(outages, "nodeLoss", "all", "one machine is away until Kubernetes has noticed");
+    } else {
+        outline_put(outages, "recreate", arena_printf(deployment->arena, "[%s]", recreate),
+                    "a new container keeps only its volumes");
+    }
     outline_put(outages, "freshPowerLoss", "true", "a power loss just after installation");
     const int64_t within_ns = deployment_start_ns(deployment) + BOOT_NS;
     if (within_ns > outages_within_ns(NULL)) {
@@ -405,7 +425,8 @@ static void put_idle_stores(const struct deployment *deployment, struct outline 
 {
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         const struct service *service = &deployment->services[i];
-        if (service->store.protocol != NULL && service->no_load != NULL && !service->is_job) {
+        if (service->store.protocol != NULL && service->no_load != NULL && !service->is_job &&
+            service->pod == NULL) {
             outline_put(outline_at(group_of(deployment, scenario, service->name), "options"),
                         "oneShot", "false", "a server, which must not exit");
         }
@@ -514,6 +535,9 @@ static void add_limits_of_recreation(const struct deployment *deployment, struct
 {
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         const struct service *service = &deployment->services[i];
+        if (service->pod != NULL) {
+            continue;
+        }
         if (service->is_job) {
             add_line(
                 out, " ",
@@ -540,7 +564,8 @@ void deployment_write_gaps(const struct deployment *deployment, struct text *out
         const char *unchecked = why_unchecked(deployment, service);
         const bool has_more_ports =
             service->no_load == NULL && service->store.protocol == NULL && service->port_count > 1;
-        if (service->is_job || (service->no_load == NULL && unchecked == NULL && !has_more_ports)) {
+        if (service->is_job || (is_further_container(service) && !service->is_public) ||
+            (service->no_load == NULL && unchecked == NULL && !has_more_ports)) {
             continue;
         }
         if (!has_heading) {

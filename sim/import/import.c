@@ -10,9 +10,11 @@
 #include "sim/import/draft.h"
 #include "sim/import/kinds.h"
 #include "sim/import/script.h"
+#include "sim/input/kubernetes/manifests.h"
 #include "sim/input/source.h"
 
 #include <string.h>
+#include <sys/stat.h>
 
 #define CAUSES_MAX 3 /* lines that a refusal shows */
 
@@ -23,6 +25,8 @@ const struct import_kind import_kinds[] = {
      chaos_mesh_fits, chaos_mesh_read, NULL, NULL, NULL},
     {"compose", "a Docker Compose file, as the system under test", NULL, compose_fits, NULL, NULL,
      NULL, compose_write},
+    {"kubernetes", "Kubernetes manifests or their directory, as the system under test", NULL, NULL,
+     NULL, NULL, NULL, kubernetes_write},
     {"grpc", "a gRPC service config",
      "a method's timeout, retryPolicy, hedgingPolicy and waitForReady, and the load balancing",
      grpc_fits, grpc_read, NULL, NULL, NULL},
@@ -101,8 +105,9 @@ static void explain_unknown(struct import *import, const struct yaml_node *docum
                    "this file is already a scenario: run it with `squall run`");
     } else if (*import_peek(first, "apiVersion") != '\0') {
         diag_error(import->diag, whole_file(import), 1, MISTAKE_UNSUPPORTED_FORMAT,
-                   "squall does not import the Kubernetes kind '%s' of '%s'. It imports the "
-                   "manifests of Chaos Mesh and of Istio's networking.istio.io",
+                   "squall does not import the Kubernetes kind '%s' of '%s'. It imports "
+                   "workloads, and the manifests of Chaos Mesh and of Istio's networking.istio.io. "
+                   "It simulates no operator",
                    import_peek(first, "kind"), import_peek(first, "apiVersion"));
     } else {
         diag_error(import->diag, whole_file(import), 1, MISTAKE_UNKNOWN_FILE_KIND,
@@ -145,14 +150,42 @@ static const struct import_kind *choose_kind(struct import *import, const struct
     return named != NULL ? named : found;
 }
 
+/* Manifests have their own reader. A file that also fits another kind, as one with workloads and
+ * Istio's routes does, is of that kind. */
+static bool has_only_workloads(struct import *import)
+{
+    if (strstr(import->text, "apiVersion") == NULL) {
+        return false;
+    }
+    struct text content;
+    struct diag unread;
+    text_init(&content);
+    diag_init(&unread);
+    text_add(&content, import->text);
+    const struct yaml_node *documents =
+        kubernetes_parse(import->path, &content, import->arena, &unread);
+    diag_release(&unread);
+    text_release(&content);
+    documents = documents != NULL ? document_unwrap(documents, import->arena) : NULL;
+    bool is_found = false;
+    for (uint32_t i = 0; i < import_length(documents); i++) {
+        is_found |= kubernetes_fits(documents->items[i]);
+    }
+    for (const struct import_kind *kind = import_kinds; kind->name != NULL && is_found; kind++) {
+        is_found = !fits(import, kind, documents);
+    }
+    return is_found;
+}
+
 /* Reads the file into the draft. NULL: `diag` has the reason. */
 static const struct import_kind *read_source(struct import *import, const char *name,
                                              const struct yaml_node **documents)
 {
+    name = name == NULL && has_only_workloads(import) ? "kubernetes" : name;
     const struct import_kind *named = name == NULL ? NULL : kind_named(import, name);
     const struct yaml_node *unwrapped = NULL;
-    if (name != NULL && named == NULL) {
-        return NULL;
+    if (name != NULL && (named == NULL || named->write == kubernetes_write)) {
+        return named;
     }
     if (named != NULL ? named->fits != NULL : !document_is_table(import->path, import->text)) {
         *documents = document_parse(import->path, import->text, import->is_http, import->arena,
@@ -221,11 +254,20 @@ static uint32_t write_entries(struct import *import, const struct vec *entries, 
     return count;
 }
 
+static bool is_manifest_directory(const struct import_options *options)
+{
+    struct stat status;
+    return options->text == NULL &&
+           (options->kind == NULL || text_is_same_word(options->kind, "kubernetes")) &&
+           stat(options->path, &status) == 0 && S_ISDIR(status.st_mode);
+}
+
 static bool convert(struct import *import, const struct import_options *options, struct text *out,
                     uint32_t *missed)
 {
     const struct yaml_node *documents = NULL;
-    const struct import_kind *kind = read_source(import, options->kind, &documents);
+    const struct import_kind *kind = read_source(
+        import, is_manifest_directory(options) ? "kubernetes" : options->kind, &documents);
     if (kind != NULL && import->is_http &&
         (import_length(documents) == 0 || !script_is_tree(documents->items[0]))) {
         return diag_error(import->diag, whole_file(import), 1, MISTAKE_UNSUPPORTED_FORMAT,
@@ -236,8 +278,10 @@ static bool convert(struct import *import, const struct import_options *options,
     }
     if (kind != NULL && (options->image_path_count > 0 || options->variable_count > 0 ||
                          options->run_survey != NULL)) {
-        return diag_error(import->diag, whole_file(import), 1, MISTAKE_UNSUPPORTED_FORMAT,
-                          "--image-path, --variable and --allow-processes need a Compose file");
+        return diag_error(
+            import->diag, whole_file(import), 1, MISTAKE_UNSUPPORTED_FORMAT,
+            "--image-path, --variable and --allow-processes need a Compose file or Kubernetes "
+            "manifests. For workloads beside other settings, run `squall import kubernetes FILE`");
     }
     if (kind == NULL || (options->catalog != NULL && !draft_validate(import, options->catalog))) {
         return false;
@@ -300,7 +344,8 @@ bool import_file(const struct import_options *options, struct text *out, uint32_
     struct import import = {.arena = &arena,
                             .diag = diag,
                             .path = options->path,
-                            .text = load(options, &arena, diag),
+                            .text =
+                                is_manifest_directory(options) ? "" : load(options, &arena, diag),
                             .draft = draft_new(&arena),
                             .is_http = options->is_http};
     account_init(&import.account, &arena);

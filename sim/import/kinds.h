@@ -11,6 +11,9 @@ void chaos_mesh_read(struct import *import, const struct yaml_node *documents);
 bool compose_fits(const struct yaml_node *document);
 bool compose_write(struct import *import, const struct import_options *options, struct text *out,
                    uint32_t *missed);
+bool kubernetes_fits(const struct yaml_node *document);
+bool kubernetes_write(struct import *import, const struct import_options *options, struct text *out,
+                      uint32_t *missed);
 bool grpc_fits(const struct yaml_node *document);
 void grpc_read(struct import *import, const struct yaml_node *documents);
 bool k6_fits(const struct yaml_node *document);

@@ -8,6 +8,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
 #include "sim/base/vec.h"
+#include "sim/input/kubernetes/value.h"
 #include "sim/input/source.h"
 #include "sim/input/yaml_text.h"
 
@@ -139,10 +140,36 @@ static const char *source_of(const struct reader *reader, const char *path)
     return source != NULL && text_glob("shared:*", source) ? strchr(source, ':') + 1 : source;
 }
 
+/* The content of a file in a volume of ConfigMaps and Secrets. NULL: there is none. */
+static const char *projected_text(const struct reader *reader, const char *path)
+{
+    const struct yaml_node *mounts = yaml_find(reader->options, "mounts");
+    for (uint32_t i = 0; mounts != NULL && i < mounts->count; i++) {
+        const char *target = mounts->keys[i]->text;
+        if (!is_within(path, target) || !text_glob("projected:*", mounts->items[i]->text)) {
+            continue;
+        }
+        const char *part =
+            strchr(yaml_text_at(yaml_find(reader->options, "mountOptions"), target), '=');
+        const char *key = arena_printf(
+            reader->arena, "%s%s%s%s", strchr(mounts->items[i]->text, ':') + 1,
+            part != NULL ? "/" : "", part != NULL ? part + 1 : "", path + strlen(target));
+        const char *text = yaml_find_text(yaml_find(reader->options, "volumeFiles"), key);
+        const char *options = yaml_text_at(yaml_find(reader->options, "volumeFileOptions"), key);
+        size_t size = 0;
+        if (text != NULL) {
+            return text_glob("*base64", options) ? kubernetes_decode(reader->arena, text, &size)
+                                                 : text;
+        }
+    }
+    return NULL;
+}
+
 /* The content of a file that the deployment gives to the container. NULL: it is unknown. */
 static const char *file_text(const struct reader *reader, const char *path)
 {
     const char *text = yaml_find_text(yaml_find(reader->options, "files"), path);
+    text = text != NULL ? text : projected_text(reader, path);
     const char *source = source_of(reader, path);
     struct stat status;
     if (text != NULL || source == NULL || strchr("./", source[0]) == NULL ||
@@ -416,6 +443,7 @@ static const char *host_in(const struct reader *reader, const char **word)
 static bool checks_itself(const struct reader *reader, const char *client)
 {
     const struct yaml_node *test = yaml_find(yaml_find(reader->options, "healthcheck"), "test");
+    test = test != NULL ? test : yaml_find(yaml_find(reader->options, "readinessProbe"), "command");
     const char *host = strcmp(client, "pg_isready") == 0 ? variable(reader, "PGHOST") : NULL;
     bool is_found = false;
     for (const char **word = store_words(test, reader->arena); *word != NULL; word++) {
@@ -458,7 +486,7 @@ static bool has_volume(const struct reader *reader)
     bool is_found = false;
     for (uint32_t i = 0; mounts != NULL && i < mounts->count; i++) {
         const char *source = mounts->items[i]->text;
-        is_found |= strcmp(source, "volume") == 0 &&
+        is_found |= (strcmp(source, "volume") == 0 || text_glob("*claim:*", source)) &&
                     strcmp(base_name(mounts->keys[i]->text), "node_modules") != 0;
     }
     return is_found;

@@ -3,6 +3,7 @@
  * Lists the cases of an outage test, and writes the fault of a case into the scenario's tree. */
 #include "sim/input/outages.h"
 
+#include "sim/base/node_set.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/base/vec.h"
@@ -13,10 +14,13 @@
 /* A power loss and a recreation test the data, so the service need not stay away for long. */
 #define BRIEF         "5s"
 #define GRACE_NS      (10 * NS_PER_S) /* Docker's default */
+#define GRACE_NS_MAX  (86400 * NS_PER_S)
 #define REPEAT_NS_MIN (4 * NS_PER_S)
 /* At a whole second, a fault would always meet a request in flight, and never an idle connection.
  */
 #define OFF_BEAT_NS (263 * NS_PER_MS)
+/* Kubernetes needs less than this to notice a lost machine. */
+#define NOTICE_NS (60 * NS_PER_S)
 /* The fault of OUTAGE_FRESH must come before the kernel's writeback, which starts after 30 s. */
 #define FRESH_SETTLE_NS (5 * NS_PER_S)
 
@@ -34,6 +38,11 @@ static const struct kind {
                            "kind: NodeChaos, action: power-loss, unsynced: lost", true},
     [OUTAGE_RECREATE] = {"recreate", "recreate", "kind: NodeChaos, action: kill, recreate: true",
                          true},
+    [OUTAGE_DELETE] = {"delete", "delete", "kind: NodeChaos, action: delete, mode: all", false},
+    [OUTAGE_ROLLOUT] = {"rollout", "rollout", "kind: NodeChaos, action: rollout", false},
+    [OUTAGE_DRAIN] = {"drain", "drain",
+                      "kind: NodeChaos, action: drain, mode: rolling, interval: 0s", false},
+    [OUTAGE_NODE_LOSS] = {"nodeLoss", "node-loss", "kind: NodeChaos, action: node-loss", false},
     [OUTAGE_FRESH] = {"freshPowerLoss", "fresh-power-loss",
                       "kind: NodeChaos, action: power-loss, unsynced: lost", true},
 };
@@ -82,11 +91,24 @@ static const struct yaml_node *groups_of(const struct yaml_node *tree)
     return groups != NULL && groups->kind == YAML_SEQUENCE && groups->count > 0 ? groups : NULL;
 }
 
-/* False for jobs and clients, which are not expected to survive a fault. */
+static bool is_pod(const struct yaml_node *group)
+{
+    return *option_of(group, "pod") != '\0';
+}
+
+/* The group of the main container, if this group is a container of a pod. */
+static const char *pod_or_name(const struct yaml_node *group)
+{
+    return is_pod(group) ? option_of(group, "pod") : yaml_text_at(group, "name");
+}
+
+/* False for jobs and clients, which are not expected to survive a fault. A pod's main container
+ * stands for the others. */
 static bool is_service(const struct yaml_node *group)
 {
     const char *one_shot = option_of(group, "oneShot");
     return strcasecmp(one_shot, "true") != 0 && strcasecmp(one_shot, "setup") != 0 &&
+           strcmp(pod_or_name(group), yaml_text_at(group, "name")) == 0 &&
            strcmp(option_of(group, "protocol"), "client") != 0 &&
            strcmp(yaml_text_at(group, "nodes"), "0") != 0 && *yaml_text_at(group, "name") != '\0';
 }
@@ -119,7 +141,8 @@ static bool may_write_to(const struct yaml_node *load, const struct yaml_node *g
         return false;
     }
     if (strcmp(protocol, "http") != 0) {
-        return strcmp(protocol, "client") == 0 || is_named(group, cluster_or_name(target));
+        return strcmp(protocol, "client") == 0 ||
+               is_named(group, is_pod(target) ? pod_or_name(target) : cluster_or_name(target));
     }
     const struct yaml_node *requests = yaml_find(load, "requests");
     bool writes = false;
@@ -152,6 +175,23 @@ static void add_case(struct vec *cases, struct spec_outage outage)
     vec_append(cases, &outage);
 }
 
+static bool is_for_pods(enum spec_outage_kind kind)
+{
+    return kind >= OUTAGE_DELETE && kind <= OUTAGE_NODE_LOSS;
+}
+
+/* Does a word such as `all` give the group a case of this kind? */
+static bool suits(enum spec_outage_kind kind, const struct yaml_node *group)
+{
+    const char *controller =
+        yaml_text_at(yaml_find(yaml_find(group, "options"), "controller"), "kind");
+    if (is_for_pods(kind)) {
+        return strcasecmp(controller, "Deployment") == 0 ||
+               strcasecmp(controller, "StatefulSet") == 0;
+    }
+    return kind != OUTAGE_RECREATE || (*option_of(group, "image") != '\0' && !is_pod(group));
+}
+
 /* Adds the cases that one word in the list of a kind stands for. */
 static void add_word(struct vec *cases, const struct yaml_node *tree, enum spec_outage_kind kind,
                      const char *word, struct arena *arena)
@@ -167,8 +207,7 @@ static void add_word(struct vec *cases, const struct yaml_node *tree, enum spec_
             is_name ? is_named(group, word)
                     : is_service(group) && (strcmp(word, "all") == 0 ||
                                             (strcmp(word, "stores") == 0 && is_store(tree, group)));
-        const bool can_apply =
-            is_name || kind != OUTAGE_RECREATE || *option_of(group, "image") != '\0';
+        const bool can_apply = is_name || suits(kind, group);
         const char *service = !kinds[kind].hits_all ? yaml_text_at(group, "name")
                               : is_name             ? word
                                                     : cluster_or_name(group);
@@ -283,6 +322,21 @@ static int64_t grace_ns(const struct yaml_node *tree, const struct spec_outage *
     return longest_ns;
 }
 
+/* The time for replacing a workload's pods one after the other. Each may use its grace period, and
+ * a third of the time for recovery. */
+static int64_t turnover_ns(const struct yaml_node *tree, const struct spec_outage *outage)
+{
+    const struct yaml_node *groups = groups_of(tree);
+    uint64_t count = 1;
+    for (uint32_t i = 0; i < groups->count && outage->kind != OUTAGE_DELETE; i++) {
+        if (is_named(groups->items[i], outage->service)) {
+            (void)units_u64(yaml_text_at(groups->items[i], "nodes"), &count, NULL);
+        }
+    }
+    return (int64_t)min_u64(count, NODE_SET_MAX) *
+           (min_i64(grace_ns(tree, outage), GRACE_NS_MAX) + outages_within_ns(tree) / 3);
+}
+
 int64_t outages_limit_ns(const struct yaml_node *tree, struct arena *arena)
 {
     const struct outage_cases cases = outages_cases(tree, arena);
@@ -290,6 +344,10 @@ int64_t outages_limit_ns(const struct yaml_node *tree, struct arena *arena)
     for (uint32_t i = 0; i < cases.count; i++) {
         if (cases.items[i].kind == OUTAGE_RECREATE) {
             away_ns = max_i64(away_ns, grace_ns(tree, &cases.items[i]));
+        } else if (cases.items[i].kind == OUTAGE_NODE_LOSS) {
+            away_ns = max_i64(away_ns, NOTICE_NS + setting_of(tree, "maxDuration"));
+        } else if (is_for_pods(cases.items[i].kind)) {
+            away_ns = max_i64(away_ns, turnover_ns(tree, &cases.items[i]));
         }
     }
     return start_ns(tree) + away_ns + outages_within_ns(tree) + OUTAGES_CALM_NS;
@@ -369,8 +427,9 @@ static const struct yaml_node *fault_of(const struct yaml_node *tree,
                                         const struct spec_outage *outage, struct arena *arena)
 {
     const struct kind *kind = &kinds[outage->kind];
-    const int64_t most_ns = setting_of(tree, "maxDuration");
-    const int64_t least_ns = setting_of(tree, "minDuration");
+    const int64_t extra_ns = outage->kind == OUTAGE_NODE_LOSS ? NOTICE_NS : 0;
+    const int64_t most_ns = extra_ns + setting_of(tree, "maxDuration");
+    const int64_t least_ns = extra_ns + setting_of(tree, "minDuration");
     const char *duration = kind->hits_all        ? BRIEF ", mode: all"
                            : least_ns >= most_ns ? duration_text(arena, most_ns)
                                                  : arena_printf(arena, "{min: %s, max: %s}",
@@ -382,6 +441,9 @@ static const struct yaml_node *fault_of(const struct yaml_node *tree,
         arena_printf(arena, "{name: %s, %s, duration: %s}", name, kind->fault, duration), arena);
     fault =
         with(arena, fault, "selector", with(arena, NULL, "group", victims_of(tree, outage, arena)));
+    if (is_for_pods(outage->kind) && outage->kind != OUTAGE_NODE_LOSS) {
+        fault = with(arena, fault, "duration", NULL);
+    }
     if (outage->kind == OUTAGE_RECREATE) {
         fault = with(arena, fault, "gracePeriod",
                      yaml_parse_own(duration_text(arena, grace_ns(tree, outage)), arena));
@@ -416,7 +478,8 @@ static const struct yaml_node *with_fresh_disks(const struct yaml_node *tree, st
     const struct yaml_node *groups = groups_of(tree);
     for (uint32_t i = 0; i < groups->count; i++) {
         const struct yaml_node *group = groups->items[i];
-        if (*option_of(group, "image") != '\0' || *option_of(group, "cacheFirstBoot") != '\0') {
+        if ((*option_of(group, "image") != '\0' && !is_pod(group)) ||
+            *option_of(group, "cacheFirstBoot") != '\0') {
             const struct yaml_node *options =
                 with(arena, yaml_find(group, "options"), "cacheFirstBoot",
                      yaml_parse_own("false", arena));

@@ -12,8 +12,12 @@ enum spec_outage_kind {
     OUTAGE_PARTITION,  /* from all other nodes and the clients */
     OUTAGE_POWER_LOSS, /* after the disks have settled */
     OUTAGE_RECREATE,   /* a new container, with the old volumes */
-    OUTAGE_FRESH,      /* all nodes lose power just after their first boot */
-    OUTAGE_RANDOM,     /* "random": `faultMix` or `swarm`. "faults": only those of `faults`. */
+    OUTAGE_DELETE,     /* all pods of a workload at once */
+    OUTAGE_ROLLOUT,
+    OUTAGE_DRAIN,     /* the machines of all its pods, one after the other */
+    OUTAGE_NODE_LOSS, /* the machine of one pod */
+    OUTAGE_FRESH,     /* all nodes lose power just after their first boot */
+    OUTAGE_RANDOM,    /* "random": `faultMix` or `swarm`. "faults": only those of `faults`. */
 };
 
 /* Every kind but OUTAGE_RANDOM has exactly one fault, which only a power loss repeats. */

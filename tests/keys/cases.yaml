@@ -954,6 +954,9 @@ exceptions:
   - keys: "system.compose*"
     kinds: anywhere
     reason: They need Compose files and images, which tests/cli/compose.sh has.
+  - keys: "system.kubernetes* outages.{delete,rollout,drain,nodeLoss}"
+    kinds: anywhere
+    reason: They need manifests and images, which tests/cli/kubernetes.sh has.
   - keys: "testTemplates*"
     kinds: anywhere
     reason: They need an image with test templates, which tests/cli/templates.sh has.

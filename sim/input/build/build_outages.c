@@ -38,6 +38,32 @@ static const struct schema_key outages_keys[] = {
      .description = "Services or clusters whose containers are all replaced, as by 'docker compose "
                     "up --force-recreate --no-deps SERVICE'",
      .example = "[stores, api]"},
+    {.name = "delete",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .initial = "all",
+     .description = "Workloads whose pods are all deleted at once. For this key and the next "
+                    "three, 'all' means every Deployment and StatefulSet",
+     .example = "[db]"},
+    {.name = "rollout",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .initial = "all",
+     .description = "Workloads that replace their pods, as after 'kubectl rollout restart'",
+     .example = "[api]"},
+    {.name = "drain",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .initial = "all",
+     .description = "Workloads whose pods' machines are drained one after the other",
+     .example = "[]"},
+    {.name = "nodeLoss",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .initial = "all",
+     .description =
+         "Workloads of which one pod's machine is lost for 1 minute, plus the time of a kill",
+     .example = "[db]"},
     {.name = "freshPowerLoss",
      .type = SCHEMA_BOOLEAN,
      .initial = "true",
@@ -92,8 +118,8 @@ static void refuse_case(struct build *build, struct view view)
     const struct outage_cases cases = outages_cases(build->root.node, build->arena);
     if (cases.count == 0) {
         build_complain(build, view, NULL, MISTAKE_INCONSISTENT_VALUES,
-                       "'outages' has no case: it needs a service in 'system.groups' or "
-                       "'system.compose', and a fault for it");
+                       "'outages' has no case: it needs a service in 'system.groups', "
+                       "'system.compose' or 'system.kubernetes', and a fault for it");
         return;
     }
     struct text names;
@@ -117,6 +143,10 @@ void build_outages(struct build *build)
     check_services(build, view, "partition");
     check_services(build, view, "powerLoss");
     check_services(build, view, "recreate");
+    check_services(build, view, "delete");
+    check_services(build, view, "rollout");
+    check_services(build, view, "drain");
+    check_services(build, view, "nodeLoss");
     if (view_number(view, "minDuration", 0) > view_number(view, "maxDuration", 0)) {
         build_complain(build, view, "maxDuration", MISTAKE_INCONSISTENT_VALUES,
                        "'maxDuration' must not be shorter than 'minDuration', whose default is %s",

@@ -1,0 +1,205 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Writes a scenario that refers to Kubernetes manifests. Their Services take the place of a Compose
+ * file's published ports. */
+#include "sim/import/kinds.h"
+
+#include "sim/import/project.h"
+#include "sim/input/kubernetes/map.h"
+#include "sim/input/kubernetes/value.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* Users call only the Services of the first kind that the manifests have. */
+enum exposure {
+    EXPOSED, /* outside the cluster: by its type, or behind an Ingress or an HTTPRoute */
+    INTERNAL,
+    HEADLESS,
+    EXPOSURE_COUNT,
+};
+
+struct manifests {
+    struct arena *arena;
+    const struct yaml_node *objects;
+    const struct yaml_node *groups;
+};
+
+bool kubernetes_fits(const struct yaml_node *document)
+{
+    return kubernetes_is_kind(document, "Deployment|StatefulSet|Job|Pod");
+}
+
+static bool is_main(const struct yaml_node *group)
+{
+    return kubernetes_has(group, "options.pod", convert_text(group, "name"));
+}
+
+/* Does a route name the Service as a backend? YAML_DEPTH_MAX limits the recursion. */
+static bool routes_to(const struct yaml_node *node, const char *name)
+{
+    const struct yaml_node *backends = yaml_find(node, "backendRefs");
+    bool is_found = kubernetes_has(node, "service.name", name) ||
+                    kubernetes_has(node, "serviceName", name) ||
+                    kubernetes_named(backends, name) != NULL;
+    for (uint32_t i = 0; i < kubernetes_count(node) && !is_found; i++) {
+        is_found = routes_to(node->items[i], name);
+    }
+    return is_found;
+}
+
+static enum exposure exposure_of(const struct manifests *manifests, const struct yaml_node *service)
+{
+    bool is_exposed =
+        kubernetes_is_one_of(convert_text(service, "spec.type"), "NodePort|LoadBalancer");
+    for (uint32_t i = 0; i < manifests->objects->count && !is_exposed; i++) {
+        const struct yaml_node *object = manifests->objects->items[i];
+        is_exposed = kubernetes_is_kind(object, "Ingress|HTTPRoute") &&
+                     routes_to(yaml_find(object, "spec"), convert_text(service, "metadata.name"));
+    }
+    return is_exposed                                          ? EXPOSED
+           : kubernetes_has(service, "spec.clusterIP", "None") ? HEADLESS
+                                                               : INTERNAL;
+}
+
+/* The `spec` of the pods of a main group. */
+static const struct yaml_node *pod_of(const struct manifests *manifests,
+                                      const struct yaml_node *group)
+{
+    const struct yaml_node *name = convert_at(group, "options.controller.name");
+    name = name != NULL ? name : yaml_find(group, "name");
+    for (uint32_t i = 0; i < manifests->objects->count; i++) {
+        const struct yaml_node *object = manifests->objects->items[i];
+        if (kubernetes_is_kind(object, convert_text(group, "options.controller.kind")) &&
+            kubernetes_has(object, "metadata.name", name->text) &&
+            kubernetes_has(object, "metadata.namespace",
+                           convert_text(group, "options.namespace"))) {
+            return yaml_find(kubernetes_template_of(object), "spec");
+        }
+    }
+    return NULL;
+}
+
+/* Where a Service's port leads in a pod. */
+struct target {
+    const char *group;
+    uint16_t port; /* 0: nowhere */
+};
+
+/* The container that declares the port, or else the main one. */
+static struct target target_of(const struct manifests *manifests,
+                               const struct yaml_node *main_group, const char *port)
+{
+    static const char *const keys[] = {"containers", "initContainers", NULL};
+    const struct yaml_node *pod = pod_of(manifests, main_group);
+    const char *own = convert_text(main_group, "name");
+    for (const char *const *key = keys; *key != NULL; key++) {
+        const struct yaml_node *containers = yaml_find(pod, *key);
+        for (uint32_t i = 0; i < kubernetes_count(containers); i++) {
+            const struct yaml_node *ports = yaml_find(containers->items[i], "ports");
+            for (uint32_t k = 0; k < kubernetes_count(ports); k++) {
+                const char *number = convert_text(ports->items[k], "containerPort");
+                if (strcmp(number, port) != 0 && !kubernetes_has(ports->items[k], "name", port)) {
+                    continue;
+                }
+                const char *name = arena_printf(manifests->arena, "%s-%s", own,
+                                                convert_text(containers->items[i], "name"));
+                const struct yaml_node *group = kubernetes_named(manifests->groups, name);
+                return (struct target){kubernetes_has(group, "options.pod", own) ? name : own,
+                                       (uint16_t)strtoul(number, NULL, 10)};
+            }
+        }
+    }
+    return (struct target){
+        own, port[strspn(port, "0123456789")] == '\0' ? (uint16_t)strtoul(port, NULL, 10) : 0};
+}
+
+/* Publishes the ports to which a Service leads. False: there is none. */
+static bool publish(const struct manifests *manifests, const struct yaml_node *service,
+                    struct deployment *deployment)
+{
+    const struct yaml_node *labels = convert_at(service, "spec.selector");
+    const struct yaml_node *selector =
+        kubernetes_count(labels) > 0 ? convert_with(manifests->arena, NULL, "matchLabels", labels)
+                                     : NULL;
+    const struct yaml_node *ports = convert_at(service, "spec.ports");
+    bool has_any = false;
+    for (uint32_t i = 0; i < manifests->groups->count; i++) {
+        const struct yaml_node *group = manifests->groups->items[i];
+        const bool is_selected =
+            is_main(group) && convert_at(group, "options.oneShot") == NULL &&
+            kubernetes_selects(selector, convert_at(group, "options.labels")) &&
+            kubernetes_has(group, "options.namespace", convert_text(service, "metadata.namespace"));
+        for (uint32_t k = 0; k < kubernetes_count(ports) && is_selected; k++) {
+            const struct target target =
+                target_of(manifests, group, convert_text(ports->items[k], "targetPort"));
+            if (target.port != 0 && kubernetes_has(ports->items[k], "protocol", "TCP")) {
+                deployment_publish(deployment, target.group, target.port);
+                has_any = true;
+            }
+        }
+    }
+    return has_any;
+}
+
+/* The groups that can serve, each with the number of its pods. */
+static const struct yaml_node *servers_of(const struct manifests *manifests)
+{
+    struct collection servers;
+    collection_init(&servers, manifests->arena, NULL);
+    for (uint32_t i = 0; i < manifests->groups->count; i++) {
+        const struct yaml_node *group = manifests->groups->items[i];
+        const struct yaml_node *main_group =
+            kubernetes_named(manifests->groups, convert_text(group, "options.pod"));
+        if (is_main(group) || (!kubernetes_has(group, "options.container", "init") &&
+                               convert_at(main_group, "options.oneShot") == NULL)) {
+            collection_append(&servers, convert_with(manifests->arena, group, "nodes",
+                                                     yaml_find(main_group, "nodes")));
+        }
+    }
+    return collection_sequence(&servers, manifests->groups);
+}
+
+static void write_test(struct import *import, const struct project *project,
+                       const struct yaml_node *groups, struct text *out)
+{
+    const struct kubernetes_request request = {project->files, project->file_count, "default"};
+    struct diag unread; /* project_expand has reported the same warnings */
+    diag_init(&unread);
+    const struct manifests manifests = {import->arena,
+                                        kubernetes_read(&request, import->arena, &unread), groups};
+    diag_release(&unread);
+    struct deployment deployment;
+    deployment_init(&deployment, servers_of(&manifests), import->arena);
+    bool has_any = false;
+    for (enum exposure exposure = EXPOSED; exposure < EXPOSURE_COUNT && !has_any; exposure++) {
+        for (uint32_t i = 0; i < kubernetes_count(manifests.objects); i++) {
+            const struct yaml_node *object = manifests.objects->items[i];
+            if (kubernetes_is_kind(object, "Service") &&
+                exposure_of(&manifests, object) == exposure) {
+                has_any |= publish(&manifests, object, &deployment);
+            }
+        }
+    }
+    project_write_test(import, project, &deployment, out);
+}
+
+bool kubernetes_write(struct import *import, const struct import_options *options, struct text *out,
+                      uint32_t *missed)
+{
+    if (options->variable_count > 0) {
+        return diag_error(import->diag, (struct spec_place){import->path, 0, 0}, 1,
+                          MISTAKE_UNSUPPORTED_FORMAT,
+                          "--variable needs a Compose file. Give a chart its values when you "
+                          "render it");
+    }
+    const struct project project = {
+        .key = "kubernetes", .files = {import->path}, .file_count = 1, .options = options};
+    const struct yaml_node *tree = project_expand(import, &project, missed);
+    if (tree != NULL && options->is_part) {
+        project_write_part(import, &project, out);
+    } else if (tree != NULL) {
+        write_test(import, &project, convert_at(tree, "system.groups"), out);
+    }
+    return tree != NULL;
+}
