@@ -272,6 +272,7 @@ static bool follows_count(const char *set)
     static const char *const patterns[] = {"system.nodes=*",
                                            "system.groups*.nodes=*",
                                            "system.compose*",
+                                           "system.kubernetes*",
                                            "availability.machines=*",
                                            "availability.each=*",
                                            "availability.services*",
@@ -287,7 +288,8 @@ static bool follows_count(const char *set)
     return false;
 }
 
-/* Other Compose files can put another service first. A cluster `db` of one node is named `db1`. */
+/* Other Compose files or manifests can put another service first. A cluster `db` of one node is
+ * named `db1`. */
 static bool counts_same_group(const struct run_spec *one, const struct run_spec *other)
 {
     const char *names[] = {one->groups[0].name, other->groups[0].name};
@@ -304,7 +306,8 @@ static bool is_variant_axis(const struct asked *asked, uint32_t axis)
         if (!has_downtime(cell) || axis >= cell->set_count) {
             continue;
         }
-        if (text_glob("system.compose*", cell->sets[axis]) &&
+        if ((text_glob("system.compose*", cell->sets[axis]) ||
+             text_glob("system.kubernetes*", cell->sets[axis])) &&
             !counts_same_group(cell->spec, asked->cells[0].spec)) {
             return true;
         }

@@ -81,14 +81,14 @@ def test_variables() -> None:
         env: [{name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}, {name: URL, value: "$(POD):$(MY_DB_SERVICE_PORT)$(LATE)"},
               {name: LATE, value: late}, {name: MY_DB_PORT, value: mine},
               {name: KEY, valueFrom: {secretKeyRef: {name: secret, key: A}}},
-              {name: NO, valueFrom: {configMapKeyRef: {name: map, key: none, optional: true}}},
+              {name: UNSET, valueFrom: {configMapKeyRef: {name: map, key: none, optional: true}}},
               {name: APP, valueFrom: {fieldRef: {fieldPath: "metadata.labels['app']"}}},
               {name: CPUS, valueFrom: {resourceFieldRef: {resource: limits.cpu}}},
               {name: MIB, valueFrom: {resourceFieldRef: {resource: requests.memory, divisor: 1Mi}}}]''') + DATA)['web']
     has(web, {'entrypoint': ['run', 'late', '$(A)', '$(NONE)', '$(A', 'newtwo', '$${{name}}'], 'command': '${{pod}}:5$(LATE)',
               'cpus': '2', 'cpuQuota': '150ms', 'memoryLimit': '1536MiB', 'postStart': {'hook': ['echo', '$(LATE)']}})
     has(web['livenessProbe'], {'command': ['echo', '$(A)late$']})
-    has(web['environment'], {'A': 'one', 'raw': None, 'NO': None, 'KEY': 'two', 'APP': 'web', 'CPUS': '2', 'MIB': '1536', 'MY_DB_PORT': 'mine',
+    has(web['environment'], {'A': 'one', 'raw': None, 'UNSET': None, 'KEY': 'two', 'APP': 'web', 'CPUS': '2', 'MIB': '1536', 'MY_DB_PORT': 'mine',
                              'MY_DB_SERVICE_PORT_A_B': '5', 'MY_DB_PORT_5_TCP': 'tcp://10.247.0.10:5', 'KUBERNETES_SERVICE_PORT': '443'})
     has(options_of(workload(pod='enableServiceLinks: false') + DATA)['web']['environment'], {'MY_DB_PORT': None})
 
@@ -115,15 +115,15 @@ def test_workloads() -> None:
     manifests = (workload('}, {name: log, image: box', '''initContainers: [{name: b, image: box, restartPolicy: Always}, {name: a, image: box}],
                           tolerations: [{operator: Exists}]''', 'replicas: 2') + workload(spec='serviceName: peers', kind='StatefulSet') +
                  workload(spec='replicas: 0', metadata='name: idle') + hook('late', 'post-upgrade,post-install', -9) +
-                 hook('x', 'pre-install', 10) + hook('y', 'pre-install', 9) + hook('probe', 'test'))
+                 hook('x', 'pre-install', 10) + hook('z', 'pre-install', 9) + hook('probe', 'test'))
     groups = options_of(manifests)
-    check(list(groups) == ['web.2', 'web', 'late', 'x', 'y', 'web.2-b', 'web.2-a', 'web.2-log'], str(list(groups)))
+    check(list(groups) == ['web.2', 'web', 'late', 'x', 'z', 'web.2-b', 'web.2-a', 'web.2-log'], str(list(groups)))
     check([groups[f'web.2-{name}']['container'] for name in ('b', 'a', 'log')] == ['sidecar', 'init', 'app'], 'the roles')
-    check([list(groups[name]['after']) for name in ('y', 'x', 'web', 'late')] == [[], ['y'], ['x'], ['x']], 'the order of hooks')
+    check([list(groups[name]['after']) for name in ('z', 'x', 'web', 'late')] == [[], ['z'], ['x'], ['x']], 'the order of hooks')
     has(groups['web.2']['controller'], {'name': 'web', 'maxSurge': '25%', 'tolerationSeconds': 'forever'})
     has(groups['web'], {'subdomain': 'peers', 'labels': {'app': 'web'}, 'stopGracePeriod': '30s'})
     groups = options_of(manifests, 'idle: {nodes: 4}, x: null, web.2-log: null', '--set', 'system.groups.web=null')
-    check('web' not in groups and 'web.2-log' not in groups and groups['idle']['nodes'] == '4' and list(groups['late']['after']) == ['y'],
+    check('web' not in groups and 'web.2-log' not in groups and groups['idle']['nodes'] == '4' and list(groups['late']['after']) == ['z'],
           str(list(groups)))
     old = workload(kind='StatefulSet').replace('apps/v1', 'apps/v1beta1').replace('selector: {matchLabels: {app: web}},', '')
     has(options_of(old)['web']['controller'], {'strategy': 'OnDelete'})

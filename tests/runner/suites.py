@@ -37,8 +37,9 @@ FORKED = {name: f'scenarios/servers/{name}.yaml' for name in (
 BROKEN_IN_CI = {'redis-fork-fails', 'workload'}
 LONG_SCENARIO_S = 2  # a scenario with this time in times.txt is in the tier `extra`; cli/check validates it
 SLOW_TIDY = {'headers', 'lints'}
-# The readers of images, Compose files, bundles and HTTP. These items also run as sanitized/NAME.
-SANITIZED = {'compose/read', 'image/sources', 'cli/compose', 'cli/http', 'cli/programs_bundles'}
+# The readers of images, Compose files, manifests, bundles and HTTP. These items also run as sanitized/NAME.
+SANITIZED = {'compose/read', 'kubernetes/read', 'kubernetes/fields',
+             'image/sources', 'cli/compose', 'cli/http', 'cli/programs_bundles'}
 # A finding gets an exit status that no test expects.
 SANITIZER_OPTIONS = ('env', 'ASAN_OPTIONS=exitcode=97', 'UBSAN_OPTIONS=exitcode=97')
 
@@ -110,6 +111,9 @@ def check_items(build, squall):
     yield script('import', 'tests/import/import.py', squall)
     yield script('compose/read', 'tests/compose/read.py', f'{build}/compose-print', tier='quick',
                  targets=(f'{build}/compose-print',))
+    yield script('kubernetes/read', 'tests/kubernetes/read.py', f'{build}/compose-print', tier='quick',
+                 targets=(f'{build}/compose-print',))
+    yield script('kubernetes/fields', 'tests/kubernetes/fields.py', squall)
     yield script('compose-keys', 'tests/import/compose_keys.py', squall)
     yield script('image/sources', 'tests/image/sources.py', squall)
     yield script('runner', 'tests/runner/test.sh', targets=())
