@@ -19,7 +19,7 @@ static bool tests_filesystem(const struct run_spec *spec)
     bool is_tested = false;
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         const enum spec_fault_action action = spec->faults[i].action;
-        is_tested |= action == SPEC_ACTION_POWER_LOSS || action == SPEC_ACTION_IO_FAULT;
+        is_tested |= spec_is_power_loss(action) || action == SPEC_ACTION_IO_FAULT;
     }
     return is_tested && !asked_is_estimate(spec);
 }

@@ -222,7 +222,7 @@ static void find_lucky_power_losses(struct judging *judging, uint32_t cell)
     const struct outcome_cell *counts = &judging->outcome->cells[cell];
     bool has_power_loss = false;
     for (uint32_t i = 0; i < spec->fault_count; i++) {
-        has_power_loss = has_power_loss || spec->faults[i].action == SPEC_ACTION_POWER_LOSS;
+        has_power_loss = has_power_loss || spec_is_power_loss(spec->faults[i].action);
     }
     if (!has_power_loss || counts->fail + counts->error > 0 || counts->pass == 0) {
         return;

@@ -20,7 +20,7 @@ void fault_effects_add_power(const struct run_spec *spec, const struct power_cou
                              struct run_result *result)
 {
     for (uint32_t i = 0; i < spec->fault_count && counts != NULL; i++) {
-        if (spec->faults[i].action == SPEC_ACTION_POWER_LOSS) {
+        if (spec_is_power_loss(spec->faults[i].action)) {
             char name[RESULT_NAME_SIZE];
             (void)snprintf(name, sizeof(name), POWER_METRIC_UNSYNCED "%u", i);
             result_add_metric(result, name, (double)counts[i].unsynced);

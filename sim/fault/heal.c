@@ -6,6 +6,7 @@
 
 #include "sim/base/order.h"
 #include "sim/fault/membership.h"
+#include "sim/fault/pods.h"
 #include "sim/fault/reset.h"
 #include "sim/host/node.h"
 
@@ -31,7 +32,8 @@ void fault_stop_until(struct fault_set *set, int64_t until_ns)
 static void note_unfinished_rollout(const struct fault_process *process)
 {
     const struct spec_fault *fault = process->fault;
-    const bool is_slow = fault->grace_ns > 0 || spec_changes_members(fault->action);
+    const bool is_slow = fault->grace_ns > 0 || spec_changes_members(fault->action) ||
+                         spec_is_pod_operation(fault->action);
     if (process->is_active && is_slow && fault_is_once(fault) &&
         !node_set_is_empty(&process->waiting)) {
         notes_add(&process->set->world->notes, SQ_NOTE_FAILED_COMMAND,
@@ -45,6 +47,7 @@ void fault_heal(struct fault_set *set)
     set->is_healed = true;
     set->world->awaited = 0;
     membership_heal(set);
+    pods_heal(set);
     for (uint32_t i = 0; i < set->count; i++) {
         note_unfinished_rollout(&set->processes[i]);
         if (set->processes[i].event != 0) {

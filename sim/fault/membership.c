@@ -117,12 +117,12 @@ static struct node *find_runner(const struct member_change *change)
 
 /* -------------------------------------------------------------------------------------- phases */
 
-static void set_membership(struct member_change *change, enum node_membership membership)
+void membership_set(struct node *node, enum node_membership membership)
 {
-    change->node->membership = membership;
-    fault_keep_quorum(change->process->set, change->node->group);
-    dns_zone_update(change->node->world->dns, change->node->index);
-    operator_refresh(change->node->world);
+    node->membership = membership;
+    fault_keep_quorum(node->world->faults, node->group);
+    dns_zone_update(node->world->dns, node->index);
+    operator_refresh(node->world);
 }
 
 /* `reason` completes "the node did not join, because ...". */
@@ -146,7 +146,7 @@ static void complete(struct member_change *change)
     change->process->count->changed++;
     env->trace->log(env, "has %s the cluster", is_join(change) ? "joined" : "left");
     env->trace->sometimes(env, is_join(change) ? "process.joined" : "process.left");
-    set_membership(change, is_join(change) ? NODE_MEMBER : NODE_LEFT);
+    membership_set(change->node, is_join(change) ? NODE_MEMBER : NODE_LEFT);
 }
 
 static void start_or_stop(struct member_change *change)
@@ -155,7 +155,7 @@ static void start_or_stop(struct member_change *change)
     const struct spec_fault *fault = change->process->fault;
     change->phase = is_join(change) ? PHASE_STARTING : PHASE_STOPPING;
     if (is_join(change)) {
-        set_membership(change, NODE_JOINING);
+        membership_set(change->node, NODE_JOINING);
         fault_start_again(change->process->set, node);
     } else if (fault->grace_ns > 0) {
         operator_stop(node, fault);
@@ -200,7 +200,7 @@ static void begin(struct member_change *change)
     change->life = change->node->life;
     change->had_exited = fault_may_start(change->process->set, change->node);
     if (!is_join(change)) {
-        set_membership(change, NODE_LEAVING);
+        membership_set(change->node, NODE_LEAVING);
     }
     if (has_command) {
         issue_command(change, runner);
@@ -220,7 +220,7 @@ static void await_command(struct member_change *change)
         return;
     }
     change->phase = PHASE_OVER;
-    set_membership(change, change->before);
+    membership_set(change->node, change->before);
     /* Nothing has restarted the node while it was leaving. */
     if (!change->had_exited || change->node->life != change->life) {
         fault_start_again(change->process->set, change->node);

@@ -11,15 +11,17 @@
 #ifndef SQUALL_SIM_FAULT_MEMBERSHIP_H
 #define SQUALL_SIM_FAULT_MEMBERSHIP_H
 
+#include "sim/host/node.h"
 #include "sim/spec/fault.h"
 
 struct fault_process;
 struct fault_set;
-struct node;
 
 /* Does the node's membership allow this selector of the fault to match it? */
 bool membership_allows(const struct fault_process *process, const struct spec_selector *selector,
                        const struct node *node);
+/* Changes the membership, and what depends on it. No program may be the caller. */
+void membership_set(struct node *node, enum node_membership membership);
 /* Can a join or a leave select the node now? */
 bool membership_can_change(const struct fault_set *set, const struct node *node);
 /* True until the changes of this fault process are complete or have failed. */

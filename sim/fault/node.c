@@ -11,6 +11,7 @@
 #include "sim/base/order.h"
 #include "sim/base/time.h"
 #include "sim/fault/membership.h"
+#include "sim/fault/pods.h"
 #include "sim/fault/reset.h"
 #include "sim/fault/start_order.h"
 #include "sim/host/fs/fs_shared.h"
@@ -19,6 +20,7 @@
 #include "sim/host/node.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/program/operator.h"
+#include "sim/host/program/pod.h"
 #include "sim/spec/model.h"
 #include "sim/spec/program.h"
 
@@ -26,6 +28,9 @@
 struct node_set fault_host(const struct world *world, sq_node node)
 {
     const struct host *host = world->nodes[node].host;
+    if (pod_has(&world->nodes[node])) {
+        return spec_pod_nodes(world->spec, node);
+    }
     sq_node first = node;
     sq_node end = node + 1;
     while (first > 0 && world->nodes[first - 1].host == host) {
@@ -111,6 +116,9 @@ bool fault_can_strike_node(const struct fault_process *process, const struct nod
     if (spec_changes_members(fault->action)) {
         return membership_can_change(process->set, node);
     }
+    if (spec_is_pod_operation(fault->action) || fault->action == SPEC_ACTION_NODE_LOSS) {
+        return pods_can_strike(fault, node);
+    }
     if (fault_is_power(fault)) {
         return !node->host->is_off;
     }
@@ -123,6 +131,7 @@ bool fault_can_strike_node(const struct fault_process *process, const struct nod
 
 void fault_start_again(const struct fault_set *set, struct node *node)
 {
+    pod_wake(node); /* a pod whose machine has returned may have to terminate */
     if (fault_may_start(set, node) && !start_order_defers(node)) {
         node_boot(node);
     }
@@ -389,6 +398,7 @@ void strike_suspend(struct fault_process *process, struct node *node)
 {
     fault_pass(process, true);
     node->host->is_suspended = true;
+    pod_wake(node);
     fault_set_clocks(process, node);
     node_pause(node);
 }
@@ -405,7 +415,9 @@ void revert_suspend(struct fault_process *process, struct node *node)
 
 void strike_power_loss(struct fault_process *process, struct node *node)
 {
-    fault_pass(process, true);
+    if (pod_main(node) == node) {
+        fault_pass(process, true);
+    }
     plan_return(process, node);
     struct fs_shared_outage outage = {
         .nodes = &process->struck, .survival = process->fault->survival, .state = process->state};

@@ -3,8 +3,6 @@
  * The defaults are those of Kubernetes' API server (pkg/apis/apps/v1/defaults.go). */
 #include "sim/spec/controller.h"
 
-#include "sim/spec/pod.h"
-
 #include <stdio.h>
 
 #define TOLERATION_SECONDS 300
@@ -13,7 +11,7 @@
 struct spec_controller spec_controller_of(const struct spec_group *part)
 {
     const struct spec_entries entries = spec_program_of(part)->controller;
-    const uint32_t replicas = part->count - part->spare_count;
+    const uint32_t replicas = spec_replicas(part);
     const char *name = spec_find_entry(entries, "name");
     const bool is_bare =
         entries.count == 0 && spec_program_of(part)->restart_policy != SPEC_RESTART_ALWAYS;

@@ -5,7 +5,7 @@
 #define SQUALL_SPEC_CONTROLLER_H
 
 #include "sim/base/units.h"
-#include "sim/spec/program.h"
+#include "sim/spec/pod.h"
 
 /* The keys of `controller`. */
 enum spec_controller_key {
@@ -58,6 +58,18 @@ static inline bool spec_has_upgrade(const struct spec_group *group)
 {
     const struct spec_program *program = spec_program_of(group);
     return program->upgrade.count > 0 || program->upgrade_image[0] != '\0';
+}
+
+/* True for a group of the spec whose nodes are init containers or sidecars. */
+static inline bool spec_is_further_container(const struct spec_group *group)
+{
+    return group->part_count == 0 && spec_is_container(group) && !spec_is_pod(group);
+}
+
+/* The nodes that a group has at time 0. */
+static inline uint32_t spec_replicas(const struct spec_group *group)
+{
+    return group->count - group->spare_count;
 }
 
 /* A number of pods is stored as such, and a percentage P as -1 - P. */

@@ -24,7 +24,7 @@ struct power_count {
 /* Does the scenario itself ask for this power loss, and leave the surviving data to chance? */
 static inline bool spec_is_planned_power_loss(const struct spec_fault *fault)
 {
-    return fault->action == SPEC_ACTION_POWER_LOSS && fault->survival == SPEC_SURVIVAL_DRAWN &&
+    return spec_is_power_loss(fault->action) && fault->survival == SPEC_SURVIVAL_DRAWN &&
            fault->mixed == NULL && !fault->is_swarm && !fault->is_every_io;
 }
 

@@ -20,7 +20,7 @@ struct world;
 
 /* ------------------------------------------------------------------------------- for the engine */
 
-/* Call before any node boots. Sets world->controllers. */
+/* Call after pod_begin. Sets world->controllers. */
 void controller_begin(struct world *world);
 /* The workload of this pod exists from now on. Further calls have no effect. */
 void controller_start(struct node *node);

@@ -2,11 +2,12 @@
 #include "sim/host/program/pod_events.h"
 
 #include "sim/host/node.h"
+#include "sim/host/program/controller.h"
 #include "sim/host/program/pod.h"
 
 void pod_events_on_due(struct node *main)
 {
-    pod_create(main);
+    controller_start(main);
 }
 
 void pod_events_on_sandbox(struct node *main, bool is_new)
@@ -21,13 +22,10 @@ void pod_events_on_start(struct node *container)
 
 void pod_events_on_change(struct node *main)
 {
-    if (pod_phase(main) == POD_FAILED) {
-        pod_report_failure(main);
-    }
+    controller_on_change(main);
 }
 
 bool pod_events_are_pending(const struct world *world)
 {
-    (void)world;
-    return false;
+    return controller_is_busy(world);
 }

@@ -28,7 +28,8 @@ static void add_faults(const struct run_spec *spec, bool has_stops, struct vec *
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
         if (fault->action == SPEC_ACTION_SIGNAL ||
-            (has_stops && (fault->grace_ns > 0 || spec_changes_members(fault->action)))) {
+            (has_stops && (fault->grace_ns > 0 || spec_changes_members(fault->action) ||
+                           spec_is_pod_operation(fault->action)))) {
             add(subjects, fault->name);
         }
     }

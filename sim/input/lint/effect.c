@@ -317,12 +317,13 @@ static const char *why_unused_by_faults(const struct run_spec *spec, const char 
     bool has_grace_period = false;
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
-        has_upgrade |= fault->action == SPEC_ACTION_UPGRADE;
+        has_upgrade |=
+            fault->action == SPEC_ACTION_UPGRADE || fault->rollout_version == SPEC_ROLLOUT_UPGRADE;
         has_kill |= fault->action == SPEC_ACTION_KILL || spec_is_restart(fault->action);
-        has_grace_period |= fault->grace_ns > 0;
+        has_grace_period |= fault->grace_ns > 0 || spec_is_pod_operation(fault->action);
     }
     if ((strcmp(key, "upgrade") == 0 || strcmp(key, "upgradeImage") == 0) && !has_upgrade) {
-        return " unless a fault has 'action: upgrade'";
+        return " unless a fault has 'action: upgrade' or 'to: upgrade'";
     }
     return strcmp(key, "stopSignal") == 0 && has_kill && !has_grace_period
                ? ": a fault without a 'gracePeriod' sends SIGKILL"
@@ -355,7 +356,7 @@ static void apply_context(struct lint *lint, struct position *at)
     } else if (strcmp(at->path, "swarm.quorum") == 0 && !has_coin(spec)) {
         at->why = ": no fault is enabled at random by 'swarm'";
     } else if (strcmp(at->path, "system.nodes") == 0 && (lint->campaign & RUNS) == 0 &&
-               spec->fleet.machines != spec->groups[0].count) {
+               spec->fleet.machines != spec->groups[0].count - spec->groups[0].spare_count) {
         at->why = ": 'availability.machines' sets the size of the fleet";
     }
 }

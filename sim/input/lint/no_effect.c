@@ -370,7 +370,7 @@ void no_effect_check_lost_fsync(struct build *build)
     const struct run_spec *spec = build->spec;
     bool has_power_loss = false;
     for (uint32_t i = 0; i < spec->fault_count; i++) {
-        has_power_loss = has_power_loss || spec->faults[i].action == SPEC_ACTION_POWER_LOSS;
+        has_power_loss = has_power_loss || spec_is_power_loss(spec->faults[i].action);
     }
     for (uint32_t i = 0; build->diag->count == 0 && i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
