@@ -10,9 +10,10 @@
 #include "sim/input/language.h"
 #include "sim/input/outages.h"
 #include "sim/spec/client_group.h"
-#include "sim/spec/cluster.h"
+#include "sim/spec/controller.h"
 #include "sim/spec/mix.h"
 #include "sim/spec/model.h"
+#include "sim/spec/pod.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -34,6 +35,7 @@ enum aim {
     AIM_INSTALLER,     /* the node that starts to install a snapshot, if its model reports that */
     AIM_REPLICA,       /* the same node of a replicated group throughout the run */
     AIM_PROGRAM,
+    AIM_POD,   /* one that a controller replaces */
     AIM_MODEL, /* a built-in model or a plugin */
     AIM_PLUGIN,
     AIM_TCP, /* any node, if the network has connections */
@@ -302,13 +304,19 @@ static bool is_one_shot(const struct spec_group *group)
     return is_all;
 }
 
+/* True for the groups that a selector leaves out unless it names them. */
+static bool is_left_out(const struct spec_group *group)
+{
+    return spec_is_client_group(group) || spec_is_further_container(group);
+}
+
 static bool tolerates(const struct mixer *mixer, uint32_t entry, const struct row *kind)
 {
     const struct view model = mixer->models[entry];
     if (view_has(model, "tolerates") && lists(model, "tolerates", kind->kind)) {
         return true;
     }
-    return !spec_is_client_group(group_of(mixer, entry)) && !is_one_shot(group_of(mixer, entry)) &&
+    return !is_left_out(group_of(mixer, entry)) && !is_one_shot(group_of(mixer, entry)) &&
            (lists(mixer->view, "add", kind->kind) ||
             (kind->is_default && !view_has(model, "tolerates")));
 }
@@ -344,6 +352,10 @@ static bool is_aimed_at(const struct row *row, const struct spec_group *group)
 {
     if (row->aim == AIM_INSTALLER) {
         return group->model != NULL && reports_installs(group->model);
+    }
+    if (row->aim == AIM_POD) {
+        const struct spec_controller controller = spec_controller_of(spec_part(group, 0));
+        return spec_is_pod(spec_part(group, 0)) && spec_can_roll_out(&controller);
     }
     if (row->aim == AIM_REPLICA) {
         return group->count > 1;
@@ -430,7 +442,7 @@ static void add_row(struct mixer *mixer, const struct row *kind, const struct ro
     for (uint32_t i = 0; i < build->entry_count; i++) {
         const struct spec_group *group = group_of(mixer, i);
         const bool is_meant = is_meant_for(mixer, i, kind, row) && !add_cluster_row(mixer, i, row);
-        is_everyone &= is_meant != spec_is_client_group(group);
+        is_everyone &= is_meant != is_left_out(group);
         if (is_meant) {
             names = arena_printf(build->arena, "%s%s%s", names, names[0] == '\0' ? "" : ", ",
                                  build->entries[i].name);
