@@ -69,6 +69,14 @@ static const char *failures_text(struct arena *arena, const struct spec_fleet *f
                             duration_text(arena, fleet->maintenance_ns),
                             duration_text(arena, fleet->maintenance_every_ns));
     }
+    if (fleet->rollout_every_ns > 0) {
+        more = arena_printf(arena, "%s A rollout replaces all pods every %s.", more,
+                            duration_text(arena, fleet->rollout_every_ns));
+    }
+    if (fleet->drain_every_ns > 0) {
+        more = arena_printf(arena, "%s All nodes are drained in turn every %s.", more,
+                            duration_text(arena, fleet->drain_every_ns));
+    }
     return arena_printf(arena, "Nodes lose power%s (%s).%s", *more == '\0' ? " independently" : "",
                         fleet->each != NULL ? "each with its own MTTF and MTTR"
                                             : rates_text(arena, &fleet->life, &fleet->repair),

@@ -26,6 +26,8 @@ static const struct {
     {"rejoin", "rejoining nodes"},
     {"steady-state", "steady-state errors"},
     {"outage-until-repair", "waiting for repair"},
+    {"rollouts", "rollouts"},
+    {"drains", "drains"},
 };
 static_assert(ARRAY_COUNT(kinds) == CAUSE_KIND_COUNT, "one row for each kind");
 
@@ -197,10 +199,14 @@ struct causes causes_of_episodes(const struct spec_fleet *fleet,
     double no_quorum = report->fleet.down;
     double failover = 0;
     double rejoin = 0;
+    double rollouts = 0;
+    double drains = 0;
     for (uint32_t i = 0; i < report->part_count; i++) {
         const struct decompose_part *part = &report->parts[i];
         double *sum = part->kind == DECOMPOSE_QUORUM_LOST    ? &no_quorum
                       : part->kind == DECOMPOSE_MACHINE_BACK ? &rejoin
+                      : part->kind == DECOMPOSE_ROLLOUT      ? &rollouts
+                      : part->kind == DECOMPOSE_DRAIN        ? &drains
                                                              : &failover;
         *sum += part->share;
     }
@@ -217,6 +223,12 @@ struct causes causes_of_episodes(const struct spec_fleet *fleet,
     }
     add(&causes, CAUSE_FAILOVER, NULL, failover - report->lasting_share);
     add(&causes, CAUSE_REJOIN, NULL, rejoin);
+    if (fleet->rollout_every_ns > 0) {
+        add(&causes, CAUSE_ROLLOUTS, NULL, rollouts);
+    }
+    if (fleet->drain_every_ns > 0) {
+        add(&causes, CAUSE_DRAINS, NULL, drains);
+    }
     if (report->estimate.steady > 0) {
         add(&causes, CAUSE_STEADY, NULL, report->estimate.steady);
     }

@@ -22,6 +22,8 @@ enum cause_kind {
     CAUSE_REJOIN,
     CAUSE_STEADY,  /* requests fail while all machines are up */
     CAUSE_LASTING, /* requests fail until a node is repaired, although a quorum is up */
+    CAUSE_ROLLOUTS,
+    CAUSE_DRAINS,
     CAUSE_KIND_COUNT
 };
 

@@ -35,7 +35,7 @@
 
 static const char *const kind_names[] = {"leader-lost", "follower-lost", "machine-lost",
                                          "group-lost",  "quorum-lost",   "shock",
-                                         "quorum-back", "machine-back"};
+                                         "quorum-back", "machine-back", "rollout", "drain"};
 static_assert(ARRAY_COUNT(kind_names) == DECOMPOSE_KIND_COUNT, "a name for each kind");
 
 /* -------------------------------------------------------------------------------------- classes */
@@ -81,7 +81,7 @@ bool decompose_class_parse(const char *name, struct decompose_class *class_)
             (struct decompose_class){(enum decompose_kind)kind, before, after, 0, 0, position - 1};
         decompose_class_name(class_, again);
         return strcmp(again, name) == 0 && before <= FLEET_MACHINES && after <= FLEET_MACHINES &&
-               before != after && is_loss(class_->kind) == (after < before);
+               (before == after) == decompose_is_planned(class_->kind) && is_loss(class_->kind) == (after < before);
     }
     return false;
 }
@@ -323,6 +323,15 @@ static bool is_independent(const struct spec_fleet *spec)
            spec->maintenance_every_ns == 0;
 }
 
+/* An operator waits until all machines are up, which postpones a planned outage but skips none. */
+static void add_planned(const struct spec_fleet *spec, enum decompose_kind kind, int64_t every_ns,
+                        struct collector *collector)
+{
+    if (every_ns > 0) {
+        add_rate(collector, kind, spec->machines, spec->machines, 3.6e12 / (double)every_ns);
+    }
+}
+
 static bool has_all(const struct collector *collector, struct err *err)
 {
     return !collector->is_full ||
@@ -363,6 +372,8 @@ bool decompose_fleet(const struct spec_fleet *spec, uint32_t service, bool has_l
     } else if (!simulated(&bare, 0, seed, &collector, err)) {
         return false;
     }
+    add_planned(spec, DECOMPOSE_ROLLOUT, spec->rollout_every_ns, &collector);
+    add_planned(spec, DECOMPOSE_DRAIN, spec->drain_every_ns, &collector);
     for (uint32_t i = 0; i < spec->node_group_count; i++) {
         add_node_group(&spec->node_groups[i], &collector);
     }
@@ -447,6 +458,7 @@ struct spec_fleet decompose_accelerated(const struct spec_fleet *fleet)
     }
     fast.maintenance_every_ns = (int64_t)((__int128)fleet->maintenance_every_ns * life_to / life);
     fast.maintenance_ns = (int64_t)((__int128)fleet->maintenance_ns * repair_to / repair);
+    fast.rollout_every_ns = fast.drain_every_ns = 0; /* the validation injects only failures */
     return fast;
 }
 

@@ -41,8 +41,16 @@ enum decompose_kind {
     DECOMPOSE_SHOCK,         /* all at once, or all of a group */
     DECOMPOSE_QUORUM_BACK,
     DECOMPOSE_MACHINE_BACK, /* one or, with its group, several; the quorum was there */
+    DECOMPOSE_ROLLOUT,      /* of a Kubernetes workload, all of whose machines are up */
+    DECOMPOSE_DRAIN,        /* of all those machines, one after the other */
     DECOMPOSE_KIND_COUNT
 };
+
+/* A planned outage is no transition of the fleet, so its class has equal `before` and `after`. */
+static inline bool decompose_is_planned(enum decompose_kind kind)
+{
+    return kind == DECOMPOSE_ROLLOUT || kind == DECOMPOSE_DRAIN;
+}
 
 /* Transitions that look alike to the code: of this kind, with so many machines available before and
  * after. */

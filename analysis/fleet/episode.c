@@ -92,6 +92,11 @@ static uint32_t machines_of(const struct spec_fleet *fleet, const struct decompo
 bool episode_is_possible(const struct run_spec *spec, const struct decompose_class *class_)
 {
     const uint32_t machines = machines_of(&spec->fleet, class_);
+    if (decompose_is_planned(class_->kind)) {
+        const int64_t every_ns = class_->kind == DECOMPOSE_ROLLOUT ? spec->fleet.rollout_every_ns
+                                                                   : spec->fleet.drain_every_ns;
+        return every_ns > 0 && class_->group == 0 && class_->before == machines;
+    }
     return class_->before <= machines && class_->after <= machines &&
            class_->before != class_->after;
 }
@@ -134,6 +139,9 @@ void episode_plan(const struct run_spec *spec, enum episode_stage stage, uint64_
     const int64_t phase_ns = fleet->episodes.phase_ns;
     episode->at_ns = spec->warmup_ns + fleet->episodes.settle_ns +
                      (phase_ns > 0 ? (int64_t)rng_below(&when, (uint64_t)phase_ns) : 0);
+    if (decompose_is_planned(class_->kind)) {
+        return;
+    }
     /* Whoever of the group is not moving is down; the rest of the others are anybody. */
     episode->down = group & ~chosen;
     episode->down |= choose(&who, all & ~group & ~episode->down,
@@ -241,6 +249,23 @@ static void add_loss(struct run_spec *derived, const char *name, struct node_set
     };
 }
 
+static void add_planned(struct run_spec *derived, const struct episode *episode)
+{
+    const struct spec_group *group = &derived->groups[0];
+    const bool is_drain = episode->class_.kind == DECOMPOSE_DRAIN;
+    derived->faults[derived->fault_count++] = (struct spec_fault){
+        .name = EPISODE_FAULT_PLANNED,
+        .kind = SPEC_NODE_CHAOS,
+        .action = is_drain ? SPEC_ACTION_DRAIN : SPEC_ACTION_ROLLOUT,
+        .mode = is_drain ? SPEC_MODE_ROLLING : SPEC_MODE_ALL,
+        .batch = 1,
+        .selector = {.nodes = node_set_range(group->first, group->count), .role = SQ_ROLE_NONE},
+        .has_at = true,
+        .at_ns = episode->at_ns,
+        .duration = {.kind = DIST_CONSTANT},
+    };
+}
+
 int64_t episode_end_ns(const struct run_spec *spec, const struct episode *episode)
 {
     const struct spec_episodes *asked = &spec->fleet.episodes;
@@ -261,6 +286,9 @@ void episode_derive(const struct run_spec *spec, const struct episode *episode, 
 {
     const struct spec_group *group = &spec->groups[episode->class_.group];
     derive(spec, episode_end_ns(spec, episode) + patience(spec), arena, derived);
+    if (decompose_is_planned(episode->class_.kind)) {
+        add_planned(derived, episode);
+    }
     add_loss(derived, "episode.down", nodes_of(group, episode->down), spec->warmup_ns,
              until_repair(episode, spec->warmup_ns));
     add_loss(derived, TRANSITION_BACK, nodes_of(group, episode->back), spec->warmup_ns,
@@ -292,7 +320,7 @@ static bool find_transition(const struct run_result *run, int64_t *at_ns)
 {
     for (uint32_t i = 0; i < run->faults.count; i++) {
         const struct result_fault *fault = vec_at(&run->faults, i);
-        if (strcmp(fault->name, TRANSITION_LOST) == 0) {
+        if (strcmp(fault->name, TRANSITION_LOST) == 0 || strcmp(fault->name, EPISODE_FAULT_PLANNED) == 0) {
             *at_ns = fault->start_ns;
             return true;
         }
@@ -302,6 +330,16 @@ static bool find_transition(const struct run_result *run, int64_t *at_ns)
         }
     }
     return false;
+}
+
+static bool is_planned_outage_active(const struct run_result *run, int64_t at_ns)
+{
+    bool is_active = false;
+    for (uint32_t i = 0; i < run->faults.count; i++) {
+        const struct result_fault *fault = vec_at(&run->faults, i);
+        is_active |= strcmp(fault->name, EPISODE_FAULT_PLANNED) == 0 && fault->end_ns > at_ns;
+    }
+    return is_active;
 }
 
 bool episode_is_served(const struct run_spec *spec, const struct client_view *view, int64_t from_ns,
@@ -366,6 +404,9 @@ void episode_judge(const struct run_spec *spec, const struct episode *episode,
     row->is_recovered =
         !run->is_cut &&
         (!is_up || episode_is_served(spec, view, until_ns - asked->window_ns / 4, until_ns));
+    /* Requests that fail during a slow rollout say nothing about its recovery. */
+    row->has_struck =
+        row->is_recovered || !is_planned_outage_active(run, until_ns - asked->window_ns / 4);
     if (is_up && row->is_settled && row->is_recovered) {
         row->recovery_ns = span.last_down_ns > row->at_ns ? span.last_down_ns - row->at_ns : 0;
     }

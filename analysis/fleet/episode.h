@@ -34,6 +34,7 @@
 #define EPISODE_METRIC_NEEDED "episodes.needed."
 /* The names of the faults that an episode adds. */
 #define EPISODE_FAULT_PREFIX "episode."
+#define EPISODE_FAULT_PLANNED EPISODE_FAULT_PREFIX "planned"
 #define EPISODE_FAULT_BACK   EPISODE_FAULT_PREFIX "back"
 
 /* Stages have different episodes: those of the pilot decide how many of the others there are. */

@@ -11,6 +11,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/spec/client_group.h"
+#include "sim/spec/controller.h"
 
 #include <math.h>
 #include <string.h>
@@ -113,6 +114,7 @@ double downtime_failover_s(const struct outcome *outcome, const struct outcome_d
 bool downtime_is_spared(const struct run_spec *spec, uint32_t group)
 {
     return group > 0 && !spec_is_client_group(&spec->groups[group]) &&
+           !spec_is_further_container(&spec->groups[group]) &&
            spec_find_node_group(&spec->fleet, group) == NULL;
 }
 

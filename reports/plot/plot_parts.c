@@ -41,6 +41,8 @@ static const struct {
     {"follower-lost", "follower fails", "#F0E442", true},
     {"machine-lost", "node fails", "#F0E442", true},
     {"shock", "correlated failure", "#444444", false},
+    {"rollout", "rollouts", "#882255", false},
+    {"drain", "drains", "#332288", false},
     {"steady", "steady-state failures", "#999999", false},
 };
 #define TERMS ARRAY_COUNT(terms)

@@ -401,7 +401,8 @@ static void describe_cell(struct plan *plan, const struct grid *grid, struct cel
     cell->params_json = arena_strdup(&plan->arena, text_of(&params));
     cell->sets = sets;
     cell->set_count = grid->axis_count;
-    cell->replicas = cell->spec.group_count > 0 ? cell->spec.groups[0].count : 0;
+    const struct spec_group *first = cell->spec.group_count > 0 ? &cell->spec.groups[0] : NULL;
+    cell->replicas = first != NULL ? first->count - first->spare_count : 0;
     text_release(&label);
     text_release(&params);
 }

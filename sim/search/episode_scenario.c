@@ -33,6 +33,20 @@ static const struct yaml_node *loss_item(const struct result_fault *loss, struct
                                   : "forever");
 }
 
+static const struct yaml_node *planned_item(const struct run_spec *derived,
+                                            const struct result_fault *fault, struct arena *arena)
+{
+    const bool is_drain = strcmp(fault->action, "drain") == 0;
+    const struct yaml_node *item = tree_edit_with(arena, NULL, "name", fault->action);
+    item = tree_edit_with(arena, item, "kind", fault->kind);
+    item = tree_edit_with(arena, item, "action", fault->action);
+    item = tree_edit_with(arena, item, "mode", is_drain ? "rolling" : "all");
+    item = is_drain ? tree_edit_with(arena, item, "interval", "0s") : item;
+    item = tree_edit_with(arena, item, "selector",
+                          arena_printf(arena, "{group: [%s]}", derived->groups[0].name));
+    return tree_edit_with(arena, item, "at", duration_text(arena, fault->start_ns));
+}
+
 static bool has_fault(const struct run_spec *spec, const char *name)
 {
     uint32_t i = 0;
@@ -58,7 +72,9 @@ static const struct yaml_node *list_faults(const struct yaml_node *tree,
     }
     for (uint32_t i = 0; i < result->faults.count; i++) {
         const struct result_fault *fault = vec_at(&result->faults, i);
-        if (strncmp(fault->name, EPISODE_FAULT_PREFIX, strlen(EPISODE_FAULT_PREFIX)) == 0) {
+        if (strcmp(fault->name, EPISODE_FAULT_PLANNED) == 0) {
+            items[count++] = planned_item(derived, fault, arena);
+        } else if (strncmp(fault->name, EPISODE_FAULT_PREFIX, strlen(EPISODE_FAULT_PREFIX)) == 0) {
             items[count++] = loss_item(fault, arena);
         }
     }

@@ -250,6 +250,17 @@ static const struct schema_key maintenance_keys[] = {
 };
 static const struct schema_object maintenance_object = OBJECT("maintenance", maintenance_keys);
 
+static const struct schema_key planned_keys[] = {
+    {.name = "every",
+     .type = SCHEMA_DURATION,
+     .is_required = true,
+     .min = HOUR,
+     .max = CENTURY,
+     .description = "Interval between two such operations",
+     .example = "7d"},
+};
+static const struct schema_object planned_object = OBJECT("plannedOutage", planned_keys);
+
 static const struct schema_key service_keys[] = {
     {.name = "name",
      .type = SCHEMA_NAME,
@@ -561,6 +572,18 @@ static const struct schema_key availability_keys[] = {
      .object = &maintenance_object,
      .description = "Planned maintenance, which takes the machines down one at a time",
      .example = "{every: 720h, duration: 1h}"},
+    {.name = "rollouts",
+     .form = SCHEMA_OBJECT,
+     .object = &planned_object,
+     .description = "Rollouts of the first group, which must be a Kubernetes StatefulSet or "
+                    "Deployment. The estimator decompose measures the downtime that they cause",
+     .example = "{every: 7d}"},
+    {.name = "drains",
+     .form = SCHEMA_OBJECT,
+     .object = &planned_object,
+     .description = "Like 'rollouts', for a drain of all the group's machines, one after the "
+                    "other, as in an upgrade of a Kubernetes cluster",
+     .example = "{every: 30d}"},
     {.name = "services",
      .form = SCHEMA_LIST,
      .object = &service_object,

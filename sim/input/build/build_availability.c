@@ -4,10 +4,13 @@
  * fleet of machines that fail and are repaired. */
 #include "sim/input/build/build.h"
 
+#include "sim/base/order.h"
 #include "sim/base/text.h"
+#include "sim/base/time.h"
 #include "sim/input/language.h"
 #include "sim/input/predicate.h"
 #include "sim/spec/client_group.h"
+#include "sim/spec/controller.h"
 
 #include <string.h>
 
@@ -21,6 +24,7 @@
 #define PHASE_NS       (1 * NS_PER_S)
 #define WATCH_NS       (20 * NS_PER_S)
 #define WAIT_NS (120 * NS_PER_S)
+#define REPAIR_SAMPLES 4096
 #define PILOT          4
 #define EPISODES       40
 
@@ -28,7 +32,7 @@
 static const char *const fleet_keys[] = {"machines", "mttr",        "repair",    "zones",
                                          "crews",    "groups",      "shocks",    "correlation",
                                          "services", "maintenance", "estimator", "precision",
-                                         "episodes", "validate",    "nodeGroups"};
+                                         "episodes", "validate",    "nodeGroups", "rollouts", "drains"};
 
 static int64_t millionths(int64_t share)
 {
@@ -301,6 +305,31 @@ static void read_services(struct build *build, struct view view, struct spec_fle
     }
 }
 
+/* The time after which a Deployment replaces the pod of a lost machine; INT64_MAX: it never does. */
+static int64_t replacement_ns(const struct spec_group *group)
+{
+    const struct spec_controller controller = spec_controller_of(group);
+    return spec_is_pod(group) && controller.kind == SPEC_DEPLOYMENT
+               ? time_add(SPEC_MACHINE_GRACE_NS, controller.toleration_ns)
+               : INT64_MAX;
+}
+
+/* Such a replica is back after the repair or the replacement, whichever comes first. Only the mean
+ * of that time matters for machines that are independent. */
+static void limit_repair(const struct spec_group *group, struct dist *repair)
+{
+    const int64_t limit_ns = replacement_ns(group);
+    struct rng rng = rng_stream(0, "repair", 0, "mean");
+    int64_t mean_ns = 1;
+    if (limit_ns == INT64_MAX) {
+        return;
+    }
+    for (uint32_t i = 0; i < REPAIR_SAMPLES; i++) {
+        mean_ns += min_i64(dist_sample(repair, &rng), limit_ns) / REPAIR_SAMPLES;
+    }
+    *repair = (struct dist){.kind = DIST_EXPONENTIAL, .a = (mean_ns / NS_PER_S + 1) * NS_PER_S};
+}
+
 static void read_node_group(struct build *build, struct view item, struct spec_node_group *into)
 {
     const struct run_spec *spec = build->spec;
@@ -320,16 +349,22 @@ static void read_node_group(struct build *build, struct view item, struct spec_n
                        "'%s' is the first group, whose failure rates are 'availability.mttf' and "
                        "'mttr': remove it from 'nodeGroups'",
                        into->name);
-    } else if (group->count > MACHINES_MAX || group->nodes_per_host != 1) {
+    } else if (spec_is_further_container(group)) {
+        build_complain(build, item, "name", MISTAKE_CONFLICTING_KEYS,
+                       "the containers of '%s' fail with their pods: name the group '%s'",
+                       into->name, spec_program_of(group)->pod);
+    } else if (spec_replicas(group) > MACHINES_MAX || group->nodes_per_host != 1) {
         build_complain(build, item, "name", MISTAKE_UNSUPPORTED_ESTIMATOR,
                        "the group '%s' needs at most %d nodes, each on its own host, to be given "
                        "failure rates",
                        into->name, MACHINES_MAX);
     }
-    into->nodes = group->count;
-    into->needed = read_needed(build, item, group->count, true);
+    into->nodes = spec_replicas(group);
+    into->needed = read_needed(build, item, into->nodes, true);
     into->mttf_ns = view_number(item, "mttf", 1);
-    into->mttr_ns = view_number(item, "mttr", 1);
+    struct dist repair = {.kind = DIST_EXPONENTIAL, .a = view_number(item, "mttr", 1)};
+    limit_repair(group, &repair);
+    into->mttr_ns = repair.a;
 }
 
 static void read_node_groups(struct build *build, struct view view, struct spec_fleet *fleet)
@@ -369,10 +404,12 @@ static void read_episodes(struct build *build, struct view view, struct spec_fle
 {
     struct view episodes = view_at(view, "episodes");
     struct view validate = view_at(view, "validate");
+    /* Kubernetes sends requests to a lost machine until its grace period is over. */
+    const int64_t grace_ns = spec_has_pods(build->spec) ? SPEC_MACHINE_GRACE_NS + SETTLE_NS : 0;
     fleet->episodes = (struct spec_episodes){
-        .settle_ns = view_number(episodes, "settle", SETTLE_NS),
+        .settle_ns = view_number(episodes, "settle", SETTLE_NS + grace_ns),
         .phase_ns = view_number(episodes, "phase", PHASE_NS),
-        .window_ns = view_number(episodes, "window", WATCH_NS),
+        .window_ns = view_number(episodes, "window", WATCH_NS + grace_ns),
         .wait_ns = view_number(episodes, "wait", WAIT_NS),
         .pilot = (uint32_t)view_number(episodes, "pilot", PILOT),
         .count = (uint32_t)view_number(episodes, "count", EPISODES),
@@ -411,14 +448,14 @@ static void read_episodes(struct build *build, struct view view, struct spec_fle
                        fleet->service_count);
     }
     const struct spec_group *group = build->spec->group_count > 0 ? &build->spec->groups[0] : NULL;
-    if (group == NULL || group->count != fleet->machines || group->nodes_per_host != 1) {
+    if (group == NULL || spec_replicas(group) != fleet->machines || group->nodes_per_host != 1) {
         build_complain(
             build, view, "estimator", MISTAKE_UNSUPPORTED_ESTIMATOR,
             "decompose injects failures into the real code, so the first group must have a "
             "node for each of the %u machines, each on its own host; there are %u nodes on "
             "%u hosts",
-            fleet->machines, group == NULL ? 0 : group->count,
-            group == NULL ? 0 : group->count / group->nodes_per_host);
+            fleet->machines, group == NULL ? 0 : spec_replicas(group),
+            group == NULL ? 0 : spec_replicas(group) / group->nodes_per_host);
     } else if (build->spec->load_count == 0) {
         build_complain(build, view, "estimator", MISTAKE_MISSING_PREREQUISITE,
                        "decompose measures downtime at the clients: add a 'load'");
@@ -434,6 +471,43 @@ static void read_maintenance(struct build *build, struct view view, struct spec_
         build_complain(build, maintenance, "duration", MISTAKE_INCONSISTENT_VALUES,
                        "the maintenance of %u machines in turn takes longer than 'every'",
                        fleet->machines);
+    }
+}
+
+/* Applies what Kubernetes does to the first group. Call when the estimator has been read. */
+static void read_workload(struct build *build, struct view view, struct spec_fleet *fleet)
+{
+    const struct spec_group *group = &build->spec->groups[0];
+    const struct spec_controller controller = spec_controller_of(group);
+    const char *key = view_has(view, "rollouts") ? "rollouts" : "drains";
+    fleet->rollout_every_ns = view_number(view_at(view, "rollouts"), "every", 0);
+    fleet->drain_every_ns = view_number(view_at(view, "drains"), "every", 0);
+    if (view_has(view, key) && fleet->estimator == SPEC_ESTIMATOR_AUTO) {
+        fleet->estimator = SPEC_ESTIMATOR_DECOMPOSE;
+    }
+    if (spec_is_further_container(group)) {
+        build_complain(build, view, NULL, MISTAKE_UNSUPPORTED_ESTIMATOR,
+                       "the machines that fail are those of the first group, which has sidecars "
+                       "or init containers: list the group '%s' first",
+                       spec_program_of(group)->pod);
+    } else if (view_has(view, key) &&
+               (!spec_is_pod(spec_part(group, 0)) || !spec_can_roll_out(&controller))) {
+        build_complain(build, view, key, MISTAKE_MISSING_PREREQUISITE,
+                       "'%s' needs a Kubernetes StatefulSet or Deployment as the first group; for "
+                       "other systems, write 'maintenance'",
+                       key);
+    } else if (view_has(view, key) && fleet->estimator != SPEC_ESTIMATOR_DECOMPOSE) {
+        build_complain(build, view, "estimator", MISTAKE_UNSUPPORTED_ESTIMATOR,
+                       "'%s' works only with the estimator decompose, which runs the pods", key);
+    } else if (replacement_ns(group) != INT64_MAX &&
+               (view_has(view, "validate") || view_has(view, "each"))) {
+        key = view_has(view, "each") ? "each" : "validate";
+        build_complain(build, view, key, MISTAKE_CONFLICTING_KEYS,
+                       "'%s' needs replicas that stay on their machines, but a Deployment moves "
+                       "its pods: remove it",
+                       key);
+    } else if (build->diag->count == 0) {
+        limit_repair(group, &fleet->repair);
     }
 }
 
@@ -553,7 +627,7 @@ static void read_fleet(struct build *build, struct view view)
                        "the machines that fail are those of the first group, which runs the "
                        "client: list the servers first");
     }
-    uint32_t nodes = build->spec->group_count > 0 ? build->spec->groups[0].count : 1;
+    uint32_t nodes = build->spec->group_count > 0 ? spec_replicas(&build->spec->groups[0]) : 1;
     fleet->machines = (uint32_t)view_number(view, "machines", nodes);
     fleet->machines = fleet->machines > MACHINES_MAX ? MACHINES_MAX : fleet->machines;
     if (view_has(view, "each")) {
@@ -573,6 +647,9 @@ static void read_fleet(struct build *build, struct view view)
     read_maintenance(build, view, fleet);
     read_services(build, view, fleet);
     fleet->estimator = (enum spec_estimator)view_number(view, "estimator", SPEC_ESTIMATOR_AUTO);
+    if (build->spec->group_count > 0) {
+        read_workload(build, view, fleet);
+    }
     if (fleet->each != NULL) {
         check_each(build, view, fleet);
     }

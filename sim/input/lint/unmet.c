@@ -291,13 +291,14 @@ static void check_estimate(struct search *search, bool runs_code)
             "the estimate treats every node as a machine that fails independently. Describe "
             "shared hosts with 'availability.groups'");
     }
-    if (spec->groups[0].count > spec->fleet.machines && !spec->fleet.placement.is_asked &&
+    const uint32_t nodes = spec->groups[0].count - spec->groups[0].spare_count;
+    if (nodes > spec->fleet.machines && !spec->fleet.placement.is_asked &&
         !view_has(view_at(build->root, "availability"), "machines")) {
         add(search, SPEC_UNMET_IGNORED_KEY, "system.nodes", view_node(first, "nodes"),
             arena_printf(build->arena,
                          "the estimate covers only %" PRIu32 " of the %" PRIu32
                          " nodes, which is the largest possible fleet. Use fewer nodes",
-                         spec->fleet.machines, spec->groups[0].count));
+                         spec->fleet.machines, nodes));
     }
 }
 
