@@ -42,6 +42,8 @@
 
 #define FIRST_WAIT_NS 10000000 /* until squall first looks at a program that keeps the turn */
 #define SAMPLE_NS     1000000  /* between the later looks, if they sample a thread */
+#define SAMPLE_SHARE  20       /* a wait is at least this many times as long as a look */
+#define SAMPLE_MAX_NS 50000000
 #define STUCK_NS      INT64_C(60000000000) /* of waiting without any CPU use */
 #define METER_TURNS   1024 /* turns between two readings of the programs' CPU time */
 
@@ -178,6 +180,16 @@ static bool sample_thread(struct shm *shm)
     return false;
 }
 
+/* The wait until the next sample. On an emulated host, samples could otherwise take all CPU time.
+ * `own_ns` is squall's CPU time at the previous sample, or 0. */
+static int64_t sample_wait_ns(int64_t *own_ns)
+{
+    const int64_t before_ns = *own_ns;
+    *own_ns = children_cpu_ns(getpid());
+    const int64_t wait_ns = before_ns != 0 ? SAMPLE_SHARE * (*own_ns - before_ns) : 0;
+    return wait_ns < SAMPLE_NS ? SAMPLE_NS : wait_ns < SAMPLE_MAX_NS ? wait_ns : SAMPLE_MAX_NS;
+}
+
 /* False: a program still has the turn. */
 static bool take_turn(struct process *process)
 {
@@ -229,6 +241,7 @@ static bool give_turn(struct process *process, uint32_t thread)
     struct stalls_stretch stretch = {0};
     struct short_io *short_io = operator_short_io_of(process->env);
     int64_t idle_ns = 0;
+    int64_t own_ns = 0;
     bool is_long = false;
     SHM_ASSERT(shm->holder == SHM_THREADS);
     SHM_ASSERT(thread < shm->threads && shm->thread[thread].state != THREAD_FREE);
@@ -257,7 +270,7 @@ static bool give_turn(struct process *process, uint32_t thread)
             note_host_error(process, "the program has not run for a minute",
                             "it is stopped, or it waits for a file of the host");
         }
-        wait.tv_nsec = sample_thread(shm) ? SAMPLE_NS : FIRST_WAIT_NS;
+        wait.tv_nsec = sample_thread(shm) ? sample_wait_ns(&own_ns) : FIRST_WAIT_NS;
     }
     if (process->end[0] == '\0') {
         shm_scans_share(&scans, &shm->scans);
