@@ -4,7 +4,8 @@
  * replaces it, so that reading a clock needs no trap. */
 #include "sim/process/preload/core/kernel.h"
 
-#define VERSION_INDEX 2
+#define MEASURING_READS 8 /* consecutive readings of the clock that suggest a calibration loop */
+#define VERSION_INDEX   2
 
 /* Go calls these functions with a stack that is aligned to only 8 bytes. */
 ARCH_ALIGNS_STACK static long vdso_clock_gettime(long clock, long result)
@@ -23,9 +24,13 @@ ARCH_ALIGNS_STACK static long vdso_time(long result, long unused)
     return syscall_dispatch(SYS_time, &(struct syscall_args){{result}});
 }
 
-/* Allocators call it too often to count it as a system call. */
+/* Allocators call it too often to count it as a system call. .NET doubles a series of these calls
+ * until the clock advances, and then repeats a much slower call as often. */
 ARCH_ALIGNS_STACK static long vdso_getcpu(long cpu, long node)
 {
+    if (shm->running != 0 && private_self()->clock_reads >= MEASURING_READS) {
+        scheduler_count_unlock();
+    }
     return sys_getcpu((const long[]){cpu, node});
 }
 
