@@ -250,6 +250,21 @@ bool fault_has_acted_since(const struct fault_set *set, int64_t since_ns)
     return was_disturbed;
 }
 
+bool fault_has_disturbed_boot(const struct fault_set *set, const struct node *node)
+{
+    return fault_has_acted_since(set, set->powered_ns[node->index]);
+}
+
+bool fault_has_begun_between(const struct fault_set *set, int64_t from_ns, int64_t until_ns)
+{
+    bool has_begun = false;
+    for (uint32_t i = 0; i < set->count; i++) {
+        const struct sq_fault_event *told = &set->processes[i].told;
+        has_begun |= told->name != NULL && told->start >= from_ns && told->start <= until_ns;
+    }
+    return has_begun;
+}
+
 /* A reset that only another reset explains does not prolong the outage. Otherwise, nodes that never
  * ping their watchdogs would excuse each other forever. */
 bool fault_explains_reset(struct fault_set *set, const struct node *node, int64_t reboot_ns)

@@ -12,6 +12,10 @@ struct node;
 /* True if a fault has acted since the node's host was turned on, or has caused the reset of another
  * host that was off in that time. Call it once before each reset. */
 bool fault_explains_reset(struct fault_set *set, const struct node *node, int64_t reboot_ns);
+/* True if a fault has acted since the node's host was turned on. */
+bool fault_has_disturbed_boot(const struct fault_set *set, const struct node *node);
+/* True if the latest injection of some fault has begun in this time, which includes both ends. */
+bool fault_has_begun_between(const struct fault_set *set, int64_t from_ns, int64_t until_ns);
 /* Turns the node's host off for `reboot_ns`. Its nodes then boot, unless a fault holds them down.
  */
 void fault_reset_host(struct fault_set *set, struct node *node, int64_t reboot_ns);

@@ -54,20 +54,28 @@ fi
 # idle FAULT [OPTION...]: the program stops pinging 1 s after each start. A fault explains only the resets of the boots that it meets.
 idle() { run --set 'system.options.command=[./dog, x, sleep]' --set system.options.rebootTime=1s --set "faults=[{name: f, $1}]" "${@:2}"; }
 brief='kind: NodeChaos, action: pause, at: 500ms, duration: 1s'
-expect_outcome 0 "$(resets 1)" -- idle "$brief" --set time.limit=7s
+doubt='.claims[.answer.claim].topic == "unpinged-watchdog"'
+expect_outcome 3 "$doubt" -- idle "$brief" --set time.limit=7s
 expect_outcome 1 'check("process.runs").fail == 1' -- idle "$brief"
 expect_outcome 1 'check("process.runs").fail == 1' -- idle "$brief" --set system.nodes=3
-expect_outcome 0 "$(resets 1)" -- idle 'kind: StressChaos, action: stall, maxDelay: 1ms, pauses: 0, at: 500ms, duration: forever'
+expect_outcome 3 "$doubt" -- idle 'kind: StressChaos, action: stall, maxDelay: 1ms, pauses: 0, at: 500ms, duration: forever'
 
-# A program that pings never or once does not pass. One that keeps pinging after its reboot shows that the fault was the cause.
+# A program that stops pinging by itself does not pass. One that gets further after its reboot shows that the fault was the cause.
 late()
 {
     run --set "system.options.command=[sh, -c, 'exec 3>/dev/watchdog; while sleep 5; do $1; done']" --set time.limit=95s \
         --set 'faults=[{name: f, kind: NodeChaos, action: pause, at: 1s, duration: 62s}]' "${@:2}"
 }
-expect_outcome 3 '.claims[.answer.claim].topic == "unpinged-watchdog"' -- late true
-expect_outcome 3 '.claims[.answer.claim].topic == "unpinged-watchdog"' -- late 'echo >&3; sleep 999'
+expect_outcome 3 "$doubt" -- late true
+expect_outcome 3 "$doubt" -- late 'echo >&3; sleep 999'
+# shellcheck disable=SC2016
+expect_outcome 3 "$doubt" -- late '[ $((i += 1)) -gt 5 ] || echo >&3' --set time.limit=125s
 expect_outcome 0 "$(resets 1)" -- late 'echo >&3'
+# So does one that has pinged for a whole timeout, until the fault began. Its peer says nothing about pings that stopped earlier.
+fault() { echo "--set=faults=[{name: f, kind: NodeChaos, action: pause, selector: {node: n1}, at: $1, duration: $2}]"; }
+expect_outcome 0 "$(resets 1)" -- late 'echo >&3' "$(fault 82s 62s)" --set time.limit=160s
+# shellcheck disable=SC2016
+expect_outcome 3 "$doubt" -- late '[ $((i += 1)) -gt 5 -a ${{name}} = n1 ] || echo >&3' "$(fault 60s 1s)" --set system.nodes=2 --set time.limit=105s
 
 # ---------------------------------------------------------------------------------------------- containers
 "$root/scenarios/compose/make-image.sh" oci box busybox >/dev/null || exit 2

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/host/program/watchdog.h"
 
+#include "sim/base/order.h"
 #include "sim/base/probe_name.h"
 #include "sim/base/units.h"
 #include "sim/fault/fault.h"
@@ -11,6 +12,113 @@
 #include "sim/host/program/watchdog_pings.h"
 
 #define SPAN_DIVISOR 4 /* regular pings span at least this part of the timeout */
+#define LATE_GAPS    2 /* the pings have stopped after this many of their longest gaps */
+
+/* ------------------------------------------------------------------------------------ evidence */
+
+static int64_t monotonic_ns(const struct node *node)
+{
+    return clock_monotonic(&node->clock, world_now(node->world));
+}
+
+static void extend(struct watchdog_length *most, struct watchdog_length length)
+{
+    most->count = max_i64(most->count, length.count);
+    most->span_ns = max_i64(most->span_ns, length.span_ns);
+}
+
+static bool is_longer(struct watchdog_length length, struct watchdog_length other)
+{
+    return length.count > other.count && length.span_ns > other.span_ns;
+}
+
+/* The node's proven length, with its current series if that is still regular. */
+static struct watchdog_length proven_length(struct node *node)
+{
+    const struct watchdog_pings *pings = operator_watchdog_pings(node);
+    const struct watchdog_series *series = &pings->series;
+    struct watchdog_length length = pings->proven;
+    if (!series->is_over && series->length.span_ns >= series->timeout_ns / SPAN_DIVISOR &&
+        monotonic_ns(node) - series->last_ns <= LATE_GAPS * series->gap_ns_max) {
+        extend(&length, series->length);
+    }
+    return length;
+}
+
+static void end_series(struct node *node)
+{
+    struct watchdog_pings *pings = operator_watchdog_pings(node);
+    pings->proven = proven_length(node);
+    pings->series.is_over = true;
+}
+
+/* A program may open the device for each ping. */
+static void count_ping(struct node *node, const struct watchdog_device *device, bool is_ping)
+{
+    struct watchdog_series *series = &operator_watchdog_pings(node)->series;
+    if (!device->is_running) {
+        end_series(node);
+    } else if (device->is_open && series->is_over) {
+        *series = (struct watchdog_series){0};
+    }
+    if (is_ping && device->is_running && device->is_open && device->has_keepalive) {
+        const int64_t gap_ns = series->length.count > 0 ? monotonic_ns(node) - series->last_ns : 0;
+        series->length.count++;
+        series->length.span_ns += gap_ns;
+        series->gap_ns_max = max_i64(series->gap_ns_max, gap_ns);
+        series->last_ns = monotonic_ns(node);
+        series->timeout_ns = watchdog_timeout_s(device) * NS_PER_S;
+        series->was_disturbed = fault_has_disturbed_boot(node->world->faults, node);
+    }
+}
+
+/* The program may have stopped by itself, unless another series gets further. That may be on any
+ * node of the group, because a cluster manager may ping only while it is the leader. But pings that
+ * stopped before any fault say something about this node. */
+static void doubt_series(struct node *node)
+{
+    struct watchdog_pings *pings = operator_watchdog_pings(node);
+    const struct watchdog_series *series = &pings->series;
+    const int64_t last_ns = world_now(node->world) - (monotonic_ns(node) - series->last_ns);
+    const int64_t due_ns = series->length.count > 1 ? last_ns + (LATE_GAPS * series->gap_ns_max)
+                                                    : world_now(node->world);
+    const bool is_interrupted = fault_has_begun_between(node->world->faults, last_ns, due_ns);
+    if (is_interrupted && series->length.count > 1 &&
+        series->length.span_ns >= series->timeout_ns) {
+        extend(&pings->proven, series->length);
+    } else if (is_interrupted || series->was_disturbed) {
+        extend(&pings->doubted_in_group, series->length);
+        pings->needs_group = true;
+    } else {
+        extend(&pings->doubted_on_node, series->length);
+        pings->needs_node = true;
+    }
+}
+
+static bool is_explained(struct node *node)
+{
+    const struct watchdog_pings *pings = operator_watchdog_pings(node);
+    struct watchdog_length group = {0, 0};
+    for (sq_node i = 0; i < node->world->node_count; i++) {
+        if (node->world->nodes[i].group == node->group) {
+            extend(&group, proven_length(&node->world->nodes[i]));
+        }
+    }
+    return operator_watchdog(node)->has_keepalive &&
+           (!pings->needs_group || is_longer(group, pings->doubted_in_group)) &&
+           (!pings->needs_node || is_longer(proven_length(node), pings->doubted_on_node));
+}
+
+void watchdog_finish(struct node *node)
+{
+    if (operator_watchdog(node)->has_excused_reset && !is_explained(node)) {
+        program_interfere(&node->env, INTERFERENCE_UNPINGED_WATCHDOG,
+                          "a watchdog reset its node after a fault, but its program may stop "
+                          "pinging without one, in the group");
+    }
+}
+
+/* --------------------------------------------------------------------------------------- timer */
 
 static void expire(void *context, struct sched_event *event)
 {
@@ -23,51 +131,14 @@ static void expire(void *context, struct sched_event *event)
     env->trace->sometimes(env, PROBE_NAME_WATCHDOG);
     if (fault_explains_reset(faults, node, reboot_ns)) {
         operator_watchdog(node)->has_excused_reset = true;
+        doubt_series(node);
     } else {
         env->trace->always(env, false, "process.runs",
                            "the watchdog reset the node, although no fault had been active since "
                            "its host booted");
     }
+    operator_watchdog_pings(node)->series = (struct watchdog_series){0};
     fault_reset_host(faults, node, reboot_ns);
-}
-
-/* Another node's pings count too, because a cluster manager may ping only while it is the leader.
- */
-static bool pings_regularly(struct node *node)
-{
-    struct world *world = node->world;
-    bool is_found = false;
-    for (sq_node i = 0; i < world->node_count; i++) {
-        struct node *other = &world->nodes[i];
-        is_found = is_found ||
-                   (other->group == node->group && operator_watchdog_pings(other)->are_regular);
-    }
-    return is_found && operator_watchdog(node)->has_keepalive;
-}
-
-static void count_ping(struct node *node, const struct watchdog_device *device, bool is_ping)
-{
-    struct watchdog_pings *pings = operator_watchdog_pings(node);
-    const int64_t now_ns = world_now(node->world);
-    if (!device->is_open) {
-        pings->has_first = false;
-    } else if (is_ping && device->has_keepalive) {
-        pings->first_ns = pings->has_first ? pings->first_ns : now_ns;
-        pings->has_first = true;
-        pings->are_regular |=
-            now_ns - pings->first_ns >= watchdog_timeout_s(device) * NS_PER_S / SPAN_DIVISOR;
-    }
-}
-
-void watchdog_finish(struct node *node)
-{
-    const struct watchdog *watchdog = operator_watchdog(node);
-    if (watchdog->has_excused_reset && !pings_regularly(node)) {
-        program_interfere(
-            &node->env, INTERFERENCE_UNPINGED_WATCHDOG,
-            "a watchdog that no program kept pinging reset its node after a fault, in "
-            "the group");
-    }
 }
 
 bool watchdog_is_timer(const struct node *node, const struct sched_event *event)
@@ -109,6 +180,7 @@ void watchdog_on_stop(struct node *node, bool has_power)
         return;
     }
     struct watchdog_device device = operator_watchdog(node)->device;
+    end_series(node);
     if (!has_power) {
         watchdog_update(&node->env, (struct watchdog_device){0}, false);
     } else if (device.is_open) {

@@ -51,7 +51,7 @@ struct watchdog_device watchdog_device_of(struct sq_env *env);
 void watchdog_update(struct sq_env *env, struct watchdog_device device, bool is_ping);
 /* The node's processes end, or its host loses power. */
 void watchdog_on_stop(struct node *node, bool has_power);
-/* The run ends. Records interference if faults have excused a program that never pinged. */
+/* The run ends. Records interference if a program may have stopped pinging by itself. */
 void watchdog_finish(struct node *node);
 bool watchdog_is_timer(const struct node *node, const struct sched_event *event);
 
