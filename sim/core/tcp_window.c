@@ -342,6 +342,17 @@ struct tcp_status tcp_status(struct tcp *tcp)
                                .round_trip_ns = tcp->smoothed_ns};
 }
 
+uint64_t tcp_sent_count(const struct tcp *tcp)
+{
+    return tcp->sent;
+}
+
+uint64_t tcp_acknowledged_count(struct tcp *tcp)
+{
+    tcp_settle(tcp);
+    return tcp->first != NULL ? tcp->first->sequence : tcp->sent;
+}
+
 /* Data does not inherit the backoff of acknowledgements. */
 void tcp_announce_data(struct tcp *tcp)
 {

@@ -28,6 +28,9 @@ struct tcp_status {
     int64_t round_trip_ns;
 };
 struct tcp_status tcp_status(struct tcp *tcp);
+/* The number of messages that the connection has sent, and of those that are acknowledged. */
+uint64_t tcp_sent_count(const struct tcp *tcp);
+uint64_t tcp_acknowledged_count(struct tcp *tcp);
 /* The next message has data or a FIN. Any other stands for a bare acknowledgement. */
 void tcp_announce_data(struct tcp *tcp);
 /* Calls on_progress once, when `room` or `acked_bytes` may have grown. */

@@ -88,6 +88,14 @@ between 100000 100000 orphan 100000 "$(stop power-loss 1s forever)"
 between 100000 131072 orphan 200000 "$(stop power-loss 1s forever)"
 between 100000 131072 orphan 200000 "$(stop power-loss 1s 100ms)"
 between 100000 131072 orphan 200000 "$(stop power-loss 1s forever)" "$(link 'transport: datagram')"
+# A partition delays it, even if it cuts only the way of the window updates.
+cut()
+{
+    echo "--set=faults=[{name: cut, kind: NetworkChaos, action: partition, selector: {group: server}, at: 1s, $1}]"
+}
+between 100000 131072 orphan 200000 "$(cut 'duration: 9s')"
+between 100000 131072 orphan 200000 "$(cut 'duration: 9s, direction: from')"
+between 200000 200000 orphan 200000 "$(cut 'duration: 1100ms')"
 # A window update that a dead host does not acknowledge neither delays keepalive nor ends the connection.
 probes=$(setting client 'net.ipv4.tcp_keepalive_time: 3, net.ipv4.tcp_keepalive_intvl: 1, net.ipv4.tcp_keepalive_probes: 2, net.ipv4.tcp_retries2: 6')
 between 5000 5100 keepalive 80000 "$probes" "$(stop power-loss 1s forever)"

@@ -500,7 +500,8 @@ static bool on_broken(struct sq_env *env, uint64_t tag, enum sq_status how)
 static bool on_progress(struct sq_env *env, uint64_t tag)
 {
     const uint32_t socket = find_socket(process_of(env), tag);
-    return socket != 0 && tcp_output_resume(process_of(env), socket);
+    const bool has_input = socket != 0 && tcp_input_resume(process_of(env), socket);
+    return (socket != 0 && tcp_output_resume(process_of(env), socket)) || has_input;
 }
 
 /* A program that has run ahead may have changed the socket's options in the future. */
@@ -516,7 +517,9 @@ static bool run_timers(struct process *process, uint32_t socket)
     if ((process->shm->skips > 0 ? tcp_timer_rerun : tcp_timer_run)(process, socket)) {
         return true;
     }
-    return (stream->out.size > 0 || stream->out.is_refilling) && tcp_output_resume(process, socket);
+    const bool has_input = tcp_input_resume(process, socket);
+    const bool has_output = stream->out.size > 0 || stream->out.is_refilling;
+    return (has_output && tcp_output_resume(process, socket)) || has_input;
 }
 
 static bool on_timer(struct sq_env *env)

@@ -31,6 +31,14 @@ struct tcp_output {
     bool is_peer_interactive;
 };
 
+#define TCP_UPDATES_MAX 8
+
+/* A window update that the peer has not acknowledged. */
+struct tcp_update {
+    uint64_t limit;
+    uint64_t messages; /* that the connection had sent, with this one */
+};
+
 /* The receive buffer (tcp_input.c). Its data is in the socket's queue. */
 struct tcp_input {
     uint64_t received;
@@ -44,6 +52,8 @@ struct tcp_input {
     struct tcp_chunk *withheld;
     struct tcp_chunk *withheld_last;
     uint64_t withheld_bytes;
+    struct tcp_update updates[TCP_UPDATES_MAX]; /* that admit such data, the oldest first */
+    uint32_t update_count;
     bool withholds_fin;
     bool is_interactive; /* the peer knows that this end delays its acknowledgements */
 };

@@ -4,7 +4,8 @@
  * the bytes that the program reads in one round trip, like Linux's (tcp_rcv_space_adjust).
  *
  * A closed socket sends all its data without regard to the window, and so does a socket on a link
- * with datagrams. The receiver withholds the excess from the program until its window advances. */
+ * with datagrams. The receiver withholds the excess from the program until its window advances,
+ * and the sender has acknowledged that. A partition therefore delays it, as on Linux. */
 #include "sim/process/host/net/tcp_input.h"
 
 #include "sim/base/order.h"
@@ -70,18 +71,18 @@ static bool has_peer_lost_power(struct process *process, const struct stream *st
     return peer == NULL || peer->first_stream_id == 0 || stream->peer_id < peer->first_stream_id;
 }
 
-/* Gives the program the withheld data that fits the window, if the sender would still have it. */
-static void admit(struct process *process, uint32_t socket)
+/* Gives the program the withheld data before `limit`, if the sender would still have it. */
+static void admit(struct process *process, uint32_t socket, uint64_t limit)
 {
     struct stream *stream = tcp_stream(process, socket);
     struct tcp_input *in = &stream->in;
     if (in->withheld == NULL || has_peer_lost_power(process, stream)) {
         return;
     }
-    while (in->withheld != NULL && in->received - in->withheld_bytes < in->limit) {
+    while (in->withheld != NULL && in->received - in->withheld_bytes < limit) {
         struct tcp_chunk *chunk = in->withheld;
         const uint32_t size = (uint32_t)min_u64(chunk->end - chunk->start,
-                                                in->limit - (in->received - in->withheld_bytes));
+                                                limit - (in->received - in->withheld_bytes));
         shm_put_part(process->shm, socket, chunk->data + chunk->start, size);
         chunk->start += size;
         in->withheld_bytes -= size;
@@ -91,6 +92,36 @@ static void admit(struct process *process, uint32_t socket)
     }
     if (in->withholds_fin) {
         tcp_input_end(process, socket);
+    }
+}
+
+bool tcp_input_resume(struct process *process, uint32_t socket)
+{
+    struct stream *stream = tcp_stream(process, socket);
+    struct tcp_input *in = &stream->in;
+    const uint64_t withheld_bytes = in->withheld_bytes;
+    while (in->update_count > 0 && tcp_acknowledged_count(stream->tcp) >= in->updates[0].messages) {
+        admit(process, socket, in->updates[0].limit);
+        memmove(in->updates, in->updates + 1, --in->update_count * sizeof(in->updates[0]));
+    }
+    if (in->update_count > 0) {
+        tcp_await(stream->tcp);
+    }
+    return in->withheld_bytes != withheld_bytes;
+}
+
+/* A window update has been sent. */
+static void await_admission(struct process *process, uint32_t socket)
+{
+    struct stream *stream = tcp_stream(process, socket);
+    struct tcp_input *in = &stream->in;
+    if (stream->tcp == NULL) {
+        admit(process, socket, in->limit);
+    } else if (in->withheld != NULL) {
+        in->update_count += in->update_count < TCP_UPDATES_MAX ? 1 : 0;
+        in->updates[in->update_count - 1] =
+            (struct tcp_update){in->limit, tcp_sent_count(stream->tcp)};
+        tcp_await(stream->tcp);
     }
 }
 
@@ -109,6 +140,7 @@ void tcp_input_release(struct process *process, uint32_t socket)
     while (in->withheld != NULL) {
         drop_chunk(process, in);
     }
+    in->update_count = 0;
     SHM_ASSERT(in->withheld_bytes == 0);
 }
 
@@ -181,7 +213,7 @@ void tcp_input_update(struct process *process, struct shm_record_taken taken)
         send_update(
             process, stream,
             (struct message){.word = (uint32_t)(stream->in.taken + window - stream->in.limit)});
-        admit(process, taken.socket);
+        await_admission(process, taken.socket);
     }
 }
 
