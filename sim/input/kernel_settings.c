@@ -83,11 +83,16 @@ static void print_limits(FILE *out)
         "| Name | Simulated values |\n|---|---|\n"
         "| `nofile` | At least 32. The hard limit is the default of `openFiles`, up to 16,384. |\n"
         "| `stack` | At least 262,144 bytes |\n"
-        "| `nproc`, `sigpending` | At least 256 and 1,024, which are the limits of every node |\n"
-        "| `cpu` | Only `unlimited` |\n"
+        "| `sigpending` | At least 1,024, which is the limit of every node |\n"
         "| `nice`, `rtprio` | Only 0 |\n"
-        "| `as`, `core`, `data`, `fsize`, `locks`, `memlock`, `msgqueue`, `rss`, `rttime` | All "
-        "|\n",
+        "| `as`, `core`, `cpu`, `data`, `fsize`, `locks`, `memlock`, `msgqueue`, `nproc`, `rss`, "
+        "`rttime` | All |\n\n"
+        "`nproc` limits the threads and processes of a user, except root. It counts those of one "
+        "node, whereas Docker counts\nthat user's on the whole host.\n\n"
+        "`cpu` sends `SIGXCPU` at the soft limit and after each further second, and `SIGKILL` at "
+        "the hard limit. It counts busy\nloops, [CPU costs](cpu-costs.md) and measured time. If "
+        "a process really computes for half of its soft limit, and most of that\ntime has no "
+        "cost, the verdict is [UNKNOWN](unknown.md#interference) (`cpu-ulimit`).\n",
         out);
 }
 

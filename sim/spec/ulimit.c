@@ -11,9 +11,8 @@
 #include <string.h>
 #include <sys/resource.h>
 
-#define ANY       0, RLIM_INFINITY, NULL
-#define UNLIMITED RLIM_INFINITY, RLIM_INFINITY, "only 'unlimited' is simulated"
-#define ZERO      0, 0, "only 0 is simulated"
+#define ANY  0, RLIM_INFINITY, NULL
+#define ZERO 0, 0, "only 0 is simulated"
 
 static const struct row {
     const char *name;
@@ -24,7 +23,7 @@ static const struct row {
 } rows[] = {
     {"as", RLIMIT_AS, ANY},
     {"core", RLIMIT_CORE, ANY},
-    {"cpu", RLIMIT_CPU, UNLIMITED},
+    {"cpu", RLIMIT_CPU, ANY},
     {"data", RLIMIT_DATA, ANY},
     {"fsize", RLIMIT_FSIZE, ANY},
     {"locks", RLIMIT_LOCKS, ANY},
@@ -32,7 +31,7 @@ static const struct row {
     {"msgqueue", RLIMIT_MSGQUEUE, ANY},
     {"nice", RLIMIT_NICE, ZERO},
     {"nofile", RLIMIT_NOFILE, 32, INT32_MAX, "only a number from 32 to 2147483647 is simulated"},
-    {"nproc", RLIMIT_NPROC, 256, RLIM_INFINITY, "a limit below 256 is not simulated"},
+    {"nproc", RLIMIT_NPROC, ANY},
     {"rss", RLIMIT_RSS, ANY},
     {"rtprio", RLIMIT_RTPRIO, ZERO},
     {"rttime", RLIMIT_RTTIME, ANY},

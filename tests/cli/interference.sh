@@ -33,6 +33,7 @@ while read -r word key rule <&3; do
     [ "$word" != incomplete-bundle ] || continue # programs_bundle_runs.sh tests it
     [ "$word" != visible-breakpoints ] || continue # pauses.sh tests it
     [[ $word != late-interrupt && $word != early-result ]] || continue # measured_order.sh tests them
+    [[ $word != estimated-memory && $word != cpu-ulimit ]] || continue # programs_usage.sh tests them
     [ "$word" != unknown-cpus ] || continue # cpu_limits.sh tests it
     [ "$word" != unchecked-leaks ] || continue # programs_sanitizers.sh tests it
     [ "$word" != unkept-coverage ] || continue # programs_coverage.sh tests it

@@ -67,7 +67,7 @@ done
 
 for options in 'sysctls: {net.ipv4.tcp_keepalive_tim: 5}' 'sysctls: {vm.swappiness: 1}' 'sysctls: {net.ipv4.tcp_sack: 0}' \
     'sysctls: {net.core.somaxconn: 1k}' 'sysctls: {net.core.somaxconn: 1, net/core/somaxconn: 2}' \
-    "sysctls: {$range, $ip.ip_unprivileged_port_start: 6000}" 'ulimits: {files: 99}' "ulimits: {nofile: '99:98'}" 'ulimits: {cpu: 5}'; do
+    "sysctls: {$range, $ip.ip_unprivileged_port_start: 6000}" 'ulimits: {files: 99}' "ulimits: {nofile: '99:98'}" 'ulimits: {nice: 5}'; do
     scenario 'sleep, "9"' "$options"
     expect 2 @invalid-option -- squall check s.yaml
 done

@@ -233,7 +233,7 @@ def main():
                  'another seccomp profile is reported')
     groups = compile_project(project_with('services', 'privileged', True), 'privileged')[0]
     report.check(lookup(groups, 'options.unconfined') == 'true', 'a privileged service has no seccomp profile')
-    for key, good, bad in (('sysctls', 'net.core.somaxconn', 'kernel.shmmax'), ('ulimits', 'nofile', 'cpu'),
+    for key, good, bad in (('sysctls', 'net.core.somaxconn', 'kernel.shmmax'), ('ulimits', 'nofile', 'nice'),
                            ('sysctls', 'net.core.somaxconn', 'net.core.rmem_max')):
         project = project_with('services', key, {good: 99, bad: 9999})
         for ignore, applied, messages in ((None, {good: ['99']}, [('warning', 'unenforced-compose-key')]),

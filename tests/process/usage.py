@@ -1,5 +1,6 @@
 """usage.py CASE: what a program sees of its own use of CPUs, memory and file space."""
 import errno
+import mmap
 import os
 import resource
 import signal
@@ -38,6 +39,83 @@ def memory() -> None:
     assert resident_mib() - before <= 3
 
 
+def free_mib() -> int:
+    return int(Path('/proc/meminfo').read_text().split('MemAvailable:')[1].split()[0]) // 1024
+
+
+def free_memory() -> None:
+    before = free_mib()
+    data = b'x' * (50 << 20)
+    assert 50 <= before - free_mib() <= 52 and os.sysconf('SC_AVPHYS_PAGES') // 256 == free_mib(), (before, free_mib())
+    assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss > len(data) // 1024
+
+
+def alarm() -> None:
+    """alarm rss|free|report MIB touched|untouched: exits if more than 60% of that memory seems to be in use."""
+    size = int(sys.argv[3])
+    before = free_mib()
+    data = mmap.mmap(-1, size << 20, mmap.MAP_PRIVATE)
+    if sys.argv[4] == 'touched':
+        data.write(b'x' * len(data))
+    used = before - free_mib() if sys.argv[2] == 'free' else int(Path('/proc/self/statm').read_text().split()[1]) // 256
+    print('used', used)
+    assert sys.argv[2] == 'report' or used < size * 0.6
+
+
+def load() -> None:
+    """Two busy processes run for a minute, which takes the first average 63% of the way to 2."""
+    assert os.getloadavg() == (0, 0, 0)
+    for _ in range(2):
+        if os.fork() == 0:
+            signal.alarm(61)
+            while True:
+                os.sched_yield()
+    time.sleep(62)
+    averages = [float(word) for word in Path('/proc/loadavg').read_text().split()[:3]]
+    assert 1.2 < averages[0] < 1.3 and 0.3 < averages[1] < 0.4 and 0.1 < averages[2] < 0.15, averages
+    time.sleep(60)
+    assert 0.4 < os.getloadavg()[0] < 0.5, os.getloadavg()
+
+
+def disk_load() -> None:
+    """A thread that waits for the disk counts too."""
+    file = os.open('file', os.O_RDWR | os.O_CREAT)
+    end = time.monotonic() + 61
+    while time.monotonic() < end:
+        os.write(file, b'x')
+        os.fsync(file)
+    assert 0.6 < os.getloadavg()[0] < 0.7, os.getloadavg()
+
+
+def cpu_limit() -> None:
+    """The limits are 1 s and 3 s. This case also passes on Linux."""
+    reader, writer = os.pipe()
+    if os.fork() == 0:
+        signal.signal(signal.SIGXCPU, lambda *_: os.write(writer, b'%.0f' % time.process_time()))
+        while True:
+            os.stat('.')
+    assert os.WTERMSIG(os.wait()[1]) == signal.SIGKILL and os.read(reader, 9) == b'12'
+
+
+def compute() -> None:
+    """Takes real CPU time, and makes no system call."""
+    assert sum(range(int(sys.argv[2]))) > 0
+
+
+def task_limit() -> None:
+    """The limit is 3. A zombie counts too."""
+    threading.Thread(target=time.sleep, args=(99,)).start()
+    if os.fork() == 0:
+        os._exit(0)
+    time.sleep(0.1)
+    try:
+        os.fork()
+        sys.exit('a fourth task has started')
+    except BlockingIOError:
+        os.wait()
+    threading.Thread(target=time.sleep, args=(99,)).start()
+
+
 def file_size() -> None:
     """The limit is 1,000 bytes. This case also passes on Linux."""
     def is_refused(call: Callable[..., object], *arguments: Any) -> bool:
@@ -65,4 +143,4 @@ def file_size() -> None:
 
 globals()[sys.argv[1]]()
 print('passed', flush=True)
-time.sleep(99)
+time.sleep(999)

@@ -36,6 +36,7 @@
 #include "sim/spec/mix.h"
 #include "sim/worker/arms.h"
 #include "sim/worker/breakpoint_control.h"
+#include "sim/worker/size_control.h"
 #include "sim/worker/crash/crash.h"
 #include "sim/worker/episodes.h"
 #include "sim/worker/story/failure_trace.h"
@@ -591,6 +592,7 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     } else if (is_whole) {
         if (!arguments->is_debugged) {
             breakpoint_control(&runner, &result);
+            size_control(&runner, &result);
         }
         explain_run(&run, arguments, is_judged ? &arms : NULL, &result, &story);
     }

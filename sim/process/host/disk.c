@@ -151,7 +151,7 @@ static void serve(struct process *process, uint32_t thread)
         call.privileges = &real;
     }
     call.data = is_staged ? process->staged[thread] : disk->data;
-    call.thread = call.op == FS_WRITE ? thread : call.thread;
+    call.thread = call.op == FS_WRITE || call.op == FS_COPY ? thread : call.thread;
     process->disk_thread = thread;
     disk->result = fs_call(process->env, &call);
     if (call.op == FS_OPEN && disk->result > 0) {
@@ -181,6 +181,9 @@ static void answer(struct sq_env *env, void *argument)
     if (thread->state == THREAD_FREE && disk->call.op == FS_OPEN && disk->result > 0) {
         counter_files_on_close(process, (uint32_t)disk->result);
         fs_call(env, &(struct fs_call){.op = FS_CLOSE, .file = (uint32_t)disk->result});
+    }
+    if (program_pauses(env) == process->pauses) { /* else run.c takes the samples of the pause */
+        shm_load_advance(process->shm, env->clock->monotonic(env));
     }
     thread->awaits_disk = 0;
     run_after_handler(process);

@@ -34,6 +34,7 @@ static bool is_own_limit_lowest(const struct process *process)
 /* The kubelet sets memory.oom.group, and Docker does not. */
 void memory_load(struct process *process)
 {
+    process->shm->sizes.are_of_host = process->memory->has_host_sizes;
     struct shm_memory *shared = &process->shm->memory_use;
     const bool is_own = is_own_limit_lowest(process);
     shared->limit_bytes = (uint64_t)program_options(process->env)->memory_limit_bytes;
@@ -52,6 +53,9 @@ void memory_save(struct process *process)
     }
     if (shared->peak_bytes > memory->peak_bytes) {
         memory->peak_bytes = shared->peak_bytes;
+    }
+    if (process->shm->sizes.error_kib > memory->size_error_kib) {
+        memory->size_error_kib = process->shm->sizes.error_kib;
     }
     const bool has_fault = memory->fail_bytes != 0 || memory->kill_bytes != 0;
     if (has_fault && shared->exceeded != 0) {

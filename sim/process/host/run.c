@@ -153,6 +153,7 @@ static int64_t meter_cpu(struct process *process)
         const struct shm_process *own = &process->shm->process[i];
         total_ns +=
             own->state == PROCESS_LIVE && own->real_pid > 0 ? children_cpu_ns(own->real_pid) : 0;
+        stopwatch_check_limit(process, own);
     }
     const int64_t used_ns = total_ns > process->cpu_ns ? total_ns - process->cpu_ns : 0;
     process->cpu_ns += used_ns;
@@ -529,6 +530,7 @@ static sq_time set_clock(struct process *process)
     const struct sq_env *env = process->env;
     struct shm *shm = process->shm;
     const sq_time now = env->clock->monotonic(process->env);
+    shm_load_advance(shm, now);
     shm_advance(shm, now);
     shm->date_ns = env->clock->realtime(process->env) - now;
     if (shm->timer_ns <= shm->now_ns) {
@@ -598,6 +600,9 @@ static bool awaits_input(struct process *process)
     if (pauses != process->pauses && !process->awaits_input) {
         process->pauses = pauses;
         process->awaits_input = true;
+        if (process->shm->load.sample_ns != 0) { /* no thread of a paused node is active */
+            shm_load_sample(&process->shm->load, process->env->clock->monotonic(process->env), 0);
+        }
         process->env->fiber->post(process->env, run_after_pause, NULL);
     }
     return process->awaits_input;

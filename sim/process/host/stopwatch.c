@@ -8,16 +8,21 @@
  * total time thus tells when a program has computed, and the user time limits the sum. */
 #include "sim/process/host/stopwatch.h"
 
+#include "sim/base/units.h"
 #include "sim/host/program/backlog.h"
 #include "sim/host/program/program.h"
+#include "sim/host/program/program_load.h"
 #include "sim/process/host/children.h"
 #include "sim/process/host/process.h"
+
+#include <sys/resource.h>
 
 #define READING_NS      INT64_C(400000)
 #define STRIDE_MAX      64
 #define TURNS_PER_JOB   4 /* a request takes several turns, of which one does most of the work */
 #define JOBS_MAX        64
 #define CLIENT_START_NS 1000000000
+#define LIMIT_DIVISOR   2
 
 /* Health checks and other commands are not a part of the tested system. Neither is the start of a
  * client process, which squall adds on demand. */
@@ -161,4 +166,21 @@ void stopwatch_after_turn(struct process *process, bool is_long)
     }
     watch->stride = watch->stride < STRIDE_MAX ? watch->stride : STRIDE_MAX;
     begin_reading(process);
+}
+
+/* The user's machine may be slower than the host. */
+void stopwatch_check_limit(struct process *process, const struct shm_process *own)
+{
+    const uint64_t soft = own->limit[RLIMIT_CPU].soft;
+    if (soft > INT32_MAX || own->state != PROCESS_LIVE || own->real_pid <= 0 ||
+        own->auxiliary_vector == 0 || process->shm->recording.is_on) {
+        return;
+    }
+    const int64_t user_ns = children_user_ns(own->real_pid);
+    if (user_ns > (int64_t)soft * NS_PER_S / LIMIT_DIVISOR &&
+        own->cpu_ns < user_ns / LIMIT_DIVISOR) {
+        program_interfere(process->env, INTERFERENCE_CPU_ULIMIT,
+                          "CPU time without a cost could have reached a process's RLIMIT_CPU, in "
+                          "the group");
+    }
 }

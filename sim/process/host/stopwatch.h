@@ -12,6 +12,7 @@
 #include <sys/types.h>
 
 struct process;
+struct shm_process;
 
 /* The latest readings of the process in one slot. */
 struct stopwatch_clocks {
@@ -42,5 +43,7 @@ void stopwatch_before_turn(struct process *process);
 void stopwatch_on_end(struct process *process, pid_t real_pid);
 /* `is_long`: squall has had to wait for the turn to end. */
 void stopwatch_after_turn(struct process *process, bool is_long);
+/* Records interference if CPU time without a cost could bring the process to its RLIMIT_CPU. */
+void stopwatch_check_limit(struct process *process, const struct shm_process *own);
 
 #endif

@@ -5,6 +5,8 @@
 #include "sim/process/preload/core/locks.h"
 #include "sim/process/preload/core/misorder.h"
 
+#include <sys/resource.h>
+
 #define TIME_SLICE_NS 3000000 /* CPU time after which a thread lets others run */
 
 #define CREDIT_DIVISOR  32 /* a thread may owe this part of the time for which it has been busy */
@@ -101,6 +103,9 @@ void compute_count(int64_t ns)
     process->cpu_ns += ns;
     if (process->cpu_ns >= process->cpu_timer_ns) {
         shm_timers_update(shm);
+    }
+    if ((uint64_t)(process->cpu_ns / NS_PER_S) >= process->limit[RLIMIT_CPU].soft) {
+        limits_exceed_cpu();
     }
 }
 

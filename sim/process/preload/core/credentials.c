@@ -78,6 +78,9 @@ static long commit(struct shm_ids *ids, struct shm_ids new)
     if (ids == &user->users && (user->secure_bits & SECBIT_NO_SETUID_FIXUP) == 0) {
         adjust_capabilities(user, &old);
     }
+    if (ids == &user->users && old.real != ids->real) {
+        limits_on_user();
+    }
     if (old.effective != ids->effective || old.file != ids->file) {
         own_process()->is_undumpable = true;
         own_process()->orphan_signal = 0;

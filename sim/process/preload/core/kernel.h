@@ -292,6 +292,17 @@ void timer_exit_thread(uint32_t slot);
 void timer_exec(uint32_t process);
 /* Sets the resource limits of the first process. */
 void limits_begin(void);
+/* RLIMIT_NPROC. The first is for clone(2), the second for a change of the real user, and the third
+ * for execve(2). */
+bool limits_allow_task(void);
+void limits_on_user(void);
+bool limits_allow_exec(void);
+/* Sends the signal of RLIMIT_CPU, whose soft limit the process has reached. */
+void limits_exceed_cpu(void);
+/* When the process would reach that limit if one thread kept running, or SHM_NEVER. */
+int64_t limits_cpu_end_ns(void);
+/* Sleeps in place of a busy loop. */
+void scheduler_spin(int64_t until_ns);
 
 enum clock_kind {
     CLOCK_IS_INVALID,

@@ -98,9 +98,6 @@ static long set_limit(struct shm_process *process, int resource, struct shm_limi
     }
     /* The node's limit came from `ulimits`, which no longer binds this process. */
     shm->is_file_limit_own |= is_files && shm->ulimits.is_set[resource] && new.hard > limit->hard;
-    if (new.soft != RLIM_INFINITY && flag_class(FLAGS_RLIMIT, resource) == CLASS_REFUSED) {
-        outbox_refuse(REFUSAL_NO_EFFECT, flag_name(FLAGS_RLIMIT, resource), 0);
-    }
     apply(process, resource, new);
     return 0;
 }
@@ -133,6 +130,69 @@ long sys_getrlimit(const long *arg)
 long sys_setrlimit(const long *arg)
 {
     return sys_prlimit((const long[]){0, arg[0], arg[1], 0});
+}
+
+/* -------------------------------------------------------------------------- tasks and CPU time */
+
+/* The threads and zombies of the caller's real user. */
+static uint64_t count_tasks(void)
+{
+    const uint32_t user = own_process()->user.users.real;
+    uint64_t count = 0;
+    for (uint32_t slot = 0; slot < shm->threads; slot++) {
+        const struct shm_thread *thread = &shm->thread[slot];
+        count += shm_is_visible(thread) && shm->process[thread->process].user.users.real == user;
+    }
+    for (uint32_t i = 0; shm_has_process(shm, i); i++) {
+        count += shm->process[i].state == PROCESS_ZOMBIE && shm->process[i].user.users.real == user;
+    }
+    return count;
+}
+
+static bool exceeds_tasks(uint64_t further)
+{
+    const uint64_t limit = own_process()->limit[RLIMIT_NPROC].soft;
+    return limit != RLIM_INFINITY && own_process()->user.users.real != 0 &&
+           count_tasks() + further > limit;
+}
+
+bool limits_allow_task(void)
+{
+    return !exceeds_tasks(1) || credentials_can(CAP_SYS_RESOURCE) || credentials_can(CAP_SYS_ADMIN);
+}
+
+/* Linux lets setuid(2) succeed, because programs ignore its errors. */
+void limits_on_user(void)
+{
+    own_process()->exceeds_nproc = exceeds_tasks(0);
+}
+
+bool limits_allow_exec(void)
+{
+    own_process()->exceeds_nproc = own_process()->exceeds_nproc && exceeds_tasks(0);
+    return !own_process()->exceeds_nproc;
+}
+
+/* As in Linux, the soft limit moves on, so SIGXCPU comes once per second of CPU time. */
+void limits_exceed_cpu(void)
+{
+    struct shm_limit *limit = &own_process()->limit[RLIMIT_CPU];
+    const bool is_hard = (uint64_t)(own_process()->cpu_ns / NS_PER_S) >= limit->hard;
+    struct shm_signal signal;
+    memset(&signal, 0, sizeof(signal));
+    signal.process = process_self();
+    signal.thread = SHM_THREADS;
+    signal.info.si_signo = is_hard ? SIGKILL : SIGXCPU;
+    signal.info.si_code = SI_KERNEL;
+    limit->soft += is_hard ? 0 : 1;
+    shm_signal_send(shm, &signal);
+}
+
+int64_t limits_cpu_end_ns(void)
+{
+    const uint64_t soft = own_process()->limit[RLIMIT_CPU].soft;
+    return soft > INT32_MAX ? SHM_NEVER
+                            : shm->now_ns + ((int64_t)soft * NS_PER_S) - own_process()->cpu_ns;
 }
 
 /* ---------------------------------------------------------------------------------- priorities */

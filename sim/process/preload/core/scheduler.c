@@ -7,6 +7,7 @@
 #include "sim/process/preload/core/misorder.h"
 
 #include <linux/futex.h>
+#include <sys/resource.h>
 
 /* A thread yields after this many calls. Otherwise threads that nothing waits for, such as a
  * JVM's compiler threads, would starve. */
@@ -98,6 +99,7 @@ static bool run_ahead(void)
     SHM_ASSERT(shm->reporting == 0);
     outbox_add(&record, &step);
     shm->skips++;
+    shm_load_advance(shm, step.timer_ns + shm->timer_delay_ns);
     shm_advance(shm, step.timer_ns + shm->timer_delay_ns);
     if (shm->timer_ns <= shm->now_ns) {
         shm_timers_update(shm);
@@ -200,10 +202,31 @@ long scheduler_sleep(int64_t until_ns)
     return result;
 }
 
+/* Only RLIMIT_CPU needs the time, which would otherwise start the timers of profilers. */
+static void end_spin(int64_t since_ns)
+{
+    thread_self()->is_spinning = false;
+    if (own_process()->limit[RLIMIT_CPU].soft != RLIM_INFINITY) {
+        compute_count(shm->now_ns - since_ns);
+    }
+}
+
+void scheduler_spin(int64_t until_ns)
+{
+    const int64_t since_ns = shm->now_ns;
+    const int64_t end_ns = limits_cpu_end_ns();
+    thread_self()->is_spinning = true;
+    scheduler_sleep(until_ns < end_ns ? until_ns : end_ns);
+    end_spin(since_ns);
+}
+
 void scheduler_idle(void)
 {
+    const int64_t since_ns = shm->now_ns;
     if (++shm->polls > IDLE_MAX) {
-        scheduler_wait(shm->now_ns + IDLE_NS, shm->events);
+        thread_self()->is_spinning = true;
+        scheduler_wait(since_ns + IDLE_NS, shm->events);
+        end_spin(since_ns);
     } else {
         scheduler_yield();
     }

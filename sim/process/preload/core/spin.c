@@ -249,7 +249,7 @@ static void fall_asleep(ucontext_t *context)
     thread_self()->entry = (struct shm_entry){ENTRY_CONTEXT, ENTRY_NO_CALL, (uintptr_t)context};
     shm->running = 0;
     slice_suspend_in_loop(&probe.loop);
-    scheduler_sleep(shm->threads == 1 ? shm->timer_ns : shm->now_ns + ns);
+    scheduler_spin(shm->threads == 1 ? shm->timer_ns : shm->now_ns + ns);
     signal_deliver(context, -1);
     update_stretch();
     stretch.credit = stretch.spent = 0;

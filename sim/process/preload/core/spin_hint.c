@@ -50,7 +50,7 @@ static void sleep_until(ucontext_t *context, int64_t until_ns)
     thread_leave_program();
     shm->compute.spins++;
     syscall_entries++;
-    scheduler_sleep(until_ns);
+    scheduler_spin(until_ns);
     signal_deliver(context, -1);
     thread_enter_program();
 }

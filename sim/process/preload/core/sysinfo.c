@@ -2,6 +2,7 @@
  *
  * The simulated machine as programs query it: one NUMA node and a fixed memory size. */
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/sizes.h"
 #include "sim/process/preload/core/sysinfo.h"
 
 #include <linux/membarrier.h>
@@ -89,7 +90,10 @@ long sys_sysinfo(const long *arg)
     struct sysinfo *info = memset(POINTER(void, arg[0]), 0, sizeof(*info));
     info->uptime = (BOOT_NS + shm->now_ns) / NS_PER_S;
     info->totalram = SYSTEM_MEMORY;
-    info->freeram = SYSTEM_MEMORY / 2;
+    info->freeram = (uint64_t)sizes_free_kib() * 1024;
+    for (uint32_t i = 0; i < LOAD_AVERAGES; i++) {
+        info->loads[i] = shm->load.average[i] << (SI_LOAD_SHIFT - LOAD_SHIFT);
+    }
     info->procs = 1;
     info->mem_unit = 1;
     return 0;
@@ -131,7 +135,8 @@ long sys_getrusage(const long *arg)
         return -EINVAL;
     }
     const struct timespec used = time_split(cpu_ns[who - RUSAGE_CHILDREN]);
-    *POINTER(struct rusage, arg[1]) =
-        (struct rusage){.ru_utime = {used.tv_sec, used.tv_nsec / NS_PER_US}};
+    *POINTER(struct rusage, arg[1]) = (struct rusage){
+        .ru_utime = {used.tv_sec, used.tv_nsec / NS_PER_US},
+        .ru_maxrss = who == RUSAGE_SELF ? sizes_of(process_self()).resident_kib : 0};
     return 0;
 }

@@ -8,6 +8,7 @@
 #include "sim/process/preload/core/locks.h"
 #include "sim/process/preload/core/misorder.h"
 #include "sim/process/preload/core/pause.h"
+#include "sim/process/preload/core/sizes.h"
 #include "sim/process/preload/core/stores.h"
 
 #include <linux/sched.h>
@@ -163,7 +164,9 @@ static void start_thread(struct shm_thread *child, uint32_t process,
         .clear_tid = (request->flags & CLONE_CHILD_CLEARTID) != 0 ? request->child_tid : 0};
     memcpy(child->name, parent->name, sizeof(child->name));
     child->settings.policy &= ~(uint32_t)SCHED_RESET_ON_FORK;
-    if (process != parent->process) {
+    if (process == parent->process) {
+        child->spare_bytes = sizes_spare_stack(child->clear_tid);
+    } else {
         child->stack_base = parent->stack_base;
         child->stack_size = parent->stack_size;
         child->stack_flags = parent->stack_flags;
@@ -222,6 +225,9 @@ static long create(const struct clone_args *request)
     }
     const uint32_t slot = shm_free_slot(shm, 0);
     const uint32_t index = is_thread ? process_self() : shm_free_process(shm);
+    if (!limits_allow_task()) {
+        return -EAGAIN;
+    }
     if (slot == SHM_THREADS || index == SHM_PROCESSES) {
         return outbox_refuse(REFUSAL_THREAD_LIMIT, "", EAGAIN);
     }

@@ -120,6 +120,9 @@ static long execute(struct request request)
     struct exec_target target;
     request.words = request.words != NULL ? request.words : empty;
     request.variables = request.variables != NULL ? request.variables : empty;
+    if (!limits_allow_exec()) {
+        return -EAGAIN;
+    }
     const long error = fits(&request) ? exec_find(request.name, request.flags, &target) : -E2BIG;
     if (error != 0) {
         return error;

@@ -2,6 +2,7 @@
 #include "sim/process/preload/fs/system_cgroup.h"
 
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/sizes.h"
 #include "sim/process/preload/core/sysinfo.h"
 #include "sim/spec/cpu_quota.h"
 
@@ -31,11 +32,11 @@ void system_write_memory_max(struct system_text *text)
     PUT(text, bytes > 0 ? "%\n" : "max\n", bytes / PAGE_BYTES * PAGE_BYTES);
 }
 
-/* Half of the available memory is used, as in /proc/meminfo. */
 static int64_t used_bytes(void)
 {
     const int64_t limit = (int64_t)shm->memory_use.limit_bytes;
-    return (limit > 0 && limit < SYSTEM_MEMORY ? limit : SYSTEM_MEMORY) / 2;
+    return sizes_used_kib((limit > 0 && limit < SYSTEM_MEMORY ? limit : SYSTEM_MEMORY) / 1024) *
+           1024;
 }
 
 void system_write_memory_current(struct system_text *text)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/preload/fs/system_counters.h"
 
+#include "sim/process/preload/core/sizes.h"
 #include "sim/process/preload/core/sysinfo.h"
 #include "sim/process/preload/fs/system_sockets.h"
 
@@ -46,14 +47,13 @@ void system_write_diskstats(struct system_text *text)
     system_write_block_stat(text);
 }
 
-/* Half of the memory is free, as in /proc/meminfo. */
 void system_write_vmstat(struct system_text *text)
 {
     const struct fs_device_counts counts = device_counts();
     PUT(text,
         "nr_free_pages %\nnr_dirty 0\nnr_writeback 0\npgpgin %\npgpgout %\npswpin 0\npswpout 0\n"
         "pgfault 0\npgmajfault 0\n",
-        SYSTEM_MEMORY / 2 / SHM_PAGE, counts.reads.bytes / 1024, counts.syncs.bytes / 1024);
+        sizes_free_kib() * 1024 / SHM_PAGE, counts.reads.bytes / 1024, counts.syncs.bytes / 1024);
 }
 
 /* ----------------------------------------------------------------------------------- processes */

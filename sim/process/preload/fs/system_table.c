@@ -5,6 +5,7 @@
 #include "sim/process/arch/cpu.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
+#include "sim/process/preload/core/sizes.h"
 #include "sim/process/preload/core/stores.h"
 #include "sim/process/preload/core/sysinfo.h"
 #include "sim/process/preload/fs/host_root.h"
@@ -235,26 +236,6 @@ static void write_cpuinfo(struct system_text *text)
     }
 }
 
-static void write_meminfo(struct system_text *text)
-{
-    const int64_t total = SYSTEM_MEMORY / 1024;
-    PUT(text,
-        "MemTotal:        % kB\nMemFree:         % kB\nMemAvailable:    % kB\n"
-        "Buffers:               0 kB\nCached:                0 kB\nSwapCached:            0 kB\n"
-        "Active:          % kB\nInactive:              0 kB\nSwapTotal:             0 kB\n"
-        "SwapFree:              0 kB\nDirty:                 0 kB\nShmem:                 0 kB\n"
-        "Slab:                  0 kB\nSReclaimable:          0 kB\nHugePages_Total:       0\n"
-        "HugePages_Free:        0\nHugepagesize:       2048 kB\n",
-        total, total / 2, total / 2, total / 2);
-    char digits[24];
-    const size_t start = text->size;
-    const char *end = append_decimal(digits, shm->memory_use.committed_bytes >> 10);
-    system_put(text, "Committed_AS:");
-    pad(text, start + 28 - (size_t)(end - digits)); /* the file's size is part of the digest */
-    system_put(text, digits);
-    system_put(text, " kB\n");
-}
-
 /* The threads of a process, or of all if it is SHM_PROCESSES. */
 static int64_t count_threads(uint32_t process)
 {
@@ -276,7 +257,12 @@ static void write_uptime(struct system_text *text)
 
 static void write_loadavg(struct system_text *text)
 {
-    PUT(text, "0.00 0.00 0.00 1/% %\n", count_threads(SHM_PROCESSES), shm->last_id);
+    for (uint32_t i = 0; i < LOAD_AVERAGES; i++) {
+        const uint64_t rounded = shm->load.average[i] + (1U << LOAD_SHIFT) / 200;
+        const int64_t hundredths = (int64_t)(rounded * 100 >> LOAD_SHIFT);
+        PUT(text, "%.%% ", hundredths / 100, hundredths / 10 % 10, hundredths % 10);
+    }
+    PUT(text, "%/% %\n", shm_activity_of(shm).running, count_threads(SHM_PROCESSES), shm->last_id);
 }
 
 /* The default route that netlink reports. Linux pads each line to 128 bytes. */
@@ -334,7 +320,7 @@ static void write_stat(struct system_text *text)
     SHM_ASSERT(text->process < SHM_PROCESSES);
     const struct shm_process *process = &shm->process[text->process];
     const struct shm_thread *thread = thread_of(text);
-    const struct system_sizes sizes = system_process_sizes(text->process);
+    const struct sizes sizes = sizes_of(text->process);
     PUT(text, "% (", thread != NULL ? thread->tid : process->pid);
     put_command(text);
     system_put(text, ") ");
@@ -350,7 +336,7 @@ static void write_stat(struct system_text *text)
 
 static void write_statm(struct system_text *text)
 {
-    const struct system_sizes sizes = system_process_sizes(text->process);
+    const struct sizes sizes = sizes_of(text->process);
     PUT(text, "% % 0 0 0 % 0\n", sizes.virtual_kib / PAGE_KIB, sizes.resident_kib / PAGE_KIB,
         sizes.resident_kib / PAGE_KIB);
 }
@@ -415,7 +401,7 @@ static void write_status(struct system_text *text)
     PUT(text, "\nTgid:\t%\nPid:\t%\nPPid:\t%\nTracerPid:\t0\n", process->pid,
         text->number != 0 ? text->number : process->pid, task_parent_pid(process));
     put_user(text, &process->user);
-    const struct system_sizes sizes = system_process_sizes(text->process);
+    const struct sizes sizes = sizes_of(text->process);
     PUT(text, "VmPeak:\t% kB\nVmSize:\t% kB\nVmHWM:\t% kB\nVmRSS:\t% kB\nVmSwap:\t0 kB\n",
         sizes.virtual_kib, sizes.virtual_kib, sizes.resident_kib, sizes.resident_kib);
     put_signals(text);
@@ -695,7 +681,7 @@ const struct system_row system_rows[] = {
     WRITTEN("/proc/diskstats", system_write_diskstats),
     TEXT("/proc/filesystems", "nodev\tsysfs\nnodev\ttmpfs\nnodev\tproc\n\text4\n"),
     WRITTEN("/proc/loadavg", write_loadavg),
-    WRITTEN("/proc/meminfo", write_meminfo),
+    WRITTEN("/proc/meminfo", system_write_meminfo),
     WRITTEN("/proc/mounts", system_write_mounts),
     NETWORK("/proc/net"),
     STATISTICS("/proc/net"),

@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/preload/fs/system_usage.h"
 
-#include "sim/process/loader/resident.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/sizes.h"
 #include "sim/process/preload/core/sysinfo.h"
 
-/* The sizes of a process that has committed no memory. They stand for its code and its stack. */
-#define VIRTUAL_KIB  65536
-#define RESIDENT_KIB 16384
+#define MEMINFO_COLUMNS 24 /* of a name and its number */
 
 /* Work can be counted before its time has passed, but the idle time must never seem to fall. */
 struct system_ticks system_cpu_ticks(void)
@@ -28,52 +26,41 @@ void system_write_machine_stat(struct system_text *text)
     for (int64_t cpu = 0; cpu < cpus; cpu++) {
         PUT(text, "cpu% % 0 0 % 0 0 0 0 0 0\n", cpu, ticks.busy / cpus, ticks.idle / cpus);
     }
+    const struct shm_activity activity = shm_activity_of(shm);
     PUT(text,
-        "intr 0\nctxt 0\nbtime %\nprocesses %\nprocs_running 1\nprocs_blocked 0\n"
+        "intr 0\nctxt 0\nbtime %\nprocesses %\nprocs_running %\nprocs_blocked %\n"
         "softirq 0 0 0 0 0 0 0 0 0 0 0\n",
-        (shm->date_ns - BOOT_NS) / NS_PER_S, shm->last_id);
+        (shm->date_ns - BOOT_NS) / NS_PER_S, shm->last_id, activity.running, activity.blocked);
 }
 
-/* An empty range if the set lacks the address. */
-static struct space_range range_at(const struct space_set *set, uint64_t address)
+/* The file's size is part of the digest, so the numbers have a fixed width, as in Linux. */
+static void put_kib(struct system_text *text, const char *name, int64_t kib)
 {
-    for (uint32_t i = 0; i < set->count && set->range[i].start <= address; i++) {
-        if (address < set->range[i].end) {
-            return set->range[i];
-        }
+    char digits[24];
+    const char *end = append_decimal(digits, (uint64_t)kib);
+    system_put(text, name);
+    for (size_t width = strlen(name) + (size_t)(end - digits); width < MEMINFO_COLUMNS; width++) {
+        system_put(text, " ");
     }
-    return (struct space_range){0, 0};
+    system_put(text, digits);
+    system_put(text, " kB\n");
 }
 
-/* Threads touch little of their stacks. glibc keeps a thread's id at the top of its stack, and a
- * guard below it. */
-static uint64_t own_stack_bytes(void)
+void system_write_meminfo(struct system_text *text)
 {
-    const struct space *space = &RESIDENT->space;
-    uint64_t bytes = 0;
-    for (uint32_t slot = 0; slot < shm->threads; slot++) {
-        const struct shm_thread *thread = &shm->thread[slot];
-        if (!shm_is_visible(thread) || thread->process != process_self() ||
-            thread->tid == own_process()->pid) {
-            continue;
-        }
-        const struct space_range stack = range_at(&space->committed, thread->clear_tid);
-        if (stack.end != 0 && range_at(&space->reserved, stack.start - 1).end != 0) {
-            bytes += thread->clear_tid - stack.start;
-        }
-    }
-    return bytes;
-}
-
-/* The host decides which pages are resident, so committed memory stands in for them. Whole
- * mebibytes hide the small differences between the libraries of hosts. */
-struct system_sizes system_process_sizes(uint32_t process)
-{
-    const bool is_own = process == process_self();
-    const uint64_t bytes =
-        is_own ? RESIDENT->space.committed.bytes : shm->process[process].memory.bytes;
-    const uint64_t stacks = is_own ? own_stack_bytes() : 0;
-    const uint64_t resident = bytes > stacks ? bytes - stacks : 0;
-    return (struct system_sizes){VIRTUAL_KIB + (int64_t)(bytes >> 20 << 10),
-                                 RESIDENT_KIB + (int64_t)(resident >> 20 << 10)};
+    const int64_t free_kib = sizes_free_kib();
+    put_kib(text, "MemTotal:", SYSTEM_MEMORY / 1024);
+    put_kib(text, "MemFree:", free_kib);
+    put_kib(text, "MemAvailable:", free_kib);
+    system_put(
+        text,
+        "Buffers:               0 kB\nCached:                0 kB\nSwapCached:            0 kB\n");
+    put_kib(text, "Active:", (SYSTEM_MEMORY / 1024) - free_kib);
+    system_put(
+        text,
+        "Inactive:              0 kB\nSwapTotal:             0 kB\n"
+        "SwapFree:              0 kB\nDirty:                 0 kB\nShmem:                 0 kB\n"
+        "Slab:                  0 kB\nSReclaimable:          0 kB\nHugePages_Total:       0\n"
+        "HugePages_Free:        0\nHugepagesize:       2048 kB\n");
+    put_kib(text, "Committed_AS:", (int64_t)(shm->memory_use.committed_bytes >> 10));
 }

@@ -12,14 +12,9 @@ struct system_ticks {
     int64_t idle;
 };
 
-struct system_sizes {
-    int64_t virtual_kib;
-    int64_t resident_kib;
-};
-
 struct system_ticks system_cpu_ticks(void);
-struct system_sizes system_process_sizes(uint32_t process);
 /* /proc/stat */
 void system_write_machine_stat(struct system_text *text);
+void system_write_meminfo(struct system_text *text);
 
 #endif

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The resident sizes and the free memory that programs see. The host decides which pages are
+ * resident, so committed memory stands in for them. The functions record how far that estimate is
+ * from the host's figure (struct shm_sizes). */
+#ifndef SQUALL_PRELOAD_SIZES_H
+#define SQUALL_PRELOAD_SIZES_H
+
+#include <stdint.h>
+
+struct sizes {
+    int64_t virtual_kib;
+    int64_t resident_kib;
+};
+
+struct sizes sizes_of(uint32_t process);
+/* The memory of all processes, up to what the node or its container has. */
+int64_t sizes_used_kib(int64_t available_kib);
+int64_t sizes_free_kib(void);
+/* The part of a new thread's stack that it is unlikely to touch. `tid_address` is that of
+ * CLONE_CHILD_CLEARTID. */
+uint64_t sizes_spare_stack(uint64_t tid_address);
+
+#endif

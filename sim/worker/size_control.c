@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/worker/size_control.h"
+
+#include "sim/host/node.h"
+#include "sim/host/program/operator.h"
+#include "sim/worker/limit_note.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define ERROR_KIB_MIN 65536
+#define CONTROL_SEED  1  /* the only one that is repeated although nothing has gone wrong */
+#define SHARE_DIVISOR 50 /* a smaller part of the requests is noise */
+
+static int64_t error_kib_of(struct node *node)
+{
+    return operator_memory(node)->size_error_kib;
+}
+
+/* The node whose readings may have changed the run, or NULL. Any error may explain its failure. */
+static struct node *find_suspect(struct world *world, const struct run_result *result)
+{
+    const struct result_violation *failure = result_first_violation(result);
+    const bool has_ended = failure != NULL && strcmp(failure->check, "process.runs") == 0;
+    struct node *worst = &world->nodes[0];
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        struct node *node = &world->nodes[i];
+        if (has_ended && error_kib_of(node) > 0 &&
+            strcmp(node->env.name, failure->node_name) == 0) {
+            return node;
+        }
+        worst = error_kib_of(node) > error_kib_of(worst) ? node : worst;
+    }
+    const bool is_flawed =
+        failure != NULL || result->offered - result->ok > result->offered / SHARE_DIVISOR;
+    return error_kib_of(worst) >= ERROR_KIB_MIN && (is_flawed || result->seed == CONTROL_SEED)
+               ? worst
+               : NULL;
+}
+
+/* Without a second world, the control has no verdict. */
+static void run_control(struct runner *runner, struct run_result *result)
+{
+    const struct run_spec *spec = runner->world->spec;
+    struct runner control = {.world = runner_other_world(runner), .seed = runner->seed};
+    if (control.world == NULL) {
+        result->verdict = VERDICT_UNKNOWN;
+        return;
+    }
+    control.judge = judge_new();
+    judge_read_signatures(control.judge, &control.world->signature);
+    judge_begin(control.judge, spec, control.seed);
+    world_reset(control.world, spec, control.seed, judge_observer(control.judge));
+    for (uint32_t i = 0; i < control.world->node_count; i++) {
+        operator_memory(&control.world->nodes[i])->has_host_sizes = true;
+    }
+    world_run(control.world, INT64_MAX, UINT64_MAX);
+    runner_finish(&control, 0, result);
+    world_stop(control.world);
+    judge_free(control.judge);
+    if (control.other != NULL) {
+        world_free(control.other);
+    }
+}
+
+static bool differs(const struct run_result *own, const struct run_result *control)
+{
+    const uint64_t gap = own->ok > control->ok ? own->ok - control->ok : control->ok - own->ok;
+    return own->verdict != control->verdict ||
+           (own->verdict == VERDICT_PASS && gap > 1 + (own->offered / SHARE_DIVISOR));
+}
+
+void size_control(struct runner *runner, struct run_result *result)
+{
+    struct world *world = runner->world;
+    const bool has_verdict = result->verdict == VERDICT_PASS || result->verdict == VERDICT_FAIL;
+    struct node *node =
+        has_verdict && world->operator_state != NULL ? find_suspect(world, result) : NULL;
+    if (node == NULL) {
+        return;
+    }
+    struct run_result control;
+    result_init(&control);
+    run_control(runner, &control);
+    if (differs(result, &control)) {
+        struct result_note note = {.kind = interference_note(INTERFERENCE_ESTIMATED_MEMORY),
+                                   .count = 1};
+        result_copy_text(note.node, sizeof(note.node), node->env.name);
+        result_copy_text(note.subject, sizeof(note.subject), node->group->name);
+        (void)snprintf(note.text, sizeof(note.text),
+                       "the outcome depends on squall's estimate of the memory in use, which was "
+                       "off by %" PRId64 " MiB on %.64s",
+                       (error_kib_of(node) + 1023) / 1024, note.node);
+        limit_note_void(result, INTERFERENCE_ESTIMATED_MEMORY);
+        result_add_note(result, &note);
+    }
+    result_release(&control);
+}
