@@ -227,7 +227,7 @@ void node_crash(struct node *node, enum sq_life how)
         net_hang_up(node->world->net, node->index, false);
     }
     networks_on_stop(node, how == SQ_LIFE_CRASH);
-    fs_unmount(&node->env);
+    fs_crash(&node->env);
     disk_crash(node->disk);
     spec_end(node->model, &node->env);
     heap_drop(&node->heap);

@@ -93,7 +93,8 @@ struct fs_point {
 struct fs_options {
     void (*observer)(struct sq_env *env, const struct fs_event *event); /* after FS_WATCH */
     void (*on_outside)(struct sq_env *env, const char *point);          /* see FS_SOURCE_OUTSIDE */
-    /* True if the thread that has called FS_WRITE is gone. NULL: threads end with their node. */
+    /* True if the thread that has called FS_WRITE or FS_COPY is gone. NULL: threads end with their
+     * node. */
     bool (*has_ended)(struct sq_env *env, uint64_t thread);
     struct credentials owner; /* of the root directory of an empty disk, and of installed files */
     uint32_t root_mode;       /* permissions of the root directory of an empty disk */
@@ -124,6 +125,8 @@ void fs_on_failed_exit(struct sq_env *env);
 /* Closes everything. Stores to shared mappings stay in the page cache. The engine calls it when the
  * node crashes. */
 void fs_unmount(struct sq_env *env);
+/* The same for a node that goes down. Its unfinished writes may still change their files. */
+void fs_crash(struct sq_env *env);
 int64_t fs_call(struct sq_env *env, const struct fs_call *call);
 /* Copies the start of an open file without any effect on the run, and returns the file's size. */
 size_t fs_peek(struct sq_env *env, uint32_t file, void *data, size_t size);

@@ -1,12 +1,17 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- *   durable buffered|direct|aio before|during|twice|around|exit|thread|killed OFFSET LENGTH
+ *   durable buffered|direct|aio|buffered-aio ORDER OFFSET LENGTH
  *
- * Writes the third page of a file, and syncs a range. The write completes before the sync, starts
- * during it, does both (`twice`), or is in flight when it starts (`around`). With `exit`, a child
- * ends during its write. With `thread`, another thread is in pwrite when the sync starts. With
- * `killed`, a child is killed in pwrite, which must not overwrite a later write. After a restart,
- * the program fails if the page is lost. */
+ * Writes the third page of a file, and syncs a range. After a restart, the program fails if the
+ * page is lost. ORDER says how the write relates to the sync:
+ *
+ *   before, during  it completes before the sync, or starts during it; `twice` does both
+ *   around          it is in flight when the sync starts
+ *   thread          another thread is in pwrite or io_submit when the sync starts
+ *   seen            the same, but the syncing thread has already read the data
+ *   exit, landed    a child exits or is killed during its write
+ *   killed          the same, and its write must not overwrite a later one
+ *   late            there is no sync, and the write begins after about 900 ms */
 #include "ring.h"
 
 #include <pthread.h>
@@ -54,36 +59,58 @@ static void finish(void)
 
 static void *write_block(void *unused)
 {
-    require(pwrite(file, block, BLOCK, PLACE) == BLOCK, "pwrite");
+    if (is_aio) {
+        start_write();
+        finish();
+    } else {
+        require(pwrite(file, block, BLOCK, PLACE) == BLOCK, "pwrite");
+    }
     return unused;
 }
 
-static void overwrite_killed_write(void)
+static void kill_writer(char content)
 {
     const pid_t child = fork();
     if (child == 0) {
-        block[0] = 'y';
+        block[0] = content;
         write_block(NULL);
         _exit(0);
     }
     usleep(2000);
     require(kill(child, SIGKILL) == 0 && wait(NULL) == child, "kill");
-    file = open("file", O_WRONLY);
-    write_block(NULL);
-    require(fsync(file) == 0, "fsync");
+}
+
+static void sync_beside_thread(bool reads)
+{
+    pthread_t thread;
+    char first = 0;
+    require(pthread_create(&thread, NULL, write_block, NULL) == 0, "a thread");
+    usleep(2000);
+    require(!reads || (pread(file, &first, 1, PLACE) == 1 && first == 'x'), "pread");
+    require(fsync(file) == 0 && pthread_join(thread, NULL) == 0, "fsync");
 }
 
 static void store(const char *order, char **range)
 {
     if (strcmp(order, "killed") == 0) {
-        overwrite_killed_write();
+        kill_writer('y');
+        file = open("file", O_WRONLY);
+        write_block(NULL);
+        require(fsync(file) == 0, "fsync");
         return;
     }
-    if (strcmp(order, "thread") == 0) {
-        pthread_t thread;
-        require(pthread_create(&thread, NULL, write_block, NULL) == 0, "a thread");
-        usleep(2000);
-        require(fsync(file) == 0 && pthread_join(thread, NULL) == 0, "fsync");
+    if (strcmp(order, "landed") == 0) {
+        kill_writer('x');
+        require(fsync(file) == 0, "fsync");
+        return;
+    }
+    if (strcmp(order, "late") == 0) {
+        usleep(850000);
+        write_block(NULL);
+        return;
+    }
+    if (strcmp(order, "thread") == 0 || strcmp(order, "seen") == 0) {
+        sync_beside_thread(order[0] == 's');
         return;
     }
     if (strcmp(order, "exit") == 0) {
@@ -117,7 +144,7 @@ static void store(const char *order, char **range)
 int main(int count, char **words)
 {
     require(count == 5 && ring_open(0) >= 0, "a ring");
-    is_aio = strcmp(words[1], "aio") == 0;
+    is_aio = strstr(words[1], "aio") != NULL;
     aio_open();
     const bool is_restart = access("file", F_OK) == 0;
     file = open("file", O_RDWR | O_CREAT | (words[1][0] == 'b' ? 0 : O_DIRECT), 0600);
