@@ -5,8 +5,8 @@
 . "$(dirname "$0")/../cli/lib.sh"
 
 case $3 in
-redis) example=$root/scenarios/servers/redis-resync-loop.yaml ;;
-etcd) example=$root/scenarios/servers/etcd-stale-read.yaml ;;
+redis) example=$root/scenarios/servers/redis-fork-fails.yaml ;;
+etcd) example=$root/scenarios/servers/etcd-serializable-reads.yaml ;;
 postgres) example=$root/scenarios/servers/postgres-async-commit.yaml ;;
 compose)
     cp -R "$root/scenarios/compose" .
@@ -16,7 +16,7 @@ compose)
 *) exit 2 ;;
 esac
 
-expect_outcome 0 '.skipped != true' 'any(.claims[]; .kind == "expectation" and .result == "PASS")' -- \
+expect_outcome 0 '.skipped != true' 'any(.claims[]; (.kind == "expectation" or .kind == "threshold") and .result == "PASS")' -- \
     squall run "$example" --allow-processes --seed 1 --recheck 0% --set time.cpuLimit=1h --out out
 sqlite3 out/results.sqlite 'SELECT cell_id, seed, trace_hash FROM run ORDER BY 1, 2' | tee "$4"
 
