@@ -333,12 +333,11 @@ void kubernetes_add_groups(struct kubernetes_map *map, const struct kubernetes_w
         options = convert_with(arena, options, "container", role_of(map, container));
         const struct yaml_node *group = convert_with(arena, NULL, "name", container->group);
         group = convert_with(arena, group, "model", convert_scalar(arena, group, "process"));
-        if (i == 0) {
-            options = add_pod_options(map, workload, options);
-            group =
-                convert_with(arena, group, "nodes",
-                             convert_literal(arena, kubernetes_replicas(arena, workload->object)));
-        }
+        /* The main group's count applies to all containers, also after an override. */
+        const struct yaml_node *nodes = i == 0 ? kubernetes_replicas(arena, workload->object)
+                                               : convert_scalar(arena, group, "1");
+        group = convert_with(arena, group, "nodes", convert_literal(arena, nodes));
+        options = i == 0 ? add_pod_options(map, workload, options) : options;
         collection_append(groups, convert_with(arena, group, "options", options));
     }
 }
