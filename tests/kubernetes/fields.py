@@ -68,7 +68,7 @@ def has(actual: Any, wanted: dict[str, Any]) -> None:
 
 
 def reports(identifier: str, manifests: str, groups: str = '', status: int = 2) -> None:
-    result = run(manifests, groups, '--json')
+    result = run(manifests, groups, '--format', 'json')
     found = re.findall(r'"id": *"([a-z-]+)"', result.stdout)
     check(result.returncode == status and identifier in found, f'{identifier}: {found} {result.stderr}\n{manifests[:400]}')
 
@@ -188,7 +188,7 @@ def test_reports() -> None:
     check(result.returncode == 0 and 'hostNetwork' not in result.stderr, result.stderr)
     Path(WORK, 'chart').mkdir()
     Path(WORK, 'chart/Chart.yaml').touch()
-    result = run(workload(), '', '--json', '--set', 'system.kubernetes=chart')
+    result = run(workload(), '', '--format', 'json', '--set', 'system.kubernetes=chart')
     check(result.returncode == 2 and 'helm template RELEASE chart' in result.stdout, result.stdout)
 
 
