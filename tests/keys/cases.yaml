@@ -969,6 +969,9 @@ exceptions:
   - keys: "model.process.{volumeFiles,volumeFileOptions,fsGroup,fsGroupChangePolicy,serviceAccount}"
     kinds: anywhere
     reason: They need a pod with an image, which tests/cli/pod_files.sh has.
+  - keys: "model.process.{pod,container,restartPolicy,startupProbe,readinessProbe,livenessProbe}*"
+    kinds: anywhere
+    reason: They need a pod, which tests/cli/pods.sh has.
   - keys: "model.process.unconfined"
     kinds: anywhere
     reason: It needs an image, which tests/cli/async_io.sh has.

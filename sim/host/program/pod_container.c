@@ -9,6 +9,7 @@
 #include "sim/fault/process.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/program/pod_events.h"
+#include "sim/host/program/pod_log.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/startup.h"
@@ -150,7 +151,7 @@ void container_kill(struct container *container, const char *cause, const struct
     if (refusal != NULL) {
         program_violate(&node->env, text, program_sign_refusal(cause, refusal));
     }
-    container_log(container, "stopping the container, because it %s", cause);
+    container_log(container, POD_LOG_KILL "%s", cause);
     container->is_probe_kill = action->hook == NULL;
     pod_watch_on_failure(container, &failure, cause);
     container_stop(container, time_add(now_ns, grace_ns));

@@ -6,6 +6,7 @@
 
 #include "sim/base/order.h"
 #include "sim/base/time.h"
+#include "sim/host/program/pod_log.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
 
@@ -104,7 +105,7 @@ static void count_result(struct container *container, enum spec_probe_kind kind)
     probe->streak = probe->result == result ? probe->streak + 1 : 1;
     probe->result = result;
     if (result == POD_FAILURE && (probe->streak <= threshold || is_news)) {
-        container_log(container, "the %s probe failed (%u of %u): it %s", kinds[kind].name,
+        container_log(container, "the %s" POD_LOG_FAILURE "(%u of %u): it %s", kinds[kind].name,
                       min_u32(probe->streak, threshold), threshold, probe->text);
     }
     if (probe->streak >= threshold) {

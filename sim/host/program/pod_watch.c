@@ -15,11 +15,14 @@
 
 #include <stdio.h>
 
-#define POLL_NS         NS_PER_S
-#define STABLE_NS       (10 * NS_PER_S)
-#define STABLE_NS_MAX   (600 * NS_PER_S) /* after which the kubelet forgets a backoff */
-#define CALM_KILLS      3                /* in a row make a loop, even if it ends with the load */
-#define LATE_FAILURES   5 /* starts that are no progress any more; their backoff is over a minute */
+#define POLL_NS       NS_PER_S
+#define STABLE_NS     (10 * NS_PER_S)
+#define STABLE_NS_MAX (600 * NS_PER_S) /* after which the kubelet forgets a backoff */
+#define CALM_KILLS    3                /* in a row make a loop, even if it ends with the load */
+#define FAILURES_MAX  5                /* after which a further start is no progress */
+#define RECOVERY_NS                                                                                \
+    (60 * NS_PER_S) /* for programs outside pods, on which a container may depend                  \
+                     */
 #define JOB_NS          (600 * NS_PER_S)
 #define PATIENCE_NS_MAX (6 * 3600 * NS_PER_S)
 
@@ -105,11 +108,16 @@ void pod_watch_on_progress(struct world *world)
     }
 }
 
+static bool is_repeating(const struct container_failures *failures)
+{
+    return failures->late_count >= FAILURES_MAX || failures->streak >= FAILURES_MAX;
+}
+
 /* A readiness that comes and goes is progress only once in each start. */
 void pod_watch_on_step(struct container *container)
 {
-    if (container->failures.late_count < LATE_FAILURES &&
-        !(container->is_ready && container->was_ready)) {
+    if (container->is_ready ? !container->was_ready && container->failures.late_count < FAILURES_MAX
+                            : !is_repeating(&container->failures)) {
         pod_watch_on_progress(container->node->world);
     }
     container->was_ready |= container->is_ready;
@@ -163,8 +171,9 @@ static bool is_hopeless(const struct pod *pod)
     for (uint32_t i = 0; i < pod->container_count; i++) {
         const struct container *container = pod->containers[i];
         const struct container_failures *failures = &container->failures;
-        is_hopeless |= is_looping(container) && failures->late_count >= LATE_FAILURES &&
-                       failures->started_ns >= world->pods->progress_ns;
+        is_hopeless |= is_looping(container) && is_repeating(failures) &&
+                       failures->started_ns >= world->pods->progress_ns &&
+                       failures->started_ns >= time_add(world->pods->watch_ns, RECOVERY_NS);
         since_ns = max_i64(since_ns, time_add(container->start_ns, proof_ns(container)));
         since_ns =
             max_i64(since_ns, container_is_stopping(container) ? container->grace_end_ns : 0);

@@ -251,8 +251,9 @@ static void check_container(struct build *build, struct view view, struct view o
             build, options, "cacheFirstBoot", MISTAKE_CONFLICTING_KEYS,
             "cacheFirstBoot: the first boot of a pod cannot be cached; remove the option");
     }
-    if (view_has(view, "copies") || group->nodes_per_host != 1 || group->client_count > 0 ||
-        program->protocol == SPEC_PROTOCOL_CLIENT || program->protocol == SPEC_PROTOCOL_MAELSTROM) {
+    if (yaml_find(view.node, "copies") != NULL || group->nodes_per_host != 1 ||
+        group->client_count > 0 || program->protocol == SPEC_PROTOCOL_CLIENT ||
+        program->protocol == SPEC_PROTOCOL_MAELSTROM) {
         build_complain(build, options, "pod", MISTAKE_CONFLICTING_KEYS,
                        "pod: a group of pods cannot have 'copies', 'nodesPerHost', 'client', or "
                        "the protocols 'client' and 'maelstrom'");

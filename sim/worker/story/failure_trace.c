@@ -16,6 +16,7 @@
 #include "sim/worker/software/cpu_file.h"
 #include "sim/worker/story/disk_cause_text.h"
 #include "sim/worker/story/pause_story.h"
+#include "sim/worker/story/pod_story.h"
 #include "sim/worker/story/recorder.h"
 #include "sim/worker/story/request_story.h"
 #include "sim/worker/story/role_lines.h"
@@ -65,6 +66,7 @@ static void trace_violation(const struct failure_trace *telling,
     struct disk_survey survey;
     struct role_lines lines;
     struct pause_story pauses;
+    struct pod_story pods;
     struct story whole;
     const bool is_surveyed = telling->spec->fault_count > 0 && symptom_is_possible(violation);
     char text[RESULT_NAME_SIZE + 16];
@@ -77,6 +79,7 @@ static void trace_violation(const struct failure_trace *telling,
     recorder_begin(&recorder, world, &whole, &focus);
     role_lines_begin(&lines, world, &focus);
     pause_story_begin(&pauses, world);
+    pod_story_begin(&pods, world);
     if (is_surveyed) {
         disk_survey_begin(&survey, world, NULL);
     }
@@ -84,6 +87,12 @@ static void trace_violation(const struct failure_trace *telling,
     recorder_end(&recorder, world);
     role_lines_end(&lines, &whole);
     pause_story_end(&pauses, world, &whole);
+    pod_story_end(&pods);
+    const bool has_node = focus.node < world->node_count;
+    const struct node_set nodes =
+        node_set_range(has_node ? focus.node : 0, has_node ? 1 : world->node_count);
+    pod_story_write(&pods, &nodes, focus.until_ns, &whole);
+    pod_story_release(&pods);
     if (is_surveyed) {
         disk_survey_end(&survey);
         add_causes(telling, violation, &survey, search, &whole);

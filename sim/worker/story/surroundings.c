@@ -168,11 +168,13 @@ void surroundings_begin(struct surroundings *surroundings, struct world *world)
     map_init(&surroundings->faults);
     text_init(&surroundings->words);
     trace_sink_add(&world->trace, &surroundings->sink);
+    pod_story_begin(&surroundings->pods, world);
 }
 
 void surroundings_end(struct surroundings *surroundings)
 {
     trace_sink_remove(&surroundings->world->trace, &surroundings->sink);
+    pod_story_end(&surroundings->pods);
 }
 
 void surroundings_release(struct surroundings *surroundings)
@@ -181,6 +183,7 @@ void surroundings_release(struct surroundings *surroundings)
     vec_release(&surroundings->targets);
     map_release(&surroundings->faults);
     text_release(&surroundings->words);
+    pod_story_release(&surroundings->pods);
 }
 
 /* ------------------------------------------------------------------------------------ choosing */
@@ -289,6 +292,7 @@ void surroundings_write(const struct surroundings *surroundings,
     uint32_t leaders = 0;
     show_faults(surroundings, subject, story);
     show_lives(surroundings, subject, story);
+    pod_story_write(&surroundings->pods, &subject->nodes, subject->until_ns, story);
     for (uint32_t i = surroundings->all.events.count; i > 0 && leaders < LEADERS_SHOWN; i--) {
         const struct story_event *event = story_at(&surroundings->all, i - 1);
         if (event->kind == STORY_NOTE && event->start_ns <= subject->until_ns) {

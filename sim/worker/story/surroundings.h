@@ -9,6 +9,7 @@
 #include "sim/base/map.h"
 #include "sim/core/world.h"
 #include "sim/spec/threshold.h"
+#include "sim/worker/story/pod_story.h"
 
 /* One report of a gauge or counter. */
 struct surroundings_sample {
@@ -30,6 +31,7 @@ struct surroundings {
     const struct spec_threshold *watched; /* on a gauge or counter; NULL: none */
     struct surroundings_sample sample;    /* the gauge's worst value, or the counter's first */
     struct text words;
+    struct pod_story pods;
 };
 
 /* What a story is about. */
