@@ -4,7 +4,9 @@
 #include "sim/base/placeholder.h"
 
 #include "sim/base/base.h"
+#include "sim/base/hash.h"
 #include "sim/base/node_address.h"
+#include "sim/base/placeholder_pod.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -37,6 +39,7 @@ struct expansion {
     const struct placeholder_scope *scope;
     struct text *out;
     struct placeholder_report *report;
+    const struct placeholder_pod *pod; /* or NULL */
 };
 
 __attribute__((format(printf, 2, 3))) static void describe(char message[256], const char *format,
@@ -88,6 +91,15 @@ static uint32_t count_members(const struct placeholder_scope *scope,
     return count;
 }
 
+static const struct placeholder_group *part_of(const struct placeholder_group *group, uint32_t node)
+{
+    const struct placeholder_group *part = group;
+    for (uint32_t i = 0; i < group->part_count && group->parts[i].first <= node; i++) {
+        part = &group->parts[i];
+    }
+    return part;
+}
+
 static void add_property(const struct expansion *expansion, enum kind kind,
                          const struct placeholder_group *group, uint32_t member)
 {
@@ -103,10 +115,7 @@ static void add_property(const struct expansion *expansion, enum kind kind,
         text_printf(expansion->out, "n%" PRIu32, member + 1);
     } else {
         const uint32_t node = group->first + member;
-        const struct placeholder_group *part = group;
-        for (uint32_t i = 0; i < group->part_count && group->parts[i].first <= node; i++) {
-            part = &group->parts[i];
-        }
+        const struct placeholder_group *part = part_of(group, node);
         text_printf(expansion->out, "%s-%" PRIu32, part->name,
                     node - part->first + (part->counts_from_zero ? 0 : 1));
     }
@@ -167,6 +176,36 @@ static void add_placeholder(const struct expansion *expansion, const struct plac
     }
 }
 
+/* False: the word names no property of a pod, or the node is in none. */
+static bool add_pod_property(const struct expansion *expansion, const char *word)
+{
+    const struct placeholder_group *group = &expansion->scope->groups[expansion->scope->group];
+    const uint32_t node = group->first + expansion->scope->member;
+    const struct placeholder_group *part = part_of(group, node);
+    char name[WORD_SIZE];
+    (void)snprintf(name, sizeof(name), "%s-%" PRIu32, part->name, node - part->first);
+    const struct placeholder_pod pod =
+        expansion->pod != NULL ? *expansion->pod : (struct placeholder_pod){name, 1, node + 1};
+    const uint64_t uid = hash_mix(hash_text(pod.name), pod.generation);
+    if (!part->counts_from_zero) {
+        return false;
+    }
+    if (strcmp(word, "pod") == 0) {
+        text_add(expansion->out, pod.name);
+    } else if (strcmp(word, "podUid") == 0) {
+        text_printf(expansion->out, "%08" PRIx64 "-0000-4000-8000-%012" PRIx64, uid >> 32,
+                    uid & UINT32_MAX);
+    } else if (strcmp(word, "ordinal") == 0) {
+        text_printf(expansion->out, "%" PRIu32, node - part->first);
+    } else if (strcmp(word, "machine") == 0) {
+        text_printf(expansion->out, "machine-%" PRIu32, pod.machine);
+    } else {
+        return false;
+    }
+    expansion->report->depends_on_node = true;
+    return true;
+}
+
 /* Reads a quoted string if there is one. */
 static const char *read_quoted(const char *at, struct span *span)
 {
@@ -215,6 +254,10 @@ static const char *expand_one(const struct expansion *expansion, const char *at)
     at = read_word(at + strspn(at, SPACES), word);
     struct placeholder parsed = {
         kind_of(word), &expansion->scope->groups[expansion->scope->group], {"{name}", 6}, {",", 1}};
+    if (parsed.kind == KIND_COUNT && strncmp(at, "}}", 2) == 0 &&
+        add_pod_property(expansion, word)) {
+        return at + 2;
+    }
     if (parsed.kind == KIND_COUNT) {
         const char *nearest = text_nearest(word, kind_names, KIND_COUNT);
         describe(expansion->report->warning,
@@ -255,7 +298,14 @@ static void check_missing_dollar(struct placeholder_report *report, const char *
 void placeholder_expand(const char *text, const struct placeholder_scope *scope, struct text *out,
                         struct placeholder_report *report)
 {
-    const struct expansion expansion = {scope, out, report};
+    placeholder_expand_in_pod(text, scope, NULL, out, report);
+}
+
+void placeholder_expand_in_pod(const char *text, const struct placeholder_scope *scope,
+                               const struct placeholder_pod *pod, struct text *out,
+                               struct placeholder_report *report)
+{
+    const struct expansion expansion = {scope, out, report, pod};
     ASSERT(scope->group < scope->group_count);
     for (const char *at = text;;) {
         const char *braces = strstr(at, "{{");

@@ -6,6 +6,7 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/spec/cluster.h"
+#include "sim/spec/program_pod.h"
 
 /* "|first|second|...": the choices begin after the first bar. */
 static const char protocol_names[] =
@@ -237,6 +238,14 @@ const char *spec_option_text(const struct spec_group *group, uint32_t option, ui
 struct spec_program *spec_program_expand(const struct spec_program *program,
                                          const struct placeholder_scope *scope, struct arena *arena)
 {
+    return spec_program_expand_in_pod(program, scope, NULL, arena);
+}
+
+struct spec_program *spec_program_expand_in_pod(const struct spec_program *program,
+                                                const struct placeholder_scope *scope,
+                                                const struct placeholder_pod *pod,
+                                                struct arena *arena)
+{
     struct spec_program *copy = arena_memdup(arena, program, sizeof(*copy));
     struct placeholder_report report = {0}; /* the parser has reported malformed placeholders */
     struct text expanded;
@@ -247,7 +256,7 @@ struct spec_program *spec_program_expand(const struct spec_program *program,
         detach(member, 0, arena);
         for (uint32_t k = 0; (text = text_at(member, k)) != NULL; k++) {
             text_clear(&expanded);
-            placeholder_expand(*text, scope, &expanded, &report);
+            placeholder_expand_in_pod(*text, scope, pod, &expanded, &report);
             *text = arena_strdup(arena, text_of(&expanded));
         }
     }

@@ -1,5 +1,6 @@
 #!/bin/bash
 # The life cycle of pods: probes, backoff, hooks, termination, init containers, sidecars, and their verdicts.
+# shellcheck disable=SC2016
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
@@ -79,7 +80,7 @@ pods 15s '' "app: command: $(sh "$idle"), livenessProbe: {command: $(sh absent),
 fails 'is in a restart loop: failed its liveness probe'
 # Process 1 adopts the orphans of a probe.
 pods 3s '' "app: command: [sleep, '9999'], livenessProbe: {period: 1s, failures: 1, command: $(sh 'sleep 0.1 &')},
-    commands: {count: 'grep -l \"(sleep) Z 1 \" /proc/[0-9]*/stat'}"
+    commands: {count: 'grep -l \") Z 1 \" /proc/[0-9]*/stat'}"
 expect 0 '/proc/[0-9]+/stat' -- replay \
     --set 'faults=[{name: count, kind: AppChaos, signal: count, at: 2500ms}]'
 
@@ -129,6 +130,8 @@ events "$order == \"a:start b:start b:end c:start app:start app:end c:end a:end\
 passes
 pods 30s '' "b: container: init, command: $(sh 'exit 4')" "app: restartPolicy: Never, oneShot: true, command: $(sh 'echo WRONG')"
 expect_outcome 1 'signatures | length == 1 and (.[0] | test("status 4"))' -- run
+pods 1s '' "b: container: init, command: $(sh 'echo ${{pod}}x${{ordinal}} | tr -d -')" "app: command: $(sh "$idle")"
+events 'map(.text) == ["app0x0"]'
 # A kill restarts one container, and a power loss all of them.
 all=("b: container: init, $(talks 0)" "c: container: sidecar, $(talks 999)" "app: $(talks 999)")
 pods 9s "$kill" "${all[@]}"

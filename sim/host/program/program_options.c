@@ -4,11 +4,14 @@
 #include "sim/host/program/program_options.h"
 
 #include "sim/base/placeholder.h"
+#include "sim/host/program/controller.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/node.h"
+#include "sim/host/program/pod.h"
 #include "sim/spec/client_group.h"
 #include "sim/spec/node_names.h"
 #include "sim/spec/pod.h"
+#include "sim/spec/program_pod.h"
 
 /* The system as it is at the start of the run. */
 static struct placeholder_scope initial_scope(const struct node *node)
@@ -49,10 +52,24 @@ static struct placeholder_scope current_scope(const struct node *node)
     return scope;
 }
 
+/* NULL: the node is in no pod. */
+static const struct placeholder_pod *describe_pod(const struct node *node,
+                                                  struct placeholder_pod *pod)
+{
+    if (!pod_has(node)) {
+        return NULL;
+    }
+    *pod = (struct placeholder_pod){controller_pod_name(node), pod_generation(node),
+                                    controller_machine_number(node)};
+    return pod;
+}
+
 static const struct spec_program *expand_options(const struct node *node,
                                                  struct placeholder_scope scope)
 {
-    return spec_program_expand(node->group->program, &scope, &node->world->arena);
+    struct placeholder_pod pod;
+    return spec_program_expand_in_pod(node->group->program, &scope, describe_pod(node, &pod),
+                                      &node->world->arena);
 }
 
 const struct spec_program *program_options(const struct sq_env *env)
@@ -95,8 +112,9 @@ const char *program_expand(struct sq_env *env, const char *text)
     const struct placeholder_scope scope = current_scope(node);
     struct placeholder_report report = {0};
     struct text expanded;
+    struct placeholder_pod pod;
     text_init(&expanded);
-    placeholder_expand(text, &scope, &expanded, &report);
+    placeholder_expand_in_pod(text, &scope, describe_pod(node, &pod), &expanded, &report);
     return text_finish(&expanded, &node->world->arena);
 }
 
