@@ -539,6 +539,12 @@ static void explain_run(const struct failure_trace *run, struct replay_arguments
     }
 }
 
+static void run_controls(struct runner *runner, struct run_result *result)
+{
+    breakpoint_control(runner, result);
+    size_control(runner, result);
+}
+
 static int replay(struct replay_arguments *arguments, struct opened *opened)
 {
     const struct cell *cell = &opened->plan.cells[arguments->cell];
@@ -591,8 +597,7 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
         tell_episode(&run, &episode, &result, has_stories(arguments), &story);
     } else if (is_whole) {
         if (!arguments->is_debugged) {
-            breakpoint_control(&runner, &result);
-            size_control(&runner, &result);
+            run_controls(&runner, &result);
         }
         explain_run(&run, arguments, is_judged ? &arms : NULL, &result, &story);
     }
