@@ -22,16 +22,19 @@ DATA = '''---
 ---
 {apiVersion: v1, kind: Secret, metadata: {name: secret}, data: {A: dHdv, B: b2xk}, stringData: {B: new}}
 ---
-{apiVersion: v1, kind: Service, metadata: {name: my-db}, spec: {selector: {app: web}, ports: [{name: a-b, port: 5, targetPort: own}]}}
+{apiVersion: v1, kind: Service, metadata: {name: my-db}, spec: {selector: {app: web},
+            ports: [{name: a-b, port: 5, targetPort: own}]}}
 '''
 
 
-def workload(container: str = '', pod: str = '', spec: str = '', kind: str = 'Deployment', metadata: str = 'name: web') -> str:
-    """Each argument but `kind` has members of a mapping in flow style. `container` may close its mapping and open another."""
+def workload(container: str = '', pod: str = '', spec: str = '', kind: str = 'Deployment',
+             metadata: str = 'name: web') -> str:
+    """Each argument but `kind` has members of a flow mapping. `container` may close its mapping and open another."""
     version = 'batch/v1' if kind == 'Job' else 'apps/v1'
     selector = '' if kind == 'Job' else 'selector: {matchLabels: {app: web}},'
     return (f'---\n{{apiVersion: {version}, kind: {kind}, metadata: {{{metadata}}}, spec: {{{selector} template: {{'
-            f'metadata: {{labels: {{app: web}}}}, spec: {{containers: [{{name: app, image: box, {container}}}], {pod}}}}}, {spec}}}}}\n')
+            f'metadata: {{labels: {{app: web}}}}, spec: {{containers: [{{name: app, image: box, {container}}}], '
+            f'{pod}}}}}, {spec}}}}}\n')
 
 
 def hook(name: str, phase: str, weight: int = 0, container: str = '') -> str:
@@ -41,7 +44,8 @@ def hook(name: str, phase: str, weight: int = 0, container: str = '') -> str:
 
 def run(manifests: str, groups: str, *options: str) -> subprocess.CompletedProcess[str]:
     Path(WORK, 'm.yaml').write_text(manifests)
-    Path(WORK, 's.yaml').write_text(f'squall: 2\nname: s\nseeds: 1\nsystem: {{kubernetes: m.yaml, groups: {{{groups}}}}}\n')
+    system = f'system: {{kubernetes: m.yaml, groups: {{{groups}}}}}\n'
+    Path(WORK, 's.yaml').write_text('squall: 2\nname: s\nseeds: 1\n' + system)
     return subprocess.run([SQUALL, 'check', 's.yaml', *options], cwd=WORK, capture_output=True, text=True, check=False)
 
 
@@ -52,7 +56,8 @@ def scenario(manifests: str, groups: str = '', *options: str) -> Any:
 
 
 def options_of(manifests: str, groups: str = '', *options: str) -> Any:
-    return {group['name']: {**group['options'], 'nodes': group['nodes']} for group in scenario(manifests, groups, *options)['system']['groups']}
+    return {group['name']: {**group['options'], 'nodes': group['nodes']}
+            for group in scenario(manifests, groups, *options)['system']['groups']}
 
 
 def flat(value: Any) -> Any:
@@ -70,71 +75,92 @@ def has(actual: Any, wanted: dict[str, Any]) -> None:
 def reports(identifier: str, manifests: str, groups: str = '', status: int = 2) -> None:
     result = run(manifests, groups, '--format', 'json')
     found = re.findall(r'"id": *"([a-z-]+)"', result.stdout)
-    check(result.returncode == status and identifier in found, f'{identifier}: {found} {result.stderr}\n{manifests[:400]}')
+    check(result.returncode == status and identifier in found,
+          f'{identifier}: {found} {result.stderr}\n{manifests[:400]}')
 
 
 def test_variables() -> None:
-    web = options_of(workload('''ports: [{name: own, containerPort: 6}], resources: {limits: {cpu: 1500m, memory: 1.5Gi}},
-        envFrom: [{configMapRef: {name: map}}, {prefix: S_, secretRef: {name: secret}}, {secretRef: {name: none, optional: true}}],
+    web = options_of(workload('''ports: [{name: own, containerPort: 6}],
+            resources: {limits: {cpu: 1500m, memory: 1.5Gi}},
+        envFrom: [{configMapRef: {name: map}}, {prefix: S_, secretRef: {name: secret}},
+            {secretRef: {name: none, optional: true}}],
         command: [run, "$(LATE)", "$$(A)", "$(NONE)", "$(A", "$(S_B)$(S_A)", "${{name}}"], args: ["$(URL)"],
-        livenessProbe: {exec: {command: [echo, "$(A)$(LATE)$(POD)$$"]}}, lifecycle: {postStart: {exec: {command: [echo, "$(LATE)"]}}},
-        env: [{name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}, {name: URL, value: "$(POD):$(MY_DB_SERVICE_PORT)$(LATE)"},
+        livenessProbe: {exec: {command: [echo, "$(A)$(LATE)$(POD)$$"]}},
+            lifecycle: {postStart: {exec: {command: [echo, "$(LATE)"]}}},
+        env: [{name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}},
+            {name: URL, value: "$(POD):$(MY_DB_SERVICE_PORT)$(LATE)"},
               {name: LATE, value: late}, {name: MY_DB_PORT, value: mine},
               {name: KEY, valueFrom: {secretKeyRef: {name: secret, key: A}}},
               {name: UNSET, valueFrom: {configMapKeyRef: {name: map, key: none, optional: true}}},
               {name: APP, valueFrom: {fieldRef: {fieldPath: "metadata.labels['app']"}}},
               {name: CPUS, valueFrom: {resourceFieldRef: {resource: limits.cpu}}},
               {name: MIB, valueFrom: {resourceFieldRef: {resource: requests.memory, divisor: 1Mi}}}]''') + DATA)['web']
-    has(web, {'entrypoint': ['run', 'late', '$(A)', '$(NONE)', '$(A', 'newtwo', '$${{name}}'], 'command': '${{pod}}:5$(LATE)',
+    has(web, {'entrypoint': ['run', 'late', '$(A)', '$(NONE)', '$(A', 'newtwo', '$${{name}}'],
+              'command': '${{pod}}:5$(LATE)',
               'cpus': '2', 'cpuQuota': '150ms', 'memoryLimit': '1536MiB', 'postStart': {'hook': ['echo', '$(LATE)']}})
     has(web['livenessProbe'], {'command': ['echo', '$(A)late$']})
-    has(web['environment'], {'A': 'one', 'raw': None, 'UNSET': None, 'KEY': 'two', 'APP': 'web', 'CPUS': '2', 'MIB': '1536', 'MY_DB_PORT': 'mine',
-                             'MY_DB_SERVICE_PORT_A_B': '5', 'MY_DB_PORT_5_TCP': 'tcp://10.247.0.10:5', 'KUBERNETES_SERVICE_PORT': '443'})
+    has(web['environment'], {'A': 'one', 'raw': None, 'UNSET': None, 'KEY': 'two', 'APP': 'web', 'CPUS': '2',
+                             'MIB': '1536', 'MY_DB_PORT': 'mine',
+                             'MY_DB_SERVICE_PORT_A_B': '5', 'MY_DB_PORT_5_TCP': 'tcp://10.247.0.10:5',
+                             'KUBERNETES_SERVICE_PORT': '443'})
     has(options_of(workload(pod='enableServiceLinks: false') + DATA)['web']['environment'], {'MY_DB_PORT': None})
 
 
 def test_volumes() -> None:
-    web = options_of(workload('''securityContext: {runAsUser: 7, readOnlyRootFilesystem: true}, env: [{name: X, value: x}], volumeMounts: [
+    web = options_of(workload('''securityContext: {runAsUser: 7, readOnlyRootFilesystem: true},
+            env: [{name: X, value: x}], volumeMounts: [
         {name: data, mountPath: /data/, subPathExpr: "./a/$(X)"}, {name: tmp, mountPath: /tmp, readOnly: true},
-        {name: map, mountPath: /map}, {name: both, mountPath: /both}]''', '''securityContext: {runAsUser: 1, runAsGroup: 8, fsGroup: 9}, volumes: [
-        {name: data, emptyDir: {}}, {name: tmp, emptyDir: {medium: Memory, sizeLimit: 1Mi}}, {name: map, configMap: {name: map}},
+        {name: map, mountPath: /map}, {name: both, mountPath: /both}]''',
+                              '''securityContext: {runAsUser: 1, runAsGroup: 8, fsGroup: 9}, volumes: [
+        {name: data, emptyDir: {}}, {name: tmp, emptyDir: {medium: Memory, sizeLimit: 1Mi}},
+            {name: map, configMap: {name: map}},
         {name: unused, hostPath: {path: /}}, {name: both, projected: {defaultMode: 0440, sources: [
             {secret: {name: secret, items: [{key: A, path: d/a, mode: 256}]}},
             {downwardAPI: {items: [{path: who, fieldRef: {fieldPath: metadata.name}}]}}]}}]''',
-                              'volumeClaimTemplates: [{metadata: {name: data}, spec: {resources: {requests: {storage: 1G}}}}]',
+                              'volumeClaimTemplates: [{metadata: {name: data},
+            spec: {resources: {requests: {storage: 1G}}}}]',
                               'StatefulSet') + DATA)['web']
-    has(web, {'user': '7:8', 'fsGroup': '9', 'readOnly': ['/', '/tmp'], 'unconfined': 'true', 'serviceAccount': 'default',
+    has(web, {'user': '7:8', 'fsGroup': '9', 'readOnly': ['/', '/tmp'], 'unconfined': 'true',
+              'serviceAccount': 'default',
               'mounts': {'/data': 'claim:data', '/tmp': 'pod:tmp', '/map': 'projected:map', '/both': 'projected:both'},
               'mountOptions': {'/data': 'size=1000000000,subpath=a/x', '/tmp': 'tmpfs,size=1048576'},
-              'volumeFiles': {'map/A': 'one', 'map/page': 'e3tuYW1lfX0=', 'map/raw': 'AAE=', 'both/d/a': 'dHdv', 'both/who': '${{pod}}'},
+              'volumeFiles': {'map/A': 'one', 'map/page': 'e3tuYW1lfX0=', 'map/raw': 'AAE=', 'both/d/a': 'dHdv',
+                              'both/who': '${{pod}}'},
               'volumeFileOptions': {'map': 'mode=0644', 'map/page': 'base64', 'map/raw': 'base64', 'both': 'mode=0440',
                                     'both/d/a': 'mode=0400,base64'}})
 
 
 def test_workloads() -> None:
-    manifests = (workload('}, {name: log, image: box', '''initContainers: [{name: b, image: box, restartPolicy: Always}, {name: a, image: box}],
-                          tolerations: [{operator: Exists}]''', 'replicas: 2') + workload(spec='serviceName: peers', kind='StatefulSet') +
+    manifests = (workload('}, {name: log, image: box',
+                          '''initContainers: [{name: b, image: box, restartPolicy: Always}, {name: a, image: box}],
+                          tolerations: [{operator: Exists}]''', 'replicas: 2') +
+                 workload(spec='serviceName: peers', kind='StatefulSet') +
                  workload(spec='replicas: 0', metadata='name: idle') + hook('late', 'post-upgrade,post-install', -9) +
                  hook('x', 'pre-install', 10) + hook('z', 'pre-install', 9) + hook('probe', 'test'))
     groups = options_of(manifests)
     check(list(groups) == ['web.2', 'web', 'late', 'x', 'z', 'web.2-b', 'web.2-a', 'web.2-log'], str(list(groups)))
-    check([groups[f'web.2-{name}']['container'] for name in ('b', 'a', 'log')] == ['sidecar', 'init', 'app'], 'the roles')
-    check([list(groups[name]['after']) for name in ('z', 'x', 'web', 'late')] == [[], ['z'], ['x'], ['x']], 'the order of hooks')
+    check([groups[f'web.2-{name}']['container'] for name in ('b', 'a', 'log')] == ['sidecar', 'init', 'app'], 'roles')
+    check([list(groups[name]['after']) for name in ('z', 'x', 'web', 'late')] == [[], ['z'], ['x'], ['x']],
+          'the order of hooks')
     has(groups['web.2']['controller'], {'name': 'web', 'maxSurge': '25%', 'tolerationSeconds': 'forever'})
     has(groups['web'], {'subdomain': 'peers', 'labels': {'app': 'web'}, 'stopGracePeriod': '30s'})
     groups = options_of(manifests, 'idle: {nodes: 4}, x: null, web.2-log: null', '--set', 'system.groups.web=null')
-    check('web' not in groups and 'web.2-log' not in groups and groups['idle']['nodes'] == '4' and list(groups['late']['after']) == ['z'],
+    check('web' not in groups and 'web.2-log' not in groups and groups['idle']['nodes'] == '4' and
+          list(groups['late']['after']) == ['z'],
           str(list(groups)))
-    old = workload(kind='StatefulSet').replace('apps/v1', 'apps/v1beta1').replace('selector: {matchLabels: {app: web}},', '')
+    old = workload(kind='StatefulSet').replace('apps/v1', 'apps/v1beta1')
+    old = old.replace('selector: {matchLabels: {app: web}},', '')
     has(options_of(old)['web']['controller'], {'strategy': 'OnDelete'})
-    has(options_of(workload().replace('apps/v1', 'extensions/v1beta1'))['web']['controller'], {'maxSurge': '1', 'maxUnavailable': '1'})
+    has(options_of(workload().replace('apps/v1', 'extensions/v1beta1'))['web']['controller'],
+        {'maxSurge': '1', 'maxUnavailable': '1'})
 
 
 def test_services_and_probes() -> None:
     manifests = workload('''ports: [{name: own, containerPort: 6}], startupProbe: {grpc: {port: 1}, periodSeconds: 7},
         readinessProbe: {httpGet: {port: own, path: up, httpHeaders: [{name: A, value: b}]}}''') + DATA + '''---
 {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: all}, spec: {selector: {}, minAvailable: 50%}}'''
-    whole = scenario(manifests, 'web: {options: {startupProbe: {port: 1}}}', '--set', 'system.kubernetes.namespace=shop')
+    whole = scenario(manifests, 'web: {options: {startupProbe: {port: 1}}}', '--set',
+                     'system.kubernetes.namespace=shop')
     web = whole['system']['groups'][0]['options']
     has(web['startupProbe'], {'port': '1', 'period': '7s'})
     has(web['readinessProbe'], {'port': '6', 'path': '/up', 'headers': 'A: b'})
@@ -155,6 +181,7 @@ def test_reports() -> None:
             ('unsupported-manifest-key', workload(mount, 'volumes: [{name: v, hostPath: {path: /}}]')),
             ('unsupported-manifest-key', workload('wholly-new: 1')),
             ('unsupported-manifest-key', workload() + workload(kind='DaemonSet')),
+            ('unsupported-manifest-key', workload() + workload(kind='deployment')),
             ('unknown-key', workload('livenesProbe: {}')),
             ('wrong-type', workload('env: [{name: A, value: 1}]')),
             ('wrong-type', workload('args: [no]')),
@@ -181,7 +208,8 @@ def test_reports() -> None:
             ('too-many', workload('args: ' + json.dumps(['a'] * 2001))),
             ('too-many', ''.join(workload(metadata=f'name: w{number}') for number in range(201)))]:
         reports(identifier, manifests)
-    for manifests in [workload() + '---\n{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy}', workload(pod='hostUsers: false'),
+    for manifests in [workload() + '---\n{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy}',
+                      workload(pod='hostUsers: false'),
                       workload('securityContext: {capabilities: {drop: [ALL]}}')]:
         reports('unenforced-manifest-key', manifests, status=0)
     result = run(workload(pod='hostNetwork: true, hostPID: false'), '', '--set', 'system.kubernetes.ignore=hostNetwork')

@@ -4,7 +4,8 @@
 
     tests/kubernetes/read.py COMPOSE-PRINT [MANIFESTS RECORDING]...
 
-By default it compares defaults.yaml, also in other encodings and layouts, with defaults.json. record_defaults.py makes recordings."""
+By default it compares defaults.yaml, also in other encodings and layouts, with defaults.json. record_defaults.py
+makes recordings."""
 import base64
 import json
 import re
@@ -19,14 +20,19 @@ HERE = Path(__file__).resolve().parent
 sys.path.append(str(HERE.parent))
 from report import check, finish  # noqa: E402
 
-APPLIED = {'Deployment', 'StatefulSet', 'Job', 'Pod', 'Service', 'ConfigMap', 'Secret', 'PersistentVolumeClaim', 'PodDisruptionBudget'}
+APPLIED = {'Deployment', 'StatefulSet', 'Job', 'Pod', 'Service', 'ConfigMap', 'Secret', 'PersistentVolumeClaim',
+           'PodDisruptionBudget'}
 # The API server adds these, and they change nothing in a simulation.
-UNREAD = re.compile(r'''(^|\.)(generation|finalizers|imagePullPolicy|terminationMessage\w+|schedulerName|revisionHistoryLimit|divisor
-    |progressDeadlineSeconds|persistentVolumeClaimRetentionPolicy|clusterIPs?|ipFamil\w+|\w+TrafficPolicy|nodePort|allocateLoadBalancer\w+
-    |serviceAccount|priority|preemptionPolicy|manualSelector|podReplacementPolicy|volumeClaimTemplates\.\d+\.(apiVersion|kind|status))(\.|$)''',
-                    re.VERBOSE)
-UNREAD_BY_KIND = {'Job': r'labels\.|spec\.selector', 'Pod': r'tolerations|enableServiceLinks|requests', 'Secret': '^type$'}
-UNITS = {'': 1, 'm': Fraction(1, 1000), 'k': 10**3, 'M': 10**6, 'G': 10**9, 'Ki': 2**10, 'Mi': 2**20, 'Gi': 2**30, 'Ti': 2**40}
+UNREAD = re.compile(r'''(^|\.)(generation|finalizers|imagePullPolicy|terminationMessage\w+|schedulerName|divisor
+    |revisionHistoryLimit|progressDeadlineSeconds|persistentVolumeClaimRetentionPolicy|clusterIPs?|ipFamil\w+|nodePort
+    |\w+TrafficPolicy|allocateLoadBalancer\w+|serviceAccount|priority|preemptionPolicy|manualSelector
+    |podReplacementPolicy|volumeClaimTemplates\.\d+\.(apiVersion|kind|status))(\.|$)''', re.VERBOSE)
+OMITTED = re.compile(r'''(initialDelaySeconds|minReadySeconds|nodePort)=0$
+    |(hostNetwork|hostIPC|hostPID|readOnly|publishNotReadyAddresses)=false$''', re.VERBOSE)
+UNREAD_BY_KIND = {'Job': r'labels\.|spec\.selector', 'Pod': r'tolerations|enableServiceLinks|requests',
+                  'Secret': '^type$'}
+UNITS = {'': 1, 'm': Fraction(1, 1000), 'k': 10**3, 'M': 10**6, 'G': 10**9, 'Ki': 2**10, 'Mi': 2**20, 'Gi': 2**30,
+         'Ti': 2**40}
 
 
 def read(path: Path) -> Any:
@@ -41,11 +47,10 @@ def leaves(value: Any, path: str = '') -> Iterator[tuple[str, str]]:
             yield from leaves(item, f'{path}.{key}' if path else key)
         return
     text = value if isinstance(value, str) else json.dumps(value)
-    quantity = re.fullmatch(r'([\d.]+(?:e-?\d+)?)(\D*)', text) if re.search(r'\.(limits|requests)\.|sizeLimit', path) else None
-    if quantity:
+    quantity = re.fullmatch(r'([\d.]+(?:e-?\d+)?)(\D*)', text)
+    if quantity and re.search(r'\.(limits|requests)\.|sizeLimit', path):
         yield path, str(Fraction(quantity[1]) * UNITS[quantity[2]])
-    elif value is not None and text != '' and not re.search(
-            r'(initialDelaySeconds|minReadySeconds|nodePort)=0$|(hostNetwork|hostIPC|hostPID|readOnly|publishNotReadyAddresses)=false$', f'{path}={text}'):
+    elif value is not None and text != '' and not OMITTED.search(f'{path}={text}'):
         yield path, text
 
 
@@ -64,13 +69,15 @@ def is_skipped_hook(fields: dict[str, str]) -> bool:
 
 def compare(manifests: Path, recording: Path) -> None:
     ours = by_name(read(manifests) or [])
-    theirs = {name: fields for name, fields in by_name(json.loads(recording.read_text())).items() if not is_skipped_hook(fields)}
+    theirs = {name: fields for name, fields in by_name(json.loads(recording.read_text())).items()
+              if not is_skipped_hook(fields)}
     check(ours.keys() == theirs.keys(), f'{manifests}: only one side has {ours.keys() ^ theirs.keys()}')
     for name in sorted(ours.keys() & theirs.keys()):
         own, real = ours[name], theirs[name]
         unread = UNREAD_BY_KIND.get(name.split()[0], '^$')
         wrong = [f'{path}: {own.get(path)!r} instead of {real.get(path)!r}' for path in sorted(own.keys() | real.keys())
-                 if own.get(path) != real.get(path) and (path in own or not (UNREAD.search(path) or re.search(unread, path)))]
+                 if own.get(path) != real.get(path) and
+                 (path in own or not (UNREAD.search(path) or re.search(unread, path)))]
         check(not wrong, f'{manifests}: {name}: {wrong}')
 
 
@@ -78,7 +85,8 @@ def compare_forms(directory: Path) -> None:
     text = (HERE / 'defaults.yaml').read_text()
     wanted = read(HERE / 'defaults.yaml')
     forms = {'bom': text.encode('utf-8-sig'), 'utf-16': text.replace('\n', '\r\n').encode('utf-16'),
-             'empty-documents': ('---\n# none\n---\n' + text + '---\n...\n').encode(), 'twice': (text + '---\n' + text).encode()}
+             'empty-documents': ('---\n# none\n---\n' + text + '---\n...\n').encode(),
+             'twice': (text + '---\n' + text).encode()}
     forms['definition'] = (text + '---\nkind: CustomResourceDefinition\nspec: ' + '[' * 99 + ']' * 99).encode()
     for name, content in forms.items():
         (directory / name).write_bytes(content)
@@ -92,7 +100,8 @@ def compare_forms(directory: Path) -> None:
     check(read(directory / 'tree') == wanted, 'a directory')
     # The output of `kubectl get -o json`
     recorded = json.loads((HERE / 'defaults.json').read_text())
-    (directory / 'list.json').write_text(json.dumps({'apiVersion': 'v1', 'kind': 'List', 'items': recorded}, indent='\t'))
+    (directory / 'list.json').write_text(json.dumps({'apiVersion': 'v1', 'kind': 'List', 'items': recorded},
+                                                    indent='\t'))
     compare(directory / 'list.json', HERE / 'defaults.json')
 
 

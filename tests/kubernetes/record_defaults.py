@@ -4,8 +4,8 @@
 
     record_defaults.py DIRECTORY-OF-PROGRAMS [MANIFESTS OUTPUT]...
 
-By default it records defaults.yaml in defaults.json. The directory has etcd, kubectl and Kubernetes' servers. The script needs root
-for a private network namespace."""
+By default it records defaults.yaml in defaults.json. The directory has etcd, kubectl and Kubernetes' servers.
+The script needs root for a private network namespace."""
 import importlib
 import json
 import os
@@ -28,8 +28,9 @@ def objects_of(text: str) -> list[Any]:
 
 
 def create(manifests: str, mode: str) -> list[Any]:
-    """kubectl reports the objects that it cannot create, such as those of custom kinds, and prints the others."""
-    command = ['kubectl', 'create', f'--dry-run={mode}', '--validate=false', '--output=json', '--recursive', '--filename', manifests]
+    """kubectl reports the objects that it cannot create, such as custom ones, and prints the others."""
+    command = ['kubectl', 'create', f'--dry-run={mode}', '--validate=false', '--output=json', '--recursive',
+               '--filename', manifests]
     return objects_of(subprocess.run(command, stdout=subprocess.PIPE, text=True, check=False).stdout)
 
 
@@ -39,7 +40,8 @@ def record(manifests: str, output: str) -> None:
     objects = create(manifests, 'server')
     for item in objects:
         item.pop('status', None)
-        item['metadata'] = {key: value for key, value in item['metadata'].items() if key not in ('uid', 'creationTimestamp')}
+        item['metadata'] = {key: value for key, value in item['metadata'].items()
+                            if key not in ('uid', 'creationTimestamp')}
     Path(output).write_text('[\n' + ',\n'.join(json.dumps(item) for item in objects) + '\n]\n')
 
 

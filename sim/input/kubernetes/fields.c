@@ -433,10 +433,18 @@ void kubernetes_check_object(struct kubernetes_report *report, const struct yaml
 {
     const struct kind *kind = kind_of(object);
     const struct yaml_node *name = yaml_find(object, "kind");
+    const char *version = convert_text(object, "apiVersion");
     if (kind != NULL && kind->section != NULL) {
         check_map(report, scope_of(kind->section), object);
     } else if (kind != NULL) {
         report_support(report, name, kind->support, kind->text);
+    } else if (!text_glob("*.*/*", version)) {
+        /* The group of a custom kind has a dot. */
+        kubernetes_refuse(
+            report, name, name->text,
+            arena_printf(report->arena,
+                         "squall knows no such kind in '%s'. Check the spelling of both.",
+                         version));
     } else {
         kubernetes_warn(report, name, name->text,
                         "No operator or webhook runs, so the object has no effect.");
@@ -468,9 +476,11 @@ void kubernetes_keys_page(FILE *out)
           "| Support | Meaning |\n|---|---|\n"
           "| applied | It takes effect. |\n"
           "| harmless | It cannot change what the programs do in the simulation. |\n"
-          "| not enforced | squall warns, and runs the pods without it. So it does with any kind "
+          "| not enforced | squall warns, and runs the pods without it. So it does with any custom "
+          "kind "
           "that this page does not list. |\n"
-          "| refused | The scenario is rejected. So is any field that this page does not list. "
+          "| refused | The scenario is rejected. So is any field or built-in kind that this page "
+          "does not list. "
           "|\n\n"
           "`system.kubernetes.ignore` lists kinds and fields to run without, and silences their "
           "messages. It takes the last part of a field's path.\n\n"
