@@ -278,8 +278,9 @@ static bool decides_replicas(const struct loading *loading, uint32_t index)
 {
     const char *name = loading->axes[index].name;
     struct map by_size; /* to the hash of the value */
-    bool is_function =
-        text_glob("system.compose*", name) || text_glob("system.kubernetes*", name) || text_glob("system.groups*.nodes", name);
+    bool is_function = text_glob("system.compose*", name) ||
+                       text_glob("system.kubernetes*", name) ||
+                       text_glob("system.groups*.nodes", name);
     bool has_several = false;
     map_init(&by_size);
     for (uint32_t i = 0; i < loading->places.count && is_function; i++) {

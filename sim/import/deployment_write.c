@@ -401,7 +401,7 @@ static void put_outages(const struct deployment *deployment, struct outline *sce
                 "'stores' are the services to which a load writes");
     if (deployment->has_pods) {
         outline_put(outages, "delete", "all",
-                    "all pods of a workload at once; new pods keep only their claims");
+                    "all pods of a workload simultaneously; new pods keep only their claims");
         outline_put(outages, "rollout", "all", NULL);
         outline_put(outages, "drain", "all", "one machine after the other");
         outline_put(outages, "nodeLoss", "all", "one machine is away until Kubernetes has noticed");

@@ -12,7 +12,7 @@ enum spec_outage_kind {
     OUTAGE_PARTITION,  /* from all other nodes and the clients */
     OUTAGE_POWER_LOSS, /* after the disks have settled */
     OUTAGE_RECREATE,   /* a new container, with the old volumes */
-    OUTAGE_DELETE,     /* all pods of a workload at once */
+    OUTAGE_DELETE,     /* all pods of a workload simultaneously */
     OUTAGE_ROLLOUT,
     OUTAGE_DRAIN,     /* the machines of all its pods, one after the other */
     OUTAGE_NODE_LOSS, /* the machine of one pod */

@@ -117,8 +117,8 @@ def test_volumes() -> None:
         {name: unused, hostPath: {path: /}}, {name: both, projected: {defaultMode: 0440, sources: [
             {secret: {name: secret, items: [{key: A, path: d/a, mode: 256}]}},
             {downwardAPI: {items: [{path: who, fieldRef: {fieldPath: metadata.name}}]}}]}}]''',
-                              'volumeClaimTemplates: [{metadata: {name: data},
-            spec: {resources: {requests: {storage: 1G}}}}]',
+                              'volumeClaimTemplates: [{metadata: {name: data}, '
+                              'spec: {resources: {requests: {storage: 1G}}}}]',
                               'StatefulSet') + DATA)['web']
     has(web, {'user': '7:8', 'fsGroup': '9', 'readOnly': ['/', '/tmp'], 'unconfined': 'true',
               'serviceAccount': 'default',

@@ -42,8 +42,9 @@ static const struct schema_key outages_keys[] = {
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
      .initial = "all",
-     .description = "Workloads whose pods are all deleted at once. For this key and the next "
-                    "three, 'all' means every Deployment and StatefulSet",
+     .description =
+         "Workloads whose pods are all deleted simultaneously. For this key and the next "
+         "three, 'all' means every Deployment and StatefulSet",
      .example = "[db]"},
     {.name = "rollout",
      .form = SCHEMA_ONE_OR_MANY,

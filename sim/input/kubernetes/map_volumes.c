@@ -176,7 +176,7 @@ static struct volume shared_claim_of(struct mounts *mounts, const struct yaml_no
                 kubernetes_has(object, "spec.strategy.type", "RollingUpdate"))) {
         kubernetes_warn(
             mounts->report, name, "accessModes",
-            "Two pods can mount this claim at once, also in a rollout. In Kubernetes, a "
+            "Two pods can mount this claim simultaneously, also in a rollout. In Kubernetes, a "
             "pod on a second machine would wait for it.");
     }
     return (struct volume){source, size_of(arena, claim, "spec.resources.requests.storage"),
