@@ -21,14 +21,18 @@
 #include "sim/client/attempt.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/base/time.h"
 #include "sim/core/net.h"
 #include "sim/core/world.h"
 #include "sim/host/node.h"
+#include "sim/host/program/endpoints.h"
 #include "sim/spec/http_aws.h"
 #include "sim/spec/interference.h"
 
 #include <stdio.h>
+
+#define REJECTION_NS_MIN 100000
 
 bool attempt_are_retries_off(const struct stub *stub)
 {
@@ -64,7 +68,7 @@ sq_node attempt_choose_node(struct call *call)
     }
     const sq_node owner =
         slot_map_choose(&stub->slots, call->data, call->size, &stub->balance.chance);
-    if (owner != SQ_NODE_NONE) {
+    if (owner != SQ_NODE_NONE || stub->pool != NULL) {
         return owner;
     }
     const sq_node node = balance_choose(&stub->balance, stub->policy, call, world_now(stub->world));
@@ -96,10 +100,24 @@ void attempt_arm(struct call *call, int64_t at_ns)
     event->words[0] = call->id;
 }
 
+/* A rejection takes a round trip, and always some time, so that immediate retries cannot spin. */
+int64_t attempt_end_ns(const struct call *call, uint32_t index)
+{
+    const struct stub *stub = call->stub;
+    const struct call_attempt *attempt = &call->out[index];
+    int64_t wait_ns = stub->policy->timeout_ns;
+    if (attempt->fate == CALL_FATE_REJECTED) {
+        const int64_t way_ns =
+            net_distance(stub->world->spec, stub->caller.endpoint, attempt->node);
+        wait_ns = min_i64(wait_ns, max_i64(time_add(way_ns, way_ns), REJECTION_NS_MIN));
+    }
+    return time_add(attempt->sent_ns, wait_ns);
+}
+
 void attempt_arm_waiting(struct call *call)
 {
     ASSERT(call->out_count > 0);
-    int64_t at_ns = time_add(call->out[0].sent_ns, call->stub->policy->timeout_ns);
+    int64_t at_ns = attempt_end_ns(call, 0);
     if (call->is_hedged && call->hedge_at_ns < at_ns) {
         at_ns = call->hedge_at_ns;
     }
@@ -112,16 +130,21 @@ static bool is_measured(const struct stub *stub, int64_t sent_ns)
     return sent_ns >= spec->warmup_ns && sent_ns < spec->limit_ns;
 }
 
+static void count_attempt(const struct call *call, const struct call_attempt *attempt)
+{
+    call->stub->count->sent += is_measured(call->stub, attempt->sent_ns);
+    if (call->on_attempt != NULL) {
+        call->on_attempt(call->context, call->word);
+    }
+}
+
 void attempt_ask(struct call *call, uint32_t index, uint32_t channel)
 {
     struct stub *stub = call->stub;
     struct call_attempt *attempt = &call->out[index];
     const int64_t patience_ns = time_add(attempt->sent_ns, stub->policy->timeout_ns);
     attempt->is_held = false;
-    stub->count->sent += is_measured(stub, attempt->sent_ns);
-    if (call->on_attempt != NULL) {
-        call->on_attempt(call->context, call->word);
-    }
+    count_attempt(call, attempt);
     if (call->asking != 0) {
         slot_map_mark_asking(call->data, call->size, attempt->ordinal == call->asking);
     }
@@ -145,10 +168,15 @@ void attempt_send(struct call *call, sq_node node, struct call_attempt as)
     struct stub *stub = call->stub;
     const uint32_t index = call->out_count;
     ASSERT(index < SPEC_HEDGES_MAX);
+    as.fate = CALL_FATE_SENT;
+    if (stub->pool != NULL) {
+        node = node != SQ_NODE_NONE ? node : service_pool_take(stub, &as);
+        as.close_count = endpoints_close_count(&stub->world->nodes[node]);
+    }
     as.ordinal = ++call->attempts;
     as.node = node;
     as.sent_ns = world_now(stub->world);
-    as.is_held = stub->policy->connection.is_enabled;
+    as.is_held = stub->policy->connection.is_enabled || as.fate != CALL_FATE_SENT;
     as.is_lost = false;
     call->node = node;
     call->tried |= UINT64_C(1) << (node & 63);
@@ -158,6 +186,10 @@ void attempt_send(struct call *call, sq_node node, struct call_attempt as)
     balance_sent(&stub->balance, node);
     stub->budget.retries += as.is_retry ? 1 : 0;
     attempt_arm_waiting(call);
+    if (as.fate != CALL_FATE_SENT) {
+        count_attempt(call, &as);
+        return;
+    }
     const uint32_t channel = as.is_held ? connection_use(stub, node) : 0;
     if (channel != 0 || !as.is_held) {
         attempt_ask(call, index, channel);
@@ -203,6 +235,9 @@ void attempt_end(struct call *call, uint32_t index, enum sq_status status)
     const struct call_attempt attempt = attempt_take(call, index);
     if (status == SQ_OK || status == SQ_E_TIMEOUT) {
         record_latency(stub, &attempt);
+    }
+    if (stub->pool != NULL && !call->is_pinned) {
+        service_pool_return(stub, &attempt, status);
     }
     stub->count->ok += status == SQ_OK && is_measured(stub, attempt.sent_ns);
     if (stub->policy->breaker.is_enabled) {

@@ -14,6 +14,7 @@
 #include "sim/client/connection.h"
 #include "sim/client/pacer.h"
 #include "sim/client/recent.h"
+#include "sim/client/service_pool.h"
 #include "sim/client/slot_map.h"
 #include "sim/client/stub.h"
 #include "sim/client/throttle.h"
@@ -27,9 +28,10 @@ struct stub {
     struct stub_count *count; /* request counters */
     struct balance balance;
     struct slot_map slots;
-    bool applies_repeats; /* the target would apply a repeated update again (stub.c) */
-    uint32_t running;     /* operations in progress */
-    uint32_t outstanding; /* attempts in flight */
+    struct service_pool *pool; /* NULL: it calls no Service, and `balance` chooses the nodes */
+    bool applies_repeats;      /* the target would apply a repeated update again (stub.c) */
+    uint32_t running;          /* operations in progress */
+    uint32_t outstanding;      /* attempts in flight */
     struct budget budget;
     struct breaker breaker;
     struct pacer pacer;
@@ -78,10 +80,12 @@ void attempt_arm(struct call *call, int64_t at_ns);
 void stub_on_timer(void *context, struct sched_event *event);
 /* Connecting to the node failed: attempts waiting for the connection fail without being sent. */
 void stub_on_refusal(struct stub *stub, sq_node node);
+/* When an attempt fails unless it is answered. */
+int64_t attempt_end_ns(const struct call *call, uint32_t index);
 /* With attempts in flight, sets the timer for the oldest one's timeout or for the next hedge. */
 void attempt_arm_waiting(struct call *call);
 
-/* Chooses the target node of the next attempt. */
+/* Chooses the target node of the next attempt. SQ_NODE_NONE: attempt_send asks the Service. */
 sq_node attempt_choose_node(struct call *call);
 /* Sends to the node as soon as there is a connection. `as` holds the attempt's permit, its number
  * and whether it is a retry. */

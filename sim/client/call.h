@@ -23,6 +23,13 @@ enum call_phase {
     CALL_REFUSED,     /* ends when its timer fires, which is due */
 };
 
+/* What a Service does with an attempt (service_pool.h). */
+enum call_fate {
+    CALL_FATE_SENT,
+    CALL_FATE_REJECTED, /* it has no endpoints */
+    CALL_FATE_LOST,     /* the endpoint's address no longer exists */
+};
+
 /* An attempt that is out: sent, not answered and not timed out. */
 struct call_attempt {
     uint32_t ordinal; /* on the wire, from 1 */
@@ -33,6 +40,8 @@ struct call_attempt {
     bool is_retry;     /* or a hedge: counts against the budget of retries */
     bool is_held;      /* it has not left: there is no connection yet */
     bool is_lost;      /* its connection is, or will not be: it is about to fail */
+    uint8_t fate;      /* enum call_fate; unless it is sent, it stays held */
+    uint32_t close_count; /* with a Service: endpoints_close_count of the node when it was sent */
 };
 
 /* A slot of the slab. The payload's buffer stays with the slot when a call ends. */

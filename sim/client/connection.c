@@ -166,7 +166,8 @@ static void send_waiting(struct stub *stub, sq_node node, uint32_t channel)
     for (uint32_t slot = 0; slot < size; slot++) {
         struct call *call = call_slab_at(&stub->calls, slot);
         for (uint32_t i = 0; call->id != 0 && i < call->out_count; i++) {
-            if (call->out[i].is_held && call->out[i].node == node) {
+            if (call->out[i].is_held && call->out[i].node == node &&
+                call->out[i].fate == CALL_FATE_SENT) {
                 attempt_ask(call, i, channel);
             }
         }

@@ -359,7 +359,7 @@ static void fail_attempt(struct call *call, uint32_t index, enum sq_status statu
             slot_map_drop(&stub->slots, call->out[index].node);
         }
     }
-    if (is_unconnected && !call->is_pinned &&
+    if (is_unconnected && !call->is_pinned && stub->pool == NULL &&
         balance_reconnects(&stub->balance, policy, call->out[index].node)) {
         call->reconnects++;
         struct call_attempt refused = attempt_take(call, index);
@@ -432,7 +432,9 @@ static void end_waiting(struct call *call)
 {
     struct stub *stub = call->stub;
     const int64_t now = world_now(stub->world);
-    if (now >= time_add(call->out[0].sent_ns, stub->policy->timeout_ns)) {
+    if (now >= attempt_end_ns(call, 0) && call->out[0].fate == CALL_FATE_REJECTED) {
+        fail_attempt(call, 0, SQ_E_REFUSED, NULL);
+    } else if (now >= attempt_end_ns(call, 0)) {
         tell_timeout(stub);
         fail_attempt(call, 0, SQ_E_TIMEOUT, NULL);
     } else if (!call->is_hedged || now < call->hedge_at_ns || !attempt_hedge(call)) {
@@ -573,6 +575,7 @@ struct stub *stub_new(struct world *world, const struct stub_caller *caller,
                  rng_stream(world->seed, caller->name, caller->incarnation, "route"),
                  world_now(world));
     slot_map_init(&stub->slots, group);
+    stub->pool = service_pool_new(stub);
     if (policy->route == SPEC_ROUTE_NEAREST) {
         stub->balance.near = find_near(world, caller->endpoint, group);
     }
@@ -786,6 +789,9 @@ void stub_on_reset(struct stub *stub, sq_node node, bool (*is_hit)(void *context
                         .is_reset = true};
     if (!balance_has(&stub->balance, node)) {
         return;
+    }
+    if (stub->pool != NULL) {
+        service_pool_reset(stub, node, is_hit, context);
     }
     if (stub->policy->connection.is_enabled) {
         if (!connection_is_open(stub, node) || !is_hit(context)) {

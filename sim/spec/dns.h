@@ -105,6 +105,7 @@ struct spec_dns {
     const struct spec_dns_name *names;
     uint32_t name_count;
     const struct spec_topology *topology; /* NULL: no node is a container */
+    const struct spec_services *services; /* service.h; NULL: the system has no pods */
 };
 
 static inline const struct spec_dns *spec_dns_defaults(void)

@@ -169,28 +169,33 @@ const char *limit_note_lacking(const struct run_result *result)
     return find_text(result, INTERFERENCE_INCOMPLETE_BUNDLE);
 }
 
-/* A program that cannot reach its peer may fail in any way. */
-static bool may_lack_channel(const struct run_spec *spec, const struct run_result *result)
+static bool is_unaccepted(const struct run_spec *spec, const struct run_result *result,
+                          enum interference_kind kind)
 {
-    const char *word = interference_row_of(INTERFERENCE_SHARED_IPC)->word;
     for (uint32_t i = 0; i < result->notes.count; i++) {
         const struct result_note *note = vec_at(&result->notes, i);
-        if (note->kind == interference_note(INTERFERENCE_SHARED_IPC) &&
-            !spec_accepts(spec, word, note->subject)) {
+        if (note->kind == interference_note(kind) &&
+            !spec_accepts(spec, interference_row_of(kind)->word, note->subject)) {
             return true;
         }
     }
     return false;
 }
 
+/* A program that cannot reach its peer may fail in any way. */
 void limit_note_discard(const struct run_spec *spec, struct run_result *result)
 {
+    const bool has_failed = result->verdict == VERDICT_FAIL;
     if (limit_note_lacking(result) != NULL) {
         limit_note_void(result, INTERFERENCE_INCOMPLETE_BUNDLE);
     } else if (find_text(result, INTERFERENCE_IO_LIMIT) != NULL) {
         limit_note_void(result, INTERFERENCE_IO_LIMIT);
-    } else if (result->verdict == VERDICT_FAIL && may_lack_channel(spec, result)) {
+    } else if (is_unaccepted(spec, result, INTERFERENCE_API_SERVER)) {
+        limit_note_void(result, INTERFERENCE_API_SERVER);
+    } else if (has_failed && is_unaccepted(spec, result, INTERFERENCE_SHARED_IPC)) {
         limit_note_void(result, INTERFERENCE_SHARED_IPC);
+    } else if (has_failed && is_unaccepted(spec, result, INTERFERENCE_UNSHARED_NETWORK)) {
+        limit_note_void(result, INTERFERENCE_UNSHARED_NETWORK);
     }
 }
 
@@ -207,7 +212,8 @@ void limit_note_void(struct run_result *result, enum interference_kind cause)
     result->cpu_ns = whole.cpu_ns;
     result->programs_cpu_ns = whole.programs_cpu_ns;
     limit_note_adopt(&whole, result);
-    for (uint32_t i = 0; cause == INTERFERENCE_SHARED_IPC && i < whole.notes.count; i++) {
+    const bool is_adopted = find_text(result, cause) != NULL;
+    for (uint32_t i = 0; !is_adopted && i < whole.notes.count; i++) {
         const struct result_note *note = vec_at(&whole.notes, i);
         if (note->kind == interference_note(cause)) {
             result_add_note(result, note);

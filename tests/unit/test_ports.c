@@ -2,6 +2,7 @@
  *
  * The port table of a node that runs programs. */
 #include "sim/process/preload/net/ports.h"
+#include "sim/process/shm/shm_neighbor.h"
 #include "sim/process/shm/shm_socket.h"
 #include "tests/unit/harness.h"
 
@@ -13,6 +14,12 @@
 #define SECOND_NS INT64_C(1000000000)
 
 static struct shm *shm;
+
+/* No node of these tests has a sibling. */
+long neighbor_ask(struct shm_neighbor_request request)
+{
+    return request.op == NEIGHBOR_CLAIM;
+}
 
 static bool begin(void)
 {

@@ -6,11 +6,15 @@
 #include "sim/base/base.h"
 #include "sim/base/dns_name.h"
 #include "sim/base/node_address.h"
+#include "sim/base/order.h"
 #include "sim/fault/dns.h"
+#include "sim/host/program/endpoints.h"
+#include "sim/host/program/first_boot.h"
 #include "sim/host/program/leases.h"
 #include "sim/host/program/neighbors.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/node.h"
+#include "sim/host/program/service_names.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/dns.h"
 #include "sim/spec/program.h"
@@ -18,6 +22,8 @@
 #include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>
+
+#define ALIASES_MAX 8 /* CNAME records in a row */
 
 /* The state of a node from `since_ns` on. */
 struct state {
@@ -37,6 +43,7 @@ struct dns_zone {
     const struct state **latest; /* by node; NULL: it runs no program */
     struct leases *leases;
     struct neighbors *neighbors;
+    struct endpoints *endpoints;
     uint64_t *shuffles; /* by node: its answers that were shuffled */
     struct dns_record *records;
     struct dns_record *rewound;
@@ -68,6 +75,13 @@ static uint32_t generation_of(const struct dns_zone *zone, sq_node node)
     return zone->leases != NULL ? leases_generation(zone->leases, node) : 0;
 }
 
+static uint32_t record_count_max(const struct run_spec *spec)
+{
+    const struct spec_services *services = spec_services_of(spec);
+    return max_u32(spec->node_count,
+                   services != NULL ? service_names_record_count_max(services) : 0);
+}
+
 /* A member counts as up before its first boot, because members start at the same time. Only the
  * option `after` delays one. */
 struct dns_zone *dns_zone_new(struct world *world)
@@ -86,8 +100,11 @@ struct dns_zone *dns_zone_new(struct world *world)
             zone->spec = spec->dns != NULL ? spec->dns : spec_dns_defaults();
             zone->latest = (const struct state **)arena_alloc_array(arena, spec->node_count,
                                                                     sizeof(const struct state *));
-            zone->records = arena_alloc_array(arena, spec->node_count, sizeof(*zone->records));
-            zone->rewound = arena_alloc_array(arena, spec->node_count, sizeof(*zone->rewound));
+            zone->records =
+                arena_alloc_array(arena, record_count_max(spec), sizeof(*zone->records));
+            zone->rewound =
+                arena_alloc_array(arena, record_count_max(spec), sizeof(*zone->rewound));
+            zone->endpoints = endpoints_new(world);
             zone->shuffles = arena_alloc_array(arena, spec->node_count, sizeof(*zone->shuffles));
             zone->leases = leases_new(world);
             zone->neighbors = zone->leases != NULL ? neighbors_new(world) : NULL;
@@ -116,6 +133,11 @@ struct neighbors *dns_zone_neighbors(const struct dns_zone *zone)
     return zone != NULL ? zone->neighbors : NULL;
 }
 
+struct endpoints *dns_zone_endpoints(const struct dns_zone *zone)
+{
+    return zone != NULL ? zone->endpoints : NULL;
+}
+
 void dns_zone_update(struct dns_zone *zone, sq_node node)
 {
     if (zone == NULL || zone->latest[node] == NULL) {
@@ -125,7 +147,7 @@ void dns_zone_update(struct dns_zone *zone, sq_node node)
     const struct state *last = zone->latest[node];
     const struct state next = {.earlier = last,
                                .since_ns = zone_now(zone),
-                               .address = node_latest_address(own),
+                               .address = networks_address(own),
                                .assigned = assigned_to(zone, node),
                                .generation = generation_of(zone, node),
                                .role = own->role,
@@ -299,6 +321,14 @@ static void add_record(const struct search *search, struct dns_record record)
     search->answer->records[search->answer->count++] = record;
 }
 
+/* The cluster's name server knows pods only through their Services. */
+static bool is_hidden(const struct search *search, sq_node node)
+{
+    const struct spec_services *services = search->zone->spec->services;
+    return services != NULL && services->nodes[search->asker].is_in_pod &&
+           services->nodes[node].is_in_pod;
+}
+
 /* Adds the node's address on the first of these networks that it shares with the asker. */
 static void add_on_networks(const struct search *search, sq_node node, uint64_t networks)
 {
@@ -356,7 +386,8 @@ static void add_named(const struct search *search, const char *host)
                 generation != UINT32_MAX && generation == state_at(search, node)->generation;
             const uint64_t networks = (is_id ? UINT64_MAX : networks_with_name(spec, node, host)) &
                                       UINT64_C(1) << asker->attachments[i].network;
-            if (networks != 0 && knows_names_of(search, asker->attachments[i].network, node)) {
+            if (networks != 0 && !is_hidden(search, node) &&
+                knows_names_of(search, asker->attachments[i].network, node)) {
                 add_on_networks(search, node, networks);
             }
         }
@@ -430,14 +461,15 @@ static void add_owner(const struct search *search, uint32_t address)
     } else if (leases != NULL && leases_find(leases, address) != NULL) {
         add_holder(search, address);
     } else if (node < search->zone->world->node_count && search->zone->latest[node] != NULL &&
-               state_at(search, node)->address == address) {
+               state_at(search, node)->address == address && !is_hidden(search, node)) {
         add_node(search, node);
     }
 }
 
 /* A name without nodes does not exist, like a headless service without endpoints. */
-static struct dns_answer resolve(const struct dns_zone *zone, const struct dns_question *question,
-                                 int64_t time_ns, struct dns_record *records)
+static struct dns_answer resolve_node(const struct dns_zone *zone,
+                                      const struct dns_question *question, int64_t time_ns,
+                                      struct dns_record *records)
 {
     struct dns_answer answer = {.ttl_s = zone->spec->ttl_s, .records = records};
     const struct search search = {zone, question->asker, time_ns - zone->spec->delay_ns, &answer};
@@ -472,14 +504,51 @@ static struct dns_answer resolve(const struct dns_zone *zone, const struct dns_q
     return answer;
 }
 
+static bool is_outside_for(const struct dns_zone *zone, sq_node asker, const char *name)
+{
+    const struct spec_services *services = zone->spec->services;
+    return is_outside(zone, name) &&
+           (services == NULL || !service_names_has(services, asker, name));
+}
+
+/* The names of Services come first. A chain of aliases appears as one. */
+static struct dns_answer resolve(const struct dns_zone *zone, const struct dns_question *question,
+                                 int64_t time_ns, struct dns_record *records)
+{
+    const struct spec_services *services = zone->spec->services;
+    struct dns_question next = *question;
+    for (uint32_t i = 0; i <= ALIASES_MAX; i++) {
+        struct dns_answer answer = {.ttl_s = zone->spec->ttl_s, .records = records};
+        if (services == NULL || !services->nodes[next.asker].sees_cluster ||
+            !service_names_answer(zone->world, &next, time_ns - zone->spec->delay_ns, &answer)) {
+            answer = resolve_node(zone, &next, time_ns, records);
+            answer.is_outside = answer.is_outside && is_outside_for(zone, next.asker, next.name);
+        }
+        if (answer.alias == NULL) {
+            answer.alias = i > 0 ? next.name : NULL;
+            return answer;
+        }
+        next.name = answer.alias;
+    }
+    return (struct dns_answer){.rcode = ns_r_servfail, .records = records};
+}
+
+static bool is_same_record(const struct dns_record *one, const struct dns_record *other)
+{
+    return one->node == other->node && one->address == other->address &&
+           one->network == other->network && one->port == other->port;
+}
+
 bool dns_zone_rewind(struct dns_zone *zone, const struct dns_question *question, int64_t time_ns,
                      struct dns_answer *answer)
 {
     const struct dns_answer old =
         resolve(zone, question, zone->world->startup_ns + time_ns - 1, zone->rewound);
     const size_t size = old.count * sizeof(*old.records);
-    const bool differs = old.rcode != answer->rcode || old.count != answer->count ||
-                         memcmp(old.records, answer->records, size) != 0;
+    bool differs = old.rcode != answer->rcode || old.count != answer->count;
+    for (uint32_t i = 0; i < old.count && !differs; i++) {
+        differs = !is_same_record(&old.records[i], &answer->records[i]);
+    }
     answer->rcode = old.rcode;
     answer->count = old.count;
     memcpy(answer->records, old.records, size);
@@ -504,7 +573,8 @@ struct dns_settings dns_zone_settings(struct sq_env *env)
                                  .lists_nodes = zone->world->spec->dns == NULL};
 }
 
-/* Docker shuffles the containers in each answer. The names of the key `dns` keep their order. */
+/* Docker and CoreDNS shuffle the containers in each answer. The names of the key `dns` keep their
+ * order. */
 static void shuffle(struct dns_zone *zone, const struct dns_question *question,
                     struct dns_answer *answer)
 {
@@ -512,7 +582,8 @@ static void shuffle(struct dns_zone *zone, const struct dns_question *question,
     bool has_image = false;
     for (uint32_t i = 0; zone->spec->topology != NULL && i < answer->count; i++) {
         const sq_node node = answer->records[i].node;
-        has_image |= node != SQ_NODE_NONE && zone->spec->topology->hosts[node].has_image;
+        has_image |= node != SQ_NODE_NONE && (zone->spec->topology->hosts[node].has_image ||
+                                              answer->records[i].service != NULL);
     }
     if (answer->count < 2 || !has_image ||
         (shorten(zone, question->name, host) && find_name(zone, host) != NULL)) {
@@ -532,6 +603,9 @@ struct dns_answer dns_zone_ask(struct sq_env *env, const struct dns_question *qu
 {
     struct dns_zone *zone = zone_of(env);
     struct dns_answer answer = resolve(zone, question, zone_now(zone), zone->records);
+    if (zone->endpoints != NULL && !answer.is_outside) {
+        first_boot_decline(env, "the node looked up a name of the cluster");
+    }
     fault_change_answer(zone->world->faults, env->self, question, &answer);
     shuffle(zone, question, &answer);
     zone->has_random = zone->has_random || (answer.is_injected && answer.count > 0);
@@ -547,6 +621,12 @@ sq_node dns_zone_find_node(struct sq_env *env, const char *name)
     dns_name_normalize(normal);
     if (!shorten(zone, normal, host)) {
         return SQ_NODE_NONE;
+    }
+    const struct dns_question question = {.asker = env->self, .name = normal, .type = ns_t_a};
+    struct dns_answer answer = {.records = zone->records};
+    if (zone->endpoints != NULL &&
+        service_names_answer(zone->world, &question, zone_now(zone), &answer)) {
+        return answer.count == 1 ? answer.records[0].node : SQ_NODE_NONE;
     }
     return strcmp(host, "localhost") == 0 ? env->self : find_node(zone, host);
 }
@@ -568,7 +648,13 @@ sq_node dns_zone_find_address(struct sq_env *env, uint32_t address)
 
 bool dns_zone_is_outside(struct sq_env *env, const char *name)
 {
-    return is_outside(zone_of(env), name);
+    return is_outside_for(zone_of(env), env->self, name);
+}
+
+const char *dns_zone_search(struct sq_env *env)
+{
+    const struct spec_dns *spec = zone_of(env)->spec;
+    return spec->services != NULL ? spec->services->nodes[env->self].search : spec->domain;
 }
 
 bool dns_zone_is_random(struct sq_env *env, uint32_t address)

@@ -19,6 +19,7 @@
 #define DNS_RANDOM_COUNT 0x20000U
 
 struct dns_zone;
+struct endpoints;
 struct leases;
 struct neighbors;
 struct world;
@@ -37,6 +38,8 @@ struct dns_record {
     uint32_t address;
     const char *network; /* that has a container's address; NULL: the node is no container */
     const char *name;    /* of the container; NULL: it goes by the node's name */
+    const char *service; /* the domain of a Service; `name` is then that of an endpoint, or NULL */
+    uint16_t port;       /* of a Service's SRV record */
 };
 
 struct dns_answer {
@@ -45,8 +48,9 @@ struct dns_answer {
     uint16_t port; /* of SRV records */
     uint32_t count;
     struct dns_record *records; /* with room for all nodes */
-    bool is_outside;            /* the name is not a part of the simulation */
-    bool is_injected;           /* a fault has replaced the answer */
+    const char *alias; /* the target of a CNAME record, which has the records; NULL: none */
+    bool is_outside;   /* the name is not a part of the simulation */
+    bool is_injected;  /* a fault has replaced the answer */
     bool is_dropped;
     int64_t delay_ns;
 };
@@ -72,6 +76,8 @@ sq_node dns_zone_find_node(struct sq_env *env, const char *name);
 sq_node dns_zone_find_address(struct sq_env *env, uint32_t address);
 /* True if a normalized name is not a part of the simulation. */
 bool dns_zone_is_outside(struct sq_env *env, const char *name);
+/* The domains that the node's resolver appends, separated by spaces. */
+const char *dns_zone_search(struct sq_env *env);
 /* True if a fault has given out this address as a random answer, or may have done so. */
 bool dns_zone_is_random(struct sq_env *env, uint32_t address);
 
@@ -82,6 +88,8 @@ struct dns_zone *dns_zone_new(struct world *world);
 /* The zone owns the other state of containers' networks. NULL: the system has no containers. */
 struct leases *dns_zone_leases(const struct dns_zone *zone);
 struct neighbors *dns_zone_neighbors(const struct dns_zone *zone);
+/* NULL: the system has no pods. */
+struct endpoints *dns_zone_endpoints(const struct dns_zone *zone);
 /* Records the node's current address, role and state. `zone` may be NULL. */
 void dns_zone_update(struct dns_zone *zone, sq_node node);
 /* Replaces an answer with the one from just before `time_ns`. False: the two are equal. */

@@ -23,7 +23,8 @@ static int64_t isolation_ns(const struct world *world)
 {
     const struct run_spec *spec = world->spec;
     if (world->host_count != world->node_count || world->volumes != NULL ||
-        world->lifecycle != NULL || templates_exist(world) || operator_runs_checks(world)) {
+        world->lifecycle != NULL || world->pods != NULL || templates_exist(world) ||
+        operator_runs_checks(world)) {
         return 0;
     }
     int64_t ns = min_i64(spec->link_default.latency_ns, spec->link_clients.latency_ns);

@@ -6,11 +6,16 @@
 #include "sim/base/dns_name.h"
 #include "sim/host/node.h"
 #include "sim/host/program/arp.h"
+#include "sim/host/program/controller.h"
 #include "sim/host/program/dns_zone.h"
+#include "sim/host/program/endpoints.h"
 #include "sim/host/program/leases.h"
+#include "sim/host/program/pod.h"
 #include "sim/spec/dns.h"
 
 #include <string.h>
+
+#define HOST_NAME_MAX_OF_POD 63
 
 static const struct spec_topology *topology_of(const struct run_spec *spec)
 {
@@ -102,11 +107,43 @@ bool networks_is_running(struct sq_env *env, sq_node node)
     return node_of(env)->world->nodes[node].state != NODE_DOWN;
 }
 
+struct sq_env *networks_container(struct sq_env *env, sq_node node, uint32_t index)
+{
+    const struct node *other = &node_of(env)->world->nodes[node];
+    return index < pod_container_count(other) ? &pod_container(other, index)->env : NULL;
+}
+
+bool networks_is_same_pod(struct sq_env *env, sq_node node)
+{
+    return pod_main(node_of(env)) == pod_main(&node_of(env)->world->nodes[node]);
+}
+
+uint32_t networks_pod_address(struct sq_env *env, sq_node node)
+{
+    const struct node *other = &node_of(env)->world->nodes[node];
+    return pod_has(other) ? networks_address(other) : 0;
+}
+
+/* As truncatePodHostnameIfNeeded in the kubelet's kubelet_pods.go. */
+const char *networks_pod_host_name(const struct node *node)
+{
+    const char *own = spec_services_of(node->world->spec)->nodes[node->index].hostname;
+    const char *name = own != NULL ? own : controller_pod_name(node);
+    size_t length = strnlen(name, HOST_NAME_MAX_OF_POD);
+    while (length > 1 && name[length] != '\0' && strchr("-.", name[length - 1]) != NULL) {
+        length--;
+    }
+    return arena_strndup(&node->world->arena, name, length);
+}
+
 const char *networks_host_name(struct sq_env *env)
 {
     const struct node *node = node_of(env);
     const struct spec_host_names *host = host_of(node);
     char id[LEASES_ID_SIZE];
+    if (pod_has(node)) {
+        return networks_pod_host_name(node);
+    }
     if (host == NULL || host->container_name == NULL) {
         return env->name;
     }
@@ -121,11 +158,30 @@ const char *networks_extra_address(const char *text)
 
 /* ---------------------------------------------------------------------------------- life cycle */
 
-/* Each start of a container has a new network namespace, without ports in TIME_WAIT. */
+void networks_on_sandbox(struct node *main, bool is_first)
+{
+    main->address_generation += is_first ? 0 : 1;
+    for (uint32_t i = 0; i < pod_container_count(main) && !is_first; i++) {
+        struct node *container = pod_container(main, i);
+        container->kernel.memory = NULL;
+        arp_forget(container);
+        net_hang_up(main->world->net, container->index, false);
+    }
+    endpoints_on_sandbox(main);
+}
+
+/* True if the node's network namespace lasts only while it runs. That of a pod outlives its
+ * containers. */
+static bool owns_namespace(const struct node *node)
+{
+    return host_of(node) != NULL && host_of(node)->has_image && !pod_has(node);
+}
+
+/* A new network namespace has no ports in TIME_WAIT. */
 bool networks_on_start(struct node *node)
 {
     const struct spec_host_names *host = host_of(node);
-    if (host != NULL && host->has_image) {
+    if (owns_namespace(node)) {
         node->kernel.memory = NULL;
     }
     return host != NULL && leases_start(leases_of(node), node);
@@ -141,10 +197,10 @@ void networks_on_stop(struct node *node, bool is_killed)
     if (host != NULL) {
         leases_stop(leases_of(node), node->index);
     }
-    if (host != NULL && host->has_image) {
+    if (owns_namespace(node)) {
         arp_forget(node);
     }
-    if (host != NULL && host->has_image && is_killed) {
+    if (owns_namespace(node) && is_killed) {
         net_hang_up(node->world->net, node->index, false);
     }
 }
@@ -158,6 +214,11 @@ void networks_recreate(struct node *node)
 
 /* ----------------------------------------------------------------------------------- addresses */
 
+uint32_t networks_address(const struct node *node)
+{
+    return node_latest_address(pod_main(node));
+}
+
 uint32_t networks_main_address(const struct node *node, uint32_t otherwise)
 {
     const struct spec_host_names *host = host_of(node);
@@ -166,7 +227,7 @@ uint32_t networks_main_address(const struct node *node, uint32_t otherwise)
             return leases_addresses(leases_of(node), node->index)[i];
         }
     }
-    return otherwise;
+    return pod_has(node) ? networks_address(node) : otherwise;
 }
 
 uint32_t networks_first_address(const struct node *node)
@@ -177,12 +238,12 @@ uint32_t networks_first_address(const struct node *node)
             return host->attachments[i].address;
         }
     }
-    return node_address(node->index, 0);
+    return node_address(spec_link_end(node->world->spec, node->index), 0);
 }
 
 bool networks_has_address(const struct node *node, uint32_t address)
 {
-    if (address == node_latest_address(node) || arp_holds(node, address)) {
+    if (address == networks_address(node) || arp_holds(node, address)) {
         return true;
     }
     const struct spec_host_names *host = host_of(node);
@@ -204,18 +265,19 @@ static bool is_taken(const struct node *node, uint32_t address)
 
 static bool has_left(const struct node *node, uint32_t address)
 {
-    return node->state == NODE_DOWN || (address != 0 && !networks_has_address(node, address));
+    const bool is_down = pod_has(node) ? !pod_has_sandbox(node) : node->state == NODE_DOWN;
+    return is_down || (address != 0 && !networks_has_address(node, address));
 }
 
 bool networks_is_vacant(const struct node *node, uint32_t address)
 {
     const struct spec_host_names *host = host_of(node);
-    if (host == NULL || !host->has_image || !has_left(node, address)) {
+    if (host == NULL || !(host->has_image || pod_has(node)) || !has_left(node, address)) {
         return false;
     }
     const struct lease *lease = leases_find(leases_of(node), address);
     return lease != NULL ? lease->node == node->index
-                         : address == 0 || node_address_node(address) == node->index;
+                         : address == 0 || node_address_node(address) == pod_main(node)->index;
 }
 
 bool networks_is_misdirected(const struct node *node, const struct packet *packet)

@@ -41,6 +41,13 @@ bool networks_assigned(struct sq_env *env, uint32_t index, struct networks_inter
 bool networks_published(struct sq_env *env, uint32_t index, struct networks_port *port);
 bool networks_is_container(struct sq_env *env);
 bool networks_is_running(struct sq_env *env, sq_node node);
+/* The containers of any node's pod, running or not. A node outside any pod is its only container.
+ * NULL: there are no more. */
+struct sq_env *networks_container(struct sq_env *env, sq_node node, uint32_t index);
+/* True for the calling node, and for the other containers of its pod. */
+bool networks_is_same_pod(struct sq_env *env, sq_node node);
+/* The address of a node's pod; 0: the node is in none. */
+uint32_t networks_pod_address(struct sq_env *env, sq_node node);
 /* The node's default host name, which lasts for the run. */
 const char *networks_host_name(struct sq_env *env);
 /* The address in an entry of `extraHosts`. */
@@ -55,6 +62,14 @@ void networks_on_stop(struct node *node, bool is_killed);
 /* The node's next start creates a new container. */
 void networks_recreate(struct node *node);
 
+/* The pod gets a network namespace, while its containers are down. All but the first one have a new
+ * address. */
+void networks_on_sandbox(struct node *main, bool is_first);
+/* The host name of the node's pod, which lasts for the run. */
+const char *networks_pod_host_name(const struct node *node);
+
+/* The node's latest default address. The containers of a pod have that of the main one. */
+uint32_t networks_address(const struct node *node);
 /* The node's first assigned address, or else `otherwise`. */
 uint32_t networks_main_address(const struct node *node, uint32_t otherwise);
 /* The same at the node's first start, or else its default address. */

@@ -3,6 +3,8 @@
 
 #include "sim/host/node.h"
 #include "sim/host/program/controller.h"
+#include "sim/host/program/endpoints.h"
+#include "sim/host/program/networks.h"
 #include "sim/host/program/pod.h"
 
 void pod_events_on_due(struct node *main)
@@ -12,7 +14,7 @@ void pod_events_on_due(struct node *main)
 
 void pod_events_on_sandbox(struct node *main, bool is_new)
 {
-    (void)main, (void)is_new;
+    networks_on_sandbox(main, is_new && pod_generation(main) == 1);
 }
 
 void pod_events_on_start(struct node *container)
@@ -23,6 +25,7 @@ void pod_events_on_start(struct node *container)
 void pod_events_on_change(struct node *main)
 {
     controller_on_change(main);
+    endpoints_update(main);
 }
 
 bool pod_events_are_pending(const struct world *world)

@@ -7,6 +7,7 @@
 #include "sim/input/build/build_dns.h"
 #include "sim/input/build/build_outages.h"
 #include "sim/input/build/build_paths.h"
+#include "sim/input/build/build_services.h"
 #include "sim/input/build/build_templates.h"
 #include "sim/input/language.h"
 #include "sim/input/mix.h"
@@ -163,6 +164,12 @@ static const struct schema_key root_keys[] = {
      .object = &dns_object,
      .description = "Settings and additional names of the name server that real programs use",
      .example = "{ttl: 5s, downNodes: remove}"},
+    {.name = "services",
+     .form = SCHEMA_LIST,
+     .object = &kubernetes_service_object,
+     .description = "Services as in Kubernetes: names and cluster addresses that lead to the pods "
+                    "that are ready",
+     .example = "[{name: db, selector: {app: db}, ports: [{port: 5432}]}]"},
     {.name = "disk",
      .is_usual = true,
      .form = SCHEMA_OBJECT,
@@ -434,6 +441,7 @@ bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, con
     build_faults(&build);
     build_mix(&build);
     build_dns(&build);
+    build_services(&build);
     build_templates(&build);
     no_effect_check_hosts(&build);
     no_effect_check_lost_fsync(&build);

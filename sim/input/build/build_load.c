@@ -340,6 +340,10 @@ static const struct schema_key load_keys[] = {
                     "is split into data shards ('copies'), each operation goes to the shard that "
                     "owns its data key",
      .example = "store"},
+    {.name = "service",
+     .type = SCHEMA_TEXT,
+     .description = "Service through which the load reaches a target of pods: NAME, NAME.NAMESPACE "
+                    "or 'none'. Default: one that leads to the target's 'port' on all its pods"},
     {.name = "region",
      .type = SCHEMA_NAME,
      .description = "Region in which the load's clients run, chosen from the names defined under "

@@ -3,6 +3,7 @@
  * Reads the links between nodes. */
 #include "sim/input/build/build.h"
 
+#include "sim/input/build/build_services.h"
 #include "sim/input/language.h"
 
 #include <inttypes.h>
@@ -172,6 +173,13 @@ static const struct schema_key network_keys[] = {
      .description = "Settings for specific network links, which override the settings in "
                     "'network.default'. The last matching rule wins",
      .example = "[{between: [zone=a, zone=b], latency: 12ms}]"},
+    {.name = "endpointDelay",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_DURATION,
+     .object = &endpoint_delay_object,
+     .description = "Time until 'services' show a change of a pod. Each seed draws one from the "
+                    "range. Default: 100ms to 2s",
+     .example = "{min: 1s, max: 5s}"},
     {.name = "queue",
      .form = SCHEMA_OBJECT,
      .object = &network_queue_object,

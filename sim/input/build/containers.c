@@ -13,6 +13,7 @@
 #include "sim/input/build/published.h"
 #include "sim/input/option.h"
 #include "sim/spec/node_names.h"
+#include "sim/spec/pod.h"
 #include "sim/spec/program.h"
 
 #include <arpa/inet.h>
@@ -205,10 +206,11 @@ static void check_extra_hosts(struct reader *reader, struct spec_entries hosts)
 static bool is_container(const struct spec_group *part)
 {
     const struct spec_program *program = spec_program_of(part);
-    return spec_has_image(program) || program->hostname[0] != '\0' || program->aliases.count > 0 ||
-           program->networks.count > 0 || program->extra_hosts.count > 0 ||
-           program->domain_name[0] != '\0' || program->container_name[0] != '\0' ||
-           program->links.count > 0 || program->ports.count > 0 || program->has_dynamic_address;
+    return spec_has_image(program) || spec_is_container(part) || program->hostname[0] != '\0' ||
+           program->aliases.count > 0 || program->networks.count > 0 ||
+           program->extra_hosts.count > 0 || program->domain_name[0] != '\0' ||
+           program->container_name[0] != '\0' || program->links.count > 0 ||
+           program->ports.count > 0 || program->has_dynamic_address;
 }
 
 static const char *read_kernel_name(struct reader *reader, const char *option, const char *text)

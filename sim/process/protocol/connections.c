@@ -2,6 +2,7 @@
  *
  * Client connections and their queues of pending commands, for every protocol over TCP. Sessions
  * share as many connections as the option `connections` allows. One more carries signals. */
+#include "sim/host/program/endpoints.h"
 #include "sim/process/protocol/protocol.h"
 
 #include "sim/host/program/program.h"
@@ -158,6 +159,9 @@ void connection_closed(struct process *process, struct connection *connection, b
     struct sq_env *env = process->env;
     connection->socket = SHM_SOCKETS;
     connection->was_reset = is_reset;
+    if (connection->protocol == process->protocol) {
+        endpoints_on_close(env);
+    }
     connection->size = 0;
     while (connection->first != NULL) {
         struct pending *pending = connection_pop(connection);

@@ -4,6 +4,7 @@
  * after the parser has returned, because their handlers may reuse the connection. */
 #include "sim/process/protocol/http.h"
 
+#include "sim/host/program/endpoints.h"
 #include "sim/process/host/net/tcp.h"
 #include "sim/process/protocol/http_errors.h"
 
@@ -453,6 +454,7 @@ size_t http_receive(struct process *process, struct connection *connection, cons
     if (link->is_complete && link->call != NULL) {
         if (link->call->is_stream || link->parser.status_code == 101 ||
             !http_should_keep_alive(&link->parser)) {
+            endpoints_on_close(process->env);
             disconnect(link);
         }
         end_call(link, HTTP_EVENT_RESPONSE);

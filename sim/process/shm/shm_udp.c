@@ -116,6 +116,18 @@ static struct shm_socket *find_socket(struct shm *shm, const struct arrival *arr
     return best;
 }
 
+bool shm_udp_has_socket(const struct shm *shm, struct shm_endpoint to)
+{
+    for (uint32_t i = 1; i <= shm->net.socket_end; i++) {
+        const struct shm_socket *socket = &shm->net.socket[i];
+        if (is_bound(socket) && socket->inet.own.port == to.port &&
+            shm_address_overlaps(socket->inet.own.address, to.address)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool shm_udp_put(struct shm *shm, struct shm_socket *socket, const struct shm_udp_entry *entry,
                  struct shm_udp_data data)
 {

@@ -90,6 +90,8 @@ struct shm_udp_data {
 /* Appends to the receive queue of a socket. False: its buffer is full. */
 bool shm_udp_put(struct shm *shm, struct shm_socket *socket, const struct shm_udp_entry *entry,
                  struct shm_udp_data data);
+/* True if a socket is bound to the endpoint, whatever its peer. */
+bool shm_udp_has_socket(const struct shm *shm, struct shm_endpoint to);
 /* Gives a datagram to its socket, or to all sockets of its group. */
 enum shm_udp_result shm_udp_deliver(struct shm *shm, const struct shm_udp_entry *entry,
                                     const void *payload);

@@ -39,7 +39,7 @@ static bool is_retry(struct process *process, const char *last, const char *aske
     const struct shm_hosts *hosts = &process->shm->hosts;
     const char *dot = strchr(shm_hosts_name(hosts, shm_hosts_own(hosts)), '.');
     char name[SHM_NAME];
-    if (dot == NULL || process->shm->dns.domain[0] != '\0') {
+    if (dot == NULL || dns_zone_search(process->env)[0] != '\0') {
         return false;
     }
     (void)snprintf(name, sizeof(name), "%s", asked);
@@ -56,7 +56,7 @@ static void refuse(struct process *process, struct dns_refusal *last, const char
     char name[SHM_NAME];
     char normal[SHM_NAME];
     (void)snprintf(name, sizeof(name), "%.*s", SHM_NAME - 1, asked);
-    remove_domain(name, process->shm->dns.domain);
+    remove_domain(name, dns_zone_search(process->env));
     remove_domain(name, local_domains(process->env));
     memcpy(normal, name, sizeof(name));
     dns_name_normalize(normal);
@@ -96,8 +96,12 @@ static void add_host(struct process *process, struct dns_response *response,
                    : node != SQ_NODE_NONE ? program_node_name(process->env, node)
                                           : "localhost",
                    domain);
+    if (record.service != NULL) {
+        (void)snprintf(name, sizeof(name), "%s%s%s", record.name != NULL ? record.name : "",
+                       record.name != NULL ? "." : "", record.service);
+    }
     ns_put16(SRV_WEIGHT, data + NS_INT16SZ);
-    ns_put16(answer->port, data + NS_INT16SZ + NS_INT16SZ);
+    ns_put16(record.service != NULL ? record.port : answer->port, data + NS_INT16SZ + NS_INT16SZ);
     const int size = ns_name_compress(name, data + offset, NS_MAXCDNAME, NULL, NULL);
     if (size > 0) {
         dns_response_add(response, answer->ttl_s, (struct sq_buffer){data, offset + (size_t)size});
@@ -159,10 +163,13 @@ void dns_answer(struct process *process, struct dns_refusal *refusal, struct sq_
         return;
     }
     if (answer.is_outside && !answer.is_injected) {
-        refuse(process, refusal, query.name);
+        refuse(process, refusal, answer.alias != NULL ? answer.alias : query.name);
     }
     struct dns_response response =
         dns_response_begin(&query, reply->data, is_tcp ? sizeof(reply->data) : query.udp_size);
+    if (answer.alias != NULL && !answer.is_injected) {
+        dns_response_add_alias(&response, answer.ttl_s, answer.alias);
+    }
     for (uint32_t i = 0; i < answer.count; i++) {
         if (query.type == ns_t_a || query.type == ns_t_aaaa) {
             add_address(&response, &answer, answer.records[i].address);

@@ -154,19 +154,32 @@ struct dns_response dns_response_begin(const struct dns_query *query, uint8_t *d
     return response;
 }
 
-void dns_response_add(struct dns_response *response, uint32_t ttl_s, struct sq_buffer data)
+static void add(struct dns_response *response, struct record record)
 {
     uint8_t name[NS_INT16SZ];
     const size_t reserved = response->query->has_edns ? OPT_BYTES : 0;
-    if (response->is_truncated ||
-        sizeof(name) + NS_RRFIXEDSZ + data.size + reserved > response->room - response->size) {
+    if (response->is_truncated || sizeof(name) + NS_RRFIXEDSZ + record.data.size + reserved >
+                                      response->room - response->size) {
         response->is_truncated = true;
         return;
     }
-    ns_put16(QUESTION_POINTER, name);
-    put_record(response, (struct sq_buffer){name, sizeof(name)},
-               (struct record){response->query->type, ns_c_in, ttl_s, data});
+    ns_put16(response->owner != 0 ? NS_CMPRSFLGS << 8 | response->owner : QUESTION_POINTER, name);
+    put_record(response, (struct sq_buffer){name, sizeof(name)}, record);
     response->count++;
+}
+
+void dns_response_add(struct dns_response *response, uint32_t ttl_s, struct sq_buffer data)
+{
+    add(response, (struct record){response->query->type, ns_c_in, ttl_s, data});
+}
+
+void dns_response_add_alias(struct dns_response *response, uint32_t ttl_s, const char *target)
+{
+    uint8_t name[NS_MAXCDNAME];
+    const int size = ns_name_compress(target, name, sizeof(name), NULL, NULL);
+    SHM_ASSERT(size > 0 && response->count == 0);
+    add(response, (struct record){ns_t_cname, ns_c_in, ttl_s, {name, (size_t)size}});
+    response->owner = (uint16_t)(response->size - (size_t)size);
 }
 
 void dns_response_end(struct dns_response *response, ns_rcode rcode, uint32_t ttl_s)

@@ -28,6 +28,7 @@ struct dns_response {
     size_t size;
     size_t room;
     uint16_t count; /* of answer records */
+    uint16_t owner; /* the offset of the name that further records belong to; 0: the query's */
     bool is_truncated;
 };
 
@@ -41,6 +42,8 @@ bool dns_query_reverse(const char *name, struct shm_address *address);
 struct dns_response dns_response_begin(const struct dns_query *query, uint8_t *data, size_t room);
 /* Adds a record of the query's name and type. One that does not fit truncates the response. */
 void dns_response_add(struct dns_response *response, uint32_t ttl_s, struct sq_buffer data);
+/* Adds a CNAME record. Further records belong to its target. */
+void dns_response_add_alias(struct dns_response *response, uint32_t ttl_s, const char *target);
 /* Completes the response. A negative answer may be cached for `ttl_s` (RFC 2308). */
 void dns_response_end(struct dns_response *response, ns_rcode rcode, uint32_t ttl_s);
 

@@ -7,14 +7,18 @@
 #include "sim/base/text.h"
 #include "sim/host/program/arp.h"
 #include "sim/host/program/dns_zone.h"
+#include "sim/host/program/endpoints.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/program/program.h"
+#include "sim/host/program/service_names.h"
 #include "sim/process/host/kept_state.h"
+#include "sim/process/host/net/siblings.h"
 #include "sim/process/shm/shm_neighbor.h"
 
 #include <errno.h>
 
 _Static_assert(SHM_VIRTUAL == ARP_ADDRESSES, "the table has room for every virtual address");
+_Static_assert(SHM_SERVICES > SPEC_SERVICES_MAX, "it also has room for the API server");
 
 static uint32_t add_text(struct process *process, const char *text)
 {
@@ -38,12 +42,38 @@ static void add_extra_hosts(struct process *process)
     text_release(&lines);
 }
 
-/* The host has the node's first assigned address. */
+/* 0: the usual file applies. */
+static uint32_t add_file(struct process *process, void (*write)(struct sq_env *, struct text *))
+{
+    struct text file;
+    text_init(&file);
+    write(process->env, &file);
+    const uint32_t offset = file.length > 0 ? add_text(process, text_of(&file)) : 0;
+    text_release(&file);
+    return offset;
+}
+
+static void add_cluster(struct process *process)
+{
+    struct sq_env *env = process->env;
+    struct shm_hosts *hosts = &process->shm->hosts;
+    uint32_t at = 0;
+    hosts->has_siblings = networks_container(env, env->self, 1) != NULL;
+    hosts->hosts_file = add_file(process, service_names_write_hosts);
+    hosts->resolver_file = add_file(process, service_names_write_resolver);
+    for (uint32_t address; (address = endpoints_next_address(env, &at)) != 0;) {
+        hosts->service_address[hosts->service_count++] = address;
+    }
+}
+
+/* The host has the address of the node's pod, or the node's first assigned one. */
 static void add_networks(struct sq_env *env, struct shm_hosts *hosts, uint32_t entry)
 {
     struct shm_host *host = &hosts->host[entry];
     struct networks_interface interface;
-    host->is_assigned = false;
+    const uint32_t of_pod = networks_pod_address(env, host->node);
+    host->is_assigned = of_pod != 0;
+    host->address = of_pod != 0 ? shm_address_from_ipv4(of_pod) : host->address;
     for (uint32_t i = 0; networks_interface(env, host->node, i, &interface); i++) {
         host->is_isolated =
             (i == 0 || host->is_isolated) && (!interface.is_shared || interface.address != 0);
@@ -57,7 +87,8 @@ static void add_networks(struct sq_env *env, struct shm_hosts *hosts, uint32_t e
 static void add_own_addresses(struct sq_env *env, struct shm_hosts *hosts)
 {
     struct networks_interface interface;
-    for (uint32_t i = 0; networks_interface(env, env->self, i, &interface); i++) {
+    const bool is_in_pod = networks_pod_address(env, env->self) != 0;
+    for (uint32_t i = 0; !is_in_pod && networks_interface(env, env->self, i, &interface); i++) {
         const uint32_t address =
             interface.address != 0 ? interface.address : program_node_address(env, env->self);
         if (address == shm_address_to_ipv4(shm_hosts_own(hosts)->address)) {
@@ -125,6 +156,7 @@ void hosts_configure(struct process *process)
     hosts_update(process);
     add_own_addresses(env, hosts);
     add_published(env, hosts);
+    add_cluster(process);
     hosts->added = kept_state_of(env)->added;
 }
 
@@ -142,6 +174,10 @@ static void report_missing(struct process *process, const struct shm_added_list 
         if (!arp_set_holder(process->env, number, holds)) {
             note_host_error(process, "cannot add an address", "the run has too many of them");
         }
+        if (process->shm->hosts.has_siblings) {
+            siblings_report(process, "a program added an address, which the other containers of "
+                                     "its pod did not get");
+        }
         shm_address_text(address, text);
         process->env->trace->log(process->env, "%s the address %s", holds ? "added" : "deleted",
                                  text);
@@ -157,6 +193,9 @@ static uint32_t main_address(const struct shm_hosts *hosts, sq_node node)
 static int64_t answer(struct process *process, const struct shm_neighbor_request *request)
 {
     char target[SHM_ENDPOINT_TEXT];
+    if (request->op == NEIGHBOR_CLAIM || request->op == NEIGHBOR_LIST) {
+        return siblings_answer(process, request);
+    }
     if (request->op == NEIGHBOR_DELETE) {
         return arp_delete(process->env, request->address) ? 0 : -ENOENT;
     }

@@ -369,8 +369,14 @@ static void on_send(struct process *process, struct shm_record_send send, struct
 static void on_connect(struct process *process, uint32_t socket)
 {
     struct shm_endpoint peer = tcp_socket(process, socket)->inet.peer;
+    const bool is_rejected = !tcp_route_translate(process, socket, &peer);
     struct stream *stream = tcp_start_stream(process, socket, tcp_route_find(process, &peer));
+    stream->flow.destination_port = peer.port;
     stream->traffic = traffic_connect(process->env, stream->peer, stream->id, peer.port);
+    if (is_rejected) {
+        tcp_fail(process, socket, ECONNREFUSED);
+        return;
+    }
     tcp_send_request(process, socket);
     deliver_local(process);
     tcp_timer_run(process, socket);
@@ -381,7 +387,8 @@ static void on_no_port(struct process *process, const void *data)
 {
     struct shm_endpoint peer;
     memcpy(&peer, data, sizeof(peer));
-    const sq_node node = shm_hosts_find_route(&process->shm->hosts, peer.address).node;
+    const sq_node found = shm_hosts_find_route(&process->shm->hosts, peer.address).node;
+    const sq_node node = found != SHM_SOME_NODE ? found : process->env->self;
     traffic_fail(traffic_connect(process->env, node, 0, peer.port));
     tcp_hint(process, TCP_HINT_NO_PORT, peer.port);
 }

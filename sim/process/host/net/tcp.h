@@ -76,6 +76,9 @@ bool tcp_is_backlog_full(const struct process *process, uint32_t port, struct sh
  * that the window allows. It may resume only while the program is idle. */
 void tcp_set_client_reading(struct process *process, uint32_t socket, bool is_reading);
 
+/* Replaces a cluster address with an endpoint of its Service. It stays if the packets are lost.
+ * False: the Service rejects the connection. */
+bool tcp_route_translate(struct process *process, uint32_t socket, struct shm_endpoint *to);
 /* The way to an endpoint. For a published port, `to` becomes the node's own (tcp_route.c). */
 struct shm_route tcp_route_find(const struct process *process, struct shm_endpoint *to);
 /* The same before each connection request, and it updates the socket's stream. False: Docker's host
@@ -115,10 +118,11 @@ static inline struct shm_socket *tcp_socket(const struct process *process, uint3
 }
 
 /* True if the simulated clients cannot reach the listener. Docker forwards a published port to the
- * container's own address. */
+ * container's own address, and a Service to the pod's. */
 static inline bool tcp_is_hidden(const struct process *process, const struct shm_socket *listener)
 {
-    return program_options(process->env)->container_name[0] != '\0' &&
+    const struct spec_program *options = program_options(process->env);
+    return (options->container_name[0] != '\0' || options->pod[0] != '\0') &&
            shm_address_is_loopback(listener->inet.own.address);
 }
 

@@ -11,6 +11,7 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/host/program/services.h"
+#include "sim/process/host/net/siblings.h"
 #include "sim/process/host/net/tcp_input.h"
 
 #include <errno.h>
@@ -64,6 +65,13 @@ static struct shm_socket *find_listener(const struct process *process, const str
     return best;
 }
 
+uint32_t tcp_accept_match(const struct process *process, struct shm_endpoint to)
+{
+    const struct shm_inet ends = {.own = to};
+    const struct shm_socket *listener = find_listener(process, &ends, false);
+    return listener != NULL ? match_of(listener, &ends, false) : 0;
+}
+
 static bool is_full(const struct shm_socket *listener)
 {
     return listener->backlog_count > listener->backlog_max;
@@ -113,6 +121,12 @@ uint32_t tcp_open_client(struct process *process, uint32_t port, struct shm_addr
 {
     struct shm_inet ends = client_ends(process, port, source);
     struct shm_socket *listener = find_listener(process, &ends, true);
+    const bool is_probe = shm_address_route(source) >= shm_address_route(tcp_kubelet_address(0));
+    if (listener == NULL && !is_probe &&
+        siblings_find_listener(process, process->env->self, ends.own) != process->env->self) {
+        siblings_report(process, "a built-in client connected to a port on which another container "
+                                 "of the pod listens");
+    }
     if (listener != NULL && tcp_is_hidden(process, listener)) {
         services_on_loopback_refusal(process->env, port);
         listener = NULL;
@@ -122,7 +136,6 @@ uint32_t tcp_open_client(struct process *process, uint32_t port, struct shm_addr
         ends.peer.address = shm_address_ipv6_of(source);
     }
     const uint32_t socket = listener != NULL ? new_socket(process, listener, &ends) : 0;
-    const bool is_probe = shm_address_route(source) >= shm_address_route(tcp_kubelet_address(0));
     const struct traffic_end end =
         is_probe ? (struct traffic_end){0}
                  : traffic_client_connect(process->env, (uint16_t)port, socket != 0);

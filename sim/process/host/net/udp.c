@@ -2,7 +2,10 @@
  *
  * UDP, raw IP and ARP between nodes. Datagrams arrive also while the process is paused. A broadcast
  * or multicast is one datagram to each other node, so every link applies its own faults. */
+#include "sim/host/program/endpoints.h"
 #include "sim/host/program/kernel.h"
+#include "sim/process/host/net/dns.h"
+#include "sim/process/host/net/siblings.h"
 #include "sim/process/host/net/tcp.h"
 #include "sim/process/shm/shm_raw.h"
 
@@ -57,6 +60,9 @@ static void send_to(struct process *process, uint32_t to, struct flow flow,
         send_to_all(process, flow, parts);
         return;
     }
+    if (shm_hosts_is_service(hosts, shm_address_from_ipv4(to))) {
+        return; /* a Service has only TCP and UDP */
+    }
     const struct shm_route route = shm_hosts_find_route(hosts, shm_address_from_ipv4(to));
     if (route.node != process->env->self) { /* else the address is old, or on another network */
         kernel_send_datagram(process->env, (struct kernel_peer){route.node, route.address, flow},
@@ -94,6 +100,82 @@ static struct shm_udp_entry entry_of(const void *data, size_t size)
     return entry;
 }
 
+static void set_ends(struct shm_datagram *header, const struct flow *flow)
+{
+    header->source = flow->source_address;
+    header->source_port = flow->source_port;
+    header->destination = flow->destination_address;
+    header->destination_port = flow->destination_port;
+}
+
+/* A reply from an endpoint comes from its Service, and so does the error for a datagram. */
+static void restore(struct process *process, struct shm_datagram *header)
+{
+    const bool is_error = header->kind == KERNEL_UNREACHABLE;
+    if (process->shm->hosts.service_count == 0 || header->is_ipv6 != 0 ||
+        (header->kind != KERNEL_UNICAST && !is_error)) {
+        return;
+    }
+    struct flow flow = {.source_address = header->source,
+                        .source_port = header->source_port,
+                        .destination_address = header->destination,
+                        .destination_port = header->destination_port};
+    flow = is_error ? flow_reply(&flow) : flow;
+    endpoints_restore(process->env, &flow);
+    flow = is_error ? flow_reply(&flow) : flow;
+    set_ends(header, &flow);
+}
+
+/* A datagram for the sender's own pod that no other container receives. `sent` has its original
+ * header. */
+static void deliver_here(struct process *process, struct shm_udp_entry entry, struct sq_buffer sent)
+{
+    struct shm_udp_entry original = entry_of(sent.data, sent.size);
+    const uint8_t *payload = (const uint8_t *)sent.data + shm_udp_header_size(&entry.header);
+    original.date_ns = entry.date_ns = kernel_date(process->env);
+    restore(process, &entry.header);
+    if (shm_udp_deliver(process->shm, &entry, payload) != UDP_REFUSED) {
+        return;
+    }
+    if (shm_dns_may_serve(shm_udp_destination(&entry))) {
+        dns_receive_datagram(process, sent.data, sent.size);
+    } else {
+        shm_udp_report_refusal(process->shm, &original, payload);
+    }
+}
+
+/* Sends a unicast in a system with pods. */
+static void send_in_cluster(struct process *process, struct flow flow, struct sq_buffer sent)
+{
+    const struct shm_hosts *hosts = &process->shm->hosts;
+    struct shm_udp_entry entry = entry_of(sent.data, sent.size);
+    const enum endpoints_result result =
+        shm_hosts_is_service(hosts, shm_udp_destination(&entry).address)
+            ? endpoints_translate(process->env, &flow)
+            : ENDPOINTS_FOUND;
+    if (result == ENDPOINTS_REJECTED) {
+        shm_udp_report_refusal(process->shm, &entry,
+                               (const char *)sent.data + sizeof(entry.header));
+    }
+    if (result != ENDPOINTS_FOUND) {
+        return;
+    }
+    entry.header.kind = KERNEL_UNICAST;
+    set_ends(&entry.header, &flow);
+    const struct shm_address to = shm_address_from_ipv4(flow.destination_address);
+    const struct shm_route route = shm_hosts_find_route(hosts, to);
+    const sq_node node = siblings_find_receiver(process, route.node, shm_udp_destination(&entry));
+    if (node != process->env->self) {
+        kernel_send_datagram(
+            process->env, (struct kernel_peer){node, route.address, flow},
+            (const struct sq_buffer[]){{&entry.header, sizeof(entry.header)},
+                                       {(const char *)sent.data + sizeof(entry.header),
+                                        sent.size - sizeof(entry.header)}});
+    } else if (route.address == 0 || shm_hosts_is_own(hosts, to)) {
+        deliver_here(process, entry, sent);
+    }
+}
+
 void udp_record(struct process *process, const void *data, size_t size)
 {
     const struct shm_udp_entry entry = entry_of(data, size);
@@ -115,6 +197,10 @@ void udp_record(struct process *process, const void *data, size_t size)
     } else {
         header.kind = shm_is_group(&process->shm->hosts, header.destination) ? KERNEL_MULTICAST
                                                                              : KERNEL_UNICAST;
+    }
+    if (header.kind == KERNEL_UNICAST && process->shm->hosts.service_count > 0) {
+        send_in_cluster(process, flow, (struct sq_buffer){data, size});
+        return;
     }
     send_to(
         process, header.destination, flow,
@@ -144,6 +230,7 @@ bool udp_receive(struct process *process, sq_node from, const void *data, size_t
     struct shm_udp_entry entry = entry_of(data, size);
     const uint8_t *payload = (const uint8_t *)data + shm_udp_header_size(&entry.header);
     entry.date_ns = kernel_date(process->env);
+    restore(process, &entry.header);
     switch ((enum kernel_datagram)entry.header.kind) {
     case KERNEL_UNICAST:
     case KERNEL_MULTICAST:

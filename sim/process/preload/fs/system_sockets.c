@@ -5,6 +5,7 @@
 #include "sim/process/preload/fs/system_sockets.h"
 
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/shm/shm_neighbor.h"
 #include "sim/process/shm/shm_udp.h"
 
 #include <linux/net.h>
@@ -150,6 +151,9 @@ static void put_inet_header(struct system_text *text, uint32_t family, uint32_t 
 static void put_inet_table(struct system_text *text, uint32_t family, uint32_t transport)
 {
     uint32_t row = 0;
+    if (shm->hosts.has_siblings) {
+        neighbor_ask((struct shm_neighbor_request){.op = NEIGHBOR_LIST, .transport = transport});
+    }
     put_inet_header(text, family, transport);
     for (uint32_t i = 1; i <= shm->net.socket_end; i++) {
         const struct shm_socket *socket = &shm->net.socket[i];

@@ -102,6 +102,10 @@ static void put_host(struct system_text *text, const struct shm_host *host, stru
  * container's own name, so that they can override it. */
 static void write_hosts(struct system_text *text)
 {
+    if (shm->hosts.hosts_file != 0) {
+        system_put(text, shm->hosts.names + shm->hosts.hosts_file);
+        return;
+    }
     const char *extra = shm->hosts.extra != 0 ? shm->hosts.names + shm->hosts.extra : "";
     for (uint32_t i = 0; i < shm->hosts.count; i++) {
         const struct shm_host *host = &shm->hosts.host[i];
@@ -136,6 +140,10 @@ static void put_setting(struct system_text *text, const char *keyword, const cha
 
 static void write_resolver(struct system_text *text)
 {
+    if (shm->hosts.resolver_file != 0) {
+        system_put(text, shm->hosts.names + shm->hosts.resolver_file);
+        return;
+    }
     put_setting(text, "nameserver ", SHM_DNS_ADDRESS_TEXT);
     put_setting(text, "search ", shm->dns.domain);
     if (shm->hosts.is_container && shm->dns.domain[0] == '\0') {

@@ -248,7 +248,7 @@ long addresses_change(struct netlink_request *request, struct address_changes *c
 
 /* ------------------------------------------------------------------------------- the ARP cache */
 
-static long ask(struct shm_neighbor_request request)
+long neighbor_ask(struct shm_neighbor_request request)
 {
     request.thread = (uint32_t)self;
     outbox_add(&(struct shm_record){.kind = RECORD_ADDRESSES, .size = sizeof(request)}, &request);
@@ -258,7 +258,8 @@ static long ask(struct shm_neighbor_request request)
 
 uint32_t neighbor_look_up(uint32_t address)
 {
-    return (uint32_t)ask((struct shm_neighbor_request){.op = NEIGHBOR_LOOK_UP, .address = address});
+    return (uint32_t)neighbor_ask(
+        (struct shm_neighbor_request){.op = NEIGHBOR_LOOK_UP, .address = address});
 }
 
 /* The addresses of nodes need no ARP, so deleting their entries changes nothing. */
@@ -280,7 +281,7 @@ long neighbor_delete(struct netlink_request *request)
     if (!shm_hosts_is_virtual(&shm->hosts, address)) {
         return shm_hosts_route(&shm->hosts, shm_address_from_ipv4(address)) != NULL ? 0 : -ENOENT;
     }
-    return ask((struct shm_neighbor_request){.op = NEIGHBOR_DELETE, .address = address});
+    return neighbor_ask((struct shm_neighbor_request){.op = NEIGHBOR_DELETE, .address = address});
 }
 
 static bool is_on_link(uint32_t address)
@@ -304,7 +305,7 @@ const struct shm_host *neighbor_route(struct shm_endpoint to)
     const uint32_t address = shm_address_to_ipv4(to.address);
     const bool is_client = shm_is_in_subnet(address, SHM_CLIENTS, 32 - NODE_ADDRESS_NODE_BITS);
     if (is_on_link(address) && !is_client && !shm_is_group(&shm->hosts, address) &&
-        ask((struct shm_neighbor_request){
+        neighbor_ask((struct shm_neighbor_request){
             .op = NEIGHBOR_AWAIT, .address = address, .port = to.port}) != 0) {
         return shm_hosts_route(&shm->hosts, to.address);
     }

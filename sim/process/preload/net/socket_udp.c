@@ -235,8 +235,11 @@ static void deliver_here(const struct shm_udp_entry *entry, const void *payload)
     if (!shm_dns_is_server(to) && shm_udp_deliver(shm, entry, payload) != UDP_REFUSED) {
         return;
     }
-    if (shm_dns_may_serve(to)) {
-        const uint32_t size = (uint32_t)sizeof(entry->header) + entry->header.size;
+    const uint32_t size = shm_udp_header_size(&entry->header) + entry->header.size;
+    if (shm->hosts.has_siblings && !shm_dns_is_server(to)) {
+        outbox_add(&(struct shm_record){.kind = RECORD_DATAGRAM, .size = size}, shm->net.datagram);
+        scheduler_flush_outbox();
+    } else if (shm_dns_may_serve(to)) {
         outbox_add(&(struct shm_record){.kind = RECORD_QUERY, .size = size}, shm->net.datagram);
     } else {
         shm_udp_report_refusal(shm, entry, payload);

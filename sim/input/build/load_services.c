@@ -1,0 +1,150 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Finds the Service through which each load reaches its target. */
+#include "sim/input/build/build_services.h"
+#include "sim/input/language.h"
+#include "sim/spec/fault_ports.h"
+#include "sim/spec/pod.h"
+
+#include <string.h>
+
+struct search {
+    struct build *build;
+    const struct spec_services *services;
+    const struct spec_group *target;
+    sq_node *nodes; /* the result of `reach` */
+};
+
+/* The number of the target's nodes to which the port leads. 0: it also leads elsewhere. */
+static uint32_t reach(const struct search *search, const struct spec_pod_service *service,
+                      const struct spec_service_port *port)
+{
+    const struct spec_group *target = search->target;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < service->pod_count && !port->is_udp; i++) {
+        sq_node node = target->first;
+        while (node < target->first + target->count &&
+               search->services->nodes[node].main != service->pods[i]) {
+            node++;
+        }
+        if (port->targets[i] != 0 &&
+            (node == target->first + target->count ||
+             spec_client_port(spec_part_of(target, node)) != port->targets[i])) {
+            return 0;
+        }
+        search->nodes[i] = node;
+        count += port->targets[i] != 0;
+    }
+    return count;
+}
+
+/* False: no port of the Service leads to at least `count_min` nodes of the target. */
+static bool use(const struct search *search, const struct spec_pod_service *service,
+                uint32_t count_min, struct spec_load_service *result)
+{
+    for (uint32_t i = 0; i < service->port_count; i++) {
+        if (reach(search, service, &service->ports[i]) >= count_min) {
+            *result = (struct spec_load_service){service, &service->ports[i], search->nodes};
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Clients prefer a cluster address. A Service that ignores readiness is meant for peers. */
+static void use_default(const struct search *search, struct spec_load_service *result)
+{
+    for (uint32_t rank = 0; rank < 4; rank++) {
+        for (uint32_t i = 0; i < search->services->count; i++) {
+            const struct spec_pod_service *service = &search->services->items[i];
+            if (2U * service->publishes_unready + (service->address == 0) == rank &&
+                use(search, service, search->target->count, result)) {
+                return;
+            }
+        }
+    }
+}
+
+static void use_named(const struct search *search, struct view view,
+                      struct spec_load_service *result)
+{
+    const char *name = view_text(view, "service");
+    const char *space = search->services->nodes[search->target->first].namespace_name;
+    const char *domain =
+        strchr(name, '.') != NULL
+            ? arena_printf(search->build->arena, "%s.svc.%s", name, search->services->domain)
+            : arena_printf(search->build->arena, "%s.%s.svc.%s", name, space,
+                           search->services->domain);
+    for (uint32_t i = 0; i < search->services->count; i++) {
+        const struct spec_pod_service *service = &search->services->items[i];
+        if (strcmp(service->domain, domain) != 0) {
+            continue;
+        }
+        if (!use(search, service, 1, result)) {
+            build_complain(search->build, view, "service", MISTAKE_INVALID_TARGET,
+                           "no port of the Service '%s' leads only to port %u of the group '%s': "
+                           "correct 'target', or the group's option 'port'",
+                           name, spec_client_port(search->target), search->target->name);
+        }
+        return;
+    }
+    build_complain(search->build, view, "service", MISTAKE_UNKNOWN_SERVICE,
+                   "'services' has no Service %s", domain);
+}
+
+static void read_load(const struct search *search, struct view view,
+                      const struct spec_client *client, struct spec_load_service *result)
+{
+    struct build *build = search->build;
+    const char *name = view_text(view, "service");
+    if (!spec_is_container(search->target) || spec_client_port(search->target) == 0 ||
+        client->copies > 0) {
+        if (name != NULL) {
+            build_complain(build, view, "service", MISTAKE_INAPPLICABLE_KEY,
+                           "'service' needs a target whose nodes are pods, with the protocol http, "
+                           "redis, postgres or etcd");
+        }
+        return;
+    }
+    if (name == NULL) {
+        use_default(search, result);
+    } else if (strcmp(name, "none") != 0) {
+        use_named(search, view, result);
+    }
+    if (name == NULL && result->service == NULL) {
+        build_report(build, view, "target", diag_warn, MISTAKE_UNKNOWN_SERVICE,
+                     "the load connects directly to the pods of '%s', ready or not, because no "
+                     "Service leads to port %u of exactly these pods: name a Service in 'service', "
+                     "or write 'service: none'",
+                     search->target->name, spec_client_port(search->target));
+    }
+    if (result->service != NULL &&
+        (client->route != SPEC_ROUTE_LEADER || client->outlier.is_enabled)) {
+        build_report(
+            build, view, "client", diag_warn, MISTAKE_IGNORED_KEY,
+            "'route' and 'outlierDetection' have no effect, because the Service '%s' picks "
+            "the pods: remove them, or write 'service: none'",
+            result->service->name);
+    }
+}
+
+const struct spec_load_service *load_services_read(struct build *build,
+                                                   const struct spec_services *services)
+{
+    const struct run_spec *spec = build->spec;
+    struct spec_load_service *loads =
+        arena_alloc_array(build->arena, spec->load_count + 1, sizeof(*loads));
+    struct search search = {.build = build, .services = services};
+    for (uint32_t i = 0; i < spec->load_count && build->diag->count == 0; i++) {
+        const struct spec_client *client = &spec->loads[i].client;
+        const struct view view = i < view_count(build->root, "load")
+                                     ? view_item(build->root, "load", i)
+                                     : view_of(&load_object, NULL);
+        search.target = &spec->groups[client->target_group];
+        if (spec_is_container(search.target)) {
+            search.nodes = arena_alloc_array(build->arena, spec->node_count, sizeof(sq_node));
+        }
+        read_load(&search, view, client, &loads[i]);
+    }
+    return loads;
+}
