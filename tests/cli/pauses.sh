@@ -62,6 +62,12 @@ expect 0 -- run './victims, spin' "${calm[@]}"
 expect_outcome 0 "$interference == []" -- run './victims, backoff' --seed 1..3 --recheck 100%
 expect_outcome 3 "$interference == [\"fatal-refusal\"]" -- run './victims, watchdog' --seed 1
 expect 1 SIGSEGV -- run './victims, crash' --seed 1
+# A spin of about 100 ms can get either verdict, and a replay keeps the stored one.
+run './victims, impatient' --seed 1 --recheck 0% --out impatient >/dev/null
+for stored in fail:1 unknown:3; do
+    sqlite3 impatient/results.sqlite "UPDATE run SET verdict='${stored%:*}'"
+    expect "${stored#*:}" -- squall replay impatient --allow-processes --seed 1
+done
 expect 3 cpu-limit 'victims\+0x' -- run './victims, spin' --seed 1 --set time.cpuLimit=500ms
 
 # ---------------------------------------------------------------------------------------------- the keys

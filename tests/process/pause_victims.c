@@ -104,6 +104,8 @@ static void *work(void *unused)
             read_tables();
         } else if (is("spin") || is("backoff") || is("watchdog") || is("crash")) {
             take_spin_lock(is("watchdog") || is("crash") ? 50000000 : 1000000000000, is("backoff"));
+        } else if (is("impatient")) { /* it gives up after about 100 ms */
+            take_spin_lock(15000000, false);
         }
     }
     return unused;

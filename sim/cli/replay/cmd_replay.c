@@ -13,6 +13,7 @@
 #include "sim/cli/replay/replay_failure.h"
 #include "sim/cli/replay/replay_gdb.h"
 #include "sim/cli/replay/replay_recording.h"
+#include "sim/cli/replay/replay_stalls.h"
 #include "sim/cli/replay/replay_stacks.h"
 #include "sim/cli/replay/replay_stories.h"
 #include "sim/cli/replay/replay_thresholds.h"
@@ -747,6 +748,7 @@ static int replay_seed(int argc, char **argv, bool is_bisecting)
     if (status != EXIT_HELD) {
         return status;
     }
+    replay_stalls_prepare(&arguments, &opened.plan);
     status = replay_recording_load(&arguments, &opened.plan);
     if (status != EXIT_HELD) {
         close_plan(&opened);

@@ -3,6 +3,19 @@
 
 #include "sim/host/node.h"
 
+static int64_t pace = PAUSES_PACE_ONE;
+
+void pauses_set_pace(int64_t factor)
+{
+    ASSERT(factor > 0);
+    pace = factor;
+}
+
+int64_t pauses_standard_ns(int64_t host_ns)
+{
+    return (int64_t)((__int128)host_ns * pace / PAUSES_PACE_ONE);
+}
+
 struct pause_log *pauses_log(struct world *world)
 {
     if (world->pauses == NULL) {

@@ -11,6 +11,7 @@
 #define PAUSES_LOGGED_MAX (1U << 17)
 #define PAUSES_OTHERS     3
 #define PAUSES_NAMED      6
+#define PAUSES_PACE_ONE   65536
 
 struct pause_thread {
     int32_t pid;
@@ -66,5 +67,10 @@ bool pauses_is_named(struct sq_env *env, const struct pause *pause);
 const struct pause *pauses_find(struct world *world, uint64_t number);
 /* The pause of a thread that has not ended yet, or NULL. */
 struct pause *pauses_find_open(struct sq_env *env, int32_t tid);
+
+/* The factor from the host's CPU time to that of a standard machine, out of PAUSES_PACE_ONE. It
+ * belongs to the process, and affects no event of a run (sim/worker/stall_pace.h). */
+void pauses_set_pace(int64_t factor);
+int64_t pauses_standard_ns(int64_t host_ns);
 
 #endif

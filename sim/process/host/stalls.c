@@ -146,7 +146,8 @@ void stalls_watch(struct process *process, struct stalls_stretch *stretch, int64
                            stretch->spins == shm->compute.spins;
     *stretch = (struct stalls_stretch){shm->calls, shm->compute.spins, running,
                                        continues ? stretch->cpu_ns + used_ns : 0};
-    if (stretch->cpu_ns >= OVERDUE_NS && has_overdue_thread(shm, stretch->cpu_ns)) {
+    const int64_t cpu_ns = pauses_standard_ns(stretch->cpu_ns);
+    if (cpu_ns >= OVERDUE_NS && has_overdue_thread(shm, cpu_ns)) {
         const struct shm_process *own = &shm->process[shm->thread[running - 1].process];
         blame_on_refusal(process, &(struct blame_refusal){.what = what,
                                                           .path = "spin",
