@@ -10,9 +10,6 @@
 
 #include <string.h>
 
-/* A saturation that is shorter than a time window gives a lower peak. */
-#define BUSY_MIN 0.5
-
 enum { GROUP = 1, RESOURCE = 2, BUSIEST_NODE = 4, PEAK = 5 }; /* columns of `utilization` */
 
 void answer_saturated(struct answering *answering, const char *group, const char *resource,
@@ -49,7 +46,7 @@ static const union table_value *find_busiest(const struct answering *answering, 
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
         has_programs = has_programs || spec_runs_programs(at.part);
     }
-    return has_programs && best != NULL && best[PEAK].number >= BUSY_MIN ? best : NULL;
+    return has_programs && best != NULL && best[PEAK].number >= FEEDBACK_BUSY ? best : NULL;
 }
 
 static bool is_timing_failure(const struct answering *answering)

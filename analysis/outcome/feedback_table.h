@@ -8,6 +8,8 @@
 #include "analysis/outcome/outcome_table.h"
 
 #define FEEDBACK_SATURATED 0.9 /* the utilization from which a resource counts as saturated */
+/* From this peak on, requests queue for it. A saturation within a time window also gives one. */
+#define FEEDBACK_BUSY 0.5
 
 enum feedback_column {
     FEEDBACK_COLUMN_HOP,

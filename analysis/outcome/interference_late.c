@@ -9,6 +9,7 @@
 #include "analysis/outcome/timing_claims.h"
 #include "sim/base/units.h"
 #include "sim/spec/cluster.h"
+#include "sim/spec/program.h"
 
 /* squall does not know the timeouts of probes and heartbeats. This is the usual shortest one. */
 #define PROGRAM_TIMEOUT_NS NS_PER_S
@@ -66,7 +67,8 @@ static void take_interrupt(struct judging *judging, uint32_t cell, const struct 
 void judge_late_interrupts(struct judging *judging)
 {
     for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
-        if (timing_claims_may_be_withdrawn(judging, i)) {
+        if (spec_measures_cpu(judging->asked->cells[i].spec) &&
+            timing_claims_may_be_withdrawn(judging, i)) {
             judging_ask_cell(
                 judging,
                 "SELECT c.group_name, max(c.value), r.seed, " INTERFERENCE_SQL_IS_IN_HOP

@@ -8,6 +8,7 @@
 #include "analysis/outcome/speed_question.h"
 #include "analysis/outcome/threshold_data.h"
 #include "analysis/outcome/timing_claims.h"
+#include "sim/spec/program.h"
 
 #include <math.h>
 
@@ -241,7 +242,8 @@ static void judge_cell(struct judging *judging, uint32_t cell)
 void judge_speed(struct judging *judging)
 {
     for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
-        if (timing_claims_may_be_withdrawn(judging, i)) {
+        if (spec_measures_cpu(judging->asked->cells[i].spec) &&
+            timing_claims_may_be_withdrawn(judging, i)) {
             judge_cell(judging, i);
         }
     }

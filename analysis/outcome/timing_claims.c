@@ -2,7 +2,6 @@
 #include "analysis/outcome/timing_claims.h"
 
 #include "analysis/recovery/metastability.h"
-#include "sim/spec/program.h"
 
 #include <string.h>
 
@@ -20,8 +19,7 @@ static bool has_safety_violation(const struct judging *judging, uint32_t cell)
 
 bool timing_claims_may_be_withdrawn(const struct judging *judging, uint32_t cell)
 {
-    return spec_measures_cpu(judging->asked->cells[cell].spec) &&
-           judging->outcome->cells[cell].runs > 0 && !has_safety_violation(judging, cell);
+    return judging->outcome->cells[cell].runs > 0 && !has_safety_violation(judging, cell);
 }
 
 bool timing_claim_is_failed(const struct outcome_claim *claim)

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Finds the claims on timing verdicts (speed_question.h), and turns failed ones into unknown ones.
- * Only measured CPU time can put a failure in doubt. */
+ * Only an assumption about CPUs can put a failure in doubt. */
 #ifndef SQUALL_ANALYSIS_TIMING_CLAIMS_H
 #define SQUALL_ANALYSIS_TIMING_CLAIMS_H
 
 #include "analysis/outcome/judging.h"
 #include "analysis/outcome/speed_question.h"
 
-/* True if the cell has runs with measured CPU time, and has not failed a safety check. */
+/* True if the cell has runs, and has not failed a safety check. */
 bool timing_claims_may_be_withdrawn(const struct judging *judging, uint32_t cell);
 bool timing_claim_is_failed(const struct outcome_claim *claim);
 /* Is the claim about this question in this cell? */

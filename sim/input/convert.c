@@ -245,9 +245,8 @@ const struct yaml_node *convert_with_cpus(struct arena *arena, const struct yaml
         options = convert_with(arena, options, "cpuQuota", convert_scalar(arena, cause, text));
     }
     const char *text = arena_printf(arena, "%" PRId64, cpus);
-    /* 0 puts a failure in doubt, which only measured time can do. */
-    const bool is_set = cpus > 0 || limit.is_measured;
-    return convert_with(arena, options, "cpus", is_set ? convert_scalar(arena, cause, text) : NULL);
+    return convert_with(arena, options, "cpus",
+                        cpus > 0 ? convert_scalar(arena, cause, text) : NULL);
 }
 
 const struct yaml_node *convert_with_image_path(struct arena *arena, const struct yaml_node *groups,

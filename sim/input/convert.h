@@ -67,7 +67,6 @@ void convert_check_ignored(const struct convert_ignored *ignored, struct diag *d
 struct convert_cpus {
     int64_t quota_ns; /* in each period; 0: there is no limit */
     int64_t count;    /* 0: unknown */
-    bool is_measured; /* `system.cpuTime` is `measured` */
 };
 
 /* Adds the options `cpus` and `cpuQuota`. A container sees all CPUs of its host. If their number is

@@ -133,6 +133,7 @@ static const struct yaml_node *apply(const struct scenario *scenario, const stru
     }
     tree = tree == NULL ? NULL : apply_some(scenario, tree, settings, count, false, arena, diag);
     tree = system_files_expand(tree, folder_for(scenario, tree, arena), arena, diag);
+    tree = system_files_mark_unknown_cpus(tree, yaml_find(changed, "system"), arena);
     return compose_share_among_replicas(tree, arena, diag);
 }
 

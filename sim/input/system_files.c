@@ -6,6 +6,7 @@
 #include "sim/input/compose/system.h"
 #include "sim/input/convert.h"
 #include "sim/input/kubernetes/system.h"
+#include "sim/spec/program_cost.h"
 
 #include <string.h>
 
@@ -73,4 +74,46 @@ const struct yaml_node *system_files_change_groups(const struct yaml_node *syste
             : convert_with(arena, old, "options", convert_with(arena, options, "protocol", value));
     changes = yaml_with(arena, changes, convert_scalar(arena, value, name), change);
     return convert_with(arena, system, "groups", changes);
+}
+
+static bool has_cpu_costs(const struct yaml_node *system, const struct yaml_node *options)
+{
+    bool is_found = strcasecmp(convert_text(system, "cpuTime"), "measured") == 0 ||
+                    convert_at(system, "cpuCosts") != NULL;
+    for (int cost = 0; cost < COST_COUNT; cost++) {
+        is_found = is_found || convert_at(options, program_cost_name(cost)) != NULL;
+    }
+    return is_found;
+}
+
+const struct yaml_node *system_files_mark_unknown_cpus(const struct yaml_node *tree,
+                                                       const struct yaml_node *written,
+                                                       struct arena *arena)
+{
+    const struct yaml_node *system = yaml_find(tree, "system");
+    const struct yaml_node *const original = yaml_find(system, "groups");
+    if (!system_files_are_used(written) || original == NULL || original->kind != YAML_SEQUENCE) {
+        return tree;
+    }
+    struct diag unread; /* system_files_expand reports the same errors */
+    diag_init(&unread);
+    const struct yaml_node *changes = convert_changes_of(written, arena, &unread);
+    diag_release(&unread);
+    const struct yaml_node *groups = original;
+    for (uint32_t i = 0; i < groups->count; i++) {
+        const struct yaml_node *group = groups->items[i];
+        const struct yaml_node *options = convert_at(group, "options");
+        const struct yaml_node *image = convert_at(options, "image");
+        const bool is_own =
+            yaml_find(yaml_find(changes, convert_text(group, "name")), "model") != NULL;
+        if (!is_own && image != NULL && convert_at(options, "cpus") == NULL &&
+            has_cpu_costs(system, options)) {
+            options = convert_with(arena, options, "cpus", convert_scalar(arena, image, "0"));
+            groups =
+                yaml_with_item(arena, groups, i, convert_with(arena, group, "options", options));
+        }
+    }
+    return groups == original
+               ? tree
+               : convert_with(arena, tree, "system", convert_with(arena, system, "groups", groups));
 }

@@ -20,5 +20,11 @@ const struct yaml_node *system_files_expand(const struct yaml_node *tree, const 
 const struct yaml_node *system_files_change_groups(const struct yaml_node *system, const char *path,
                                                    const struct yaml_node *value,
                                                    struct arena *arena);
+/* Sets `cpus: 0` for the groups from these files that have CPU costs and no number of CPUs, which
+ * puts their failures in doubt. `tree` is expanded and has all settings, and `written` is the
+ * `system` before the expansion. */
+const struct yaml_node *system_files_mark_unknown_cpus(const struct yaml_node *tree,
+                                                       const struct yaml_node *written,
+                                                       struct arena *arena);
 
 #endif

@@ -114,7 +114,7 @@ system:
 load: {ops: {target: app, vus: 2}}
 client: {timeout: 60s, deadline: none, retry: {maxAttempts: 1}}
 thresholds: {goodput: ["rate > 5000/s"]}
-accept: [speed-dependent, late-interrupt, unfinished-requests]
+accept: [speed-dependent, late-interrupt, early-result, unfinished-requests]
 seeds: 1
 END
 unknown='claims("interference") | select(.topic == "unknown-cpus")'
@@ -124,5 +124,15 @@ expect 3 unknown-cpus -- squall gate out/unlimited
 expect_outcome 99 "$unknown | .expected" -- "${unlimited[@]}" --set 'accept=[speed-dependent, late-interrupt, unknown-cpus]'
 expect_outcome 99 "none($unknown)" -- "${unlimited[@]}" --set system.groups.app.options.cpus=1
 expect_outcome 0 "none($unknown)" -- "${unlimited[@]}" --set 'thresholds={goodput: ["rate > 1/s"]}'
+
+# The same holds for fixed costs, unless the CPU has been idle or a quota is the limit.
+sed -i '/cpuTime:/d; /cpuSpeed:/d; /cpuReference:/d; s/speed-dependent, late-interrupt, early-result, //' unlimited.yaml
+app=--set=system.groups.app.options
+fixed=("${unlimited[@]}" --set 'system.groups.app.options.command=[locks, before, "1"]' $app.cpuPerRequest=20ms)
+expect_outcome 3 "$unknown | .status == 3" -- "${fixed[@]}"
+expect_outcome 3 "$unknown | .status == 3" -- "${fixed[@]}" --set system.groups.app.host.cores=4
+expect_outcome 99 "none($unknown)" -- "${fixed[@]}" $app.cpus=1
+expect_outcome 99 "none($unknown)" -- "${fixed[@]}" $app.cpuQuota=80ms
+expect_outcome 99 "none($unknown)" -- "${fixed[@]}" --set 'load.ops={target: app, rate: 10/s, arrivals: uniform}'
 
 finish

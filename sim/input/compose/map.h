@@ -17,7 +17,6 @@ struct compose_map {
     const struct yaml_node *changes;    /* the scenario's, by the name of the service */
     const struct yaml_node *image_path; /* a list, or NULL */
     struct convert_ignored ignored;
-    bool measures_cpu; /* `system.cpuTime` is `measured` */
     struct vec mounts; /* of all services (map_mounts.c) */
 };
 

@@ -102,6 +102,6 @@ const struct yaml_node *compose_add_cpus(struct compose_map *map, const struct y
                        "Docker does not accept it together with `cpus`.");
     }
     ns = limit_ns > 0 ? limit_ns : ns;
-    const struct convert_cpus cpus = {ns, read_cpus(map, service), map->measures_cpu};
+    const struct convert_cpus cpus = {ns, read_cpus(map, service)};
     return convert_with_cpus(map->arena, options, limit != NULL ? limit : service, cpus);
 }

@@ -313,7 +313,6 @@ const struct yaml_node *compose_expand(const struct yaml_node *tree, const char 
     struct compose_map map = {.arena = arena,
                               .diag = diag,
                               .folder = host_view_realpath(folder, real) != NULL ? real : ""};
-    map.measures_cpu = strcasecmp(convert_text(system, "cpuTime"), "measured") == 0;
     const struct yaml_node *changes = convert_changes_of(system, arena, diag);
     if (changes == NULL || !read_project(&map, yaml_find(system, "compose"), folder)) {
         return NULL;

@@ -39,7 +39,6 @@ struct kubernetes_map {
     const struct yaml_node *image_path; /* a list, or NULL */
     struct collection claim_users;      /* the first workload that mounts each claim */
     size_t arena_start_bytes;
-    bool measures_cpu;
 };
 
 /* The container whose options are being built. */

@@ -123,8 +123,7 @@ static const struct yaml_node *add_limits(const struct kubernetes_subject *subje
     int64_t millicores = 0;
     (void)kubernetes_quantity(convert_text(cpu, ""), &millicores);
     const struct convert_cpus limit = {.quota_ns = min_i64(millicores, INT32_MAX) *
-                                                   (CPU_QUOTA_PERIOD_NS / 1000),
-                                       .is_measured = subject->map->measures_cpu};
+                                                   (CPU_QUOTA_PERIOD_NS / 1000)};
     return convert_with_cpus(arena, options, cpu != NULL ? cpu : spec, limit);
 }
 

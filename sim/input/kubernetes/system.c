@@ -268,9 +268,7 @@ const struct yaml_node *kubernetes_expand(const struct yaml_node *tree, const ch
     const struct yaml_node *key = yaml_find_key(system, "kubernetes");
     struct kubernetes_map map = {.arena = arena,
                                  .report = {.arena = arena, .diag = diag},
-                                 .arena_start_bytes = arena->used_bytes,
-                                 .measures_cpu =
-                                     strcasecmp(convert_text(system, "cpuTime"), "measured") == 0};
+                                 .arena_start_bytes = arena->used_bytes};
     struct collection names;
     collection_init(&names, arena, NULL);
     collection_init(&map.by_name, arena, NULL);
