@@ -14,6 +14,7 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/outage_test.h"
 
+#include <inttypes.h>
 #include <math.h>
 
 /* An overload can sustain itself, because retries and lost work multiply the load. These peak
@@ -407,8 +408,8 @@ const char *interference_doubted_by_loss(struct judging *judging, uint32_t cell,
     return doubted_by(judging, cell, &harm);
 }
 
-/* cell, group, the longest delay, its seed, its mean delay, whether the group is in a hop. The
- * context is the kind of interference. */
+/* cell, group, the longest delay, its seed, its mean delay, whether the group is in a hop, and the
+ * requests that may have failed in all runs. The context is the kind of interference. */
 static void take_delay(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     const enum interference_kind kind = *(const enum interference_kind *)judging->context;
@@ -422,13 +423,20 @@ static void take_delay(struct judging *judging, uint32_t cell, const struct resu
     read_loads(spec, &harm);
     add_delay_harm(&harm, values[4].real);
     const char *doubted = doubted_by(judging, cell, &harm);
+    const char *text = arena_printf(
+        &judging->outcome->arena, "threads in the group '%s' %s up to %.1f ms", group->name,
+        kind == INTERFERENCE_IGNORED_LOCKS ? "computed in parallel, and a lock would delay them by"
+                                           : "could see the result of a computation too early, by",
+        harm.delay_ns / NS_PER_MS);
+    const int64_t requests = (int64_t)ceil(values[6].real);
+    if (doubted == NULL && requests > 0) {
+        doubted = interference_doubted_by_loss(judging, cell, requests);
+        text = arena_printf(&judging->outcome->arena,
+                            "up to %" PRId64 " requests in the group '%s' could not see the state "
+                            "of another thread's computation, such as a busy flag",
+                            requests, group->name);
+    }
     if (doubted != NULL) {
-        const char *text = arena_printf(&judging->outcome->arena,
-                                        "threads in the group '%s' %s up to %.1f ms", group->name,
-                                        kind == INTERFERENCE_IGNORED_LOCKS
-                                            ? "computed in parallel, and a lock would delay them by"
-                                            : "could see the result of a computation too early, by",
-                                        harm.delay_ns / NS_PER_MS);
         judging_interference(judging, cell,
                              &(struct interference){.kind = kind,
                                                     .subject = group->name,
@@ -438,23 +446,30 @@ static void take_delay(struct judging *judging, uint32_t cell, const struct resu
     }
 }
 
+/* The requests that may have met a state which a computation has skipped. */
+#define SQL_SKIPPED_REQUESTS                                                                       \
+    "CASE c.figure WHEN 'early_sends' THEN c.value WHEN 'skipped_ns' THEN "                        \
+    "1.0*c.value*r.offered/max(r.measured_ns, 1) END"
+
 /* SQLite takes the other values from the row of the maximum. */
 static void judge_delays(struct judging *judging, enum interference_kind kind)
 {
     const bool is_lock = kind == INTERFERENCE_IGNORED_LOCKS;
+    const char *longest =
+        computation_figure_name(is_lock ? COMPUTATION_LOCK_MAX : COMPUTATION_EARLY_MAX);
     judging->context = &kind;
     judging_ask(
         judging,
         arena_printf(
             &judging->outcome->arena,
-            "SELECT r.cell_id, c.group_name, max(c.value), r.seed, (SELECT "
+            "SELECT r.cell_id, c.group_name, max(c.value*(c.figure='%s')), r.seed, (SELECT "
             "total(m.value) FROM computation m WHERE m.run_id=c.run_id AND "
             "m.group_name=c.group_name AND m.figure='%s') / %s, " INTERFERENCE_SQL_IS_IN_HOP
-            " FROM computation c CROSS JOIN run r USING(run_id) WHERE c.figure='%s' "
-            "GROUP BY 1, 2 ORDER BY 1, 2",
-            computation_figure_name(is_lock ? COMPUTATION_LOCK_MEAN : COMPUTATION_EARLY),
-            is_lock ? "1" : "max(r.offered, 1)",
-            computation_figure_name(is_lock ? COMPUTATION_LOCK_MAX : COMPUTATION_EARLY_MAX)),
+            ", total(" SQL_SKIPPED_REQUESTS ") FROM computation c CROSS JOIN run r USING(run_id) "
+            "WHERE c.figure IN ('%s'%s) GROUP BY 1, 2 ORDER BY 1, 2",
+            longest, computation_figure_name(is_lock ? COMPUTATION_LOCK_MEAN : COMPUTATION_EARLY),
+            is_lock ? "1" : "max(r.offered, 1)", longest,
+            is_lock ? "" : ", 'early_sends', 'skipped_ns'"),
         take_delay);
     judging->context = NULL;
 }

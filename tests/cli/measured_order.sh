@@ -4,23 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 
 expect 0 -- "${CC:-cc}" -O1 -pthread -o flags "$root/tests/process/flags.c"
-# The slow CPU needs about 130 ms for 5 million rounds.
-cat >web.yaml <<'END'
-squall: 2
-name: web
-time: {warmup: 0s, limit: 10s}
-system:
-  cpuTime: measured
-  cpuSpeed: 5%
-  cpuReference: 20ms
-  groups:
-    - {name: web, model: process, nodes: 1, options: {protocol: http, port: 8080, command: [./flags], ready: {port: 8080}}}
-load: {ops: {target: web, rate: 10/s, arrivals: uniform, duration: 500ms}}
-client: {timeout: 60s, deadline: none, retry: {maxAttempts: 1}}
-thresholds: {success: ["rate > 99%"]}
-accept: [speed-dependent]
-seeds: 1
-END
+cp "$root/tests/cli/shared/flags.yaml" web.yaml
 # web ARGUMENTS OPTION...
 web()
 {
@@ -35,6 +19,15 @@ fast=--set='thresholds={latency: ["max < 35ms"]}'
 expect_outcome 3 "$early | .status == 3" -- web 'reload, 30000000'
 expect_outcome 0 "$early | .expected" -- web 'reload, 30000000' --set 'accept=[speed-dependent, early-result]'
 expect_outcome 99 "none($early)" -- web 'reload, 30000000, clock'
+expect_outcome 3 "$early | .status == 3" -- web 'reload, 30000000, process'
+expect_outcome 3 "$early | .status == 3" -- web 'logged, 30000000'
+# A short computation is in doubt for as many requests as it has met.
+often=--set=load.ops.rate=200/s
+expect_outcome 3 "$early | .status == 3" -- web 'reload, 1500000' $often
+expect_outcome 0 "none($early)" -- web 'reload, 1500000' $often --set 'thresholds={success: ["rate > 50%"]}'
+expect_outcome 3 "$early | .status == 3" -- web 'limit, 1500000' --set load.ops.rate=50/s
+expect_outcome 99 "none($early)" -- web 'limit, 1500000, clock' --set load.ops.rate=50/s
+expect_outcome 0 "none($early)" -- web 'limit, 300000'
 # The run ends before the computation does.
 expect_outcome 3 "$early | .status == 3" -- web 'reload, 200000000' --set time.limit=1500ms
 expect_outcome 3 "$early | .status == 3" -- web 'poll, 5000000' $once "$fast" --set system.groups.web.options.cpus=2
@@ -42,11 +35,17 @@ expect_outcome 99 "none($early)" -- web 'wait, 5000000' $once "$fast"
 
 # ---------------------------------------------------------------------------------------------- late deadlines
 slow=--set='thresholds={goodput: ["rate > 100/s"]}'
-for mode in watchdog alarm; do
+for mode in watchdog periodic alarm; do
     expect_outcome 99 "none($late)" -- web "$mode, 5000000, clock" $once
     expect_outcome 3 "$late | .status == 3" -- web "$mode, 5000000" $once
     expect_outcome 3 "$late | .status == 3" -- web "$mode, 5000000" $once "$fast"
 done
+for mode in watchdog periodic; do
+    expect_outcome 3 "$late | .status == 3" -- web "$mode, 5000000, process" $once
+done
+expect_outcome 3 "$late | .status == 3" -- web 'timer, 5000000' $once
+expect_outcome 3 "$late | .status == 3" -- web 'yielding, 2000000' $once --set time.limit=300ms
+expect_outcome 0 "none($late)" -- web 'slow, 1200000' --set load.ops.duration=2s
 expect_outcome 0 "none($late)" -- web 'alarm, 5000000' $once --set 'thresholds={latency: ["max < 10s"]}'
 expect_outcome 99 "none($late)" -- web 'alarm, 5000000' $once "$slow"
 

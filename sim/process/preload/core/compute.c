@@ -55,6 +55,9 @@ int64_t compute_end_call(void)
     if (thread->has_waited || private_self()->clock_reads >= WATCHING_READS) {
         thread->rested_ns = thread->cpu_ns;
     }
+    if (private_self()->clock_reads >= WATCHING_READS || shm->call == SYS_sched_yield) {
+        misorder_on_poll();
+    }
     thread->has_waited = false;
     const int64_t ns = thread->owed_ns - thread->counted_ns;
     thread->counted_ns = thread->owed_ns;
@@ -114,7 +117,10 @@ void compute_count(int64_t ns)
 void compute_spend(int64_t ns)
 {
     struct shm_thread *thread = thread_self();
-    struct misorder_watch watch = misorder_begin();
+    if (ns == 0) {
+        return;
+    }
+    struct misorder_watch watch = misorder_begin(ns);
     while (ns > 0) {
         const int64_t piece_ns = ns < TIME_SLICE_NS ? ns : TIME_SLICE_NS;
         ns -= piece_ns;
@@ -128,4 +134,5 @@ void compute_spend(int64_t ns)
         }
         misorder_after_piece(&watch, piece_ns, has_signal);
     }
+    misorder_end();
 }

@@ -5,6 +5,7 @@
  * puts it on the ready list. A level-triggered interest returns to the end of that list after each
  * report, so descriptors take turns. */
 #include "sim/process/preload/core/fd.h"
+#include "sim/process/preload/core/misorder.h"
 #include "sim/process/preload/core/poll_report.h"
 
 #include <fcntl.h>
@@ -265,6 +266,7 @@ long sys_epoll_create1(const long *arg)
     if ((flags & ~(uint32_t)EPOLL_CLOEXEC) != 0) {
         return -EINVAL;
     }
+    misorder_on_event_loop();
     return fd_open(&(struct shm_description){.kind = FD_EPOLL, .flags = O_RDWR | flags});
 }
 

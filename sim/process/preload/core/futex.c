@@ -73,7 +73,7 @@ static uint32_t wake(uint64_t key, uint32_t count, uint32_t bits)
          woken++) {
         first->futex = 0;
         first->was_woken = 1;
-        misorder_on_wake((uint32_t)(first - shm->thread));
+        misorder_on_wake();
     }
     return woken;
 }

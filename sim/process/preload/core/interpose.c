@@ -284,6 +284,7 @@ static void find_runtimes(const struct library *library)
 {
     interpose_found.has_virtual_machine |=
         defines(library, "JNI_CreateJavaVM") || defines(library, "coreclr_initialize");
+    interpose_found.has_node |= defines(library, "napi_module_register");
     interpose_found.has_interpreter |=
         defines(library, "PyEval_SaveThread") || defines(library, "rb_thread_call_without_gvl");
     interpose_found.is_free_threaded |= defines(library, "_Py_DecRefShared");
@@ -296,6 +297,7 @@ static void find_needed_runtimes(const struct library *library)
         const char *name = entry->d_tag == DT_NEEDED ? library->names + entry->d_un.d_val : "";
         const bool is_python = path_begins(name, "libpython");
         interpose_found.has_virtual_machine |= path_begins(name, "libjli.");
+        interpose_found.has_node |= path_begins(name, "libnode.");
         interpose_found.has_interpreter |= is_python || path_begins(name, "libruby");
         interpose_found.is_free_threaded |=
             is_python && strchr(name + strlen("libpython"), 't') != NULL;

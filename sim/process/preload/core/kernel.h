@@ -191,6 +191,7 @@ extern struct interpose_found {
     bool has_leak_checker;
     bool has_lock_functions;  /* of libc, which are now wrapped */
     bool has_virtual_machine; /* the JVM or .NET */
+    bool has_node;            /* Node.js */
     bool has_interpreter;     /* CPython or Ruby's MRI */
     bool is_free_threaded;    /* a build of CPython without the global lock */
 } interpose_found;

@@ -171,18 +171,21 @@ long scheduler_wait(int64_t until_ns, uint64_t has_seen)
     if (thread->awaits_disk == 0 && signal_interrupts()) {
         return -EINTR;
     }
-    thread->has_waited = thread->has_waited || thread->awaits_disk == 0;
-    if (thread->awaits_disk == 0) {
-        misorder_on_wait(has_seen == NO_DESCRIPTORS ? until_ns : SHM_NEVER);
+    const bool is_idle = thread->awaits_disk == 0;
+    const uint32_t call = shm->call;
+    bool is_interrupted = false;
+    thread->has_waited = thread->has_waited || is_idle;
+    if (is_idle) {
+        misorder_on_wait();
     }
     do {
         block(THREAD_BLOCKED);
-        if (signal_interrupts()) {
-            return -EINTR;
-        }
-    } while (!shm_is_due(shm, thread)); /* another thread has taken the signal */
-    misorder_after_wait();
-    return 0;
+        is_interrupted = signal_interrupts();
+    } while (!is_interrupted && !shm_is_due(shm, thread)); /* another thread has taken the signal */
+    if (is_idle) {
+        misorder_after_wait(call, thread->blocked_ns);
+    }
+    return is_interrupted ? -EINTR : 0;
 }
 
 void scheduler_delay(int64_t ns)

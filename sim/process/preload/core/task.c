@@ -519,7 +519,7 @@ long sys_exit(const long *arg)
         return sys_exit_group(arg);
     }
     futex_exit(thread_self());
-    misorder_on_wait(SHM_NEVER);
+    misorder_on_wait();
     task_free_thread((uint32_t)self);
     shm_signal_retarget(shm, process_self());
     scheduler_leave_thread(find_sibling());
