@@ -79,6 +79,24 @@ static bool is_key(const char *line, const char *key)
     return strncmp(line, key, length) == 0 && line[length] == ':';
 }
 
+/* True if the top-level key at this line accepts a cause that otherwise voids a run
+ * (sim/worker/limit_note.h). Such an `accept` does change the stored results. */
+static bool accepts_voiding_cause(const char *line)
+{
+    const char *end = strchr(line, '\n');
+    while (end != NULL && (end[1] == ' ' || end[1] == '-')) {
+        end = strchr(end + 1, '\n');
+    }
+    static const char *const words[] = {"api-server", "unshared-network"};
+    for (uint32_t i = 0; i < ARRAY_COUNT(words); i++) {
+        const char *found = strstr(line, words[i]);
+        if (found != NULL && (end == NULL || found < end)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Does the line start one of those keys? `mapping` is the line of its parent mapping. */
 static bool is_evaluation_key(const char *line, const char *mapping)
 {
@@ -86,7 +104,7 @@ static bool is_evaluation_key(const char *line, const char *mapping)
         const bool is_inside = judging[i].mapping[0] != '\0';
         if (is_inside == (mapping != NULL) && is_key(line, judging[i].key) &&
             (!is_inside || is_key(mapping, judging[i].mapping))) {
-            return true;
+            return !is_key(line, "accept") || !accepts_voiding_cause(line);
         }
     }
     return false;

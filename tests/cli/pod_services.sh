@@ -71,7 +71,7 @@ call='echo up; sleep 1; : </dev/tcp/kubernetes.default/443 || kill -SEGV $$'
 one "$call"
 expect_outcome 3 '.claims[.answer.claim].topic == "api-server"' 'signatures == []' -- run one.yaml
 one "$call" '' 'accept: [api-server]'
-expect_outcome 1 'check("process.runs").status == 1' -- run one.yaml
+expect_outcome 1 'any(signatures[]; contains("SIGSEGV") or contains("signal 11"))' -- run one.yaml
 
 # ---------------------------------------------------------------------------------------------- loads
 cat >load.yaml <<END
