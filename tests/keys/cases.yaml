@@ -975,6 +975,9 @@ exceptions:
   - keys: "model.process.unconfined"
     kinds: anywhere
     reason: It needs an image, which tests/cli/async_io.sh has.
+  - keys: "services* network.endpointDelay* load.*.service model.process.{namespace,subdomain,dnsPolicy,dnsSearch,dnsOptions}"
+    kinds: anywhere
+    reason: They need pods with sockets, which tests/cli/pod_services.sh has.
   - keys: model.process.devices
     kinds: anywhere
     reason: It needs an image, which tests/cli/watchdog.sh has.
