@@ -45,6 +45,14 @@ expect_outcome 0 '.faults[0].changed > 6' '.memory[0].peak_bytes / 1048576 | . >
 expect_outcome 0 '.faults[0] | .passed == 2 and .changed == 1' -- try kill-other "$kill" --set "$(hits process.oom-kill)"
 expect_outcome 0 '.faults[0].changed == 1' -- try await-kill '{name: f, kind: StressChaos, action: oom-kill, at: 1s}'
 
+# The option's limit kills only on request, and no fault excuses that exit.
+limit=(--set 'system.options.command=[dd, if=/dev/zero, of=/dev/null, bs=64M, count=1]' --set system.options.oneShot=true
+    --set checks=null --set system.host=null --set system.options.probes=null --set system.options.commands=null)
+expect 0 -- try count '' "${limit[@]}" --set system.options.memoryLimit=32MiB
+expect 0 -- try count '' "${limit[@]}" --set system.options.memoryLimit=96MiB --set system.options.memoryLimitKills=true
+expect 1 SIGKILL -- try count '' "${limit[@]}" --set system.options.memoryLimit=32MiB --set system.options.memoryLimitKills=true
+expect 2 @invalid-option -- squall check node.yaml --set system.options.memoryLimitKills=true
+
 # The three processes have committed about 49 MiB.
 expect 0 -- try await-kill "{$during, size: 60MiB}" --set system.host.memory=100MiB
 expect 0 -- try await-kill "{$during, size: 60%}" --set system.host.memory=100MiB

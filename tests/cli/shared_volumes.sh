@@ -105,6 +105,9 @@ server a 'sharing socket /v/socket listen & sleep 1; sharing socket /v/socket co
 job b 'sleep 2; ls -l /v'
 passes
 reports shared-ipc --set 'system.groups.b.options.command=[sh, -c, "sleep 2; sharing socket /v/socket connect; true"]'
+fails='system.groups.b.options.command=[sh, -c, "sleep 2; sharing socket /v/socket connect"]'
+reports shared-ipc --set "$fails"
+expect 1 -- run --set "$fails" --set 'accept=[shared-ipc]'
 reports shared-ipc --set 'system.groups.b.options.command=[sh, -c, "sleep 2; echo lost 1<>/v/fifo"]'
 system
 job a 'sharing store /v/map'

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The calls on a shared volume that a shell cannot make, for tests/cli/shared_volumes.sh.
+ * The calls on a shared volume that a shell cannot make, for tests/cli/shared_volumes.sh and
+ * pod_files.sh.
  *
  *   sharing MODE PATH [ARGUMENT]
  *
@@ -113,6 +114,68 @@ static void use_socket(const char *path, const char *role)
     hold("100");
 }
 
+/* Binds or connects a Unix socket. '@' begins an abstract name. */
+static int open_socket(const char *path, int type, int is_server)
+{
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    const int file = (int)must(socket(AF_UNIX, type, 0));
+    (void)snprintf(address.sun_path, sizeof(address.sun_path), "%s", path);
+    address.sun_path[0] = (char)(path[0] == '@' ? '\0' : path[0]);
+    must(is_server ? bind(file, (const struct sockaddr *)&address, sizeof(address))
+                   : connect(file, (const struct sockaddr *)&address, sizeof(address)));
+    return file;
+}
+
+/* Returns the number of bytes. */
+static long copy_all(int from, int to)
+{
+    static char buffer[50000];
+    long total = 0;
+    for (long size = 0; (size = must(read(from, buffer, sizeof(buffer)))) > 0; total += size) {
+        for (long done = 0; done < size;) {
+            done += must(write(to, buffer + done, (size_t)(size - done)));
+        }
+    }
+    return total;
+}
+
+/* Echoes each connection, after it has waited for some seconds. */
+static void echo(const char *path, const char *seconds)
+{
+    const int listener = open_socket(path, SOCK_STREAM, 1);
+    must(listen(listener, 1));
+    for (;;) {
+        struct ucred peer;
+        socklen_t size = sizeof(peer);
+        const int file = (int)must(accept(listener, NULL, NULL));
+        must(getsockopt(file, SOL_SOCKET, SO_PEERCRED, &peer, &size));
+        hold(seconds);
+        printf("echoed %ld to %u pid %d\n", copy_all(file, file), peer.uid, (int)peer.pid);
+        hold("0");
+        close(file);
+    }
+}
+
+/* Connects standard input and output to a stream socket. */
+static void call(const char *path, const char *unused)
+{
+    const int file = open_socket(path, SOCK_STREAM, 0);
+    (void)unused;
+    if (must(fork()) == 0) {
+        copy_all(STDIN_FILENO, file);
+        must(shutdown(file, SHUT_WR));
+        return;
+    }
+    copy_all(file, STDOUT_FILENO);
+}
+
+/* Binds for some seconds, or connects if they are 0. */
+static void use_datagrams(const char *path, const char *seconds)
+{
+    open_socket(path, SOCK_DGRAM, seconds[0] != '0');
+    hold(seconds);
+}
+
 static void write_synced(const char *path, const char *text)
 {
     const int file = open_file(path);
@@ -125,9 +188,10 @@ int main(int argc, char **argv)
     static const struct {
         const char *name;
         void (*run)(const char *path, const char *argument);
-    } modes[] = {{"flock", use_flock},  {"both", lock_both}, {"store", store},
-                 {"follow", follow},    {"watch", watch},    {"socket", use_socket},
-                 {"sync", write_synced}};
+    } modes[] = {{"flock", use_flock},        {"both", lock_both}, {"store", store},
+                 {"follow", follow},          {"watch", watch},    {"socket", use_socket},
+                 {"sync", write_synced},      {"echo", echo},      {"call", call},
+                 {"datagrams", use_datagrams}};
     for (size_t i = 0; argc > 2 && i < sizeof(modes) / sizeof(modes[0]); i++) {
         if (strcmp(argv[1], modes[i].name) == 0) {
             modes[i].run(argv[2], argc > 3 ? argv[3] : "0");
