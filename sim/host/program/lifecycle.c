@@ -304,7 +304,8 @@ bool lifecycle_has_shared_volume(struct sq_env *env)
 {
     const struct spec_entries mounts = spec_program_of(node_of(env)->group)->mounts;
     for (uint32_t i = 0; i < mounts.count; i++) {
-        if (strncmp(mounts.items[i].text, "shared:", strlen("shared:")) == 0) {
+        if (strncmp(mounts.items[i].text, "shared:", strlen("shared:")) == 0 ||
+            strncmp(mounts.items[i].text, "shared-claim:", strlen("shared-claim:")) == 0) {
             return true;
         }
     }
