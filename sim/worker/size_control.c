@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/worker/size_control.h"
 
+#include "sim/base/cpu_recording.h"
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
 #include "sim/worker/limit_note.h"
@@ -11,11 +12,19 @@
 
 #define ERROR_KIB_MIN 65536
 #define CONTROL_SEED  1  /* the only one that is repeated although nothing has gone wrong */
-#define SHARE_DIVISOR 50 /* a smaller part of the requests is noise */
+#define SHARE_DIVISOR 10 /* any change of timing can affect a smaller part of the requests */
 
 static int64_t error_kib_of(struct node *node)
 {
     return operator_memory(node)->size_error_kib;
+}
+
+/* A violation in the clients' history is a bug whatever the programs have read. Another timing may
+ * hide it, so its absence from the control says nothing. */
+static bool has_failed_node(const struct run_result *result)
+{
+    const struct result_violation *failure = result_first_violation(result);
+    return failure != NULL && failure->node != SQ_NODE_NONE;
 }
 
 /* The node whose readings may have changed the run, or NULL. Any error may explain its failure. */
@@ -33,7 +42,7 @@ static struct node *find_suspect(struct world *world, const struct run_result *r
         worst = error_kib_of(node) > error_kib_of(worst) ? node : worst;
     }
     const bool is_flawed =
-        failure != NULL || result->offered - result->ok > result->offered / SHARE_DIVISOR;
+        has_failed_node(result) || result->offered - result->ok > result->offered / SHARE_DIVISOR;
     return error_kib_of(worst) >= ERROR_KIB_MIN && (is_flawed || result->seed == CONTROL_SEED)
                ? worst
                : NULL;
@@ -67,8 +76,9 @@ static void run_control(struct runner *runner, struct run_result *result)
 static bool differs(const struct run_result *own, const struct run_result *control)
 {
     const uint64_t gap = own->ok > control->ok ? own->ok - control->ok : control->ok - own->ok;
-    return own->verdict != control->verdict ||
-           (own->verdict == VERDICT_PASS && gap > 1 + (own->offered / SHARE_DIVISOR));
+    const bool has_verdict = control->verdict == VERDICT_PASS || control->verdict == VERDICT_FAIL;
+    return !has_verdict || has_failed_node(own) != has_failed_node(control) ||
+           gap > 1 + (own->offered / SHARE_DIVISOR);
 }
 
 void size_control(struct runner *runner, struct run_result *result)
@@ -82,7 +92,9 @@ void size_control(struct runner *runner, struct run_result *result)
     }
     struct run_result control;
     result_init(&control);
+    const uint32_t segments = cpu_recording_count();
     run_control(runner, &control);
+    cpu_recording_truncate(segments); /* the control's CPU time is no input of this run */
     if (differs(result, &control)) {
         struct result_note note = {.kind = interference_note(INTERFERENCE_ESTIMATED_MEMORY),
                                    .count = 1};
