@@ -12,6 +12,7 @@
 #include "sim/host/program/watchdog_pings.h"
 
 #define SPAN_DIVISOR 4 /* regular pings span at least this part of the timeout */
+#define LEAD_DIVISOR 4 /* a fault may take this part of a gap to stop the pings */
 #define LATE_GAPS    2 /* the pings have stopped after this many of their longest gaps */
 
 /* ------------------------------------------------------------------------------------ evidence */
@@ -82,11 +83,15 @@ static void doubt_series(struct node *node)
     const int64_t last_ns = world_now(node->world) - (monotonic_ns(node) - series->last_ns);
     const int64_t due_ns = series->length.count > 1 ? last_ns + (LATE_GAPS * series->gap_ns_max)
                                                     : world_now(node->world);
-    const bool is_interrupted = fault_has_begun_between(node->world->faults, last_ns, due_ns);
+    const int64_t lead_ns = series->gap_ns_max / LEAD_DIVISOR;
+    const bool is_interrupted =
+        fault_has_begun_between(node->world->faults, last_ns - lead_ns, due_ns);
     if (is_interrupted && series->length.count > 1 &&
         series->length.span_ns >= series->timeout_ns) {
         extend(&pings->proven, series->length);
-    } else if (is_interrupted || series->was_disturbed) {
+    } else if (is_interrupted) { /* any other regular series will do */
+        pings->needs_group = true;
+    } else if (series->was_disturbed) {
         extend(&pings->doubted_in_group, series->length);
         pings->needs_group = true;
     } else {
