@@ -1,6 +1,6 @@
 #!/bin/bash
 # The life cycle of pods: probes, backoff, hooks, termination, init containers, sidecars, and their verdicts.
-# shellcheck disable=SC2016
+# shellcheck disable=SC2016,SC2119
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
@@ -73,9 +73,9 @@ pods 10s "$pause" "app: $(web 80), stopGracePeriod: 0s, livenessProbe: {port: 80
 expect 0 '!SIGKILL' -- replay
 pods 10s "$pause" "app: $(web 80), stopGracePeriod: 0s, livenessProbe: {port: 80, path: /a/, period: 1s}"
 expect 0 SIGKILL -- replay
-# A missing program is no failure, unlike a shell that lacks a command.
+# A missing program leaves the probe untested. A shell that lacks a command fails it.
 pods 5s '' "app: command: $(sh "$idle"), livenessProbe: {command: [absent], period: 1s}"
-passes
+expect_outcome 3 'signatures == []' -- run
 pods 15s '' "app: command: $(sh "$idle"), livenessProbe: {command: $(sh absent), period: 1s}"
 fails 'is in a restart loop: failed its liveness probe'
 # Process 1 adopts the orphans of a probe.
@@ -101,6 +101,12 @@ pods 5s "$kill" "app: $recovers"
 fails 'is in a restart loop: failed its liveness probe'
 stored out/s "SELECT count(*) >= 4 FROM story WHERE who = 'app-0' AND text LIKE '%liveness%'" 1
 pods 5s "$kill" "app: $recovers, startupProbe: {command: [test, -e, /tmp/up], period: 5s, failures: 6}"
+passes
+# A loop that has lasted until the time limit fails even if it would end later, as one that the load sustains does.
+ends="command: $(sh "echo >>/data/n; $idle"), livenessProbe: {command: $(sh 'wc -l </data/n | grep -qx "[16]"'), period: 3s}"
+pods 130s "$kill" "app: $ends"
+fails 'is in a restart loop: failed its liveness probe'
+pods 5s "$kill" "app: $ends"
 passes
 pods 5s "$kill" "app: command: $(sh "test -e /data/ran || : >/tmp/up; : >/data/ran; $idle"),
     readinessProbe: {command: [test, -e, /tmp/up], period: 9s}"

@@ -83,6 +83,18 @@ static void take_effect(struct container *container, enum spec_probe_kind kind)
     }
 }
 
+/* The other probes then keep the pod from becoming ready, but this one would just never kill. */
+static void report_error(const struct container *container, enum spec_probe_kind kind)
+{
+    struct world *world = container->node->world;
+    const char *text = container->probes[kind].text;
+    container_log(container, "the %s probe does not count, because it %s", kinds[kind].name, text);
+    if (kind == SPEC_PROBE_LIVENESS) {
+        notes_add(&world->notes, SQ_NOTE_FAILED_COMMAND, container->node->index, "livenessProbe",
+                  arena_printf(&world->arena, "the liveness probe could not run: it %s", text));
+    }
+}
+
 static void count_result(struct container *container, enum spec_probe_kind kind)
 {
     struct pod_probe *probe = &container->probes[kind];
@@ -97,8 +109,7 @@ static void count_result(struct container *container, enum spec_probe_kind kind)
     }
     if (result == POD_ERROR) {
         if (is_news) {
-            container_log(container, "the %s probe does not count, because it %s", kinds[kind].name,
-                          probe->text);
+            report_error(container, kind);
         }
         return;
     }

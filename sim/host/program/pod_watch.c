@@ -207,9 +207,17 @@ static void poll_pods(void *context, struct sched_event *fired)
 
 void pod_watch_end(struct world *world)
 {
-    if (world->pods != NULL && world->pods->is_watching) {
-        world->pods->is_watching = false;
-        sched_cancel(&world->sched, world->pods->poll);
+    struct pods *pods = world->pods;
+    if (pods == NULL) {
+        return;
+    }
+    pods->is_watching = false;
+    sched_cancel(&world->sched, pods->poll);
+    for (sq_node i = 0; i < world->node_count; i++) {
+        if (pods->by_node[i] != NULL) {
+            pods->by_node[i]->failures.late_count = 0;
+            pods->by_node[i]->failures.calm_kills = 0;
+        }
     }
 }
 
@@ -403,9 +411,10 @@ void pod_watch_begin(struct world *world)
         if (container == NULL) {
             continue;
         }
-        container->failures.late_count = 0;
-        if (is_looping(container) && container->failures.calm_kills >= CALM_KILLS &&
-            !container->is_ready && !container->pod->is_reported && services_can_wait(world)) {
+        const bool looks_well =
+            container->is_ready && container->probes[SPEC_PROBE_LIVENESS].latest == POD_SUCCESS;
+        if (is_looping(container) && container->failures.calm_kills >= CALM_KILLS && !looks_well &&
+            !container->pod->is_reported && services_can_wait(world)) {
             report_loop(container, " that has outlasted all faults");
         }
     }

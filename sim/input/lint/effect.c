@@ -12,6 +12,7 @@
 #include "sim/input/option.h"
 #include "sim/input/preset.h"
 #include "sim/input/version.h"
+#include "sim/spec/pod.h"
 #include "sim/spec/boot.h"
 #include "sim/spec/fault_ports.h"
 #include "sim/spec/judging.h"
@@ -325,7 +326,7 @@ static const char *why_unused_by_faults(const struct run_spec *spec, const char 
     if ((strcmp(key, "upgrade") == 0 || strcmp(key, "upgradeImage") == 0) && !has_upgrade) {
         return " unless a fault has 'action: upgrade' or 'to: upgrade'";
     }
-    return strcmp(key, "stopSignal") == 0 && has_kill && !has_grace_period
+    return strcmp(key, "stopSignal") == 0 && has_kill && !has_grace_period && !spec_has_pods(spec)
                ? ": a fault without a 'gracePeriod' sends SIGKILL"
                : NULL;
 }

@@ -6,6 +6,7 @@
 #include "sim/base/units.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
+#include "sim/host/program/pod.h"
 #include "sim/host/program/program.h"
 #include "sim/run.h"
 #include "sim/spec/cluster.h"
@@ -82,10 +83,11 @@ static void on_always(void *context, sq_node node, sq_time time, uint64_t event,
 
 /* ------------------------------------------------------------------------------------- the run */
 
-/* False for spares and one-shot programs. */
+/* False for spares, one-shot programs and init containers. */
 static bool must_run(struct node *node)
 {
     return !lifecycle_has_completed(node) && program_is_member(&node->env, node->index) &&
+           !(pod_has(node) && pod_is_idle(node)) &&
            (node->model != &model_process || !spec_is_job(spec_program_of(node->group)));
 }
 
