@@ -61,6 +61,7 @@ one()
 }
 
 # Only a name that the cluster lacks is reported, and without its search domains.
+# shellcheck disable=SC2016 # the variable is the program's
 one 'for name in db db-0.db db.default db.default.svc.cluster.local typo a.example; do getent ahosts $name; done; echo up; sleep 9'
 expect_outcome 3 '[.claims[].name | select(startswith("refused-"))] | sort == ["refused-lookup: a.example", "refused-lookup: typo"]' -- run one.yaml
 one 'getent hosts kubernetes.default.svc.cluster.local || echo up; sleep 9' 'dnsPolicy: Default'

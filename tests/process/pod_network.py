@@ -23,7 +23,8 @@ Address = tuple[str, int]
 
 
 def serve(port: int, unready_s: float) -> None:
-    signal.signal(signal.SIGTERM, lambda *_: os._exit(0) if 'QUITS' in os.environ else TERMINATING.append('terminating'))
+    quits = 'QUITS' in os.environ
+    signal.signal(signal.SIGTERM, lambda *_: os._exit(0) if quits else TERMINATING.append('terminating'))
     name = socket.gethostname()
     listener = socket.create_server(('', port))
     datagrams = socket.socket(type=socket.SOCK_DGRAM)
