@@ -7,6 +7,7 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/base/vec.h"
+#include "sim/input/convert.h"
 #include "sim/input/yaml_text.h"
 
 #include <string.h>
@@ -183,8 +184,10 @@ static bool is_for_pods(enum spec_outage_kind kind)
 /* Does a word such as `all` give the group a case of this kind? */
 static bool suits(enum spec_outage_kind kind, const struct yaml_node *group)
 {
+    const struct yaml_node *node = convert_at(group, "options.controller.kind");
+    /* The schema turns each value of such an option into a list. */
     const char *controller =
-        yaml_text_at(yaml_find(yaml_find(group, "options"), "controller"), "kind");
+        convert_text(node != NULL && node->count > 0 ? node->items[0] : node, "");
     if (is_for_pods(kind)) {
         return strcasecmp(controller, "Deployment") == 0 ||
                strcasecmp(controller, "StatefulSet") == 0;

@@ -97,7 +97,7 @@ def test_variables() -> None:
               {name: MIB, valueFrom: {resourceFieldRef: {resource: requests.memory, divisor: 1Mi}}}]''') + DATA)['web']
     has(web, {'entrypoint': ['run', 'late', '$(A)', '$(NONE)', '$(A', 'newtwo', '$${{name}}'],
               'command': '${{pod}}:5$(LATE)',
-              'cpus': '2', 'cpuQuota': '150ms', 'memoryLimit': '1536MiB', 'postStart': {'hook': ['echo', '$(LATE)']}})
+              'cpus': '2', 'cpuQuota': '150ms', 'memoryLimit': '1610612736B', 'postStart': {'hook': ['echo', '$(LATE)']}})
     has(web['livenessProbe'], {'command': ['echo', '$(A)late$']})
     has(web['environment'], {'A': 'one', 'raw': None, 'UNSET': None, 'KEY': 'two', 'APP': 'web', 'CPUS': '2',
                              'MIB': '1536', 'MY_DB_PORT': 'mine',

@@ -5,11 +5,10 @@
 #include "sim/input/kubernetes/map.h"
 
 #include "sim/input/kubernetes/value.h"
+#include "sim/spec/service.h"
 
 #include <ctype.h>
 #include <string.h>
-
-#define SPEC_API_SERVER_TEXT "10.247.0.1"
 
 /* ----------------------------------------------------------------------------------- selectors */
 
@@ -294,7 +293,7 @@ void kubernetes_put_service_variables(const struct kubernetes_subject *subject,
     }
     for (uint32_t i = 0; i < kubernetes_count(services); i++) {
         const struct yaml_node *service = services->items[i];
-        const uint32_t number = 0x0af7000aU + i;
+        const uint32_t number = spec_service_address(i);
         const char *address =
             convert_at(service, "address") != NULL
                 ? convert_text(service, "address")
