@@ -9,13 +9,12 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/import/chaos_machine.h"
+#include "sim/import/chaos_pods.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-
-#define NODES_MAX 64
 
 struct fault {
     struct import *import;
@@ -23,7 +22,6 @@ struct fault {
     const struct chaos_time *time;
     struct outline *draft;
     const char *leader; /* the first fault of the same spec, which chooses the nodes; or NULL */
-    const char *set;    /* the StatefulSet whose pods are the nodes; NULL: none so far */
 };
 
 static const struct import_field delays[] = {{"latency", "latency", IMPORT_DURATION},
@@ -37,52 +35,11 @@ static const char *with_word(struct import *import, const char *list, const char
 
 /* ------------------------------------------------------------------------------- target, time */
 
-static void need_nodes(struct import *import, int64_t count)
-{
-    import->nodes = count > import->nodes && count <= NODES_MAX ? (uint32_t)count : import->nodes;
-}
-
-/* The pods of a StatefulSet count from 0, so "etcd-0" is n1. NULL: it is another pod. */
-static const char *node_of(struct fault *fault, const struct yaml_node *pod)
-{
-    struct import *import = fault->import;
-    const char *name = import_value(import, pod, IMPORT_TEXT);
-    const char *dash = name == NULL ? NULL : strrchr(name, '-');
-    const char *ordinal = dash == NULL ? NULL : import_convert(import, dash + 1, IMPORT_COUNT);
-    const int64_t number = ordinal == NULL ? NODES_MAX : strtoll(ordinal, NULL, 10);
-    const char *set = dash == NULL ? "" : arena_strndup(import->arena, name, (size_t)(dash - name));
-    if (number >= NODES_MAX || (fault->set != NULL && strcmp(fault->set, set) != 0)) {
-        import_miss(import, pod, "the pod '%s' is not a node: squall maps one StatefulSet to nodes",
-                    name == NULL ? "" : name);
-        return NULL;
-    }
-    fault->set = set;
-    need_nodes(import, number + 1);
-    import_note(import, "The pod %s is the node n%" PRId64 ".", name, number + 1);
-    return arena_printf(import->arena, "n%" PRId64, number + 1);
-}
-
-/* Sets `key` to the nodes that a selector names. False: it names none. */
+/* Sets `key` to the nodes that a selector chooses. False: it chooses all. */
 static bool put_nodes(struct fault *fault, const struct yaml_node *from, const char *key)
 {
-    struct import *import = fault->import;
-    const struct yaml_node *selector = import_mapping(import, from, "selector");
-    const struct yaml_node *pods = import_mapping(import, selector, "pods");
-    const char *nodes = "";
-    for (uint32_t i = 0; i < import_length(pods); i++) {
-        for (uint32_t j = 0; j < pods->items[i]->count; j++) {
-            const char *node = node_of(fault, pods->items[i]->items[j]);
-            nodes = node == NULL ? nodes : with_word(import, nodes, node);
-        }
-    }
-    import_ignore(import, selector, "namespaces");
-    import_miss(import, import_find(selector, "labelSelectors"),
-                "nodes have no labels, so the fault can select any node");
-    if (*nodes != '\0') {
-        import_put(import, outline_at(fault->draft, key), "node", import_unique(import, nodes),
-                   pods);
-    }
-    return *nodes != '\0';
+    return chaos_pods_select(fault->import, import_mapping(fault->import, from, "selector"),
+                             outline_at(fault->draft, key));
 }
 
 static void put_victims(struct fault *fault)
@@ -104,7 +61,7 @@ static void put_victims(struct fault *fault)
     if (mode >= 2) {
         import_copy(import, fault->draft, "value", value,
                     mode == 2 ? IMPORT_COUNT : IMPORT_PERCENT);
-        need_nodes(import, mode == 2 ? import_number(import, value, IMPORT_COUNT) : 0);
+        chaos_pods_need_nodes(import, mode == 2 ? import_number(import, value, IMPORT_COUNT) : 0);
     }
     import_ignore(import, fault->spec, "value|containerNames");
     const struct yaml_node *pods = import_find(import_find(fault->spec, "selector"), "pods");
@@ -115,7 +72,7 @@ static void put_victims(struct fault *fault)
     if (!put_nodes(fault, fault->spec, "selector") && mode == 1 && count > 0) {
         outline_put(fault->draft, "mode", "fixed", "as many nodes as the selector has pods");
         outline_put(fault->draft, "value", arena_printf(import->arena, "%" PRIu32, count), NULL);
-        need_nodes(import, count);
+        chaos_pods_need_nodes(import, count);
     }
 }
 
@@ -243,9 +200,10 @@ static void begin_network(struct fault *fault, const char *action)
     const bool has_target = put_nodes(fault, target, "target");
     const struct outline *own = outline_find(fault->draft, "mode");
     if (!has_target && own != NULL && strcmp(own->value, "all") == 0 &&
-        outline_find(fault->draft, "selector") == NULL && strcmp(action, "partition") == 0) {
-        outline_put(outline_at(fault->draft, "selector"), "node", "n1",
-                    "placeholder: the nodes on one side of the partition");
+        outline_is_empty(outline_at(fault->draft, "selector")) &&
+        strcmp(action, "partition") == 0) {
+        outline_put(fault->draft, "mode", "one",
+                    "placeholder: select the nodes on one side of the partition");
     }
 }
 
@@ -512,12 +470,22 @@ static void read_pod(struct fault *fault)
         import_miss(import, fault->spec, "the fault is left out");
         return;
     }
-    begin(fault, "NodeChaos", "kill");
+    if (action == 2) {
+        import_miss(import, import_find(fault->spec, "containerNames"),
+                    "the fault kills each pod's main container. To kill another one, select its "
+                    "group");
+    }
+    begin(fault, "NodeChaos", action == 0 ? "kill" : action == 1 ? "delete" : "restart");
     if (action == 0) {
         put_duration(fault);
         return;
     }
-    outline_put(fault->draft, "duration", "5s", "placeholder: the time until the pod runs again");
+    if (action == 1) {
+        outline_put(fault->draft, "gracePeriod", "0s", "Chaos Mesh's default (podchaos_types.go)");
+        import_copy(import, fault->draft, "gracePeriod", import_find(fault->spec, "gracePeriod"),
+                    IMPORT_DURATION);
+        chaos_pods_need(import);
+    }
     import_ignore(import, fault->spec, "duration");
     import_until(import, fault->time->at_ns + 5 * NS_PER_S);
 }

@@ -46,6 +46,10 @@ static void add_loads(struct import *import, struct outline *draft)
     if (outline_is_empty(loads)) {
         outline_put(outline_at(loads, "application"), "rate", "100/s", "placeholder");
     }
+    if (import->pods != NULL) {
+        outline_put(loads->first, "target", outline_quote(import->arena, import->pods->first->key),
+                    "placeholder");
+    }
     for (struct outline *load = loads->first; load != NULL; load = load->next) {
         if (!outline_is_empty(load) && !has_key(load, "rate") && !has_key(load, "stages") &&
             !has_key(load, "vus") && !has_key(load, "operations")) {
@@ -64,11 +68,41 @@ static void add_loads(struct import *import, struct outline *draft)
     }
 }
 
+static void add_redis(struct outline *options)
+{
+    outline_put(options, "command",
+                "[redis-server, --appendonly, \"yes\", --protected-mode, \"no\"]",
+                "placeholder: see squall new");
+    outline_put(options, "protocol", "redis", "placeholder");
+    outline_put(options, "port", "6379", "placeholder");
+}
+
+static void add_pods(const struct import *import, struct outline *system, const char *nodes)
+{
+    for (const struct outline *set = import->pods->first; set != NULL; set = set->next) {
+        struct outline *group = outline_item(outline_list(system, "groups"));
+        const char *name = outline_quote(import->arena, set->key);
+        outline_put(group, "name", name, "placeholder: replace 'groups' with 'kubernetes'");
+        outline_put(group, "model", "process", NULL);
+        outline_put(group, "nodes", nodes, NULL);
+        struct outline *options = outline_at(group, "options");
+        outline_put(options, "pod", name, NULL);
+        for (const struct outline *label = set->first; label != NULL; label = label->next) {
+            outline_put(outline_at(options, "labels"), label->key, label->value, NULL);
+        }
+        add_redis(options);
+    }
+}
+
 static void add_system(struct import *import, struct outline *draft)
 {
     struct outline *system = outline_at(draft, "system");
     const bool is_exact = import->is_stateless && import->nodes > 0;
     const uint32_t nodes = import->nodes > 3 || is_exact ? import->nodes : 3;
+    if (import->pods != NULL) {
+        add_pods(import, system, arena_printf(import->arena, "%" PRIu32, nodes));
+        return;
+    }
     outline_put(system, "model", import->is_stateless ? "server" : "raft-sqlite",
                 "placeholder: see squall list models");
     outline_put(system, "nodes", arena_printf(import->arena, "%" PRIu32, nodes), NULL);
@@ -82,13 +116,8 @@ static void add_system(struct import *import, struct outline *draft)
         outline_put(options, "port", "8080", "placeholder");
         outline_put(outline_at(options, "ready"), "port", "8080", "placeholder");
     } else if (import->needs_programs) {
-        struct outline *options = outline_at(system, "options");
         outline_put(system, "model", "process", "the faults need real programs");
-        outline_put(options, "command",
-                    "[redis-server, --appendonly, \"yes\", --protected-mode, \"no\"]",
-                    "placeholder: see squall new");
-        outline_put(options, "protocol", "redis", "placeholder");
-        outline_put(options, "port", "6379", "placeholder");
+        add_redis(outline_at(system, "options"));
     }
 }
 
@@ -97,7 +126,7 @@ static void add_criteria(const struct import *import, struct outline *draft)
     if (has_key(draft, "thresholds") || has_key(draft, "availability")) {
         return;
     }
-    if (!import->is_stateless && !import->needs_programs) {
+    if (!import->is_stateless && !import->needs_programs && import->pods == NULL) {
         struct outline *check = outline_item(outline_list(draft, "checks"));
         outline_put(outline_at(check, "always"), "invariant", "no-lost-acked-write", NULL);
     }

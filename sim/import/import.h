@@ -25,14 +25,15 @@ struct import {
     const char *text;      /* contents of the file, UTF-8 with '\n' at the ends of lines */
     struct outline *draft; /* the scenario */
     struct account account;
-    struct text notes;   /* comment lines for the top of the scenario */
-    struct map names;    /* hashes of the names already in use */
-    int64_t end_ns;      /* minimum duration of the run */
-    int64_t slowest_ns;  /* the highest imported latency */
-    uint32_t nodes;      /* node count that the scenario needs; 0: any */
-    bool needs_programs; /* a fault applies only to real programs */
-    bool is_stateless;   /* the input says nothing about storage, so a simple server suffices */
-    bool is_http;        /* of import_options */
+    struct text notes;    /* comment lines for the top of the scenario */
+    struct map names;     /* hashes of the names already in use */
+    int64_t end_ns;       /* minimum duration of the run */
+    int64_t slowest_ns;   /* the highest imported latency */
+    uint32_t nodes;       /* node count that the scenario needs; 0: any */
+    struct outline *pods; /* the labels of each placeholder StatefulSet; NULL: there is none */
+    bool needs_programs;  /* a fault applies only to real programs */
+    bool is_stateless;    /* the input says nothing about storage, so a simple server suffices */
+    bool is_http;         /* of import_options */
 };
 
 struct import_kind {
