@@ -3,9 +3,11 @@
  * Counts the processes that exited on their own, for example because they could not boot, and were
  * still down at the end of the run. Clients may not notice, because a majority serves them. Crashes
  * are findings (sim/worker/crash/fatal_signal.c). Processes kept down by a fault are not counted,
- * nor are nodes that have left their cluster and one-shot programs that have completed. */
+ * nor are nodes that have left their cluster and one-shot programs that have completed. A pod that
+ * stays down fails process.runs instead. */
 #include "analysis/measure/measure.h"
 #include "sim/base/node_set.h"
+#include "sim/spec/pod.h"
 
 #include <string.h>
 
@@ -16,10 +18,17 @@ static bool begin(struct measure *measure)
     return true;
 }
 
+static bool is_in_pod(const struct measure *measure, sq_node node)
+{
+    const struct run_spec *spec = measure->run->spec;
+    const struct spec_group *part = spec_part_with(spec, node);
+    return part != NULL && spec_is_container(part);
+}
+
 static void on_life(struct measure *measure, const struct sq_life_event *life)
 {
     struct node_set *exited = measure->state;
-    if (life->what == SQ_LIFE_EXIT) {
+    if (life->what == SQ_LIFE_EXIT && !is_in_pod(measure, life->node)) {
         node_set_add(exited, life->node);
     } else {
         node_set_remove(exited, life->node);
