@@ -16,6 +16,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
 #include "sim/fault/fleet.h"
+#include "sim/spec/controller.h"
 
 #include <string.h>
 
@@ -25,6 +26,19 @@
 #define PATIENCE_MAX_NS (60 * NS_PER_S)
 
 /* ------------------------------------------------------------------------------------- the plan */
+
+/* Kubernetes sends requests to a lost machine until its grace period is over. */
+static int64_t grace_of(const struct run_spec *spec)
+{
+    return spec_has_pods(spec) ? SPEC_MACHINE_GRACE_NS : 0;
+}
+
+int64_t episode_window_ns(const struct run_spec *spec, const struct decompose_class *class_)
+{
+    const bool is_failover =
+        class_->after < class_->before && decompose_is_up(class_, spec->fleet.services[0].needed);
+    return spec->fleet.episodes.window_ns + (is_failover ? grace_of(spec) : 0);
+}
 
 static uint64_t bit(uint32_t machine)
 {
@@ -142,6 +156,7 @@ void episode_plan(const struct run_spec *spec, enum episode_stage stage, uint64_
     if (decompose_is_planned(class_->kind)) {
         return;
     }
+    episode->at_ns += class_->before < machines ? grace_of(spec) : 0;
     /* Whoever of the group is not moving is down; the rest of the others are anybody. */
     episode->down = group & ~chosen;
     episode->down |= choose(&who, all & ~group & ~episode->down,
@@ -270,7 +285,7 @@ int64_t episode_end_ns(const struct run_spec *spec, const struct episode *episod
 {
     const struct spec_episodes *asked = &spec->fleet.episodes;
     if (episode->repair_ns == 0) {
-        return episode->at_ns + asked->window_ns;
+        return episode->at_ns + episode_window_ns(spec, &episode->class_);
     }
     return episode->repair_ns + asked->settle_ns + asked->window_ns +
            (episode->repair_ns - episode->at_ns) / 2;
@@ -363,7 +378,7 @@ struct episode_limits episode_limits_of(const struct run_spec *spec,
                                         const struct decompose_class *class_)
 {
     const uint32_t needed = spec->fleet.services[0].needed;
-    const int64_t window_ns = spec->fleet.episodes.window_ns;
+    const int64_t window_ns = episode_window_ns(spec, class_);
     const int64_t up_ns = (decompose_was_up(class_, needed) ? lead_of(spec) : 0) +
                           (decompose_is_up(class_, needed) ? window_ns : 0);
     return (struct episode_limits){up_ns - lead_of(spec) - window_ns, up_ns};
@@ -392,9 +407,8 @@ void episode_judge(const struct run_spec *spec, const struct episode *episode,
     }
     const int64_t before_ns = lead_of(spec);
     const int64_t from_ns = row->at_ns - before_ns;
-    const int64_t until_ns = episode->at_ns + asked->window_ns > row->at_ns
-                                 ? episode->at_ns + asked->window_ns
-                                 : row->at_ns;
+    const int64_t end_ns = episode->at_ns + episode_window_ns(spec, &episode->class_);
+    const int64_t until_ns = end_ns > row->at_ns ? end_ns : row->at_ns;
     const struct client_span span = client_view_span(view, from_ns, until_ns);
     row->up_ns = (was_up ? before_ns : 0) + (is_up ? until_ns - row->at_ns : 0);
     row->outage_ns = span.down_ns - (until_ns - from_ns - row->up_ns);

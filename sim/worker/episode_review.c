@@ -97,11 +97,11 @@ static bool fails_more(struct client_span span, struct client_span other)
 
 /* A partial outage can leave enough successes for the episode to count as recovered. Unlike a slow
  * failover, it has several stretches of failures. */
-static bool may_last(const struct episode_review *review, const struct client_view *view,
-                     const struct result_episode *row)
+static bool may_last(const struct episode_review *review, const struct decompose_class *class_,
+                     const struct client_view *view, const struct result_episode *row)
 {
     const int64_t window_ns = review->spec->fleet.episodes.window_ns;
-    const int64_t end_ns = row->at_ns + window_ns;
+    const int64_t end_ns = row->at_ns + episode_window_ns(review->spec, class_);
     const struct client_span late = client_view_span(view, end_ns - window_ns / 2, end_ns);
     const bool is_unusual = failed_in(late) * review->steady_ns > 2 * review->steady_down_ns ||
                             (review->steady_ns == 0 && late.ok < late.asked);
@@ -149,10 +149,11 @@ static double failed_until_repair(struct episode_review *review, const struct ep
     return failed;
 }
 
-static void count_until_repair(const struct episode_review *review, double failed, double stay_ns,
+static void count_until_repair(const struct episode_review *review,
+                               const struct decompose_class *class_, double failed, double stay_ns,
                                struct result_episode *row)
 {
-    const double window_ns = (double)review->spec->fleet.episodes.window_ns;
+    const double window_ns = (double)episode_window_ns(review->spec, class_);
     row->outage_ns = stay_ns > window_ns
                          ? row->outage_ns + (int64_t)(failed * (stay_ns - window_ns))
                          : (int64_t)(failed * stay_ns);
@@ -192,13 +193,13 @@ void episode_review_add(struct episode_review *review, const struct episode *epi
     review->steady_ns += (double)row->steady_ns;
     review->steady_down_ns += (double)row->steady_down_ns;
     const bool awaits_repair =
-        class_->after < nodes_in(&spec->fleet, slot) && may_last(review, view, row);
+        class_->after < nodes_in(&spec->fleet, slot) && may_last(review, class_, view, row);
     const double failed = awaits_repair ? failed_until_repair(review, episode) : 0;
     if (failed > 0) {
         state->lasting++;
         state->total += failed >= 1 ? 1 : 0;
         state->stay_ns = state->stay_ns > 0 ? state->stay_ns : mean_stay_ns(review, class_);
-        count_until_repair(review, failed, state->stay_ns, row);
+        count_until_repair(review, class_, failed, state->stay_ns, row);
     } else if (row->is_recovered && group->states[class_->before].lasting > 0) {
         row->is_settled = true;
     }

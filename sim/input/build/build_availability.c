@@ -404,12 +404,10 @@ static void read_episodes(struct build *build, struct view view, struct spec_fle
 {
     struct view episodes = view_at(view, "episodes");
     struct view validate = view_at(view, "validate");
-    /* Kubernetes sends requests to a lost machine until its grace period is over. */
-    const int64_t grace_ns = spec_has_pods(build->spec) ? SPEC_MACHINE_GRACE_NS + SETTLE_NS : 0;
     fleet->episodes = (struct spec_episodes){
-        .settle_ns = view_number(episodes, "settle", SETTLE_NS + grace_ns),
+        .settle_ns = view_number(episodes, "settle", SETTLE_NS),
         .phase_ns = view_number(episodes, "phase", PHASE_NS),
-        .window_ns = view_number(episodes, "window", WATCH_NS + grace_ns),
+        .window_ns = view_number(episodes, "window", WATCH_NS),
         .wait_ns = view_number(episodes, "wait", WAIT_NS),
         .pilot = (uint32_t)view_number(episodes, "pilot", PILOT),
         .count = (uint32_t)view_number(episodes, "count", EPISODES),
