@@ -972,6 +972,13 @@ exceptions:
   - keys: "model.process.{pod,container,restartPolicy,startupProbe,readinessProbe,livenessProbe}*"
     kinds: anywhere
     reason: They need a pod, which tests/cli/pods.sh has.
+  - keys: >-
+      model.process.{labels,controller}* system.disruptionBudgets* faults[].to faults[].selector.{labels,expressions,namespace}*
+    kinds: anywhere
+    reason: They need pods, which tests/cli/controllers.sh and tests/controllers have.
+  - keys: "availability.{rollouts,drains}*"
+    kinds: anywhere
+    reason: They need pods, which tests/cli/planned_outages.sh has.
   - keys: "model.process.unconfined"
     kinds: anywhere
     reason: It needs an image, which tests/cli/async_io.sh has.
