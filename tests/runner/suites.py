@@ -149,6 +149,7 @@ def extra_items(build, squall, extra):
     for name in ('etcd', 'postgres', 'shop', 'zookeeper'):
         yield script(f'forks/{name}', 'tests/scenarios/forks.sh', squall, '2', FORKED[name])
     yield script('docker', 'tests/docker/differential.py', squall)
+    yield script('controllers', 'tests/controllers/differential.py', squall)
     yield script('keys', 'tests/keys/keys.py', squall)
     yield script('matrix', 'tests/matrix/matrix.py', squall, targets=('all', 'matrix-programs'))
     yield script('machines', 'tests/platform/machines.sh', squall)
@@ -182,6 +183,8 @@ def soak_items(build, squall):
         yield script(f'soak/forks/{name}', 'tests/scenarios/forks.sh', squall, '20', path, source='')
     minio = 'scenarios/compose/minio/minio.yml'
     yield script('soak/compose-minio', 'tests/scenarios/soak.sh', squall, minio, source=minio, is_too_long=True)
+    replicas = 'scenarios/kubernetes/etcd-replicas/etcd-replicas.yml'
+    yield script('soak/etcd-replicas', 'tests/scenarios/soak.sh', squall, replicas, source=replicas, is_too_long=True)
     yield script('soak/guests', 'tests/platform/guests.sh', squall, f'{build}/mine.so', 'all', source='')
     yield script('soak/sensitive', 'tests/process/sensitive_sites.py', targets=())
     yield script('soak/image/large', 'tests/image/large.py', squall)

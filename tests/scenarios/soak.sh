@@ -12,10 +12,11 @@ scenario=$2
 out=out/soak/$(basename "${2%.*}")
 mkdir -p out/soak
 log=$out.log
-# A Compose example builds its image beside itself, so it runs in a copy.
-if [[ $2 = scenarios/compose/* ]]; then
-    cp -R scenarios/compose/. "$out.project"
-    scenario=$out.project/${2#scenarios/compose/}
+# An example with containers builds its image beside itself, so it runs in a copy.
+if [[ $2 = scenarios/compose/* || $2 = scenarios/kubernetes/* ]]; then
+    mkdir -p "$out.project"
+    cp -R scenarios/compose scenarios/kubernetes "$out.project"
+    scenario=$out.project/${2#scenarios/}
     if ! "${scenario%/*}/build.sh" >"$log" 2>&1; then
         grep -o '[^ ]* is not installed$' "$log" >"$log.reason" # not squall's wording
         if [ -s "$log.reason" ]; then skip "$2" "$(cat "$log.reason")"; else bad "the image of $2"; fi
