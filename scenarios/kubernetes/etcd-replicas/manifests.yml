@@ -19,6 +19,8 @@ spec:
             - name: ETCD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - {name: ETCD_DATA_DIR, value: /data/etcd}
+            - {name: ETCD_HEARTBEAT_INTERVAL, value: "400"}
+            - {name: ETCD_ELECTION_TIMEOUT, value: "2000"}
             - {name: ETCD_LISTEN_CLIENT_URLS, value: "http://0.0.0.0:2379"}
             - {name: ETCD_LISTEN_PEER_URLS, value: "http://0.0.0.0:2380"}
             - {name: ETCD_ADVERTISE_CLIENT_URLS, value: "http://$(ETCD_NAME).peers:2379"}
