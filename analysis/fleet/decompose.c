@@ -35,7 +35,8 @@
 
 static const char *const kind_names[] = {"leader-lost", "follower-lost", "machine-lost",
                                          "group-lost",  "quorum-lost",   "shock",
-                                         "quorum-back", "machine-back", "rollout", "drain"};
+                                         "quorum-back", "machine-back",  "rollout",
+                                         "drain"};
 static_assert(ARRAY_COUNT(kind_names) == DECOMPOSE_KIND_COUNT, "a name for each kind");
 
 /* -------------------------------------------------------------------------------------- classes */
@@ -81,7 +82,8 @@ bool decompose_class_parse(const char *name, struct decompose_class *class_)
             (struct decompose_class){(enum decompose_kind)kind, before, after, 0, 0, position - 1};
         decompose_class_name(class_, again);
         return strcmp(again, name) == 0 && before <= FLEET_MACHINES && after <= FLEET_MACHINES &&
-               (before == after) == decompose_is_planned(class_->kind) && is_loss(class_->kind) == (after < before);
+               (before == after) == decompose_is_planned(class_->kind) &&
+               is_loss(class_->kind) == (after < before);
     }
     return false;
 }

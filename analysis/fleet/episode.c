@@ -335,7 +335,8 @@ static bool find_transition(const struct run_result *run, int64_t *at_ns)
 {
     for (uint32_t i = 0; i < run->faults.count; i++) {
         const struct result_fault *fault = vec_at(&run->faults, i);
-        if (strcmp(fault->name, TRANSITION_LOST) == 0 || strcmp(fault->name, EPISODE_FAULT_PLANNED) == 0) {
+        if (strcmp(fault->name, TRANSITION_LOST) == 0 ||
+            strcmp(fault->name, EPISODE_FAULT_PLANNED) == 0) {
             *at_ns = fault->start_ns;
             return true;
         }

@@ -70,8 +70,8 @@ bool episode_is_possible(const struct run_spec *spec, const struct decompose_cla
  * what the code must never do is the business of the scenario's own run. */
 void episode_derive(const struct run_spec *spec, const struct episode *episode, struct arena *arena,
                     struct run_spec *derived);
-/* How long the clients are watched after the transition. With pods, a failover gets the grace period
- * of a lost machine in addition, and so does `settle` if a machine is down. */
+/* How long the clients are watched after the transition. With pods, a failover gets the grace
+ * period of a lost machine in addition, and so does `settle` if a machine is down. */
 int64_t episode_window_ns(const struct run_spec *spec, const struct decompose_class *class_);
 /* The end of the window. A repair is followed by `settle`, a window, and half of the time that
  * the repair took. */

@@ -25,7 +25,7 @@ static const char *describe(enum decompose_kind kind)
         "node fails",         "zone or rack fails, quorum remains",
         "quorum is lost",     "correlated failure",
         "quorum is restored", "node rejoins",
-"rollout", "drain of all machines",
+        "rollout",            "drain of all machines",
     };
     static_assert(ARRAY_COUNT(texts) == DECOMPOSE_KIND_COUNT, "one text for each kind");
     return texts[kind];

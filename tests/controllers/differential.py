@@ -4,8 +4,8 @@
 
     differential.py SQUALL [CASE...]
 
-Each pod must have the same events, at the same times within the case's slack. The scripted delays are longer than the slack, so
-another order of the pods fails."""
+Each pod must have the same events, at the same times within the case's slack. The scripted delays are longer than the
+slack, so another order of the pods fails."""
 import collections
 import json
 import os
@@ -28,7 +28,8 @@ Events = dict[str, list[float]]
 
 
 def fault(index: int, step: Json) -> Json:
-    keys: Json = {'name': f'step-{index}', 'kind': 'NodeChaos', 'action': step['action'], 'at': f'{step["at"]}s', 'mode': 'all'}
+    keys: Json = {'name': f'step-{index}', 'kind': 'NodeChaos', 'action': step['action'],
+                  'at': f'{step["at"]}s', 'mode': 'all'}
     if 'pods' in step:
         keys['selector'] = {'node': [f'app-{pod}' for pod in step['pods']]}
     if 'duration' in step:
@@ -39,11 +40,12 @@ def fault(index: int, step: Json) -> Json:
 
 
 def scenario(case: Json) -> Json:
-    """A pod is ready when its hook `postStart` has ended. A broken pod's hook outlasts the case. The kubelet adds about 1 s."""
+    """A pod is ready when its hook `postStart` has ended. A broken pod's hook outlasts the case."""
     options: Json = {'pod': 'app', 'protocol': 'none', 'controller': case['controller']}
     faults = [fault(index, step) for index, step in enumerate(case['steps'])]
-    if case['controller']['kind'] == 'Job':
-        options |= {'command': ['sh', '-c', f'sleep 5; exit {int("broken" in case)}'], 'restartPolicy': 'Never', 'oneShot': True}
+    if case['controller']['kind'] == 'Job':  # the kubelet adds about 1 s to each pod
+        options |= {'command': ['sh', '-c', f'sleep 5; exit {int("broken" in case)}'],
+                    'restartPolicy': 'Never', 'oneShot': True}
     else:
         options |= {'command': ['sh', '-c', 'trap exit TERM; sleep 9999 & wait'], 'postStart': {'hook.sleep': '12s'},
                     'preStop': {'hook.sleep': '6s'}}
@@ -62,8 +64,9 @@ def scenario(case: Json) -> Json:
 def simulate(squall: str, case: Json) -> Events:
     with tempfile.TemporaryDirectory() as directory:
         Path(directory, 'case.yaml').write_text(json.dumps(scenario(case)))
-        run = subprocess.run([squall, 'replay', 'case.yaml', '--allow-processes', '--out=none', '--program-log'], cwd=directory,
-                             env=os.environ | {'XDG_CACHE_HOME': directory}, capture_output=True, text=True, check=False)
+        run = subprocess.run([squall, 'replay', 'case.yaml', '--allow-processes', '--out=none', '--program-log'],
+                             cwd=directory, env=os.environ | {'XDG_CACHE_HOME': directory},
+                             capture_output=True, text=True, check=False)
     events: Events = collections.defaultdict(list)
     for seconds, name, revision, upgraded, event in EVENT.findall(run.stdout):
         label = name if case['controller']['kind'] == 'StatefulSet' else 'app'
@@ -88,7 +91,8 @@ def main() -> int:
         ours, theirs = simulate(os.path.abspath(sys.argv[1]), cases[name]), recorded(recording[name])
         slack = cases[name].get('slack', 3)
         wrong = [f'{event}: squall {ours[event]}, Kubernetes {theirs[event]}' for event in sorted({*ours, *theirs})
-                 if len(ours[event]) != len(theirs[event]) or any(abs(a - b) > slack for a, b in zip(ours[event], theirs[event]))]
+                 if len(ours[event]) != len(theirs[event]) or
+                 any(abs(a - b) > slack for a, b in zip(ours[event], theirs[event]))]
         report.check(not wrong, '\n  '.join([name, *wrong]))
     return int(report.finish())
 

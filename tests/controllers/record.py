@@ -4,8 +4,9 @@
 
     record.py DIRECTORY-OF-PROGRAMS [CASE...]
 
-`make record-controllers` starts it. It needs root for a private network namespace, and takes 9 minutes on an idle machine. No
-kubelet runs. This script gives each pod a machine of its own, and reports the states of pods and machines."""
+`make record-controllers` starts it. It needs root for a private network namespace, and takes 9 minutes. A busy
+machine delays the events, so record on an idle one. No kubelet runs. This script gives each pod a machine of its own,
+and reports the states of pods and machines."""
 import datetime
 import json
 import os
@@ -57,7 +58,8 @@ def call(method: str, path: str, body: Json | None = None) -> bytes:
 
 
 def stamp(has_fraction: bool = False) -> str:
-    return datetime.datetime.now(datetime.timezone.utc).strftime('%Y-%m-%dT%H:%M:%S' + ('.%fZ' if has_fraction else 'Z'))
+    now = datetime.datetime.now(datetime.timezone.utc)
+    return now.strftime('%Y-%m-%dT%H:%M:%S' + ('.%fZ' if has_fraction else 'Z'))
 
 
 def later(seconds: float, action: Callable[[], None]) -> None:
@@ -118,7 +120,8 @@ class Pod:
         self.report_machine()
         call('POST', '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases',
              {'metadata': {'name': self.machine}, 'spec': {'renewTime': stamp(True)}})
-        call('POST', f'{self.path}/binding', {'metadata': {'name': self.name}, 'target': {'kind': 'Node', 'name': self.machine}})
+        call('POST', f'{self.path}/binding',
+             {'metadata': {'name': self.name}, 'target': {'kind': 'Node', 'name': self.machine}})
         self.keep_beating()
 
     def remove(self) -> None:
@@ -144,17 +147,20 @@ def workload(case: Json) -> tuple[str, Json]:
     """The path of its collection, with {} for the namespace, and the manifest."""
     keys = case['controller']
     kind = keys['kind']
-    pod: Json = {'containers': [{'name': 'app', 'image': 'app'}], 'restartPolicy': 'Never' if kind == 'Job' else 'Always'}
+    pod: Json = {'containers': [{'name': 'app', 'image': 'app'}],
+                 'restartPolicy': 'Never' if kind == 'Job' else 'Always'}
     if 'tolerationSeconds' in keys:
         pod['tolerations'] = [{'key': 'node.kubernetes.io/unreachable', 'operator': 'Exists', 'effect': 'NoExecute',
                                'tolerationSeconds': keys['tolerationSeconds']}]
     metadata = {'name': 'app', 'labels': LABELS}
     if kind == 'Pod':
         return '/api/v1/namespaces/{}/pods', {'metadata': metadata, 'spec': pod}
-    spec = {key: keys[key] for key in ('podManagementPolicy', 'minReadySeconds', 'backoffLimit', 'parallelism') if key in keys}
+    plain = ('podManagementPolicy', 'minReadySeconds', 'backoffLimit', 'parallelism')
+    spec = {key: keys[key] for key in plain if key in keys}
     spec['template'] = {'metadata': {'labels': LABELS}, 'spec': pod}
     if kind == 'Job':
-        return '/apis/batch/v1/namespaces/{}/jobs', {'metadata': metadata, 'spec': spec | {'completions': case['replicas']}}
+        spec['completions'] = case['replicas']
+        return '/apis/batch/v1/namespaces/{}/jobs', {'metadata': metadata, 'spec': spec}
     strategy = {'type': keys['strategy']} if 'strategy' in keys else {}
     if rolling := {key: keys[key] for key in ('maxSurge', 'maxUnavailable', 'partition') if key in keys}:
         strategy['rollingUpdate'] = rolling
@@ -267,13 +273,15 @@ def start_servers(servers: list[subprocess.Popen[bytes]]) -> None:
     subprocess.run(['openssl', 'genrsa', '-out', 'accounts.key', '2048'], check=True, capture_output=True)
     Path('tokens.csv').write_text('own,own,own,system:masters\n')
     Path('config').write_text(json.dumps({
-        'apiVersion': 'v1', 'kind': 'Config', 'current-context': 'own', 'users': [{'name': 'own', 'user': {'token': 'own'}}],
+        'apiVersion': 'v1', 'kind': 'Config', 'current-context': 'own',
+        'users': [{'name': 'own', 'user': {'token': 'own'}}],
         'clusters': [{'name': 'own', 'cluster': {'server': f'https://{SERVER}', 'insecure-skip-tls-verify': True}}],
         'contexts': [{'name': 'own', 'context': {'cluster': 'own', 'user': 'own'}}]}))
     os.environ.update(KUBECONFIG=os.path.abspath('config'), HOME=os.getcwd())
     start('etcd', '--data-dir=etcd')
-    start('kube-apiserver', '--etcd-servers=http://127.0.0.1:2379', '--bind-address=127.0.0.1', '--advertise-address=127.0.0.1',
-          '--cert-dir=certificates', '--service-account-key-file=accounts.key', '--service-account-signing-key-file=accounts.key',
+    start('kube-apiserver', '--etcd-servers=http://127.0.0.1:2379', '--bind-address=127.0.0.1',
+          '--advertise-address=127.0.0.1', '--cert-dir=certificates',
+          '--service-account-key-file=accounts.key', '--service-account-signing-key-file=accounts.key',
           '--service-account-issuer=https://127.0.0.1', '--disable-admission-plugins=ServiceAccount',
           '--token-auth-file=tokens.csv', '--authorization-mode=AlwaysAllow', '--service-cluster-ip-range=10.96.0.0/24')
     for _ in range(180):
@@ -283,8 +291,9 @@ def start_servers(servers: list[subprocess.Popen[bytes]]) -> None:
         except OSError:
             time.sleep(1)
     # The cases run side by side, so the limits on the rates of requests and evictions must not couple them.
-    start('kube-controller-manager', '--kubeconfig=config', '--secure-port=0', '--leader-elect=false', '--kube-api-qps=500',
-          '--kube-api-burst=500', '--node-eviction-rate=100', '--controllers=' + ','.join(f'{c}-controller' for c in CONTROLLERS))
+    start('kube-controller-manager', '--kubeconfig=config', '--secure-port=0', '--leader-elect=false',
+          '--kube-api-qps=500', '--kube-api-burst=500', '--node-eviction-rate=100',
+          '--controllers=' + ','.join(f'{c}-controller' for c in CONTROLLERS))
     time.sleep(10)
 
 

@@ -103,6 +103,9 @@ TEST(fault_counts, each_kind_changes_what_passes_by)
         if (spec_changes_members(fault.action) || fault.kind == SPEC_DNS_CHAOS) {
             continue; /* they need real programs: membership.sh and dns*.sh in tests/cli */
         }
+        if (spec_is_pod_operation(fault.action) || action == ROW_NODE_LOSS) {
+            continue; /* they need pods: tests/cli/controllers.sh */
+        }
         if (action == ROW_IDLE_DROP || action == ROW_SHORT_IO) {
             continue; /* they need real programs: network_faults.sh and short_io.sh in tests/cli */
         }

@@ -57,16 +57,20 @@ static void check_row(const struct fault_row *row)
         spec_changes_members(row->action) || row->action == SPEC_ACTION_STALL ||
         row->action == SPEC_ACTION_MEMORY || row->action == SPEC_ACTION_OOM_KILL ||
         row->action == SPEC_ACTION_SHORT_IO;
+    const bool needs_pods =
+        spec_is_pod_operation(row->action) || row->action == SPEC_ACTION_NODE_LOSS;
     struct text text;
     text_init(&text);
     text_printf(&text,
                 "squall: 1\nname: t\nsystem: {model: %s}\nload: {a: {rate: 1/s}}\n"
                 "faults:\n  - {name: f, at: 9s, kind: %s, action: %s",
                 row->action == SPEC_ACTION_JOIN ? "process, spares: 1"
+                : needs_pods                    ? "process, options: {pod: main}"
                 : needs_programs                ? "process, options: {upgrade: [new]}"
                                                 : "raft",
                 kinds[row->kind].name, row->word);
     const bool is_instant = spec_is_restart(row->action) || spec_changes_members(row->action) ||
+                            spec_is_pod_operation(row->action) ||
                             row->action == SPEC_ACTION_RESET || row->action == SPEC_ACTION_OOM_KILL;
     text_add(&text, is_instant ? "" : ", duration: 1h");
     add_keys(&text, row->action == SPEC_ACTION_CLOCK ? row->allowed : row->needed);

@@ -32,7 +32,8 @@
 static const char *const fleet_keys[] = {"machines", "mttr",        "repair",    "zones",
                                          "crews",    "groups",      "shocks",    "correlation",
                                          "services", "maintenance", "estimator", "precision",
-                                         "episodes", "validate",    "nodeGroups", "rollouts", "drains"};
+                                         "episodes", "validate",    "nodeGroups", "rollouts",
+                                         "drains"};
 
 static int64_t millionths(int64_t share)
 {
@@ -305,7 +306,7 @@ static void read_services(struct build *build, struct view view, struct spec_fle
     }
 }
 
-/* The time after which a Deployment replaces the pod of a lost machine; INT64_MAX: it never does. */
+/* The time after which a Deployment replaces the pod of a lost machine; INT64_MAX: never. */
 static int64_t replacement_ns(const struct spec_group *group)
 {
     const struct spec_controller controller = spec_controller_of(group);
