@@ -86,10 +86,13 @@ static void doubt_series(struct node *node)
     const int64_t lead_ns = series->gap_ns_max / LEAD_DIVISOR;
     const bool is_interrupted =
         fault_has_begun_between(node->world->faults, last_ns - lead_ns, due_ns);
+    /* The first gaps can be much shorter than the usual ones, which are up to half a timeout. */
+    const bool may_be_interrupted =
+        fault_has_begun_between(node->world->faults, last_ns, last_ns + (series->timeout_ns / 2));
     if (is_interrupted && series->length.count > 1 &&
         series->length.span_ns >= series->timeout_ns) {
         extend(&pings->proven, series->length);
-    } else if (is_interrupted) { /* any other regular series will do */
+    } else if (is_interrupted || may_be_interrupted) { /* any other regular series will do */
         pings->needs_group = true;
     } else if (series->was_disturbed) {
         extend(&pings->doubted_in_group, series->length);
