@@ -116,6 +116,7 @@ static const struct yaml_node *with_written_system(const struct scenario *scenar
                                                    struct arena *arena)
 {
     const struct yaml_node *key = yaml_find_key(tree, "system");
+    tree = system_files_without_services(tree, arena);
     return key == NULL ? tree : yaml_with(arena, tree, key, scenario->system);
 }
 

@@ -41,6 +41,26 @@ const struct yaml_node *system_files_expand(const struct yaml_node *tree, const 
     return (key != NULL ? kubernetes_expand : compose_expand)(tree, folder, arena, diag);
 }
 
+const struct yaml_node *system_files_without_services(const struct yaml_node *tree,
+                                                      struct arena *arena)
+{
+    const struct yaml_node *all = yaml_find(tree, "services");
+    if (all == NULL || all->kind != YAML_SEQUENCE) {
+        return tree;
+    }
+    struct collection own;
+    collection_init(&own, arena, NULL);
+    for (uint32_t i = 0; i < all->count; i++) {
+        if (!all->items[i]->is_converted) {
+            collection_append(&own, all->items[i]);
+        }
+    }
+    return own.count == all->count
+               ? tree
+               : yaml_with(arena, tree, yaml_find_key(tree, "services"),
+                           own.count > 0 ? collection_sequence(&own, all) : NULL);
+}
+
 const struct yaml_node *system_files_change_groups(const struct yaml_node *system, const char *path,
                                                    const struct yaml_node *value,
                                                    struct arena *arena)

@@ -15,6 +15,9 @@ bool system_files_have_path(const char *path);
  * incomplete. */
 const struct yaml_node *system_files_expand(const struct yaml_node *tree, const char *folder,
                                             struct arena *arena, struct diag *diag);
+/* Returns the tree without the `services` that its expansion has added. */
+const struct yaml_node *system_files_without_services(const struct yaml_node *tree,
+                                                      struct arena *arena);
 /* Returns `system` with an override in its `groups`, if the expansion depends on it: the override
  * removes a group or cluster, or sets its protocol. Otherwise returns NULL. */
 const struct yaml_node *system_files_change_groups(const struct yaml_node *system, const char *path,
