@@ -49,6 +49,7 @@ static void add_loads(struct import *import, struct outline *draft)
     if (import->pods != NULL) {
         outline_put(loads->first, "target", outline_quote(import->arena, import->pods->first->key),
                     "placeholder");
+        outline_put(loads->first, "service", "none", "placeholder");
     }
     for (struct outline *load = loads->first; load != NULL; load = load->next) {
         if (!outline_is_empty(load) && !has_key(load, "rate") && !has_key(load, "stages") &&
