@@ -20,7 +20,7 @@ bool audit_advance(struct audit *audit);
 /* NULL is fine. */
 /* The time at which the audit gives up, unless it is extended. */
 int64_t audit_end_ns(const struct audit *audit);
-/* Call at that time. True: reads still succeed or the system is recovering, so the end has moved. */
+/* Call at that time. True: reads still succeed or the system recovers, so the end has moved. */
 bool audit_extend(struct audit *audit, bool is_recovering);
 void audit_free(struct audit *audit);
 struct stub *audit_stub(struct audit *audit, uint32_t load, uint32_t group);

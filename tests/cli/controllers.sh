@@ -86,7 +86,7 @@ expect_outcome 0 "$(changed drain 2)" -- run
 expect_outcome 3 "$(changed drain 0)" "$(unfinished drain)" -- run --set 'system.disruptionBudgets=[{name: web, selector: {group: web}, minAvailable: 100%}]'
 expect_outcome 3 "$(unfinished drain)" -- run --set 'system.disruptionBudgets=[{name: a, minAvailable: 0}, {name: b, minAvailable: 0}]'
 # The pod waits for its machine.
-expect 0 '^ *1[34]\..* web-0 .*old web-0$' '!^ *[3-9]\..* web-0 .*old' -- replay --set faults.drain.duration=10s
+expect 0 '^ *1[34]\..* web-0 .*old web-0$' '!^ *[3-9]\..* web-0 .*old' -- replay --set faults.drain.duration=10s # not squall's wording
 
 # ------------------------------------------------------------------------------------------ deletions and lost machines
 given 'kind: StatefulSet' "{name: gone, kind: NodeChaos, action: delete, selector: {node: web-log-1}, gracePeriod: 0s, at: 1s}"

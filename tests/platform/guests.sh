@@ -226,7 +226,7 @@ for pair in "${started[@]}"; do
         continue
     fi
     for name in "${packed[@]}"; do
-        check "$pair" "$name" '.identical' '.verdict == "pass" or .failure_recurred'
+        check "$pair" "$name" '.identical' '.verdict == "pass" or (.verdict == "fail" and .failure_recurred)'
     done
 done
 finish

@@ -21,7 +21,7 @@ LAYERS = {
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
              'sim/spec/cluster.h', 'sim/spec/node_names.h', 'sim/spec/lifecycle.h', 'sim/spec/traffic.h',
              'sim/spec/readiness.h', 'sim/spec/part.h', 'sim/spec/computation.h', 'sim/spec/outage.h',
-             'sim/spec/cpu_quota.h', 'sim/spec/pod.h', 'sim/spec/controller.h',
+             'sim/spec/cpu_quota.h', 'sim/spec/pod.h', 'sim/spec/controller.h', 'sim/spec/program_pod.h',
              'sim/spec/client_group.h', 'sim/spec/coordination.h', 'sim/spec/dns.h', 'sim/spec/service.h',
              'sim/spec/mix.h', 'sim/spec/templates.h', 'sim/spec/interference.', 'sim/image/pack.h',
              'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/include/'],

@@ -61,8 +61,9 @@ def check_protocols(texts):
     if not protocols:
         yield f'{PROTOCOLS}: no protocol found'
     # "none" and "client" are also ordinary words, and redis-server is a program.
+    # The kubelet uses the HTTP client for every protocol.
     words = '|'.join(f'protocol_{word}' if word in ('none', 'client') else word for word in protocols)
-    named = re.compile(rf'(?<![a-z])(?:{words})(?![a-z]|-server)|protocol/(?!protocol\.h)\w+\.h', re.I)
+    named = re.compile(rf'(?<![a-z])(?:{words})(?![a-z]|-server)|protocol/(?!protocol\.h|kubelet\.h)\w+\.h', re.I)
     for name, text in texts.items():
         if name.startswith('sim/process/') and not name.startswith('sim/process/protocol/'):
             for number, line in enumerate(text.split('\n'), 1):

@@ -73,7 +73,7 @@ struct fs_point {
     bool starts_empty;      /* a volume does not get the image's files */
     bool moves_directories; /* directories of the image can be renamed, unlike on overlayfs */
     bool is_temporary;      /* a shared volume is a tmpfs, which lasts while a node mounts it */
-    bool is_discarded;      /* an image or a volume starts anew with each start of the container */
+    bool is_discarded;      /* an image or a volume is reset at each start of the container */
     /* These four describe a tmpfs. A pod's volume has a mode and a capacity too. */
     bool has_covered_mode; /* if the mount point exists, its mode replaces `mode` */
     uint32_t mode;

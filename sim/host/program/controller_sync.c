@@ -129,7 +129,7 @@ static void create_replica(struct workload_state *workload, struct revision revi
     }
 }
 
-/* Terminating pods do not count, so their replacements start at once. */
+/* Terminating pods do not count, so their replacements start immediately. */
 static void sync_replica_set(struct workload_state *workload, const struct replica_set *set)
 {
     const uint32_t active = count_active(workload, set->revision);

@@ -45,7 +45,7 @@ struct pod_ops {
     void (*knock)(struct sq_env *env, void *port);
     bool (*is_backlog_full)(struct sq_env *env, uint32_t port);
     void (*on_ready)(struct sq_env *env);
-    /* The refusal that may have held the program up for so long, or NULL. */
+    /* The refusal that may have held the program up this long, or NULL. */
     const char *(*blame)(struct sq_env *env, int64_t ns);
     /* Violates process.runs, and adds the program's last output to the text. */
     void (*report)(struct sq_env *env, const char *text, struct signature signature);

@@ -139,10 +139,10 @@ const char *build_controller_entry(const struct schema_key *key, struct spec_ent
     }
     return key->type == SCHEMA_CHOICE
                ? arena_printf(arena, "write one of %s", key->choices)
-               : arena_printf(arena, "write a whole number of at least %d", (int)key->min);
+               : arena_printf(arena, "write an integer of at least %d", (int)key->min);
 }
 
-/* A rollout can have a terminating pod beside each new one. Two more nodes leave room for pods that
+/* A rollout can have a terminating pod for each new one. Two more nodes leave room for pods that
  * other faults delete or strand meanwhile. */
 uint32_t build_spare_count(struct view view)
 {

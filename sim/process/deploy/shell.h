@@ -16,7 +16,7 @@ struct shell_result {
     int status; /* as from wait(2), if the process has started */
     bool has_timed_out;
     bool is_unstarted;  /* the shell or the command cannot be executed */
-    bool is_missing;    /* so much is certain: the first word names no program that can run */
+    bool is_missing;    /* the first word certainly names no program that can run */
     const char *ending; /* unless is_unstarted: `failure` without the last line */
     const char *tail;   /* likewise: the last uncollected lines, each after a line break */
     const char *error;  /* likewise: the panic or exception among those lines, or "" */

@@ -336,6 +336,20 @@ static void log_short_io(struct sq_env *env, const struct shm_record_short_io *c
                     call->size, call->whole_size);
 }
 
+static void read_output(struct process *process, const struct shm_record *record, const void *data)
+{
+    if (!spawn_record_output(process, record, data)) {
+        process->hooks->on_output(process, record->output.writer, false, data, record->size);
+    }
+}
+
+static void read_end(struct process *process, const struct shm_record *record)
+{
+    process->hooks->on_process_end(process, record->ended.pid);
+    blame_on_end(process, &record->ended);
+    spawn_record_exit(process, record);
+}
+
 static void read_record(struct process *process, const struct shm_record *record, const void *data)
 {
     if (record->kind >= SHM_RECORDS_FILE) {
@@ -365,9 +379,7 @@ static void read_record(struct process *process, const struct shm_record *record
         note_command(process, data, (const char *)data + strlen(data) + 1);
         return;
     case RECORD_OUTPUT:
-        if (!spawn_record_output(process, record, data)) {
-            process->hooks->on_output(process, record->output.writer, false, data, record->size);
-        }
+        read_output(process, record, data);
         return;
     case RECORD_COMPUTE:
         compute_record(process, record);
@@ -403,9 +415,7 @@ static void read_record(struct process *process, const struct shm_record *record
         process->shm->skips--;
         return;
     case RECORD_ENDED:
-        process->hooks->on_process_end(process, record->ended.pid);
-        blame_on_end(process, &record->ended);
-        spawn_record_exit(process, record);
+        read_end(process, record);
         return;
     case RECORD_EXIT:
         set_status(process, record->ended.status);

@@ -31,7 +31,7 @@ struct run {
 struct kubelet {
     struct run *runs;
     struct http_client client;
-    struct connection knock; /* no data arrives, because it is closed at once */
+    struct connection knock; /* no data arrives, because it is closed immediately */
 };
 
 static const struct protocol_ops protocol_kubelet = {

@@ -17,8 +17,8 @@ struct shm;
 
 /* squall sets the limits, and collects and clears the counts. */
 struct shm_memory {
-    uint64_t fail_bytes; /* an allocation that would exceed it fails; 0: no limit */
-    uint64_t kill_bytes; /* above it, the largest process is killed; 0: no limit */
+    uint64_t fail_bytes;  /* an allocation that would exceed it fails; 0: no limit */
+    uint64_t kill_bytes;  /* above it, the largest process is killed; 0: no limit */
     uint64_t limit_bytes; /* that the control group shows; 0: no limit */
     bool has_cgroup;      /* even without a CPU quota */
     bool kills_all;       /* `kill_bytes` ends the main program, as with memory.oom.group */
