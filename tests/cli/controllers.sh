@@ -91,6 +91,10 @@ expect 0 '^ *1[34]\..* web-0 .*old web-0$' '!^ *[3-9]\..* web-0 .*old' -- replay
 # ------------------------------------------------------------------------------------------ deletions and lost machines
 given 'kind: StatefulSet' "{name: gone, kind: NodeChaos, action: delete, selector: {node: web-log-1}, gracePeriod: 0s, at: 1s}"
 expect 0 '^ *[12]\..* web-1 .*old web-1$' '!SIGTERM' -- replay
+# Kubernetes would start the new pod on another machine.
+given 'kind: StatefulSet' "{name: loss, kind: NodeChaos, action: node-loss, selector: {node: web-1}, at: 1s, duration: 9s},
+    {name: gone, kind: NodeChaos, action: delete, selector: {node: web-1}, gracePeriod: 0s, at: 2s}"
+expect_outcome 3 '.claims[.answer.claim].topic == "pod-limit"' -- run
 # The run ends while the pod is stranded. It is replaced when the faults end.
 limit=100s given 'tolerationSeconds: 10' "{name: loss, $on_web, action: node-loss, at: 1s, duration: forever}"
 expect_outcome 0 "$(changed loss 1)" -- run

@@ -62,8 +62,8 @@ facts '1 2 1' '1 2 1' -- --set system.groups.db.nodes=2
 
 # ---------------------------------------------------------------------------------------------- initial files, subpaths
 system
-container db "mounts: {/data: 'claim:data', /all: 'pod:s', /part: 'pod:s', /made: 'pod:s', /memory: 'pod:m', /config: 'projected:c',
-    /etc/app.conf: 'projected:c'}, mountOptions: {/data: size=64k, /part: subpath=a/b, /made: subpath=made, /memory: tmpfs,
+container db "mounts: {/data: 'claim:data', /all: 'pod:s', /part: 'pod:s', /made: 'pod:s', /memory: 'pod:m', /small: 'pod:e', /config: 'projected:c',
+    /etc/app.conf: 'projected:c'}, mountOptions: {/data: size=64k, /small: size=32k, /part: subpath=a/b, /made: subpath=made, /memory: tmpfs,
     /etc/app.conf: subpath=app.conf}, volumeFiles: {c/app.conf: 'of \${{name}}', c/sub/key: AAH/},
     volumeFileOptions: {c: mode=0640, c/sub/key: 'mode=0400,base64'}, serviceAccount: app, namespace: shop" 'say empty $(ls -A /data)
     say $(stat -c %u:%g:%a /data /all /part /memory /config /etc/app.conf /config/sub/key)
@@ -71,10 +71,11 @@ container db "mounts: {/data: 'claim:data', /all: 'pod:s', /part: 'pod:s', /made
     say $(cat /etc/app.conf) $(od -An -tx1 /config/sub/key) $(ls /config) $(readlink /config/sub)
     touch /config/new /etc/app.conf 2>&1 | say $(grep -c Read-only)
     head -c 99999 /dev/zero >/data/large; say $(wc -c </data/large)
+    head -c 99999 /dev/zero >/small/large; say $(wc -c </small/large)
     cd /var/run/secrets/kubernetes.io/serviceaccount; say $(ls) $(cat namespace) $(cut -d. -f2 token | base64 -d 2>/dev/null | grep -o system:[a-z:]*)
     say $(ls /.dockerenv /dev/termination-log 2>/dev/null); idle'
 container db-init "container: init, mounts: {/work: 'pod:s'}" 'echo by-init >/work/made'
-facts empty '0:0:755 0:0:777 0:0:777 0:0:1777 0:0:777 0:0:640 0:0:400' 'by-init new image' 'of db-0 00 01 ff app.conf sub ..data/sub' 2 65536 \
+facts empty '0:0:755 0:0:777 0:0:777 0:0:1777 0:0:777 0:0:640 0:0:400' 'by-init new image' 'of db-0 00 01 ff app.conf sub ..data/sub' 2 65536 32768 \
     'ca.crt namespace token shop system:serviceaccount:shop:app' /dev/termination-log
 expect 0 -- replay --copy-files copied
 expect 0 -- test -s copied/db-0/data/large -a -e copied/db-0/part/new -a -s copied/db-0/made -a ! -e copied/db-0/part/made
@@ -82,7 +83,7 @@ expect 5 /work -- replay --set 'system.groups.db-init.options.mountOptions={/wor
     --set 'system.groups.db-init.options.container=app'
 
 options=system.groups.db-init.options
-for wrong in 'mounts={/a: "claim:"}' 'mounts={/a: "pod:a/b"}' 'mountOptions={/work: size=1m}' 'mountOptions={/work: "subpath=../a"}' \
+for wrong in 'mounts={/a: "claim:"}' 'mounts={/a: "pod:a/b"}' 'mountOptions={/work: size=much}' 'mountOptions={/work: "subpath=../a"}' \
     'volumeFiles={c/a: text}' fsGroup=staff fsGroupChangePolicy=OnRootMismatch; do
     expect 2 @invalid-option -- squall check s.yaml --set "$options.$wrong"
 done

@@ -67,12 +67,45 @@ expect_outcome 3 '[.claims[].name | select(startswith("refused-"))] | sort == ["
 one 'getent hosts kubernetes.default.svc.cluster.local || echo up; sleep 9' 'dnsPolicy: Default'
 expect_outcome 0 'probe("up") == 1' -- run one.yaml
 
+# Outside a StatefulSet, a pod without `hostname` has no name. A pod without the target port is still an endpoint.
+# shellcheck disable=SC2016 # a placeholder
+service='{name: db, selector: {app: db}, headless: true, ports: [{port: 1, targetPorts: {}}]}' \
+    one 'sleep 1.5; getent hosts db && ! getent hosts ${{pod}}.db && echo up; sleep 9' \
+    'labels: {app: db}, subdomain: db, controller: {kind: Pod}' 'network: {endpointDelay: 1ms}'
+expect_outcome 0 'probe("up") == 1' -- run one.yaml
+
 # A program that crashes without the API server has not failed. It has if the scenario accepts that.
 call='echo up; sleep 1; : </dev/tcp/kubernetes.default/443 || kill -SEGV $$'
 one "$call"
 expect_outcome 3 '.claims[.answer.claim].topic == "api-server"' 'signatures == []' -- run one.yaml
 one "$call" '' 'accept: [api-server]'
 expect_outcome 1 'any(signatures[]; contains("SIGSEGV") or contains("signal 11"))' -- run one.yaml
+
+# ---------------------------------------------------------------------------------------------- probes
+# probes STATUS PATH [ADDRESS [KEYS]]: the exit status of a run with this readiness probe.
+probes()
+{
+    scenario probe.yaml <<END
+time: {warmup: 0s, limit: 1s}
+system:
+  model: process
+  nodes: 1
+  options: {pod: main, protocol: none, command: [$program, respond, '${3:-}'], readyTimeout: 4s,
+            readinessProbe: {port: 80, path: '$2', period: 1s}, ${4:-}}
+checks: [always: process.runs]
+accept: [nothing-checked]
+seeds: 1
+END
+    expect_outcome "$1" "any(.claims[]; .topic == \"pod-limit\") == ($1 == 3)" -- run probe.yaml
+}
+probes 0 '/a/b?to=../Up'
+probes 1 '/a/b?to=Up'
+probes 1 '/?to=http://10.0.0.1/down'
+probes 3 '/?to=http://10.0.0.1:81/Up'
+probes 0 /endless
+probes 0 /Up '' 'livenessProbe: {port: 80, path: /broken, period: 100ms}, forbiddenLog: {killed: terminated}'
+probes 0 /Up '' 'livenessProbe: {port: 80, path: /stalled, period: 100ms, timeout: 50ms}, forbiddenLog: {killed: terminated}'
+probes 1 /Up ::
 
 # ---------------------------------------------------------------------------------------------- loads
 cat >load.yaml <<END
@@ -103,6 +136,13 @@ expect_outcome 99 'probe("client.no-endpoints") == 1' -- run load.yaml "${closes
 
 expect 0 '!warning' -- squall check load.yaml
 expect 0 @unknown-service -- squall check load.yaml --set 'services.web.selector={statefulset.kubernetes.io/pod-name: web-1}'
+expect 2 @invalid-target -- squall check load.yaml --set 'services.web.selector={app: typo}'
+metrics='{name: metrics, selector: {app: web}, ports: [{port: 9}]}'
+peers='{name: peers, selector: {app: web}, headless: true, ports: [{port: 7000}]}'
+expect 2 @invalid-target -- squall check load.yaml --set 'services.web.ports=[{port: 9}]'
+expect 0 '!warning' -- squall check load.yaml --set 'services.web.ports=[{port: 9}]' --set load.shop.service=none
+sed "s/^services: .*/services: [$metrics, $peers]/" load.yaml >peers.yaml
+expect 0 '!warning' -- squall check peers.yaml
 expect 0 @ignored-key -- squall check load.yaml --set client.route=random
 expect 2 @unknown-service -- squall check load.yaml --set load.shop.service=web.other
 expect 2 @invalid-target -- squall check load.yaml --set load.shop.service=web --set system.groups.web.options.port=7001

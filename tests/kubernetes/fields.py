@@ -171,6 +171,43 @@ def test_services_and_probes() -> None:
     reports('unsupported-manifest-key', manifests)
 
 
+def test_cluster_dump() -> None:
+    def owned(kind: str, name: str, owner: str) -> str:
+        return (f'---\n{{apiVersion: {"v1" if kind == "Pod" else "apps/v1"}, kind: {kind}, metadata: {{name: {name}, '
+                f'ownerReferences: [{{{owner}, controller: true}}]}}, spec: {{containers: [{{name: a, image: box}}]}}}}\n')
+    pod = owned('Pod', 'web-1-a', 'kind: ReplicaSet, name: web-1')
+    dump = (pod + owned('ReplicaSet', 'web-1', 'kind: Deployment, name: web') + workload() +
+            '---\n{apiVersion: v1, kind: Service, metadata: {name: kubernetes}, spec: {ports: [{port: 443}]}}')
+    check(list(options_of(dump)) == ['web'], 'only the Deployment runs')
+    check('missing-object' not in run(dump, '', '--format', 'json').stdout, 'each owner is found')
+    reports('missing-object', pod + workload(), status=0)
+
+
+def test_edges() -> None:
+    for first, wanted in ('', 'web-app'), ('lifecycle: {postStart: {sleep: {seconds: 1}}}', 'web-main'):
+        manifests = workload(first + '}, {name: main, image: box').replace(
+            '{labels:', '{annotations: {kubectl.kubernetes.io/default-container: main}, labels:')
+        check(list(options_of(manifests)) == ['web', wanted], f'default-container with {first!r}')
+    mount = 'volumeMounts: [{name: v, mountPath: /v}]'
+    claim = 'spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}'
+    manifests = workload(mount + ', livenessProbe: {tcpSocket: {port: 1}, failureThreshold: 2147483647}',
+                         'terminationGracePeriodSeconds: 604800, '
+                         f'volumes: [{{name: v, ephemeral: {{volumeClaimTemplate: {{{claim}}}}}}}]')
+    web = options_of(manifests)['web']
+    has(web, {'stopGracePeriod': '1d', 'mountOptions': {'/v': 'mode=0755,size=1048576'}})
+    has(web['livenessProbe'], {'failures': '1000000'})
+    reports('unenforced-manifest-key', manifests, status=0)
+    budget = '---\n{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: all}, spec: {selector: {}}}'
+    has(scenario(workload() + budget)['system']['disruptionBudgets'][0], {'maxUnavailable': '0'})
+    shared = (workload(mount, 'volumes: [{name: v, persistentVolumeClaim: {claimName: c}}]', 'replicas: 2') +
+              f'---\n{{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {{name: c}}, {claim}}}')
+    reports('unsupported-manifest-key', shared)
+    reports('unenforced-manifest-key', shared.replace('replicas: 2', ''), status=0)
+    scenario(shared, '', '--set', 'system.kubernetes.ignore=accessModes')
+    reports('unsupported-manifest-key', workload('securityContext: {runAsUser: 0, capabilities: {drop: [ALL]}}'))
+    scenario(workload('securityContext: {runAsUser: 7, capabilities: {drop: [ALL]}}'))
+
+
 def test_reports() -> None:
     mount = 'volumeMounts: [{name: v, mountPath: /v}]'
     doubling = ', '.join(['{name: A, value: x}'] + ['{name: A, value: "$(A)$(A)"}'] * 40)
@@ -225,5 +262,7 @@ with tempfile.TemporaryDirectory() as WORK:
     test_volumes()
     test_workloads()
     test_services_and_probes()
+    test_cluster_dump()
+    test_edges()
     test_reports()
 sys.exit(finish())

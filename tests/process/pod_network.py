@@ -1,6 +1,7 @@
 """Servers and clients in pods, for tests/cli/pod_services.sh and pod_network.sh.
 
     pod_network.py serve PORT [UNREADY_SECOND]  answers lines over TCP and UDP, and HTTP requests
+    pod_network.py respond ADDRESS              answers probes on port 80, as their paths ask
     pod_network.py ROLE                         runs the assertions of that function, and prints "passed"
 
 A server is ready while it listens on PORT + 1, which the first pod stops doing for 18 s.
@@ -66,6 +67,23 @@ def answer(connection: socket.socket, name: str, is_removed: bool) -> bool:
     if request:
         connection.send(' '.join([name, connection.getpeername()[0], *TERMINATING]).encode())
     return bool(request)
+
+
+def respond(address: str) -> None:
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit('terminated'))
+    listener = socket.create_server((address, 80), family=socket.AF_INET6 if address else socket.AF_INET)
+    bodies = {'/endless': 'x' * 10240, '/stalled': 'x', '/broken': 'x'}
+    kept = []
+    while True:
+        connection = listener.accept()[0]
+        path = connection.recv(999).decode().split()[1]
+        location = path.partition('?to=')[2]
+        status = 302 if location else 200 if path in ('/Up', *bodies) else 500
+        connection.sendall(f'HTTP/1.1 {status} -\r\nLocation: {location or "/"}\r\n'
+                           f'Content-Length: {99999 * (path in bodies)}\r\n\r\n{bodies.get(path, "")}'.encode())
+        kept.append(connection)
+        if path == '/broken':
+            connection.close()
 
 
 def connect(to: Address, kind: int = socket.SOCK_STREAM) -> socket.socket:
@@ -213,6 +231,8 @@ def visitor() -> None:
 def main() -> None:
     if sys.argv[1] == 'serve':
         serve(int(sys.argv[2]), float(sys.argv[3]) if len(sys.argv) > 3 else 1e9)
+    if sys.argv[1] == 'respond':
+        respond(sys.argv[2])
     {'translation': translation, 'sidecar': sidecar, 'visitor': visitor}[sys.argv[1]]()
     print('passed', flush=True)
     signal.pause()

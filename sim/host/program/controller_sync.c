@@ -67,6 +67,8 @@ static void sync_stateful_set(struct workload_state *workload)
         struct pod_slot *slot = &workload->slots[i];
         if (slot_is_free(slot)) {
             slot_create(slot, revision_for(workload, i));
+        } else if (!slot->has_pod && slot->down_ns != INT64_MAX) {
+            note_lack_of_slot(workload);
         }
         if (spec->is_ordered && !slot_is_available(slot)) {
             return;

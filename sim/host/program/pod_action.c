@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * A connection goes from the pod's own machine to the pod's address. It therefore crosses no link,
- * and reaches any container of the pod that does not listen on loopback only. */
+ * and reaches any container of the pod that listens on its IPv4 address. */
 #include "sim/host/program/pod_action.h"
 
 #include "sim/base/order.h"
@@ -162,13 +162,14 @@ enum pod_result pod_action_poll(struct pod_action *action)
         try_run(action);
     }
     if (action->result == POD_PENDING && has_lost_target(action)) {
-        set_result(action, POD_FAILURE, "ended with its container");
+        set_result(action, action->awaits_body ? POD_ERROR : POD_FAILURE,
+                   "ended with its container");
     }
     if (action->result != POD_PENDING) {
         action->is_active = false;
     } else if (action->deadline_ns != INT64_MAX && pod_has_reached(pod, action->deadline_ns)) {
         pod_action_cancel(action);
-        set_result(action, POD_FAILURE, PHRASE_HEALTH_TIMEOUT);
+        set_result(action, action->awaits_body ? POD_ERROR : POD_FAILURE, PHRASE_HEALTH_TIMEOUT);
     }
     return action->result;
 }

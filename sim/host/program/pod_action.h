@@ -14,7 +14,7 @@ enum pod_result {
     POD_PENDING,
     POD_SUCCESS,
     POD_FAILURE,
-    POD_ERROR, /* it could not be tried */
+    POD_ERROR, /* it could not be tried, or the body of its response broke off */
 };
 
 /* Each probe and each container's hooks have one, which is reused. */
@@ -30,8 +30,9 @@ struct pod_action {
     struct node *target; /* the container that performs the run; NULL: there is none yet */
     uint32_t target_life;
     bool is_active;
-    bool is_wanted; /* the target has yet to begin the run */
-    int64_t due_ns; /* of the next try to connect, or of the end of a sleep */
+    bool is_wanted;   /* the target has yet to begin the run */
+    bool awaits_body; /* an HTTP probe has the final headers, so an interruption is an error */
+    int64_t due_ns;   /* of the next try to connect, or of the end of a sleep */
     int64_t deadline_ns;
 };
 

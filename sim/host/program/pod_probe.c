@@ -89,7 +89,7 @@ static void report_error(const struct container *container, enum spec_probe_kind
     struct world *world = container->node->world;
     const char *text = container->probes[kind].text;
     container_log(container, "the %s probe does not count, because it %s", kinds[kind].name, text);
-    if (kind == SPEC_PROBE_LIVENESS) {
+    if (kind == SPEC_PROBE_LIVENESS && !container->probes[kind].action.awaits_body) {
         notes_add(&world->notes, SQ_NOTE_FAILED_COMMAND, container->node->index, "livenessProbe",
                   arena_printf(&world->arena, "the liveness probe could not run: it %s", text));
     }

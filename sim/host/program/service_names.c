@@ -13,6 +13,7 @@
 #include "sim/host/program/networks.h"
 #include "sim/host/program/pod.h"
 #include "sim/host/program/program_options.h"
+#include "sim/spec/controller.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>
@@ -126,7 +127,7 @@ static void add_records(const struct search *search, struct dns_record record, u
 {
     const struct spec_pod_service *service = search->service;
     struct dns_answer *answer = search->answer;
-    bool is_found = service->port_count == 0 && search->port == NULL;
+    bool is_found = search->port == NULL; /* also if the pod has none of the ports */
     for (uint32_t i = 0; i < service->port_count; i++) {
         const struct spec_service_port *port = &service->ports[i];
         record.port = index == UINT32_MAX ? port->port : port->targets[index];
@@ -143,18 +144,24 @@ static void add_records(const struct search *search, struct dns_record record, u
     answer->rcode = is_found ? ns_r_noerror : answer->rcode;
 }
 
-/* An endpoint has the pod's host name only in the Service that is the pod's subdomain. `address`
- * selects one endpoint, unless it is 0. */
+/* An endpoint has a host name only if its pod sets one, as a StatefulSet's pods do, and only in
+ * the Service that is the pod's subdomain. */
+static bool has_host_name(const struct search *search, sq_node node)
+{
+    const struct spec_pod_network *own = &spec_services_of(search->world->spec)->nodes[node];
+    return strcmp(own->subdomain, search->service->name) == 0 &&
+           (own->hostname != NULL ||
+            spec_controller_of(search->world->nodes[node].group).kind == SPEC_STATEFUL_SET);
+}
+
+/* `address` selects one endpoint, unless it is 0. */
 static void add_endpoints(const struct search *search, uint32_t address)
 {
     const struct spec_pod_service *service = search->service;
-    const struct spec_pod_network *nodes = spec_services_of(search->world->spec)->nodes;
     for (uint32_t i = 0; i < service->pod_count; i++) {
         const sq_node node = service->pods[i];
         const struct endpoint_state *state = endpoints_state(search->world, node, search->time_ns);
-        const char *name = strcmp(nodes[node].subdomain, service->name) == 0
-                               ? state->hostname
-                               : state->dashed_address;
+        const char *name = has_host_name(search, node) ? state->hostname : state->dashed_address;
         if (endpoints_is_published(service, state) && (address == 0 || address == state->address) &&
             (search->endpoint == NULL || strcmp(search->endpoint, name) == 0)) {
             const struct dns_record record = {

@@ -283,7 +283,9 @@ void services_on_loopback_refusal(struct sq_env *env, uint32_t port)
     char subject[NOTES_SUBJECT_SIZE];
     (void)snprintf(subject, sizeof(subject), "%s, port %u", group_of(node)->name, port);
     notes_add(&node->world->notes, NOTE_LOOPBACK_ONLY, node->index, subject,
-              "refused a client, because it listened only on a loopback address");
+              program_is_in_pod(env)
+                  ? "refused a client, because it listened only on a loopback address or on IPv6"
+                  : "refused a client, because it listened only on a loopback address");
 }
 
 /* -------------------------------------------------------------------------- the state of a node */

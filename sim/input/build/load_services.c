@@ -92,6 +92,63 @@ static void use_named(const struct search *search, struct view view,
                    "'services' has no Service %s", domain);
 }
 
+/* `pod` is an index into the Service's pods. */
+static bool leads_to(const struct spec_pod_service *service, uint32_t pod, uint32_t port)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < service->port_count; i++) {
+        is_found |= !service->ports[i].is_udp && service->ports[i].targets[pod] == port;
+    }
+    return is_found;
+}
+
+/* The Service that clients would use in vain, if the target has no usable one. NULL: none is. */
+static const struct spec_pod_service *find_broken(const struct search *search)
+{
+    const struct spec_group *target = search->target;
+    const struct spec_pod_service *elsewhere = NULL; /* it leads to other ports of the target */
+    const struct spec_pod_service *empty = NULL;
+    bool is_selected = false;
+    for (uint32_t i = 0; i < view_count(search->build->root, "services"); i++) {
+        const struct spec_pod_service *service = &search->services->items[i];
+        if (service->pod_count == 0 && service->external_name == NULL &&
+            view_has(view_item(search->build->root, "services", i), "selector")) {
+            empty = service;
+        }
+        for (uint32_t k = 0; k < service->pod_count; k++) {
+            for (sq_node node = target->first; node < target->first + target->count; node++) {
+                if (search->services->nodes[node].main != service->pods[k]) {
+                    continue;
+                }
+                if (leads_to(service, k, spec_client_port(spec_part_of(target, node)))) {
+                    return NULL;
+                }
+                is_selected = true;
+                elsewhere = service->address != 0 ? service : elsewhere;
+            }
+        }
+    }
+    return is_selected ? elsewhere : empty;
+}
+
+static void report_bypass(const struct search *search, struct view view)
+{
+    const struct spec_pod_service *broken = find_broken(search);
+    if (broken != NULL) {
+        build_complain(search->build, view, "target", MISTAKE_INVALID_TARGET,
+                       "no Service leads to port %u of '%s', and the Service '%s' %s: correct it, "
+                       "or write 'service: none' to connect to the pods directly",
+                       spec_client_port(search->target), search->target->name, broken->name,
+                       broken->pod_count == 0 ? "selects no pod" : "leads only to other ports");
+        return;
+    }
+    build_report(search->build, view, "target", diag_warn, MISTAKE_UNKNOWN_SERVICE,
+                 "the load connects directly to the pods of '%s', ready or not, because no "
+                 "Service leads to port %u of exactly these pods: name a Service in 'service', "
+                 "or write 'service: none'",
+                 search->target->name, spec_client_port(search->target));
+}
+
 static void read_load(const struct search *search, struct view view,
                       const struct spec_client *client, struct spec_load_service *result)
 {
@@ -112,11 +169,7 @@ static void read_load(const struct search *search, struct view view,
         use_named(search, view, result);
     }
     if (name == NULL && result->service == NULL) {
-        build_report(build, view, "target", diag_warn, MISTAKE_UNKNOWN_SERVICE,
-                     "the load connects directly to the pods of '%s', ready or not, because no "
-                     "Service leads to port %u of exactly these pods: name a Service in 'service', "
-                     "or write 'service: none'",
-                     search->target->name, spec_client_port(search->target));
+        report_bypass(search, view);
     }
     if (result->service != NULL &&
         (client->route != SPEC_ROUTE_LEADER || client->outlier.is_enabled)) {

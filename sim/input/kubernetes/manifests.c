@@ -23,6 +23,7 @@ struct reader {
     const char *default_namespace;
     struct collection objects;
     struct collection by_name; /* the applied ones, by "KIND NAMESPACE/NAME" */
+    struct collection owned;   /* those that a controller has created, which are skipped */
     size_t arena_start_bytes;
     uint32_t file_count; /* with directories */
     bool is_exhausted;
@@ -150,6 +151,65 @@ static void add_applied(struct reader *reader, const struct yaml_node *object)
     }
 }
 
+static const char *namespace_of(const struct reader *reader, const struct yaml_node *object)
+{
+    const char *name = convert_text(object, "metadata.namespace");
+    return *name != '\0' ? name : reader->default_namespace;
+}
+
+/* The item of `ownerReferences` that names the object's controller, or NULL. */
+static const struct yaml_node *owner_of(const struct yaml_node *object)
+{
+    const struct yaml_node *owners = convert_at(object, "metadata.ownerReferences");
+    for (uint32_t i = 0; owners != NULL && i < owners->count; i++) {
+        if (strcmp(convert_text(owners->items[i], "controller"), "true") == 0) {
+            return owners->items[i];
+        }
+    }
+    return NULL;
+}
+
+static bool is_api_service(const struct reader *reader, const struct yaml_node *object)
+{
+    return kubernetes_is_kind(object, "Service") &&
+           strcmp(convert_text(object, "metadata.name"), "kubernetes") == 0 &&
+           strcmp(namespace_of(reader, object), "default") == 0;
+}
+
+/* `named` has the `kind`, and `path` leads to its name. */
+static const char *key_of(struct reader *reader, const struct yaml_node *object,
+                          const struct yaml_node *named, const char *path)
+{
+    return arena_printf(reader->report.arena, "%s %s/%s", convert_text(named, "kind"),
+                        namespace_of(reader, object), convert_text(named, path));
+}
+
+/* Warns of each skipped object whose controller is not in the manifests. */
+static void check_owners(struct reader *reader, const struct yaml_node *objects)
+{
+    struct arena *arena = reader->report.arena;
+    const struct yaml_node *owned = collection_sequence(&reader->owned, objects);
+    struct collection known;
+    collection_init(&known, arena, NULL);
+    for (uint32_t i = 0; owned->count > 0 && i < objects->count + owned->count; i++) {
+        const struct yaml_node *object =
+            i < objects->count ? objects->items[i] : owned->items[i - objects->count];
+        const char *key = key_of(reader, object, object, "metadata.name");
+        collection_put(&known, convert_scalar(arena, object, key), object);
+    }
+    for (uint32_t i = 0; i < owned->count; i++) {
+        const struct yaml_node *object = owned->items[i];
+        const struct yaml_node *owner = owner_of(object);
+        const char *key = key_of(reader, object, owner, "name");
+        if (collection_find(&known, key) == NULL) {
+            diag_warn(reader->report.diag, owner->place, 1, MISTAKE_MISSING_OBJECT,
+                      "squall skips the %s, because a controller has created it. The manifests "
+                      "lack its owner, the %s: add that, or remove 'ownerReferences'",
+                      key_of(reader, object, object, "metadata.name"), key);
+        }
+    }
+}
+
 /* Lists can be nested. YAML_DEPTH_MAX limits the recursion. */
 static void add_object(struct reader *reader, const struct yaml_node *object)
 {
@@ -169,8 +229,10 @@ static void add_object(struct reader *reader, const struct yaml_node *object)
         kubernetes_fail(&reader->report, object, MISTAKE_UNRENDERED_TEMPLATE,
                         "this is a kustomization. Render it first, with `kubectl kustomize "
                         "DIRECTORY >manifests.yaml`");
-    } else if (kubernetes_phase_of(object) == KUBERNETES_NEVER) {
+    } else if (kubernetes_phase_of(object) == KUBERNETES_NEVER || is_api_service(reader, object)) {
         return;
+    } else if (kubernetes_is_kind(object, "Pod|ReplicaSet|Job") && owner_of(object) != NULL) {
+        collection_append(&reader->owned, object);
     } else if (kubernetes_is_applied(object)) {
         add_applied(reader, object);
     } else {
@@ -346,6 +408,7 @@ const struct yaml_node *kubernetes_read(const struct kubernetes_request *request
                             .arena_start_bytes = arena->used_bytes};
     collection_init(&reader.objects, arena, NULL);
     collection_init(&reader.by_name, arena, NULL);
+    collection_init(&reader.owned, arena, NULL);
     for (uint32_t i = 0; i < request->file_count && spend(&reader, request->files[i]); i++) {
         const char *path = request->files[i];
         const char *slash = strrchr(path, '/');
@@ -355,7 +418,11 @@ const struct yaml_node *kubernetes_read(const struct kubernetes_request *request
             read_file(&reader, path, true);
         }
     }
-    return reader.report.has_failed
-               ? NULL
-               : collection_sequence(&reader.objects, whole_file(&reader, request->files[0]));
+    if (reader.report.has_failed) {
+        return NULL;
+    }
+    const struct yaml_node *objects =
+        collection_sequence(&reader.objects, whole_file(&reader, request->files[0]));
+    check_owners(&reader, objects);
+    return objects;
 }

@@ -63,6 +63,11 @@ bool kubernetes_has(const struct yaml_node *node, const char *path, const char *
 const struct yaml_node *kubernetes_named(const struct yaml_node *list, const char *name);
 /* A number of seconds as a duration. NULL stays NULL. */
 const struct yaml_node *kubernetes_seconds(struct arena *arena, const struct yaml_node *number);
+/* A field of `parent`, or NULL. After a warning, `most` replaces a larger number. */
+const struct yaml_node *kubernetes_at_most(struct kubernetes_report *report,
+                                           const struct yaml_node *parent, const char *key,
+                                           int64_t most);
+#define KUBERNETES_SECONDS_MAX 86400 /* of the options for grace periods and probes */
 /* The object of this kind and name that a workload's pods can see, or NULL. */
 const struct yaml_node *kubernetes_find(const struct kubernetes_subject *subject, const char *kind,
                                         const char *name);

@@ -35,7 +35,9 @@ static const struct yaml_node *user_of(const struct kubernetes_subject *subject)
     } else if (is_non_root && kubernetes_has(user, "", "0")) {
         kubernetes_fail(report, user, MISTAKE_INCONSISTENT_VALUES,
                         "the container never starts, because 'runAsNonRoot' forbids the user 0");
-    } else if (dropped != NULL && (user == NULL || kubernetes_has(user, "", "0"))) {
+    } else if (kubernetes_count(dropped) > 0 && kubernetes_has(user, "", "0")) {
+        kubernetes_refuse(report, dropped, "drop", "Root would keep the default capabilities.");
+    } else if (dropped != NULL && user == NULL) {
         kubernetes_warn(report, dropped, "drop",
                         "If the container runs as root, it keeps the default capabilities.");
     }

@@ -7,6 +7,8 @@
 
 #include <string.h>
 
+#define THRESHOLD_MAX 1000000 /* of a probe's `successes` and `failures` */
+
 /* A number, or the number of the container's port of that name. NULL after a report. */
 static const struct yaml_node *port_of(const struct kubernetes_subject *subject,
                                        const struct yaml_node *port)
@@ -92,19 +94,24 @@ static const struct yaml_node *command_of(const struct kubernetes_subject *subje
     return kubernetes_arguments(subject, command, &variables);
 }
 
-static const struct yaml_node *timing_of(struct arena *arena, const struct yaml_node *probe)
+static const struct yaml_node *timing_of(struct kubernetes_report *report,
+                                         const struct yaml_node *probe)
 {
     static const char *const durations[][2] = {{"initialDelaySeconds", "initialDelay"},
                                                {"periodSeconds", "period"},
                                                {"timeoutSeconds", "timeout"},
                                                {"terminationGracePeriodSeconds", "gracePeriod"}};
+    struct arena *arena = report->arena;
     const struct yaml_node *timing = NULL;
     for (uint32_t i = 0; i < ARRAY_COUNT(durations); i++) {
-        timing = convert_with(arena, timing, durations[i][1],
-                              kubernetes_seconds(arena, yaml_find(probe, durations[i][0])));
+        const struct yaml_node *seconds =
+            kubernetes_at_most(report, probe, durations[i][0], KUBERNETES_SECONDS_MAX);
+        timing = convert_with(arena, timing, durations[i][1], kubernetes_seconds(arena, seconds));
     }
-    timing = convert_with(arena, timing, "successes", yaml_find(probe, "successThreshold"));
-    timing = convert_with(arena, timing, "failures", yaml_find(probe, "failureThreshold"));
+    timing = convert_with(arena, timing, "successes",
+                          kubernetes_at_most(report, probe, "successThreshold", THRESHOLD_MAX));
+    timing = convert_with(arena, timing, "failures",
+                          kubernetes_at_most(report, probe, "failureThreshold", THRESHOLD_MAX));
     return convert_literal(arena, timing);
 }
 
@@ -119,7 +126,7 @@ static const struct yaml_node *probe_of(const struct kubernetes_subject *subject
     }
     if (yaml_is_removal(own) || convert_at(own, "command") != NULL ||
         convert_at(own, "port") != NULL) {
-        return timing_of(arena, probe);
+        return timing_of(&subject->map->report, probe);
     }
     if (!check_handler(subject, probe, key, false)) {
         return NULL;
@@ -130,7 +137,7 @@ static const struct yaml_node *probe_of(const struct kubernetes_subject *subject
         command != NULL
             ? convert_with(arena, NULL, "command", command_of(subject, command))
             : request_of(subject, http != NULL ? http : yaml_find(probe, "tcpSocket"), "");
-    return yaml_overlay(arena, handler, timing_of(arena, probe), NULL);
+    return yaml_overlay(arena, handler, timing_of(&subject->map->report, probe), NULL);
 }
 
 /* The scenario's hook replaces that of the manifest. */

@@ -219,6 +219,10 @@ static const struct yaml_node *budget_of(struct kubernetes_map *map, const struc
     for (const char *const *key = keys; *key != NULL; key++) {
         entry = convert_with(arena, entry, *key, yaml_find(yaml_find(object, "spec"), *key));
     }
+    if (yaml_find(entry, "minAvailable") == NULL && yaml_find(entry, "maxUnavailable") == NULL) {
+        /* The disruption controller then allows no eviction. */
+        entry = convert_with(arena, entry, "maxUnavailable", convert_scalar(arena, name, "0"));
+    }
     return convert_literal(arena, entry);
 }
 

@@ -168,12 +168,17 @@ static struct volume shared_claim_of(struct mounts *mounts, const struct yaml_no
                                       convert_text(object, "metadata.namespace"));
     const struct yaml_node *user = collection_find(&subject->map->claim_users, source);
     collection_put(&subject->map->claim_users, convert_scalar(arena, name, source), object);
+    const bool is_shared = (user != NULL && user != object) ||
+                           !kubernetes_has(kubernetes_replicas(arena, object), "", "1");
+    const bool has_job =
+        kubernetes_is_kind(object, "Job") || (user != NULL && kubernetes_is_kind(user, "Job"));
     if (claim == NULL) {
         kubernetes_report_missing(subject, "PersistentVolumeClaim", name);
+    } else if (is_exclusive(claim) && is_shared && !has_job) {
+        kubernetes_refuse(mounts->report, name, "accessModes",
+                          "Several pods mount this claim, which only one machine can attach.");
     } else if (is_exclusive(claim) &&
-               ((user != NULL && user != object) ||
-                !kubernetes_has(kubernetes_replicas(arena, object), "", "1") ||
-                kubernetes_has(object, "spec.strategy.type", "RollingUpdate"))) {
+               (is_shared || kubernetes_has(object, "spec.strategy.type", "RollingUpdate"))) {
         kubernetes_warn(
             mounts->report, name, "accessModes",
             "Two pods can mount this claim simultaneously, also in a rollout. In Kubernetes, a "
@@ -204,6 +209,12 @@ static struct volume volume_of(struct mounts *mounts, const struct yaml_node *vo
     }
     if (yaml_find(volume, "persistentVolumeClaim") != NULL) {
         return shared_claim_of(mounts, yaml_find(volume, "persistentVolumeClaim"));
+    }
+    const struct yaml_node *claim = convert_at(volume, "ephemeral.volumeClaimTemplate");
+    if (claim != NULL) {
+        const char *size = size_of(arena, claim, "spec.resources.requests.storage");
+        return (struct volume){arena_printf(arena, "pod:%s", name),
+                               arena_printf(arena, "mode=0755,%s", size), false};
     }
     const struct yaml_node *limit = convert_at(volume, "emptyDir.sizeLimit");
     const bool is_tmpfs = convert_at(volume, "emptyDir.medium") != NULL;

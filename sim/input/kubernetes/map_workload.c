@@ -32,6 +32,20 @@ const struct yaml_node *kubernetes_seconds(struct arena *arena, const struct yam
                           : convert_scalar(arena, number, arena_printf(arena, "%ss", number->text));
 }
 
+const struct yaml_node *kubernetes_at_most(struct kubernetes_report *report,
+                                           const struct yaml_node *parent, const char *key,
+                                           int64_t most)
+{
+    const struct yaml_node *number = yaml_find(parent, key);
+    if (number == NULL || strtoll(number->text, NULL, 10) <= most) {
+        return number;
+    }
+    const char *text = arena_printf(report->arena, "%lld", (long long)most);
+    kubernetes_warn(report, number, key,
+                    arena_printf(report->arena, "It uses its maximum of %s instead.", text));
+    return convert_scalar(report->arena, number, text);
+}
+
 static const struct yaml_node *find_any(const struct kubernetes_subject *subject, const char *kind,
                                         const char *name)
 {
@@ -283,7 +297,7 @@ static const struct yaml_node *names_of(struct arena *arena,
 
 /* -------------------------------------------------------------------------------------- groups */
 
-static const struct yaml_node *add_pod_options(const struct kubernetes_map *map,
+static const struct yaml_node *add_pod_options(struct kubernetes_map *map,
                                                const struct kubernetes_workload *workload,
                                                const struct yaml_node *options)
 {
@@ -295,7 +309,9 @@ static const struct yaml_node *add_pod_options(const struct kubernetes_map *map,
                            convert_literal(arena, yaml_find(pod, "restartPolicy")));
     options =
         convert_with(arena, options, "stopGracePeriod",
-                     kubernetes_seconds(arena, yaml_find(pod, "terminationGracePeriodSeconds")));
+                     kubernetes_seconds(arena, kubernetes_at_most(&map->report, pod,
+                                                                  "terminationGracePeriodSeconds",
+                                                                  KUBERNETES_SECONDS_MAX)));
     if (is_awaited_hook(workload) || kubernetes_is_kind(workload->object, "Job")) {
         options = convert_with(arena, options, "oneShot", convert_scalar(arena, pod, "setup"));
     }

@@ -87,13 +87,27 @@ static void add_containers(struct kubernetes_workload *workload, const struct ya
     }
 }
 
+/* The main container starts first. A postStart hook holds up the containers after its own, so the
+ * annotation must not change the order around one. */
+static const struct yaml_node *main_container_of(const struct yaml_node *template)
+{
+    const struct yaml_node *apps = convert_at(template, "spec.containers");
+    const struct yaml_node *chosen = kubernetes_named(
+        apps, kubernetes_annotation(template, "kubectl.kubernetes.io/default-container"));
+    for (uint32_t i = 0;
+         i < apps->count && convert_at(apps->items[i], "lifecycle.postStart") == NULL; i++) {
+        if (apps->items[i] == chosen) {
+            return chosen;
+        }
+    }
+    return apps->items[0];
+}
+
 static struct kubernetes_workload workload_of(struct arena *arena, const struct yaml_node *object)
 {
     const struct yaml_node *template = kubernetes_template_of(object);
     const struct yaml_node *apps = convert_at(template, "spec.containers");
     const struct yaml_node *inits = convert_at(template, "spec.initContainers");
-    const struct yaml_node *chosen = kubernetes_named(
-        apps, kubernetes_annotation(template, "kubectl.kubernetes.io/default-container"));
     struct kubernetes_workload workload = {
         .object = object,
         .pod = yaml_find(template, "spec"),
@@ -101,7 +115,7 @@ static struct kubernetes_workload workload_of(struct arena *arena, const struct 
         .containers = arena_alloc_array(arena, apps->count + kubernetes_count(inits),
                                         sizeof(struct kubernetes_container)),
         .container_count = 1};
-    workload.containers[0].spec = chosen != NULL ? chosen : apps->items[0];
+    workload.containers[0].spec = main_container_of(template);
     add_containers(&workload, inits, true);
     add_containers(&workload, apps, false);
     if (kubernetes_is_kind(object, "Job")) {

@@ -382,7 +382,8 @@ void ready_list_ports(struct sq_env *env, void (*on_port)(void *context, uint16_
     for (uint32_t i = 1; net != NULL && i <= net->socket_end; i++) {
         const struct shm_socket *socket = &net->socket[i];
         if (socket->state == SOCKET_LISTENING && shm_is_tcp(socket) &&
-            !shm_address_is_loopback(socket->inet.own.address)) {
+            !shm_address_is_loopback(socket->inet.own.address) &&
+            (socket->inet.own.address.family != AF_INET6 || !program_is_in_pod(env))) {
             on_port(context, socket->inet.own.port);
         }
     }

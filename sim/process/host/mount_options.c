@@ -23,8 +23,8 @@ static const struct {
 } words[] = {
     [EXEC] = {"exec", ANY_FILES, "a mount with files"},
     [NOEXEC] = {"noexec", ANY_FILES, "a mount with files"},
-    [SIZE] = {"size=", MOUNT_OPTIONS_TMPFS | MOUNT_OPTIONS_CLAIM,
-              "a tmpfs or a claim, and a size such as 64m"},
+    [SIZE] = {"size=", MOUNT_OPTIONS_TMPFS | MOUNT_OPTIONS_CLAIM | MOUNT_OPTIONS_EMPTY,
+              "a tmpfs, a claim or 'pod:NAME', and a size such as 64m"},
     [MODE] = {"mode=", MOUNT_OPTIONS_TMPFS | OF_POD,
               "a tmpfs or a pod's volume, and an octal mode. A tmpfs outside a pod's volumes also "
               "takes 'image'"},

@@ -370,6 +370,10 @@ static int on_headers(http_parser *parser)
     struct http_link *link = parser->data;
     const uint32_t status = parser->status_code;
     end_header(link);
+    if (link->call->on_headers != NULL && status >= 200) {
+        link->call->status = status;
+        link->call->on_headers(link->call);
+    }
     return link->call->is_head || status < 200 || status == 204 || status == 304;
 }
 
@@ -428,10 +432,11 @@ size_t http_receive(struct process *process, struct connection *connection, cons
         link->call != NULL ? http_parser_execute(&link->parser, &settings, data, size) : 0;
     const enum http_errno error = HTTP_PARSER_ERRNO(&link->parser);
     const bool is_invalid = link->call != NULL && error != HPE_OK && error != HPE_PAUSED;
+    const bool is_full = link->call != NULL && link->body.size >= link->call->body_max;
     if (connection->protocol != process->protocol &&
-        (is_invalid || link->is_complete)) { /* a probe */
+        (is_invalid || link->is_complete || is_full)) { /* a probe */
         disconnect(link);
-        end_call(link, is_invalid ? HTTP_EVENT_CLOSED : HTTP_EVENT_RESPONSE);
+        end_call(link, is_invalid && !is_full ? HTTP_EVENT_CLOSED : HTTP_EVENT_RESPONSE);
         return size;
     }
     if (is_invalid) {

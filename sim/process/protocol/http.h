@@ -26,7 +26,8 @@ struct http_client {
     /* The server is arbitrary. The client then closes connections with FIN, ignores data that no
      * request waits for, and finds the accept queue limited. */
     bool is_generic;
-    /* Not NULL: it sends probes. It then reuses no connection, and tolerates any response. */
+    /* Not NULL: it sends probes. It then reuses no connection, tolerates any response, and ends
+     * a call after `body_max` bytes. */
     const struct protocol_ops *kubelet;
     struct http_link *links;
     uint32_t opened; /* connections so far; each has its own source address */
@@ -44,6 +45,8 @@ struct http_call {
     void (*on_event)(struct http_call *call, enum http_event event, const char *text);
     /* Gets each piece of the whole body, whatever `body_max` is. May be NULL. */
     void (*on_body)(struct http_call *call, const char *data, size_t size);
+    /* Runs when `status` and the headers of the final response are known. May be NULL. */
+    void (*on_headers)(struct http_call *call);
     /* A stream has its own connection, on which both bodies stay open. */
     bool is_stream;
     /* After this monotonic time, the call is closed if another one needs its connection. */

@@ -5,6 +5,7 @@
 
 #include "sim/host/program/pod_action.h"
 #include "sim/host/program/program.h"
+#include "sim/host/program/program_load.h"
 #include "sim/process/deploy/ready.h"
 #include "sim/process/deploy/shell.h"
 #include "sim/process/host/blame.h"
@@ -14,9 +15,11 @@
 
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <strings.h>
 
-#define REQUESTS_MAX 10 /* of a chain of redirections */
+#define REQUESTS_MAX 10    /* of a chain of redirections */
+#define BODY_MAX     10240 /* a probe reads no more of a response */
 
 struct run {
     struct http_call call; /* first, so that the two pointers convert */
@@ -26,6 +29,8 @@ struct run {
     uint64_t serial;
     int32_t pid; /* 0: it is a request, or has been killed */
     uint32_t requests;
+    bool has_headers;     /* of the response to the latest request */
+    char path[PATH_SIZE]; /* the start of that request's path */
 };
 
 struct kubelet {
@@ -173,6 +178,8 @@ static void send_request(struct run *run, const char *path)
     write_request(run, path, &message);
     client->port = (uint32_t)spec_probe_number(run->action->handler, SPEC_PROBE_PORT);
     run->requests++;
+    run->has_headers = false;
+    (void)snprintf(run->path, sizeof(run->path), "%s%s", path[0] == '/' ? "" : "/", path);
     const enum sq_status status = http_send(run->process, client, &run->call, &message);
     env->mem->free(env, message.data);
     if (status != SQ_OK) {
@@ -180,38 +187,117 @@ static void send_request(struct run *run, const char *path)
     }
 }
 
-/* The path of a redirection to the same port of the pod. NULL: the response is final. */
-static const char *redirection_of(const struct run *run)
+enum redirection {
+    REDIRECTION_NONE, /* the response is final, or names another host */
+    REDIRECTION_FOLLOWED,
+    REDIRECTION_UNSUPPORTED, /* the kubelet would follow it */
+};
+
+/* Removes the segments `.` and `..` from an absolute path (RFC 3986, 5.2.4). */
+static void remove_dot_segments(char *path)
+{
+    char *end = path;
+    const char *at = path;
+    while (*at == '/') {
+        const size_t length = 1 + strcspn(at + 1, "/?#");
+        const bool is_dots = (length == 2 || length == 3) && strncmp(at, "/..", length) == 0;
+        if (!is_dots) {
+            memmove(end, at, length);
+            end += length;
+        } else if (length == 3) {
+            while (end > path && *--end != '/') {
+            }
+        }
+        at += length;
+        if (is_dots && *at != '/') {
+            *end++ = '/';
+        }
+    }
+    memmove(end, at, strlen(at) + 1);
+}
+
+/* Resolves a reference without a host against the latest request. False: it is too long. */
+static bool resolve(const struct run *run, const char *reference, char path[PATH_SIZE])
+{
+    size_t kept = reference[0] == '/' ? 0 : strcspn(run->path, reference[0] == '#' ? "#" : "?#");
+    while (kept > 0 && strchr("?#", reference[0]) == NULL && run->path[kept - 1] != '/') {
+        kept--;
+    }
+    const int length = snprintf(path, PATH_SIZE, "%.*s%s", (int)kept, run->path, reference);
+    remove_dot_segments(path);
+    return length < PATH_SIZE && (kept == 0 || strlen(run->path) + 1 < PATH_SIZE);
+}
+
+/* Writes the path of a redirection that is followed. */
+static enum redirection redirection_of(const struct run *run, char path[PATH_SIZE])
 {
     const struct http_call *call = &run->call;
     const char *location = call->location;
-    char origin[48] = "http://";
-    write_origin(run, origin + strlen(origin), sizeof(origin) - strlen(origin));
     const bool redirects =
         (call->status >= 301 && call->status <= 303) || call->status == 307 || call->status == 308;
-    if (!redirects || strlen(location) + 1 == sizeof(call->location)) {
-        return NULL;
+    if (!redirects || location[0] == '\0') {
+        return REDIRECTION_NONE;
     }
-    if (strncmp(location, origin, strlen(origin)) == 0 && location[strlen(origin)] == '/') {
-        return location + strlen(origin);
+    const bool is_whole = strlen(location) + 1 < sizeof(call->location);
+    const size_t first = strcspn(location, ":/?#");
+    const char *rest = location[first] == ':' ? location + first + 1 : location;
+    if (strncmp(rest, "//", 2) != 0) {
+        return is_whole && rest == location && resolve(run, location, path)
+                   ? REDIRECTION_FOLLOWED
+                   : REDIRECTION_UNSUPPORTED;
     }
-    return location[0] == '/' && location[1] != '/' ? location : NULL;
+    char origin[32];
+    write_origin(run, origin, sizeof(origin));
+    const char *host = rest + 2;
+    const char *tail = host + strcspn(host, "/?#");
+    const char *user_end = memchr(host, '@', (size_t)(tail - host));
+    host = user_end != NULL ? user_end + 1 : host;
+    const size_t length = strcspn(host, ":/?#");
+    if (length != strcspn(origin, ":") || strncmp(host, origin, length) != 0) {
+        return REDIRECTION_NONE;
+    }
+    const int64_t port = host + length + 1 < tail ? strtol(host + length + 1, NULL, 10) : 80;
+    (void)snprintf(path, PATH_SIZE, "%s%s", *tail == '/' ? "" : "/", tail);
+    remove_dot_segments(path);
+    return is_whole && user_end == NULL &&
+                   (rest == location || strncasecmp(location, "http:", 5) == 0) &&
+                   port == spec_probe_number(run->action->handler, SPEC_PROBE_PORT)
+               ? REDIRECTION_FOLLOWED
+               : REDIRECTION_UNSUPPORTED;
 }
 
-/* A hook succeeds with any response. */
+static void on_headers(struct http_call *call)
+{
+    struct run *run = (struct run *)call;
+    char path[PATH_SIZE];
+    run->has_headers = true;
+    if (run->action->serial == run->serial && run->action->hook == NULL) {
+        run->action->awaits_body = redirection_of(run, path) == REDIRECTION_NONE;
+    }
+}
+
+/* A hook succeeds with any response. Neither it nor a redirection needs a complete body. */
 static void on_response(struct http_call *call, enum http_event event, const char *body)
 {
     struct run *run = (struct run *)call;
-    const char *path = redirection_of(run);
-    char text[sizeof(call->location)];
+    char text[PATH_SIZE];
+    const enum redirection redirection = redirection_of(run, text);
     (void)body;
-    if (event != HTTP_EVENT_RESPONSE) {
+    if (event != HTTP_EVENT_RESPONSE && !run->has_headers) {
         end_run(run, POD_FAILURE, "got no complete HTTP response");
-    } else if (path != NULL && run->requests == REQUESTS_MAX) {
+    } else if (redirection != REDIRECTION_NONE && run->requests == REQUESTS_MAX) {
         end_run(run, POD_FAILURE, "stopped after 10 redirections");
-    } else if (path != NULL) {
-        (void)snprintf(text, sizeof(text), "%s", path);
+    } else if (redirection == REDIRECTION_FOLLOWED) {
         send_request(run, text);
+    } else if (redirection == REDIRECTION_UNSUPPORTED) {
+        (void)snprintf(text, sizeof(text),
+                       "a probe or hook needs another handler, because squall cannot follow its "
+                       "redirection to %s, in the group",
+                       call->location);
+        program_interfere(run->process->env, INTERFERENCE_POD_LIMIT, text);
+        end_run(run, POD_SUCCESS, "");
+    } else if (event != HTTP_EVENT_RESPONSE && run->action->hook == NULL) {
+        end_run(run, POD_ERROR, "got only a part of the response's body");
     } else if (run->action->hook != NULL || (call->status >= 200 && call->status < 400)) {
         end_run(run, POD_SUCCESS, "");
     } else {
@@ -248,11 +334,12 @@ static void update(struct sq_env *env, void *argument)
     if (pod_action_take(action, env)) {
         const struct spec_entry *path = spec_probe_entry(action->handler, SPEC_PROBE_PATH);
         struct run *run = env->mem->alloc(env, sizeof(*run));
-        *run = (struct run){.call = {.on_event = on_response},
-                            .next = kubelet->runs,
-                            .process = process_of(env),
-                            .action = action,
-                            .serial = action->serial};
+        *run = (struct run){
+            .call = {.on_event = on_response, .on_headers = on_headers, .body_max = BODY_MAX},
+            .next = kubelet->runs,
+            .process = process_of(env),
+            .action = action,
+            .serial = action->serial};
         kubelet->runs = run;
         if (spec_probe_entry(action->handler, SPEC_PROBE_PORT) != NULL) {
             send_request(run, path != NULL ? path->text : "/");

@@ -42,6 +42,13 @@ static uint32_t match_of(const struct shm_socket *socket, const struct shm_inet 
     return is_client ? 1U + (socket->family == AF_INET) : 0;
 }
 
+/* A cluster has only IPv4. A listener for both versions has the family AF_UNSPEC. */
+static bool is_hidden(const struct process *process, const struct shm_socket *listener)
+{
+    return tcp_is_hidden(process, listener) || (listener->inet.own.address.family == AF_INET6 &&
+                                                program_options(process->env)->pod[0] != '\0');
+}
+
 /* Among equal listeners (SO_REUSEPORT), a hash of the source decides. One that is hidden from a
  * client comes last. NULL: nothing listens. */
 static struct shm_socket *find_listener(const struct process *process, const struct shm_inet *ends,
@@ -55,8 +62,7 @@ static struct shm_socket *find_listener(const struct process *process, const str
         const uint64_t match = match_of(tcp_socket(process, i), ends, is_client);
         uint64_t source = peer | i;
         uint64_t score = match == 0 ? 0 : match << 32 | shm_random(&source) >> 32;
-        score =
-            match > 0 && is_client && tcp_is_hidden(process, tcp_socket(process, i)) ? 1 : score;
+        score = match > 0 && is_client && is_hidden(process, tcp_socket(process, i)) ? 1 : score;
         if (score > best_score) {
             best = tcp_socket(process, i);
             best_score = score;
@@ -127,7 +133,7 @@ uint32_t tcp_open_client(struct process *process, uint32_t port, struct shm_addr
         siblings_report(process, "a built-in client connected to a port on which another container "
                                  "of the pod listens");
     }
-    if (listener != NULL && tcp_is_hidden(process, listener)) {
+    if (listener != NULL && is_hidden(process, listener)) {
         services_on_loopback_refusal(process->env, port);
         listener = NULL;
     }
