@@ -1,5 +1,24 @@
 # shellcheck shell=bash
-# Reads the JSON document that `squall run --format json=FILE` wrote for one scenario.
+# Reads the JSON document that `squall run --format json=FILE` wrote for one scenario, and prepares that run.
+
+# prepare_example SCENARIO DIRECTORY: sets `scenario` to the file to run. An example with containers builds its image beside
+# itself, so it runs in a copy in DIRECTORY. If that build fails, so does this function, after it has reported the case.
+prepare_example()
+{
+    scenario=$1
+    [[ $1 = scenarios/compose/* || $1 = scenarios/kubernetes/* ]] || return 0
+    mkdir -p "$2"
+    tar --create --exclude=images --directory=scenarios compose kubernetes | tar --extract --directory="$2"
+    scenario=$2/${1#scenarios/}
+    "${scenario%/*}/build.sh" >"${log:?}" 2>&1 && return
+    local reason
+    if reason=$(grep -o '[^ ]* is not installed$' "$log"); then # not squall's wording
+        skip "$1" "$reason"
+    else
+        bad "the image of $1"
+    fi
+    return 1
+}
 
 # skip_reason FILE: prints why squall skipped the scenario, and fails if it did not.
 skip_reason()

@@ -27,7 +27,8 @@ TOO_LONG = {
     'servers/zookeeper-4643', 'metastable/election-storm', 'metastable/policies-by-store', 'storage/every-crash-raft',
     'talk/region-partition-eight-stores', 'availability/any-replica-downtime', 'availability/eleven-nines',
     'availability/availability-of-1-3-5-7-replicas', 'availability/pbs-ssd', 'availability/rack-and-power',
-    'availability/weibull-lifetimes',
+    'availability/weibull-lifetimes', 'kubernetes/etcd-replicas', 'kubernetes/etcd-shared-probe',
+    'kubernetes/postgres-permissions', 'kubernetes/redis-prestop-failover',
 }
 # The recipes of `squall new`, and a Compose deployment. CI forks two seeds of some, and `make soak` 20 seeds of all.
 FORKED = {name: f'scenarios/servers/{name}.yaml' for name in (
@@ -79,6 +80,16 @@ def scenario_items(squall):
             has_sweep = re.search(r'^(sweep|extends):', text, re.M)
             if has_sweep and group != 'process' and stem != 'downtime-by-replica-count':
                 yield script(f'replay/{name}', 'tests/scenarios/replays.py', squall, path, tier='extra', source='')
+
+
+def kubernetes_items(squall):
+    for _, name in files('scenarios/kubernetes/*'):
+        path = f'scenarios/kubernetes/{name}/{name}.yml'
+        is_too_long = f'kubernetes/{name}' in TOO_LONG
+        yield script(f'soak/kubernetes/{name}', 'tests/scenarios/soak.sh', squall, path, tier='soak', source=path,
+                     is_too_long=is_too_long)
+        if not is_too_long:
+            yield script(f'server/{name}', 'tests/scenarios/servers.sh', squall, path, tier='extra', source=path)
 
 
 def break_items(squall):
@@ -183,8 +194,6 @@ def soak_items(build, squall):
         yield script(f'soak/forks/{name}', 'tests/scenarios/forks.sh', squall, '20', path, source='')
     minio = 'scenarios/compose/minio/minio.yml'
     yield script('soak/compose-minio', 'tests/scenarios/soak.sh', squall, minio, source=minio, is_too_long=True)
-    replicas = 'scenarios/kubernetes/etcd-replicas/etcd-replicas.yml'
-    yield script('soak/etcd-replicas', 'tests/scenarios/soak.sh', squall, replicas, source=replicas, is_too_long=True)
     yield script('soak/guests', 'tests/platform/guests.sh', squall, f'{build}/mine.so', 'all', source='')
     yield script('soak/sensitive', 'tests/process/sensitive_sites.py', targets=())
     yield script('soak/image/large', 'tests/image/large.py', squall)
@@ -203,7 +212,7 @@ def items(build):
     extra |= {name for name, value in seconds.items() if name.startswith('scenario/') and value >= LONG_SCENARIO_S}
     tiers = {
         '': [*units.release_items(build, extra), *tidy_items(build), *scenario_items(squall), *break_items(squall),
-             *check_items(build, squall)],
+             *kubernetes_items(squall), *check_items(build, squall)],
         'extra': extra_items(build, squall, extra),
         'soak': soak_items(build, squall),
     }

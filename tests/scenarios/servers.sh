@@ -55,7 +55,8 @@ run_scenario()
 }
 
 "$squall" list models >"$out/models" || exit 2
-for scenario in "$@"; do
+for path in "$@"; do
+    prepare_example "$path" "$out/project" || continue
     echo '{"diagnostics":[]}' >"$json"
     seed=$(sed -n 's/^seeds: *[["]*\([0-9][0-9]*\).*/\1/p' "$scenario")
     if ! grep -q '^process ' "$out/models"; then

@@ -8,21 +8,12 @@ cd "$(dirname "$0")/../.."
 . tests/lib.sh
 # shellcheck source=tests/outcome.sh
 . tests/outcome.sh
-scenario=$2
 out=out/soak/$(basename "${2%.*}")
 mkdir -p out/soak
 log=$out.log
-# An example with containers builds its image beside itself, so it runs in a copy.
-if [[ $2 = scenarios/compose/* || $2 = scenarios/kubernetes/* ]]; then
-    mkdir -p "$out.project"
-    cp -R scenarios/compose scenarios/kubernetes "$out.project"
-    scenario=$out.project/${2#scenarios/}
-    if ! "${scenario%/*}/build.sh" >"$log" 2>&1; then
-        grep -o '[^ ]* is not installed$' "$log" >"$log.reason" # not squall's wording
-        if [ -s "$log.reason" ]; then skip "$2" "$(cat "$log.reason")"; else bad "the image of $2"; fi
-        finish
-        exit
-    fi
+if ! prepare_example "$2" "$out.project"; then
+    finish
+    exit
 fi
 case $2 in
 scenarios/start/leader-crash.yaml) options='--seed 1..1000' ;;
