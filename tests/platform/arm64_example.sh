@@ -16,8 +16,9 @@ compose)
 *) exit 2 ;;
 esac
 
+# Emulated programs use far more CPU time than on real hardware.
 expect_outcome 0 '.skipped != true' 'any(.claims[]; (.kind == "expectation" or .kind == "threshold") and .result == "PASS")' -- \
-    squall run "$example" --allow-processes --seed 1 --recheck 0% --set time.cpuLimit=1h --out out
+    squall run "$example" --allow-processes --seed 1 --recheck 0% --set time.cpuLimit=1h --set 'accept=[ignored-cpu]' --out out
 sqlite3 out/results.sqlite 'SELECT cell_id, seed, trace_hash FROM run ORDER BY 1, 2' | tee "$4"
 
 finish

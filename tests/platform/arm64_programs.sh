@@ -16,6 +16,7 @@ sysroot=$(realpath "$directory/sysroot")
 files=("$directory"/programs/release/{squall,squall-load,libvoidstar.so,mine.so})
 [[ $parts != *interpreter* ]] || files+=("$directory/programs/release/unit")
 guest=tests/platform/guest.sh
+export DIFFERENTIAL_SEQUENCES=${DIFFERENTIAL_SEQUENCES:-20}
 read -r first_kernel second_kernel <<<"${ARM64_KERNELS:-6.12 6.1}"
 
 build()
