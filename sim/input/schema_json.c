@@ -33,6 +33,7 @@ static void collect(struct objects *objects, const struct schema_object *object)
         if (objects->list[index] == object) {
             return;
         }
+        ASSERT(strcmp(objects->list[index]->name, object->name) != 0); /* references use names */
     }
     ASSERT(objects->count < OBJECTS_MAX);
     objects->list[objects->count++] = object;

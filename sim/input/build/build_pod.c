@@ -77,7 +77,7 @@ static const struct schema_key probe_keys[] = {
 };
 
 const struct schema_object build_probe_object = {
-    .name = "probe", .keys = probe_keys, .key_count = ARRAY_COUNT(probe_keys), .has_options = true};
+    .name = "podProbe", .keys = probe_keys, .key_count = ARRAY_COUNT(probe_keys), .has_options = true};
 
 static const char *refuse_text(const struct spec_entry *entry)
 {
