@@ -10,9 +10,11 @@
 sequences=${DIFFERENTIAL_SEQUENCES:-250}
 first=${DIFFERENTIAL_SEED:-1}
 families='pipe unix tcp file'
-if ! printf '6.6\n%s\n' "$(uname -r)" | sort -C -V; then
-    skip 'the comparison of file calls' 'it needs another version of Linux, 6.6 or later'
-    families='pipe unix tcp'
+# Older kernels check some arguments in another order, and lack RWF_NOWAIT for sockets.
+if ! printf '6.12\n%s\n' "$(uname -r)" | sort -C -V; then
+    skip 'the comparison with Linux' 'it needs another version of Linux, 6.12 or later'
+    finish
+    exit
 fi
 if unshare -rn true 2>/dev/null; then
     families+=' udp'
