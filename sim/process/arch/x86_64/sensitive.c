@@ -294,6 +294,7 @@ static bool calls_over_data(struct arch_code code, size_t at)
 static bool leads_to_goal(struct search *search, size_t entry)
 {
     const uint8_t *bytes = search->code.bytes;
+    search->resumed = 0;
     add_branch(search, entry);
     while (search->count > 0) {
         const size_t at = search->start + search->pending[--search->count];
