@@ -221,15 +221,20 @@ static void add_word(struct vec *cases, const struct yaml_node *tree, enum spec_
     }
 }
 
+/* The default is a list of one word, which is how a complete scenario prints it. */
+static const char *default_word(enum spec_outage_kind kind, struct arena *arena)
+{
+    const char *list = schema_key_of(&outages_object, kinds[kind].key)->initial;
+    ASSERT(list[0] == '[');
+    return arena_strndup(arena, list + 1, strlen(list) - 2);
+}
+
 static void add_kind(struct vec *cases, const struct yaml_node *tree, enum spec_outage_kind kind,
                      struct arena *arena)
 {
     const struct yaml_node *words = yaml_find(yaml_find(tree, "outages"), kinds[kind].key);
     if (words == NULL || words->kind == YAML_SCALAR) {
-        add_word(cases, tree, kind,
-                 words != NULL ? words->text
-                               : schema_key_of(&outages_object, kinds[kind].key)->initial,
-                 arena);
+        add_word(cases, tree, kind, words != NULL ? words->text : default_word(kind, arena), arena);
     }
     for (uint32_t i = 0; words != NULL && i < words->count; i++) {
         if (words->items[i]->kind == YAML_SCALAR) {
