@@ -128,7 +128,7 @@ expect_outcome 0 "none($unknown)" -- "${unlimited[@]}" --set 'thresholds={goodpu
 # The same holds for fixed costs, unless the CPU has been idle or a quota is the limit.
 sed -i '/cpuTime:/d; /cpuSpeed:/d; /cpuReference:/d; s/speed-dependent, late-interrupt, early-result, //' unlimited.yaml
 app=--set=system.groups.app.options
-fixed=("${unlimited[@]}" --set 'system.groups.app.options.command=[locks, before, "1"]' $app.cpuPerRequest=20ms)
+fixed=("${unlimited[@]}" --set 'system.groups.app.options.command=[locks, before, "1"]' "$app.cpuPerRequest=20ms")
 expect_outcome 3 "$unknown | .status == 3" -- "${fixed[@]}"
 expect_outcome 3 "$unknown | .status == 3" -- "${fixed[@]}" --set system.groups.app.host.cores=4
 expect_outcome 99 "none($unknown)" -- "${fixed[@]}" $app.cpus=1

@@ -97,7 +97,8 @@ def test_variables() -> None:
               {name: MIB, valueFrom: {resourceFieldRef: {resource: requests.memory, divisor: 1Mi}}}]''') + DATA)['web']
     has(web, {'entrypoint': ['run', 'late', '$(A)', '$(NONE)', '$(A', 'newtwo', '$${{name}}'],
               'command': '${{pod}}:5$(LATE)',
-              'cpus': '2', 'cpuQuota': '150ms', 'memoryLimit': '1610612736B', 'postStart': {'hook': ['echo', '$(LATE)']}})
+              'cpus': '2', 'cpuQuota': '150ms', 'memoryLimit': '1610612736B',
+              'postStart': {'hook': ['echo', '$(LATE)']}})
     has(web['livenessProbe'], {'command': ['echo', '$(A)late$']})
     has(web['environment'], {'A': 'one', 'raw': None, 'UNSET': None, 'KEY': 'two', 'APP': 'web', 'CPUS': '2',
                              'MIB': '1536', 'MY_DB_PORT': 'mine',
@@ -174,7 +175,8 @@ def test_services_and_probes() -> None:
 def test_cluster_dump() -> None:
     def owned(kind: str, name: str, owner: str) -> str:
         return (f'---\n{{apiVersion: {"v1" if kind == "Pod" else "apps/v1"}, kind: {kind}, metadata: {{name: {name}, '
-                f'ownerReferences: [{{{owner}, controller: true}}]}}, spec: {{containers: [{{name: a, image: box}}]}}}}\n')
+                f'ownerReferences: [{{{owner}, controller: true}}]}}, '
+                'spec: {containers: [{name: a, image: box}]}}\n')
     pod = owned('Pod', 'web-1-a', 'kind: ReplicaSet, name: web-1')
     dump = (pod + owned('ReplicaSet', 'web-1', 'kind: Deployment, name: web') + workload() +
             '---\n{apiVersion: v1, kind: Service, metadata: {name: kubernetes}, spec: {ports: [{port: 443}]}}')

@@ -58,6 +58,7 @@ bool fs_unfinished_end(struct fs *fs, struct fs_unfinished *write)
     fs_unfinished_abandon(disk_of(fs), false);
     struct fs_unfinished **link = &disk_of(fs)->unfinished;
     while (*link != write) {
+        ASSERT(*link != NULL);
         link = &(*link)->next;
     }
     *link = write->next;

@@ -24,7 +24,7 @@
     (60 * NS_PER_S) /* for programs outside pods, on which a container may depend                  \
                      */
 #define JOB_NS          (600 * NS_PER_S)
-#define PATIENCE_NS_MAX (6 * 3600 * NS_PER_S)
+#define PATIENCE_NS_MAX (NS_PER_S * 6 * 3600)
 
 static bool is_job(const struct pod *pod)
 {

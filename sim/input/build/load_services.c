@@ -32,6 +32,7 @@ static uint32_t reach(const struct search *search, const struct spec_pod_service
              spec_client_port(spec_part_of(target, node)) != port->targets[i])) {
             return 0;
         }
+        ASSERT(search->nodes != NULL);
         search->nodes[i] = node;
         count += port->targets[i] != 0;
     }

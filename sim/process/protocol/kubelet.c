@@ -58,6 +58,7 @@ static void free_run(struct run *run)
     struct sq_env *env = run->process->env;
     struct run **link = &kubelet_of(env)->runs;
     while (*link != run) {
+        SHM_ASSERT(*link != NULL);
         link = &(*link)->next;
     }
     *link = run->next;

@@ -45,7 +45,7 @@ static bool excludes(const struct shm *shm, uint32_t owner, const struct shm_cla
 /* `lists` is LIST_BOUND or LIST_CONNECTED. */
 static bool is_excluded_by(const struct shm *shm, uint32_t lists, const struct shm_claim *claim)
 {
-    SHM_ASSERT(claim->socket->transport != 0 && claim->endpoint.port != 0);
+    SHM_ASSERT(shm != NULL && claim->socket->transport != 0 && claim->endpoint.port != 0);
     uint32_t owner = shm->ports.first[lists + claim->endpoint.port];
     while (owner != 0 && !excludes(shm, owner, claim)) {
         owner = shm_ports_next(&shm->ports, owner, INDEX_PORT);

@@ -288,6 +288,7 @@ void unix_bridge_end(struct process *process)
     }
     while (process->bridges != NULL) {
         struct unix_bridge *end = process->bridges;
+        /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): remove_end unlinks what it frees */
         struct unix_bridge *other = end->other;
         if (other != NULL && process->shm != NULL && other->process->shm != NULL &&
             !process->is_killed && !other->process->is_killed) {

@@ -296,7 +296,7 @@ static const char *search(const char *name, const char *directories, char path[P
             }
         }
         if (at[length] == '\0') {
-            FAIL(NOT_FOUND, CONTAINER_LACKS "executable '", name, "' in its PATH (", directories,
+            FAIL(NOT_FOUND, CONTAINER_LACKS, "executable '", name, "' in its PATH (", directories,
                  ")");
         }
     }
@@ -316,7 +316,7 @@ _Noreturn static void execute(char **words, char **variables)
         FAIL(NOT_FOUND, CONTAINER_CANNOT_EXECUTE, path,
              "': the image lacks its dynamic linker, or the interpreter in its #! line");
     }
-    FAIL(NOT_FOUND, CONTAINER_LACKS "file '", path, "'",
+    FAIL(NOT_FOUND, CONTAINER_LACKS, "file '", path, "'",
          strcmp(path, CONTAINER_SHELL) == 0
              ? ", so squall cannot run a shell command in it. Use an image with a shell"
              : "");
