@@ -33,6 +33,7 @@ static const struct sq_node_info nodes[] = {{.name = "n1", .group_size = 2},
 
 static struct run_spec spec_of_all(void)
 {
+    static struct spec_group groups[4];
     for (uint32_t i = 0; i < ARRAY_COUNT(asked); i++) {
         asked[i].gauge.until_ns = INT64_MAX;
         asked[i].text = asked[i].gauge.name != NULL ? asked[i].gauge.name : asked[i].text;
@@ -46,7 +47,8 @@ static struct run_spec spec_of_all(void)
         .region_count = 1,
         .loads = loads,
         .load_count = ARRAY_COUNT(loads),
-        .group_count = 4,
+        .groups = groups,
+        .group_count = ARRAY_COUNT(groups),
         .thresholds = asked,
         .threshold_count = ARRAY_COUNT(asked),
         .availability = {.window_ns = NS_PER_S,

@@ -342,6 +342,7 @@ static const struct schema_key load_keys[] = {
      .example = "store"},
     {.name = "service",
      .type = SCHEMA_TEXT,
+     .example = "web",
      .description = "Service through which the load reaches a target of pods: NAME, NAME.NAMESPACE "
                     "or 'none'. Default: one that leads to the target's 'port' on all its pods"},
     {.name = "region",
