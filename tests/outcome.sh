@@ -11,9 +11,9 @@ prepare_example()
     tar --create --exclude=images --directory=scenarios compose kubernetes | tar --extract --directory="$2"
     scenario=$2/${1#scenarios/}
     "${scenario%/*}/build.sh" >"${log:?}" 2>&1 && return
-    local reason
-    if reason=$(grep -o '[^ ]* is not installed$' "$log"); then # not squall's wording
-        skip "$1" "$reason"
+    grep -o '[^ ]* is not installed$' "$log" >"$2/missing" # not squall's wording
+    if [ -s "$2/missing" ]; then
+        skip "$1" "$(cat "$2/missing")"
     else
         bad "the image of $1"
     fi

@@ -343,8 +343,7 @@ static const struct schema_key load_keys[] = {
     {.name = "service",
      .type = SCHEMA_TEXT,
      .example = "web",
-     .description = "Service through which the load reaches a target of pods: NAME, NAME.NAMESPACE "
-                    "or 'none'. Default: one that leads to the target's 'port' on all its pods"},
+     .description = "NAME or NAME.NAMESPACE of the Service that the load uses, or 'none'"},
     {.name = "region",
      .type = SCHEMA_NAME,
      .description = "Region in which the load's clients run, chosen from the names defined under "

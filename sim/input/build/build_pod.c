@@ -76,8 +76,10 @@ static const struct schema_key probe_keys[] = {
                                  .example = "5s"},
 };
 
-const struct schema_object build_probe_object = {
-    .name = "podProbe", .keys = probe_keys, .key_count = ARRAY_COUNT(probe_keys), .has_options = true};
+const struct schema_object build_probe_object = {.name = "podProbe",
+                                                 .keys = probe_keys,
+                                                 .key_count = ARRAY_COUNT(probe_keys),
+                                                 .has_options = true};
 
 static const char *refuse_text(const struct spec_entry *entry)
 {

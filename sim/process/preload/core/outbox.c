@@ -3,6 +3,7 @@
  * Appends records to the outbox (shm.h), and reports refused calls, inputs and host errors. */
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/preload.h"
+#include "sim/process/shm/shm_neighbor.h"
 
 #include <sys/resource.h>
 
@@ -79,4 +80,12 @@ long host_checked(long result)
         shm->lacks_files = true;
     }
     return result;
+}
+
+long neighbor_ask(struct shm_neighbor_request request)
+{
+    request.thread = (uint32_t)self;
+    outbox_add(&(struct shm_record){.kind = RECORD_ADDRESSES, .size = sizeof(request)}, &request);
+    scheduler_flush_outbox();
+    return shm->files.disk[self].result;
 }

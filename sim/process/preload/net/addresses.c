@@ -248,14 +248,6 @@ long addresses_change(struct netlink_request *request, struct address_changes *c
 
 /* ------------------------------------------------------------------------------- the ARP cache */
 
-long neighbor_ask(struct shm_neighbor_request request)
-{
-    request.thread = (uint32_t)self;
-    outbox_add(&(struct shm_record){.kind = RECORD_ADDRESSES, .size = sizeof(request)}, &request);
-    scheduler_flush_outbox();
-    return shm->files.disk[self].result;
-}
-
 uint32_t neighbor_look_up(uint32_t address)
 {
     return (uint32_t)neighbor_ask(
