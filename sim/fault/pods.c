@@ -151,9 +151,9 @@ static struct pod_operation *add_operation(struct fault_process *process, struct
 
 static void start_rollout(struct fault_process *process, struct node *node)
 {
-    struct node_set struck = controller_nodes(node);
-    node_set_keep(&struck, &process->struck);
-    if (node->index == node_set_first(&struck)) {
+    struct node_set hit_nodes = controller_nodes(node);
+    node_set_keep(&hit_nodes, &process->struck);
+    if (node->index == node_set_first(&hit_nodes)) {
         fault_pass(process, false);
         (void)add_operation(process, node);
         controller_roll_out(node, (enum spec_rollout_version)process->fault->rollout_version);

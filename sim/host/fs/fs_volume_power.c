@@ -229,9 +229,9 @@ void fs_shared_power_off(const struct node *node, struct fs_shared_outage *outag
         lifecycle_is_beyond_faults(&world->nodes[fs_author_of(node) - 1])) {
         return;
     }
-    const struct node_set *struck = outage->nodes;
+    const struct node_set *hit_nodes = outage->nodes;
     struct node_set nodes = spec_pod_nodes(world->spec, node->index);
-    node_set_join(&nodes, struck);
+    node_set_join(&nodes, hit_nodes);
     outage->nodes = &nodes;
     for (struct fs_volume *volume = world->volumes; volume != NULL; volume = volume->next) {
         const struct node *user = find_user(volume, node);
@@ -239,7 +239,7 @@ void fs_shared_power_off(const struct node *node, struct fs_shared_outage *outag
             power_off(volume, user, outage);
         }
     }
-    outage->nodes = struck;
+    outage->nodes = hit_nodes;
 }
 
 uint64_t fs_shared_states(const struct node *node)
