@@ -133,6 +133,8 @@ expect_outcome 0 'probe("first") == 1' -- run load.yaml "${deletes[@]}"
 quits=(--set 'system.groups.web.options.environment={QUITS: now}')
 expect_outcome 99 -- run load.yaml "${deletes[@]}" "${quits[@]}"
 expect_outcome 99 'probe("client.no-endpoints") == 1' -- run load.yaml "${closes[@]}" --set system.groups.web.nodes=1
+expect 0 'stale endpoint' -- squall replay load.yaml --allow-processes --seed 1 "${deletes[@]}" "${quits[@]}" \
+    --set faults.delete.at=1050ms
 
 expect 0 '!warning' -- squall check load.yaml
 expect 0 @unknown-service -- squall check load.yaml --set 'services.web.selector={statefulset.kubernetes.io/pod-name: web-1}'

@@ -8,6 +8,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
+#include "sim/spec/service.h"
 #include "sim/spec/status.h"
 #include "sim/worker/story/request_path.h"
 #include "sim/worker/story/surroundings.h"
@@ -352,6 +353,21 @@ static void write_path(const struct request_path *path, const struct surrounding
     }
 }
 
+static const char *why_unsent(const struct choice *choice)
+{
+    const struct sq_operation *operation = &choice->operation;
+    const struct spec_services *services = spec_services_of(choice->world->spec);
+    const bool has_called_service = operation->attempts > 0 && services != NULL &&
+                                    services->loads[operation->load].service != NULL;
+    if (has_called_service && operation->status == SQ_E_REFUSED) {
+        return "the Service had no ready endpoint, and refused the connection";
+    }
+    if (has_called_service && operation->status == SQ_E_TIMEOUT) {
+        return "the Service sent the connection to a stale endpoint, whose pod was gone";
+    }
+    return "the client sent no attempt of this request to a node";
+}
+
 static void write_operation(const struct choice *choice, const struct exchanges *exchanges,
                             const struct surroundings *surroundings, struct story *story)
 {
@@ -367,7 +383,7 @@ static void write_operation(const struct choice *choice, const struct exchanges 
                  &(struct story_event){.kind = STORY_NOTE,
                                        .who = choice->world->node_count + operation->load,
                                        .start_ns = operation->invoked},
-                 "the client sent no attempt of this request to a node");
+                 why_unsent(choice));
     }
     explain_operation(choice, &story->explanation);
     write_path(&path, surroundings, &subject, story);
