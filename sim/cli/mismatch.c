@@ -145,7 +145,9 @@ static void print_difference(const struct difference *difference, FILE *out)
 {
     switch (difference->kind) {
     case DIFFERENCE_SCENARIO:
-        fputs("    the scenario or its settings have changed\n", out);
+        fputs("    the scenario or its settings have changed, which include base scenarios, "
+              "Compose files and manifests\n",
+              out);
         return;
     case DIFFERENCE_CODE:
         fputs("    the code under test has changed\n", out);

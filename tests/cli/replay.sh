@@ -112,6 +112,7 @@ expect 2 @invalid-value "--log.*'n1'" -- squall replay prints.yaml --log n1
 expect 0 '!puts|printf|unended' -- squall run prints.yaml
 expect 0 @default-configuration "'rate=40/s'" ': pass' 'CROSSED latency' -- squall replay thresholds.yaml
 expect 0 '"identical":true' -- squall replay --format json thresholds.yaml --cell rate=60/s
+expect 4 'CROSSED latency' '!RECUR' -- squall replay thresholds.yaml --seed 1 --cell rate=40/s --expect-hash 0123456789abcdef
 expect 2 @unknown-configuration "'rate=1/s'" 'rate=40/s' -- squall replay thresholds.yaml --cell rate=1/s
 
 # ---------------------------------------------------------------------------------------------- histories

@@ -166,7 +166,8 @@ static void print_expected(const struct comparison *comparison)
     if (strcmp(comparison->original.hex, expected) == 0) {
         return;
     }
-    if (strcmp(comparison->replayed->verdict, "pass") == 0) {
+    if (strcmp(comparison->replayed->verdict, "pass") == 0 &&
+        comparison->arguments->crossed.length == 0) {
         puts("  If the original run failed, ITS FAILURE DID NOT RECUR.");
     }
 }
