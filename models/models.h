@@ -32,6 +32,8 @@ struct spec_program;
 /* Checks the options of model `process` that do not depend on the host, such as patterns. Returns
  * NULL if they are valid, else the reason. The text is valid until the next call. */
 const char *models_check_program(const struct spec_program *options);
+/* The same for the volumes that two groups with valid options share. Both may be one group. */
+const char *models_check_volumes(const struct spec_program *one, const struct spec_program *other);
 /* These stand for sq_model.refuse and sq_model.code. The first one also examines the host. */
 const char *models_refuse_program(const struct spec_program *options);
 uint64_t models_hash_program(const struct spec_program *options);

@@ -22,6 +22,7 @@
 #include "sim/input/table/samples.h"
 #include "sim/input/schema.h"
 #include "sim/input/seeds.h"
+#include "sim/input/system_files.h"
 #include "sim/input/version.h"
 
 #include <inttypes.h>
@@ -163,8 +164,12 @@ static bool read_axis(struct scenario *scenario, const struct yaml_node *key,
                           path);
     }
     struct err err = {0};
+    const struct yaml_node *tree = /* the expansion has removed the keys that name files */
+        system_files_have_path(path)
+            ? scenario_with_written_system(scenario, scenario->tree, &scenario->arena)
+            : scenario->tree;
     for (uint32_t index = 0; index < value->count; index++) {
-        if (schema_set(path, scenario->tree, value->items[index], &scenario->arena, &err) == NULL) {
+        if (schema_set(path, tree, value->items[index], &scenario->arena, &err) == NULL) {
             return diag_error(diag, key->place, key->width, err_kind_or(&err, MISTAKE_INVALID_PATH),
                               "%s", err.text);
         }

@@ -111,7 +111,7 @@ static const char *folder_for(const struct scenario *scenario, const struct yaml
     return base_paths_directory(tree, scenario->folder, arena);
 }
 
-static const struct yaml_node *with_written_system(const struct scenario *scenario,
+const struct yaml_node *scenario_with_written_system(const struct scenario *scenario,
                                                    const struct yaml_node *tree,
                                                    struct arena *arena)
 {
@@ -126,7 +126,7 @@ static const struct yaml_node *apply(const struct scenario *scenario, const stru
                                      struct arena *arena, struct diag *diag)
 {
     ASSERT(scenario != NULL);
-    const struct yaml_node *written = with_written_system(scenario, tree, arena);
+    const struct yaml_node *written = scenario_with_written_system(scenario, tree, arena);
     const struct yaml_node *changed =
         apply_some(scenario, written, settings, count, true, arena, diag);
     if (changed != written) {
@@ -610,7 +610,7 @@ const char *scenario_as_written(const struct scenario *scenario,
     ASSERT(tree != NULL);
     for (uint32_t axis = 0; axis < scenario->axis_count; axis++) {
         if (system_files_have_path(scenario->axes[axis].path)) {
-            tree = with_written_system(scenario, tree, arena);
+            tree = scenario_with_written_system(scenario, tree, arena);
         }
     }
     return print_tree(version_fill(&scenario->version, tree, arena), arena);

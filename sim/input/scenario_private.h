@@ -38,6 +38,10 @@ const struct yaml_node *scenario_without(struct arena *arena, const struct yaml_
  * need overrides or the first values of the axes to be valid. NULL or incomplete after a report. */
 const struct yaml_node *scenario_read_compose(struct scenario *scenario,
                                               const struct yaml_node *tree, struct diag *diag);
+/* Returns an expanded tree with scenario->system, and without the Services of its manifests. */
+const struct yaml_node *scenario_with_written_system(const struct scenario *scenario,
+                                                     const struct yaml_node *tree,
+                                                     struct arena *arena);
 bool scenario_is_fixed(const char *path);
 void scenario_check_cells(const struct scenario *whole, struct diag *diag);
 

@@ -369,7 +369,7 @@ static const struct yaml_node *set_below(const struct setting *setting,
     case SCHEMA_ONE:
         break;
     case SCHEMA_EITHER:
-        if (node != NULL && node->kind == YAML_SCALAR) {
+        if (node != NULL && node->kind != YAML_MAPPING) {
             node = yaml_with(setting->arena, NULL, key_node(setting, key->object->short_key), node);
         }
         return set_in_object(setting, key->object, node, rest);

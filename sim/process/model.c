@@ -222,6 +222,11 @@ const char *models_check_program(const struct spec_program *options)
     return wrong != NULL ? wrong : protocol_refuse(options);
 }
 
+const char *models_check_volumes(const struct spec_program *one, const struct spec_program *other)
+{
+    return root_check_volumes(one, other);
+}
+
 const char *models_refuse_program(const struct spec_program *options)
 {
     const char *missing = root_refuse(options);

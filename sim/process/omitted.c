@@ -33,6 +33,12 @@ const char *models_check_program(const struct spec_program *options)
     abort();
 }
 
+const char *models_check_volumes(const struct spec_program *one, const struct spec_program *other)
+{
+    (void)one, (void)other;
+    abort();
+}
+
 const char *models_refuse_program(const struct spec_program *options)
 {
     (void)options;

@@ -34,3 +34,15 @@ struct spec_entries spec_hook_of(struct spec_entries option, struct arena *arena
     }
     return (struct spec_entries){option.count, items};
 }
+
+bool spec_mounts_shared_claim(const struct spec_program *program, const char *name)
+{
+    const size_t length = strlen(SPEC_SHARED_CLAIM);
+    for (uint32_t i = 0; i < program->mounts.count; i++) {
+        const char *source = program->mounts.items[i].text;
+        if (strncmp(source, SPEC_SHARED_CLAIM, length) == 0 && strcmp(source + length, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -174,6 +174,18 @@ bool catalog_take_host_failure(void)
     return has_failed;
 }
 
+/* Compares the group with itself and with the earlier ones, whose options are valid. */
+static const char *check_volumes(const struct run_spec *spec, const struct spec_group *group)
+{
+    const char *wrong = NULL;
+    struct spec_parts at = {.spec = spec};
+    while (wrong == NULL && at.part != group && spec_next_part(&at)) {
+        wrong = at.part->program != NULL ? models_check_volumes(at.part->program, group->program)
+                                         : NULL;
+    }
+    return wrong;
+}
+
 bool catalog_check_nodes(const struct run_spec *spec, struct diag *diag)
 {
     const struct spec_place place = {spec->file, 0, 0};
@@ -194,6 +206,7 @@ bool catalog_check_nodes(const struct run_spec *spec, struct diag *diag)
         const char *refusal = NULL;
         if (group->program != NULL) {
             refusal = (runs_nothing ? models_check_program : models_refuse_program)(group->program);
+            refusal = refusal != NULL ? refusal : check_volumes(spec, group);
         } else if (!runs_nothing) {
             refusal = spec_refusal(group->model, group->options);
         }

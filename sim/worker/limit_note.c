@@ -185,14 +185,13 @@ static bool is_unaccepted(const struct run_spec *spec, const struct run_result *
 /* A program that cannot reach its peer may fail in any way. */
 void limit_note_discard(const struct run_spec *spec, struct run_result *result)
 {
-    const bool has_failed = result->verdict == VERDICT_FAIL;
     if (limit_note_lacking(result) != NULL) {
         limit_note_void(result, INTERFERENCE_INCOMPLETE_BUNDLE);
     } else if (find_text(result, INTERFERENCE_IO_LIMIT) != NULL) {
         limit_note_void(result, INTERFERENCE_IO_LIMIT);
     } else if (is_unaccepted(spec, result, INTERFERENCE_API_SERVER)) {
         limit_note_void(result, INTERFERENCE_API_SERVER);
-    } else if (has_failed && is_unaccepted(spec, result, INTERFERENCE_SHARED_IPC)) {
+    } else if (is_unaccepted(spec, result, INTERFERENCE_SHARED_IPC)) {
         limit_note_void(result, INTERFERENCE_SHARED_IPC);
     } else if (is_unaccepted(spec, result, INTERFERENCE_UNSHARED_NETWORK)) {
         limit_note_void(result, INTERFERENCE_UNSHARED_NETWORK);

@@ -76,6 +76,10 @@ sweep: {system.groups.web.nodes: [1, 3], system.kubernetes.namespace: [a, b]}
 END
 expect 0 '!warning' -- run swept.yaml
 stored out/swept 'SELECT count(DISTINCT cell_id) FROM run' 4
+printf '%s\n' 'extends: shop.yaml' 'name: overlays' 'sweep: {"system.kubernetes.files[0]": [manifests, other]}' >overlays.yaml
+expect_outcome 1 '[.cells[].pass] == [1, 0]' -- run overlays.yaml
+sed -i 's/kubernetes: .*/kubernetes: [manifests, job.yaml]/' shop.yaml
+expect 0 -- squall check overlays.yaml
 
 # ------------------------------------------------------------------------------------------------- import
 squall import manifests --image-path images >guessed.yaml

@@ -79,12 +79,11 @@ facts empty '0:0:755 0:0:777 0:0:777 0:0:1777 0:0:777 0:0:640 0:0:400' 'by-init 
     'ca.crt namespace token shop system:serviceaccount:shop:app' /dev/termination-log
 expect 0 -- replay --copy-files copied
 expect 0 -- test -s copied/db-0/data/large -a -e copied/db-0/part/new -a -s copied/db-0/made -a ! -e copied/db-0/part/made
-expect 5 /work -- replay --set 'system.groups.db-init.options.mountOptions={/work: tmpfs}' --set system.groups.db.options.container=app \
-    --set 'system.groups.db-init.options.container=app'
+expect 0 -- squall check s.yaml --set 'system.groups.db-init.options.mountOptions={/work: "mode=0777,noexec"}'
 
 options=system.groups.db-init.options
 for wrong in 'mounts={/a: "claim:"}' 'mounts={/a: "pod:a/b"}' 'mountOptions={/work: size=much}' 'mountOptions={/work: "subpath=../a"}' \
-    'volumeFiles={c/a: text}' fsGroup=staff fsGroupChangePolicy=OnRootMismatch; do
+    'mountOptions={/work: tmpfs}' 'exclusiveClaims=[s]' 'droppedCapabilities=[NICE]' 'volumeFiles={c/a: text}' fsGroup=staff fsGroupChangePolicy=OnRootMismatch; do
     expect 2 @invalid-option -- squall check s.yaml --set "$options.$wrong"
 done
 options=system.groups.db.options
@@ -92,6 +91,44 @@ for wrong in 'volumeFiles={c/sub: x}' 'volumeFiles={c/..data: x}' 'volumeFiles={
     'volumeFileOptions={c: mode=999}'; do
     expect 2 @invalid-option -- squall check s.yaml --set "$options.$wrong"
 done
+
+# ---------------------------------------------------------------------------------------------- exclusive claims
+# A replacement waits for the terminating pod. A rollout's surge needs both pods on one machine.
+system "$(fault 'action: delete')"
+container db "mounts: {/c: 'shared-claim:c'}, exclusiveClaims: [c], controller: {kind: Deployment}" \
+    'say start; trap "sleep 3; say end; exit" TERM; sleep 999 & wait'
+facts start end start
+facts start start end -- --set "$options.exclusiveClaims=[]"
+expect_outcome 3 '.claims[.answer.claim].topic == "exclusive-claim"' -- run --set faults.f.action=rollout
+facts start end start -- --set faults.f.action=rollout --set "$options.controller={kind: Deployment, maxUnavailable: 1}"
+
+# ---------------------------------------------------------------------------------------------- users and capabilities
+system
+container db 'droppedCapabilities: [ALL], workingDirectory: /new' 'touch /dev/f; chown 7 /dev/f && say chown
+    say $(id -u) $(su -s /bin/sh -c "echo su" root); idle'
+facts 0
+facts chown 0 -- --set "$options.extraCapabilities=[CHOWN]"
+facts 7 -- --set "$options.user=7" --set "$options.runAsNonRoot=true" --set "$options.command=[sh, -c, 'echo fact \$(id -u); sleep 99']"
+for user in '' 0:7 root; do
+    expect 2 @invalid-option -- run --set "$options.user='$user'" --set "$options.runAsNonRoot=true"
+done
+
+# ---------------------------------------------------------------------------------------------- kernel settings
+system
+container db-init 'container: init' 'echo 5 >/proc/sys/net/core/somaxconn'
+container db 'sysctls: {net.ipv4.tcp_syn_retries: 2}' 'sleep 1; echo 6 >/proc/sys/net/core/somaxconn; idle'
+container db-side 'container: app' 'cd /proc/sys/net; say $(cat core/somaxconn ipv4/tcp_syn_retries); sleep 2; say $(cat core/somaxconn); idle'
+sed -i "s|image: './oci:box', ||" s.yaml # in an image, the settings are read-only
+facts '5 2' 6
+
+# System V segments are not shared, also after the end of the container that has created them.
+for kind in init sidecar; do
+    system
+    container db-first "container: $kind" "sharing segment 7; [ $kind = init ] || idle"
+    container db 'container: app' 'sharing segment ${KEY:-7}; idle'
+    expect_outcome 3 '.claims[.answer.claim].topic == "shared-ipc"' -- run
+done
+expect_outcome 0 'none(claims("interference") | select(.topic == "shared-ipc"))' -- run --set "$options.environment={KEY: 8}"
 
 # ---------------------------------------------------------------------------------------------- fsGroup
 # owners FAULT FACT [ARGUMENT...]: the modes of a private directory and file at the second start.

@@ -102,12 +102,20 @@ fails 'is in a restart loop: failed its liveness probe'
 stored out/s "SELECT count(*) >= 4 FROM story WHERE who = 'app-0' AND text LIKE '%liveness%'" 1
 pods 5s "$kill" "app: $recovers, startupProbe: {command: [test, -e, /tmp/up], period: 5s, failures: 6}"
 passes
-# A loop that has lasted until the time limit fails even if it would end later, as one that the load sustains does.
+# A loop that ends after the time limit is no failure, unless the end of a load may have ended it.
 ends="command: $(sh "echo >>/data/n; $idle"), livenessProbe: {command: $(sh 'wc -l </data/n | grep -qx "[16]"'), period: 3s}"
-pods 130s "$kill" "app: $ends"
-fails 'is in a restart loop: failed its liveness probe'
-pods 5s "$kill" "app: $ends"
+pods 60s "$kill" "app: $ends"
 passes
+loaded()
+{
+    pods "$1" "$kill" "app: $(web 80 | sed 's/mkdir/echo >>\/data\/n; mkdir/'), port: 80, stopGracePeriod: 0s,
+        livenessProbe: {command: $(sh "wc -l </data/n | grep -qx \"[1$2]\""), period: 3s}"
+    sed -i 's/protocol: none/protocol: http/; $aload: {web: {rate: 1/s, requests: [{path: /a/}]}}' s.yaml
+}
+loaded 60s 6
+expect_outcome 3 '.claims[.answer.claim].topic == "cut-restart-loop"' 'signatures == []' -- run
+loaded 280s 8
+fails 'is in a restart loop: failed its liveness probe'
 pods 5s "$kill" "app: command: $(sh "test -e /data/ran || : >/tmp/up; : >/data/ran; $idle"),
     readinessProbe: {command: [test, -e, /tmp/up], period: 9s}"
 fails "$unready"

@@ -107,6 +107,11 @@ passes
 reports shared-ipc --set 'system.groups.b.options.command=[sh, -c, "sleep 2; sharing socket /v/socket connect; true"]'
 fails='system.groups.b.options.command=[sh, -c, "sleep 2; sharing socket /v/socket connect"]'
 reports shared-ipc --set "$fails"
+waits='system.groups.b.options.command=[sh, -c, "sleep 2; sharing socket /v/socket connect; true"]'
+load=(--set "$waits" --set 'system.groups.a.options.protocol=http' --set 'system.groups.a.options.port=80' --set 'load={web: {rate: 1/s, target: a}}'
+    --set 'system.groups.a.options.command=[sh, -c, "sharing socket /v/socket listen & exec httpd -f"]' --set 'thresholds={success: [rate > 99%]}')
+reports shared-ipc "${load[@]}"
+expect 99 -- run "${load[@]}" --set 'accept=[shared-ipc]'
 expect 1 -- run --set "$fails" --set 'accept=[shared-ipc]'
 reports shared-ipc --set 'system.groups.b.options.command=[sh, -c, "sleep 2; echo lost 1<>/v/fifo"]'
 system

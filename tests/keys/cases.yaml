@@ -966,7 +966,7 @@ exceptions:
   - keys: "model.process.{mounts,readOnly,mountOptions,hostPermissions,stdinOpen,extraCapabilities} faults[].recreate"
     kinds: anywhere
     reason: They need an image, which tests/cli/container_files.sh and container_mounts.sh have.
-  - keys: "model.process.{volumeFiles,volumeFileOptions,fsGroup,fsGroupChangePolicy,serviceAccount}"
+  - keys: "model.process.{volumeFiles,volumeFileOptions,fsGroup,fsGroupChangePolicy,serviceAccount,exclusiveClaims}"
     kinds: anywhere
     reason: They need a pod with an image, which tests/cli/pod_files.sh has.
   - keys: "model.process.{pod,container,restartPolicy,startupProbe,readinessProbe,livenessProbe}*"
@@ -979,6 +979,9 @@ exceptions:
   - keys: "availability.{rollouts,drains}*"
     kinds: anywhere
     reason: They need pods, which tests/cli/planned_outages.sh has.
+  - keys: "model.process.{droppedCapabilities,runAsNonRoot}"
+    kinds: anywhere
+    reason: They need an image, which tests/cli/pod_files.sh has.
   - keys: "model.process.unconfined"
     kinds: anywhere
     reason: It needs an image, which tests/cli/async_io.sh has.

@@ -204,10 +204,13 @@ def test_edges() -> None:
     shared = (workload(mount, 'volumes: [{name: v, persistentVolumeClaim: {claimName: c}}]', 'replicas: 2') +
               f'---\n{{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {{name: c}}, {claim}}}')
     reports('unsupported-manifest-key', shared)
-    reports('unenforced-manifest-key', shared.replace('replicas: 2', ''), status=0)
-    scenario(shared, '', '--set', 'system.kubernetes.ignore=accessModes')
-    reports('unsupported-manifest-key', workload('securityContext: {runAsUser: 0, capabilities: {drop: [ALL]}}'))
-    scenario(workload('securityContext: {runAsUser: 7, capabilities: {drop: [ALL]}}'))
+    has(options_of(shared.replace('replicas: 2', ''))['web'], {'exclusiveClaims': 'c.default'})
+    has(options_of(shared.replace('Once', 'Many'))['web'], {'exclusiveClaims': []})
+    has(options_of(shared, '', '--set', 'system.kubernetes.ignore=accessModes')['web'], {'exclusiveClaims': []})
+    confined = workload('securityContext: {capabilities: {drop: [ALL]}}', 'securityContext: {runAsNonRoot: yes}')
+    has(options_of(confined)['web'], {'droppedCapabilities': 'ALL', 'runAsNonRoot': 'true'})
+    has(options_of(confined, '', '--set', 'system.kubernetes.ignore=[drop, runAsNonRoot]')['web'],
+        {'droppedCapabilities': [], 'runAsNonRoot': 'false'})
 
 
 def test_reports() -> None:
@@ -248,8 +251,7 @@ def test_reports() -> None:
             ('too-many', ''.join(workload(metadata=f'name: w{number}') for number in range(201)))]:
         reports(identifier, manifests)
     for manifests in [workload() + '---\n{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy}',
-                      workload(pod='hostUsers: false'),
-                      workload('securityContext: {capabilities: {drop: [ALL]}}')]:
+                      workload(pod='hostUsers: false')]:
         reports('unenforced-manifest-key', manifests, status=0)
     result = run(workload(pod='hostNetwork: true, hostPID: false'), '', '--set', 'system.kubernetes.ignore=hostNetwork')
     check(result.returncode == 0 and 'hostNetwork' not in result.stderr, result.stderr)

@@ -14,6 +14,7 @@
 #include <sys/file.h>
 #include <sys/inotify.h>
 #include <sys/mman.h>
+#include <sys/shm.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -183,15 +184,24 @@ static void write_synced(const char *path, const char *text)
     must(fsync(file));
 }
 
+/* Finds or creates a System V segment. */
+static void use_segment(const char *key, const char *unused)
+{
+    (void)unused;
+    if (shmget((key_t)strtol(key, NULL, 10), 4096, IPC_CREAT | 0600) < 0) {
+        exit(1);
+    }
+}
+
 int main(int argc, char **argv)
 {
     static const struct {
         const char *name;
         void (*run)(const char *path, const char *argument);
-    } modes[] = {{"flock", use_flock},        {"both", lock_both}, {"store", store},
-                 {"follow", follow},          {"watch", watch},    {"socket", use_socket},
-                 {"sync", write_synced},      {"echo", echo},      {"call", call},
-                 {"datagrams", use_datagrams}};
+    } modes[] = {{"flock", use_flock},         {"both", lock_both},     {"store", store},
+                 {"follow", follow},           {"watch", watch},        {"socket", use_socket},
+                 {"sync", write_synced},       {"echo", echo},          {"call", call},
+                 {"datagrams", use_datagrams}, {"segment", use_segment}};
     for (size_t i = 0; argc > 2 && i < sizeof(modes) / sizeof(modes[0]); i++) {
         if (strcmp(argv[1], modes[i].name) == 0) {
             modes[i].run(argv[2], argc > 3 ? argv[3] : "0");

@@ -538,6 +538,27 @@ static void note_unfinished_stops(struct world *world)
     }
 }
 
+struct port_search {
+    uint16_t port;
+    bool is_found;
+};
+
+static void compare_port(void *context, uint16_t port)
+{
+    struct port_search *search = context;
+    search->is_found |= port == search->port;
+}
+
+bool operator_listens_on(struct node *node, uint16_t port)
+{
+    const struct operator_ops *ops = operator_ops_of(node);
+    struct port_search search = {.port = port};
+    if (node->state == NODE_UP && ops != NULL) {
+        ops->list_ports(&node->env, compare_port, &search);
+    }
+    return search.is_found;
+}
+
 const struct operator_ops *operator_ops_of(const struct node *node)
 {
     const struct operator_state *state = node->world->operator_state;

@@ -185,6 +185,8 @@ bool operator_begin_closing(struct world *world);
 bool operator_has_closed(const struct world *world);
 /* Reports the commands, stops, restarts, checks and comparisons that have not finished. */
 void operator_finish(struct world *world);
+/* True if the node is up, and other nodes can connect to this TCP port. */
+bool operator_listens_on(struct node *node, uint16_t port);
 /* NULL: the node has run no program. */
 const struct operator_ops *operator_ops_of(const struct node *node);
 

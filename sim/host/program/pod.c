@@ -341,8 +341,11 @@ static void sync_active(struct pod *pod)
     if (!pod->has_sandbox && pod->outcome == POD_ABSENT) {
         if (program->restart_policy == SPEC_RESTART_NEVER && has_run(pod)) {
             pod->outcome = POD_FAILED;
-        } else {
+        } else if (pod_claims_attach(pod)) {
             create_sandbox(pod);
+        } else {
+            pod_wake_at(pod, pod_now(pod->main->world) + RELIST_NS);
+            return;
         }
     }
     if (pod->outcome == POD_ABSENT) {
@@ -420,6 +423,7 @@ void pod_create(struct node *node)
     pod->outcome = POD_ABSENT;
     pod->is_due = true;
     pod->is_reported = false;
+    pod->awaits_claim = false;
     pod->generation++;
     pod->sandbox_count = 0;
     pod->restart_count = 0;

@@ -61,26 +61,11 @@ static void hand_over(struct pod_action *action, struct node *target)
 
 /* ---------------------------------------------------------------------------------- connections */
 
-struct port_search {
-    uint16_t port;
-    bool is_found;
-};
-
-static void compare_port(void *context, uint16_t port)
-{
-    struct port_search *search = context;
-    search->is_found |= port == search->port;
-}
-
 static struct node *find_listener(const struct pod *pod, uint16_t port)
 {
     for (uint32_t i = 0; i < pod->container_count; i++) {
         struct node *node = pod->containers[i]->node;
-        struct port_search search = {.port = port};
-        if (node->state == NODE_UP) {
-            operator_ops_of(node)->list_ports(&node->env, compare_port, &search);
-        }
-        if (search.is_found) {
+        if (operator_listens_on(node, port)) {
             return node;
         }
     }

@@ -70,6 +70,7 @@ struct pod {
     enum pod_phase outcome; /* once only sidecars are left to stop; else POD_ABSENT */
     bool is_due;            /* its controller knows that it should exist */
     bool is_ready;
+    bool awaits_claim; /* it has logged that */
     bool has_sandbox;
     bool has_lost_power; /* and the kubelet has not handled that yet */
     bool is_reported;    /* as a violation */
@@ -125,6 +126,11 @@ void pod_wake_at(struct pod *pod, int64_t instant_ns);
 bool pod_has_reached(struct pod *pod, int64_t instant_ns);
 /* The first instant from `instant_ns` on at which the kubelet lists its containers. */
 int64_t pod_next_relist(const struct pod *pod, int64_t instant_ns);
+
+/* --------------------------------------------------------------------------------- pod_claims.c */
+
+/* Call it before the pod gets a sandbox. False: it must wait for one of its `exclusiveClaims`. */
+bool pod_claims_attach(struct pod *pod);
 
 /* ------------------------------------------------------------------------------ pod_container.c */
 

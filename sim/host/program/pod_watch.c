@@ -11,6 +11,7 @@
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/services.h"
 #include "sim/host/program/startup.h"
+#include "sim/host/program/templates.h"
 #include "sim/spec/interference.h"
 
 #include <stdio.h>
@@ -18,11 +19,10 @@
 #define POLL_NS       NS_PER_S
 #define STABLE_NS     (10 * NS_PER_S)
 #define STABLE_NS_MAX (600 * NS_PER_S) /* after which the kubelet forgets a backoff */
-#define CALM_KILLS    3                /* in a row make a loop, even if it ends with the load */
+#define CALM_KILLS    3                /* in a row may be a loop that the load sustains */
 #define FAILURES_MAX  5                /* after which a further start is no progress */
-#define RECOVERY_NS                                                                                \
-    (60 * NS_PER_S) /* for programs outside pods, on which a container may depend                  \
-                     */
+/* For programs outside pods, on which a container may depend. */
+#define RECOVERY_NS     (60 * NS_PER_S)
 #define JOB_NS          (600 * NS_PER_S)
 #define PATIENCE_NS_MAX (NS_PER_S * 6 * 3600)
 
@@ -397,7 +397,25 @@ const char *pod_watch_defect(const struct node *node)
                : NULL;
 }
 
-/* A loop that the load sustains would end with the load, so it counts at the time limit. */
+/* A loop that the load sustains ends with the load, so waiting for the pod cannot reveal it. */
+static void check_loop_at_limit(struct container *container)
+{
+    const struct world *world = container->node->world;
+    const uint32_t kills = container->failures.calm_kills;
+    const bool looks_well =
+        container->is_ready && container->probes[SPEC_PROBE_LIVENESS].latest == POD_SUCCESS;
+    if ((world->load_count == 0 && !templates_exist(world)) || kills < CALM_KILLS || looks_well ||
+        !is_looping(container) || container->pod->is_reported) {
+        return;
+    }
+    if (kills >= FAILURES_MAX) {
+        report_loop(container, " that has outlasted all faults");
+    } else {
+        program_interfere(&container->node->env, INTERFERENCE_CUT_RESTART_LOOP,
+                          "the load ended while probes kept killing a container of the group");
+    }
+}
+
 void pod_watch_begin(struct world *world)
 {
     struct pods *pods = world->pods;
@@ -407,15 +425,8 @@ void pod_watch_begin(struct world *world)
     pods->is_watching = true;
     pods->watch_ns = pods->progress_ns = pod_now(world);
     for (sq_node i = 0; i < world->node_count; i++) {
-        struct container *container = pods->by_node[i];
-        if (container == NULL) {
-            continue;
-        }
-        const bool looks_well =
-            container->is_ready && container->probes[SPEC_PROBE_LIVENESS].latest == POD_SUCCESS;
-        if (is_looping(container) && container->failures.calm_kills >= CALM_KILLS && !looks_well &&
-            !container->pod->is_reported && services_can_wait(world)) {
-            report_loop(container, " that has outlasted all faults");
+        if (pods->by_node[i] != NULL && services_can_wait(world)) {
+            check_loop_at_limit(pods->by_node[i]);
         }
     }
     poll_pods(world, NULL);

@@ -101,26 +101,9 @@ static bool is_listening(struct node *node)
     return node->state == NODE_UP && ops != NULL && ops->is_listening(&node->env);
 }
 
-struct port_search {
-    uint16_t port;
-    bool is_found;
-};
-
-static void compare_port(void *context, uint16_t port)
-{
-    struct port_search *search = context;
-    search->is_found |= port == search->port;
-}
-
 static bool is_open(const struct world *world, const struct spec_published *published)
 {
-    struct node *node = &world->nodes[published->node];
-    const struct operator_ops *ops = operator_ops_of(node);
-    struct port_search search = {.port = published->port};
-    if (node->state == NODE_UP && ops != NULL) {
-        ops->list_ports(&node->env, compare_port, &search);
-    }
-    return search.is_found;
+    return operator_listens_on(&world->nodes[published->node], published->port);
 }
 
 static const struct spec_topology *topology_of(const struct world *world)

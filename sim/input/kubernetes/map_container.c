@@ -20,26 +20,23 @@ static const struct yaml_node *security_of(const struct kubernetes_subject *subj
                        : convert_at(yaml_find(subject->workload->pod, "securityContext"), path);
 }
 
+/* NULL also if the scenario's `ignore` lists the key. */
+static const struct yaml_node *enforced_security_of(const struct kubernetes_subject *subject,
+                                                    const char *path, const char *key)
+{
+    const struct yaml_node *value = security_of(subject, path);
+    return value != NULL && convert_is_ignored(&subject->map->report.ignored, key) ? NULL : value;
+}
+
 static const struct yaml_node *user_of(const struct kubernetes_subject *subject)
 {
     struct kubernetes_report *report = &subject->map->report;
     const struct yaml_node *user = security_of(subject, "runAsUser");
     const struct yaml_node *group = security_of(subject, "runAsGroup");
     const struct yaml_node *non_root = security_of(subject, "runAsNonRoot");
-    const struct yaml_node *dropped = security_of(subject, "capabilities.drop");
-    const bool is_non_root = kubernetes_has(non_root, "", "true");
-    if (is_non_root && user == NULL) {
-        kubernetes_warn(report, non_root, "runAsNonRoot",
-                        "Kubernetes starts the container only if the image's USER is a number "
-                        "other than 0.");
-    } else if (is_non_root && kubernetes_has(user, "", "0")) {
+    if (kubernetes_has(non_root, "", "true") && kubernetes_has(user, "", "0")) {
         kubernetes_fail(report, user, MISTAKE_INCONSISTENT_VALUES,
                         "the container never starts, because 'runAsNonRoot' forbids the user 0");
-    } else if (kubernetes_count(dropped) > 0 && kubernetes_has(user, "", "0")) {
-        kubernetes_refuse(report, dropped, "drop", "Root would keep the default capabilities.");
-    } else if (dropped != NULL && user == NULL) {
-        kubernetes_warn(report, dropped, "drop",
-                        "If the container runs as root, it keeps the default capabilities.");
     }
     if (user == NULL && group != NULL) {
         kubernetes_refuse(report, group, "runAsGroup", "It needs 'runAsUser'.");
@@ -101,6 +98,13 @@ static const struct yaml_node *security_options(const struct kubernetes_subject 
     }
     options =
         convert_with(arena, options, "extraCapabilities", security_of(subject, "capabilities.add"));
+    options = convert_with(arena, options, "droppedCapabilities",
+                           enforced_security_of(subject, "capabilities.drop", "drop"));
+    const struct yaml_node *non_root =
+        enforced_security_of(subject, "runAsNonRoot", "runAsNonRoot");
+    if (kubernetes_has(non_root, "", "true")) {
+        options = convert_with(arena, options, "runAsNonRoot", non_root);
+    }
     if (kubernetes_is_one_of(convert_text(security_of(subject, "seccompProfile"), "type"),
                              "|Unconfined")) {
         options = convert_with(arena, options, "unconfined", convert_scalar(arena, spec, "true"));

@@ -22,6 +22,7 @@ struct mounts {
     struct collection read_only;
     struct collection files;
     struct collection file_options;
+    struct collection exclusive; /* the names of claims */
 };
 
 /* What all mounts of a volume have in common. */
@@ -178,11 +179,9 @@ static struct volume shared_claim_of(struct mounts *mounts, const struct yaml_no
         kubernetes_refuse(mounts->report, name, "accessModes",
                           "Several pods mount this claim, which only one machine can attach.");
     } else if (is_exclusive(claim) &&
-               (is_shared || kubernetes_has(object, "spec.strategy.type", "RollingUpdate"))) {
-        kubernetes_warn(
-            mounts->report, name, "accessModes",
-            "Two pods can mount this claim simultaneously, also in a rollout. In Kubernetes, a "
-            "pod on a second machine would wait for it.");
+               !convert_is_ignored(&mounts->report->ignored, "accessModes")) {
+        const struct yaml_node *item = kubernetes_render(subject, name, strchr(source, ':') + 1);
+        collection_put(&mounts->exclusive, item, item);
     }
     return (struct volume){source, size_of(arena, claim, "spec.resources.requests.storage"),
                            kubernetes_has(reference, "readOnly", "true")};
@@ -302,7 +301,7 @@ const struct yaml_node *kubernetes_add_mounts(const struct kubernetes_subject *s
     const struct yaml_node *list = yaml_find(spec, "volumeMounts");
     struct collection empty;
     collection_init(&empty, arena, NULL);
-    struct mounts mounts = {subject, arena, &subject->map->report, empty, empty, empty,
+    struct mounts mounts = {subject, arena, &subject->map->report, empty, empty, empty, empty,
                             empty,   empty};
     if (kubernetes_has(spec, "securityContext.readOnlyRootFilesystem", "true")) {
         collection_append(&mounts.read_only, convert_scalar(arena, spec, "/"));
@@ -317,6 +316,10 @@ const struct yaml_node *kubernetes_add_mounts(const struct kubernetes_subject *s
     options = with_entries(options, "mountOptions", &mounts.options);
     options = with_entries(options, "volumeFiles", &mounts.files);
     options = with_entries(options, "volumeFileOptions", &mounts.file_options);
+    if (mounts.exclusive.count > 0) {
+        options = convert_with(arena, options, "exclusiveClaims",
+                               collection_sequence(&mounts.exclusive, spec));
+    }
     return convert_with(arena, options, "readOnly",
                         mounts.read_only.count > 0 ? collection_sequence(&mounts.read_only, spec)
                                                    : NULL);

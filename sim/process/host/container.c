@@ -101,6 +101,36 @@ static uint64_t parse_capability(const char *text)
     return strcasecmp(text, "ALL") == 0 ? ALL_CAPABILITIES : 0;
 }
 
+/* The capabilities that a list names individually, and whether it has ALL. */
+struct capability_list {
+    uint64_t named;
+    bool has_all;
+    bool has_unknown;
+};
+
+static struct capability_list parse_capabilities(struct spec_texts names)
+{
+    struct capability_list list = {0};
+    for (uint32_t i = 0; i < names.count; i++) {
+        const uint64_t bits = parse_capability(names.items[i]);
+        list.named |= bits != ALL_CAPABILITIES ? bits : 0;
+        list.has_all |= bits == ALL_CAPABILITIES;
+        list.has_unknown |= bits == 0;
+    }
+    return list;
+}
+
+/* As in containerd's WithCapabilities, ALL applies before the names, and a drop after an add. */
+static uint64_t capabilities_of(const struct spec_program *options)
+{
+    const struct capability_list added = parse_capabilities(options->extra_capabilities);
+    const struct capability_list dropped = parse_capabilities(options->dropped_capabilities);
+    const uint64_t base = dropped.has_all ? 0
+                          : added.has_all ? ALL_CAPABILITIES
+                                          : CONTAINER_CAPABILITIES;
+    return (base | added.named) & ~dropped.named;
+}
+
 /* ---------------------------------------------------------------------------------- validation */
 
 const char *container_check_options(const struct spec_program *options)
@@ -138,12 +168,30 @@ const char *container_check_options(const struct spec_program *options)
                    "/dev/watchdog0";
         }
     }
-    for (uint32_t i = 0; i < options->extra_capabilities.count; i++) {
-        if (parse_capability(options->extra_capabilities.items[i]) == 0) {
-            return "extraCapabilities: write names of capabilities(7), such as SYS_NICE, or ALL";
-        }
+    if (parse_capabilities(options->extra_capabilities).has_unknown) {
+        return "extraCapabilities: write names of capabilities(7), such as SYS_NICE, or ALL";
     }
-    return NULL;
+    return parse_capabilities(options->dropped_capabilities).has_unknown
+               ? "droppedCapabilities: write names of capabilities(7), such as NET_RAW, or ALL"
+               : NULL;
+}
+
+/* As verifyRunAsNonRoot in the kubelet's kuberuntime/security_context_others.go. */
+static const char *refuse_root(const struct spec_program *options)
+{
+    static char reason[384];
+    const char *user = or_image(options->user, images_root(options)->config.user);
+    const size_t length = strcspn(user, ":");
+    if (!options->needs_non_root ||
+        (strspn(user, "0123456789") == length && strspn(user, "0") < length)) {
+        return NULL;
+    }
+    (void)snprintf(reason, sizeof(reason),
+                   "runAsNonRoot: Kubernetes never starts the container of the image '%.120s', "
+                   "because its user '%.64s' is not a number other than 0. Set 'runAsUser' in the "
+                   "manifest, or the option 'user'",
+                   options->image, length > 0 ? user : "root");
+    return reason;
 }
 
 static const char *refuse_image(const struct spec_program *options, const char *option)
@@ -156,7 +204,7 @@ static const char *refuse_image(const struct spec_program *options, const char *
     (void)snprintf(reason, sizeof(reason), "%s: %s", option,
                    is_empty ? "it has neither an ENTRYPOINT nor a CMD. Set 'command'"
                             : "its STOPSIGNAL is not a signal. Set 'stopSignal'");
-    return is_empty || container_stop_signal(options) == 0 ? reason : NULL;
+    return is_empty || container_stop_signal(options) == 0 ? reason : refuse_root(options);
 }
 
 const char *container_refuse(const struct spec_program *options)
@@ -202,10 +250,7 @@ void container_begin(struct process *process)
     settings->is_stdin_open = options->is_stdin_open;
     settings->adopts_all = program_is_in_pod(process->env);
     settings->is_confined = !options->is_unconfined;
-    settings->capabilities = CONTAINER_CAPABILITIES;
-    for (uint32_t i = 0; i < options->extra_capabilities.count; i++) {
-        settings->capabilities |= parse_capability(options->extra_capabilities.items[i]);
-    }
+    settings->capabilities = capabilities_of(options);
     const char *user = or_image(options->user, image->config.user);
     const char *directory = or_image(options->working_directory, image->config.working_directory);
     size_t groups_size = strlen(options->fs_group) + (options->fs_group[0] != '\0');

@@ -4,6 +4,7 @@
 #include "sim/base/base.h"
 #include "sim/host/program/program_options.h"
 #include "sim/process/host/mount_options.h"
+#include "sim/spec/pod.h"
 
 #include <limits.h>
 #include <resolv.h>
@@ -17,7 +18,7 @@
 enum fs_pod_kind pod_mounts_kind(const char *source)
 {
     static const char *const prefixes[] = {[FS_POD_CLAIM] = "claim:",
-                                           [FS_POD_SHARED_CLAIM] = "shared-claim:",
+                                           [FS_POD_SHARED_CLAIM] = SPEC_SHARED_CLAIM,
                                            [FS_POD_EMPTY] = "pod:",
                                            [FS_POD_PROJECTED] = PROJECTED};
     for (uint32_t kind = FS_POD_NONE + 1; kind < ARRAY_COUNT(prefixes); kind++) {
@@ -181,6 +182,18 @@ static const char *check_files(const struct spec_program *options)
     return NULL;
 }
 
+static const char *check_exclusive_claims(const struct spec_program *options)
+{
+    for (uint32_t i = 0; i < options->exclusive_claims.count; i++) {
+        const char *name = options->exclusive_claims.items[i];
+        if (!spec_mounts_shared_claim(options, name)) {
+            return complain("exclusiveClaims", name,
+                            "is not the NAME of a 'shared-claim:NAME' in 'mounts'");
+        }
+    }
+    return NULL;
+}
+
 const char *pod_mounts_check(const struct spec_program *options)
 {
     static const char needs_pod[] = "applies only to a container of a pod; set the option 'pod'";
@@ -206,12 +219,29 @@ const char *pod_mounts_check(const struct spec_program *options)
     if (group[0] == '\0' && options->fs_group_policy != SPEC_FS_GROUP_ALWAYS) {
         return complain("fsGroupChangePolicy", "OnRootMismatch", "needs 'fsGroup'");
     }
-    return check_files(options);
+    const char *wrong = check_exclusive_claims(options);
+    return wrong != NULL ? wrong : check_files(options);
 }
 
 /* --------------------------------------------------------------------------------------- points */
 
 /* A new claim has the root directory of mkfs. The kubelet creates the others for all users. */
+static uint32_t mode_of(enum fs_pod_kind kind, const struct fs_point *point)
+{
+    return point->mode != POD_MOUNTS_NO_MODE                     ? point->mode
+           : kind == FS_POD_CLAIM || kind == FS_POD_SHARED_CLAIM ? 0755
+           : point->is_temporary                                 ? 01777
+                                                                 : 0777;
+}
+
+bool pod_mounts_agree(enum fs_pod_kind kind, const struct fs_point *one,
+                      const struct fs_point *other)
+{
+    return one->is_temporary == other->is_temporary && mode_of(kind, one) == mode_of(kind, other) &&
+           one->owner.user == other->owner.user && one->owner.group == other->owner.group &&
+           one->capacity_bytes == other->capacity_bytes;
+}
+
 void pod_mounts_describe(struct sq_env *env, const char *source, struct fs_point *point)
 {
     const struct spec_program *options = program_options(env);
@@ -224,11 +254,7 @@ void pod_mounts_describe(struct sq_env *env, const char *source, struct fs_point
                                        .trusts_root = options->fs_group_policy ==
                                                       SPEC_FS_GROUP_ON_ROOT_MISMATCH,
                                        .group = (uint32_t)strtoul(options->fs_group, NULL, 10)};
-    if (point->mode == POD_MOUNTS_NO_MODE) {
-        point->mode = kind == FS_POD_CLAIM || kind == FS_POD_SHARED_CLAIM ? 0755
-                      : point->is_temporary                               ? 01777
-                                                                          : 0777;
-    }
+    point->mode = mode_of(kind, point);
     if (kind == FS_POD_PROJECTED) {
         point->is_read_only = true;
         point->is_temporary = true;

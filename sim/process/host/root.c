@@ -279,6 +279,41 @@ const char *root_check_options(const struct spec_program *options)
     return wrong != NULL ? wrong : check_mount_options(options);
 }
 
+/* A name with a placeholder may differ between pods, so root_mount compares those mounts. */
+static bool shares_volume(const struct spec_program *one, const struct spec_program *other,
+                          const char *source)
+{
+    const enum fs_pod_kind kind = pod_mounts_kind(source);
+    if (kind == FS_POD_NONE || one == other) {
+        return kind != FS_POD_NONE;
+    }
+    return kind != FS_POD_PROJECTED && strstr(source, "{{") == NULL &&
+           (kind == FS_POD_SHARED_CLAIM || strcmp(one->pod, other->pod) == 0);
+}
+
+const char *root_check_volumes(const struct spec_program *one, const struct spec_program *other)
+{
+    for (uint32_t i = 0; i < one->mounts.count; i++) {
+        const struct spec_entry *own = &one->mounts.items[i];
+        for (uint32_t k = 0; k < other->mounts.count; k++) {
+            const struct spec_entry *peer = &other->mounts.items[k];
+            if (strcmp(own->text, peer->text) != 0 || !shares_volume(one, other, own->text)) {
+                continue;
+            }
+            const struct fs_point points[] = {
+                with_options(one, (struct fs_point){.path = own->name, .mode = POD_MOUNTS_NO_MODE}),
+                with_options(other,
+                             (struct fs_point){.path = peer->name, .mode = POD_MOUNTS_NO_MODE})};
+            if (!pod_mounts_agree(pod_mounts_kind(own->text), &points[0], &points[1])) {
+                return message("mountOptions: the mounts of '%.100s' at '%.150s' and '%.150s' have "
+                               "different options; make them equal, apart from noexec and subpath",
+                               own->text, own->name, peer->name);
+            }
+        }
+    }
+    return NULL;
+}
+
 /* True if another mount may hide the image's file at this path. */
 static bool is_nested(struct spec_entries mounts, const char *path)
 {

@@ -10,7 +10,9 @@
 /* Returns NULL if `mounts`, `readOnly` and `files` are valid, else a message that is valid until
  * the next call. It reads no image. */
 const char *root_check_options(const struct spec_program *options);
-/* The same, and it checks that each mount fits the image. */
+/* Compares the mounts of pods' volumes in the valid options of two groups, or of one. */
+const char *root_check_volumes(const struct spec_program *one, const struct spec_program *other);
+/* As root_check_options, and it checks that each mount fits the image. */
 const char *root_refuse(const struct spec_program *options);
 /* Warns of mounts that Docker would refuse, once for each. */
 void root_warn(const struct spec_program *options);

@@ -5,6 +5,8 @@
 #include "sim/process/host/settings.h"
 
 #include "sim/base/virtual_cpu.h"
+#include "sim/host/program/networks.h"
+#include "sim/host/program/program.h"
 #include "sim/process/host/kept_state.h"
 #include "sim/spec/ulimit.h"
 
@@ -13,12 +15,24 @@
 
 static void apply_sysctls(struct sysctls *settings, struct spec_entries entries)
 {
-    sysctl_init(settings);
     for (uint32_t i = 0; i < entries.count; i++) {
         const uint32_t row = sysctl_find(entries.items[i].name);
         const bool is_valid =
             row < SYSCTL_ROWS && sysctl_write(settings, row, entries.items[i].text);
         SHM_ASSERT(is_valid);
+    }
+}
+
+/* The containers of a pod share their settings. Any other node is its own only container. */
+static void apply_pod_sysctls(struct process *process)
+{
+    struct sq_env *env = process->env;
+    uint32_t at = 0;
+    sysctl_init(&process->shm->settings);
+    for (struct sq_env *other; (other = networks_container(env, env->self, at++)) != NULL;) {
+        const struct spec_program *options =
+            other == env ? program_options(env) : program_node_options(env, other->self);
+        apply_sysctls(&process->shm->settings, options->sysctls);
     }
 }
 
@@ -58,7 +72,7 @@ void settings_begin(struct process *process)
     if (written != NULL) {
         shm->settings = *written;
     } else {
-        apply_sysctls(&shm->settings, options->sysctls);
+        apply_pod_sysctls(process);
     }
     if (options->cpu_model == SPEC_CPU_VIRTUAL) {
         note_smaller_cpu(process->env);

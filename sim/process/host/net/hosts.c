@@ -196,6 +196,14 @@ static int64_t answer(struct process *process, const struct shm_neighbor_request
     if (request->op == NEIGHBOR_CLAIM || request->op == NEIGHBOR_LIST) {
         return siblings_answer(process, request);
     }
+    if (request->op == NEIGHBOR_SETTING) {
+        siblings_share_settings(process);
+        return 0;
+    }
+    if (request->op == NEIGHBOR_SEGMENT_KEY || request->op == NEIGHBOR_SEGMENT_ID) {
+        siblings_check_segment(process, request);
+        return 0;
+    }
     if (request->op == NEIGHBOR_DELETE) {
         return arp_delete(process->env, request->address) ? 0 : -ENOENT;
     }

@@ -6,18 +6,27 @@
 
 #include "sim/host/program/networks.h"
 #include "sim/host/program/program_load.h"
+#include "sim/process/host/kept_state.h"
 #include "sim/process/host/net/tcp_accept.h"
 #include "sim/process/shm/shm_claim.h"
 #include "sim/process/shm/shm_udp.h"
 
 #include <stdio.h>
+#include <sys/shm.h>
+
+/* NULL: the container is not running. */
+static struct process *running_process(struct sq_env *env)
+{
+    return networks_is_running(env, env->self) && env->state != NULL && process_of(env)->shm != NULL
+               ? process_of(env)
+               : NULL;
+}
 
 /* Iterates over the running containers of a node's pod. `at` starts at 0. */
 static struct process *next_container(const struct process *process, sq_node node, uint32_t *at)
 {
     for (struct sq_env *env; (env = networks_container(process->env, node, (*at)++)) != NULL;) {
-        if (networks_is_running(env, env->self) && env->state != NULL &&
-            process_of(env)->shm != NULL) {
+        if (running_process(env) != NULL) {
             return process_of(env);
         }
     }
@@ -112,4 +121,45 @@ bool siblings_answer(struct process *process, const struct shm_neighbor_request 
                                  "the pod's other containers");
     }
     return is_found;
+}
+
+void siblings_share_settings(struct process *process)
+{
+    const struct sysctls *settings = &process->shm->settings;
+    uint32_t at = 0;
+    for (struct sq_env *env;
+         (env = networks_container(process->env, process->env->self, at++)) != NULL;) {
+        kept_state_set_settings(env, settings);
+        if (env != process->env && running_process(env) != NULL) {
+            process_of(env)->shm->settings = *settings;
+        }
+    }
+}
+
+/* A segment outlives its container. One that is marked for removal ends with it. */
+static bool has_segment(struct sq_env *env, const struct shm_neighbor_request *request)
+{
+    const struct process *process = running_process(env);
+    const struct shm_segment *all =
+        process != NULL ? process->shm->files.segment : kept_state_of(env)->segments;
+    for (uint32_t i = 0; all != NULL && i < SHM_SEGMENTS; i++) {
+        if (all[i].file != 0 && (process != NULL || (all[i].mode & SHM_DEST) == 0) &&
+            (request->op == NEIGHBOR_SEGMENT_KEY ? all[i].key : all[i].id) == request->segment) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void siblings_check_segment(struct process *process, const struct shm_neighbor_request *request)
+{
+    uint32_t at = 0;
+    for (struct sq_env *env;
+         (env = networks_container(process->env, process->env->self, at++)) != NULL;) {
+        if (env != process->env && has_segment(env, request)) {
+            program_interfere(process->env, INTERFERENCE_SHARED_IPC,
+                              "a program looked for the System V segment of another container of "
+                              "its pod, in the group");
+        }
+    }
 }

@@ -14,6 +14,10 @@ sq_node siblings_find_listener(const struct process *process, sq_node node, stru
 sq_node siblings_find_receiver(const struct process *process, sq_node node, struct shm_endpoint to);
 /* Answers NEIGHBOR_CLAIM or NEIGHBOR_LIST. */
 bool siblings_answer(struct process *process, const struct shm_neighbor_request *request);
+/* Gives the caller's kernel settings to the other containers, also to those that start later. */
+void siblings_share_settings(struct process *process);
+/* Records the interference `shared-ipc` if another container has the segment of the request. */
+void siblings_check_segment(struct process *process, const struct shm_neighbor_request *request);
 /* Records the interference `unshared-network`. `what` is a clause without a comma at its end. */
 void siblings_report(struct process *process, const char *what);
 

@@ -230,6 +230,9 @@ static void become_user(const struct account *account)
                          CALL(SYS_setgid, account->ids.group) == 0 &&
                          CALL(SYS_setuid, account->ids.user) == 0;
     SHM_ASSERT(is_done);
+    struct shm_user *user = &own_process()->user;
+    user->permitted &= user->bounding;
+    user->privileges.capabilities &= user->bounding;
 }
 
 /* ---------------------------------------------------------------------- directory and program */
@@ -366,6 +369,9 @@ ARCH_ALIGNS_STACK void container_enter(void)
     struct account account = {.user = user != NULL ? user : shm->container.user, .name = ""};
     SHM_ASSERT(shm->has_image && words[0] != NULL);
     is_required = own_process()->is_required;
+    /* The runtime has the capabilities that the container drops, until become_user. */
+    own_process()->user.permitted |= CONTAINER_CAPABILITIES;
+    own_process()->user.privileges.capabilities |= CONTAINER_CAPABILITIES;
     find_account(&account);
     if (user == NULL) {
         shm->files.bind_owner = account.ids;

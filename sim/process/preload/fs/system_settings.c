@@ -4,6 +4,7 @@
 #include "sim/process/preload/fs/system_settings.h"
 
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/shm/shm_neighbor.h"
 
 #define TEXT_SIZE 4096
 
@@ -68,5 +69,8 @@ long system_change_setting(const char *path, const struct fd_io *io)
                    : -EINVAL;
     }
     shm->has_written_settings = true;
+    if (shm->hosts.has_siblings) {
+        neighbor_ask((struct shm_neighbor_request){.op = NEIGHBOR_SETTING});
+    }
     return (long)io->size;
 }

@@ -6,6 +6,7 @@
 #include "sim/process/preload/fs/file.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
+#include "sim/process/shm/shm_neighbor.h"
 
 #include <fcntl.h>
 #include <sys/shm.h>
@@ -55,12 +56,24 @@ static void collect(void)
     }
 }
 
+/* In Kubernetes, the containers of a pod share their segments. */
+static void report_miss(enum shm_neighbor_op op, long name)
+{
+    if (shm->hosts.has_siblings) {
+        neighbor_ask((struct shm_neighbor_request){.op = op, .segment = (int32_t)name});
+    }
+}
+
 static struct shm_segment *segment_of(long id)
 {
     struct shm_segment *segment = &shm->files.segment[(uint32_t)id % SHM_SEGMENTS];
     collect();
     SHM_ASSERT(segment->file == 0 || segment->id % SHM_SEGMENTS == segment - shm->files.segment);
-    return segment->file != 0 && segment->id == (int32_t)id ? segment : NULL;
+    if (segment->file == 0 || segment->id != (int32_t)id) {
+        report_miss(NEIGHBOR_SEGMENT_ID, id);
+        return NULL;
+    }
+    return segment;
 }
 
 /* `wanted` has the bits of S_IRWXU. */
@@ -136,6 +149,9 @@ long sys_shmget(const long *arg)
 {
     long id = find_key(arg);
     uint64_t inode = 0;
+    if (id == -ENOENT && (key_t)arg[0] != IPC_PRIVATE) {
+        report_miss(NEIGHBOR_SEGMENT_KEY, arg[0]);
+    }
     if (id != -ENOENT || ((arg[2] & IPC_CREAT) == 0 && (key_t)arg[0] != IPC_PRIVATE)) {
         return id;
     }
