@@ -117,7 +117,7 @@ bool fault_can_strike_node(const struct fault_process *process, const struct nod
         return membership_can_change(process->set, node);
     }
     if (spec_is_pod_operation(fault->action) || fault->action == SPEC_ACTION_NODE_LOSS) {
-        return pods_can_strike(fault, node);
+        return pods_can_inject(fault, node);
     }
     if (fault_is_power(fault)) {
         return !node->host->is_off;

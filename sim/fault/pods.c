@@ -31,7 +31,7 @@ static enum spec_fault_action action_of(const struct pod_operation *operation)
 
 /* ------------------------------------------------------------------------------------ selection */
 
-bool pods_can_strike(const struct spec_fault *fault, const struct node *node)
+bool pods_can_inject(const struct spec_fault *fault, const struct node *node)
 {
     if (!pod_has(node) || pod_main(node) != node || !controller_has_pod(node)) {
         return false;
@@ -90,7 +90,7 @@ bool pods_is_cordoned(const struct node *node)
 
 /* ----------------------------------------------------------------------------------- operations */
 
-static bool is_pod_gone(const struct pod_operation *operation)
+static bool is_pod_removed(const struct pod_operation *operation)
 {
     return !controller_has_pod(operation->node) ||
            pod_generation(operation->node) != operation->generation;
@@ -112,7 +112,7 @@ static const char *obstacle_of(const struct pod_operation *operation, char text[
     if (action_of(operation) == SPEC_ACTION_ROLLOUT) {
         return controller_rollout_obstacle(operation->node, text, OBSTACLE_SIZE);
     }
-    return is_pod_gone(operation)       ? NULL
+    return is_pod_removed(operation)    ? NULL
            : operation->refusal != NULL ? operation->refusal
                                         : "the pod was still terminating";
 }
@@ -122,7 +122,7 @@ static void evict(void *context, struct sched_event *event)
     struct pod_operation *operation = context;
     struct node *node = operation->node;
     const bool was_refused = operation->refusal != NULL;
-    if (operation->is_over || is_pod_gone(operation) || operation->is_reported) {
+    if (operation->is_over || is_pod_removed(operation) || operation->is_reported) {
         return;
     }
     operation->refusal = controller_evict(node);
@@ -151,9 +151,9 @@ static struct pod_operation *add_operation(struct fault_process *process, struct
 
 static void start_rollout(struct fault_process *process, struct node *node)
 {
-    struct node_set hit_nodes = controller_nodes(node);
-    node_set_keep(&hit_nodes, &process->struck);
-    if (node->index == node_set_first(&hit_nodes)) {
+    struct node_set affected = controller_nodes(node);
+    node_set_keep(&affected, &process->struck);
+    if (node->index == node_set_first(&affected)) {
         fault_pass(process, false);
         (void)add_operation(process, node);
         controller_roll_out(node, (enum spec_rollout_version)process->fault->rollout_version);
@@ -243,10 +243,11 @@ void pods_heal(struct fault_set *set)
     const char *deadline = set->world->spec->fleet.is_asked
                                ? "before `time.limit` or within `availability.episodes.window`"
                                : "before `time.limit`";
-    for (struct pod_operation *one = set->operations; one != NULL; one = one->next) {
-        if (is_open(one) &&
-            (fault_is_once(one->process->fault) || one->process->count->changed == 0)) {
-            report(one, deadline);
+    for (struct pod_operation *operation = set->operations; operation != NULL;
+         operation = operation->next) {
+        if (is_open(operation) &&
+            (fault_is_once(operation->process->fault) || operation->process->count->changed == 0)) {
+            report(operation, deadline);
         }
     }
 }
@@ -271,10 +272,10 @@ bool pods_begin_waiting(struct world *world)
 
 void pods_finish(struct world *world)
 {
-    for (struct pod_operation *one = world->faults->operations;
-         one != NULL && world->end == WORLD_TIME_LIMIT; one = one->next) {
-        if (is_open(one)) {
-            report(one, "within 10 minutes after `time.limit`");
+    for (struct pod_operation *operation = world->faults->operations;
+         operation != NULL && world->end == WORLD_TIME_LIMIT; operation = operation->next) {
+        if (is_open(operation)) {
+            report(operation, "within 10 minutes after `time.limit`");
         }
     }
 }

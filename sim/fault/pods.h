@@ -16,7 +16,7 @@ struct node;
 struct world;
 
 /* For the actions that need pods: does the node's state allow the fault? */
-bool pods_can_strike(const struct spec_fault *fault, const struct node *node);
+bool pods_can_inject(const struct spec_fault *fault, const struct node *node);
 /* Adds the other containers of the affected pods, if the fault is one of their machines. For a
  * rollout, it adds the other pods of their workloads. */
 void pods_widen(struct fault_process *process);

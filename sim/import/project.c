@@ -36,8 +36,9 @@ static struct outline *scenario_of(struct import *import, const struct project *
     struct arena *arena = import->arena;
     struct outline *scenario = outline_new(arena);
     if (!is_part) {
-        char folder[PATH_MAX];
-        const char *real = realpath(import->path, folder) != NULL ? basename(dirname(folder)) : "";
+        char resolved[PATH_MAX];
+        const char *real =
+            realpath(import->path, resolved) != NULL ? basename(dirname(resolved)) : "";
         outline_put(scenario, "squall", "2", NULL);
         outline_put(scenario, "name", outline_name(arena, real, project->key), NULL);
     }

@@ -147,16 +147,16 @@ const struct yaml_node *convert_changes_of(const struct yaml_node *system, struc
 }
 
 const char *const *convert_paths_of(struct arena *arena, const struct yaml_node *list,
-                                    const char *folder, uint32_t *count)
+                                    const char *directory, uint32_t *count)
 {
     *count = list != NULL ? list->count : 0;
     const char **texts = arena_alloc_array(arena, *count + 1, sizeof(*texts));
     for (uint32_t i = 0; i < *count; i++) {
         const char *text = list->items[i]->text;
-        text += folder != NULL && strncmp(text, "./", 2) == 0 && text[2] != '\0' ? 2 : 0;
-        texts[i] = folder == NULL || text[0] == '/' || strcmp(folder, ".") == 0
+        text += directory != NULL && strncmp(text, "./", 2) == 0 && text[2] != '\0' ? 2 : 0;
+        texts[i] = directory == NULL || text[0] == '/' || strcmp(directory, ".") == 0
                        ? text
-                       : arena_printf(arena, "%s/%s", folder, text);
+                       : arena_printf(arena, "%s/%s", directory, text);
     }
     return texts;
 }

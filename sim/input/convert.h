@@ -42,9 +42,9 @@ void convert_check_entries(const struct yaml_node *node, struct diag *diag);
 /* The scenario's `system.groups` as a mapping by group name. NULL after a report. */
 const struct yaml_node *convert_changes_of(const struct yaml_node *system, struct arena *arena,
                                            struct diag *diag);
-/* The texts of a list, which may be NULL. With a `folder`, they are paths that start there. */
+/* The texts of a list, which may be NULL. With a `directory`, they are paths that start there. */
 const char *const *convert_paths_of(struct arena *arena, const struct yaml_node *list,
-                                    const char *folder, uint32_t *count);
+                                    const char *directory, uint32_t *count);
 /* `imagePath` as an option, which takes a relative path only with a leading "./". */
 const struct yaml_node *convert_image_path_of(struct arena *arena, const struct yaml_node *list);
 

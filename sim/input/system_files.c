@@ -28,7 +28,7 @@ bool system_files_have_path(const char *path)
     return is_within(path, "system.compose") || is_within(path, "system.kubernetes");
 }
 
-const struct yaml_node *system_files_expand(const struct yaml_node *tree, const char *folder,
+const struct yaml_node *system_files_expand(const struct yaml_node *tree, const char *directory,
                                             struct arena *arena, struct diag *diag)
 {
     const struct yaml_node *system = yaml_find(tree, "system");
@@ -38,7 +38,7 @@ const struct yaml_node *system_files_expand(const struct yaml_node *tree, const 
                    "'kubernetes' and 'compose' both describe the system: remove one of them");
         return NULL;
     }
-    return (key != NULL ? kubernetes_expand : compose_expand)(tree, folder, arena, diag);
+    return (key != NULL ? kubernetes_expand : compose_expand)(tree, directory, arena, diag);
 }
 
 const struct yaml_node *system_files_without_services(const struct yaml_node *tree,

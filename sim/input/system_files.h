@@ -11,9 +11,9 @@ bool system_files_are_used(const struct yaml_node *system);
 /* Does a path, or an override PATH=VALUE, lie at or below one of these keys? */
 bool system_files_have_path(const char *path);
 /* Returns the scenario `tree` with complete `system.groups` instead of these keys. A tree without
- * them is returned as it is. Paths are relative to `folder`. After an error, the result is NULL or
- * incomplete. */
-const struct yaml_node *system_files_expand(const struct yaml_node *tree, const char *folder,
+ * them is returned as it is. Paths are relative to `directory`. After an error, the result is NULL
+ * or incomplete. */
+const struct yaml_node *system_files_expand(const struct yaml_node *tree, const char *directory,
                                             struct arena *arena, struct diag *diag);
 /* Returns the tree without the `services` that its expansion has added. */
 const struct yaml_node *system_files_without_services(const struct yaml_node *tree,

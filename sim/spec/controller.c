@@ -27,9 +27,9 @@ struct spec_controller spec_controller_of(const struct spec_group *part)
     for (uint32_t i = 0; i < entries.count; i++) {
         numbers[entries.items[i].kind] = entries.items[i].number;
     }
-    const uint32_t surge = spec_pod_share(numbers[SPEC_CONTROLLER_SURGE], replicas, true);
+    const uint32_t surge = spec_pod_count(numbers[SPEC_CONTROLLER_SURGE], replicas, true);
     const uint32_t unavailable =
-        spec_pod_share(numbers[SPEC_CONTROLLER_UNAVAILABLE], replicas, false);
+        spec_pod_count(numbers[SPEC_CONTROLLER_UNAVAILABLE], replicas, false);
     const int64_t toleration = numbers[SPEC_CONTROLLER_TOLERATION];
     return (struct spec_controller){
         .kind = (enum spec_controller_kind)numbers[SPEC_CONTROLLER_KIND],

@@ -79,17 +79,17 @@ static inline int64_t spec_pod_percentage(int64_t percent)
 }
 
 /* Resolves such a number or percentage. */
-static inline uint32_t spec_pod_share(int64_t share, uint32_t total, bool rounds_up)
+static inline uint32_t spec_pod_count(int64_t amount, uint32_t total, bool rounds_up)
 {
-    return (uint32_t)(share >= 0 ? share : ((-1 - share) * total + (rounds_up ? 99 : 0)) / 100);
+    return (uint32_t)(amount >= 0 ? amount : ((-1 - amount) * total + (rounds_up ? 99 : 0)) / 100);
 }
 
 /* A PodDisruptionBudget. */
 struct spec_disruption_budget {
     const char *name;
     struct node_set nodes; /* of main containers, with the spares */
-    bool is_minimum;       /* `share` is minAvailable, and otherwise maxUnavailable */
-    int64_t share;
+    bool is_minimum;       /* `amount` is minAvailable, and otherwise maxUnavailable */
+    int64_t amount;
     bool always_evicts_unready; /* unhealthyPodEvictionPolicy: AlwaysAllow */
 };
 

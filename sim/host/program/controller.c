@@ -76,7 +76,7 @@ static const char *name_pod(const struct pod_slot *slot, uint32_t earlier)
     UNREACHABLE();
 }
 
-static void tell(const struct pod_slot *slot, const char *state, const char *reason)
+static void log_state(const struct pod_slot *slot, const char *state, const char *reason)
 {
     struct sq_env *env = &slot->node->env;
     env->trace->log(env, "pod %s (revision %u%s) is %s%s%s", slot->name,
@@ -101,7 +101,7 @@ static void set_ready(struct pod_slot *slot, bool is_ready, const char *reason)
     slot->is_ready = is_ready;
     slot->ready_ns = workload_now(slot->workload);
     if (!slot->is_terminating) {
-        tell(slot, is_ready ? "ready" : "unready", reason);
+        log_state(slot, is_ready ? "ready" : "unready", reason);
     }
 }
 
@@ -140,7 +140,7 @@ void slot_create(struct pod_slot *slot, struct revision revision)
     if (node->membership == NODE_SPARE) {
         set_membership(slot, NODE_JOINING);
     }
-    tell(slot, "created", NULL);
+    log_state(slot, "created", NULL);
     pod_create(node);
 }
 
@@ -162,7 +162,7 @@ void slot_delete(struct pod_slot *slot, int64_t grace_ns, const char *reason)
     ASSERT(slot->has_pod);
     if (!slot->is_terminating) {
         slot->is_terminating = true;
-        tell(slot, "terminating", reason);
+        log_state(slot, "terminating", reason);
     }
     if (kind == SPEC_DEPLOYMENT || kind == SPEC_BARE_POD) {
         set_membership(slot, NODE_LEAVING);
@@ -311,7 +311,7 @@ void controller_on_change(struct node *node)
     const bool is_up = pod_is_machine_up(node);
     slot->down_ns = is_up ? INT64_MAX : min_i64(slot->down_ns, workload_now(slot->workload));
     if (slot->has_pod && slot->is_terminating && pod_phase(node) == POD_ABSENT) {
-        tell(slot, "gone", NULL);
+        log_state(slot, "gone", NULL);
         forget_pod(slot);
     } else if (slot->has_pod && is_up) {
         set_ready(slot, pod_is_ready(node), NULL);

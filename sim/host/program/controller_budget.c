@@ -19,7 +19,7 @@ static struct budget_status status_of(const struct world *world,
 {
     struct budget_status status = {0};
     const struct workload_state *counted = NULL;
-    const bool counts_pods = budget->is_minimum && budget->share >= 0;
+    const bool counts_pods = budget->is_minimum && budget->amount >= 0;
     for (sq_node i = 0; i < world->node_count; i++) {
         const struct pod_slot *slot =
             node_set_has(&budget->nodes, i) ? slot_of(&world->nodes[i]) : NULL;
@@ -34,8 +34,8 @@ static struct budget_status status_of(const struct world *world,
             status.expected += counted->spec.replicas;
         }
     }
-    const int64_t share = spec_pod_share(budget->share, status.expected, true);
-    status.desired = budget->is_minimum ? share : max_i64(status.expected - share, 0);
+    const int64_t amount = spec_pod_count(budget->amount, status.expected, true);
+    status.desired = budget->is_minimum ? amount : max_i64(status.expected - amount, 0);
     return status;
 }
 

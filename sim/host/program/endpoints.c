@@ -45,7 +45,7 @@ struct member {
 struct endpoints {
     const struct spec_services *spec;
     struct member *members;  /* by node */
-    uint64_t draws[BUCKETS]; /* by a hash of the client, so that clients rarely affect each other */
+    uint64_t picks[BUCKETS]; /* by a hash of the client, so that clients rarely affect each other */
     struct binding *bindings[BUCKETS];
 };
 
@@ -113,9 +113,9 @@ static int64_t delay_ns(const struct world *world)
 {
     const struct spec_services *spec = endpoints_of(world)->spec;
     const uint64_t seed = world->spec->has_one_history ? world->first_seed : world->number;
-    struct rng chance = rng_keyed(seed, 0, 0, hash_text("endpoint delay"));
+    struct rng rng = rng_keyed(seed, 0, 0, hash_text("endpoint delay"));
     return spec->delay_ns_min +
-           (int64_t)rng_below(&chance, (uint64_t)(spec->delay_ns_max - spec->delay_ns_min) + 1);
+           (int64_t)rng_below(&rng, (uint64_t)(spec->delay_ns_max - spec->delay_ns_min) + 1);
 }
 
 const struct endpoint_state *endpoints_state(const struct world *world, sq_node main,
@@ -202,12 +202,12 @@ static bool holds(const struct candidates *candidates, const struct binding *bin
            address_of(candidates, binding->choice.index) == binding->choice.address;
 }
 
-static struct endpoints_choice draw(const struct candidates *candidates, uint64_t client)
+static struct endpoints_choice pick_randomly(const struct candidates *candidates, uint64_t client)
 {
     struct world *world = candidates->world;
-    const uint64_t number = endpoints_of(world)->draws[bucket_of(client)]++;
-    struct rng chance = rng_keyed(world->seed, hash_mix(client, number), 0, hash_text("endpoint"));
-    uint64_t skip = rng_below(&chance, candidates->count);
+    const uint64_t number = endpoints_of(world)->picks[bucket_of(client)]++;
+    struct rng rng = rng_keyed(world->seed, hash_mix(client, number), 0, hash_text("endpoint"));
+    uint64_t skip = rng_below(&rng, candidates->count);
     uint32_t index = 0;
     while (address_of(candidates, index) == 0 || skip-- > 0) {
         index++;
@@ -218,11 +218,11 @@ static struct endpoints_choice draw(const struct candidates *candidates, uint64_
 static struct endpoints_choice choose(const struct candidates *candidates, uint64_t client)
 {
     if (candidates->service->affinity_ns == 0) {
-        return draw(candidates, client);
+        return pick_randomly(candidates, client);
     }
     struct binding *binding = bind(candidates, client << 16);
     if (!holds(candidates, binding)) {
-        binding->choice = draw(candidates, client);
+        binding->choice = pick_randomly(candidates, client);
     }
     binding->until_ns = now_of(candidates->world) + candidates->service->affinity_ns;
     return binding->choice;

@@ -32,11 +32,11 @@ enum container_step {
 struct container_failures {
     const struct lifecycle_failure *latest; /* NULL: there is none in this pod */
     bool is_reported;                       /* that one has violated process.runs */
-    uint32_t streak;                        /* without a stable life between them */
+    uint32_t streak;                        /* without a stable run between them */
     uint32_t late_count;                    /* of starts since the pod has been watched */
-    uint32_t calm_kills; /* those of `streak` that probes caused while no fault was active */
-    int64_t started_ns;  /* of the latest life that failed */
-    int64_t life_ns_max; /* of those without a fault */
+    uint32_t calm_kills;   /* those of `streak` that probes caused while no fault was active */
+    int64_t started_ns;    /* of the latest start that failed */
+    int64_t uptime_ns_max; /* of those without a fault */
 };
 
 struct container {

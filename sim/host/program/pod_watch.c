@@ -42,7 +42,7 @@ static bool is_up(const struct container *container)
 static int64_t proof_ns(const struct container *container)
 {
     const struct container_failures *failures = &container->failures;
-    const int64_t twice_ns = time_add(failures->life_ns_max, failures->life_ns_max);
+    const int64_t twice_ns = time_add(failures->uptime_ns_max, failures->uptime_ns_max);
     return failures->latest != NULL ? min_i64(max_i64(STABLE_NS, twice_ns), STABLE_NS_MAX) : 0;
 }
 
@@ -85,8 +85,8 @@ void pod_watch_on_failure(struct container *container, const struct lifecycle_fa
     failures->calm_kills = is_calm && cause != NULL ? failures->calm_kills + 1 : 0;
     failures->started_ns = container->start_ns;
     if (is_calm) {
-        failures->life_ns_max =
-            max_i64(failures->life_ns_max, pod_now(world) - container->start_ns);
+        failures->uptime_ns_max =
+            max_i64(failures->uptime_ns_max, pod_now(world) - container->start_ns);
     }
     if (world->startup == NULL &&
         spec_program_of(container->pod->main->group)->restart_policy != SPEC_RESTART_NEVER) {
@@ -134,7 +134,7 @@ static bool is_stable(const struct container *container)
             (liveness != POD_PENDING || container->node->program->liveness_probe.count == 0));
 }
 
-/* An absent pod waits for another one. lifecycle.h judges the jobs that run after time 0. */
+/* An absent pod waits for another one. lifecycle.h evaluates the jobs that run after time 0. */
 static bool is_settled(const struct pod *pod)
 {
     if (pod->phase == POD_ABSENT || pod->phase == POD_SUCCEEDED || pod->is_reported) {
@@ -388,7 +388,7 @@ bool pod_watch_report(struct world *world)
     return false;
 }
 
-const char *pod_watch_defect(const struct node *node)
+const char *pod_watch_problem(const struct node *node)
 {
     const struct pod *pod = container_of_node(node)->pod;
     const bool has_settled = is_settled(pod) || (pod->is_ready && is_hopeless(pod));

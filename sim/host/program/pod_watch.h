@@ -34,6 +34,6 @@ bool pod_watch_report(struct world *world);
 /* Reports the cause of a startup phase that has failed. False: no pod explains it. */
 bool pod_watch_report_startup(struct world *world);
 /* For services.h, with a container. NULL: its pod is running well, or has been reported. */
-const char *pod_watch_defect(const struct node *node);
+const char *pod_watch_problem(const struct node *node);
 
 #endif

@@ -76,7 +76,7 @@ static const struct spec_group *group_of(const struct node *node)
     return spec_part_of(&node->world->spec->groups[node->group_index], node->index);
 }
 
-/* pod_watch.h judges the containers of pods. */
+/* pod_watch.h evaluates the containers of pods. */
 static bool is_service(const struct node *node)
 {
     return spec_is_service_part(node->world->spec, group_of(node)) && node_is_member(node) &&
@@ -556,7 +556,7 @@ bool services_record(struct world *world)
         struct service *service = service_of(node);
         const char *defect = NULL;
         if (pod_has(node) && services_can_wait(world) && !world->services->has_violation) {
-            defect = pod_watch_defect(node);
+            defect = pod_watch_problem(node);
             service->state = defect != NULL                  ? SERVICE_BROKEN
                              : lifecycle_has_completed(node) ? SERVICE_COMPLETED
                                                              : SERVICE_RUNNING;

@@ -101,15 +101,15 @@ static bool read_number(const char *text, int64_t *number)
 }
 
 /* Reads a number of pods, or a whole percentage of at most `percent_max`. */
-static bool read_share(const char *text, int64_t percent_max, int64_t *share)
+static bool read_amount(const char *text, int64_t percent_max, int64_t *amount)
 {
     int64_t millionths = 0;
     if (strchr(text, '%') == NULL) {
-        return read_number(text, share);
+        return read_number(text, amount);
     }
     const bool is_valid = units_ratio(text, &millionths, NULL) && millionths >= 0 &&
                           millionths % 10000 == 0 && millionths / 10000 <= percent_max;
-    *share = spec_pod_percentage(is_valid ? millionths / 10000 : 0);
+    *amount = spec_pod_percentage(is_valid ? millionths / 10000 : 0);
     return is_valid;
 }
 
@@ -129,8 +129,8 @@ const char *build_controller_entry(const struct schema_key *key, struct spec_ent
                    : "write a number of seconds, or 'forever'";
     }
     if (key->type == SCHEMA_SHARE) {
-        return read_share(entry->text, entry->kind == SPEC_CONTROLLER_SURGE ? 10000 : 100,
-                          &entry->number)
+        return read_amount(entry->text, entry->kind == SPEC_CONTROLLER_SURGE ? 10000 : 100,
+                           &entry->number)
                    ? NULL
                    : "write a number of pods, or a whole percentage such as 25%";
     }
@@ -201,7 +201,7 @@ static const char *refuse_controller(const struct spec_group *group)
     for (uint32_t i = 0; i < program->controller.count; i++) {
         const struct spec_entry *entry = &program->controller.items[i];
         zeros += controller_keys[entry->kind].type == SCHEMA_SHARE &&
-                 spec_pod_share(entry->number, 1, true) == 0;
+                 spec_pod_count(entry->number, 1, true) == 0;
     }
     if (zeros == 2) {
         return "'maxSurge' and 'maxUnavailable' are both 0, so no rollout could begin; raise one";
@@ -310,7 +310,7 @@ static void read_budget(struct build *build, struct view view,
         build_complain(build, view, NULL,
                        budget->is_minimum ? MISTAKE_CONFLICTING_KEYS : MISTAKE_MISSING_KEY,
                        "a disruption budget needs either 'minAvailable' or 'maxUnavailable'");
-    } else if (!read_share(view_text(view, key), 100, &budget->share)) {
+    } else if (!read_amount(view_text(view, key), 100, &budget->amount)) {
         build_complain(build, view, key, MISTAKE_INVALID_VALUE,
                        "%s: write a number of pods, or a whole percentage up to 100%%", key);
     }

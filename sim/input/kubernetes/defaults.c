@@ -122,9 +122,9 @@ static const struct yaml_node *complete_workload(struct arena *arena,
             object = with_default(arena, object, "spec.completions", "1");
         }
     } else if (has_text(object, "spec.strategy.type", "RollingUpdate")) {
-        const char *share = has_text(object, "apiVersion", "extensions/v1beta1") ? "1" : "25%";
-        object = with_default(arena, object, "spec.strategy.rollingUpdate.maxSurge", share);
-        object = with_default(arena, object, "spec.strategy.rollingUpdate.maxUnavailable", share);
+        const char *amount = has_text(object, "apiVersion", "extensions/v1beta1") ? "1" : "25%";
+        object = with_default(arena, object, "spec.strategy.rollingUpdate.maxSurge", amount);
+        object = with_default(arena, object, "spec.strategy.rollingUpdate.maxUnavailable", amount);
     }
     return with_path(arena, object, "spec.template",
                      complete_pod(arena, convert_at(object, "spec.template")));

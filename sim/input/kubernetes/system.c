@@ -42,7 +42,7 @@ const struct schema_object kubernetes_object = OBJECT_SHORT("kubernetes", kubern
 
 /* False after a report. */
 static bool read_objects(struct kubernetes_map *map, const struct yaml_node *node,
-                         const char *folder)
+                         const char *directory)
 {
     struct arena *arena = map->arena;
     struct diag *diag = map->report.diag;
@@ -54,7 +54,8 @@ static bool read_objects(struct kubernetes_map *map, const struct yaml_node *nod
         return false;
     }
     struct kubernetes_request request = {.default_namespace = convert_text(node, "namespace")};
-    request.files = convert_paths_of(arena, yaml_find(node, "files"), folder, &request.file_count);
+    request.files =
+        convert_paths_of(arena, yaml_find(node, "files"), directory, &request.file_count);
     if (request.file_count == 0) {
         return diag_error(diag, node->place, node->width, MISTAKE_WRONG_LENGTH,
                           "'files' needs at least one file or directory");
@@ -275,7 +276,7 @@ static const struct yaml_node *with_http_ports(struct kubernetes_map *map,
     return changes;
 }
 
-const struct yaml_node *kubernetes_expand(const struct yaml_node *tree, const char *folder,
+const struct yaml_node *kubernetes_expand(const struct yaml_node *tree, const char *directory,
                                           struct arena *arena, struct diag *diag)
 {
     const struct yaml_node *system = yaml_find(tree, "system");
@@ -288,7 +289,7 @@ const struct yaml_node *kubernetes_expand(const struct yaml_node *tree, const ch
     collection_init(&map.by_name, arena, NULL);
     collection_init(&map.claim_users, arena, NULL);
     const struct yaml_node *changes = convert_changes_of(system, arena, diag);
-    if (changes == NULL || !read_objects(&map, yaml_find(system, "kubernetes"), folder) ||
+    if (changes == NULL || !read_objects(&map, yaml_find(system, "kubernetes"), directory) ||
         !collect_workloads(&map)) {
         return NULL;
     }

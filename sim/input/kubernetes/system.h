@@ -11,7 +11,7 @@ extern const struct schema_object kubernetes_object;
 
 /* As system_files_expand, for a tree that has the key. It also adds `services` and
  * `system.disruptionBudgets`. */
-const struct yaml_node *kubernetes_expand(const struct yaml_node *tree, const char *folder,
+const struct yaml_node *kubernetes_expand(const struct yaml_node *tree, const char *directory,
                                           struct arena *arena, struct diag *diag);
 /* Prints the body of docs/reference/kubernetes-keys.md. */
 void kubernetes_keys_page(FILE *out);

@@ -42,7 +42,7 @@
 
 #define FIRST_WAIT_NS 10000000 /* until squall first looks at a program that keeps the turn */
 #define SAMPLE_NS     1000000  /* between the later looks, if they sample a thread */
-#define SAMPLE_SHARE  20       /* a wait is at least this many times as long as a look */
+#define SAMPLE_RATIO  20       /* a wait is at least this many times as long as a look */
 #define SAMPLE_MAX_NS 50000000
 #define STUCK_NS      INT64_C(60000000000) /* of waiting without any CPU use */
 #define METER_TURNS   1024 /* turns between two readings of the programs' CPU time */
@@ -187,7 +187,7 @@ static int64_t sample_wait_ns(int64_t *own_ns)
 {
     const int64_t before_ns = *own_ns;
     *own_ns = children_cpu_ns(getpid());
-    const int64_t wait_ns = before_ns != 0 ? SAMPLE_SHARE * (*own_ns - before_ns) : 0;
+    const int64_t wait_ns = before_ns != 0 ? SAMPLE_RATIO * (*own_ns - before_ns) : 0;
     return wait_ns < SAMPLE_NS ? SAMPLE_NS : wait_ns < SAMPLE_MAX_NS ? wait_ns : SAMPLE_MAX_NS;
 }
 
