@@ -397,6 +397,9 @@ static int choose_seed(struct failure *failure, const struct failure_options *as
     text_init(&path);
     choice->label = NULL;
     const bool is_found = asked->set_count == 0 && find_results_of(plan, asked->out, &path);
+    if (is_found) {
+        model_sqlite_single.prepare(); /* configures SQLite before its first use */
+    }
     const bool is_chosen = is_found && choose_run(text_of(&path), asked, choice, &err);
     if (is_chosen && !asked->keeps_settings && (choice->is_failing || !is_named) &&
         has_other_settings(plan, choice)) {
