@@ -26,7 +26,7 @@ enum call_phase {
 /* What a Service does with an attempt (service_pool.h). */
 enum call_fate {
     CALL_FATE_SENT,
-    CALL_FATE_REJECTED, /* it has no endpoints */
+    CALL_FATE_REJECTED, /* it has no endpoints, or has picked a pod outside the target */
     CALL_FATE_LOST,     /* the endpoint's address no longer exists */
 };
 

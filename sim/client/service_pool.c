@@ -6,6 +6,9 @@
 #include "sim/host/node.h"
 #include "sim/host/program/endpoints.h"
 #include "sim/host/program/networks.h"
+#include "sim/host/program/operator.h"
+#include "sim/host/program/pod.h"
+#include "sim/host/program/program_load.h"
 
 struct idle {
     struct idle *next;
@@ -56,6 +59,25 @@ static bool is_open(const struct world *world, struct idle idle)
     return node->host->is_off || endpoints_close_count(node) == idle.close_count;
 }
 
+/* A load can speak only to its target, so squall cannot simulate another pod that listens. */
+static enum call_fate connect_to_other(struct stub *stub, struct endpoints_choice choice)
+{
+    const struct spec_load_service *spec = stub->pool->spec;
+    struct node *other = &stub->world->nodes[spec->service->pods[choice.index]];
+    if (networks_is_vacant(other, choice.address)) {
+        return CALL_FATE_LOST;
+    }
+    for (uint32_t i = 0; i < pod_container_count(other); i++) {
+        struct node *container = pod_container(other, i);
+        if (operator_listens_on(container, spec->port->targets[choice.index])) {
+            program_interfere(&container->env, INTERFERENCE_UNSHARED_NETWORK,
+                              "a load's Service, which 'service: none' bypasses, also led to a "
+                              "server outside its target, in the group");
+        }
+    }
+    return CALL_FATE_REJECTED;
+}
+
 sq_node service_pool_take(struct stub *stub, struct call_attempt *attempt)
 {
     struct service_pool *pool = stub->pool;
@@ -77,6 +99,10 @@ sq_node service_pool_take(struct stub *stub, struct call_attempt *attempt)
         return stub->balance.first;
     }
     const sq_node node = pool->spec->nodes[choice.index];
+    if (node == SQ_NODE_NONE) {
+        attempt->fate = connect_to_other(stub, choice);
+        return stub->balance.first;
+    }
     if (networks_is_vacant(&world->nodes[node], choice.address)) {
         attempt->fate = CALL_FATE_LOST;
     }

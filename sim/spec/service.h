@@ -64,7 +64,8 @@ struct spec_pod_network {
 struct spec_load_service {
     const struct spec_pod_service *service; /* NULL: it connects to the nodes directly */
     const struct spec_service_port *port;
-    const sq_node *nodes; /* for each of the Service's pods: its container in the target group */
+    /* For each of the Service's pods: its container in the target group, or SQ_NODE_NONE. */
+    const sq_node *nodes;
 };
 
 struct spec_services {

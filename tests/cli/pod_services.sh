@@ -136,6 +136,20 @@ expect_outcome 99 'probe("client.no-endpoints") == 1' -- run load.yaml "${closes
 expect 0 'stale endpoint' -- squall replay load.yaml --allow-processes --seed 1 "${deletes[@]}" "${quits[@]}" \
     --set faults.delete.at=1050ms
 
+# The Service also selects another workload. A Job that has completed is no endpoint, and any other pod is.
+# shares OPTIONS
+shares()
+{
+    sed "s/^network:/    - {name: other, model: process, nodes: 1, options: {pod: other, protocol: none, labels: {app: web}, $1}}\n&/" \
+        load.yaml >shared.yaml
+}
+shares 'command: [echo], oneShot: setup, restartPolicy: Never'
+expect_outcome 0 'probe("removed") == 0' -- run shared.yaml "${closes[@]}" --set client.route=random
+shares "command: [sleep, '999']"
+expect_outcome 99 -- run shared.yaml "${closes[@]}" --set time.limit=3s
+shares "command: [busybox, httpd, -f, -p, '7000']"
+expect_outcome 3 'any(claims("interference"); .topic == "unshared-network")' -- run shared.yaml "${closes[@]}" --set time.limit=3s
+
 expect 0 '!warning' -- squall check load.yaml
 expect 0 @unknown-service -- squall check load.yaml --set 'services.web.selector={statefulset.kubernetes.io/pod-name: web-1}'
 expect 2 @invalid-target -- squall check load.yaml --set 'services.web.selector={app: typo}'

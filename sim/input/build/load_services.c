@@ -12,10 +12,11 @@ struct search {
     struct build *build;
     const struct spec_services *services;
     const struct spec_group *target;
-    sq_node *nodes; /* the result of `reach` */
+    sq_node *nodes;     /* the result of `reach` */
+    bool allows_others; /* a cluster address may also lead to pods outside the target */
 };
 
-/* The number of the target's nodes to which the port leads. 0: it also leads elsewhere. */
+/* The number of the target's nodes to which the port leads. 0: the load cannot use it. */
 static uint32_t reach(const struct search *search, const struct spec_pod_service *service,
                       const struct spec_service_port *port)
 {
@@ -27,14 +28,16 @@ static uint32_t reach(const struct search *search, const struct spec_pod_service
                search->services->nodes[node].main != service->pods[i]) {
             node++;
         }
-        if (port->targets[i] != 0 &&
-            (node == target->first + target->count ||
-             spec_client_port(spec_part_of(target, node)) != port->targets[i])) {
+        const bool is_other = node == target->first + target->count;
+        const bool is_usable =
+            is_other ? search->allows_others && service->address != 0
+                     : spec_client_port(spec_part_of(target, node)) == port->targets[i];
+        if (port->targets[i] != 0 && !is_usable) {
             return 0;
         }
         ASSERT(search->nodes != NULL);
-        search->nodes[i] = node;
-        count += port->targets[i] != 0;
+        search->nodes[i] = is_other ? SQ_NODE_NONE : node;
+        count += port->targets[i] != 0 && !is_other;
     }
     return count;
 }
@@ -53,13 +56,15 @@ static bool use(const struct search *search, const struct spec_pod_service *serv
 }
 
 /* Clients prefer a cluster address. A Service that ignores readiness is meant for peers. */
-static void use_default(const struct search *search, struct spec_load_service *result)
+static void use_default(struct search search, struct spec_load_service *result)
 {
-    for (uint32_t rank = 0; rank < 4; rank++) {
-        for (uint32_t i = 0; i < search->services->count; i++) {
-            const struct spec_pod_service *service = &search->services->items[i];
-            if (2U * service->publishes_unready + (service->address == 0) == rank &&
-                use(search, service, search->target->count, result)) {
+    enum { RANKS = 4 };
+    for (uint32_t rank = 0; rank < 2 * RANKS; rank++) {
+        search.allows_others = rank >= RANKS;
+        for (uint32_t i = 0; i < search.services->count; i++) {
+            const struct spec_pod_service *service = &search.services->items[i];
+            if (2U * service->publishes_unready + (service->address == 0) == rank % RANKS &&
+                use(&search, service, search.target->count, result)) {
                 return;
             }
         }
@@ -165,7 +170,7 @@ static void read_load(const struct search *search, struct view view,
         return;
     }
     if (name == NULL) {
-        use_default(search, result);
+        use_default(*search, result);
     } else if (strcmp(name, "none") != 0) {
         use_named(search, view, result);
     }
@@ -188,7 +193,7 @@ const struct spec_load_service *load_services_read(struct build *build,
     const struct run_spec *spec = build->spec;
     struct spec_load_service *loads =
         arena_alloc_array(build->arena, spec->load_count + 1, sizeof(*loads));
-    struct search search = {.build = build, .services = services};
+    struct search search = {.build = build, .services = services, .allows_others = true};
     for (uint32_t i = 0; i < spec->load_count && build->diag->count == 0; i++) {
         const struct spec_client *client = &spec->loads[i].client;
         const struct view view = i < view_count(build->root, "load")

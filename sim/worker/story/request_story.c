@@ -360,7 +360,7 @@ static const char *why_unsent(const struct choice *choice)
     const bool has_called_service = operation->attempts > 0 && services != NULL &&
                                     services->loads[operation->load].service != NULL;
     if (has_called_service && operation->status == SQ_E_REFUSED) {
-        return "the Service had no ready endpoint, and refused the connection";
+        return "the Service had no ready endpoint, or picked another workload's pod";
     }
     if (has_called_service && operation->status == SQ_E_TIMEOUT) {
         return "the Service sent the connection to a stale endpoint, whose pod was gone";
