@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * First the loads come to rest: what they had started may still be acknowledged, and whatever was
- * acknowledged is to be read back. A load that does not come to rest is waited for DRAIN_NS. Then
- * each load's keys are read in ascending order, a few at a time, through stubs of its own with the
+ * acknowledged is to be read back. A load that does not come to rest is waited for DRAIN_NS, and a
+ * terminating pod until it has ended. Then each load's keys are read in ascending order, a few at a time, through stubs of its own with the
  * load's routing, patient time-outs and no end to its retries. The audit has AUDIT_NS, and
  * as much again whenever it was still making progress at the end: many keys, a long queue or a slow
  * link do not leave keys unread.
@@ -23,6 +23,8 @@
 #include "sim/client/request.h"
 #include "sim/client/watchers.h"
 #include "sim/core/world.h"
+#include "sim/host/node.h"
+#include "sim/host/program/pod.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/threshold.h"
 #include "sim/base/vec.h"
@@ -291,12 +293,38 @@ static void start_reading(struct audit *audit)
     }
 }
 
+/* Such a pod still serves the data that its end will destroy. */
+static bool has_terminating_pod(const struct world *world)
+{
+    bool is_found = false;
+    for (sq_node i = 0; world->pods != NULL && i < world->node_count && !is_found; i++) {
+        is_found = pod_has(&world->nodes[i]) && pod_phase(&world->nodes[i]) == POD_TERMINATING;
+    }
+    return is_found;
+}
+
+static void lose_patience(void *context, struct sched_event *event);
+
+static void wait_for_rest(struct audit *audit)
+{
+    struct world *world = audit->world;
+    struct sched_event *event =
+        sched_push(&world->sched, world_now(world) + DRAIN_NS, &audit->patience);
+    event->fire = lose_patience;
+    event->context = audit;
+    event->kind = TRACE_LOAD;
+}
+
 static void lose_patience(void *context, struct sched_event *event)
 {
     (void)event;
     struct audit *audit = context;
     audit->patience = 0;
-    start_reading(audit);
+    if (has_terminating_pod(audit->world)) {
+        wait_for_rest(audit);
+    } else {
+        start_reading(audit);
+    }
 }
 
 static bool is_at_rest(const struct audit *audit)
@@ -345,17 +373,13 @@ struct audit *audit_start(struct world *world)
     for (uint32_t i = 0; i < audit->load_count; i++) {
         init_load(audit, i);
     }
-    struct sched_event *event =
-        sched_push(&world->sched, world_now(world) + DRAIN_NS, &audit->patience);
-    event->fire = lose_patience;
-    event->context = audit;
-    event->kind = TRACE_LOAD;
+    wait_for_rest(audit);
     return audit;
 }
 
 bool audit_advance(struct audit *audit)
 {
-    if (!audit->is_reading && is_at_rest(audit)) {
+    if (!audit->is_reading && is_at_rest(audit) && !has_terminating_pod(audit->world)) {
         start_reading(audit);
     }
     for (uint32_t i = 0; i < audit->load_count; i++) {

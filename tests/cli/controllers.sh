@@ -95,6 +95,25 @@ expect 0 '^ *[12]\..* web-1 .*old web-1$' '!SIGTERM' -- replay
 given 'kind: StatefulSet' "{name: loss, kind: NodeChaos, action: node-loss, selector: {node: web-1}, at: 1s, duration: 9s},
     {name: gone, kind: NodeChaos, action: delete, selector: {node: web-1}, gracePeriod: 0s, at: 2s}"
 expect_outcome 3 '.claims[.answer.claim].topic == "pod-limit"' -- run
+# The final reads must not go to a terminating pod, which still has the data that its end destroys.
+cp "$root/tests/process/etcd_mock.py" .
+scenario store.yaml <<'END'
+time: {warmup: 0s, limit: 2s}
+system:
+  model: process
+  nodes: 1
+  options: {pod: main, protocol: etcd, command: [python3, -S, ./etcd_mock.py, ok], preStop: {hook.sleep: 70s}, stopGracePeriod: 80s}
+load: {all: {rate: 5/s, service: none, workload: {recordCount: 1}}}
+faults: [{name: gone, kind: NodeChaos, action: delete, at: 1s}]
+checks: [always: {invariant: no-lost-acked-write}]
+seeds: 1
+END
+expect_outcome 1 'claim("no-lost-acked-write").result == "FAIL"' -- squall run store.yaml --allow-processes --jobs 1
+# Without --seed, `shrink` takes the failure from the results.
+expect 0 'action: delete' -- squall shrink store.yaml --allow-processes --jobs 1 --max-runs 1
+# Nothing replaces a bare pod.
+given 'kind: Pod' "{name: gone, $on_web, action: drain, at: 1s}"
+expect_outcome 3 '.claims[.answer.claim].topic == "untested-service"' -- run
 # The run ends while the pod is stranded. It is replaced when the faults end.
 limit=100s given 'tolerationSeconds: 10' "{name: loss, $on_web, action: node-loss, at: 1s, duration: forever}"
 expect_outcome 0 "$(changed loss 1)" -- run

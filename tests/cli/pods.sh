@@ -116,6 +116,13 @@ loaded 60s 6
 expect_outcome 3 '.claims[.answer.claim].topic == "cut-restart-loop"' 'signatures == []' -- run
 loaded 280s 8
 fails 'is in a restart loop: failed its liveness probe'
+# The same holds for a server that exits after each request.
+pods 170s '' "app: command: $(sh 'printf "HTTP/1.0 200 OK\r\n\r\n" | nc -l -p 80 >/dev/null; exit 1'), port: 80"
+sed -i 's/protocol: none/protocol: http/; $aload: {web: {rate: 1/s, requests: [{path: /}]}}' s.yaml
+fails 'is in a restart loop: exited with status 1'
+# Kubernetes sets no limit for a start without a startup or liveness probe.
+pods 1s '' "app: command: $(sh "sleep 280; exec httpd -f -p 80"), readinessProbe: {port: 80}"
+passes
 pods 5s "$kill" "app: command: $(sh "test -e /data/ran || : >/tmp/up; : >/data/ran; $idle"),
     readinessProbe: {command: [test, -e, /tmp/up], period: 9s}"
 fails "$unready"

@@ -34,7 +34,7 @@ struct container_failures {
     bool is_reported;                       /* that one has violated process.runs */
     uint32_t streak;                        /* without a stable run between them */
     uint32_t late_count;                    /* of starts since the pod has been watched */
-    uint32_t calm_kills;   /* those of `streak` that probes caused while no fault was active */
+    uint32_t calm_count;   /* those of `streak` that no fault or other workload explains */
     int64_t started_ns;    /* of the latest start that failed */
     int64_t uptime_ns_max; /* of those without a fault */
 };

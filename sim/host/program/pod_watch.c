@@ -5,6 +5,7 @@
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/fault/reset.h"
+#include "sim/host/program/controller.h"
 #include "sim/host/program/pod_events.h"
 #include "sim/host/program/pod_state.h"
 #include "sim/host/program/program.h"
@@ -19,10 +20,11 @@
 #define POLL_NS       NS_PER_S
 #define STABLE_NS     (10 * NS_PER_S)
 #define STABLE_NS_MAX (600 * NS_PER_S) /* after which the kubelet forgets a backoff */
-#define CALM_KILLS    3                /* in a row may be a loop that the load sustains */
+#define CALM_FAILURES 3                /* in a row may be a loop that the load sustains */
 #define FAILURES_MAX  5                /* after which a further start is no progress */
 /* For programs outside pods, on which a container may depend. */
 #define RECOVERY_NS     (60 * NS_PER_S)
+#define READY_NS        (300 * NS_PER_S) /* as `helm install --wait` allows */
 #define JOB_NS          (600 * NS_PER_S)
 #define PATIENCE_NS_MAX (NS_PER_S * 6 * 3600)
 
@@ -66,6 +68,18 @@ static void note_restart(const struct container *container, const char *cause)
     notes_add(&node->world->notes, NOTE_HEALED_EXIT, node->index, subject, text);
 }
 
+/* A container that exits may only be waiting for such a pod. */
+static bool is_other_workload_unready(const struct pod *pod)
+{
+    const struct pods *pods = pod->main->world->pods;
+    bool is_found = false;
+    for (uint32_t i = 0; i < pods->count && !is_found; i++) {
+        const struct node *other = pods->items[i].main;
+        is_found = other->group != pod->main->group && pod_awaits_ready(other);
+    }
+    return is_found;
+}
+
 void pod_watch_on_failure(struct container *container, const struct lifecycle_failure *failure,
                           const char *cause)
 {
@@ -76,13 +90,14 @@ void pod_watch_on_failure(struct container *container, const struct lifecycle_fa
         is_late || !fault_has_acted_since(world->faults, container->start_ns - world->startup_ns);
     if (has_outlived_failures(container)) {
         failures->streak = 0;
-        failures->calm_kills = 0;
+        failures->calm_count = 0;
     }
     failures->latest = lifecycle_copy_failure(world, failure);
     failures->is_reported = false;
     failures->streak++;
     failures->late_count += is_late ? 1 : 0;
-    failures->calm_kills = is_calm && cause != NULL ? failures->calm_kills + 1 : 0;
+    const bool is_own = cause != NULL || !is_other_workload_unready(container->pod);
+    failures->calm_count = is_calm && is_own ? failures->calm_count + 1 : 0;
     failures->started_ns = container->start_ns;
     if (is_calm) {
         failures->uptime_ns_max =
@@ -153,7 +168,7 @@ static bool is_settled(const struct pod *pod)
 /* The time that a pod gets after the latest progress. */
 static int64_t timeout_ns(const struct pod *pod)
 {
-    int64_t own_ns = is_job(pod) ? JOB_NS : 0;
+    int64_t own_ns = is_job(pod) ? JOB_NS : READY_NS;
     for (uint32_t i = 0; i < pod->container_count; i++) {
         const struct container *container = pod->containers[i];
         const bool is_job_like = container->kind == SPEC_CONTAINER_INIT && is_up(container);
@@ -216,7 +231,7 @@ void pod_watch_end(struct world *world)
     for (sq_node i = 0; i < world->node_count; i++) {
         if (pods->by_node[i] != NULL) {
             pods->by_node[i]->failures.late_count = 0;
-            pods->by_node[i]->failures.calm_kills = 0;
+            pods->by_node[i]->failures.calm_count = 0;
         }
     }
 }
@@ -391,6 +406,10 @@ bool pod_watch_report(struct world *world)
 const char *pod_watch_problem(const struct node *node)
 {
     const struct pod *pod = container_of_node(node)->pod;
+    if (node == pod->main && pod->phase == POD_ABSENT && pod->generation > 0 &&
+        controller_spec(node)->kind == SPEC_BARE_POD && !lifecycle_has_completed(node)) {
+        return "was in a pod that had been deleted, and that no controller replaces";
+    }
     const bool has_settled = is_settled(pod) || (pod->is_ready && is_hopeless(pod));
     return node == pod->main && !has_settled && !services_lacks_dependency(pod->main)
                ? "was in a pod that was not ready"
@@ -401,18 +420,18 @@ const char *pod_watch_problem(const struct node *node)
 static void check_loop_at_limit(struct container *container)
 {
     const struct world *world = container->node->world;
-    const uint32_t kills = container->failures.calm_kills;
+    const uint32_t count = container->failures.calm_count;
     const bool looks_well =
         container->is_ready && container->probes[SPEC_PROBE_LIVENESS].latest == POD_SUCCESS;
-    if ((world->load_count == 0 && !templates_exist(world)) || kills < CALM_KILLS || looks_well ||
-        !is_looping(container) || container->pod->is_reported) {
+    if ((world->load_count == 0 && !templates_exist(world)) || count < CALM_FAILURES ||
+        looks_well || !is_looping(container) || container->pod->is_reported) {
         return;
     }
-    if (kills >= FAILURES_MAX) {
+    if (count >= FAILURES_MAX) {
         report_loop(container, " that has outlasted all faults");
     } else {
         program_interfere(&container->node->env, INTERFERENCE_CUT_RESTART_LOOP,
-                          "the load ended while probes kept killing a container of the group");
+                          "the load ended while a container kept failing in the group");
     }
 }
 
