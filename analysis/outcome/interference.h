@@ -39,6 +39,8 @@ bool interference_is_reachable(const struct run_spec *spec, const struct spec_gr
 /* interference_speed.c: withdraws the verdicts that depend on the CPU's speed. It needs the claims
  * of checks, thresholds, expectations and findings. */
 void judge_speed(struct judging *judging);
+/* interference_preempted.c: the same for the verdicts that change if threads are preempted. */
+void judge_preemption(struct judging *judging);
 /* interference_late.c: the same for the verdicts that a late interrupt could have changed. */
 void judge_late_interrupts(struct judging *judging);
 /* interference_cpus.c: the same for failures that more CPUs could have prevented. */

@@ -667,6 +667,7 @@ bool judging_evaluate(struct judging *judging)
     judge_late_interrupts(judging);
     judge_unknown_cpus(judging);
     judge_speed(judging);
+    judge_preemption(judging);
     judge_reach(judging);
     judge_software(judging);
     judge_filesystems(judging);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The verdicts of a scenario that may depend on the speed of the CPU. With measured CPU time, some
- * runs are repeated at half or double speed (sim/worker/speed_variants.h). A run stores one value
- * per question and speed as a metric, and judge_speed compares them. The values do not depend on
- * the limits of thresholds, so those can be edited. */
+ * runs are repeated at half or double speed, or with preemption (sim/worker/speed_variants.h). A
+ * run stores one value per question and speed as a metric, and judge_speed and judge_preemption
+ * compare them. The values do not depend on the limits of thresholds, so those can be edited. */
 #ifndef SQUALL_ANALYSIS_SPEED_QUESTION_H
 #define SQUALL_ANALYSIS_SPEED_QUESTION_H
 
@@ -14,8 +14,8 @@
 
 #define SPEED_NEVER 1e30 /* stands for an infinite recovery time */
 
-/* In percent of the scenario's speed. */
-enum speed { SPEED_HALF = 50, SPEED_OWN = 100, SPEED_DOUBLE = 200 };
+/* In percent of the scenario's speed. SPEED_PREEMPTED is that speed with preemption. */
+enum speed { SPEED_PREEMPTED = 0, SPEED_HALF = 50, SPEED_OWN = 100, SPEED_DOUBLE = 200 };
 
 /* An iterator, and its current question. A threshold's value is the one that the run has by itself.
  * Other values are 1 for a failure and 0 for a pass.
@@ -31,6 +31,10 @@ struct speed_question {
 
 /* The metric of a run whose variant at half speed violates a safety check. */
 #define SPEED_METRIC_UNSAFE "speed.50 safety"
+/* The same for the variant with preemption. */
+#define SPEED_METRIC_RACE "speed.0 safety"
+/* The metric of a run whose threads have overlapped, so that preemption could change it. */
+#define SPEED_METRIC_OVERLAP "speed.0 overlap"
 
 /* True if the scenario measures CPU time, and does not accept verdicts that depend on its speed. */
 bool speed_is_confirmed(const struct run_spec *spec);

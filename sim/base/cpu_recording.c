@@ -35,6 +35,7 @@ struct recording {
 
 static struct recording *recording; /* NULL: it has never been used */
 static int64_t host_ns;
+static bool is_preemptive;
 
 void cpu_recording_share(void)
 {
@@ -127,6 +128,16 @@ int64_t cpu_recording_host_ns(void)
 void cpu_recording_set_host_ns(int64_t ns)
 {
     host_ns = ns;
+}
+
+bool cpu_recording_is_preemptive(void)
+{
+    return is_preemptive;
+}
+
+void cpu_recording_set_preemptive(bool is_set)
+{
+    is_preemptive = is_set;
 }
 
 static void save(struct vec *bytes, bool skips_unused)

@@ -43,6 +43,11 @@ void cpu_recording_detach(void);
 int64_t cpu_recording_host_ns(void);
 void cpu_recording_set_host_ns(int64_t ns);
 
+/* While this is set, the nodes that start let the host preempt their threads at any instruction.
+ * They neither follow nor extend the recording, so their runs cannot be repeated. */
+bool cpu_recording_is_preemptive(void);
+void cpu_recording_set_preemptive(bool is_set);
+
 /* Replaces `bytes` with the stored form, which is empty for an empty recording. */
 void cpu_recording_save(struct vec *bytes);
 /* The same without the loaded segments that no run has used. */

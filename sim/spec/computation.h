@@ -38,6 +38,7 @@ enum computation_figure {
     COMPUTATION_EARLY,
     COMPUTATION_EARLY_SENDS,
     COMPUTATION_SKIPPED,
+    COMPUTATION_OVERLAPS,
     /* These have one value per level: */
     COMPUTATION_LATE, /* how long the queue of the worst node exceeded the level's delay */
     COMPUTATION_JOBS, /* the computations that were longer than the level's delay */
@@ -63,11 +64,10 @@ struct computation {
 static inline const char *computation_figure_name(enum computation_figure figure)
 {
     static const char *const names[COMPUTATION_FIGURES] = {
-        "cpu_ns",       "work_ns",          "job_ns_max",      "delay_ns_max",
-        "start_ns_max", "down_ns",          "peak_millionths", "lock_ns_max",
-        "lock_ns_mean", "interrupt_ns_max", "deadlines",       "early_ns_max",
-        "early_ns",     "early_sends",      "skipped_ns",      "late_ns",
-        "jobs"};
+        "cpu_ns",    "work_ns",         "job_ns_max",  "delay_ns_max", "start_ns_max",
+        "down_ns",   "peak_millionths", "lock_ns_max", "lock_ns_mean", "interrupt_ns_max",
+        "deadlines", "early_ns_max",    "early_ns",    "early_sends",  "skipped_ns",
+        "overlaps",  "late_ns",         "jobs"};
     return names[figure];
 }
 

@@ -20,7 +20,7 @@ static void add_figure(struct run_result *result, const char *figure, uint32_t l
     result_add_metric(result, name, (double)value);
 }
 
-/* With measured time, only the figures from COMPUTATION_LOCK_MAX to COMPUTATION_SKIPPED can be
+/* With measured time, only the figures from COMPUTATION_LOCK_MAX to COMPUTATION_OVERLAPS can be
  * above 0. */
 static void add_group(const struct world *world, const struct spec_group *group,
                       struct run_result *result)

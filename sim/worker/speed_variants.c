@@ -5,12 +5,20 @@
  *   passing runs   the first PASSES at half speed
  *   failing runs   at double speed, until one still fails there
  *                  for a threshold also one at half speed, because an edited limit may let it pass
- */
+ *
+ * Runs whose threads have overlapped are repeated with preemption in the same way: the first PASSES
+ * of the passing ones, and the failing ones until one still fails. */
 #include "sim/worker/speed_variants.h"
 
 #include "analysis/outcome/speed_question.h"
+#include "sim/base/cpu_recording.h"
 #include "sim/base/hash.h"
+#include "sim/spec/cluster.h"
+#include "sim/spec/computation.h"
+#include "sim/spec/interference.h"
 #include "sim/spec/program.h"
+
+#include <stdio.h>
 
 #define PASSES 2
 
@@ -25,7 +33,7 @@ void speed_variants_init(struct speed_variants *variants, speed_variants_run_fn 
 
 static void scale_program(struct spec_group *group, enum speed speed, struct arena *arena)
 {
-    if (spec_program_of(group)->measures_cpu) {
+    if (spec_program_of(group)->measures_cpu && speed != SPEED_PREEMPTED) {
         struct spec_program *program = arena_memdup(arena, group->program, sizeof(*program));
         program->cpu_speed = program->cpu_speed * speed / SPEED_OWN;
         group->program = program;
@@ -51,8 +59,8 @@ static struct cell *derive(const struct cell *cell, enum speed speed, struct are
     }
     spec->groups = groups;
     spec->metastability.probe = SPEC_PROBE_NONE; /* the kind of failure does not matter */
-    if (speed == SPEED_DOUBLE && spec->cpu_limit_ns < INT64_MAX / 4) {
-        spec->cpu_limit_ns *= 2; /* a saturated CPU does twice the work */
+    if (speed != SPEED_HALF && spec->cpu_limit_ns < INT64_MAX / 4) {
+        spec->cpu_limit_ns *= 2; /* for twice the work of a saturated CPU, or for the preemptions */
     }
     return variant;
 }
@@ -95,9 +103,9 @@ static bool is_wanted(const struct speed_variants *variants, const struct speed_
     const bool passes = speed_passes(question, speed_value(question, result));
     const uint64_t count = count_of(variants, key_of(question, speed, passes));
     if (passes) {
-        return speed == SPEED_HALF && count < PASSES;
+        return speed != SPEED_DOUBLE && count < PASSES;
     }
-    return count == 0 && (speed == SPEED_DOUBLE || question->threshold != NULL);
+    return count == 0 && (speed != SPEED_HALF || question->threshold != NULL);
 }
 
 /* Several thresholds may differ only in their limits, and then share their metrics. */
@@ -130,26 +138,62 @@ static void run_variant(struct speed_variants *variants, const struct cell *cell
     arena_reset(arena);
     struct cell *variant = derive(cell, speed, arena);
     variant->spec.metastability.is_asked = spec->metastability.is_asked && has_arms;
+    cpu_recording_set_preemptive(speed == SPEED_PREEMPTED);
     variants->run(variants->context, variant, &variants->result);
+    cpu_recording_set_preemptive(false);
     add_values(spec, speed, &variants->result, result);
-    if (speed == SPEED_HALF && is_unsafe(spec, &variants->result)) {
-        result_add_metric(result, SPEED_METRIC_UNSAFE, 1);
+    if (speed != SPEED_DOUBLE && is_unsafe(spec, &variants->result)) {
+        result_add_metric(result, speed == SPEED_HALF ? SPEED_METRIC_UNSAFE : SPEED_METRIC_RACE, 1);
     }
     for (struct speed_question at = {.spec = spec}; speed_next_question(&at);) {
+        const bool passes = speed_passes(&at, speed_value(&at, result));
         if (is_wanted(variants, &at, speed, result) &&
-            (speed == SPEED_HALF || !speed_passes(&at, speed_value(&at, &variants->result)))) {
-            const uint64_t key = key_of(&at, speed, speed_passes(&at, speed_value(&at, result)));
+            (passes || speed == SPEED_HALF ||
+             !speed_passes(&at, speed_value(&at, &variants->result)))) {
+            const uint64_t key = key_of(&at, speed, passes);
             map_put(&variants->counts, key, count_of(variants, key) + 1);
         }
     }
 }
 
+/* `has_doubt` becomes true if the scenario does not accept that for one of the groups. */
+static bool has_overlap(const struct run_spec *spec, const struct run_result *result,
+                        bool *has_doubt)
+{
+    const char *word = interference_row_of(INTERFERENCE_EARLY_RESULT)->word;
+    bool is_found = false;
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        char name[RESULT_METRIC_SIZE];
+        (void)snprintf(name, sizeof(name), COMPUTATION_METRIC "%s 0 %s",
+                       computation_figure_name(COMPUTATION_OVERLAPS), at.part->name);
+        for (uint32_t i = 0; i < result->metrics.count; i++) {
+            const struct result_metric *metric = vec_at(&result->metrics, i);
+            if (strcmp(metric->name, name) == 0) {
+                is_found = true;
+                *has_doubt = *has_doubt || !spec_accepts(spec, word, at.part->name);
+            }
+        }
+    }
+    return is_found;
+}
+
 void speed_variants_run(struct speed_variants *variants, const struct cell *cell,
                         struct run_result *result)
 {
-    if (speed_is_confirmed(&cell->spec) && !is_unsafe(&cell->spec, result)) {
-        add_values(&cell->spec, SPEED_OWN, result, result);
+    const struct run_spec *spec = &cell->spec;
+    bool has_doubt = false;
+    if (!spec_measures_cpu(spec) || is_unsafe(spec, result)) {
+        return;
+    }
+    add_values(spec, SPEED_OWN, result, result);
+    if (speed_is_confirmed(spec)) {
         run_variant(variants, cell, SPEED_HALF, result);
         run_variant(variants, cell, SPEED_DOUBLE, result);
+    }
+    if (has_overlap(spec, result, &has_doubt)) {
+        result_add_metric(result, SPEED_METRIC_OVERLAP, 1);
+    }
+    if (has_doubt) {
+        run_variant(variants, cell, SPEED_PREEMPTED, result);
     }
 }

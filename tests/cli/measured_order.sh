@@ -33,6 +33,18 @@ expect_outcome 3 "$early | .status == 3" -- web 'reload, 200000000' --set time.l
 expect_outcome 3 "$early | .status == 3" -- web 'poll, 5000000' $once "$fast" --set system.groups.web.options.cpus=2
 expect_outcome 99 "none($early)" -- web 'wait, 5000000' $once "$fast"
 
+# ---------------------------------------------------------------------------------------------- preemption
+# Each request computes for a few milliseconds, so the last of 100 waits for hundreds unless some are shed.
+burst=(--set system.cpuSpeed=100% --set system.cpuReference=null --set load.ops.rate=10000/s --set load.ops.duration=10ms)
+prompt=--set='thresholds={latency: ["max < 80ms"]}'
+expect_outcome 3 "$early | .status == 3" -- web 'limit, 3000000' "${burst[@]}"
+# The stored repetition has no value for another threshold.
+expect_outcome 3 "$early | .message | contains(\"--restart\")" -- web 'limit, 3000000' "${burst[@]}" "$prompt"
+expect_outcome 3 "$early | .message | contains(\"--restart\") | not" -- web 'limit, 3000000' "${burst[@]}" "$prompt" --restart
+expect_outcome 99 "none($early)" -- web 'pool, 3000000' "${burst[@]}" "$prompt"
+# The repetition leaves the recording as it was.
+expect_outcome 0 "none($early)" -- web 'pool, 300000' "${burst[@]}" --set 'thresholds={success: ["rate > 50%"]}' --recheck 100%
+
 # ---------------------------------------------------------------------------------------------- late deadlines
 slow=--set='thresholds={goodput: ["rate > 100/s"]}'
 for mode in watchdog periodic alarm; do

@@ -7,6 +7,7 @@
  *   reload    another thread computes once, and requests fail meanwhile
  *   logged    the same, and it then writes to a pipe
  *   limit     two threads serve requests, which fail while the other thread computes
+ *   pool      the same, but no request fails
  *   poll      another thread computes for each request, which polls for the result
  *   wait      the same, but the request waits for a semaphore
  *   watchdog  another thread cancels the computation of each request, which then fails
@@ -53,6 +54,11 @@ static bool is_mode(const char *name)
 static bool has_alarm(void)
 {
     return is_mode("alarm") || is_mode("fifth") || is_mode("idle");
+}
+
+static bool has_two_servers(void)
+{
+    return is_mode("limit") || is_mode("pool");
 }
 
 static void compute(void)
@@ -116,8 +122,8 @@ static bool handle(void)
     if (is_mode("reload") || is_mode("logged") || (is_mode("fifth") && ++requests != 5)) {
         return !shared->is_busy;
     }
-    if (is_mode("limit")) {
-        const bool is_free = !shared->is_busy;
+    if (has_two_servers()) {
+        const bool is_free = !shared->is_busy || is_mode("pool");
         if (is_free) {
             compute();
         }
@@ -189,7 +195,7 @@ int main(int argc, char **argv)
         return assist(NULL) != NULL;
     }
     if (!forks && !has_alarm() && !is_mode("timer") &&
-        pthread_create(&thread, NULL, is_mode("limit") ? serve_forever : assist, NULL) != 0) {
+        pthread_create(&thread, NULL, has_two_servers() ? serve_forever : assist, NULL) != 0) {
         return 1;
     }
     while (is_mode("idle")) {

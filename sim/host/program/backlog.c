@@ -53,7 +53,7 @@ static bool is_sum(enum computation_figure figure)
     return figure == COMPUTATION_CPU || figure == COMPUTATION_WORK || figure == COMPUTATION_DOWN ||
            figure == COMPUTATION_JOBS || figure == COMPUTATION_DEADLINES ||
            figure == COMPUTATION_EARLY || figure == COMPUTATION_EARLY_SENDS ||
-           figure == COMPUTATION_SKIPPED;
+           figure == COMPUTATION_SKIPPED || figure == COMPUTATION_OVERLAPS;
 }
 
 static void drain(const struct world *world, struct backlog *backlog, int64_t until_ns)

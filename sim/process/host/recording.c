@@ -16,6 +16,7 @@ void recording_begin(struct process *process)
     }
     SHM_ASSERT(process->segment == NULL && program->cpu_speed > 0);
     recording->is_on = true;
+    recording->is_preemptive = cpu_recording_is_preemptive();
     recording->scale = (uint64_t)RECORDING_SCALE_ONE * SPEC_SPEED_ONE / program->cpu_speed;
     if (program->cpu_reference_ns > 0) {
         SHM_ASSERT(cpu_recording_host_ns() > 0);
@@ -50,6 +51,7 @@ void recording_after_turn(struct process *process)
         backlog_add_misorder(process->env, COMPUTATION_EARLY, misorder->early_ns);
         backlog_add_misorder(process->env, COMPUTATION_EARLY_SENDS, misorder->early_sends);
         backlog_add_misorder(process->env, COMPUTATION_SKIPPED, misorder->skipped_ns);
+        backlog_add_misorder(process->env, COMPUTATION_OVERLAPS, misorder->overlaps);
         *misorder = (struct shm_misorder){0};
     }
 }

@@ -63,6 +63,7 @@ struct shm_misorder {
     int64_t early_ns;     /* the sum of that time over all sends */
     int64_t early_sends;  /* that may have depended on a state which a computation has skipped */
     int64_t skipped_ns;   /* the length of such computations, if they kept other threads waiting */
+    int64_t overlaps;     /* the computations and outputs of other threads during a payment */
 };
 
 /* What the threads that share its memory have done while a thread pays for measured code. */

@@ -14,11 +14,12 @@
 
 struct shm_recording {
     bool is_on;
-    uint32_t slice;    /* the number of the next slice in the segment */
-    uint32_t gap;      /* slices since the previous entry */
-    uint32_t at;       /* the offset of the next entry */
-    uint64_t scale;    /* from the host's time to the node's, out of RECORDING_SCALE_ONE */
-    uint64_t next_key; /* for REQUEST_SEGMENT */
+    bool is_preemptive; /* the host preempts threads, and the segment is not used */
+    uint32_t slice;     /* the number of the next slice in the segment */
+    uint32_t gap;       /* slices since the previous entry */
+    uint32_t at;        /* the offset of the next entry */
+    uint64_t scale;     /* from the host's time to the node's, out of RECORDING_SCALE_ONE */
+    uint64_t next_key;  /* for REQUEST_SEGMENT */
     struct cpu_segment segment;
     /* These depend on the host. They affect a run only through new entries. */
     int64_t reading_ns;             /* the moving mean of the time that a clock reading takes */

@@ -85,7 +85,13 @@ static void report_early(struct early *early)
 
 struct misorder_watch misorder_begin(int64_t work_ns)
 {
-    shm->compute.stretch[self] = (struct shm_stretch){.is_paying = true, .timer_ns = SHM_NEVER};
+    const bool is_visible = !serves_runtime();
+    shm->compute.stretch[self] =
+        (struct shm_stretch){.is_paying = is_visible, .timer_ns = SHM_NEVER};
+    for (uint32_t slot = 0; slot < shm->threads && is_visible; slot++) {
+        shm->compute.misorder.overlaps +=
+            shm->compute.stretch[slot].is_paying && can_see((uint32_t)self, slot);
+    }
     return (struct misorder_watch){.work_ns = work_ns,
                                    .switch_requests = switch_requests(),
                                    .interrupt_ns = SHM_NEVER,
@@ -141,6 +147,7 @@ void misorder_after_piece(struct misorder_watch *watch, int64_t work_ns, bool ha
         watch->piece_ns = shm->now_ns;
         return;
     }
+    misorder->overlaps += has_waiter;
     count_early(watch, has_waiter);
     if (!has_signal && !has_timeout && !has_waiter) {
         watch->interrupt_ns = SHM_NEVER;
@@ -171,6 +178,7 @@ void misorder_on_output(void)
         struct shm_stretch *stretch = &shm->compute.stretch[slot];
         if (stretch->is_paying && can_see((uint32_t)self, slot)) {
             stretch->outputs++;
+            shm->compute.misorder.overlaps++;
         }
     }
 }

@@ -9,6 +9,7 @@
 
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/loop.h"
+#include "sim/process/preload/core/preempt.h"
 
 #define TRAP_NS        1000 /* about what Linux needs to deliver a signal */
 #define READING_STRIDE 32   /* slices between two measurements of a clock reading */
@@ -50,6 +51,9 @@ void slice_resume(void)
     static uint32_t resumptions;
     if (!shm->recording.is_on) {
         return;
+    }
+    if (shm->recording.is_preemptive) {
+        preempt_arm();
     }
     if (resumptions++ % READING_STRIDE == 0) {
         time_reading();
@@ -151,7 +155,16 @@ static bool follow(uint32_t *quanta)
     return true;
 }
 
-/* False: the segment is full. The rest of a quantum stays unpaid until a later slice. */
+/* The rest of a quantum stays unpaid until a later slice. */
+static uint32_t take_quanta(void)
+{
+    int64_t *unpaid_ns = &shm->recording.unpaid_ns[self];
+    const int64_t quanta = *unpaid_ns > 0 ? *unpaid_ns / CPU_QUANTUM_NS : 0;
+    *unpaid_ns -= quanta * CPU_QUANTUM_NS;
+    return (uint32_t)quanta;
+}
+
+/* False: the segment is full. */
 static bool extend(uint32_t *quanta)
 {
     struct shm_recording *recording = &shm->recording;
@@ -160,9 +173,8 @@ static bool extend(uint32_t *quanta)
     }
     SHM_ASSERT(recording->at == recording->segment.size);
     recording->segment.slices++;
-    if (recording->unpaid_ns[self] >= CPU_QUANTUM_NS) {
-        *quanta = (uint32_t)(recording->unpaid_ns[self] / CPU_QUANTUM_NS);
-        recording->unpaid_ns[self] %= CPU_QUANTUM_NS;
+    *quanta = take_quanta();
+    if (*quanta > 0) {
         cpu_segment_put(&recording->segment,
                         (struct cpu_entry){recording->gap, *quanta, check_of_state()});
         recording->at = recording->segment.size;
@@ -170,20 +182,26 @@ static bool extend(uint32_t *quanta)
     return true;
 }
 
-void slice_pay(void)
+static uint32_t recorded_quanta(void)
 {
     struct shm_recording *recording = &shm->recording;
     uint32_t quanta = 0;
-    if (!recording->is_on) {
-        return;
-    }
-    SHM_ASSERT(resumed_ns == 0);
-    const uint32_t call = shm->call;
     while (!(recording->slice < recording->segment.slices ? follow(&quanta) : extend(&quanta))) {
         change_segment();
     }
     recording->slice++;
     recording->gap = quanta > 0 ? 0 : recording->gap + 1;
+    return quanta;
+}
+
+void slice_pay(void)
+{
+    if (!shm->recording.is_on) {
+        return;
+    }
+    SHM_ASSERT(resumed_ns == 0);
+    const uint32_t call = shm->call;
+    const uint32_t quanta = shm->recording.is_preemptive ? take_quanta() : recorded_quanta();
     compute_spend((int64_t)quanta * CPU_QUANTUM_NS);
     shm->call = call; /* other threads may have run */
 }

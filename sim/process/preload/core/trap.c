@@ -15,6 +15,7 @@
 #include "sim/process/preload/core/generated.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/pause.h"
+#include "sim/process/preload/core/preempt.h"
 #include "sim/process/preload/core/spin.h"
 #include "sim/process/preload/core/spin_hint.h"
 #include "sim/process/preload/core/stores.h"
@@ -263,7 +264,8 @@ static void on_sample(int signal, siginfo_t *info, void *argument)
 {
     ucontext_t *context = argument;
     const uint32_t running = shm != NULL ? shm->running : 0;
-    (void)signal, (void)info;
+    (void)signal;
+    preempt_on_signal(info);
     if (shm != NULL && __atomic_load_n(&shm->halt, __ATOMIC_SEQ_CST) == HALT_ASKED) {
         halt(context);
         return;
@@ -272,7 +274,11 @@ static void on_sample(int signal, siginfo_t *info, void *argument)
         shm->process[shm->thread[running - 1].process].real_pid != REAL(SYS_getpid)) {
         return;
     }
-    spin_on_sample(context);
+    if (shm->recording.is_preemptive) {
+        preempt_thread(context);
+    } else {
+        spin_on_sample(context);
+    }
 }
 
 /* The timestamp counter is the node's monotonic clock. */

@@ -1,0 +1,228 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A stretch of measured code runs at once, so other threads miss its intermediate states, such as a
+ * count of in-flight requests. Some runs in which threads have overlapped are repeated with
+ * preemption (speed_question.h). A timing verdict that changes there is unknown, even if it was a
+ * failure. A pass and a crossed threshold need such a repetition. Other failures stand until one
+ * contradicts them. */
+#include "analysis/outcome/interference.h"
+
+#include "analysis/outcome/threshold_data.h"
+#include "analysis/outcome/timing_claims.h"
+#include "sim/spec/program.h"
+
+#define REMEDY                                                                                     \
+    "let the computation read the clock every 0.2 ms, so that other threads see its state"
+#define RERUN "run the scenario again with --restart"
+
+/* The stored values of one question in one cell. */
+struct answers {
+    const struct speed_question *question;
+    int64_t failures;  /* runs that fail by themselves */
+    int64_t cured;     /* of these, those that pass with preemption */
+    int64_t persisted; /* those that fail with it, or that had no overlap */
+    int64_t broken;    /* runs that fail only with preemption */
+    int64_t repeated;
+    double shift; /* the sum of the changes */
+};
+
+/* the run's value, that with preemption, and whether its threads have overlapped */
+static void take_values(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct answers *answers = judging->context;
+    const struct results_value *values = row->values;
+    const bool passes = speed_passes(answers->question, values[0].real);
+    (void)cell;
+    answers->failures += !passes;
+    answers->persisted += !passes && values[2].integer == 0;
+    if (values[1].type != RESULTS_NULL) {
+        const bool passes_preempted = speed_passes(answers->question, values[1].real);
+        answers->repeated++;
+        answers->shift += values[0].real < SPEED_NEVER ? values[1].real - values[0].real : 0;
+        answers->cured += !passes && passes_preempted;
+        answers->persisted += !passes && !passes_preempted;
+        answers->broken += passes && !passes_preempted;
+    }
+}
+
+static struct answers load(struct judging *judging, uint32_t cell,
+                           const struct speed_question *question)
+{
+    struct answers answers = {.question = question};
+    char own[RESULT_METRIC_SIZE];
+    char preempted[RESULT_METRIC_SIZE];
+    speed_metric_name(question, SPEED_OWN, own);
+    speed_metric_name(question, SPEED_PREEMPTED, preempted);
+    judging->context = &answers;
+    judging_ask_cell(
+        judging,
+        arena_printf(&judging->outcome->arena,
+                     "SELECT o.value, p.value, EXISTS (SELECT 1 FROM metric m WHERE "
+                     "m.run_id=r.run_id AND m.name='" SPEED_METRIC_OVERLAP "') FROM run r CROSS "
+                     "JOIN metric o ON o.run_id=r.run_id AND o.name=%s LEFT JOIN metric p ON "
+                     "p.run_id=r.run_id AND p.name=%s WHERE r.cell_id=?1 ORDER BY r.seed",
+                     judging_sql_text(judging, own), judging_sql_text(judging, preempted)),
+        cell, take_values);
+    judging->context = NULL;
+    return answers;
+}
+
+/* Names the verdict if it has passed, and the scenario wants that; else NULL. */
+static const char *passed_verdict(struct judging *judging, uint32_t cell,
+                                  const struct speed_question *question)
+{
+    struct arena *arena = &judging->outcome->arena;
+    if (question->threshold != NULL) {
+        const struct outcome_claim *claim =
+            interference_passed_threshold(judging, cell, question->threshold);
+        return claim != NULL ? arena_printf(arena, "the threshold '%s'", claim->name) : NULL;
+    }
+    if (question->check == NULL) {
+        return interference_doubted_recovery_test(judging, cell);
+    }
+    const struct check_row *row = judging_find_row(judging, cell, question->check->name);
+    return !expects_violations(&judging->asked->cells[cell]) && row != NULL && row->violated == 0 &&
+                   !row->is_idle && row->unknown < row->runs
+               ? arena_printf(arena, "the check '%s'", question->check->name)
+               : NULL;
+}
+
+static bool is_broken(struct judging *judging, uint32_t cell, const struct answers *answers)
+{
+    const struct spec_threshold *threshold = answers->question->threshold;
+    if (threshold == NULL) {
+        return answers->broken > 0;
+    }
+    const double value = interference_passed_threshold(judging, cell, threshold)->value;
+    return !threshold_holds(&threshold->limit,
+                            value + (answers->shift / (double)answers->repeated));
+}
+
+/* The repetitions were cut, or the thresholds have been edited since. */
+static bool is_unconfirmed(const struct answers *answers, bool has_passed)
+{
+    return has_passed ? answers->repeated == 0
+                      : answers->question->threshold != NULL && answers->persisted == 0 &&
+                            (answers->failures > 0 || answers->repeated == 0);
+}
+
+/* False: the question has no failed claim. */
+static bool withdraw_failures(struct judging *judging, uint32_t cell,
+                              const struct speed_question *question, const char *text)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < judging->claims.count; i++) {
+        struct outcome_claim *claim = vec_at(&judging->claims, i);
+        if (timing_claim_is_failed(claim) && timing_claim_answers(judging, claim, cell, question)) {
+            timing_claim_withdraw(judging, claim);
+            claim->message = text;
+            is_found = true;
+        }
+    }
+    if (is_found) {
+        timing_claims_withdraw_findings(judging, cell);
+    }
+    return is_found;
+}
+
+/* Fills `doubt` if the verdict is in doubt. Its `doubted` is "" for a failure. */
+static void judge_question(struct judging *judging, uint32_t cell,
+                           const struct speed_question *question, struct interference *doubt)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const struct answers answers = load(judging, cell, question);
+    const char *passed = passed_verdict(judging, cell, question);
+    if (passed == NULL && answers.cured > 0 && answers.persisted == 0) {
+        doubt->text = arena_printf(arena,
+                                   "a failing run passes if the threads of the group '%s' can see "
+                                   "each other's computations, as with load shedding",
+                                   doubt->subject);
+        doubt->remedy = REMEDY;
+        doubt->doubted = "";
+        withdraw_failures(judging, cell, question, doubt->text);
+    } else if (passed != NULL && answers.repeated > 0 && is_broken(judging, cell, &answers)) {
+        doubt->text = arena_printf(arena,
+                                   "a run fails if the threads of the group '%s' can see each "
+                                   "other's computations, as with a limit on in-flight requests",
+                                   doubt->subject);
+        doubt->remedy = REMEDY;
+        doubt->doubted = passed;
+    } else if (is_unconfirmed(&answers, passed != NULL)) {
+        const char *text = arena_printf(arena,
+                                        "computations in the group '%s' overlapped, and no run "
+                                        "with preemption has confirmed the verdict",
+                                        doubt->subject);
+        if ((passed != NULL || withdraw_failures(judging, cell, question, text)) &&
+            doubt->text == NULL) {
+            doubt->text = text;
+            doubt->remedy = RERUN;
+            doubt->doubted = passed != NULL ? passed : "";
+        }
+    }
+}
+
+/* group, seed, whether its repetition is unsafe. The first group that is not accepted is kept. */
+static void take_group(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct interference *doubt = judging->context;
+    const struct results_value *values = row->values;
+    if (doubt->subject != NULL ||
+        spec_accepts(judging->asked->cells[cell].spec,
+                     interference_row_of(INTERFERENCE_EARLY_RESULT)->word, values[0].text)) {
+        return;
+    }
+    doubt->subject = judging_text(judging, values[0].text);
+    doubt->seed = judging_text(judging, values[1].text);
+    if (values[2].integer != 0) {
+        doubt->text = arena_printf(&judging->outcome->arena,
+                                   "a safety check fails if the threads of the group '%s' are "
+                                   "preempted during their computations",
+                                   doubt->subject);
+        doubt->remedy = "to look for the race in runs that replay, add a fault of the kind 'stall'";
+        doubt->doubted = "";
+    }
+}
+
+static bool has_claim(const struct judging *judging, uint32_t cell)
+{
+    for (uint32_t i = 0; i < judging->claims.count; i++) {
+        const struct outcome_claim *claim = vec_at(&judging->claims, i);
+        if (claim->cell == cell && claim->kind == OUTCOME_INTERFERENCE &&
+            claim->status == EXIT_UNKNOWN &&
+            interference_find(claim->topic) == INTERFERENCE_EARLY_RESULT) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void judge_cell(struct judging *judging, uint32_t cell)
+{
+    struct interference doubt = {.kind = INTERFERENCE_EARLY_RESULT};
+    judging->context = &doubt;
+    judging_ask_cell(judging,
+                     "SELECT c.group_name, r.seed, EXISTS (SELECT 1 FROM metric u WHERE "
+                     "u.run_id=r.run_id AND u.name='" SPEED_METRIC_RACE "') FROM run r CROSS JOIN "
+                     "metric m ON m.run_id=r.run_id AND m.name='" SPEED_METRIC_OVERLAP "' CROSS "
+                     "JOIN computation c ON c.run_id=r.run_id AND c.figure='overlaps' WHERE "
+                     "r.cell_id=?1 ORDER BY 3 DESC, c.value DESC, 2, 1",
+                     cell, take_group);
+    judging->context = NULL;
+    for (struct speed_question at = {.spec = judging->asked->cells[cell].spec};
+         doubt.subject != NULL && speed_next_question(&at);) {
+        judge_question(judging, cell, &at, &doubt);
+    }
+    if (doubt.text != NULL && !has_claim(judging, cell)) {
+        judging_interference(judging, cell, &doubt);
+    }
+}
+
+void judge_preemption(struct judging *judging)
+{
+    for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
+        if (spec_measures_cpu(judging->asked->cells[i].spec) &&
+            timing_claims_may_be_withdrawn(judging, i)) {
+            judge_cell(judging, i);
+        }
+    }
+}
