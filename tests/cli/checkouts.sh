@@ -128,6 +128,26 @@ expect 2 @conflicting-keys -- squall check outside/both.yaml
 chmod 600 "$one/tests/test.yaml" "$one/common/data"
 expect 0 "file $one/common/data 100600 " -- squall replay "$one/tests/test.yaml" --seed 1 --allow-processes --program-log
 
+# Python lists a script's directory for imports. Files that it cannot import must not move its objects.
+mkdir -p script/deep/er
+echo 'value = 42' >script/deep/er/module.py
+cat >script/main.py <<'END'
+import deep.er.module
+print(deep.er.module.value, [id(item) for item in (object(), [], {}, *('x' * size for size in range(2, 60)))], flush=True)
+END
+printf 'import os\nprint(sorted(os.listdir(os.path.dirname(__file__))))\n' >script/list.py
+scenario script/test.yaml <<'END'
+time: {warmup: 0s, limit: 1s}
+system: {model: process, nodes: 1, options: {protocol: none, oneShot: true, command: [python3, ./main.py]}}
+END
+python=(squall replay script/test.yaml --seed 1 --allow-processes --program-log)
+expect 0 ' 42 ' -- "${python[@]}" --format "json=$json"
+digest=$(jq -r .digest "$json")
+mkdir -p script/{out,.venv,__pycache__,deep/er/__pycache__}
+touch script/{README.md,regressions.txt,log,.main.py.swp,__pycache__/main.cpython-311.pyc}
+expect 0 "digest $digest" -- "${python[@]}" --pack script.tgz
+expect 0 'README.md' -- "${python[@]}" --set 'system.options.command=[python3, ./list.py]'
+
 # Compose's PWD is fixed, except in the source of a mount. The import pins the project's name.
 cd "$one" || exit 2
 # shellcheck disable=SC2016

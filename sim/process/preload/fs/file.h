@@ -157,10 +157,18 @@ mount_handler host_refuse_change;
 
 /* ------------------------------------------------------------------------------- host_python.c */
 
+#define PYTHON_CACHE_NAME "__pycache__"
+
 /* These take an absolute path of the host. */
 bool python_is_cache(const char *path);
 bool python_is_hidden(const char *path);
 /* If the open file is a valid cache, reads find HOST_DATE in its header. */
 void python_redate(const char *path, long file);
+/* Call these two for each stat(2) and each open(2). True: importlib lists the script's directory.
+ */
+void python_on_stat(const char *path);
+bool python_opens_for_import(const char *path);
+/* Takes an entry of that directory, and the mode from lstat(2). */
+bool python_may_import(const char *name, mode_t mode);
 
 #endif

@@ -19,6 +19,10 @@
 #define LISTING_BYTES  (64L << 20) /* address space for the entries of one directory */
 #define PARENT_NUMBERS 0x7ffffff0  /* inode numbers of the parents of the scenario's directory */
 #define ENTRY_MIN      24          /* bytes of the shortest entry */
+#define RESULTS_NAME   "out"       /* the directory that `squall run` creates */
+
+/* The descriptor through which Python is listing its script's directory for imports, or -1. */
+static long import_descriptor = -1;
 
 /* Writes the path of a descriptor or of AT_FDCWD, and returns its length or -errno. */
 static long path_of(long descriptor, char name[FS_PATH_SIZE])
@@ -109,6 +113,7 @@ static long open_readable(const struct path *path, long flags)
     }
     if (has_content) {
         python_redate(path->text, file);
+        import_descriptor = python_opens_for_import(path->text) ? file : import_descriptor;
     }
     return file;
 }
@@ -252,6 +257,7 @@ static long stat_host(struct path *path, const struct fs_call *call)
     } else if (python_is_hidden(path->text)) {
         error = -ENOENT;
     } else {
+        python_on_stat(path->text);
         error = host_root_stat(path->text, status, call->flags & AT_SYMLINK_NOFOLLOW);
         host_root_input(path->text, false);
     }
@@ -366,6 +372,38 @@ static struct dirent64 *entry_at(const struct listing *listing, uint32_t offset)
     return (struct dirent64 *)(void *)(listing->data + offset);
 }
 
+static bool is_hidden(long descriptor, const struct dirent64 *entry)
+{
+    char path[FS_PATH_SIZE + sizeof(PYTHON_CACHE_NAME)];
+    const long length =
+        strcmp(entry->d_name, PYTHON_CACHE_NAME) == 0 ? path_of(descriptor, path) : 0;
+    if (length > 0) {
+        stpcpy(path + length, "/" PYTHON_CACHE_NAME);
+    }
+    return length > 0 && python_is_hidden(path);
+}
+
+/* RESULTS_NAME is always listed. That is harmless, because Python examines an entry before it
+ * imports it. */
+static void keep_importable(long descriptor, struct listing *listing, uint32_t size)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < listing->count; i++) {
+        const char *name = entry_at(listing, listing->order[i])->d_name;
+        struct stat status = {0};
+        REAL(SYS_newfstatat, descriptor, ARG(name), ARG(&status), AT_SYMLINK_NOFOLLOW);
+        if (python_may_import(name, status.st_mode) && strcmp(name, RESULTS_NAME) != 0) {
+            listing->order[kept++] = listing->order[i];
+        }
+    }
+    listing->count = kept;
+    if (size + ENTRY_MIN <= LISTING_BYTES) {
+        entry_at(listing, size)->d_reclen = ENTRY_MIN;
+        stpcpy(entry_at(listing, size)->d_name, RESULTS_NAME);
+        listing->order[listing->count++] = size;
+    }
+}
+
 static long read_listing(long descriptor, struct listing *listing)
 {
     long size = 0;
@@ -376,7 +414,12 @@ static long read_listing(long descriptor, struct listing *listing)
     }
     for (uint32_t at = 0; at < size; at += entry_at(listing, at)->d_reclen) {
         SHM_ASSERT(listing->count < LISTING_BYTES / ENTRY_MIN);
-        listing->order[listing->count++] = at;
+        if (!is_hidden(descriptor, entry_at(listing, at))) {
+            listing->order[listing->count++] = at;
+        }
+    }
+    if (descriptor == import_descriptor) {
+        keep_importable(descriptor, listing, (uint32_t)size);
     }
     return got;
 }
@@ -404,14 +447,15 @@ static void describe_entry(long descriptor, struct dirent64 *entry)
 {
     char name[FS_PATH_SIZE];
     struct stat status;
-    if (REAL(SYS_newfstatat, descriptor, ARG(entry->d_name), ARG(&status), AT_SYMLINK_NOFOLLOW) ==
-        0) {
+    if (descriptor != import_descriptor && REAL(SYS_newfstatat, descriptor, ARG(entry->d_name),
+                                                ARG(&status), AT_SYMLINK_NOFOLLOW) == 0) {
         struct fixed_place place = place_of(S_ISDIR(status.st_mode) ? NULL : "", descriptor, name);
         place.rest = place.rest != NULL ? entry->d_name : NULL;
         entry->d_ino = number_at(place, &status);
         entry->d_type = (uint8_t)IFTODT(status.st_mode);
     } else {
         entry->d_ino = 1; /* number_of starts at 2 */
+        entry->d_type = DT_UNKNOWN;
     }
 }
 
@@ -441,7 +485,7 @@ static long list_sorted(long descriptor, struct listing *listing, char *data, si
     return error != 0 ? error : used == 0 && next < listing->count ? -EINVAL : (long)used;
 }
 
-long host_list(long descriptor, char *data, size_t size)
+static long list_next(long descriptor, char *data, size_t size)
 {
     const long entries = LISTING_BYTES / ENTRY_MIN;
     const long bytes = LISTING_BYTES + entries * (long)sizeof(uint32_t);
@@ -462,5 +506,14 @@ long host_list(long descriptor, char *data, size_t size)
     const long result = list_sorted(descriptor, &listing, data, size);
     sys_munmap((const long[]){memory, bytes});
     syscall_uncounted();
+    return result;
+}
+
+long host_list(long descriptor, char *data, size_t size)
+{
+    const long result = list_next(descriptor, data, size);
+    if (result <= 0 && descriptor == import_descriptor) {
+        import_descriptor = -1;
+    }
     return result;
 }

@@ -3,12 +3,25 @@
  * Python's caches of compiled modules (PEP 3147). Python uses a cache only if its header has the
  * modification time of the source file, and all files of the host appear to have one date.
  * Installed modules would therefore be compiled at every start, so the header gets that date too.
- * Other caches exist only if a user ran the program natively, so they are hidden. */
+ * Other caches exist only if a user ran the program natively, so they are hidden.
+ *
+ * Python also lists its script's directory for imports, and keeps the names. Each name moves later
+ * objects, and so changes the order of sets. That listing therefore omits what cannot be imported.
+ */
 #include "sim/process/preload/core/fd.h"
+#include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/fs/file.h"
 #include "sim/process/preload/fs/host_root.h"
 
-#define CACHE_DIRECTORY "/__pycache__"
+#define CACHE_DIRECTORY "/" PYTHON_CACHE_NAME
+/* zipimport, the path hook and FileFinder each examine a directory before importlib lists it. */
+#define IMPORT_STATS 3
+
+static struct {
+    bool is_known;
+    char directory[FS_PATH_SIZE]; /* "": there is no script, or its directory has been opened */
+    uint32_t stats;               /* of the directory, since the last one of another path */
+} script;
 
 struct cache_header {
     uint32_t magic;
@@ -35,7 +48,10 @@ bool python_is_cache(const char *path)
 bool python_is_hidden(const char *path)
 {
     const char *suffix = strrchr(path, '.');
-    return suffix != NULL && strcmp(suffix, ".pyc") == 0 && python_is_cache(path) &&
+    const char *directory = find_directory(path);
+    return directory != NULL &&
+           (strcmp(directory, CACHE_DIRECTORY) == 0 ||
+            (suffix != NULL && strcmp(suffix, ".pyc") == 0)) &&
            !path_begins(path, "/usr/") && strstr(path, "/lib/python") == NULL &&
            strstr(path, "/lib64/python") == NULL && strstr(path, "-packages/") == NULL;
 }
@@ -62,4 +78,50 @@ void python_redate(const char *path, long file)
         header.flags == 0 && is_current(path, &header)) {
         fd_hide_date(file, offsetof(struct cache_header, modified_s));
     }
+}
+
+/* Python's first stat(2) comes before it can change its arguments. */
+static void find_script(void)
+{
+    const char *program = own_process()->program;
+    const char *slash = strrchr(program, '/');
+    if (strncmp(slash != NULL ? slash + 1 : program, "python", strlen("python")) != 0 ||
+        RESIDENT->stack[0] == 0) {
+        return;
+    }
+    const char *const *word = POINTER(const char *const, RESIDENT->stack + 2);
+    while (*word != NULL && (*word)[0] == '-') {
+        word++;
+    }
+    if (*word != NULL && strlen(*word) < FS_PATH_SIZE && fixed_path_split(*word).rest != NULL) {
+        memcpy(script.directory, *word, (size_t)(strrchr(*word, '/') - *word));
+    }
+}
+
+void python_on_stat(const char *path)
+{
+    if (!script.is_known) {
+        script.is_known = true;
+        find_script();
+    }
+    script.stats = strcmp(path, script.directory) == 0 ? script.stats + 1 : 0;
+}
+
+bool python_opens_for_import(const char *path)
+{
+    if (strcmp(path, script.directory) != 0) {
+        return false;
+    }
+    script.directory[0] = '\0';
+    return script.stats >= IMPORT_STATS;
+}
+
+bool python_may_import(const char *name, mode_t mode)
+{
+    const char *suffix = strrchr(name, '.');
+    if (suffix == NULL) {
+        return !S_ISREG(mode);
+    }
+    return name[0] != '.' && (strcmp(suffix, ".py") == 0 || strcmp(suffix, ".pyc") == 0 ||
+                              strcmp(suffix, ".so") == 0);
 }
