@@ -14,7 +14,8 @@ variant()
 
 other_digest="UPDATE run SET trace_hash='$other'; UPDATE recheck SET trace_hash='$other'"
 other_host="UPDATE shard SET host='other'; REPLACE INTO shard_host SELECT shard_id, 'host-cpu', 'Other CPU' FROM shard"
-kinds='[.differences[].kind]'
+# A host without cpuid faulting adds one candidate for programs.
+kinds='[.differences[] | select(.kind != "instruction" or (.name | contains("/"))).kind]'
 
 # ---------------------------------------------------------------------------------------------- unknown causes
 expect 0 -- squall run tiny.yaml --seed 1 -j1 --out here
@@ -100,5 +101,12 @@ expect_replay 4 '.cause == "change"' "[.differences[] | .kind, .stored] == [\"ar
 cp /bin/sleep program
 printf '%b' "$elf" | dd of=program bs=1 seek=18 conv=notrunc status=none
 expect 2 "program.* $name" -- squall run sleep.yaml --allow-processes --set 'system.options.command=[./program]'
+mkdir layer
+cp program layer
+"$root/scenarios/compose/make-image.sh" -d layer images mixed
+expect 5 '/program.* (arm64|x86-64)' -- squall run sleep.yaml --allow-processes -j1 --set 'system.options.command=[/program]' \
+    --set system.options.image=./images:mixed
+printf '%b' "$elf" | dd of=leaky.so bs=1 seek=18 conv=notrunc status=none
+expect 2 "leaky.so.* $name" -- squall check leaky.yaml
 
 finish

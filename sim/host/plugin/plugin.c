@@ -6,6 +6,7 @@
  * version tells. */
 #include "sim/host/plugin/plugin.h"
 
+#include "sim/base/architecture.h"
 #include "sim/base/arena.h"
 #include "sim/base/host_view.h"
 #include "sim/base/vec.h"
@@ -18,6 +19,7 @@
 
 #include <assert.h>
 #include <dlfcn.h>
+#include <fcntl.h>
 #include <link.h>
 #include <stddef.h>
 #include <string.h>
@@ -152,6 +154,25 @@ static void note_libraries(void *object)
     }
 }
 
+/* dlopen(3) reports a file of another architecture as missing. */
+static void explain_failure(const char *path, const char *real, struct err *err)
+{
+    Elf64_Ehdr header = {0};
+    const int file = open(real, O_RDONLY | O_CLOEXEC);
+    const bool is_elf = file >= 0 && read(file, &header, sizeof(header)) == sizeof(header) &&
+                        memcmp(header.e_ident, ELFMAG, SELFMAG) == 0;
+    const struct architecture *other = is_elf ? architecture_of_elf(header.e_machine) : NULL;
+    if (file >= 0) {
+        close(file);
+    }
+    if (other != NULL && other != architecture_own()) {
+        err_set(err, ERR_INPUT, "plugin '%s' is built for %s. Compile it for %s", path, other->name,
+                architecture_own()->name);
+    } else {
+        err_set(err, ERR_INPUT, "cannot load plugin '%s': %s", path, dlerror());
+    }
+}
+
 void *plugin_open(const char *path, const char *symbol, struct err *err)
 {
     const char *real = host_view_read(path);
@@ -167,7 +188,7 @@ void *plugin_open(const char *path, const char *symbol, struct err *err)
         load_address_release(&address);
     }
     if (object == NULL) {
-        err_set(err, ERR_INPUT, "cannot load plugin '%s': %s", path, dlerror());
+        explain_failure(path, real, err);
         return NULL;
     }
     note_libraries(object);

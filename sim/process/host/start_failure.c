@@ -2,6 +2,8 @@
  *
  * Names the cause and the remedy when a process exits before it has joined its node. */
 #include "sim/base/bug.h"
+#include "sim/process/arch/arch.h"
+#include "sim/process/host/paths.h"
 #include "sim/process/host/process.h"
 
 #include <stdio.h>
@@ -32,7 +34,8 @@ static const char *describe(enum start_failure cause)
     case START_NO_LINKER:
         return "its dynamic linker is missing. Install the C library that provides ";
     case START_NO_LIBRARY:
-        return "a shared library cannot be loaded. Install it. The dynamic linker says: ";
+        return "a shared library cannot be loaded. Install it for " ARCH_TITLE
+               ". The dynamic linker says: ";
     case START_BAD_FILE:
         return "its ELF file is damaged. Reinstall the program";
     case START_BAD_VERSION:
@@ -65,5 +68,5 @@ void start_failure_report(struct process *process, const struct shm_process *fai
                        message);
     }
     text[strcspn(text, "\n")] = '\0';
-    note_host_error(process, "cannot start the program", text);
+    note_host_error(process, "cannot start the program", paths_restore(process, text));
 }

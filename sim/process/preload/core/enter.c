@@ -47,6 +47,8 @@ _Noreturn static void fail(int status, const char *const *parts)
     }
 }
 
+bool exec_is_foreign;
+
 static const char *describe(long error)
 {
     switch (-error) {
@@ -313,7 +315,10 @@ _Noreturn static void execute(char **words, char **variables)
         strchr(words[0], '/') != NULL ? words[0] : search(words[0], directories, buffer);
     const long error = CALL(SYS_execve, ARG(path), ARG(words), ARG(variables));
     if (error != -ENOENT) {
-        FAIL(CANNOT_EXECUTE, CONTAINER_CANNOT_EXECUTE, path, "': ", describe(error));
+        FAIL(CANNOT_EXECUTE, CONTAINER_CANNOT_EXECUTE, path, "': ",
+             exec_is_foreign
+                 ? "it is built for another architecture than this machine's " ARCH_TITLE
+                 : describe(error));
     }
     if (is_executable(path)) {
         FAIL(NOT_FOUND, CONTAINER_CANNOT_EXECUTE, path,

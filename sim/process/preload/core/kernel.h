@@ -255,6 +255,8 @@ void credentials_exec(const struct stat *program, struct handoff *handoff);
 
 /* Runs instead of a program if squall has started the process in an image (enter.c). */
 _Noreturn void container_enter(void);
+/* The last execve(2) has failed because the file is for another architecture. */
+extern bool exec_is_foreign;
 /* The result of getppid(2). */
 int32_t task_parent_pid(const struct shm_process *process);
 /* True if the process is `ancestor` or one of its descendants. */

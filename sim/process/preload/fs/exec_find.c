@@ -3,6 +3,7 @@
  * The checks of execve(2) that come before the old program is given up. */
 #include "sim/process/arch/arch.h"
 #include "sim/process/shm/shm_handoff.h"
+#include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/fs/exec.h"
 
 #include <elf.h>
@@ -71,8 +72,9 @@ static long check_elf(long file, const char *name, const struct stat *status,
         memcmp(header.e_ident, ELFMAG, SELFMAG) != 0) {
         return -ENOEXEC;
     }
-    if (header.e_ident[EI_CLASS] != ELFCLASS64 || header.e_machine != ARCH_ELF_MACHINE ||
-        (!shm->has_image && (status->st_mode & (S_ISUID | S_ISGID)) != 0)) {
+    exec_is_foreign =
+        header.e_ident[EI_CLASS] != ELFCLASS64 || header.e_machine != ARCH_ELF_MACHINE;
+    if (exec_is_foreign || (!shm->has_image && (status->st_mode & (S_ISUID | S_ISGID)) != 0)) {
         shm->call = SYS_execve;
         return outbox_refuse(REFUSAL_PROGRAM, name, EACCES);
     }
@@ -143,6 +145,7 @@ static long load(long file, const char *name, const struct stat *status, struct 
 long exec_find(const char *name, long flags, struct exec_target *target)
 {
     target->word_count = 0;
+    exec_is_foreign = false;
     for (uint32_t depth = 0; depth <= EXEC_SCRIPTS; depth++) {
         struct stat status;
         char *line = memset(target->lines[depth], 0, EXEC_LINE);
