@@ -4,12 +4,25 @@
  * equal conditions. */
 #include "analysis/outcome/determinism.h"
 
+#include "analysis/results/input_rows.h"
+#include "analysis/results/software_rows.h"
+
+/* Two shards may have used different cores. Programs can notice that if they reach the real cpuid.
+ * Bit 62 of the CPU's features is VIRTUAL_CPU. */
+#define OTHER_CORE                                                                                 \
+    "(SELECT 'possibly the CPU core, which cpuid reveals' FROM run_input u JOIN input i "          \
+    "USING(set_id) WHERE a.shard_id<>k.shard_id AND u.run_id=r.run_id AND "                        \
+    "i.path='" INPUT_CPU_FEATURES                                                                  \
+    "' AND (i.state>>62=0 OR EXISTS (SELECT 1 FROM shard_host h WHERE "                            \
+    "h.shard_id=k.shard_id AND h.version GLOB '*" HOST_CPU_UNTRAPPED "')))"
+
 /* The runs with another digest. `conditions` names what differs between the hosts, or is NULL. */
 #define DIFFERING_RUNS                                                                             \
-    "(SELECT r.cell_id, r.run_id, r.seed, r.events, (SELECT group_concat(name, ', ') FROM "        \
+    "(SELECT r.cell_id, r.run_id, r.seed, r.events, ifnull((SELECT group_concat(name, ', ') FROM " \
     "shard_host x JOIN shard_host y USING(name) WHERE x.shard_id=a.shard_id AND "                  \
-    "y.shard_id=k.shard_id AND x.version<>y.version) AS conditions FROM recheck a CROSS JOIN "     \
-    "run r USING(run_id) LEFT JOIN run_cost k USING(run_id) WHERE a.trace_hash<>r.trace_hash)"
+    "y.shard_id=k.shard_id AND x.version<>y.version), " OTHER_CORE ") AS conditions FROM recheck " \
+    "a CROSS JOIN run r USING(run_id) LEFT JOIN run_cost k USING(run_id) WHERE "                   \
+    "a.trace_hash<>r.trace_hash)"
 
 /* The shortest run that gave another digest. */
 static void take_other(struct judging *judging, uint32_t cell, const struct results_row *row)

@@ -7,6 +7,9 @@
 
 #include "analysis/results/results.h"
 
+/* Ends the `host-cpu` of a host on which generated code sees the real CPU. views.sql has it too. */
+#define HOST_CPU_UNTRAPPED ", without cpuid faulting"
+
 struct software_file {
     const char *real_path;
     const char *package;

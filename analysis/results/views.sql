@@ -93,7 +93,11 @@ WINDOW p AS (PARTITION BY h.cell_id,h.metric,h.phase),
 CREATE VIEW IF NOT EXISTS v_nondeterministic AS  -- must be empty
 SELECT r.run_id, r.seed, r.trace_hash, k.trace_hash other FROM run r JOIN recheck k USING(run_id) WHERE
   k.trace_hash<>r.trace_hash AND NOT EXISTS (SELECT 1 FROM run_cost c JOIN shard_host x USING(shard_id)
-    JOIN shard_host y USING(name) WHERE c.run_id=r.run_id AND y.shard_id=k.shard_id AND x.version<>y.version);
+    JOIN shard_host y USING(name) WHERE c.run_id=r.run_id AND y.shard_id=k.shard_id AND x.version<>y.version)
+  -- two shards may have used different cores, which the real cpuid reveals
+  AND NOT EXISTS (SELECT 1 FROM run_cost c JOIN run_input USING(run_id) JOIN input i USING(set_id) WHERE
+    c.run_id=r.run_id AND c.shard_id<>k.shard_id AND i.path='/proc/cpuinfo' AND (i.state>>62=0 OR EXISTS (SELECT 1
+    FROM shard_host h WHERE h.shard_id=c.shard_id AND h.version GLOB '*, without cpuid faulting')));
 CREATE VIEW IF NOT EXISTS v_probe_missed AS SELECT c.label, p.name,
   p.src FROM probe p JOIN cell c USING(cell_id) WHERE p.hits=0;
 CREATE VIEW IF NOT EXISTS v_fault AS  -- over all runs of a cell; changed 0: the fault did nothing

@@ -15,6 +15,7 @@
 #include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/software/cpu_features.h"
+#include "sim/worker/software/host_cpu.h"
 #include "sim/worker/software/inputs.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/software/packages.h"
@@ -23,6 +24,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+
+#define GENERATED_CPUID "cpuid in generated code"
 
 /* A changed input, or a program that the scenario names, as it was stored. */
 struct stored_file {
@@ -102,6 +105,12 @@ static bool compare_model(void *context, const struct results_row *row)
     return true;
 }
 
+static void add_instruction(struct search *search, const char *name)
+{
+    add(search,
+        (struct difference){DIFFERENCE_INSTRUCTION, name, "that host", "this host", "", true});
+}
+
 /* `stored` is "" if the condition was not recorded. */
 static void compare_condition(struct search *search, enum difference_kind kind, const char *stored)
 {
@@ -111,6 +120,9 @@ static void compare_condition(struct search *search, enum difference_kind kind, 
                                                        : software_host_version(name, search->arena);
     if (kind == DIFFERENCE_DIRECTORY && stored[0] != '\0') {
         search->recorded_directory = arena_strdup(search->arena, stored);
+    }
+    if (kind == DIFFERENCE_HOST_CPU && has_programs && text_glob("*" HOST_CPU_UNTRAPPED, stored)) {
+        add_instruction(search, GENERATED_CPUID);
     }
     if (stored[0] != '\0' && current != NULL &&
         (has_programs || (kind != DIFFERENCE_KERNEL && kind != DIFFERENCE_DIRECTORY))) {
@@ -143,10 +155,23 @@ static bool compare_host(void *context, const struct results_row *row)
 
 void differences_add_note(const char *subject, struct arena *arena, struct vec *differences)
 {
-    if (text_glob("cpuid in *", subject) || text_glob("rdrand or rdseed in *", subject)) {
-        add(&(struct search){.arena = arena, .differences = differences},
-            (struct difference){DIFFERENCE_INSTRUCTION, subject, "that host", "this host", "",
-                                true});
+    if (text_glob("cpuid in *", subject) || text_glob("rdrand or rdseed in *", subject) ||
+        text_glob("mrs of * in *", subject)) {
+        add_instruction(&(struct search){.arena = arena, .differences = differences}, subject);
+    }
+}
+
+void differences_add_exposure(const struct run_spec *spec, struct arena *arena,
+                              struct vec *differences)
+{
+    struct search search = {.arena = arena, .differences = differences};
+    if (!catalog_runs_programs(spec)) {
+        return;
+    }
+    if ((cpu_features_of_run(spec) & VIRTUAL_CPU) == 0) {
+        add_instruction(&search, "any query of the CPU with cpuModel: host");
+    } else if (host_cpu_exposes_cpuid()) {
+        add_instruction(&search, GENERATED_CPUID);
     }
 }
 

@@ -49,6 +49,9 @@ void differences_find_in_bundle(const struct run_bundle *bundle, const struct ru
                                 struct arena *arena, struct vec *differences);
 /* Appends a candidate if the subject of a run's note names such an instruction. */
 void differences_add_note(const char *subject, struct arena *arena, struct vec *differences);
+/* Appends a candidate if programs can query this host's real CPU without such a note. */
+void differences_add_exposure(const struct run_spec *spec, struct arena *arena,
+                              struct vec *differences);
 /* The same as differences_find for images and bind mounts only. */
 bool differences_find_images(struct results *results, int64_t run_id, const struct run_spec *spec,
                              struct arena *arena, struct vec *differences, struct err *err);

@@ -125,6 +125,7 @@ void mismatch_decide(struct mismatch *mismatch, uint64_t digest, struct mismatch
         mismatch->cause = MISMATCH_CHANGE;
         return;
     }
+    differences_add_exposure(mismatch->spec, &mismatch->arena, &mismatch->differences);
     if (rerun.run != NULL && digest != RUNNER_NO_DIGEST) {
         mismatch->second_digest = rerun.run(rerun.context);
     }
@@ -230,15 +231,15 @@ static void print_unknown(const struct mismatch *mismatch, FILE *out)
                       mismatch->second_digest != RUNNER_NO_DIGEST
                           ? " A second run on this machine gave the same digest as the first."
                           : "");
-    if (mismatch->differences.count > 0) {
-        fputs("  candidates for the cause:\n", out);
-    } else if (mismatch->has_original) {
-        fputs("  No recorded condition differs. Run `squall doctor` to vary others.\n", out);
-    }
     if (!mismatch->has_original && !host_view_is_rooted()) {
         fputs("  To list what differs, pass --out with the directory of the original run's "
               "results.sqlite.\n",
               out);
+    }
+    if (mismatch->differences.count > 0) {
+        fputs("  candidates for the cause:\n", out);
+    } else if (mismatch->has_original) {
+        fputs("  No recorded condition differs. Run `squall doctor` to vary others.\n", out);
     }
 }
 

@@ -74,7 +74,7 @@ other_cpu="UPDATE input SET state=state+1-2*(state&1) WHERE path='/proc/cpuinfo'
 expect 0 -- run_cpu
 cp -r out/cpu here
 change out/cpu "$other_digest"
-expect_replay 4 'is({cause: "unknown", differences: []})' -- squall replay cpu.yaml --allow-processes
+expect_replay 4 '.cause == "unknown"' 'all(.differences[]; .kind == "instruction")' -- squall replay cpu.yaml --allow-processes
 change out/cpu "$other_cpu"
 cp -r out/cpu there
 expect_replay 0 'is({identical: false, nondeterministic: false})' '[.differences[].kind] == ["cpu"]' -- squall replay cpu.yaml --allow-processes

@@ -112,7 +112,7 @@ printf 'squall: 2\n' >victim/precious
 python3 "$root/tests/process/damage_bundle.py" node.tgz damaged "$PWD/victim" || exit 2
 before=$(stat -c '%n %s %a %h %y' victim victim/*)
 expect_replay 1 "$same" -- squall replay rebuilt.tar --allow-processes
-expect_replay 4 'is({identical: false, cause: "unknown"})' '[.differences[].kind] == ["kernel"]' -- \
+expect_replay 4 'is({identical: false, cause: "unknown"})' '[.differences[].kind] - ["instruction"] == ["kernel"]' -- \
     squall replay other-kernel.tar --allow-processes
 expect 2 @other-architecture riscv64 -- squall replay other-architecture.tar --allow-processes
 # The same difference is expected of another engine or release.

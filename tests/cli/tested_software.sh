@@ -187,6 +187,7 @@ expect 0 -- sh -c 'squall replay ci --allow-processes --format json --log all >r
 check replay.json 'd["failure_recurred"] is False and d["status"] == 0'
 # On a machine without the results, only the digest is known.
 expect 4 '!NONDETERMINISM' -- replay --out nowhere
+sed -i '/:$/,+1d' "$log" # only a host without cpuid faulting lists a candidate
 snapshot unknown-original no_numbers
 check replay.json 'd["identical"] is False and d["stored"] is d["failure_recurred"] is None'
 

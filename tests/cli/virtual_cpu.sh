@@ -63,6 +63,24 @@ if grep -qw cpuid_fault /proc/cpuinfo; then
     expect 0 'hidden 306c4, byte a2' -- "${replay[@]}" cpu.yaml --set 'system.options.command=[probe-hidden, hidden]'
 fi
 
+# Generated code can reach the real cpuid, and so depend on the host and on the core. That is no nondeterminism.
+sed 's/\[probe\]/[probe, mapped]/' cpu.yaml >mapped.yaml
+for out in first second; do
+    expect 0 -- "${untrapped[@]}" squall run mapped.yaml --allow-processes -j1 --recheck 100% --out $out
+done
+sqlite3 second/results.sqlite "UPDATE run SET trace_hash='0123456789abcdef'; DELETE FROM recheck; UPDATE shard SET host='other'"
+exposed='any(.differences[]; is({kind: "instruction", candidate: true}))'
+expect_replay 4 '.cause == "unknown"' "$exposed" -- squall replay second --allow-processes
+expect 0 -- squall merge both first second
+expect_outcome 3 '.nondeterministic == 0' -- squall gate both
+stored both 'SELECT count(*) FROM v_nondeterministic' 0
+cp -r second trapping
+sqlite3 trapping/results.sqlite "DELETE FROM shard_host WHERE name='host-cpu'"
+expect_replay 4 '.cause == "unknown"' "$exposed" -- "${untrapped[@]}" squall replay trapping --allow-processes
+if [ "$(nproc)" -gt 1 ]; then
+    expect 4 'again +same' 'core +DIFFERS' '!NONDETERMINISM' -- "${untrapped[@]}" squall doctor mapped.yaml --allow-processes -j2
+fi
+
 # A replay takes the smaller CPU of a stored run, and so does a bundle. The lowest 7 features are x86-64-v2 with AES-NI.
 expect 0 -- squall run cpu.yaml --allow-processes -j1 --recheck 0%
 sqlite3 out/cpu/results.sqlite "UPDATE input SET state=(1<<62)+127 WHERE path='/proc/cpuinfo'"

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Prints what a program can learn about an x86-64 CPU. With the argument `hidden`, it executes a
- * cpuid that squall cannot prove. With `untrapped COMMAND...`, it runs a command as if the host
- * could not make cpuid fault. */
+ * cpuid that squall cannot prove. With `mapped`, it prints only the answer to a cpuid that it
+ * generates. With `untrapped COMMAND...`, it runs a command as if the host could not make cpuid
+ * fault. */
 #include <asm/prctl.h>
 #include <cpuid.h>
 #include <errno.h>
@@ -78,6 +79,17 @@ static void print_generated(void)
            code[64 + 17], size);
 }
 
+/* squall does not search memory that mprotect(2) makes executable. ebx has the core's APIC id. */
+static int print_mapped(void)
+{
+    static const char ebx[] = "\x53\xb8\x01\x00\x00\x00\x0f\xa2\x89\xd8\x5b\xc3";
+    void *code = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    memcpy(code, ebx, sizeof(ebx));
+    mprotect(code, 4096, PROT_READ | PROT_EXEC);
+    printf("mapped %x\n", ((query *)(uintptr_t)code)());
+    return fflush(stdout);
+}
+
 static int run_untrapped(char **command)
 {
     struct sock_filter code[] = {
@@ -101,6 +113,9 @@ int main(int count, char **words)
     unsigned word[4];
     if (count > 2 && strcmp(words[1], "untrapped") == 0) {
         return run_untrapped(words + 2);
+    }
+    if (count > 1 && strcmp(words[1], "mapped") == 0) {
+        return print_mapped();
     }
 #ifdef HIDDEN
     query *volatile function = (query *)(uintptr_t)hidden;

@@ -32,9 +32,9 @@
 
 static const char doc[] =
     "Check that a scenario is deterministic: replay one seed in different host environments.\v"
-    "For a scenario with programs, it also varies the working directory, the file systems, the "
-    "user, the seccomp filter and the size of squall's loader. It names the variations "
-    "that this machine does "
+    "For a scenario with programs, it also varies the working directory, the CPU core, the file "
+    "systems, the user, the seccomp filter and the size of squall's loader. It names the "
+    "variations that this machine does "
     "not allow. A deterministic scenario needs at most 15 runs. Only the first configuration of a "
     "sweep is tested: select another with --set.\n\n"
     "Exit status: 0 if all replays are identical, 4 if one differs. The first event that differs "
@@ -87,6 +87,7 @@ static const struct variant variants[] = {
     {"CPU without FMA and AVX2",
      .variables = {"GLIBC_TUNABLES=glibc.cpu.hwcaps=-FMA,-AVX2,-AVX2_Usable,-FMA_Usable"}},
     {"another working directory", .change = doctor_change_directory},
+    {"another CPU core", .change = doctor_change_core},
     {"the scenario's directory on tmpfs", .change = doctor_change_file_system},
     {"programs and libraries on overlayfs", .change = doctor_change_to_overlay},
     {"a container's seccomp filter", .change = doctor_change_filter},
@@ -448,6 +449,9 @@ static int examine(const struct arguments *arguments, struct opened *opened, con
     struct variant combined = {0};
     struct replayed together = {0};
     int status = EXIT_HELD;
+    if (has_programs) {
+        doctor_keep_core();
+    }
     for (uint32_t i = 0; i < ARRAY_COUNT(variants); i++) {
         const struct variant *variant = &variants[i];
         if (variant->change != NULL && !has_programs) {

@@ -70,6 +70,28 @@ const char *doctor_change_directory(struct doctor_host *host)
     return chdir(host->directory) == 0 ? NULL : with_errno("cannot enter a temporary directory");
 }
 
+static cpu_set_t other_cores;
+
+void doctor_keep_core(void)
+{
+    const int core = sched_getcpu();
+    if (core >= 0 && sched_getaffinity(0, sizeof(other_cores), &other_cores) == 0) {
+        cpu_set_t own;
+        CPU_ZERO(&own);
+        CPU_SET((size_t)core, &own);
+        CPU_CLR((size_t)core, &other_cores);
+        (void)sched_setaffinity(0, sizeof(own), &own);
+    }
+}
+
+const char *doctor_change_core(struct doctor_host *host)
+{
+    (void)host;
+    return sched_setaffinity(0, sizeof(other_cores), &other_cores) == 0
+               ? NULL
+               : "squall can use only one core";
+}
+
 const char *doctor_change_filter(struct doctor_host *host)
 {
     (void)host;

@@ -13,12 +13,16 @@ struct doctor_host {
     char program[PATH_MAX]; /* the file of squall; a change may replace it */
 };
 
+/* Keeps this process and its children on one CPU core, so that only a variation changes it. */
+void doctor_keep_core(void);
+
 /* Runs in a child, before it executes squall. Returns NULL, or why the change is not possible. */
 typedef const char *doctor_change(struct doctor_host *host);
 
 /* The control: a run that differs here differs for no reason of the host. */
 doctor_change doctor_change_nothing;
 doctor_change doctor_change_directory;
+doctor_change doctor_change_core;
 /* Mounts a copy of the scenario's directory on tmpfs over the original. */
 doctor_change doctor_change_file_system;
 /* Mounts /usr, which has the programs and libraries, through overlayfs, as in a container. */

@@ -4,8 +4,8 @@
  * process makes itself. That needs neither ptrace(2) nor a privilege. */
 #include "sim/process/host/frozen.h"
 
+#include "sim/base/cpu_pin.h"
 #include "sim/base/text.h"
-#include "sim/process/host/cpu_pin.h"
 
 #include <dirent.h>
 #include <fcntl.h>

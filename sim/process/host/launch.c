@@ -5,13 +5,13 @@
  * They share one real process group, and get no new privileges and the same environment and limits
  * on every host. All of their processes are children of squall, and the
  * kernel kills them when squall ends for any reason (PR_SET_PDEATHSIG). */
+#include "sim/base/cpu_pin.h"
 #include "sim/base/host_view.h"
 #include "sim/base/virtual_cpu.h"
 #include "sim/process/arch/host.h"
 #include "sim/process/host/children.h"
 #include "sim/process/host/container.h"
 #include "sim/process/host/coverage/hits.h"
-#include "sim/process/host/cpu_pin.h"
 #include "sim/process/host/paths.h"
 #include "sim/process/host/process.h"
 #include "sim/process/host/requires.h"

@@ -3,8 +3,8 @@
  * Implements sim/host/program/snapshot.h. */
 #include "sim/host/program/snapshot.h"
 
+#include "sim/base/cpu_pin.h"
 #include "sim/process/host/children.h"
-#include "sim/process/host/cpu_pin.h"
 #include "sim/process/host/process.h"
 #include "sim/process/host/saved_memory.h"
 

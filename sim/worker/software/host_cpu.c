@@ -3,11 +3,16 @@
  * The keys are those that Linux prints on x86-64 and on arm64. */
 #include "sim/worker/software/host_cpu.h"
 
+#include "analysis/results/software_rows.h"
 #include "sim/base/base.h"
 
 #include <fcntl.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <unistd.h>
+#ifdef __x86_64__
+#include <asm/prctl.h>
+#endif
 
 /* Returns the value of a line "KEY\t: VALUE" before the first empty line, or NULL. */
 static const char *find_value(const char *cpuinfo, const char *key, struct arena *arena)
@@ -48,6 +53,16 @@ const char *host_cpu_describe(const char *cpuinfo, struct arena *arena)
     return text;
 }
 
+/* The call leaves cpuid enabled. It fails if the host, or a seccomp filter, cannot disable it. */
+bool host_cpu_exposes_cpuid(void)
+{
+#ifdef __x86_64__
+    return syscall(SYS_arch_prctl, ARCH_SET_CPUID, 1) != 0;
+#else
+    return false;
+#endif
+}
+
 const char *host_cpu_read(struct arena *arena)
 {
     char start[1024];
@@ -58,5 +73,8 @@ const char *host_cpu_read(struct arena *arena)
     const ssize_t size = read(file, start, sizeof(start) - 1);
     close(file);
     start[size > 0 ? size : 0] = '\0';
-    return host_cpu_describe(start, arena);
+    const char *model = host_cpu_describe(start, arena);
+    return model != NULL && host_cpu_exposes_cpuid()
+               ? arena_printf(arena, "%s" HOST_CPU_UNTRAPPED, model)
+               : model;
 }

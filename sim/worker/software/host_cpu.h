@@ -7,10 +7,14 @@
 
 #include "sim/base/arena.h"
 
+#include <stdbool.h>
+
 /* Describes the first CPU of a text in the format of /proc/cpuinfo, as in "AuthenticAMD, AMD
  * EPYC 7763, family 25, model 1". NULL: the text names none. */
 const char *host_cpu_describe(const char *cpuinfo, struct arena *arena);
-/* The same for this host. */
+/* True if this host answers a cpuid that squall has not replaced. */
+bool host_cpu_exposes_cpuid(void);
+/* Describes this host's CPU, with HOST_CPU_UNTRAPPED if that applies. */
 const char *host_cpu_read(struct arena *arena);
 
 #endif

@@ -1,24 +1,29 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The kernel chooses the CPU, because only it knows about other workers and other commands. */
-#include "sim/process/host/cpu_pin.h"
+#include "sim/base/cpu_pin.h"
 
-#include "sim/process/shm/shm_base.h"
+#include "sim/base/base.h"
 
 #include <sched.h>
-#include <stdbool.h>
 #include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
 
 static unsigned holders;
 static bool is_pinned;
+static bool keeps_choice = true;
 static cpu_set_t allowed; /* before the pinning */
-static cpu_set_t chosen;
+static cpu_set_t chosen;  /* empty: there is no choice to keep */
 
 static void pin(void)
 {
     if (sched_getaffinity(0, sizeof(allowed), &allowed) != 0 || CPU_COUNT(&allowed) < 2) {
+        return;
+    }
+    if (keeps_choice && CPU_COUNT(&chosen) > 0 &&
+        sched_setaffinity(0, sizeof(chosen), &chosen) == 0) {
+        is_pinned = true;
         return;
     }
     /* The kernel wakes a sleeping process on an idle CPU if there is one. */
@@ -39,6 +44,15 @@ static void unpin(void)
     }
 }
 
+/* A worker that is still pinned has a paused run, which has begun on the chosen CPU. */
+void cpu_pin_begin_order(bool repeats)
+{
+    keeps_choice = repeats;
+    if (!is_pinned) {
+        CPU_ZERO(&chosen);
+    }
+}
+
 void cpu_pin_acquire(void)
 {
     if (holders++ == 0) {
@@ -48,7 +62,7 @@ void cpu_pin_acquire(void)
 
 void cpu_pin_release(void)
 {
-    SHM_ASSERT(holders > 0);
+    ASSERT(holders > 0);
     if (--holders == 0) {
         unpin();
     }
