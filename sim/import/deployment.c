@@ -22,9 +22,9 @@
 
 /* The usual ports of TLS, debuggers and other protocols than HTTP. */
 static const uint16_t other_ports[] = {
-    21,   22,   25,   53,   389,  443,  465,  587,   636,   993,   1025,  1433,  1521, 1883, 2181,
-    2222, 2345, 2379, 2380, 3306, 4222, 4369, 5005,  5432,  5671,  5672,  5678,  6379, 6432, 7687,
-    8443, 9042, 9092, 9229, 9230, 9300, 9443, 11211, 26379, 27017, 29092, 33060, 50051};
+    21,   22,   25,   53,   389,  443,  465,  587,  636,   993,   1025,  1433,  1521,  1883, 2181,
+    2222, 2345, 2379, 2380, 3306, 4222, 4369, 5005, 5432,  5671,  5672,  5678,  6379,  6432, 7687,
+    8443, 8600, 9042, 9092, 9229, 9230, 9300, 9443, 11211, 26379, 27017, 29092, 33060, 50051};
 
 static bool has_port(const uint16_t *ports, uint32_t count, uint16_t port)
 {
@@ -536,10 +536,22 @@ static void plan_load(const struct deployment *deployment, struct service *servi
     guess_requests(service);
 }
 
+/* The clients of a Sentinel learn the addresses of Redis' pods, so those need no Service. */
+static bool is_behind_sentinel(const struct deployment *deployment, const struct service *service)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        is_found |= deployment->services[i].store.is_sentinel && deployment->services[i].is_public;
+    }
+    return is_found && service->pod != NULL && service->store.kind == STORE_REDIS &&
+           !matches(yaml_find_text(service->group, "nodes"), "1");
+}
+
 void deployment_guess(struct deployment *deployment)
 {
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         struct service *service = &deployment->services[i];
+        service->is_public |= is_behind_sentinel(deployment, service);
         if (service->health_port != 0 && is_front(deployment, service)) {
             add_port(service, service->health_port);
         }
