@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The answer of an outage test: lost data, failed recoveries and single points of failure. */
+ * The answer of an outage test: lost data, failed recoveries, dropped requests and single points of
+ * failure. */
 #include "analysis/outcome/answer.h"
 
 #include "analysis/check/evidence.h"
@@ -21,6 +22,13 @@ static bool has_damaged_data(const struct outage_case *outage)
 static bool has_not_recovered(const struct outage_case *outage)
 {
     return outage->slowest != NULL && outage->slowest->worst.recovery >= RECOVERY_LATE;
+}
+
+static bool has_dropped_requests(const struct outage_case *outage)
+{
+    const struct outage_load *load = outage_hardest_hit(outage);
+    return outage->kind >= OUTAGE_ROLLOUT && outage->kind <= OUTAGE_NODE_LOSS && load != NULL &&
+           load->has_failures;
 }
 
 static bool has_failed_service(const struct outage_case *outage)
@@ -105,6 +113,26 @@ static void cite_failures(struct answering *answering, bool has_said_services)
     }
 }
 
+/* These fail no check, because even a correct server drops its lasting connections. */
+static void say_dropped_requests(struct answering *answering, const struct outage_review *review)
+{
+    const struct load_outage *worst = NULL;
+    for (uint32_t i = 0; i < review->case_count; i++) {
+        if (has_dropped_requests(&review->cases[i])) {
+            const struct load_outage *own = &outage_hardest_hit(&review->cases[i])->worst;
+            worst = worst == NULL || own->away_failed > worst->away_failed ? own : worst;
+        }
+    }
+    if (worst != NULL) {
+        answer_say(answering, "requests were dropped in %s%s",
+                   list_cases(answering, review, has_dropped_requests),
+                   worst->away_failed > 0
+                       ? arena_printf(answering->arena, " (at worst, %s)",
+                                      outage_away_phrase(answering->arena, worst))
+                       : "");
+    }
+}
+
 /* Says what held in all cases, unless a run is missing, died or may have passed wrongly. */
 static void say_survival(struct answering *answering, const struct outage_review *review)
 {
@@ -174,6 +202,7 @@ bool answer_outages(struct answering *answering)
         answer_say(answering, "requests did not recover in time after %s", stuck);
     }
     cite_failures(answering, failed != NULL);
+    say_dropped_requests(answering, &review);
     say_survival(answering, &review);
     say_single_points(answering, &review);
     if (answering->outcome->status == EXIT_HELD) {

@@ -163,19 +163,15 @@ static void add_case(struct judging *judging, const struct outage_case *outage)
 static void add_pod_case(struct judging *judging, const struct outage_case *outage)
 {
     struct arena *arena = &judging->outcome->arena;
-    const struct outage_load *worst = NULL;
-    for (uint32_t i = 0; i < outage->spec->load_count; i++) {
-        const struct outage_load *load = &outage->loads[i];
-        if (load->is_measured &&
-            load->worst.away_failed > (worst != NULL ? worst->worst.away_failed : 0)) {
-            worst = load;
-        }
-    }
+    const struct outage_load *worst = outage_hardest_hit(outage);
     if (worst != NULL) {
+        const bool is_during = worst->worst.away_failed > 0;
         add_note(judging, "pod-case",
-                 arena_printf(arena, "Load %s during the %s of %s: %s.", worst->spec->name,
-                              outage_case_noun(outage), outage->spec->outage->service,
-                              outage_away_phrase(arena, &worst->worst)));
+                 arena_printf(arena, "Load %s %s the %s of %s: %s.", worst->spec->name,
+                              is_during ? "during" : "after", outage_case_noun(outage),
+                              outage->spec->outage->service,
+                              is_during ? outage_away_phrase(arena, &worst->worst)
+                                        : "some requests failed"));
     }
 }
 

@@ -40,6 +40,14 @@ static bool suffers_more(const struct load_outage *left, const struct load_outag
                : left->away_failed * right->away > right->away_failed * left->away;
 }
 
+/* A rollout or drain can end before its failures begin, so those after the fault count too. */
+static bool has_failures(const struct load_outage *run)
+{
+    return run->recovery != RECOVERY_UNHEALTHY &&
+           (run->before_failed == 0 ? run->error != OUTAGE_ERROR_WAITED
+                                    : run->first_failure_ns >= 0);
+}
+
 static void end_run(struct reading *reading)
 {
     struct outage_load *load = reading->load;
@@ -57,6 +65,7 @@ static void end_run(struct reading *reading)
     load->worst.observed_ns = slower.observed_ns;
     load->worst.before = slower.before;
     load->worst.before_failed = slower.before_failed;
+    load->has_failures |= has_failures(run);
     load->is_measured = true;
 }
 
@@ -98,6 +107,21 @@ static void load_metrics(struct judging *judging, struct outage_case *cases)
                 take_metric);
     judging->context = NULL;
     end_run(&reading);
+}
+
+const struct outage_load *outage_hardest_hit(const struct outage_case *outage)
+{
+    const struct outage_load *worst = NULL;
+    for (uint32_t i = 0; i < outage->spec->load_count; i++) {
+        const struct outage_load *load = &outage->loads[i];
+        if ((load->has_failures || load->worst.away_failed > 0) &&
+            (worst == NULL || load->has_failures > worst->has_failures ||
+             (load->has_failures == worst->has_failures &&
+              load->worst.away_failed > worst->worst.away_failed))) {
+            worst = load;
+        }
+    }
+    return worst;
 }
 
 bool outage_is_slower(const struct outage_load *left, const struct outage_load *right)

@@ -33,7 +33,8 @@ enum outage_role {
 
 struct outage_load {
     const struct spec_load *spec;
-    bool is_measured; /* in some run */
+    bool is_measured;  /* in some run */
+    bool has_failures; /* in some run, during or after the fault, and more than before it */
     struct load_outage worst;
 };
 
@@ -81,6 +82,9 @@ enum outage_impact outage_impact_on(const struct outage_case *outage, uint32_t l
 enum outage_impact outage_service_impact(const struct outage_service *service, uint32_t load);
 /* The number of loads in the service's cases. */
 uint32_t outage_service_loads(const struct outage_service *service);
+/* The load with the most failed or hung requests during the fault. One that `has_failures` goes
+ * first, even if they all came later. NULL: the fault hit no load. */
+const struct outage_load *outage_hardest_hit(const struct outage_case *outage);
 /* True if `left` recovered more slowly. NULL stands for an undecided recovery. */
 bool outage_is_slower(const struct outage_load *left, const struct outage_load *right);
 
