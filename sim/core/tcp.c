@@ -240,6 +240,9 @@ static void keep_timer(struct tcp *tcp)
 static bool is_hopeless(struct tcp *tcp)
 {
     const int64_t now = world_now(tcp->world);
+    if (tcp->give_up_ns == 0) {
+        return true;
+    }
     if (tcp->smoothed_ns == 0) {
         return tcp->timeouts == MAKE_RETRIES;
     }

@@ -365,6 +365,17 @@ void tcp_announce_data(struct tcp *tcp)
     tcp->window.data_end = tcp->sent + 1;
 }
 
+void tcp_give_up_after(struct tcp *tcp, int64_t retransmitting_ns)
+{
+    ASSERT(tcp->is_private && retransmitting_ns >= 0);
+    tcp->give_up_ns = retransmitting_ns;
+}
+
+bool tcp_is_stalled(const struct tcp *tcp)
+{
+    return tcp->is_stalled;
+}
+
 void tcp_await(struct tcp *tcp)
 {
     ASSERT(tcp->window.is_on);

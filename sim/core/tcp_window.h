@@ -33,6 +33,10 @@ uint64_t tcp_sent_count(const struct tcp *tcp);
 uint64_t tcp_acknowledged_count(struct tcp *tcp);
 /* The next message has data or a FIN. Any other stands for a bare acknowledgement. */
 void tcp_announce_data(struct tcp *tcp);
+/* Replaces the time after which retransmissions end the connection. 0: the first timeout does. */
+void tcp_give_up_after(struct tcp *tcp, int64_t retransmitting_ns);
+/* True from a timeout until the next acknowledgement. New messages wait in that time. */
+bool tcp_is_stalled(const struct tcp *tcp);
 /* Calls on_progress once, when `room` or `acked_bytes` may have grown. */
 void tcp_await(struct tcp *tcp);
 

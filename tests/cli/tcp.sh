@@ -96,6 +96,20 @@ cut()
 between 100000 131072 orphan 200000 "$(cut 'duration: 9s')"
 between 100000 131072 orphan 200000 "$(cut 'duration: 9s, direction: from')"
 between 200000 200000 orphan 200000 "$(cut 'duration: 1100ms')"
+# A closed socket gives up after 8 retransmissions, at its TCP_USER_TIMEOUT, or when the window stays full for 325 s.
+between 1 1 parting 2000 "$(cut 'duration: 40s')" "$(setting server 'net.ipv4.tcp_retries2: 3')"
+between 0 0 parting 2000 "$(cut 'duration: 80s')"
+between 0 0 impatient 2000 "$(cut 'duration: 9s')"
+between 200000 200000 stale 250
+between 100000 131072 stale 400
+# A reset is not retransmitted.
+between 0 0 abort 2000 "$(cut 'duration: 2s')"
+between 1 1 abort 4000 "$(cut 'duration: 2s')"
+# SO_LINGER and TCP_INFO show the missing acknowledgements.
+between 80 120 linger 3 "$far"
+between 3000 3000 linger 3 "$(cut 'duration: 9s')"
+between 0 0 unacked 2000
+between 2 2 unacked 2000 "$(cut 'duration: 9s')"
 # A window update that a dead host does not acknowledge neither delays keepalive nor ends the connection.
 probes=$(setting client 'net.ipv4.tcp_keepalive_time: 3, net.ipv4.tcp_keepalive_intvl: 1, net.ipv4.tcp_keepalive_probes: 2, net.ipv4.tcp_retries2: 6')
 between 5000 5100 keepalive 80000 "$probes" "$(stop power-loss 1s forever)"

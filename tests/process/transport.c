@@ -16,12 +16,17 @@
  *   crowd    the MiB that NUMBER connections within the client's host buffer
  *   late     the bytes that arrive if the client writes after the server has sent NUMBER bytes and
  *            closed
- *   orphan   the bytes that arrive within 1 s of each other, if the client starts to read after 2
- * s. The server has closed after NUMBER bytes. An end of file must follow only all of them. mix the
- * milliseconds for NUMBER echoed writes with random sizes, options and pauses overflow how many of
- * NUMBER connections a listener with a backlog of 1 serves nagle, nodelay, quickack, cork, more,
- * vector, corked, sendfile the mean microseconds of NUMBER requests, whose replies have a header
- * and a body */
+ *   orphan   the bytes that arrive within 1 s of each other, if the client starts to read after
+ *            2 s. The server has closed after NUMBER bytes. An end of file must follow only all.
+ *   stale    the bytes that arrive of 200,000, if the client starts to read after NUMBER seconds
+ *   parting, impatient, abort
+ *            1 if the client learns within 300 s that the server has closed after NUMBER ms, else
+ * 0. With `impatient`, the server has a TCP_USER_TIMEOUT of 3 s. With `abort`, it resets. linger
+ * the milliseconds of a close after 2 s, with an SO_LINGER of NUMBER seconds unacked  tcpi_unacked,
+ * 1 s after the client has sent NUMBER bytes after 2 s mix      the milliseconds for NUMBER echoed
+ * writes with random sizes, options and pauses overflow how many of NUMBER connections a listener
+ * with a backlog of 1 serves nagle, nodelay, quickack, cork, more, vector, corked, sendfile the
+ * mean microseconds of NUMBER requests, whose replies have a header and a body */
 #include <errno.h>
 #include <netdb.h>
 #include <netinet/in.h>
@@ -46,6 +51,7 @@
 #define FILE_BYTES  32768
 #define CLIENTS_MAX 64
 #define CROWD_MAX   128
+#define STALE_BYTES 200000
 
 #define CHECK(condition) check(condition, __LINE__)
 
@@ -165,6 +171,16 @@ static bool is_silent(const struct request *request)
     return is(request, "silent") || is(request, "keepalive") || is(request, "half");
 }
 
+static bool is_parting(const struct request *request)
+{
+    return is(request, "parting") || is(request, "impatient") || is(request, "abort");
+}
+
+static void set_linger(int link, struct linger linger)
+{
+    CHECK(setsockopt(link, SOL_SOCKET, SO_LINGER, &linger, sizeof(linger)) == 0);
+}
+
 static void answer(int link, const struct request *request, long accepted)
 {
     if (is(request, "fixed")) {
@@ -178,7 +194,13 @@ static void answer(int link, const struct request *request, long accepted)
         pause();
     } else if (is(request, "greet")) {
         CHECK(send(link, &accepted, sizeof(accepted), 0) == sizeof(accepted));
-    } else if (is(request, "fill")) {
+    } else if (is(request, "stale")) {
+        send_pattern(link, STALE_BYTES);
+    } else if (is_parting(request)) {
+        set_tcp(link, TCP_USER_TIMEOUT, is(request, "impatient") ? 3000 : 0);
+        set_linger(link, (struct linger){is(request, "abort"), 0});
+        usleep((useconds_t)request->number * 1000);
+    } else if (is(request, "fill") || is(request, "linger") || is(request, "unacked")) {
         sleep(5);
     } else if (is(request, "overflow")) {
         serve_slowly(link, request->number);
@@ -366,6 +388,25 @@ static long receive_later(int link, long size)
     return done;
 }
 
+static long close_slowly(int link, long linger_s)
+{
+    set_linger(link, (struct linger){1, (int)linger_s});
+    sleep(2);
+    const long start_us = now_us();
+    CHECK(close(link) == 0);
+    return (now_us() - start_us) / 1000;
+}
+
+static long count_unacked(int link, long size)
+{
+    struct tcp_info info;
+    sleep(2);
+    send_pattern(link, size);
+    sleep(1);
+    CHECK(getsockopt(link, SOL_TCP, TCP_INFO, &info, &(socklen_t){sizeof(info)}) == 0);
+    return info.tcpi_unacked;
+}
+
 static long measure(const struct request *request)
 {
     if (is(request, "greet")) {
@@ -384,6 +425,16 @@ static long measure(const struct request *request)
     }
     if (is(request, "orphan")) {
         return receive_later(link, request->number);
+    }
+    if (is(request, "stale")) {
+        sleep((unsigned)request->number);
+        return receive_all(link);
+    }
+    if (is_parting(request)) {
+        return poll(&(struct pollfd){link, POLLIN, 0}, 1, 300000);
+    }
+    if (is(request, "linger") || is(request, "unacked")) {
+        return (is(request, "linger") ? close_slowly : count_unacked)(link, request->number);
     }
     if (is(request, "late")) {
         sleep(2);

@@ -7,6 +7,7 @@
  * A connection is a socket on each node, and each knows the id of the other. Over datagrams, a lost
  * message resets its connection. */
 #include "sim/process/host/net/tcp.h"
+#include "sim/base/units.h"
 #include "sim/process/host/kept_state.h"
 #include "sim/process/host/net/tcp_accept.h"
 #include "sim/process/host/net/tcp_client.h"
@@ -298,6 +299,32 @@ static bool deliver_local(struct process *process)
 
 /* ---------------------------------------------------------------------------- from the program */
 
+/* Linux sends a reset immediately, and never retransmits it. */
+static void send_reset(struct process *process, struct stream *stream)
+{
+    if (stream->tcp != NULL && tcp_is_stalled(stream->tcp)) {
+        tcp_message_send_once(process, stream,
+                              (struct message){.kind = MESSAGE_RESET, .to = stream->peer_id});
+    } else {
+        tcp_message_send_kind(process, stream, MESSAGE_RESET);
+    }
+    if (stream->tcp != NULL) {
+        tcp_give_up_after(stream->tcp, 0);
+    }
+}
+
+/* A closed socket has its own limit on retransmissions, unless it has TCP_USER_TIMEOUT. */
+static void send_rest(struct process *process, uint32_t socket)
+{
+    const struct stream *stream = tcp_stream(process, socket);
+    const int64_t limit_ms = stream->options.value[SOCKET_USER_TIMEOUT_MS];
+    tcp_output_flush(process, socket);
+    kernel_set_retries(stream->tcp, TCP_ORPHAN_RETRIES);
+    if (stream->tcp != NULL && limit_ms > 0) {
+        tcp_give_up_after(stream->tcp, limit_ms * NS_PER_MS);
+    }
+}
+
 /* Gives up the connection of a socket. `state` is the one that it had last. */
 static void close_stream(struct process *process, uint32_t socket, uint32_t state, bool resets)
 {
@@ -312,10 +339,10 @@ static void close_stream(struct process *process, uint32_t socket, uint32_t stat
         kernel_abort(stream->tcp);
     } else if (kind == STREAM_NODE) {
         if (state == SOCKET_OPEN && resets) {
-            tcp_message_send_kind(process, stream, MESSAGE_RESET);
+            send_reset(process, stream);
         } else {
             stream->out.ends |= state == SOCKET_OPEN && !tcp_socket(process, socket)->is_shut;
-            tcp_output_flush(process, socket);
+            send_rest(process, socket);
         }
         kernel_close(stream->tcp);
     }
@@ -508,7 +535,8 @@ static bool on_progress(struct sq_env *env, uint64_t tag)
 {
     const uint32_t socket = find_socket(process_of(env), tag);
     const bool has_input = socket != 0 && tcp_input_resume(process_of(env), socket);
-    return (socket != 0 && tcp_output_resume(process_of(env), socket)) || has_input;
+    const bool is_open = find_socket(process_of(env), tag) != 0;
+    return (is_open && tcp_output_resume(process_of(env), socket)) || has_input;
 }
 
 /* A program that has run ahead may have changed the socket's options in the future. */
@@ -525,7 +553,8 @@ static bool run_timers(struct process *process, uint32_t socket)
         return true;
     }
     const bool has_input = tcp_input_resume(process, socket);
-    const bool has_output = stream->out.size > 0 || stream->out.is_refilling;
+    const bool has_output =
+        stream->kind == STREAM_NODE && (stream->out.size > 0 || stream->out.is_refilling);
     return (has_output && tcp_output_resume(process, socket)) || has_input;
 }
 

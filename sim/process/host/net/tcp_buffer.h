@@ -32,11 +32,14 @@ struct tcp_output {
 };
 
 #define TCP_UPDATES_MAX 8
+#define TCP_ORPHAN_RETRIES                                                                         \
+    8 /* of a closed socket, with the default of Linux's tcp_orphan_retries */
 
 /* A window update that the peer has not acknowledged. */
 struct tcp_update {
     uint64_t limit;
     uint64_t messages; /* that the connection had sent, with this one */
+    int64_t sent_ns;
 };
 
 /* The receive buffer (tcp_input.c). Its data is in the socket's queue. */
@@ -54,6 +57,9 @@ struct tcp_input {
     uint64_t withheld_bytes;
     struct tcp_update updates[TCP_UPDATES_MAX]; /* that admit such data, the oldest first */
     uint32_t update_count;
+    int64_t stalled_ns;  /* since when the sender has waited for the window */
+    int64_t orphaned_ns; /* when it was closed */
+    bool is_abandoned;   /* it has given up the withheld data */
     bool withholds_fin;
     bool is_interactive; /* the peer knows that this end delays its acknowledgements */
 };

@@ -5,16 +5,22 @@
  *
  * A closed socket sends all its data without regard to the window, and so does a socket on a link
  * with datagrams. The receiver withholds the excess from the program until its window advances,
- * and the sender has acknowledged that. A partition therefore delays it, as on Linux. */
+ * and the sender has acknowledged that. A partition therefore delays it, as on Linux. The
+ * receiver also computes when the closed socket would give up. */
 #include "sim/process/host/net/tcp_input.h"
 
 #include "sim/base/order.h"
+#include "sim/base/units.h"
 #include "sim/host/program/program_load.h"
 #include "sim/process/host/kept_state.h"
+
+#include <errno.h>
 
 #define OVERHEAD_SHARE 8 /* 1/8 of a buffer holds no payload */
 #define UPDATES        4 /* for each window */
 #define GROWTH         4 /* slow start doubles twice before the sender can use an update */
+#define PROBE_NS_MIN   (200 * NS_PER_MS)
+#define PROBE_NS_MAX   (120 * NS_PER_S)
 
 struct tcp_chunk {
     struct tcp_chunk *next;
@@ -86,6 +92,7 @@ static void admit(struct process *process, uint32_t socket, uint64_t limit)
         shm_put_part(process->shm, socket, chunk->data + chunk->start, size);
         chunk->start += size;
         in->withheld_bytes -= size;
+        in->stalled_ns = kernel_now(process->env);
         if (chunk->start == chunk->end) {
             drop_chunk(process, in);
         }
@@ -95,13 +102,45 @@ static void admit(struct process *process, uint32_t socket, uint64_t limit)
     }
 }
 
+/* A closed socket probes a full window at doubling intervals. It gives up after the longest one, or
+ * when its probes get no answer (tcp_probe_timer). None has had one since `update` was sent. */
+static bool has_given_up(const struct stream *stream, const struct tcp_update *update,
+                         int64_t now_ns)
+{
+    const struct tcp_input *in = &stream->in;
+    int64_t interval_ns = PROBE_NS_MIN + tcp_status(stream->tcp).round_trip_ns;
+    uint32_t unanswered = 0;
+    for (int64_t at_ns = in->stalled_ns + interval_ns; at_ns <= now_ns; at_ns += interval_ns) {
+        if (at_ns >= in->orphaned_ns &&
+            (interval_ns >= PROBE_NS_MAX || unanswered >= TCP_ORPHAN_RETRIES)) {
+            return true;
+        }
+        unanswered += at_ns >= update->sent_ns ? 1 : 0;
+        interval_ns = min_i64(2 * interval_ns, PROBE_NS_MAX);
+    }
+    return false;
+}
+
+/* Linux does not retransmit a window update, so a lost one causes no reset. */
+static bool was_lost(const struct stream *stream, const struct tcp_update *update, int64_t now_ns)
+{
+    return now_ns - update->sent_ns > PROBE_NS_MIN + tcp_status(stream->tcp).round_trip_ns;
+}
+
 bool tcp_input_resume(struct process *process, uint32_t socket)
 {
     struct stream *stream = tcp_stream(process, socket);
     struct tcp_input *in = &stream->in;
     const uint64_t withheld_bytes = in->withheld_bytes;
     while (in->update_count > 0 && tcp_acknowledged_count(stream->tcp) >= in->updates[0].messages) {
-        admit(process, socket, in->updates[0].limit);
+        const int64_t now_ns = kernel_now(process->env);
+        in->is_abandoned |= in->withheld != NULL && has_given_up(stream, in->updates, now_ns);
+        if (!in->is_abandoned) {
+            admit(process, socket, in->updates[0].limit);
+        } else if (!was_lost(stream, in->updates, now_ns)) {
+            tcp_fail(process, socket, ECONNRESET);
+            return true;
+        }
         memmove(in->updates, in->updates + 1, --in->update_count * sizeof(in->updates[0]));
     }
     if (in->update_count > 0) {
@@ -120,7 +159,7 @@ static void await_admission(struct process *process, uint32_t socket)
     } else if (in->withheld != NULL) {
         in->update_count += in->update_count < TCP_UPDATES_MAX ? 1 : 0;
         in->updates[in->update_count - 1] =
-            (struct tcp_update){in->limit, tcp_sent_count(stream->tcp)};
+            (struct tcp_update){in->limit, tcp_sent_count(stream->tcp), kernel_now(process->env)};
         tcp_await(stream->tcp);
     }
 }
@@ -155,6 +194,8 @@ void tcp_input_receive(struct process *process, uint32_t socket, const struct me
     traffic_receive(stream->traffic, data.data, data.size);
     in->received += data.size;
     in->data_ns = kernel_now(process->env);
+    in->stalled_ns = size > 0 ? in->data_ns : in->stalled_ns;
+    in->orphaned_ns = in->withheld == NULL ? in->data_ns : in->orphaned_ns;
     if (size < data.size) {
         withhold(process, in, (struct sq_buffer){(const char *)data.data + size, data.size - size});
     }

@@ -13,7 +13,8 @@ void tcp_input_receive(struct process *process, uint32_t socket, const struct me
                        struct sq_buffer data);
 /* The program has read this many bytes, or has changed SO_RCVBUF. */
 void tcp_input_update(struct process *process, struct shm_record_taken taken);
-/* Admits withheld data whose window update is acknowledged. True: the program can read more. */
+/* Admits withheld data whose window update is acknowledged. If the sender has given that up, the
+ * connection may fail. True: the program can see a change. */
 bool tcp_input_resume(struct process *process, uint32_t socket);
 /* TCP_QUICKACK: acknowledges the received data, and stops delaying acknowledgements. */
 void tcp_input_hurry(struct process *process, uint32_t socket);

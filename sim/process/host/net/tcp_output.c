@@ -387,6 +387,7 @@ void tcp_output_update(struct process *process, uint32_t socket)
     const uint64_t acked = min_u64(status_of(&sender).acked_bytes, out->limit);
     refill(&sender);
     await_progress(&sender);
-    sender.socket->tcp.unacknowledged = (uint32_t)(written - acked);
+    const bool has_fin = sender.socket->is_shut && kernel_waited_ns(sender.stream->tcp) >= 0;
+    sender.socket->tcp.unacknowledged = (uint32_t)(written - acked) + (has_fin ? 1 : 0);
     sender.socket->tcp.unsent = (uint32_t)(written - min_u64(out->sent, out->limit));
 }

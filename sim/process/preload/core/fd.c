@@ -354,11 +354,6 @@ void fd_exit(uint32_t process)
 
 /* ------------------------------------------------------------------------------- close and dup */
 
-long sys_close(const long *arg)
-{
-    return fd_close(arg[0]);
-}
-
 static bool has_other_threads(void)
 {
     for (uint32_t slot = 0; slot < shm->threads; slot++) {

@@ -197,7 +197,8 @@ static bool is_missed(const struct shm_socket *socket, const struct integer_opti
         return name == SO_MAX_PACING_RATE ||
                ((name == SO_TIMESTAMP || name == SO_TIMESTAMPNS) && !shm_has_datagrams(socket));
     case SOL_TCP:
-        return name == TCP_WINDOW_CLAMP || name == TCP_THIN_LINEAR_TIMEOUTS;
+        return name == TCP_WINDOW_CLAMP || name == TCP_NOTSENT_LOWAT ||
+               name == TCP_THIN_LINEAR_TIMEOUTS;
     default:
         return name == (option->level == SOL_IP ? IP_MINTTL : IPV6_MINHOPCOUNT);
     }
@@ -445,6 +446,14 @@ static struct tcp_info info_of(const struct shm_socket *socket)
     info.tcpi_snd_mss = info.tcpi_rcv_mss = info.tcpi_advmss = SEGMENT_SIZE;
     info.tcpi_unacked = listens ? socket->backlog_count : 0;
     info.tcpi_sacked = listens ? socket->backlog_max : 0;
+    if (socket->state == SOCKET_OPEN && !socket->tcp.is_local) {
+        tcp_buffers_changed(socket);
+        const uint32_t bytes = socket->tcp.unacknowledged - socket->tcp.unsent;
+        info.tcpi_unacked = (bytes + SEGMENT_SIZE - 1) / SEGMENT_SIZE;
+    }
+    if (!listens && info.tcpi_unacked > 0) {
+        outbox_refuse(REFUSAL_NO_EFFECT, "the retransmissions and times of TCP_INFO", 0);
+    }
     return info;
 }
 

@@ -11,8 +11,10 @@
 #include <netinet/tcp.h>
 #include <sys/poll.h>
 
-#define PART_MAX   (1U << 16)
-#define QUEUED_MAX (1U << 15) /* a longer write within a node may need several segments */
+#define PART_MAX           (1U << 16)
+#define QUEUED_MAX         (1U << 15) /* a longer write within a node may need several segments */
+#define LINGER_STEP_NS_MIN 250000     /* between two looks at the unacknowledged data */
+#define LINGER_STEP_NS_MAX 32000000
 
 /* Adds a record. A peer on the same node sees its effect before the call returns. */
 static void report(const struct shm_socket *socket, const struct shm_record *record)
@@ -259,6 +261,48 @@ static void close_tcp(struct shm_socket *socket)
                                       .close = {socket_index(socket), socket->state}};
     socket->state = SOCKET_CLOSED; /* squall frees it when it reads the record */
     report(socket, &record);
+}
+
+/* Waits until the peer has acknowledged everything. An acknowledgement wakes no thread. */
+static void linger(struct shm_socket *socket)
+{
+    const int64_t end_ns = shm->now_ns + ((uint32_t)socket->options.linger_s * NS_PER_S);
+    tcp_push_pending(socket);
+    if (!socket->tcp.has_fin && !socket->tcp.is_local) {
+        shutdown_tcp(socket, SHUT_RDWR);
+    }
+    for (int64_t step_ns = LINGER_STEP_NS_MIN; shm->now_ns < end_ns;) {
+        tcp_buffers_changed(socket);
+        if (socket->state != SOCKET_OPEN || socket->tcp.unacknowledged == 0) {
+            return;
+        }
+        const int64_t next_ns = shm->now_ns + step_ns;
+        const long error = socket_wait(socket, next_ns < end_ns ? next_ns : end_ns);
+        if (error != 0 && error != -EAGAIN) {
+            return;
+        }
+        step_ns *= step_ns < LINGER_STEP_NS_MAX ? 2 : 1;
+    }
+}
+
+/* Only SO_LINGER makes this call wait, also on a nonblocking socket. The descriptor is free by
+ * then.
+ */
+long sys_close(const long *arg)
+{
+    const struct shm_description *description = fd_peek(arg[0]);
+    struct shm_socket *socket =
+        description != NULL && description->kind == FD_SOCKET && description->references == 1
+            ? &shm->net.socket[description->object]
+            : NULL;
+    if (socket == NULL || !shm_is_tcp(socket) || socket->options.lingers == 0 ||
+        !is_open_to_program(socket) || shm_close_resets(socket)) {
+        return fd_close(arg[0]);
+    }
+    fd_get(arg[0]);
+    const long result = fd_close(arg[0]);
+    linger(socket);
+    return result;
 }
 
 /* ---------------------------------------------------------------------------- send and receive */
