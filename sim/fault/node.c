@@ -255,14 +255,16 @@ bool fault_has_disturbed_boot(const struct fault_set *set, const struct node *no
     return fault_has_acted_since(set, set->powered_ns[node->index]);
 }
 
-bool fault_has_begun_between(const struct fault_set *set, int64_t from_ns, int64_t until_ns)
+int64_t fault_first_start_since(const struct fault_set *set, int64_t since_ns)
 {
-    bool has_begun = false;
+    int64_t first_ns = INT64_MAX;
     for (uint32_t i = 0; i < set->count; i++) {
         const struct sq_fault_event *told = &set->processes[i].told;
-        has_begun |= told->name != NULL && told->start >= from_ns && told->start <= until_ns;
+        if (told->name != NULL && told->start >= since_ns) {
+            first_ns = min_i64(first_ns, told->start);
+        }
     }
-    return has_begun;
+    return first_ns;
 }
 
 /* A reset that only another reset explains does not prolong the outage. Otherwise, nodes that never

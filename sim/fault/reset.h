@@ -14,8 +14,9 @@ struct node;
 bool fault_explains_reset(struct fault_set *set, const struct node *node, int64_t reboot_ns);
 /* True if a fault has acted since the node's host was turned on. */
 bool fault_has_disturbed_boot(const struct fault_set *set, const struct node *node);
-/* True if the latest injection of some fault has begun in this time, which includes both ends. */
-bool fault_has_begun_between(const struct fault_set *set, int64_t from_ns, int64_t until_ns);
+/* The earliest start from this instant on, among the latest injections of all faults. INT64_MAX:
+ * there is none. */
+int64_t fault_first_start_since(const struct fault_set *set, int64_t since_ns);
 /* Turns the node's host off for `reboot_ns`. Its nodes then boot, unless a fault holds them down.
  */
 void fault_reset_host(struct fault_set *set, struct node *node, int64_t reboot_ns);

@@ -75,7 +75,12 @@ expect_outcome 0 "$(resets 1)" -- late 'echo >&3'
 fault() { echo "--set=faults=[{name: f, kind: NodeChaos, action: pause, selector: {node: n1}, at: $1, duration: $2}]"; }
 expect_outcome 0 "$(resets 1)" -- late 'echo >&3' "$(fault 82s 62s)" --set time.limit=160s
 # shellcheck disable=SC2016
-expect_outcome 3 "$doubt" -- late '[ $((i += 1)) -gt 5 -a ${{name}} = n1 ] || echo >&3' "$(fault 60s 1s)" --set system.nodes=2 --set time.limit=105s
+quitter='[ $((i += 1)) -gt 5 -a ${{name}} = n1 ] || echo >&3'
+expect_outcome 3 "$doubt" -- late "$quitter" "$(fault 60s 1s)" --set system.nodes=2 --set time.limit=105s
+# It says nothing either if they stopped a few gaps before a long fault, or just before a short one.
+expect_outcome 3 "$doubt" -- late "$quitter" "$(fault 45s 50s)" --set system.nodes=2 --set time.limit=105s
+expect_outcome 3 "$doubt" -- late "$quitter" "$(fault 27s 1s)" --set system.nodes=2 --set time.limit=105s
+expect_outcome 0 "$(resets 1)" -- late 'echo >&3' "$(fault 27s 62s)" --set system.nodes=2 --set time.limit=105s
 
 # ---------------------------------------------------------------------------------------------- containers
 "$root/scenarios/compose/make-image.sh" oci box busybox >/dev/null || exit 2

@@ -26,6 +26,7 @@ static void extend(struct watchdog_length *most, struct watchdog_length length)
 {
     most->count = max_i64(most->count, length.count);
     most->span_ns = max_i64(most->span_ns, length.span_ns);
+    most->gap_ns_max = max_i64(most->gap_ns_max, length.gap_ns_max);
 }
 
 static bool is_longer(struct watchdog_length length, struct watchdog_length other)
@@ -40,7 +41,7 @@ static struct watchdog_length proven_length(struct node *node)
     const struct watchdog_series *series = &pings->series;
     struct watchdog_length length = pings->proven;
     if (!series->is_over && series->length.span_ns >= series->timeout_ns / SPAN_DIVISOR &&
-        monotonic_ns(node) - series->last_ns <= LATE_GAPS * series->gap_ns_max) {
+        monotonic_ns(node) - series->last_ns <= LATE_GAPS * series->length.gap_ns_max) {
         extend(&length, series->length);
     }
     return length;
@@ -66,7 +67,7 @@ static void count_ping(struct node *node, const struct watchdog_device *device, 
         const int64_t gap_ns = series->length.count > 0 ? monotonic_ns(node) - series->last_ns : 0;
         series->length.count++;
         series->length.span_ns += gap_ns;
-        series->gap_ns_max = max_i64(series->gap_ns_max, gap_ns);
+        series->length.gap_ns_max = max_i64(series->length.gap_ns_max, gap_ns);
         series->last_ns = monotonic_ns(node);
         series->timeout_ns = watchdog_timeout_s(device) * NS_PER_S;
         series->was_disturbed = fault_has_disturbed_boot(node->world->faults, node);
@@ -80,19 +81,25 @@ static void doubt_series(struct node *node)
 {
     struct watchdog_pings *pings = operator_watchdog_pings(node);
     const struct watchdog_series *series = &pings->series;
-    const int64_t last_ns = world_now(node->world) - (monotonic_ns(node) - series->last_ns);
-    const int64_t due_ns = series->length.count > 1 ? last_ns + (LATE_GAPS * series->gap_ns_max)
-                                                    : world_now(node->world);
-    const int64_t lead_ns = series->gap_ns_max / LEAD_DIVISOR;
-    const bool is_interrupted =
-        fault_has_begun_between(node->world->faults, last_ns - lead_ns, due_ns);
-    /* The first gaps can be much shorter than the usual ones, which are up to half a timeout. */
-    const bool may_be_interrupted =
-        fault_has_begun_between(node->world->faults, last_ns, last_ns + (series->timeout_ns / 2));
-    if (is_interrupted && series->length.count > 1 &&
+    const struct fault_set *faults = node->world->faults;
+    const int64_t now_ns = world_now(node->world);
+    const int64_t last_ns = now_ns - (monotonic_ns(node) - series->last_ns);
+    const int64_t late_ns =
+        series->length.count > 1 ? LATE_GAPS * series->length.gap_ns_max : now_ns - last_ns;
+    const int64_t start_ns =
+        fault_first_start_since(faults, last_ns - (series->length.gap_ns_max / LEAD_DIVISOR));
+    const int64_t silence_ns = start_ns != INT64_MAX ? start_ns - last_ns : INT64_MAX;
+    /* A program that stays silent after a short fault may have stopped just before it. */
+    const bool is_held = fault_has_acted_since(faults, now_ns - late_ns);
+    if (is_held && silence_ns <= late_ns && series->length.count > 1 &&
         series->length.span_ns >= series->timeout_ns) {
         extend(&pings->proven, series->length);
-    } else if (is_interrupted || may_be_interrupted) { /* any other regular series will do */
+    } else if (is_held && silence_ns <= late_ns) { /* any other regular series will do */
+        pings->needs_group = true;
+    } else if (is_held && silence_ns <= series->timeout_ns / 2) {
+        /* The first gaps can be much shorter than the usual ones, which are up to half a timeout.
+         */
+        pings->silence_ns_max = max_i64(pings->silence_ns_max, silence_ns);
         pings->needs_group = true;
     } else if (series->was_disturbed) {
         extend(&pings->doubted_in_group, series->length);
@@ -106,13 +113,14 @@ static void doubt_series(struct node *node)
 static bool is_explained(struct node *node)
 {
     const struct watchdog_pings *pings = operator_watchdog_pings(node);
-    struct watchdog_length group = {0, 0};
+    struct watchdog_length group = {0};
     for (sq_node i = 0; i < node->world->node_count; i++) {
         if (node->world->nodes[i].group == node->group) {
             extend(&group, proven_length(&node->world->nodes[i]));
         }
     }
     return operator_watchdog(node)->has_keepalive &&
+           pings->silence_ns_max <= LATE_GAPS * group.gap_ns_max &&
            (!pings->needs_group || is_longer(group, pings->doubted_in_group)) &&
            (!pings->needs_node || is_longer(proven_length(node), pings->doubted_on_node));
 }

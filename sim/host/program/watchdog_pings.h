@@ -14,13 +14,13 @@ struct node;
 struct watchdog_length {
     int64_t count;
     int64_t span_ns;
+    int64_t gap_ns_max;
 };
 
 /* The pings of one start of the node, since the timer last started. */
 struct watchdog_series {
     struct watchdog_length length;
     int64_t last_ns;
-    int64_t gap_ns_max;
     int64_t timeout_ns;
     bool was_disturbed; /* a fault had acted in this boot before the last ping */
     bool is_over;       /* the timer has stopped, or the node has */
@@ -33,6 +33,7 @@ struct watchdog_pings {
     /* The maxima of the series that ended in a reset. A proven series must be longer. */
     struct watchdog_length doubted_in_group;
     struct watchdog_length doubted_on_node;
+    int64_t silence_ns_max; /* before a fault. A proven series must have similar gaps. */
     bool needs_group;
     bool needs_node;
 };
