@@ -104,11 +104,13 @@ END
 # The end of a range is inclusive. A sync of any range saves the direct writes that have completed.
 for arguments in 'buffered, before, 0, 0' 'buffered, before, 8192, 1' 'buffered, before, 0, 8192' 'buffered, twice, 8192, 4096' \
     'direct, before, 0, 100' 'aio, before, 0, 0' 'direct, exit, 0, 0' 'buffered, exit, 0, 0' 'direct, killed, 0, 0' \
-    'direct, landed, 0, 0' 'buffered, landed, 0, 0' 'buffered, seen, 0, 0'; do
+    'direct, landed, 0, 0' 'buffered, landed, 0, 0' 'buffered, seen, 0, 0' 'buffered, viewed, 0, 0' 'aio, crash, 0, 0' \
+    'direct, crash, 0, 0'; do
     expect_outcome 0 -- durable "$arguments"
 done
 for arguments in 'buffered, before, 0, 8191' 'buffered, before, 4096, 0' 'buffered, during, 8192, 4096' 'direct, around, 0, 0' \
-    'aio, around, 0, 0' 'buffered, around, 0, 0' 'direct, thread, 0, 0' 'buffered, thread, 0, 0' 'buffered-aio, thread, 0, 0'; do
+    'aio, around, 0, 0' 'buffered, around, 0, 0' 'direct, thread, 0, 0' 'buffered, thread, 0, 0' 'buffered-aio, thread, 0, 0' \
+    'buffered, mapped, 0, 0'; do
     expect_outcome 1 'signatures | any(contains("lost-write"))' -- durable "$arguments"
 done
 # The device finishes the direct write of a node that is killed. A power loss may discard it.
@@ -117,6 +119,9 @@ for case in 0:kill '0:power-loss, unsynced: kept' '1:power-loss, unsynced: lost'
     expect_outcome "${case%%:*}" -- durable 'direct, late, 0, 0' \
         --set "faults=[{name: off, kind: NodeChaos, action: ${case#*:}, at: 1s, duration: 200ms}, $slow]"
 done
+# It also does if the kill directly follows the submission.
+expect_outcome 0 -- durable 'aio, last, 0, 0' --set 'system.options.probes={sent: submitted}' --set disk.default.write=1ms \
+    --set 'faults=[{name: off, kind: NodeChaos, action: kill, when: {probe: sent}, duration: 200ms}]'
 
 # ---------------------------------------------------------------------------------------------- refusals
 refused()

@@ -25,11 +25,10 @@ static struct fs_unfinished *add(struct fs *fs, const struct fs_request *request
     return write;
 }
 
-/* A mapping shows the data without a call. */
 struct fs_unfinished *fs_unfinished_buffered(struct fs *fs, const struct fs_request *request)
 {
     const struct disk_inode *inode = request->file->inode;
-    struct fs_unfinished *write = inode->window == NULL ? add(fs, request, 0) : NULL;
+    struct fs_unfinished *write = add(fs, request, 0);
     if (write != NULL) {
         write->sequence = inode->sequence;
     }
@@ -67,13 +66,30 @@ bool fs_unfinished_end(struct fs *fs, struct fs_unfinished *write)
     return continues;
 }
 
+static bool has_sequence(const struct fs *fs, const struct disk_inode *inode, uint64_t sequence)
+{
+    const struct fs_unfinished *at = disk_of(fs)->unfinished;
+    while (at != NULL && (at->sequence != sequence || at->file->inode != inode)) {
+        at = at->next;
+    }
+    return at != NULL;
+}
+
+static bool is_unfinished(const struct fs *fs, const struct disk_inode *inode, uint64_t sequence)
+{
+    const struct fs *peer = fs->volume != NULL ? fs->volume->mounts : NULL;
+    while (peer != NULL && !has_sequence(peer, inode, sequence)) {
+        peer = peer->next_peer;
+    }
+    return peer != NULL || has_sequence(fs, inode, sequence);
+}
+
 /* Linux locks the inode for a buffered write, so a finished write implies all earlier ones. */
 uint64_t fs_unfinished_count(const struct fs *fs, const struct disk_inode *inode)
 {
     uint64_t count = 0;
-    for (const struct fs_unfinished *at = disk_of(fs)->unfinished; at != NULL; at = at->next) {
-        count += at->file->inode == inode && at->sequence != 0 &&
-                 at->sequence == inode->sequence - count;
+    while (count < inode->sequence && is_unfinished(fs, inode, inode->sequence - count)) {
+        count++;
     }
     return count;
 }
@@ -118,6 +134,15 @@ static void finish(const struct fs_unfinished *write)
     if (write->offset == FS_AT_POSITION) {
         file->position = (int64_t)(offset + write->size);
     }
+}
+
+void fs_unfinished_settle(struct fs *fs, const struct fs_request *request)
+{
+    struct fs_unfinished *write = fs_unfinished_waiting(fs, request);
+    ASSERT(write != NULL);
+    finish(write);
+    write->is_abandoned = true;
+    fs_unfinished_end(fs, write);
 }
 
 /* The earliest write that is not abandoned yet and whose thread is gone, or NULL. */

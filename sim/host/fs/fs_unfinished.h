@@ -4,7 +4,8 @@
  * write, but may finish it after its process was killed.
  *
  * A buffered write changes its file first, and then waits. Syncs leave it out until a program could
- * know that its data is in the page cache. A direct or asynchronous write waits first. */
+ * know that its data is in the page cache. A direct or asynchronous write waits first. So does a
+ * write to a mapped file, because a mapping shows the data without a call. */
 #ifndef SQUALL_SIM_FS_UNFINISHED_H
 #define SQUALL_SIM_FS_UNFINISHED_H
 
@@ -33,6 +34,9 @@ struct fs_unfinished *fs_unfinished_buffered(struct fs *fs, const struct fs_requ
 struct fs_unfinished *fs_unfinished_waiting(struct fs *fs, const struct fs_request *request);
 /* Removes the write, which may be NULL. False: it is abandoned. */
 bool fs_unfinished_end(struct fs *fs, struct fs_unfinished *write);
+
+/* Settles a valid write that a killed process had submitted but not started. */
+void fs_unfinished_settle(struct fs *fs, const struct fs_request *request);
 
 /* How many of the inode's latest operations a sync that begins now does not cover. */
 uint64_t fs_unfinished_count(const struct fs *fs, const struct disk_inode *inode);

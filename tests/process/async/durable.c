@@ -9,13 +9,16 @@
  *   around          it is in flight when the sync starts
  *   thread          another thread is in pwrite or io_submit when the sync starts
  *   seen            the same, but the syncing thread has already read the data
- *   exit, landed    a child exits or is killed during its write
- *   killed          the same, and its write must not overwrite a later one
+ *   mapped          like `thread`, but the file is mapped; with `viewed`, the mapping showed the
+ * data crash           a child kills itself directly after the submission exit, landed    a child
+ * exits or is killed during its write killed          the same, and its write must not overwrite a
+ * later one last            there is no sync, and the program prints a line after the submission
  *   late            there is no sync, and the write begins after about 900 ms */
 #include "ring.h"
 
 #include <pthread.h>
 #include <signal.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 
 #define BLOCK 4096
@@ -25,7 +28,7 @@ static _Alignas(BLOCK) char block[BLOCK];
 static bool is_aio;
 static int file;
 
-static void start_write(void)
+static void submit_write(void)
 {
     if (is_aio) {
         aio_submit(&(struct iocb){.aio_lio_opcode = IOCB_CMD_PWRITE,
@@ -37,6 +40,11 @@ static void start_write(void)
         RING_ADD(WRITE, .fd = file, .addr = ADDRESS(block), .len = BLOCK, .off = PLACE);
         ring_enter(0);
     }
+}
+
+static void start_write(void)
+{
+    submit_write();
     usleep(2000);
 }
 
@@ -80,13 +88,32 @@ static void kill_writer(char content)
     require(kill(child, SIGKILL) == 0 && wait(NULL) == child, "kill");
 }
 
-static void sync_beside_thread(bool reads)
+/* A child has its parent's ring, but no context of Linux AIO. */
+static void crash_writer(void)
 {
+    if (fork() == 0) {
+        aio_open();
+        submit_write();
+        abort();
+    }
+    require(wait(NULL) > 0 && fsync(file) == 0, "fsync");
+}
+
+static void sync_beside_thread(const char *order)
+{
+    const bool reads = strcmp(order, "seen") == 0;
+    const bool views = strcmp(order, "viewed") == 0;
+    const volatile char *view = views || strcmp(order, "mapped") == 0
+                                    ? mmap(NULL, BLOCK, PROT_READ, MAP_SHARED, file, PLACE)
+                                    : NULL;
     pthread_t thread;
     char first = 0;
     require(pthread_create(&thread, NULL, write_block, NULL) == 0, "a thread");
     usleep(2000);
     require(!reads || (pread(file, &first, 1, PLACE) == 1 && first == 'x'), "pread");
+    while (views && view[0] != 'x') {
+        usleep(1000);
+    }
     require(fsync(file) == 0 && pthread_join(thread, NULL) == 0, "fsync");
 }
 
@@ -104,13 +131,24 @@ static void store(const char *order, char **range)
         require(fsync(file) == 0, "fsync");
         return;
     }
+    if (strcmp(order, "last") == 0) {
+        usleep(500000);
+        submit_write();
+        dprintf(1, "submitted\n");
+        return;
+    }
     if (strcmp(order, "late") == 0) {
         usleep(850000);
         write_block(NULL);
         return;
     }
-    if (strcmp(order, "thread") == 0 || strcmp(order, "seen") == 0) {
-        sync_beside_thread(order[0] == 's');
+    if (strcmp(order, "thread") == 0 || strcmp(order, "seen") == 0 ||
+        strcmp(order, "mapped") == 0 || strcmp(order, "viewed") == 0) {
+        sync_beside_thread(order);
+        return;
+    }
+    if (strcmp(order, "crash") == 0) {
+        crash_writer();
         return;
     }
     if (strcmp(order, "exit") == 0) {

@@ -87,6 +87,7 @@ long ring_register(uint32_t opcode, const void *data, uint32_t count)
 
 aio_context_t aio_open(void)
 {
+    context = 0;
     require(syscall(SYS_io_setup, RING_ENTRIES, &context) == 0, "io_setup");
     return context;
 }

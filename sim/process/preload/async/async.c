@@ -355,8 +355,26 @@ long async_schedule(struct async_request *request, int64_t due_ns)
     return ASYNC_AGAIN;
 }
 
+static bool is_disk_write(const struct async_request *request)
+{
+    if (!request->blocks || request->file == NULL || request->file->kind != FD_DISK) {
+        return false;
+    }
+    if (request->context->ops->map == NULL) {
+        const uint16_t opcode = request->aio.control.aio_lio_opcode;
+        return opcode == IOCB_CMD_PWRITE || opcode == IOCB_CMD_PWRITEV;
+    }
+    const uint8_t opcode = request->uring.entry.opcode;
+    return opcode == IORING_OP_WRITE || opcode == IORING_OP_WRITEV ||
+           opcode == IORING_OP_WRITE_FIXED;
+}
+
+/* A direct write spends its delay in the file system, where it outlives a killed node. */
 long async_delay(struct async_request *request)
 {
+    if (is_disk_write(request) && (request->file->flags & O_DIRECT) != 0) {
+        return async_schedule(request, shm->now_ns);
+    }
     const bool is_late = shm_random(&shm->sched_rng) % LATE_ODDS == 0;
     const uint64_t delay_ns =
         1 + (shm_random(&shm->sched_rng) % (is_late ? LATE_NS_MAX : DELAY_NS_MAX));
@@ -449,6 +467,11 @@ static void flush_process(void)
     }
 }
 
+static bool is_unstarted_write(const struct async_request *request)
+{
+    return request->state == ASYNC_WAITING && is_disk_write(request);
+}
+
 static bool is_any(const struct async_request *request)
 {
     (void)request;
@@ -462,6 +485,10 @@ static void exit_process(void)
     }
     struct async_process *own = own_state();
     own->is_ending = true;
+    for (struct async_request *request;
+         own_process()->event == CLD_KILLED && (request = find_own(is_unstarted_write)) != NULL;) {
+        async_run(request); /* the file system treats it like a write in flight */
+    }
     for (struct async_request *request; (request = find_own(is_any)) != NULL;) {
         complete(request, -ECANCELED);
     }

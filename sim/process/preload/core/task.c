@@ -444,6 +444,7 @@ void task_end(int event, int status)
     futex_exit(thread_self());
     stores_exit();
     shm_memory_release(shm, index);
+    process->event = event; /* its asynchronous writes depend on that */
     async_process_ops.exit();
     fd_exit(index);
     file_task_ops.exit(index);
@@ -451,7 +452,6 @@ void task_end(int event, int status)
     timer_exit_process(index);
     shm_signal_discard(shm, index, UINT64_MAX);
     orphan_children();
-    process->event = event;
     process->event_status = status;
     const struct shm_record_ended ended = {.pid = process->pid,
                                            .real_pid = process->real_pid,

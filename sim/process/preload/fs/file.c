@@ -30,9 +30,13 @@ static void copy_path(char *to, const char *from)
     }
 }
 
-/* True if the call probably concerns an unchanged file of an image, which needs no disk. */
+/* True if the call probably concerns an unchanged file of an image, which needs no disk. A killed
+ * process does not wait for its last writes either. */
 static bool may_be_immediate(const struct fs_call *call)
 {
+    if (call->op == FS_WRITE) {
+        return shm->process[process_self()].event == CLD_KILLED;
+    }
     if (call->op == FS_OPEN) {
         return shm->has_image && (call->flags & (O_ACCMODE | O_CREAT | O_TRUNC)) == 0;
     }
