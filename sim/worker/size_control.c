@@ -2,6 +2,7 @@
 #include "sim/worker/size_control.h"
 
 #include "sim/base/cpu_recording.h"
+#include "sim/base/order.h"
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
 #include "sim/worker/limit_note.h"
@@ -10,9 +11,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#define ERROR_KIB_MIN 65536
-#define CONTROL_SEED  1  /* the only one that is repeated although nothing has gone wrong */
-#define SHARE_DIVISOR 10 /* any change of timing can affect a smaller part of the requests */
+#define ERROR_KIB_MIN   65536
+#define CONTROL_SEED    1  /* the only one that is repeated although nothing has gone wrong */
+#define SHARE_DIVISOR   10 /* any change of timing can affect a smaller part of the requests */
+#define REJECTED_FACTOR 2  /* by which it can change the rejected requests */
 
 static int64_t error_kib_of(struct node *node)
 {
@@ -27,7 +29,25 @@ static bool has_failed_node(const struct run_result *result)
     return failure != NULL && failure->node != SQ_NODE_NONE;
 }
 
-/* The node whose readings may have changed the run, or NULL. Any error may explain its failure. */
+/* The requests that the system has rejected in a run without faults, as a program does that sheds
+ * load. An overload causes timeouts instead, and a workload's own conflicts have other errors. */
+static uint64_t count_rejected(const struct run_result *result)
+{
+    static const uint32_t ignored[] = {SQ_OK,           SQ_E_TIMEOUT,      SQ_E_KEY_NOT_FOUND,
+                                       SQ_E_KEY_EXISTS, SQ_E_PRECONDITION, SQ_E_CONFLICT,
+                                       SQ_E_NOT_LEADER};
+    uint64_t count = 0;
+    for (uint32_t i = 0; i < STATUS_FAILURE_COUNT; i++) {
+        count += result->unanswered[i];
+    }
+    for (uint32_t i = 0; i < ARRAY_COUNT(ignored); i++) {
+        count -= result->unanswered[ignored[i]];
+    }
+    return result->fault_total == 0 ? count : 0;
+}
+
+/* The node whose readings may have changed the run, or NULL. Any error may explain its failure, or
+ * rejected requests. A low estimate may have hidden both. */
 static struct node *find_suspect(struct world *world, const struct run_result *result)
 {
     const struct result_violation *failure = result_first_violation(result);
@@ -35,11 +55,15 @@ static struct node *find_suspect(struct world *world, const struct run_result *r
     struct node *worst = &world->nodes[0];
     for (uint32_t i = 0; i < world->node_count; i++) {
         struct node *node = &world->nodes[i];
-        if (has_ended && error_kib_of(node) > 0 &&
-            strcmp(node->env.name, failure->node_name) == 0) {
+        if ((has_ended && error_kib_of(node) > 0 &&
+             strcmp(node->env.name, failure->node_name) == 0) ||
+            (operator_memory(node)->has_low_estimate && result->seed == CONTROL_SEED)) {
             return node;
         }
         worst = error_kib_of(node) > error_kib_of(worst) ? node : worst;
+    }
+    if (error_kib_of(worst) > 0 && count_rejected(result) > 0) {
+        return worst;
     }
     const bool is_flawed =
         has_failed_node(result) || result->offered - result->ok > result->offered / SHARE_DIVISOR;
@@ -77,8 +101,10 @@ static bool differs(const struct run_result *own, const struct run_result *contr
 {
     const uint64_t gap = own->ok > control->ok ? own->ok - control->ok : control->ok - own->ok;
     const bool has_verdict = control->verdict == VERDICT_PASS || control->verdict == VERDICT_FAIL;
+    const uint64_t fewer = min_u64(count_rejected(own), count_rejected(control));
+    const uint64_t more = max_u64(count_rejected(own), count_rejected(control));
     return !has_verdict || has_failed_node(own) != has_failed_node(control) ||
-           gap > 1 + (own->offered / SHARE_DIVISOR);
+           more > REJECTED_FACTOR * fewer || gap > 1 + (own->offered / SHARE_DIVISOR);
 }
 
 void size_control(struct runner *runner, struct run_result *result)

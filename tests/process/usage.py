@@ -1,9 +1,11 @@
 """usage.py CASE: what a program sees of its own use of CPUs, memory and file space."""
 import errno
+import itertools
 import mmap
 import os
 import resource
 import signal
+import socket
 import sys
 import threading
 import time
@@ -60,6 +62,23 @@ def alarm() -> None:
     used = before - free_mib() if sys.argv[2] == 'free' else int(Path('/proc/self/statm').read_text().split()[1]) // 256
     print('used', used)
     assert sys.argv[2] == 'report' or used < size * 0.6
+
+
+def shed() -> None:
+    """shed reject|report untouched|file: rejects every 20th request if over 45 MiB seem to be resident."""
+    size = 40 << 20
+    file = os.memfd_create('data')
+    os.ftruncate(file, size)
+    data = mmap.mmap(-1, size, mmap.MAP_PRIVATE) if sys.argv[3] == 'untouched' else mmap.mmap(file, size)
+    if sys.argv[3] == 'file':
+        data[::4096] = bytes(size // 4096)
+    listener = socket.create_server(('', 8080))
+    for count in itertools.count():
+        with listener.accept()[0] as client:
+            client.recv(999)
+            is_full = int(Path('/proc/self/statm').read_text().split()[1]) // 256 > 45
+            status = 503 if sys.argv[2] == 'reject' and is_full and count % 20 == 19 else 200
+            client.sendall(b'HTTP/1.1 %d -\r\nContent-Length: 0\r\nConnection: close\r\n\r\n' % status)
 
 
 def load() -> None:

@@ -20,6 +20,7 @@ struct program_memory {
     /* See struct shm_sizes. The first is an input of the run, and the second a result. */
     bool has_host_sizes;
     int64_t size_error_kib;
+    bool has_low_estimate; /* a program has read a resident size below the host's figure */
 };
 
 #endif

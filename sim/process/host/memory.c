@@ -57,6 +57,10 @@ void memory_save(struct process *process)
     if (process->shm->sizes.error_kib > memory->size_error_kib) {
         memory->size_error_kib = process->shm->sizes.error_kib;
     }
+    for (uint32_t i = 0; memory->size_error_kib > 0 && shm_has_process(process->shm, i); i++) {
+        const struct shm_size_check *check = &process->shm->sizes.check[i];
+        memory->has_low_estimate |= check->estimate_kib < check->host_kib;
+    }
     const bool has_fault = memory->fail_bytes != 0 || memory->kill_bytes != 0;
     if (has_fault && shared->exceeded != 0) {
         process->is_exhausted = true;
