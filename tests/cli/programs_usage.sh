@@ -40,6 +40,14 @@ for case in '1:rss, 80, touched' '0:report, 2000, untouched' '3:rss, 80, untouch
     expect_outcome "${case%%:*}" "any(claims(\"interference\"); .topic == \"estimated-memory\") == (${case%%:*} == 3)" -- run
 done
 
+# So is one that rejects a few requests because of a small error. The estimate lacks the pages of a mapped file.
+for case in '0:report, untouched' '3:reject, untouched' '3:reject, file'; do
+    scenario "shed, ${case#*:}"
+    expect_outcome "${case%%:*}" "any(claims(\"interference\"); .topic == \"estimated-memory\") == (${case%%:*} == 3)" -- run --set time.limit=2s \
+        --set system.options.protocol=http --set system.options.port=8080 --set 'thresholds={success: [rate > 99%]}' \
+        --set 'load={api: {rate: 50/s, arrivals: uniform, requests: [{path: /}]}}'
+done
+
 # Ignored CPU time prevents a pass if it nears the limit. The computation never ends, so the host's speed does not matter.
 scenario 'compute, 9' 'ulimits: {cpu: 100}'
 expect_outcome 0 'none(claims("interference"))' -- run
@@ -51,6 +59,17 @@ expect_outcome 3 'any(claims("interference"); .topic == "cpu-ulimit")' -- run --
 for pair in 0:0 1:1000; do
     expect_outcome "${pair%:*}" -- run --set 'accept=[nothing-checked]' --set "system.options={image: ./oci, user: '${pair#*:}', ulimits: {nproc: 2}, protocol: none,
         command: [sh, -c, 'sleep 999 & sleep 999 & wait']}"
+done
+# Docker counts the tasks of a user in all containers.
+for case in 0:5:1000 3:3:1000 0:3:1001; do
+    IFS=: read -r status limit user <<<"$case"
+    cat >compose.yml <<END
+services:
+  a: {image: box, user: '1000', ulimits: {nproc: $limit}, command: [sh, -c, 'sleep 1; sleep 999 & wait']}
+  b: {image: box, user: '$user', command: [sh, -c, 'sleep 999 & wait']}
+END
+    expect_outcome "$status" "any(claims(\"interference\"); .topic == \"thread-limit\") == ($status == 3)" -- \
+        run --set 'accept=[nothing-checked]' --set 'system={compose: {files: ./compose.yml, imagePath: ./oci}}'
 done
 
 finish

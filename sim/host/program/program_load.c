@@ -3,6 +3,7 @@
 
 #include "sim/base/base.h"
 #include "sim/host/node.h"
+#include "sim/host/program/operator.h"
 #include "sim/host/program/program.h"
 #include "sim/spec/http_aws.h"
 #include "sim/spec/judging.h"
@@ -205,6 +206,24 @@ void *program_sibling_state(struct sq_env *env, uint32_t index)
         const struct node *other = &world->nodes[i];
         if (node_set_has(&pod, i) && i != env->self && other->state != NODE_DOWN &&
             other->env.state != NULL && index-- == 0) {
+            return other->env.state;
+        }
+    }
+    return NULL;
+}
+
+static bool is_on_docker(const struct node *node)
+{
+    return operator_ops_of(node) != NULL && spec_program_of(node->group)->container_name[0] != '\0';
+}
+
+void *program_docker_state(struct sq_env *env, uint32_t index)
+{
+    const struct world *world = node_of(env)->world;
+    for (sq_node i = 0; is_on_docker(node_of(env)) && i < world->node_count; i++) {
+        const struct node *other = &world->nodes[i];
+        if (i != env->self && other->state != NODE_DOWN && other->env.state != NULL &&
+            is_on_docker(other) && index-- == 0) {
             return other->env.state;
         }
     }

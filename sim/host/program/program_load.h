@@ -53,6 +53,8 @@ const char *program_refused_node(struct sq_env *env);
 bool program_excuse_failure(struct sq_env *env, const char *name);
 /* env->state of the index-th other container of the pod that is running; NULL: there are fewer. */
 void *program_sibling_state(struct sq_env *env, uint32_t index);
+/* The same for the other containers on the node's Docker host. */
+void *program_docker_state(struct sq_env *env, uint32_t index);
 /* env->state of the index-th node of the group; NULL: it is not running. */
 void *program_peer_state(struct sq_env *env, uint32_t index);
 

@@ -16,6 +16,7 @@
 #include "sim/process/host/stack/inspect.h"
 #include "sim/process/host/memory.h"
 #include "sim/process/host/recording.h"
+#include "sim/process/host/settings.h"
 #include "sim/host/program/backlog.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/lookahead.h"
@@ -658,6 +659,7 @@ static void run(struct process *process, enum run_cause cause)
         check_host(process);
         shm->holder = SHM_THREADS; /* also if the holder has died */
         memory_save(process);
+        settings_check_tasks(process);
         reap_ended(process);
         stopwatch_after_turn(process, is_long);
         if (shm->net.serves_udp) {

@@ -7,11 +7,15 @@
 #include "sim/base/virtual_cpu.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/program/program.h"
+#include "sim/host/program/program.h"
+#include "sim/host/program/program_load.h"
 #include "sim/process/host/kept_state.h"
 #include "sim/spec/ulimit.h"
 
 #include <stdio.h>
 #include <sys/resource.h>
+
+#define NPROC_MAX 16384 /* no simulated system has this many tasks */
 
 static void apply_sysctls(struct sysctls *settings, struct spec_entries entries)
 {
@@ -88,4 +92,45 @@ void settings_begin(struct process *process)
     const bool is_lower = getrlimit(RLIMIT_NOFILE, &real) == 0 && real.rlim_max < shm->file_limit;
     shm->file_limit = is_lower && chosen != 0 ? (uint32_t)real.rlim_max : shm->file_limit;
     shm->is_file_limit_own = chosen == 0 || chosen >= SHM_FILES || is_lower;
+}
+
+static uint64_t count_threads(const struct shm *shm, uint32_t user)
+{
+    uint64_t count = 0;
+    for (uint32_t slot = 0; shm != NULL && slot < shm->threads; slot++) {
+        const struct shm_thread *thread = &shm->thread[slot];
+        count += shm_is_visible(thread) && shm->process[thread->process].user.users.real == user;
+    }
+    return count;
+}
+
+static uint64_t count_other_threads(struct process *process, uint32_t user)
+{
+    uint64_t count = 0;
+    const struct process *other = NULL;
+    for (uint32_t i = 0; (other = program_docker_state(process->env, i)) != NULL; i++) {
+        count += count_threads(other->shm, user);
+    }
+    return count;
+}
+
+/* A sum at the limit counts too, because a further task may have ended within the turn. */
+void settings_check_tasks(struct process *process)
+{
+    const struct shm *shm = process->shm;
+    if (!shm->ulimits.is_set[RLIMIT_NPROC] || shm->ulimits.limit[RLIMIT_NPROC].soft > NPROC_MAX) {
+        return;
+    }
+    for (uint32_t i = 0; shm_has_process(shm, i); i++) {
+        const struct shm_process *own = &shm->process[i];
+        const uint32_t user = own->user.users.real;
+        const uint64_t others =
+            own->state == PROCESS_LIVE && user != 0 ? count_other_threads(process, user) : 0;
+        if (others > 0 && others + count_threads(shm, user) >= own->limit[RLIMIT_NPROC].soft) {
+            program_interfere(process->env, INTERFERENCE_THREAD_LIMIT,
+                              "a user's tasks in all containers together reached the ulimit "
+                              "'nproc', which squall counts for each node, in the group");
+            return;
+        }
+    }
 }

@@ -7,5 +7,8 @@
 #include "sim/process/host/process.h"
 
 void settings_begin(struct process *process);
+/* Records interference if a process would have reached `nproc` on Docker, which counts the tasks of
+ * its user in all containers. */
+void settings_check_tasks(struct process *process);
 
 #endif
