@@ -195,7 +195,8 @@ expect 2 @invalid-option "'/v'" -- run
 
 # A sync covers another node's unfinished write only if a call has shown its data.
 for case in '1:true' '0:cat /v/f'; do
-    system 'disk: {default: {filesystem: posix, write: 1500ms}}' 'checks: [always: process.runs]' "$(fault 'action: power-loss, unsynced: lost')"
+    system 'disk: {default: {filesystem: posix, write: 1500ms}}' 'checks: [always: process.runs]' 'accept: [nothing-checked]' \
+        "$(fault 'action: power-loss, unsynced: lost')"
     server a ': >/v/f; sync; echo x >>/v/f'
     group b "if [ \$(date +%S) -lt 2 ]; then sleep 1; ${case#*:}; sync; else grep x /v/f; fi; sleep 100"
     expect_outcome "${case%%:*}" -- run

@@ -7,7 +7,6 @@
 #include "sim/base/virtual_cpu.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/program/program.h"
-#include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
 #include "sim/process/host/kept_state.h"
 #include "sim/spec/ulimit.h"
