@@ -413,9 +413,10 @@ void episode_judge(const struct run_spec *spec, const struct episode *episode,
     const struct client_span span = client_view_span(view, from_ns, until_ns);
     row->up_ns = (was_up ? before_ns : 0) + (is_up ? until_ns - row->at_ns : 0);
     row->outage_ns = span.down_ns - (until_ns - from_ns - row->up_ns);
-    row->is_settled =
-        !was_up ||
-        episode_is_served(spec, view, from_ns - (from_ns - spec->warmup_ns) / 4, from_ns);
+    const bool was_whole = episode->class_.before == machines_of(&spec->fleet, &episode->class_);
+    /* Requests to a lost machine keep failing until Kubernetes has noticed it. */
+    const int64_t settling_ns = from_ns - spec->warmup_ns - (was_whole ? 0 : grace_of(spec));
+    row->is_settled = !was_up || episode_is_served(spec, view, from_ns - settling_ns / 4, from_ns);
     row->is_recovered =
         !run->is_cut &&
         (!is_up || episode_is_served(spec, view, until_ns - asked->window_ns / 4, until_ns));
@@ -425,7 +426,7 @@ void episode_judge(const struct run_spec *spec, const struct episode *episode,
     if (is_up && row->is_settled && row->is_recovered) {
         row->recovery_ns = span.last_down_ns > row->at_ns ? span.last_down_ns - row->at_ns : 0;
     }
-    if (was_up && episode->class_.before == machines_of(&spec->fleet, &episode->class_)) {
+    if (was_up && was_whole) {
         row->steady_ns = from_ns - spec->warmup_ns; /* nothing was wrong up to here */
         row->steady_down_ns = client_view_span(view, spec->warmup_ns, from_ns).down_ns;
     }

@@ -51,5 +51,20 @@ expect_outcome 0 '.downtime[0].replicas == 1' "$(cause rollouts 0 0)" "$(cause n
 # A budget that allows no eviction must not make the drains look harmless.
 expect_outcome 3 'claim("failed-command: episode.planned").result == "UNKNOWN"' -- \
     run --set 'system.disruptionBudgets=[{name: web, minAvailable: 1}]'
+# Requests fail until Kubernetes has noticed the first lost machine, which must not discard the episodes of a second one.
+expect_outcome 0 'all(claims("interference"); .topic != "discarded-episodes")' -- run --set system.groups.web.nodes=2 \
+    --set "system.groups.web.options.command=[sh, -c, 'echo >index.html; exec busybox httpd -f -p 80']" --set client.retry.maxAttempts=1 \
+    --set availability.rollouts=null --set availability.drains=null --set availability.estimator=decompose \
+    --set 'availability.episodes={pilot: 0, count: 2, settle: 5s, window: 10s}' --set load.pages.arrivals=uniform
+# A new pod waits for a claim that is attached to the lost machine.
+"$root/scenarios/compose/make-image.sh" images box ./http-server >/dev/null || exit 2
+options=system.groups.web.options
+expect_outcome 0 "$(cause node-failures 57000 60000)" -- run --set "$options.controller={kind: Deployment, strategy: Recreate}" \
+    --set "$options.image=./images" --set "$options.command=[http-server]" --set "$options.mounts={/data: 'shared-claim:data'}" \
+    --set "$options.exclusiveClaims=[data]" --set "$options.stopGracePeriod=0s"
+# A rollout that replaces no pod must not look harmless.
+for controller in 'strategy: OnDelete' 'partition: 1'; do
+    expect 2 @missing-prerequisite -- squall check web.yaml --set "system.groups.web.options.controller={$controller}"
+done
 
 finish

@@ -306,20 +306,31 @@ static void read_services(struct build *build, struct view view, struct spec_fle
     }
 }
 
-/* The time after which a Deployment replaces the pod of a lost machine; INT64_MAX: never. */
-static int64_t replacement_ns(const struct spec_group *group)
+static bool has_exclusive_claim(const struct run_spec *spec, const struct spec_group *pod)
+{
+    bool is_found = false;
+    for (struct spec_parts at = {.spec = spec}; spec_next_container(&at, pod);) {
+        is_found |= spec_program_of(at.part)->exclusive_claims.count > 0;
+    }
+    return is_found;
+}
+
+/* The time after which a Deployment replaces the pod of a lost machine; INT64_MAX: never, or the
+ * new pod waits for a claim that is attached to that machine. */
+static int64_t replacement_ns(const struct run_spec *spec, const struct spec_group *group)
 {
     const struct spec_controller controller = spec_controller_of(group);
-    return spec_is_pod(group) && controller.kind == SPEC_DEPLOYMENT
+    return spec_is_pod(group) && controller.kind == SPEC_DEPLOYMENT &&
+                   !has_exclusive_claim(spec, group)
                ? time_add(SPEC_MACHINE_GRACE_NS, controller.toleration_ns)
                : INT64_MAX;
 }
 
 /* Such a replica is back after the repair or the replacement, whichever comes first. Only the mean
  * of that time matters for machines that are independent. */
-static void limit_repair(const struct spec_group *group, struct dist *repair)
+static void limit_repair(const struct run_spec *spec, const struct spec_group *group, struct dist *repair)
 {
-    const int64_t limit_ns = replacement_ns(group);
+    const int64_t limit_ns = replacement_ns(spec, group);
     struct rng rng = rng_stream(0, "repair", 0, "mean");
     int64_t mean_ns = 1;
     if (limit_ns == INT64_MAX) {
@@ -364,7 +375,7 @@ static void read_node_group(struct build *build, struct view item, struct spec_n
     into->needed = read_needed(build, item, into->nodes, true);
     into->mttf_ns = view_number(item, "mttf", 1);
     struct dist repair = {.kind = DIST_EXPONENTIAL, .a = view_number(item, "mttr", 1)};
-    limit_repair(group, &repair);
+    limit_repair(build->spec, group, &repair);
     into->mttr_ns = repair.a;
 }
 
@@ -495,10 +506,18 @@ static void read_workload(struct build *build, struct view view, struct spec_fle
                        "'%s' needs a Kubernetes StatefulSet or Deployment as the first group; for "
                        "other systems, write 'maintenance'",
                        key);
+    } else if (view_has(view, "rollouts") && (controller.strategy == SPEC_STRATEGY_ON_DELETE ||
+                                              controller.partition >= controller.replicas)) {
+        build_complain(build, view, key, MISTAKE_MISSING_PREREQUISITE,
+                       "a rollout replaces no pod of '%s', because of its %s: write 'drains' for "
+                       "an operator who deletes the pods in turn, or change the option 'controller'",
+                       group->name,
+                       controller.strategy == SPEC_STRATEGY_ON_DELETE ? "strategy OnDelete"
+                                                                      : "partition");
     } else if (view_has(view, key) && fleet->estimator != SPEC_ESTIMATOR_DECOMPOSE) {
         build_complain(build, view, "estimator", MISTAKE_UNSUPPORTED_ESTIMATOR,
                        "'%s' works only with the estimator decompose, which runs the pods", key);
-    } else if (replacement_ns(group) != INT64_MAX &&
+    } else if (replacement_ns(build->spec, group) != INT64_MAX &&
                (view_has(view, "validate") || view_has(view, "each"))) {
         key = view_has(view, "each") ? "each" : "validate";
         build_complain(build, view, key, MISTAKE_CONFLICTING_KEYS,
@@ -506,7 +525,7 @@ static void read_workload(struct build *build, struct view view, struct spec_fle
                        "its pods: remove it",
                        key);
     } else if (build->diag->count == 0) {
-        limit_repair(group, &fleet->repair);
+        limit_repair(build->spec, group, &fleet->repair);
     }
 }
 
