@@ -113,10 +113,15 @@ static void add_placeholder(struct import *import, const struct outline *example
 bool chaos_pods_select(struct import *import, const struct yaml_node *selector, struct outline *to)
 {
     const struct yaml_node *pods = import_mapping(import, selector, "pods");
-    import_ignore(import, selector, "namespaces");
-    if (import_length(pods) > 0) {
-        import_ignore(import, selector, "labelSelectors|expressionSelectors"); /* `pods` wins */
+    if (import_length(pods) > 0) { /* `pods` wins */
+        import_ignore(import, selector, "namespaces|labelSelectors|expressionSelectors");
         return put_pods(import, pods, to);
+    }
+    const struct yaml_node *namespaces = import_find(selector, "namespaces");
+    if (namespaces != NULL) {
+        import_miss(import, namespaces,
+                    "the selector applies to all namespaces. If your manifests have several, add "
+                    "'namespace' to it");
     }
     const struct yaml_node *labels = import_mapping(import, selector, "labelSelectors");
     const struct yaml_node *expressions = import_list(import, selector, "expressionSelectors");
