@@ -2,10 +2,10 @@
  *
  * First the loads come to rest: what they had started may still be acknowledged, and whatever was
  * acknowledged is to be read back. A load that does not come to rest is waited for DRAIN_NS, and a
- * terminating pod until it has ended. Then each load's keys are read in ascending order, a few at a time, through stubs of its own with the
- * load's routing, patient time-outs and no end to its retries. The audit has AUDIT_NS, and
- * as much again whenever it was still making progress at the end: many keys, a long queue or a slow
- * link do not leave keys unread.
+ * terminating pod until it has ended. Then each load's keys are read in ascending order, a few at a
+ * time, through stubs of its own with the load's routing, patient time-outs and no end to its
+ * retries. The audit has AUDIT_NS, and as much again whenever it was still making progress at the
+ * end: many keys, a long queue or a slow link do not leave keys unread.
  *
  * A key is read as the load's own reads do it. So queues are emptied, one element after the other,
  * and a bank's accounts are read all at once. Watchers poll until they have received the last

@@ -328,7 +328,8 @@ static int64_t replacement_ns(const struct run_spec *spec, const struct spec_gro
 
 /* Such a replica is back after the repair or the replacement, whichever comes first. Only the mean
  * of that time matters for machines that are independent. */
-static void limit_repair(const struct run_spec *spec, const struct spec_group *group, struct dist *repair)
+static void limit_repair(const struct run_spec *spec, const struct spec_group *group,
+                         struct dist *repair)
 {
     const int64_t limit_ns = replacement_ns(spec, group);
     struct rng rng = rng_stream(0, "repair", 0, "mean");
@@ -510,7 +511,7 @@ static void read_workload(struct build *build, struct view view, struct spec_fle
                                               controller.partition >= controller.replicas)) {
         build_complain(build, view, key, MISTAKE_MISSING_PREREQUISITE,
                        "a rollout replaces no pod of '%s', because of its %s: write 'drains' for "
-                       "an operator who deletes the pods in turn, or change the option 'controller'",
+                       "an operator who deletes the pods in turn, or change 'controller'",
                        group->name,
                        controller.strategy == SPEC_STRATEGY_ON_DELETE ? "strategy OnDelete"
                                                                       : "partition");
