@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A stretch of measured code runs at once, so other threads miss its intermediate states, such as a
- * count of in-flight requests. Some runs in which threads have overlapped are repeated with
- * preemption (speed_question.h). A timing verdict that changes there is unknown, even if it was a
- * failure. A pass and a crossed threshold need such a repetition. Other failures stand until one
- * contradicts them. */
+ * A stretch of measured code runs without a break, so other threads miss its intermediate states,
+ * such as a count of in-flight requests. Some runs in which threads have overlapped are repeated
+ * with preemption (speed_question.h). A timing verdict that changes there is unknown, even if it
+ * was a failure. A pass and a crossed threshold need such a repetition. Other failures stand until
+ * one contradicts them. */
 #include "analysis/outcome/interference.h"
 
 #include "analysis/outcome/threshold_data.h"

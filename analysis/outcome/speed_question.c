@@ -16,6 +16,12 @@ bool speed_is_confirmed(const struct run_spec *spec)
            !spec_accepts(spec, interference_row_of(INTERFERENCE_SPEED_DEPENDENT)->word, "");
 }
 
+bool speed_may_preempt(const struct run_spec *spec)
+{
+    return spec_measures_cpu(spec) &&
+           !spec_accepts(spec, interference_row_of(INTERFERENCE_EARLY_RESULT)->word, "");
+}
+
 static bool is_about_timing(const struct spec_threshold *threshold)
 {
     return crossing_applies(threshold) && threshold->limit.metric != THRESHOLD_VIOLATIONS &&

@@ -38,6 +38,8 @@ struct speed_question {
 
 /* True if the scenario measures CPU time, and does not accept verdicts that depend on its speed. */
 bool speed_is_confirmed(const struct run_spec *spec);
+/* The same for early results. The scenario may still accept those of single groups. */
+bool speed_may_preempt(const struct run_spec *spec);
 bool speed_next_question(struct speed_question *at);
 void speed_metric_name(const struct speed_question *question, enum speed speed,
                        char name[RESULT_METRIC_SIZE]);

@@ -204,15 +204,24 @@ bool identity_asks_otherwise(const struct run_spec *left, const struct run_spec 
     return has_one || has_other;
 }
 
+static void add_variant_asks(const struct run_spec *spec, enum speed speed, struct text *asks)
+{
+    for (struct speed_question at = {.spec = spec}; speed_next_question(&at);) {
+        char name[RESULT_METRIC_SIZE];
+        speed_metric_name(&at, speed, name);
+        text_printf(asks, "%s\n", name);
+    }
+}
+
 /* Metrics that the runs of this cell have only for its thresholds or speed variants, a line each.
  */
 static void add_asks(const struct run_spec *spec, struct text *asks)
 {
-    for (struct speed_question at = {.spec = spec};
-         speed_is_confirmed(spec) && speed_next_question(&at);) {
-        char name[RESULT_METRIC_SIZE];
-        speed_metric_name(&at, SPEED_OWN, name);
-        text_printf(asks, "%s\n", name);
+    if (speed_is_confirmed(spec)) {
+        add_variant_asks(spec, SPEED_HALF, asks);
+    }
+    if (speed_may_preempt(spec)) {
+        add_variant_asks(spec, SPEED_PREEMPTED, asks);
     }
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
         const struct spec_threshold *asked = &spec->thresholds[i];

@@ -38,10 +38,12 @@ expect_outcome 99 "none($early)" -- web 'wait, 5000000' $once "$fast"
 burst=(--set system.cpuSpeed=100% --set system.cpuReference=null --set load.ops.rate=10000/s --set load.ops.duration=10ms)
 prompt=--set='thresholds={latency: ["max < 80ms"]}'
 expect_outcome 3 "$early | .status == 3" -- web 'limit, 3000000' "${burst[@]}"
-# The stored repetition has no value for another threshold.
-expect_outcome 3 "$early | .message | contains(\"--restart\")" -- web 'limit, 3000000' "${burst[@]}" "$prompt"
-expect_outcome 3 "$early | .message | contains(\"--restart\") | not" -- web 'limit, 3000000' "${burst[@]}" "$prompt" --restart
+# The stored run is not reused, because its repetition has no value for this threshold.
+expect_outcome 3 "$early | .message | contains(\"--restart\") | not" -- web 'limit, 3000000' "${burst[@]}" "$prompt"
 expect_outcome 99 "none($early)" -- web 'pool, 3000000' "${burst[@]}" "$prompt"
+# A crossed threshold needs its repetition.
+sqlite3 out/web/results.sqlite "DELETE FROM metric WHERE name GLOB 'speed.0 latency*'"
+expect_outcome 3 "$early | .message | contains(\"--restart\")" -- web 'pool, 3000000' "${burst[@]}" "$prompt"
 # The repetition leaves the recording as it was.
 expect_outcome 0 "none($early)" -- web 'pool, 300000' "${burst[@]}" --set 'thresholds={success: ["rate > 50%"]}' --recheck 100%
 
