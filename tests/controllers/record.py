@@ -18,10 +18,11 @@ import tempfile
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from dataclasses import dataclass
 from http.client import HTTPResponse, HTTPSConnection
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any, Callable, Iterator
 
 import yaml
 
@@ -297,6 +298,24 @@ def start_servers(servers: list[subprocess.Popen[bytes]]) -> None:
     time.sleep(10)
 
 
+@contextmanager
+def cluster(programs: str) -> Iterator[None]:
+    """Runs the servers in a temporary working directory. Call it in a private network namespace."""
+    os.environ['PATH'] = f'{programs}:{os.environ["PATH"]}'
+    for name in [name for name in os.environ if name.lower().endswith('_proxy')]:
+        del os.environ[name]
+    servers: list[subprocess.Popen[bytes]] = []
+    with tempfile.TemporaryDirectory(dir='/dev/shm') as directory:
+        os.chdir(directory)
+        try:
+            start_servers(servers)
+            yield
+        finally:
+            for server in reversed(servers):
+                server.kill()
+                server.wait()
+
+
 def record(names: list[str]) -> Json:
     """With names, the other cases keep their recordings."""
     cases = yaml.safe_load((HERE / 'cases.yaml').read_text())
@@ -314,24 +333,13 @@ def main() -> None:
     if sys.argv[1] != '--inside':
         os.execvp('unshare', ['unshare', '--net', sys.executable, __file__, '--inside', os.path.abspath(sys.argv[1]),
                               *sys.argv[2:]])
-    os.environ['PATH'] = f'{sys.argv[2]}:{os.environ["PATH"]}'
-    for name in [name for name in os.environ if name.lower().endswith('_proxy')]:
-        del os.environ[name]
-    servers: list[subprocess.Popen[bytes]] = []
     errors: list[threading.ExceptHookArgs] = []
     threading.excepthook = errors.append
-    with tempfile.TemporaryDirectory(dir='/dev/shm') as directory:
-        os.chdir(directory)
-        try:
-            start_servers(servers)
-            recording = record(sys.argv[3:])
-            if errors:
-                sys.exit(f'a report of a pod or machine failed, so nothing was written: {errors[0].exc_value}')
-            (HERE / 'recorded.json').write_text(json.dumps(recording, indent=1) + '\n')
-        finally:
-            for server in reversed(servers):
-                server.kill()
-                server.wait()
+    with cluster(sys.argv[2]):
+        recording = record(sys.argv[3:])
+        if errors:
+            sys.exit(f'a report of a pod or machine failed, so nothing was written: {errors[0].exc_value}')
+        (HERE / 'recorded.json').write_text(json.dumps(recording, indent=1) + '\n')
 
 
 if __name__ == '__main__':

@@ -11,7 +11,6 @@ import json
 import os
 import subprocess
 import sys
-import tempfile
 from pathlib import Path
 from typing import Any
 
@@ -49,22 +48,11 @@ def main() -> None:
     if sys.argv[1] != '--inside':
         paths = [os.path.abspath(path) for path in sys.argv[1:]]
         os.execvp('unshare', ['unshare', '--net', sys.executable, __file__, '--inside', *paths])
-    os.environ['PATH'] = f'{sys.argv[2]}:{os.environ["PATH"]}'
-    for name in [name for name in os.environ if name.lower().endswith('_proxy')]:
-        del os.environ[name]
     sys.path.append(str(HERE.parent / 'controllers'))
     paths = sys.argv[3:] or [str(HERE / 'defaults.yaml'), str(HERE / 'defaults.json')]
-    servers: list[subprocess.Popen[bytes]] = []
-    with tempfile.TemporaryDirectory() as directory:
-        os.chdir(directory)
-        try:
-            importlib.import_module('record').start_servers(servers)
-            for manifests, output in zip(paths[::2], paths[1::2]):
-                record(manifests, output)
-        finally:
-            for server in reversed(servers):
-                server.kill()
-                server.wait()
+    with importlib.import_module('record').cluster(sys.argv[2]):
+        for manifests, output in zip(paths[::2], paths[1::2]):
+            record(manifests, output)
 
 
 if __name__ == '__main__':
