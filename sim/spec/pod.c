@@ -3,6 +3,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
+#include "sim/spec/program_pod.h"
 
 static uint32_t key_of(const char *name)
 {

@@ -106,10 +106,6 @@ static inline struct node_set spec_pod_nodes(const struct run_spec *spec, sq_nod
     return nodes;
 }
 
-#define SPEC_SHARED_CLAIM "shared-claim:" /* starts a value of `mounts` */
-
-bool spec_mounts_shared_claim(const struct spec_program *program, const char *name);
-
 /* No entries: the container has no such probe. */
 static inline struct spec_entries spec_probe_of(const struct spec_program *program,
                                                 enum spec_probe_kind kind)

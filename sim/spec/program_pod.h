@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Expands the options of a pod's container. */
+ * Expands and reads the options of a pod's container. */
 #ifndef SQUALL_SPEC_PROGRAM_POD_H
 #define SQUALL_SPEC_PROGRAM_POD_H
 
@@ -12,5 +12,9 @@ struct spec_program *spec_program_expand_in_pod(const struct spec_program *progr
                                                 const struct placeholder_scope *scope,
                                                 const struct placeholder_pod *pod,
                                                 struct arena *arena);
+
+#define SPEC_SHARED_CLAIM "shared-claim:" /* starts a value of `mounts` */
+
+bool spec_mounts_shared_claim(const struct spec_program *program, const char *name);
 
 #endif

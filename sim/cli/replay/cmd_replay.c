@@ -91,7 +91,8 @@ static const char *find_untested(const struct run_spec *spec, const struct run_r
         INTERFERENCE_NOTHING_CHECKED, INTERFERENCE_UNFINISHED_WORKLOAD, INTERFERENCE_SHARED_IPC,
         INTERFERENCE_SHARED_DURABILITY, INTERFERENCE_UNTESTED_SERVICE, INTERFERENCE_UNTESTED_LOAD,
         INTERFERENCE_UNSHARED_NETWORK, INTERFERENCE_UNTESTED_POLICY,
-        INTERFERENCE_POSSIBLE_DEADLOCK, INTERFERENCE_EXCLUSIVE_CLAIM, INTERFERENCE_CUT_RESTART_LOOP};
+        INTERFERENCE_POSSIBLE_DEADLOCK, INTERFERENCE_EXCLUSIVE_CLAIM,
+        INTERFERENCE_CUT_RESTART_LOOP};
     for (uint32_t i = 0; result->verdict == VERDICT_PASS && i < result->notes.count; i++) {
         const struct result_note *note = vec_at(&result->notes, i);
         for (uint32_t k = 0; k < ARRAY_COUNT(kinds); k++) {

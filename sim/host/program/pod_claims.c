@@ -7,6 +7,7 @@
 
 #include "sim/host/program/pod_watch.h"
 #include "sim/host/program/program_load.h"
+#include "sim/spec/program_pod.h"
 
 #include <stdio.h>
 

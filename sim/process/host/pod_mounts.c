@@ -4,7 +4,7 @@
 #include "sim/base/base.h"
 #include "sim/host/program/program_options.h"
 #include "sim/process/host/mount_options.h"
-#include "sim/spec/pod.h"
+#include "sim/spec/program_pod.h"
 
 #include <limits.h>
 #include <resolv.h>
