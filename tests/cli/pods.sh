@@ -52,6 +52,10 @@ pods 20s '' "app: command: $(sh 'mkfifo /tmp/log; (sleep 7; : >/tmp/up) & while 
     startupProbe: {command: [test, -e, /tmp/up], period: 2s, failures: 9},
     livenessProbe: {command: $(sh 'test -e /tmp/up && echo tick >/tmp/log && sleep 2'), period: 5s, timeout: 3s, failures: 1}"
 events 'gaps == [5, 5, 5]'
+# A container that has become unready is probed again at once.
+pods 12s '' "app: command: $(sh 'mkfifo /tmp/log; (sleep 3; : >/tmp/down; sleep 3; rm /tmp/down) & while :; do cat /tmp/log; done'),
+    readinessProbe: {command: $(sh 'echo tick >/tmp/log; sleep 1; test ! -e /tmp/down'), period: 4s, timeout: 2s, failures: 1}"
+events '.[:4] | gaps == [4, 1, 4]'
 # Connections go to the pod's address. Redirections are followed.
 web()
 {

@@ -89,10 +89,10 @@ static void sync_stateful_set(struct workload_state *workload)
     }
 }
 
-/* --------------------------------------------------------------------- replicaset/replica_set.go
- */
+/* ------------------------------------------------------------------- replicaset/replica_set.go */
 
-/* Unready pods go first, and then the youngest. */
+/* Unready pods go first, and then the youngest. Among pods of a similar age, ActivePodsWithRanks in
+ * controller_utils.go chooses by the random UID instead. */
 static bool is_deleted_before(const struct pod_slot *a, const struct pod_slot *b)
 {
     return a->is_ready != b->is_ready ? !a->is_ready

@@ -71,6 +71,10 @@ static void take_effect(struct container *container, enum spec_probe_kind kind)
                         program_sign_refusal("failed a probe that", probe->action.excuse));
     }
     if (kind == SPEC_PROBE_READINESS) {
+        /* The change makes the kubelet sync the pod, which triggers the probe if it has failed. */
+        if (has_failed && container->is_ready && container->step == CONTAINER_RUNNING) {
+            probe->tick_ns = pod_now(container->node->world);
+        }
         set_ready(container, !has_failed);
     } else if (has_failed) {
         probe->streak = 0;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Below the cluster domain, a name has one of these forms (plugin/kubernetes/parse.go):
+ * Below the cluster domain, a name has one of these forms (CoreDNS's plugin/kubernetes/parse.go):
  *
  *     [_PORT._PROTOCOL. | ENDPOINT.]SERVICE.NAMESPACE.svc
  *     A-B-C-D.NAMESPACE.pod */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Requests have the headers of the kubelet's probe/http/request.go, and a connection each. */
+ * Requests have the headers of Kubernetes' pkg/probe/http/request.go, and a connection each. */
 #include "sim/process/protocol/kubelet.h"
 
 #include "sim/host/program/pod_action.h"
@@ -128,6 +128,14 @@ static const char *find_header(struct spec_entries handler, const char *start)
     return NULL;
 }
 
+/* An empty value removes the default of this header. */
+static bool is_removal(const char *header)
+{
+    const size_t length = strlen("Accept:");
+    return strncasecmp(header, "Accept:", length) == 0 &&
+           header[length + strspn(header + length, " ")] == '\0';
+}
+
 static void write_origin(const struct run *run, char *text, size_t size)
 {
     const uint32_t address = shm_address_route(shm_own_address(run->process->shm));
@@ -163,7 +171,7 @@ static void write_request(const struct run *run, const char *path, struct http_b
         }
     }
     for (uint32_t i = 0; i < handler.count; i++) {
-        if (handler.items[i].kind == SPEC_PROBE_HEADERS) {
+        if (handler.items[i].kind == SPEC_PROBE_HEADERS && !is_removal(handler.items[i].text)) {
             add_text(env, message, handler.items[i].text);
             add_text(env, message, "\r\n");
         }
