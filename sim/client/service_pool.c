@@ -114,7 +114,8 @@ void service_pool_return(struct stub *stub, const struct call_attempt *attempt,
                          enum sq_status status)
 {
     struct service_pool *pool = stub->pool;
-    if (attempt->is_held || attempt->is_lost || status == SQ_E_TIMEOUT || status == SQ_E_REFUSED ||
+    if (attempt->is_held || endpoints_take_final_response(&stub->world->nodes[attempt->node]) ||
+        attempt->is_lost || status == SQ_E_TIMEOUT || status == SQ_E_REFUSED ||
         status == SQ_E_NOT_LEADER) {
         return;
     }

@@ -5,7 +5,8 @@
  * number of attempts in flight, and uses the idle ones in turn.
  *
  * These connections only decide where an attempt goes. The sockets belong to the protocol at the
- * node (sim/process/protocol/). When the program closes one, all older connections to it end. */
+ * node (sim/process/protocol/). When the program closes one, all older connections to it end.
+ * A response that announces the end of its connection ends only one. */
 #ifndef SQUALL_SIM_SERVICE_POOL_H
 #define SQUALL_SIM_SERVICE_POOL_H
 

@@ -122,7 +122,8 @@ thresholds: {failures: [count < 1]}
 seeds: 1
 END
 closes=(--set 'load.shop.requests=[{path: /, headers: {Connection: close}}]')
-# Kept connections stay with the unready pod, and new ones avoid it.
+# Kept connections stay with the unready pod, also after it has ended another one. New ones avoid it.
+expect_outcome 0 'probe("removed") == 1' -- run load.yaml --set 'load.shop.requests=[{path: /once}]' --set client.count=8
 expect_outcome 0 'probe("removed") == 1' 'probe("second") == 1' -- run load.yaml
 expect_outcome 0 'probe("removed") == 0' 'probe("first") == 1' -- run load.yaml "${closes[@]}"
 expect_outcome 0 'probe("removed") == 1' -- run load.yaml "${closes[@]}" --set load.shop.service=none --set client.route=random

@@ -20,6 +20,7 @@ from collections.abc import Callable
 
 DOMAIN = 'default.svc.cluster.local'
 TERMINATING: list[str] = []
+CLOSED: list[socket.socket] = []
 Address = tuple[str, int]
 
 
@@ -49,12 +50,14 @@ def serve(port: int, unready_s: float) -> None:
             elif own is datagrams:
                 peer = own.recvfrom(99)[1]
                 own.sendto(f'{name} {peer[0]}'.encode(), peer)
-            elif not answer(own, name, time.monotonic() > end + 3):
+            elif not answer(own, name, end + 3):
                 sockets.remove(own)
                 own.close()
 
 
-def answer(connection: socket.socket, name: str, is_removed: bool) -> bool:
+def answer(connection: socket.socket, name: str, removal_s: float) -> bool:
+    """The path /once makes the first pod end one connection, when the Service has just removed it."""
+    is_removed = time.monotonic() > removal_s
     try:
         request = connection.recv(999)
     except ConnectionResetError:
@@ -62,6 +65,9 @@ def answer(connection: socket.socket, name: str, is_removed: bool) -> bool:
     if request.startswith(b'GET'):
         closes = b'Connection: close' in request
         print('served when removed' if is_removed else f'served by {name}', flush=True)
+        if b'/once' in request and name == 'web-0' and time.monotonic() > removal_s - 1 and not CLOSED:
+            closes = True
+            CLOSED.append(connection)
         connection.send(b'HTTP/1.1 200 OK\r\nContent-Length: 0\r\n' + b'Connection: close\r\n' * closes + b'\r\n')
         return not closes
     if request:

@@ -40,6 +40,7 @@ struct member {
     const struct change *latest;
     uint32_t generation; /* of the latest pod that has got an address */
     uint32_t close_count;
+    uint32_t final_responses; /* that no client has received yet */
 };
 
 struct endpoints {
@@ -357,6 +358,22 @@ void endpoints_on_close(struct sq_env *env)
     if (endpoints != NULL) {
         endpoints->members[env->self].close_count++;
     }
+}
+
+void endpoints_on_final_response(struct sq_env *env)
+{
+    struct endpoints *endpoints = endpoints_of(node_of(env)->world);
+    if (endpoints != NULL) {
+        endpoints->members[env->self].final_responses++;
+    }
+}
+
+bool endpoints_take_final_response(const struct node *node)
+{
+    uint32_t *count = &endpoints_of(node->world)->members[node->index].final_responses;
+    const bool is_final = *count > 0;
+    *count -= is_final ? 1 : 0;
+    return is_final;
 }
 
 uint32_t endpoints_close_count(const struct node *node)

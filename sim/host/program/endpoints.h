@@ -43,6 +43,8 @@ enum endpoints_result endpoints_translate(struct sq_env *env, struct flow *flow)
 void endpoints_restore(struct sq_env *env, struct flow *flow);
 /* The program has ended a connection of the built-in clients. */
 void endpoints_on_close(struct sq_env *env);
+/* The program's response ends only its own connection, as with `Connection: close`. */
+void endpoints_on_final_response(struct sq_env *env);
 
 /* ------------------------------------------------------------------------------ for the engine */
 
@@ -56,7 +58,7 @@ void endpoints_update(const struct node *main);
 const struct endpoint_state *endpoints_state(const struct world *world, sq_node main,
                                              int64_t time_ns);
 
-/* The condition `ready` of an endpoint, as in Kubernetes' endpointslice/utils.go. */
+/* The condition `ready` of an endpoint, as in podToEndpoint of k8s.io/endpointslice/utils.go. */
 static inline bool endpoints_is_published(const struct spec_pod_service *service,
                                           const struct endpoint_state *state)
 {
@@ -76,5 +78,7 @@ bool endpoints_choose(struct world *world, const struct spec_pod_service *servic
                       struct endpoints_choice *choice);
 /* A number that changes when the node's program ends a connection of the built-in clients. */
 uint32_t endpoints_close_count(const struct node *node);
+/* True once for each endpoints_on_final_response of the node. */
+bool endpoints_take_final_response(const struct node *node);
 
 #endif

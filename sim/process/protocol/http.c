@@ -444,6 +444,7 @@ size_t http_receive(struct process *process, struct connection *connection, cons
         snprintf(problem, sizeof(problem), "it is not HTTP (%s)", http_errno_description(error));
         http_report(process, problem, data, size);
     } else if (used < size && link->is_generic) { /* such as a 408 on an idle connection */
+        endpoints_on_close(process->env);
         disconnect(link);
         end_call(link, link->is_complete ? HTTP_EVENT_RESPONSE : HTTP_EVENT_CLOSED);
         return size;
@@ -459,7 +460,7 @@ size_t http_receive(struct process *process, struct connection *connection, cons
     if (link->is_complete && link->call != NULL) {
         if (link->call->is_stream || link->parser.status_code == 101 ||
             !http_should_keep_alive(&link->parser)) {
-            endpoints_on_close(process->env);
+            endpoints_on_final_response(process->env);
             disconnect(link);
         }
         end_call(link, HTTP_EVENT_RESPONSE);

@@ -4,6 +4,7 @@
  * when a request finds no idle one, and carries one transaction at a time. */
 #include "sim/process/protocol/postgres.h"
 
+#include "sim/host/program/endpoints.h"
 #include "sim/process/deploy/roles.h"
 #include "sim/process/host/net/tcp.h"
 
@@ -32,6 +33,12 @@ void postgres_send(struct postgres_link *link, const char *data, size_t size)
 /* Fails the link's transaction, if it has one. */
 static void disconnect(struct postgres_link *link, enum sq_status status)
 {
+    const bool is_session = link->phase != POSTGRES_LOGIN && link->phase != POSTGRES_CLOSED;
+    if (is_session && status == SQ_E_UNAVAILABLE) { /* the server has ended it with an error */
+        endpoints_on_close(link->process->env);
+    } else if (!is_session && link->transaction != NULL) {
+        endpoints_on_final_response(link->process->env);
+    }
     if (link->connection.socket != SHM_SOCKETS) {
         tcp_close_client(link->process, link->connection.socket);
         link->connection.socket = SHM_SOCKETS;
