@@ -35,7 +35,8 @@ void tcp_renew_chance(struct tcp *tcp, uint64_t chance); /* see rng_renew */
  * order and timer. tcp_hurry and tcp_renew_chance of the shared connection include them. */
 struct tcp_owner {
     void (*on_broken)(const struct tcp_owner *owner, enum sq_status how);
-    void (*on_progress)(const struct tcp_owner *owner); /* see tcp_await */
+    void (*on_progress)(const struct tcp_owner *owner);                      /* see tcp_await */
+    void (*on_retransmit)(const struct tcp_owner *owner, uint32_t segments); /* of data */
     void *context;
     uint64_t tag;
     struct flow flow; /* identifies the opposite direction of the connection */

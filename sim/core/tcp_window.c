@@ -211,6 +211,9 @@ void tcp_window_on_transmit(struct tcp *tcp, struct packet *packet, bool is_lost
     const uint32_t segments = segments_of(tcp, packet);
     window->in_flight += packet->is_in_flight ? 0 : segments;
     packet->is_in_flight = true;
+    if (packet->sequence < window->transmitted_end && tcp->owner.on_broken != NULL) {
+        tcp->owner.on_retransmit(&tcp->owner, segments);
+    }
     window->transmitted_end = max_u64(window->transmitted_end, packet->sequence + 1);
     if (segments == 0) {
         return;

@@ -110,6 +110,8 @@ between 80 120 linger 3 "$far"
 between 3000 3000 linger 3 "$(cut 'duration: 9s')"
 between 0 0 unacked 2000
 between 2 2 unacked 2000 "$(cut 'duration: 9s')"
+between 0 0 resent 1000
+between 2 3 resent 1000 "$(cut 'duration: 9s')"
 # A window update that a dead host does not acknowledge neither delays keepalive nor ends the connection.
 probes=$(setting client 'net.ipv4.tcp_keepalive_time: 3, net.ipv4.tcp_keepalive_intvl: 1, net.ipv4.tcp_keepalive_probes: 2, net.ipv4.tcp_retries2: 6')
 between 5000 5100 keepalive 80000 "$probes" "$(stop power-loss 1s forever)"

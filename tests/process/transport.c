@@ -20,13 +20,15 @@
  *            2 s. The server has closed after NUMBER bytes. An end of file must follow only all.
  *   stale    the bytes that arrive of 200,000, if the client starts to read after NUMBER seconds
  *   parting, impatient, abort
- *            1 if the client learns within 300 s that the server has closed after NUMBER ms, else
- * 0. With `impatient`, the server has a TCP_USER_TIMEOUT of 3 s. With `abort`, it resets. linger
- * the milliseconds of a close after 2 s, with an SO_LINGER of NUMBER seconds unacked  tcpi_unacked,
- * 1 s after the client has sent NUMBER bytes after 2 s mix      the milliseconds for NUMBER echoed
- * writes with random sizes, options and pauses overflow how many of NUMBER connections a listener
- * with a backlog of 1 serves nagle, nodelay, quickack, cork, more, vector, corked, sendfile the
- * mean microseconds of NUMBER requests, whose replies have a header and a body */
+ *            1 if the client learns within 300 s that the server has closed after NUMBER ms.
+ *            With `impatient`, the server has a TCP_USER_TIMEOUT of 3 s. With `abort`, it resets.
+ *   linger   the milliseconds of a close after 2 s, with an SO_LINGER of NUMBER seconds
+ *   unacked  tcpi_unacked, 1 s after the client has sent NUMBER bytes after 2 s
+ *   resent   RetransSegs of /proc/net/snmp at that time
+ *   mix      the milliseconds for NUMBER echoed writes with random sizes, options and pauses
+ *   overflow how many of NUMBER connections a listener with a backlog of 1 serves
+ *   nagle, nodelay, quickack, cork, more, vector, corked, sendfile
+ *            the mean microseconds of NUMBER requests, whose replies have a header and a body */
 #include <errno.h>
 #include <netdb.h>
 #include <netinet/in.h>
@@ -52,6 +54,8 @@
 #define CLIENTS_MAX 64
 #define CROWD_MAX   128
 #define STALE_BYTES 200000
+
+#define RETRANS_SEGS_COLUMN 12
 
 #define CHECK(condition) check(condition, __LINE__)
 
@@ -200,7 +204,8 @@ static void answer(int link, const struct request *request, long accepted)
         set_tcp(link, TCP_USER_TIMEOUT, is(request, "impatient") ? 3000 : 0);
         set_linger(link, (struct linger){is(request, "abort"), 0});
         usleep((useconds_t)request->number * 1000);
-    } else if (is(request, "fill") || is(request, "linger") || is(request, "unacked")) {
+    } else if (is(request, "fill") || is(request, "linger") || is(request, "unacked") ||
+               is(request, "resent")) {
         sleep(5);
     } else if (is(request, "overflow")) {
         serve_slowly(link, request->number);
@@ -407,6 +412,22 @@ static long count_unacked(int link, long size)
     return info.tcpi_unacked;
 }
 
+static long count_resent(int link, long size)
+{
+    char text[4096] = "";
+    long value = -1;
+    count_unacked(link, size);
+    FILE *file = fopen("/proc/net/snmp", "r");
+    CHECK(file != NULL && fread(text, 1, sizeof(text) - 1, file) > 0 && fclose(file) == 0);
+    char *at = strstr(text, "\nTcp: 1 ");
+    CHECK(at != NULL);
+    at += strlen("\nTcp:");
+    for (int column = 0; column < RETRANS_SEGS_COLUMN; column++) {
+        value = strtol(at, &at, 10);
+    }
+    return value;
+}
+
 static long measure(const struct request *request)
 {
     if (is(request, "greet")) {
@@ -432,6 +453,9 @@ static long measure(const struct request *request)
     }
     if (is_parting(request)) {
         return poll(&(struct pollfd){link, POLLIN, 0}, 1, 300000);
+    }
+    if (is(request, "resent")) {
+        return count_resent(link, request->number);
     }
     if (is(request, "linger") || is(request, "unacked")) {
         return (is(request, "linger") ? close_slowly : count_unacked)(link, request->number);

@@ -146,15 +146,22 @@ static void on_progress(const struct tcp_owner *owner)
     }
 }
 
+static void on_retransmit(const struct tcp_owner *owner, uint32_t segments)
+{
+    struct node *node = owner->context;
+    if (node->kernel.ops != NULL) {
+        node->kernel.ops->on_retransmit(&node->env, segments);
+    }
+}
+
 struct tcp *kernel_connect(struct sq_env *env, struct kernel_peer to, uint64_t tag)
 {
     struct node *node = node_of(env);
     ASSERT(to.node < node->world->node_count);
     ASSERT(to.node != node->index);
     struct tcp *shared = net_tcp(node->world->net, (struct net_way){node->index, to.node});
-    return shared == NULL
-               ? NULL
-               : tcp_claim(shared, &(struct tcp_owner){on_broken, on_progress, node, tag, to.flow});
+    const struct tcp_owner owner = {on_broken, on_progress, on_retransmit, node, tag, to.flow};
+    return shared == NULL ? NULL : tcp_claim(shared, &owner);
 }
 
 static struct packet *packet_to(const struct node *node, struct kernel_peer to,

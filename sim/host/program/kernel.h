@@ -49,6 +49,7 @@ struct kernel_ops {
     bool (*on_broken)(struct sq_env *env, uint64_t tag, enum sq_status how);
     /* After tcp_await. on_timer replaces it while the host is suspended. */
     bool (*on_progress)(struct sq_env *env, uint64_t tag);
+    void (*on_retransmit)(struct sq_env *env, uint32_t segments);
     bool (*on_timer)(struct sq_env *env);
     /* The process has ended and the host still has power. Messages sent now are delivered. */
     void (*on_exit)(struct sq_env *env);

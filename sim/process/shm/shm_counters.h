@@ -31,6 +31,7 @@ struct shm_net_counters {
     struct shm_traffic out;
     int64_t connects; /* over TCP */
     int64_t accepts;
+    int64_t retransmissions;  /* segments with data */
     int64_t listen_overflows; /* segments that a full accept queue has ignored */
     int64_t udp_drops;        /* datagrams that did not fit into a receive buffer */
 };

@@ -539,6 +539,11 @@ static bool on_progress(struct sq_env *env, uint64_t tag)
     return (is_open && tcp_output_resume(process_of(env), socket)) || has_input;
 }
 
+static void on_retransmit(struct sq_env *env, uint32_t segments)
+{
+    process_of(env)->shm->net.counters.retransmissions += segments;
+}
+
 /* A program that has run ahead may have changed the socket's options in the future. */
 static bool run_timers(struct process *process, uint32_t socket)
 {
@@ -601,7 +606,7 @@ static void wake(struct sq_env *env, void *unused)
 
 void tcp_begin(struct process *process)
 {
-    static const struct kernel_ops ops = {on_message, on_broken,       on_progress,
+    static const struct kernel_ops ops = {on_message, on_broken,       on_progress, on_retransmit,
                                           on_timer,   on_process_exit, wake};
     struct sq_env *env = process->env;
     process->streams = env->mem->alloc(env, sizeof(*process->streams));

@@ -170,9 +170,9 @@ void system_write_snmp(struct system_text *text)
     PUT(text,
         "Tcp: RtoAlgorithm RtoMin RtoMax MaxConn ActiveOpens PassiveOpens AttemptFails EstabResets "
         "CurrEstab InSegs OutSegs RetransSegs InErrs OutRsts InCsumErrors\n"
-        "Tcp: 1 200 120000 -1 % % 0 0 % % % 0 0 0 0\n",
+        "Tcp: 1 200 120000 -1 % % 0 0 % % % % 0 0 0\n",
         counters->connects, counters->accepts, count_sockets(AF_INET).established,
-        counters->in.segments, counters->out.segments);
+        counters->in.segments, counters->out.segments, counters->retransmissions);
     PUT(text,
         "Udp: InDatagrams NoPorts InErrors OutDatagrams RcvbufErrors SndbufErrors InCsumErrors "
         "IgnoredMulti MemErrors\nUdp: % 0 % % % 0 0 0 0\n",
