@@ -29,10 +29,12 @@ struct shm_memory {
 };
 
 struct shm_process_memory {
-    uint64_t bytes;    /* its part of shm_memory.committed_bytes */
-    bool is_counted;   /* false: it is exempt, or it is ending */
-    bool is_borrowing; /* it uses its parent's memory, after vfork(2) */
-    bool has_failed;   /* an allocation has failed, and the log says so */
+    uint64_t bytes;           /* its part of shm_memory.committed_bytes */
+    uint64_t peak_bytes;      /* the most that it had committed at the start of a memory call */
+    int64_t peak_private_kib; /* the same without the untouched parts of stacks */
+    bool is_counted;          /* false: it is exempt, or it is ending */
+    bool is_borrowing;        /* it uses its parent's memory, after vfork(2) */
+    bool has_failed;          /* an allocation has failed, and the log says so */
 };
 
 /* A process that the killer has killed, or whose first allocation has failed. */

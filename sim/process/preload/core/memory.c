@@ -9,6 +9,7 @@
 #include "sim/process/preload/core/mappings.h"
 #include "sim/process/preload/core/pause.h"
 #include "sim/process/preload/core/sensitive.h"
+#include "sim/process/preload/core/sizes.h"
 #include "sim/process/preload/core/stores.h"
 
 #include <sys/mman.h>
@@ -73,6 +74,8 @@ void memory_begin(void)
         process->memory.is_counted = true;
     }
     process->memory.is_borrowing = false;
+    process->memory.peak_bytes = 0;
+    process->memory.peak_private_kib = 0;
     RESIDENT->space.asked_bytes = 0;
     shm_memory_set(shm, process_self(), RESIDENT->space.committed.bytes);
     count_allocation();
@@ -104,6 +107,7 @@ void memory_fork(uint32_t child, bool shares_memory)
 static struct space *begin_call(void)
 {
     struct space *space = &RESIDENT->space;
+    sizes_keep_peak();
     space->room_bytes = room_bytes();
     space->limit_bytes = own_process()->limit[RLIMIT_AS].soft;
     return space;

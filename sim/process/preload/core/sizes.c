@@ -58,14 +58,38 @@ struct host_sizes {
     int64_t shared_kib;
 };
 
+/* Reads the start of a file in the process's directory of the host's /proc. Returns its size. */
+static long read_host_file(uint32_t process, const char *name, char *text, size_t size)
+{
+    stpcpy(task_real_directory(process, text), name);
+    const long file = limits_open(text, O_RDONLY);
+    const long done = REAL(SYS_read, file, ARG(text), (long)size);
+    REAL(SYS_close, file);
+    return done;
+}
+
+/* 0: the host does not tell. */
+static int64_t read_host_peak_kib(uint32_t process)
+{
+    static const char label[] = "VmHWM:";
+    char text[1024];
+    int64_t kib = 0;
+    const long size = read_host_file(process, "status", text, sizeof(text));
+    long at = 0;
+    while (at + (long)sizeof(label) < size && memcmp(text + at, label, sizeof(label) - 1) != 0) {
+        at++;
+    }
+    for (; at + (long)sizeof(label) < size && text[at] != 'k'; at++) {
+        kib = text[at] >= '0' && text[at] <= '9' ? (kib * 10) + (text[at] - '0') : kib;
+    }
+    return kib;
+}
+
 static struct host_sizes read_host_sizes(uint32_t process)
 {
     char text[128];
     int64_t pages[3] = {0, 0, 0};
-    stpcpy(task_real_directory(process, text), "statm");
-    const long file = limits_open(text, O_RDONLY);
-    const long size = REAL(SYS_read, file, ARG(text), sizeof(text));
-    REAL(SYS_close, file);
+    const long size = read_host_file(process, "statm", text, sizeof(text));
     for (long at = 0, column = 0; at < size && column < 3; at++) {
         if (text[at] == ' ') {
             column++;
@@ -101,6 +125,32 @@ struct sizes sizes_of(uint32_t process)
     }
     return (struct sizes){VIRTUAL_KIB + rounded_kib(bytes),
                           choose_kib(estimate_kib, check->host_kib)};
+}
+
+void sizes_keep_peak(void)
+{
+    struct shm_process_memory *memory = &own_process()->memory;
+    const uint64_t bytes = RESIDENT->space.committed.bytes;
+    if (bytes > memory->peak_bytes) {
+        const int64_t kib = private_kib(process_self(), bytes);
+        memory->peak_bytes = bytes;
+        memory->peak_private_kib = kib > memory->peak_private_kib ? kib : memory->peak_private_kib;
+    }
+}
+
+struct sizes sizes_peak_of(uint32_t process)
+{
+    const struct sizes current = sizes_of(process);
+    if (shm->process[process].state != PROCESS_LIVE) {
+        return current;
+    }
+    const struct shm_process_memory *memory = &shm->process[process].memory;
+    const int64_t virtual_kib = VIRTUAL_KIB + rounded_kib(memory->peak_bytes);
+    const int64_t estimate_kib = RESIDENT_KIB + memory->peak_private_kib;
+    const bool has_shrunk = estimate_kib > shm->sizes.check[process].estimate_kib;
+    return (struct sizes){virtual_kib > current.virtual_kib ? virtual_kib : current.virtual_kib,
+                          has_shrunk ? choose_kib(estimate_kib, read_host_peak_kib(process))
+                                     : current.resident_kib};
 }
 
 /* Only the processes that a memory fault counts use memory. */

@@ -14,6 +14,10 @@ struct sizes {
 };
 
 struct sizes sizes_of(uint32_t process);
+/* The largest sizes since the process started its program. */
+struct sizes sizes_peak_of(uint32_t process);
+/* Call it before the calling process may release memory. */
+void sizes_keep_peak(void);
 /* The memory of all processes, up to what the node or its container has. */
 int64_t sizes_used_kib(int64_t available_kib);
 int64_t sizes_free_kib(void);

@@ -137,6 +137,6 @@ long sys_getrusage(const long *arg)
     const struct timespec used = time_split(cpu_ns[who - RUSAGE_CHILDREN]);
     *POINTER(struct rusage, arg[1]) = (struct rusage){
         .ru_utime = {used.tv_sec, used.tv_nsec / NS_PER_US},
-        .ru_maxrss = who == RUSAGE_SELF ? sizes_of(process_self()).resident_kib : 0};
+        .ru_maxrss = who == RUSAGE_SELF ? sizes_peak_of(process_self()).resident_kib : 0};
     return 0;
 }

@@ -410,8 +410,9 @@ static void write_status(struct system_text *text)
         text->number != 0 ? text->number : process->pid, task_parent_pid(process));
     put_user(text, &process->user);
     const struct sizes sizes = sizes_of(text->process);
+    const struct sizes peak = sizes_peak_of(text->process);
     PUT(text, "VmPeak:\t% kB\nVmSize:\t% kB\nVmHWM:\t% kB\nVmRSS:\t% kB\nVmSwap:\t0 kB\n",
-        sizes.virtual_kib, sizes.virtual_kib, sizes.resident_kib, sizes.resident_kib);
+        peak.virtual_kib, sizes.virtual_kib, peak.resident_kib, sizes.resident_kib);
     put_signals(text);
     PUT(text, "Threads:\t%", count_threads(text->process));
     put_capabilities(text, &process->user);
