@@ -79,18 +79,21 @@ static void observe_episodes(struct judging *judging)
 {
     unsigned long long episodes = 0;
     unsigned long long outages = 0;
+    bool has_checks = false;
     for (uint32_t i = 0; i < judging->decompositions.count; i++) {
         const struct outcome_decomposition *part = vec_at(&judging->decompositions, i);
         episodes += part->report->estimate.episodes - part->report->estimate.unsettled;
         outages += part->report->estimate.hits;
+        has_checks |= judging->asked->cells[part->cell].spec->check_count > 0;
     }
     if (episodes > 0) {
         judging_observation(
             judging, "episodes",
             arena_printf(&judging->outcome->arena,
                          "%llu failures and repairs of nodes; %llu caused an outage "
-                         "while a quorum was up",
-                         episodes, outages));
+                         "while a quorum was up%s",
+                         episodes, outages,
+                         has_checks ? "; they test no checks, so data loss is untested" : ""));
     }
 }
 
