@@ -41,6 +41,7 @@ struct member {
     uint32_t generation; /* of the latest pod that has got an address */
     uint32_t close_count;
     uint32_t final_responses; /* that no client has received yet */
+    uint32_t final_life;      /* of the node, when it sent them */
 };
 
 struct endpoints {
@@ -360,17 +361,25 @@ void endpoints_on_close(struct sq_env *env)
     }
 }
 
+static uint32_t *final_responses_of(const struct node *node)
+{
+    struct member *member = &endpoints_of(node->world)->members[node->index];
+    member->final_responses = member->final_life == node->life ? member->final_responses : 0;
+    member->final_life = node->life;
+    return &member->final_responses;
+}
+
 void endpoints_on_final_response(struct sq_env *env)
 {
     struct endpoints *endpoints = endpoints_of(node_of(env)->world);
     if (endpoints != NULL) {
-        endpoints->members[env->self].final_responses++;
+        *final_responses_of(node_of(env)) += 1;
     }
 }
 
 bool endpoints_take_final_response(const struct node *node)
 {
-    uint32_t *count = &endpoints_of(node->world)->members[node->index].final_responses;
+    uint32_t *count = final_responses_of(node);
     const bool is_final = *count > 0;
     *count -= is_final ? 1 : 0;
     return is_final;
