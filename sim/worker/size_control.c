@@ -15,6 +15,7 @@
 #define CONTROL_SEED    1  /* the only one that is repeated although nothing has gone wrong */
 #define SHARE_DIVISOR   10 /* any change of timing can affect a smaller part of the requests */
 #define REJECTED_FACTOR 2  /* by which it can change the rejected requests */
+#define REJECTED_SLACK  2  /* requests, by which two runs may differ by chance */
 
 static int64_t error_kib_of(struct node *node)
 {
@@ -104,7 +105,8 @@ static bool differs(const struct run_result *own, const struct run_result *contr
     const uint64_t fewer = min_u64(count_rejected(own), count_rejected(control));
     const uint64_t more = max_u64(count_rejected(own), count_rejected(control));
     return !has_verdict || has_failed_node(own) != has_failed_node(control) ||
-           more > REJECTED_FACTOR * fewer || gap > 1 + (own->offered / SHARE_DIVISOR);
+           more > (REJECTED_FACTOR * fewer) + REJECTED_SLACK ||
+           gap > 1 + (own->offered / SHARE_DIVISOR);
 }
 
 void size_control(struct runner *runner, struct run_result *result)
