@@ -9,10 +9,12 @@
  *   around          it is in flight when the sync starts
  *   thread          another thread is in pwrite or io_submit when the sync starts
  *   seen            the same, but the syncing thread has already read the data
- *   mapped          like `thread`, but the file is mapped; with `viewed`, the mapping showed the
- * data crash           a child kills itself directly after the submission exit, landed    a child
- * exits or is killed during its write killed          the same, and its write must not overwrite a
- * later one last            there is no sync, and the program prints a line after the submission
+ *   mapped          like `thread`, but the file is mapped
+ *   viewed          the same, and the mapping has shown the data
+ *   crash           a child kills itself directly after the submission
+ *   exit, landed    a child exits or is killed during its write
+ *   killed          the same, and its write must not overwrite a later one
+ *   last            there is no sync, and the program prints a line after the submission
  *   late            there is no sync, and the write begins after about 900 ms */
 #include "ring.h"
 
