@@ -4,6 +4,7 @@
  * search starts again after one. */
 #include "sim/process/preload/async/async.h"
 
+#include "sim/host/fs/fs_call.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/stores.h"
 
@@ -16,9 +17,6 @@
 
 #define WORKERS_MAX  65                    /* of a process, including the free one */
 #define WORKER_SLOTS (SHM_THREADS * 3 / 4) /* beyond these, one worker per process blocks */
-#define DELAY_NS_MAX 50000                 /* until a worker starts a request */
-#define LATE_NS_MAX  1000000               /* the same for a late request */
-#define LATE_ODDS    32
 #define FLUSH_TRIES  100
 
 struct async_process {
@@ -375,9 +373,9 @@ long async_delay(struct async_request *request)
     if (is_disk_write(request) && (request->file->flags & O_DIRECT) != 0) {
         return async_schedule(request, shm->now_ns);
     }
-    const bool is_late = shm_random(&shm->sched_rng) % LATE_ODDS == 0;
+    const bool is_late = shm_random(&shm->sched_rng) % FS_LATE_ODDS == 0;
     const uint64_t delay_ns =
-        1 + (shm_random(&shm->sched_rng) % (is_late ? LATE_NS_MAX : DELAY_NS_MAX));
+        1 + (shm_random(&shm->sched_rng) % (is_late ? FS_LATE_NS_MAX : FS_DELAY_NS_MAX));
     return async_schedule(request, shm->now_ns + (int64_t)delay_ns);
 }
 
@@ -460,10 +458,10 @@ static void flush_process(void)
         return;
     }
     for (int i = 0; i < FLUSH_TRIES && find_own(is_on_its_way) != NULL; i++) {
-        scheduler_delay(DELAY_NS_MAX);
+        scheduler_delay(FS_DELAY_NS_MAX);
     }
     while (own_process()->fatal_signal == 0 && find_own(is_disk_transfer) != NULL) {
-        scheduler_delay(LATE_NS_MAX);
+        scheduler_delay(FS_LATE_NS_MAX);
     }
 }
 
