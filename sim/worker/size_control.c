@@ -15,7 +15,7 @@
 #define CONTROL_SEED    1  /* the only one that is repeated although nothing has gone wrong */
 #define SHARE_DIVISOR   10 /* any change of timing can affect a smaller part of the requests */
 #define REJECTED_FACTOR 2  /* by which it can change the rejected requests */
-#define REJECTED_SLACK  2  /* requests, by which two runs may differ by chance */
+#define REJECTED_SLACK  2  /* requests, by which two runs may differ at random */
 
 static int64_t error_kib_of(struct node *node)
 {
