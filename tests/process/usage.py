@@ -40,7 +40,8 @@ def memory() -> None:
     del data
     assert resident_mib() - before <= 3
     peak_kib = int(Path('/proc/self/status').read_text().split('VmHWM:')[1].split()[0])
-    assert 50 <= peak_kib // 1024 - before <= 53 and resource.getrusage(resource.RUSAGE_SELF).ru_maxrss == peak_kib, peak_kib
+    assert 50 <= peak_kib // 1024 - before <= 53, peak_kib
+    assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss == peak_kib
 
 
 def free_mib() -> int:
