@@ -49,10 +49,6 @@ static struct answers load(struct judging *judging, uint32_t cell,
                            const struct speed_question *question)
 {
     struct answers answers = {.question = question};
-    char own[RESULT_METRIC_SIZE];
-    char preempted[RESULT_METRIC_SIZE];
-    speed_metric_name(question, SPEED_OWN, own);
-    speed_metric_name(question, SPEED_PREEMPTED, preempted);
     judging->context = &answers;
     judging_ask_cell(
         judging,
@@ -61,7 +57,8 @@ static struct answers load(struct judging *judging, uint32_t cell,
                      "m.run_id=r.run_id AND m.name='" SPEED_METRIC_OVERLAP "') FROM run r CROSS "
                      "JOIN metric o ON o.run_id=r.run_id AND o.name=%s LEFT JOIN metric p ON "
                      "p.run_id=r.run_id AND p.name=%s WHERE r.cell_id=?1 ORDER BY r.seed",
-                     judging_sql_text(judging, own), judging_sql_text(judging, preempted)),
+                     timing_claims_metric(judging, question, SPEED_OWN),
+                     timing_claims_metric(judging, question, SPEED_PREEMPTED)),
         cell, take_values);
     judging->context = NULL;
     return answers;
@@ -133,20 +130,22 @@ static void judge_question(struct judging *judging, uint32_t cell,
     const struct answers answers = load(judging, cell, question);
     const char *passed = passed_verdict(judging, cell, question);
     if (passed == NULL && answers.cured > 0 && answers.persisted == 0) {
-        doubt->text = arena_printf(arena,
-                                   "a failing run passes if the threads of the group '%s' can see "
-                                   "each other's computations, as with load shedding",
-                                   doubt->subject);
+        doubt->text = arena_printf(
+            arena,
+            "%s if the threads of the group '%s' can see each other's "
+            "computations, as with load shedding",
+            judging->has_points ? "the result changes" : "a failing run passes", doubt->subject);
         doubt->remedy = REMEDY;
         doubt->doubted = "";
         withdraw_failures(judging, cell, question, doubt->text);
     } else if (passed != NULL && answers.repeated > 0 && is_broken(judging, cell, &answers)) {
         doubt->text = arena_printf(arena,
-                                   "a run fails if the threads of the group '%s' can see each "
-                                   "other's computations, as with a limit on in-flight requests",
+                                   "%s if the threads of the group '%s' can see each other's "
+                                   "computations, as with a limit on in-flight requests",
+                                   judging->has_points ? "the result changes" : "a run fails",
                                    doubt->subject);
         doubt->remedy = REMEDY;
-        doubt->doubted = passed;
+        doubt->doubted = judging->has_points ? "" : passed;
     } else if (is_unconfirmed(&answers, passed != NULL)) {
         const char *text = arena_printf(arena,
                                         "computations in the group '%s' overlapped, and no run "
@@ -157,6 +156,24 @@ static void judge_question(struct judging *judging, uint32_t cell,
             doubt->text = text;
             doubt->remedy = RERUN;
             doubt->doubted = passed != NULL ? passed : "";
+        }
+    }
+}
+
+/* Load shedding could have ended an outage, and a limit could have caused one. */
+static void doubt_episodes(struct judging *judging, uint32_t cell, struct interference *doubt)
+{
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    doubt->text = arena_printf(&judging->outcome->arena,
+                               "computations in the group '%s' overlapped, and the episodes of an "
+                               "estimate are not repeated with preemption",
+                               doubt->subject);
+    doubt->remedy = "test a failover at this load without 'availability', which does repeat runs";
+    doubt->doubted = "";
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        const struct speed_question question = {.spec = spec, .threshold = &spec->thresholds[i]};
+        if (question.threshold->estimate.service != NULL) {
+            withdraw_failures(judging, cell, &question, doubt->text);
         }
     }
 }
@@ -211,6 +228,9 @@ static void judge_cell(struct judging *judging, uint32_t cell)
     for (struct speed_question at = {.spec = judging->asked->cells[cell].spec};
          doubt.subject != NULL && speed_next_question(&at);) {
         judge_question(judging, cell, &at, &doubt);
+    }
+    if (doubt.subject != NULL && speed_has_episodes(judging->asked->cells[cell].spec)) {
+        doubt_episodes(judging, cell, &doubt);
     }
     if (doubt.text != NULL && !has_claim(judging, cell)) {
         judging_interference(judging, cell, &doubt);

@@ -56,14 +56,6 @@ static void take_values(struct judging *judging, uint32_t cell, const struct res
     }
 }
 
-static const char *metric_of(struct judging *judging, const struct speed_question *question,
-                             enum speed speed)
-{
-    char name[RESULT_METRIC_SIZE];
-    speed_metric_name(question, speed, name);
-    return judging_sql_text(judging, name);
-}
-
 static struct answers load(struct judging *judging, uint32_t cell,
                            const struct speed_question *question)
 {
@@ -76,9 +68,9 @@ static struct answers load(struct judging *judging, uint32_t cell,
                      "o.run_id=r.run_id AND o.name=%s LEFT JOIN metric h ON h.run_id=r.run_id AND "
                      "h.name=%s LEFT JOIN metric d ON d.run_id=r.run_id AND d.name=%s WHERE "
                      "r.cell_id=?1 ORDER BY r.seed",
-                     metric_of(judging, question, SPEED_OWN),
-                     metric_of(judging, question, SPEED_HALF),
-                     metric_of(judging, question, SPEED_DOUBLE)),
+                     timing_claims_metric(judging, question, SPEED_OWN),
+                     timing_claims_metric(judging, question, SPEED_HALF),
+                     timing_claims_metric(judging, question, SPEED_DOUBLE)),
         cell, take_values);
     judging->context = NULL;
     return answers;
@@ -189,6 +181,33 @@ static struct doubt judge_question(struct judging *judging, uint32_t cell,
     return doubt;
 }
 
+/* Episodes are not repeated. Their outages could take twice or half as long at another speed. */
+static struct doubt judge_estimate(struct judging *judging, uint32_t cell,
+                                   const struct spec_threshold *threshold)
+{
+    const struct speed_question question = {.threshold = threshold};
+    const struct threshold *limit = &threshold->limit;
+    struct doubt doubt = {0};
+    for (uint32_t i = 0; i < judging->claims.count; i++) {
+        struct outcome_claim *claim = vec_at(&judging->claims, i);
+        if (!timing_claim_answers(judging, claim, cell, &question) || claim->is_open ||
+            claim->is_expected ||
+            threshold_holds(limit, claim->value * 2) == threshold_holds(limit, claim->value / 2)) {
+            continue;
+        }
+        doubt = (struct doubt){
+            .text = arena_printf(&judging->outcome->arena,
+                                 "the estimate (%s) is within a factor of 2 of the threshold '%s', "
+                                 "and episodes are not repeated at other CPU speeds",
+                                 claim->observed, claim->name),
+            .remedy = "compare the estimates with half and double system.cpuSpeed"};
+        if (timing_claim_is_failed(claim)) {
+            timing_claim_withdraw(judging, claim);
+        }
+    }
+    return doubt;
+}
+
 static void take_unsafe(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     (void)cell;
@@ -229,6 +248,14 @@ static void judge_cell(struct judging *judging, uint32_t cell)
         }
     }
     judging->context = NULL;
+    for (uint32_t i = 0;
+         i < spec->threshold_count && speed_has_episodes(spec) && speed_is_confirmed(spec); i++) {
+        const enum threshold_metric metric = spec->thresholds[i].limit.metric;
+        if (metric == THRESHOLD_DOWNTIME || metric == THRESHOLD_UNAVAILABILITY) {
+            const struct doubt doubt = judge_estimate(judging, cell, &spec->thresholds[i]);
+            first = first.text == NULL ? doubt : first;
+        }
+    }
     if (first.text == NULL) {
         return;
     }

@@ -80,10 +80,11 @@ struct judging {
     struct map effective;             /* faults, loads and groups that had an effect in some cell */
     struct outcome_claim *unfinished; /* per cell: the shortest run without a verdict */
     const char *obstacles;            /* to the comparison with a baseline; NULL: none */
+    bool has_points;                  /* the cells are the points of an experiment */
     const struct point_ramp *ramps;   /* one per cell (points.h); NULL: the runs are no ramps */
 };
 
-/* The body of outcome_judge. The caller sets the members up to `is_fine`, and `ramps`. */
+/* The body of outcome_judge. The caller sets the members up to `is_fine`, and those on points. */
 bool judging_evaluate(struct judging *judging);
 
 /* In SQL: had a process died in the run before it violated `v`? */

@@ -42,7 +42,8 @@ static bool doubts_failures(const struct outcome_claim *claim)
     const enum interference_kind kind = claim->kind == OUTCOME_INTERFERENCE
                                             ? interference_find(claim->topic)
                                             : INTERFERENCE_KIND_COUNT;
-    return kind == INTERFERENCE_LATE_INTERRUPT || kind == INTERFERENCE_UNKNOWN_CPUS;
+    return kind == INTERFERENCE_LATE_INTERRUPT || kind == INTERFERENCE_UNKNOWN_CPUS ||
+           kind == INTERFERENCE_EARLY_RESULT;
 }
 
 static bool has_only_failures(const struct outcome_cell *cell)
@@ -161,6 +162,7 @@ bool points_judge(struct results *results, const struct asked *asked,
                               .outcome = &outcome,
                               .err = err,
                               .is_fine = true,
+                              .has_points = true,
                               .ramps = ramps != NULL ? run_ramps : NULL};
     if (run.cell_count > 0 && judging_evaluate(&judging)) {
         collect(&outcome, places, doubts);

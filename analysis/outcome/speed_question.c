@@ -10,6 +10,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#define GOODPUT_NOISE 0.05 /* of all requests */
+#define TIME_NOISE    0.25 /* of the recovery time */
+
 bool speed_is_confirmed(const struct run_spec *spec)
 {
     return spec_measures_cpu(spec) &&
@@ -20,6 +23,11 @@ bool speed_may_preempt(const struct run_spec *spec)
 {
     return spec_measures_cpu(spec) &&
            !spec_accepts(spec, interference_row_of(INTERFERENCE_EARLY_RESULT)->word, "");
+}
+
+bool speed_has_episodes(const struct run_spec *spec)
+{
+    return spec->fleet.is_asked && spec->fleet.estimator == SPEC_ESTIMATOR_DECOMPOSE;
 }
 
 static bool is_about_timing(const struct spec_threshold *threshold)
@@ -94,6 +102,35 @@ double speed_value(const struct speed_question *question, const struct run_resul
     }
     return question->check != NULL ? value_of_check(question->check, result)
                                    : value_of_recovery_test(result);
+}
+
+static double failed_share(const struct run_result *result)
+{
+    uint64_t judged = 0;
+    uint64_t good = 0;
+    for (uint32_t i = 0; i < result->windows.count; i++) {
+        const struct result_window *window = vec_at(&result->windows, i);
+        judged += window->judged;
+        good += window->good;
+    }
+    return judged == 0 || result->is_cut ? (double)NAN : 1 - ((double)good / (double)judged);
+}
+
+struct point_loss speed_point_loss(const struct run_spec *spec, enum point_figure figure,
+                                   const struct run_result *result)
+{
+    if (figure == POINT_GOODPUT) {
+        return (struct point_loss){failed_share(result), GOODPUT_NOISE};
+    }
+    const double verdict = value_of_recovery_test(result);
+    const struct result_arm *arm = metastability_outcome(result);
+    if (figure == POINT_VERDICT || isnan(verdict) || arm == NULL || arm->after_ns < 0) {
+        return (struct point_loss){verdict, TIME_NOISE};
+    }
+    /* The longest arm lasts twice the limit. */
+    const double longest_ns = 2 * (double)spec->limit_ns;
+    const double time = (double)arm->after_ns / longest_ns;
+    return (struct point_loss){time, (TIME_NOISE * time) + ((double)spec->window_ns / longest_ns)};
 }
 
 bool speed_is_answered(const struct speed_question *question, const struct run_result *result)

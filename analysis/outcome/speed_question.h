@@ -17,6 +17,9 @@
 /* In percent of the scenario's speed. SPEED_PREEMPTED is that speed with preemption. */
 enum speed { SPEED_PREEMPTED = 0, SPEED_HALF = 50, SPEED_OWN = 100, SPEED_DOUBLE = 200 };
 
+/* What an experiment reports on each of its points (points.h). */
+enum point_figure { POINT_NONE, POINT_VERDICT, POINT_RECOVERY_TIME, POINT_GOODPUT };
+
 /* An iterator, and its current question. A threshold's value is the one that the run has by itself.
  * Other values are 1 for a failure and 0 for a pass.
  *
@@ -40,6 +43,8 @@ struct speed_question {
 bool speed_is_confirmed(const struct run_spec *spec);
 /* The same for early results. The scenario may still accept those of single groups. */
 bool speed_may_preempt(const struct run_spec *spec);
+/* True if the scenario estimates availability from episodes, which are never repeated. */
+bool speed_has_episodes(const struct run_spec *spec);
 bool speed_next_question(struct speed_question *at);
 void speed_metric_name(const struct speed_question *question, enum speed speed,
                        char name[RESULT_METRIC_SIZE]);
@@ -47,6 +52,13 @@ void speed_metric_name(const struct speed_question *question, enum speed speed,
 double speed_value(const struct speed_question *question, const struct run_result *result);
 bool speed_is_answered(const struct speed_question *question, const struct run_result *result);
 bool speed_passes(const struct speed_question *question, double value);
+/* A point's figure in one run, from 0 (the best) to 1 (the worst). */
+struct point_loss {
+    double value; /* NaN: the run does not tell */
+    double noise; /* a smaller difference between two runs means nothing */
+};
+struct point_loss speed_point_loss(const struct run_spec *spec, enum point_figure figure,
+                                   const struct run_result *result);
 /* False for `eventually` checks and for the checks of the recovery test. */
 bool speed_is_safety_check(const struct run_spec *spec, const char *name);
 

@@ -5,6 +5,14 @@
 
 #include <string.h>
 
+const char *timing_claims_metric(struct judging *judging, const struct speed_question *question,
+                                 enum speed speed)
+{
+    char name[RESULT_METRIC_SIZE];
+    speed_metric_name(question, speed, name);
+    return judging_sql_text(judging, name);
+}
+
 static bool has_safety_violation(const struct judging *judging, uint32_t cell)
 {
     for (uint32_t i = 0; i < judging->rows.count; i++) {

@@ -8,6 +8,9 @@
 #include "analysis/outcome/judging.h"
 #include "analysis/outcome/speed_question.h"
 
+/* The name of the question's metric at that speed, as an SQL literal. */
+const char *timing_claims_metric(struct judging *judging, const struct speed_question *question,
+                                 enum speed speed);
 /* True if the cell has runs, and has not failed a safety check. */
 bool timing_claims_may_be_withdrawn(const struct judging *judging, uint32_t cell);
 bool timing_claim_is_failed(const struct outcome_claim *claim);

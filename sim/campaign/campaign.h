@@ -6,6 +6,7 @@
 #define SQUALL_CLI_CAMPAIGN_H
 
 #include "analysis/run/judge.h"
+#include "analysis/outcome/speed_question.h"
 #include "analysis/results/results.h"
 #include "sim/campaign/boot_cost.h"
 #include "sim/campaign/shard.h"
@@ -32,6 +33,7 @@ struct campaign_options {
     uint64_t fail_fast;       /* stop when so many failing runs are stored; UINT64_MAX = never */
     uint32_t recheck_percent; /* 0 .. 100 */
     bool trusts_forks;        /* see struct pool_options */
+    enum point_figure point_figure; /* the same */
     enum judge_windows windows;
     bool is_quiet;
     const char *command_line;             /* for the shard row */

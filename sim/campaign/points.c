@@ -414,6 +414,7 @@ int experiment_open(struct experiment *experiment)
 
 int experiment_run(struct experiment *experiment, const struct campaign_source *source)
 {
+    ASSERT(experiment->kind->figure != POINT_NONE);
     const struct experiment_options *options = experiment->options;
     struct campaign_options campaign = {
         .sets = options->sets,
@@ -423,6 +424,7 @@ int experiment_run(struct experiment *experiment, const struct campaign_source *
         .fail_fast = UINT64_MAX,
         .recheck_percent = RECHECK_PERCENT,
         .windows = experiment->kind->is_series ? JUDGE_WINDOWS_ALL : JUDGE_WINDOWS_NONE,
+        .point_figure = experiment->kind->figure,
         .has_no_windows = !experiment->kind->is_series,
         .is_quiet = options->is_quiet,
         .command_line = text_of(&options->command_line),

@@ -70,6 +70,7 @@ struct experiment_kind {
     /* Every cell is one run and not four arms, its series is kept, and what the scenario sweeps
      * stays. */
     bool is_series;
+    enum point_figure figure;
 };
 
 struct experiment {

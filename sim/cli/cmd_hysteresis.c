@@ -473,6 +473,7 @@ int cmd_hysteresis(int argc, char **argv)
                                                       .options = options,
                                                       .parse = parse,
                                                       .kind.is_series = true,
+                                                      .kind.figure = POINT_GOODPUT,
                                                       .run = run};
     struct arguments arguments = {.ratio_millionths = RATIO_USUAL};
     return experiment_command(&command, &arguments, argc, argv);

@@ -521,6 +521,7 @@ int cmd_map(int argc, char **argv)
 {
     static const struct experiment_command command = {
         .kind.name = "map",
+        .kind.figure = POINT_VERDICT,
         .doc = doc,
         .options = options,
         .parse = parse,

@@ -304,6 +304,7 @@ int cmd_recovery(int argc, char **argv)
 {
     static const struct experiment_command command = {
         .kind.name = "recovery",
+        .kind.figure = POINT_RECOVERY_TIME,
         .doc = doc,
         .options = options,
         .parse = experiment_parse,

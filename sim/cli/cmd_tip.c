@@ -585,6 +585,7 @@ int cmd_tip(int argc, char **argv)
 {
     static const struct experiment_command command = {
         .kind.name = "tip",
+        .kind.figure = POINT_VERDICT,
         .doc = doc,
         .options = options,
         .parse = parse,

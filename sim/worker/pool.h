@@ -5,6 +5,7 @@
 #ifndef SQUALL_CLI_POOL_H
 #define SQUALL_CLI_POOL_H
 
+#include "analysis/outcome/speed_question.h"
 #include "analysis/run/judge.h"
 #include "sim/input/plan.h"
 
@@ -47,6 +48,7 @@ struct pool_options {
     bool is_in_order;  /* deliver in the order of the orders, whatever takes long */
     bool trusts_forks; /* no unforked run confirms the failure of a forked run */
     bool confirms_speed; /* see speed_variants.h */
+    enum point_figure point_figure; /* POINT_NONE: the cells are not those of an experiment */
     uint32_t ahead;    /* orders at a worker, at most; 1 .. 8; 0: 8 */
     /* False: no more orders for now. It is asked again after each delivery; the pool ends when all
      * are delivered. */

@@ -7,10 +7,12 @@
  *                  for a threshold also one at half speed, because an edited limit may let it pass
  *
  * Runs whose threads have overlapped are repeated with preemption in the same way: the first PASSES
- * of the passing ones, and the failing ones until one still fails. */
+ * of the passing ones, and the failing ones until one still fails.
+ *
+ * An experiment looks for close verdicts, which the host's noise alone can change. Its points are
+ * therefore repeated only with preemption, and at a speed that favors their own result. */
 #include "sim/worker/speed_variants.h"
 
-#include "analysis/outcome/speed_question.h"
 #include "sim/base/cpu_recording.h"
 #include "sim/base/hash.h"
 #include "sim/spec/cluster.h"
@@ -21,6 +23,10 @@
 #include <stdio.h>
 
 #define PASSES 2
+/* The speeds that favor a failure and a pass, in percent of the scenario's speed. The timer of
+ * preemption can itself add a third to the measured time. */
+#define POINT_SLOWER 80
+#define POINT_FASTER 160
 
 void speed_variants_init(struct speed_variants *variants, speed_variants_run_fn *run, void *context)
 {
@@ -31,38 +37,57 @@ void speed_variants_init(struct speed_variants *variants, speed_variants_run_fn 
     result_init(&variants->result);
 }
 
-static void scale_program(struct spec_group *group, enum speed speed, struct arena *arena)
+static void scale_program(struct spec_group *group, uint32_t percent, struct arena *arena)
 {
-    if (spec_program_of(group)->measures_cpu && speed != SPEED_PREEMPTED) {
+    if (spec_program_of(group)->measures_cpu) {
         struct spec_program *program = arena_memdup(arena, group->program, sizeof(*program));
-        program->cpu_speed = program->cpu_speed * speed / SPEED_OWN;
+        program->cpu_speed = program->cpu_speed * percent / SPEED_OWN;
         group->program = program;
     }
 }
 
-static struct cell *derive(const struct cell *cell, enum speed speed, struct arena *arena)
+static struct cell *derive(const struct cell *cell, uint32_t percent, struct arena *arena)
 {
     struct cell *variant = arena_memdup(arena, cell, sizeof(*cell));
     struct run_spec *spec = &variant->spec;
     struct spec_group *groups =
         arena_memdup(arena, spec->groups, spec->group_count * sizeof(*groups));
     for (uint32_t i = 0; i < spec->group_count; i++) {
-        scale_program(&groups[i], speed, arena);
+        scale_program(&groups[i], percent, arena);
         if (groups[i].part_count > 0) {
             struct spec_group *parts =
                 arena_memdup(arena, groups[i].parts, groups[i].part_count * sizeof(*parts));
             for (uint32_t k = 0; k < groups[i].part_count; k++) {
-                scale_program(&parts[k], speed, arena);
+                scale_program(&parts[k], percent, arena);
             }
             groups[i].parts = parts;
         }
     }
     spec->groups = groups;
     spec->metastability.probe = SPEC_PROBE_NONE; /* the kind of failure does not matter */
-    if (speed != SPEED_HALF && spec->cpu_limit_ns < INT64_MAX / 4) {
+    if (percent != SPEED_HALF && spec->cpu_limit_ns < INT64_MAX / 4) {
         spec->cpu_limit_ns *= 2; /* for twice the work of a saturated CPU, or for the preemptions */
     }
     return variant;
+}
+
+struct repetition {
+    uint32_t percent; /* of the scenario's speed */
+    bool is_preempted;
+    bool has_arms;
+};
+
+/* The result is in variants->result. */
+static void repeat(struct speed_variants *variants, const struct cell *cell,
+                   struct repetition repetition)
+{
+    struct arena *arena = &variants->arenas[variants->turn++ % 2];
+    arena_reset(arena);
+    struct cell *variant = derive(cell, repetition.percent, arena);
+    variant->spec.metastability.is_asked &= repetition.has_arms;
+    cpu_recording_set_preemptive(repetition.is_preempted);
+    variants->run(variants->context, variant, &variants->result);
+    cpu_recording_set_preemptive(false);
 }
 
 static bool is_unsafe(const struct run_spec *spec, const struct run_result *result)
@@ -134,13 +159,9 @@ static void run_variant(struct speed_variants *variants, const struct cell *cell
     if (!is_needed) {
         return;
     }
-    struct arena *arena = &variants->arenas[variants->turn++ % 2];
-    arena_reset(arena);
-    struct cell *variant = derive(cell, speed, arena);
-    variant->spec.metastability.is_asked = spec->metastability.is_asked && has_arms;
-    cpu_recording_set_preemptive(speed == SPEED_PREEMPTED);
-    variants->run(variants->context, variant, &variants->result);
-    cpu_recording_set_preemptive(false);
+    const bool is_preempted = speed == SPEED_PREEMPTED;
+    repeat(variants, cell,
+           (struct repetition){is_preempted ? SPEED_OWN : speed, is_preempted, has_arms});
     add_values(spec, speed, &variants->result, result);
     if (speed != SPEED_DOUBLE && is_unsafe(spec, &variants->result)) {
         result_add_metric(result, speed == SPEED_HALF ? SPEED_METRIC_UNSAFE : SPEED_METRIC_RACE, 1);
@@ -153,6 +174,47 @@ static void run_variant(struct speed_variants *variants, const struct cell *cell
             const uint64_t key = key_of(&at, speed, passes);
             map_put(&variants->counts, key, count_of(variants, key) + 1);
         }
+    }
+}
+
+/* Has preemption changed the figure, although the speed works against that? NaN: no answer. */
+static double point_change(struct speed_variants *variants, const struct cell *cell,
+                           enum point_figure figure, struct point_loss own)
+{
+    const struct run_spec *spec = &cell->spec;
+    double shift = 0;
+    if (own.value > own.noise) {
+        repeat(variants, cell, (struct repetition){POINT_SLOWER, true, true});
+        shift = own.value - speed_point_loss(spec, figure, &variants->result).value;
+    }
+    if (shift <= own.noise && own.value < 1 - own.noise) {
+        repeat(variants, cell, (struct repetition){POINT_FASTER, true, true});
+        shift = speed_point_loss(spec, figure, &variants->result).value - own.value;
+    }
+    return __builtin_isnan(shift) ? shift : shift > own.noise;
+}
+
+/* The values are stored as those of the recovery test. A ramp counts as a pass. A changed figure
+ * gives the repetition the opposite verdict. */
+static void confirm_point(struct speed_variants *variants, const struct cell *cell,
+                          enum point_figure figure, struct run_result *result)
+{
+    const struct speed_question question = {.spec = &cell->spec};
+    const struct point_loss own = speed_point_loss(&cell->spec, figure, result);
+    if (__builtin_isnan(own.value)) {
+        return;
+    }
+    const bool passes = figure == POINT_GOODPUT || speed_value(&question, result) == 0;
+    const uint64_t key = key_of(&question, SPEED_PREEMPTED, passes);
+    char name[RESULT_METRIC_SIZE];
+    speed_metric_name(&question, SPEED_OWN, name);
+    result_add_metric(result, name, passes ? 0 : 1);
+    const double change = count_of(variants, key) == 0 ? point_change(variants, cell, figure, own)
+                                                       : __builtin_nan("");
+    if (!__builtin_isnan(change)) {
+        speed_metric_name(&question, SPEED_PREEMPTED, name);
+        result_add_metric(result, name, passes ? change : 1 - change);
+        map_put(&variants->counts, key, passes || change == 0);
     }
 }
 
@@ -178,20 +240,26 @@ static bool has_overlap(const struct run_spec *spec, const struct run_result *re
 }
 
 void speed_variants_run(struct speed_variants *variants, const struct cell *cell,
-                        struct run_result *result)
+                        enum point_figure figure, struct run_result *result)
 {
     const struct run_spec *spec = &cell->spec;
     bool has_doubt = false;
     if (!spec_measures_cpu(spec) || is_unsafe(spec, result)) {
         return;
     }
+    if (has_overlap(spec, result, &has_doubt)) {
+        result_add_metric(result, SPEED_METRIC_OVERLAP, 1);
+    }
+    if (figure != POINT_NONE) {
+        if (has_doubt) {
+            confirm_point(variants, cell, figure, result);
+        }
+        return;
+    }
     add_values(spec, SPEED_OWN, result, result);
     if (speed_is_confirmed(spec)) {
         run_variant(variants, cell, SPEED_HALF, result);
         run_variant(variants, cell, SPEED_DOUBLE, result);
-    }
-    if (has_overlap(spec, result, &has_doubt)) {
-        result_add_metric(result, SPEED_METRIC_OVERLAP, 1);
     }
     if (has_doubt) {
         run_variant(variants, cell, SPEED_PREEMPTED, result);

@@ -6,6 +6,7 @@
 #ifndef SQUALL_WORKER_SPEED_VARIANTS_H
 #define SQUALL_WORKER_SPEED_VARIANTS_H
 
+#include "analysis/outcome/speed_question.h"
 #include "analysis/run/result.h"
 #include "sim/base/arena.h"
 #include "sim/base/map.h"
@@ -28,6 +29,6 @@ void speed_variants_init(struct speed_variants *variants, speed_variants_run_fn 
                          void *context);
 /* `result` is that of a run of the cell, with its arms. */
 void speed_variants_run(struct speed_variants *variants, const struct cell *cell,
-                        struct run_result *result);
+                        enum point_figure figure, struct run_result *result);
 
 #endif

@@ -78,4 +78,39 @@ expect 3 late-interrupt -- squall tip web.yaml --allow-processes -j1 --arms stuc
     --set time.limit=2500ms --set time.window=250ms --set load.ops.duration=null --set client.timeout=200ms \
     --set 'system.groups.web.options.command=[./flags, fifth, 200000000]'
 
+# ---------------------------------------------------------------------------------------------- experiments with preemption
+# experiment COMMAND MODE OPTION...: a request computes for about 7 ms.
+experiment()
+{
+    squall "$1" web.yaml --allow-processes -j1 --restart --set system.cpuSpeed=25% --set client.timeout=100ms --set time.window=250ms \
+        --set load.ops.duration=null --set "system.groups.web.options.command=[./flags, $2, 1000000]" "${@:3}"
+}
+# The limit rejects a request that arrives during another one.
+ramp=(--load 40/s..60/s/2 --dwell 2s --set load.ops.arrivals=poisson)
+expect 3 early-result -- experiment hysteresis limit "${ramp[@]}"
+expect 0 -- experiment hysteresis pool "${ramp[@]}"
+# It also sheds a backlog, and so ends a retry storm.
+storm=(--load 50/s --trigger 500ms --arms stuck --set time.limit=2500ms --set client.retry.maxAttempts=10)
+expect 3 early-result -- experiment map limit "${storm[@]}"
+expect 0 -- experiment map pool "${storm[@]}"
+expect 3 early-result -- experiment recovery limit --load 50/s --trigger 2s --set time.limit=5s
+
+# ---------------------------------------------------------------------------------------------- availability estimates
+# estimate DOWNTIME OPTION...: one server is down for 12 hours per year.
+cp "$root/tests/cli/shared/flags.yaml" web.yaml
+echo 'availability: {mttf: 30d, mttr: 1h, estimator: decompose, episodes: {count: 4, pilot: 0, settle: 1s, window: 2s}}' >>web.yaml
+estimate()
+{
+    web 'pool, 50000' --set time.limit=2s --set time.warmup=1s --set load.ops.duration=null --set load.ops.arrivals=poisson \
+        --set load.ops.rate=100/s --set client.timeout=200ms --set "thresholds={\"downtime{service:majority}\": [\"value < $1\"]}" "${@:2}"
+}
+close='claims("interference") | select(.topic == "speed-dependent")'
+expect_outcome 3 "$early | .status == 3" -- estimate 100h
+expect_outcome 3 "$early | .status == 3" -- estimate 1h
+expect_outcome 0 "none($close)" -- estimate 100h --set 'accept=[early-result]'
+expect_outcome 99 "none($close)" -- estimate 1h --set 'accept=[early-result]'
+expect_outcome 3 "$close | .status == 3" -- estimate 15h --set 'accept=[early-result]'
+expect_outcome 3 "$close | .status == 3" -- estimate 10h --set 'accept=[early-result]'
+expect_outcome 0 "none($close)" -- estimate 15h --set 'accept=[early-result, speed-dependent]'
+
 finish
