@@ -9,6 +9,8 @@
 #include "sim/image/libarchive.h"
 #include "sim/image/path.h"
 
+#include <endian.h>
+#include <linux/capability.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -207,6 +209,24 @@ static const char *find_hard_link(const struct tree *tree, const char *target, u
                                                      : NULL;
 }
 
+/* Reads the attribute that setcap(8) writes. All its versions have the same start. */
+static uint32_t read_capabilities(struct archive_entry *entry)
+{
+    const char *name = NULL;
+    const void *value = NULL;
+    size_t size = 0;
+    (void)libarchive.entry_xattr_reset(entry);
+    while (libarchive.entry_xattr_next(entry, &name, &value, &size) == ARCHIVE_OK) {
+        uint32_t words[2]; /* the version with the flags, and the first permitted capabilities */
+        if (strcmp(name, "security.capability") == 0 && size >= XATTR_CAPS_SZ_1) {
+            memcpy(words, value, sizeof(words));
+            return (le32toh(words[1]) & ~PACK_EFFECTIVE) |
+                   ((le32toh(words[0]) & VFS_CAP_FLAGS_EFFECTIVE) != 0 ? PACK_EFFECTIVE : 0);
+        }
+    }
+    return 0;
+}
+
 /* `inode` is the file that has the name so far. A directory keeps its entries. */
 static const char *create(struct tree *tree, struct archive_entry *entry, uint32_t *inode)
 {
@@ -228,6 +248,9 @@ static const char *create(struct tree *tree, struct archive_entry *entry, uint32
     attributes->user = (uint32_t)user;
     attributes->group = (uint32_t)group;
     attributes->modified_s = libarchive.entry_mtime(entry);
+    if (S_ISREG(mode)) {
+        attributes->capabilities = read_capabilities(entry);
+    }
     return NULL;
 }
 

@@ -31,6 +31,8 @@
     X(entry_sparse_count)                                                                          \
     X(entry_symlink)                                                                               \
     X(entry_uid)                                                                                   \
+    X(entry_xattr_next)                                                                            \
+    X(entry_xattr_reset)                                                                           \
     X(error_string)                                                                                \
     X(filter_bytes)                                                                                \
     X(read_data)                                                                                   \

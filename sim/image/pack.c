@@ -114,7 +114,8 @@ static bool is_valid_directory(const struct pack *pack, uint32_t number)
         const struct pack_inode *child = pack_inode(pack, entry->inode);
         const char *name = pack->strings + entry->name;
         if (!is_valid_name(name) || strcmp(previous, name) >= 0 ||
-            child->parent != (S_ISDIR(child->mode) ? number : PACK_NONE)) {
+            (!S_ISREG(child->mode) &&
+             child->parent != (S_ISDIR(child->mode) ? number : PACK_NONE))) {
             return false;
         }
         previous = name;

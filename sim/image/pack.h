@@ -21,6 +21,7 @@
 #define PACK_NAME_MAX    255
 #define PACK_PATH_MAX    4095 /* also of a symbolic link's target */
 #define PACK_DIGEST_SIZE 72   /* "sha256:", 64 digits and a NUL */
+#define PACK_EFFECTIVE   (UINT32_C(1) << 31)
 
 struct pack_inode {
     /* A regular file's content begins at this multiple of PACK_PAGE_BYTES in the pack's file. Zeros
@@ -31,8 +32,12 @@ struct pack_inode {
     uint32_t mode; /* S_IFREG, S_IFDIR, S_IFLNK or S_IFIFO, and 07777; devices are left out */
     uint32_t user;
     uint32_t group;
-    uint32_t links;  /* as st_nlink: for a directory, 2 plus its subdirectories */
-    uint32_t parent; /* of a directory; the root is its own parent; PACK_NONE for other types */
+    uint32_t links; /* as st_nlink: for a directory, 2 plus its subdirectories */
+    union {
+        uint32_t parent; /* of a directory; the root is its own parent */
+        /* Of a regular file: its permitted capabilities below number 31, and PACK_EFFECTIVE. */
+        uint32_t capabilities;
+    };
     /* Not 0: the mode of a host file, which `mode` replaces. Programs must then see neither this
      * nor `user` and `group`, and the digest does not cover them. */
     uint32_t host_mode;

@@ -24,7 +24,8 @@ static const struct cache images = {"images", INT64_C(20) << 30};
 
 static void name_of_pack(const char *id, char name[NAME_SIZE])
 {
-    (void)snprintf(name, NAME_SIZE, "%s." PACK_VERSION ".pack", id + strlen("sha256:"));
+    (void)snprintf(name, NAME_SIZE, "%s." PACK_VERSION "." PACK_REVISION ".pack",
+                   id + strlen("sha256:"));
 }
 
 /* A multi-platform source has another answer for each architecture that shares the cache. */

@@ -8,9 +8,11 @@
 
 #include "sim/image/pack.h"
 
-/* Increment the version when the same source gives another pack. It is part of the file's name. */
-#define PACK_VERSION "1"
-#define PACK_MAGIC   "squall pack " PACK_VERSION
+/* Increment the revision when the same source gives another pack, and the version when earlier
+ * packs can no longer be read. Both are part of the file's name. */
+#define PACK_VERSION  "1"
+#define PACK_REVISION "1"
+#define PACK_MAGIC    "squall pack " PACK_VERSION
 
 /* The lists of struct pack_config. Each of its strings is stored as a list of one. */
 enum pack_field {

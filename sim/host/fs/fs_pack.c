@@ -34,6 +34,15 @@ static const struct pack_inode *source_of(const struct fs *fs, const struct disk
     return pack_inode(pack_of(fs, inode), inode->origin.inode);
 }
 
+/* A write removes the capabilities of a file. */
+int64_t fs_capabilities(struct fs *fs, const struct fs_request *request)
+{
+    const struct disk_inode *inode = request->file->inode;
+    return inode->origin.is_packed && S_ISREG(inode->attributes.mode) && fs->volume == NULL
+               ? source_of(fs, inode)->capabilities
+               : 0;
+}
+
 /* -------------------------------------------------------------------------------------- entries */
 
 void fs_pack_fill(const struct fs *fs, struct disk_inode *inode, uint32_t number)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * User ids, group ids and capabilities, by the rules of credentials(7) and capabilities(7). They do
- * not depend on the host's user. All threads of a process share them. No file has capabilities. */
+ * not depend on the host's user. All threads of a process share them. */
 #include "sim/process/preload/core/kernel.h"
 
 #include <fcntl.h>
@@ -9,8 +9,9 @@
 #include <sys/prctl.h>
 #include <sys/stat.h>
 
-#define UNCHANGED UINT32_MAX
-#define LOCK_BITS 0xaaU /* of the securebits: each one locks the next lower bit */
+#define UNCHANGED      UINT32_MAX
+#define LOCK_BITS      0xaaU /* of the securebits: each one locks the next lower bit */
+#define FILE_EFFECTIVE (UINT32_C(1) << 31) /* a flag in the result of FS_CAPABILITIES */
 #define FILE_CAPABILITIES                                                                          \
     (CAPABILITY(CAP_CHOWN) | CAPABILITY(CAP_DAC_OVERRIDE) | CAPABILITY(CAP_DAC_READ_SEARCH) |      \
      CAPABILITY(CAP_FOWNER) | CAPABILITY(CAP_FSETID) | CAPABILITY(CAP_LINUX_IMMUTABLE) |           \
@@ -419,7 +420,13 @@ long credentials_control(const long *arg)
 /* -------------------------------------------------------------------------------- execve, chroot
  */
 
-void credentials_exec(const struct stat *program, struct handoff *handoff)
+bool credentials_may_exec(uint32_t capabilities)
+{
+    return (capabilities & FILE_EFFECTIVE) == 0 ||
+           (capabilities & ~FILE_EFFECTIVE & ~own_user()->bounding) == 0;
+}
+
+void credentials_exec(const struct stat *program, uint32_t capabilities, struct handoff *handoff)
 {
     struct shm_user *user = own_user();
     struct shm_ids *users = &user->users;
@@ -437,10 +444,13 @@ void credentials_exec(const struct stat *program, struct handoff *handoff)
     const bool is_root =
         (user->secure_bits & SECBIT_NOROOT) == 0 && (users->real == 0 || users->effective == 0);
     const uint64_t limit = user->has_no_new_privileges ? user->permitted : ALL_CAPABILITIES;
-    user->ambient = is_set_id ? 0 : user->ambient;
-    user->permitted = (is_root ? (user->inheritable | user->bounding) & limit : 0) | user->ambient;
-    user->privileges.capabilities =
-        is_root && users->effective == 0 ? user->permitted : user->ambient;
+    const uint64_t granted = is_root ? user->inheritable | user->bounding
+                                     : capabilities & ~FILE_EFFECTIVE & user->bounding;
+    const bool is_effective =
+        (is_root && users->effective == 0) || (capabilities & FILE_EFFECTIVE) != 0;
+    user->ambient = is_set_id || capabilities != 0 ? 0 : user->ambient;
+    user->permitted = (granted & limit) | user->ambient;
+    user->privileges.capabilities = is_effective ? user->permitted : user->ambient;
     user->secure_bits &= ~(uint32_t)SECBIT_KEEP_CAPS;
     own_process()->is_undumpable = is_set_id;
     handoff->credentials = (struct credentials){users->real, groups->real};

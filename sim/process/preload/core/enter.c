@@ -58,6 +58,8 @@ static const char *describe(long error)
         return "not a directory";
     case EACCES:
         return "permission denied";
+    case EPERM:
+        return "not permitted, as for a file with capabilities that the container lacks";
     case ENOEXEC:
         return "it is neither an executable nor a script with a #! line";
     case ELOOP:

@@ -249,7 +249,9 @@ bool credentials_may_claim(struct credentials claimed);
 /* Handles the options of prctl(2) for capabilities. Others fail with EPERM. */
 long credentials_control(const long *arg);
 /* Changes the credentials as execve(2) of this file does, and copies the ids to the handoff. */
-void credentials_exec(const struct stat *program, struct handoff *handoff);
+void credentials_exec(const struct stat *program, uint32_t capabilities, struct handoff *handoff);
+/* False if the program relies on file capabilities that the bounding set lacks. */
+bool credentials_may_exec(uint32_t capabilities);
 
 /* -------------------------------------------------------------------------------------- others */
 

@@ -76,7 +76,7 @@ static const char *const *build_lists(const struct request *request,
                               .slot = (uint32_t)self,
                               .is_exec = true,
                               .is_filtered = true};
-    credentials_exec(&target->status, &handoff);
+    credentials_exec(&target->status, target->capabilities, &handoff);
     lists.count = 0;
     random_fill(handoff.random, sizeof(handoff.random));
     for (uint32_t i = target->word_count; i > 0; i--) {

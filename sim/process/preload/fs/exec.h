@@ -15,6 +15,7 @@ struct exec_target {
     long file;   /* a real descriptor with FD_CLOEXEC */
     long linker; /* the same for its dynamic linker; -1: it is static */
     struct stat status;
+    uint32_t capabilities;   /* as in struct pack_inode */
     char path[FS_PATH_SIZE]; /* absolute, without symbolic links */
     /* For a script, these words replace argv[0]. They are in reverse order. */
     const char *words[2 * EXEC_SCRIPTS + 1];

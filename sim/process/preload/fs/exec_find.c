@@ -126,10 +126,23 @@ static long open_linker(char name[PROGRAM_PATH])
     return result;
 }
 
+static uint32_t capabilities_of(long file)
+{
+    struct path path;
+    if (!shm->has_image || path_of_descriptor(&path, file) != 0 || fd_peek(file) == NULL ||
+        fd_peek(file)->kind != FD_DISK || (path.file & FS_FILE_PACKED) == 0) {
+        return 0;
+    }
+    const long result = file_call(&(struct fs_call){.op = FS_CAPABILITIES, .file = path.file});
+    return result > 0 ? (uint32_t)result : 0;
+}
+
 static long load(long file, const char *name, const struct stat *status, struct exec_target *target)
 {
     char linker[PROGRAM_PATH] = "";
-    const long error = check_elf(file, name, status, linker);
+    target->capabilities = capabilities_of(file);
+    long error = check_elf(file, name, status, linker);
+    error = error == 0 && !credentials_may_exec(target->capabilities) ? -EPERM : error;
     const bool is_dynamic = error == 0 && linker[0] != '\0';
     target->linker = is_dynamic ? open_linker(linker) : -1;
     if (error != 0 || (is_dynamic && target->linker < 0)) {
