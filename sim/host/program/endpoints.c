@@ -111,9 +111,14 @@ void endpoints_update(const struct node *main)
     member->latest = arena_memdup(&world->arena, &change, sizeof(change));
 }
 
+/* squall starts pods sooner than Kubernetes does. With a long delay, the next pod of an ordered
+ * installation would therefore usually miss the previous one. */
 static int64_t delay_ns(const struct world *world)
 {
     const struct spec_services *spec = endpoints_of(world)->spec;
+    if (world->startup != NULL) {
+        return spec->delay_ns_min;
+    }
     const uint64_t seed = world->spec->has_one_history ? world->first_seed : world->number;
     struct rng rng = rng_keyed(seed, 0, 0, hash_text("endpoint delay"));
     return spec->delay_ns_min +
