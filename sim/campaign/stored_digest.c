@@ -8,6 +8,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/text.h"
+#include "sim/campaign/changed_file.h"
 #include "sim/campaign/identity.h"
 #include "sim/core/engine.h"
 #include "sim/worker/catalog.h"
@@ -26,10 +27,12 @@ struct search {
     uint32_t set_count;
     struct stored_digest *stored;
     const char *digest;
+    const struct scenario *scenario;
+    const char *changed_file;
 };
 
 /* Does the normalised scenario `yaml` give the same runs as this cell? */
-static bool describes(const char *yaml, const struct search *search)
+static bool describes(const char *yaml, struct search *search)
 {
     const struct cell *cell = search->cell;
     struct diag diag;
@@ -43,6 +46,10 @@ static bool describes(const char *yaml, const struct search *search)
         .sets = search->sets, .set_count = search->set_count, .skips_text = true};
     if (scenario != NULL && plan_build(&plan, scenario, &options, &diag)) {
         is_same = identity_has_same_runs(&plan.cells[0].spec, &cell->spec);
+        search->changed_file =
+            !is_same && search->digest != NULL && search->scenario != NULL
+                ? changed_file_find(search->scenario, &plan.cells[0].spec, &cell->spec)
+                : NULL;
         plan_release(&plan);
     }
     scenario_free(scenario);
@@ -76,6 +83,7 @@ static bool on_run(void *context, const struct results_row *row)
         .run_id = values[3].integer,
         .has_failed = has_crashed || strcmp(values[4].text, "fail") == 0,
         .has_other_scenario = !is_same,
+        .changed_file = search->changed_file,
         .is_ours = is_same && has_digest && values[2].integer != 0,
     };
     snprintf(stored->hex, sizeof(stored->hex), "%s", has_digest ? values[0].text : "");
@@ -139,8 +147,9 @@ bool stored_digest_find(struct results *results, const struct stored_question *q
     const bool is_known = question->cell_id != 0;
     char id[24];
     snprintf(id, sizeof(id), "%" PRId64, question->cell_id);
-    struct search search = {is_known ? NULL : cell, cell->sets, cell->set_count, stored,
-                            question->digest};
+    struct search search = {
+        is_known ? NULL : cell, cell->sets, cell->set_count, stored, question->digest,
+        question->scenario,     NULL};
     const char *const part = question->episode != NULL ? question->episode
                              : question->arm != NULL   ? question->arm
                                                        : "";

@@ -17,6 +17,7 @@ struct stored_question {
     const char *episode; /* "leader-lost:5-4#2"; NULL: none */
     /* Finds the run with this digest, even if its scenario was another; NULL: any digest. */
     const char *digest;
+    const struct scenario *scenario; /* of the cell, for `changed_file`; may be NULL */
 };
 
 struct stored_digest {
@@ -25,7 +26,8 @@ struct stored_digest {
     char verdict[16];
     char reason[256];
     bool has_failed;
-    bool has_other_scenario; /* only with stored_question.digest */
+    bool has_other_scenario;  /* only with stored_question.digest */
+    const char *changed_file; /* a manifest or Compose file that is a cause of that, or NULL */
     /* stored by this build of squall from the same code under test, so it should match */
     bool is_ours;
     /* How this CPU differs from that of the stored run, or "". If it differs, `is_ours` is

@@ -52,6 +52,9 @@ bool mismatch_compare_stored(struct mismatch *mismatch, struct results *results,
     if (stored->has_other_scenario) {
         add(mismatch, DIFFERENCE_SCENARIO, mismatch->spec->name, "present", "changed");
     }
+    if (stored->changed_file != NULL) {
+        add(mismatch, DIFFERENCE_FILE, stored->changed_file, "present", "changed");
+    }
     if (given_recording_is_loaded() && given_recording_run_id() != stored->run_id) {
         add(mismatch, DIFFERENCE_RECORDING, "recording of CPU time", "present", "changed");
     }
@@ -95,7 +98,9 @@ void mismatch_compare_expected(struct mismatch *mismatch, const struct plan *pla
     if (find_results_of(plan, out, &path)) {
         model_sqlite_single.prepare(); /* configures SQLite before its first use */
         struct results *results = results_open(text_of(&path), RESULTS_READ, &err);
-        if (results == NULL || !stored_digest_find(results, question, &stored, &err) ||
+        struct stored_question own = *question;
+        own.scenario = plan->scenario;
+        if (results == NULL || !stored_digest_find(results, &own, &stored, &err) ||
             (stored.run_id != 0 && !mismatch_compare_stored(mismatch, results, &stored, &err))) {
             diagnostics_warn(MISTAKE_NOT_COMPARED, "nothing to compare with: %s", err.text);
         }

@@ -451,6 +451,11 @@ const struct yaml_node *scenario_tree(const struct scenario *scenario)
     return scenario->own;
 }
 
+const struct yaml_node *scenario_expanded_tree(const struct scenario *scenario)
+{
+    return scenario->tree;
+}
+
 bool scenario_rewrite(const struct scenario *scenario, const char *text, struct text *out)
 {
     struct arena arena;

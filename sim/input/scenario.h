@@ -103,6 +103,8 @@ const char *scenario_raise_path(const struct scenario *scenario, const char *pat
 uint32_t scenario_version(const struct scenario *scenario);
 /* The file as it was parsed. */
 const struct yaml_node *scenario_tree(const struct scenario *scenario);
+/* The tree over its base, with the groups of its Compose files or manifests. */
+const struct yaml_node *scenario_expanded_tree(const struct scenario *scenario);
 /* Appends the text of the file, which is `text`, in the newest language. False: it cannot be done
  * by changing single words (edit.h). */
 bool scenario_rewrite(const struct scenario *scenario, const char *text, struct text *out);

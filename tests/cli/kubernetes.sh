@@ -64,9 +64,46 @@ END
 run() { squall run --allow-processes -j1 --recheck 0% "$@"; }
 
 expect 0 '!warning' -- run shop.yaml
+# A replay names the one file that has changed.
+digest=$(squall replay shop.yaml --allow-processes --format json | jq -r .digest)
+sed -i.old 's/sleep 3/sleep 4/' job.yaml
+squall replay shop.yaml --allow-processes --expect-hash "$digest" --format json >replay.json
+json replay.json '[.differences[] | select(.kind == "file") | .name] == ["job.yaml"]'
+mv job.yaml.old job.yaml
 cp -r manifests other
 sed -i 's/GREETING: hello/GREETING: bye/' other/web.yaml
 expect 1 'test-0' -- run shop.yaml --set 'system.kubernetes.files=[other, job.yaml]'
+
+# The second pod of an installation reaches the first one, however long later changes of endpoints take.
+cat >ordered.yaml <<'END'
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: web}
+spec:
+  replicas: 2
+  serviceName: web
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec:
+      containers:
+        - name: server
+          image: box
+          command: [sh, -c, '[ `hostname` = web-0 ] || wget -q -O- web/passwd || echo ALONE; exec httpd -f -h /etc']
+---
+{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}
+END
+cat >install.yaml <<'END'
+squall: 2
+name: install
+time: {warmup: 0s, limit: 1s}
+system: {kubernetes: {files: ordered.yaml, imagePath: images}, groups: {web: {options: {forbiddenLog: {alone: ALONE}}}}}
+network: {endpointDelay: {min: 0s, max: 1m}}
+accept: [nothing-checked]
+seeds: 1
+END
+expect 0 -- run install.yaml
+expect 1 -- run install.yaml --set network.endpointDelay.min=9s
 
 # The stored sweep must compile to the same configurations.
 cat >swept.yaml <<'END'

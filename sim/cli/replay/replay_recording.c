@@ -20,6 +20,7 @@ struct stored_question replay_stored_question(const struct replay_arguments *arg
     return (struct stored_question){
         .cell = &plan->cells[arguments->cell],
         .cell_id = arguments->cell_id,
+        .scenario = plan->scenario,
         .sets = arguments->sets,
         .set_count = arguments->set_count,
         .seed = arguments->seed,
