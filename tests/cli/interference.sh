@@ -35,7 +35,7 @@ while read -r word key rule <&3; do
     [[ $word != late-interrupt && $word != early-result ]] || continue # measured_order.sh tests them
     [[ $word != estimated-memory && $word != cpu-ulimit ]] || continue # programs_usage.sh tests them
     [ "$word" != exclusive-claim ] || continue # pod_files.sh tests it
-    [ "$word" != cut-restart-loop ] || continue # pods.sh tests it
+    [[ $word != cut-restart-loop && $word != unready-pod && $word != exceeded-memory ]] || continue # pods.sh tests them
     [ "$word" != unknown-cpus ] || continue # cpu_limits.sh tests it
     [ "$word" != unchecked-leaks ] || continue # programs_sanitizers.sh tests it
     [ "$word" != unkept-coverage ] || continue # programs_coverage.sh tests it

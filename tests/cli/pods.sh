@@ -118,7 +118,10 @@ loaded()
 }
 loaded 60s 6
 expect_outcome 3 '.claims[.answer.claim].topic == "cut-restart-loop"' 'signatures == []' -- run
+# Starts that never pass the probe may be parts of one long recovery. Those that have passed it are not.
 loaded 280s 8
+expect_outcome 3 '.claims[.answer.claim].topic == "cut-restart-loop"' 'signatures == []' -- run
+sed -i 's/wc -l </mkdir \/tmp\/first || wc -l </' s.yaml
 fails 'is in a restart loop: failed its liveness probe'
 # The same holds for a server that exits after each request.
 pods 170s '' "app: command: $(sh 'printf "HTTP/1.0 200 OK\r\n\r\n" | nc -l -p 80 >/dev/null; exit 1'), port: 80"
@@ -130,6 +133,52 @@ passes
 pods 5s "$kill" "app: command: $(sh "test -e /data/ran || : >/tmp/up; : >/data/ran; $idle"),
     readinessProbe: {command: [test, -e, /tmp/up], period: 9s}"
 fails "$unready"
+
+# ---------------------------------------------------------------------------------------------- readiness
+doubts()
+{
+    expect_outcome 3 ".claims[.answer.claim].topic == \"$1\"" 'signatures == []' -- run
+}
+# standby FAULTS TEST: of two pods, those that pass the test are ready. The file /data/n counts their starts.
+standby()
+{
+    pods 5s "$1" "app: command: $(sh "echo >>/data/n; $idle"), readyTimeout: 30s,
+        readinessProbe: {command: $(sh "n=\$(wc -l </data/n); $2"), period: 2s}"
+    sed -i 's/nodes: 1/nodes: 2/' s.yaml
+}
+all_killed=${kill/action: kill/action: kill, mode: all}
+standby "$all_killed" 'test $(hostname)$n = app-01 -o $(hostname)$n = app-12'
+doubts unready-pod
+echo 'accept: [unready-pod, nothing-checked]' >>s.yaml
+passes
+# No pod takes over, or none is ever ready.
+for test in 'test $(hostname)$n = app-01' false; do
+    standby "$all_killed" "$test"
+    echo 'accept: [unready-pod, nothing-checked]' >>s.yaml
+    fails "$unready"
+done
+# Without a load, nothing else notices a readiness that comes and goes.
+flapping="app: command: $(sh 'while :; do : >/tmp/up; sleep 6; rm /tmp/up; sleep 2; done'),
+    readinessProbe: {command: [test, -e, /tmp/up], period: 1s, failures: 1}"
+pods 17s '' "$flapping"
+doubts unready-pod
+pods 9s '' "$flapping"
+passes
+
+# ---------------------------------------------------------------------------------------------- memory and capabilities
+# dd touches its buffer only if it has something to read.
+pods 3s '' "app: command: $(sh 'dd if=/dev/zero bs=48M count=1 | sleep 9999'), memoryLimit: 16MiB"
+doubts exceeded-memory
+pods 3s '' "app: command: $(sh 'sleep 9999 | dd bs=48M count=1'), memoryLimit: 16MiB"
+passes
+# All files of this image have cap_net_raw=ep.
+TAR_OPTIONS='--format=pax --pax-option=LIBARCHIVE.xattr.security.capability:=AQAAAgAgAAAAAAAAAAAAAAAAAAA' \
+    "$root/scenarios/compose/make-image.sh" capable box busybox >/dev/null || exit 2
+pods 1s '' "app: command: $(sh "grep -q \"CapEff:.0*2000\$\" /proc/self/status || echo WRONG; $idle"), user: nobody"
+expect_outcome 1 'signatures | length == 1' -- run
+sed -i 's/\.\/images/.\/capable/' s.yaml
+passes
+expect 5 'not permitted' -- run --set 'system.groups.app.options.droppedCapabilities=[NET_RAW]'
 
 # ---------------------------------------------------------------------------------------------- hooks and stops
 stubborn="command: $(sh 'echo start; trap "echo term" TERM; while :; do sleep 999 & wait; done')"

@@ -127,7 +127,8 @@ static bool is_active(const struct pod *pod)
 bool pod_awaits_ready(const struct node *node)
 {
     const struct pod *pod = pod_of(node);
-    return is_active(pod) && !pod->is_ready && !spec_is_job(spec_program_of(pod->main->group));
+    return is_active(pod) && !pod->is_ready && !spec_is_job(spec_program_of(pod->main->group)) &&
+           !pod_watch_is_standby(pod);
 }
 
 bool pod_is_idle(const struct node *node)

@@ -51,7 +51,7 @@ bool pod_is_machine_up(const struct node *node);
 /* True from the creation of the pod's sandbox until the pod has ended or lost its power. Its
  * address exists for that long, even while no container runs. */
 bool pod_has_sandbox(const struct node *node);
-/* True while a pod that is no job should be ready, and is not. */
+/* True while a pod that is no job or standby should be ready, and is not. */
 bool pod_awaits_ready(const struct node *node);
 /* True if this container is not meant to run now, such as an init container that has succeeded. */
 bool pod_is_idle(const struct node *node);

@@ -88,6 +88,7 @@ bool container_try_start(struct container *container)
     container->has_run = true;
     container->has_succeeded = false;
     container->was_ready = false;
+    container->was_live = false;
     container->is_probe_kill = false;
     container->start_ns = pod_now(world);
     for (uint32_t kind = 0; kind < SPEC_PROBE_KINDS; kind++) {

@@ -74,6 +74,7 @@ static void take_effect(struct container *container, enum spec_probe_kind kind)
         /* The change makes the kubelet sync the pod, which triggers the probe if it has failed. */
         if (has_failed && container->is_ready && container->step == CONTAINER_RUNNING) {
             probe->tick_ns = pod_now(container->node->world);
+            pod_watch_on_unready(container);
         }
         set_ready(container, !has_failed);
     } else if (has_failed) {
@@ -108,6 +109,7 @@ static void count_result(struct container *container, enum spec_probe_kind kind)
         settings_of(container, kind),
         result == POD_SUCCESS ? SPEC_PROBE_SUCCESSES : SPEC_PROBE_FAILURES);
     probe->latest = result;
+    container->was_live |= kind == SPEC_PROBE_LIVENESS && result == POD_SUCCESS;
     if (result != POD_SUCCESS) {
         memcpy(probe->text, probe->action.text, sizeof(probe->text));
     }

@@ -35,6 +35,7 @@ struct container_failures {
     uint32_t streak;                        /* without a stable run between them */
     uint32_t late_count;                    /* of starts since the pod has been watched */
     uint32_t calm_count;   /* those of `streak` that no fault or other workload explains */
+    uint32_t proven_count; /* the latest of those, back to a kill of an unfinished start */
     int64_t started_ns;    /* of the latest start that failed */
     int64_t uptime_ns_max; /* of those without a fault */
 };
@@ -51,6 +52,9 @@ struct container {
     bool has_initialized; /* in this sandbox, so that the next container may start */
     bool is_ready;
     bool was_ready;          /* since its latest start */
+    bool was_live;           /* it has passed its liveness probe since then */
+    uint32_t flap_count;     /* losses of readiness that no fault explains */
+    int64_t ready_ns;        /* when it last became ready */
     bool is_probe_kill;      /* the cause of the stop that has begun */
     int64_t start_ns;        /* of its latest start, or of the next one while it waits */
     int64_t end_ns;          /* of its latest process */
@@ -74,6 +78,7 @@ struct pod {
     bool has_sandbox;
     bool has_lost_power; /* and the kubelet has not handled that yet */
     bool is_reported;    /* as a violation */
+    uint32_t ready_min;  /* the ready pods of its group that let it be a standby; 0: none do */
     uint32_t generation;
     uint32_t sandbox_count; /* of this pod */
     uint32_t restart_count;
@@ -165,5 +170,9 @@ void pod_watch_on_failure(struct container *container, const struct lifecycle_fa
                           const char *cause);
 /* The container is starting, or has become ready. */
 void pod_watch_on_step(struct container *container);
+/* The container's readiness probe has made it unready. */
+void pod_watch_on_unready(struct container *container);
+/* True if the pod is unready, but its group has as many ready pods as it had at the start. */
+bool pod_watch_is_standby(const struct pod *pod);
 
 #endif

@@ -22,6 +22,7 @@
 #define STABLE_NS_MAX (600 * NS_PER_S) /* after which the kubelet forgets a backoff */
 #define CALM_FAILURES 3                /* in a row may be a loop that the load sustains */
 #define FAILURES_MAX  5                /* after which a further start is no progress */
+#define FLAPS_MAX     2                /* the first may be a late effect of a fault */
 /* For programs outside pods, on which a container may depend. */
 #define RECOVERY_NS     (60 * NS_PER_S)
 #define READY_NS        (300 * NS_PER_S) /* as `helm install --wait` allows */
@@ -98,6 +99,10 @@ void pod_watch_on_failure(struct container *container, const struct lifecycle_fa
     failures->late_count += is_late ? 1 : 0;
     const bool is_own = cause != NULL || !is_other_workload_unready(container->pod);
     failures->calm_count = is_calm && is_own ? failures->calm_count + 1 : 0;
+    /* A start that a probe has cut short may have done a part of a long recovery. */
+    failures->proven_count = cause == NULL || container->was_live
+                                 ? min_u32(failures->proven_count + 1, failures->calm_count)
+                                 : 0;
     failures->started_ns = container->start_ns;
     if (is_calm) {
         failures->uptime_ns_max =
@@ -112,6 +117,98 @@ void pod_watch_on_failure(struct container *container, const struct lifecycle_fa
 static bool is_looping(const struct container *container)
 {
     return container->failures.streak >= 2 && !has_outlived_failures(container);
+}
+
+/* ------------------------------------------------------------------------------------ readiness */
+
+static bool has_load(const struct world *world)
+{
+    return world->spec->load_count > 0 || templates_exist(world);
+}
+
+/* A load shows what the loss of readiness costs. Without one, nothing else would notice it. */
+void pod_watch_on_unready(struct container *container)
+{
+    struct world *world = container->node->world;
+    if (world->startup == NULL && !has_load(world) && container->pod->phase == POD_RUNNING &&
+        !fault_has_acted_since(world->faults, container->ready_ns - world->startup_ns) &&
+        ++container->flap_count == FLAPS_MAX) {
+        program_interfere(&container->node->env, INTERFERENCE_UNREADY_POD,
+                          "a pod repeatedly lost its readiness without a fault, in the group");
+    }
+}
+
+/* A liveness probe that has not run yet may still kill the container. */
+static bool is_live(const struct container *container)
+{
+    const enum pod_result liveness = container->probes[SPEC_PROBE_LIVENESS].latest;
+    return container->kind == SPEC_CONTAINER_INIT ||
+           (is_up(container) && has_outlived_failures(container) && liveness != POD_FAILURE &&
+            (liveness != POD_PENDING || container->node->program->liveness_probe.count == 0));
+}
+
+/* True if only the answers of readiness probes keep the pod from being ready. */
+static bool declines_readiness(const struct pod *pod)
+{
+    bool declines = pod->phase == POD_RUNNING && !pod->is_ready && !is_job(pod);
+    for (uint32_t i = 0; i < pod->container_count; i++) {
+        const struct container *container = pod->containers[i];
+        const struct pod_probe *probe = &container->probes[SPEC_PROBE_READINESS];
+        declines = declines && is_live(container) &&
+                   (container->kind == SPEC_CONTAINER_INIT || container->is_ready ||
+                    (probe->latest == POD_FAILURE && probe->action.excuse == NULL));
+    }
+    return declines;
+}
+
+struct census {
+    uint32_t ready;
+    uint32_t declining;
+};
+
+static bool are_replicas(const struct pod *one, const struct pod *other)
+{
+    const struct node_set nodes = controller_nodes(one->main);
+    return node_set_has(&nodes, other->main->index);
+}
+
+static struct census count_replicas(const struct pod *pod)
+{
+    const struct pods *pods = pod->main->world->pods;
+    struct census census = {0};
+    for (const struct pod *other = pods->items; other < pods->items + pods->count; other++) {
+        if (are_replicas(pod, other)) {
+            census.ready += other->phase == POD_RUNNING && other->is_ready ? 1 : 0;
+            census.declining += declines_readiness(other) ? 1 : 0;
+        }
+    }
+    return census;
+}
+
+bool pod_watch_is_standby(const struct pod *pod)
+{
+    return pod->ready_min > 0 && declines_readiness(pod) &&
+           count_replicas(pod).ready >= pod->ready_min;
+}
+
+/* Call when the startup phase has waited in vain. A standby cannot be told from a replica that has
+ * failed to join, so the run continues, and passes only if the scenario accepts that. */
+static void admit_standbys(struct pod *pod)
+{
+    struct pods *pods = pod->main->world->pods;
+    const struct census census = count_replicas(pod);
+    if (census.ready == 0 ||
+        census.ready + census.declining != controller_spec(pod->main)->replicas) {
+        return;
+    }
+    program_interfere(&pod->main->env, INTERFERENCE_UNREADY_POD,
+                      "a pod ran, but did not become ready beside the ready pods of the group");
+    for (struct pod *other = pods->items; other < pods->items + pods->count; other++) {
+        if (are_replicas(pod, other)) {
+            other->ready_min = census.ready;
+            startup_release(other->main);
+        }
+    }
 }
 
 /* -------------------------------------------------------------------------------------- waiting */
@@ -136,17 +233,12 @@ void pod_watch_on_step(struct container *container)
         pod_watch_on_progress(container->node->world);
     }
     container->was_ready |= container->is_ready;
+    container->ready_ns = pod_now(container->node->world);
 }
 
-/* A liveness probe that has not run yet may still kill the container. */
 static bool is_stable(const struct container *container)
 {
-    const enum pod_result liveness = container->probes[SPEC_PROBE_LIVENESS].latest;
-    return container->kind == SPEC_CONTAINER_INIT ||
-           (is_up(container) && has_outlived_failures(container) &&
-            container->probes[SPEC_PROBE_READINESS].latest != POD_FAILURE &&
-            liveness != POD_FAILURE &&
-            (liveness != POD_PENDING || container->node->program->liveness_probe.count == 0));
+    return is_live(container) && container->probes[SPEC_PROBE_READINESS].latest != POD_FAILURE;
 }
 
 /* An absent pod waits for another one. lifecycle.h evaluates the jobs that run after time 0. */
@@ -162,7 +254,7 @@ static bool is_settled(const struct pod *pod)
     for (uint32_t i = 0; i < pod->container_count; i++) {
         is_settled = is_settled && is_stable(pod->containers[i]);
     }
-    return is_settled || is_job(pod);
+    return is_settled || is_job(pod) || pod_watch_is_standby(pod);
 }
 
 /* The time that a pod gets after the latest progress. */
@@ -211,6 +303,12 @@ static void poll_pods(void *context, struct sched_event *fired)
 {
     struct world *world = context;
     (void)fired;
+    for (uint32_t i = 0; world->startup != NULL && i < world->pods->count; i++) {
+        struct pod *pod = &world->pods->items[i];
+        if (!is_settled(pod) && declines_readiness(pod) && !may_settle(world)) {
+            admit_standbys(pod);
+        }
+    }
     if (world->startup != NULL && may_settle(world)) {
         startup_prolong(world, POLL_NS);
     }
@@ -423,11 +521,11 @@ static void check_loop_at_limit(struct container *container)
     const uint32_t count = container->failures.calm_count;
     const bool looks_well =
         container->is_ready && container->probes[SPEC_PROBE_LIVENESS].latest == POD_SUCCESS;
-    if ((world->load_count == 0 && !templates_exist(world)) || count < CALM_FAILURES ||
-        looks_well || !is_looping(container) || container->pod->is_reported) {
+    if (!has_load(world) || count < CALM_FAILURES || looks_well || !is_looping(container) ||
+        container->pod->is_reported) {
         return;
     }
-    if (count >= FAILURES_MAX) {
+    if (container->failures.proven_count >= FAILURES_MAX) {
         report_loop(container, " that has outlasted all faults");
     } else {
         program_interfere(&container->node->env, INTERFERENCE_CUT_RESTART_LOOP,

@@ -5,7 +5,7 @@
  *
  * A pod may need another one, which may be in a long backoff. The wait therefore lasts as long as
  * any pod can still make progress. After that, a pod in a restart loop fails process.runs, and so
- * does one that is not ready. */
+ * does one that is not ready, unless it may be a standby. */
 #ifndef SQUALL_SIM_POD_WATCH_H
 #define SQUALL_SIM_POD_WATCH_H
 

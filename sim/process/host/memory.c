@@ -1,14 +1,22 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/host/memory.h"
 
+#include "sim/base/text.h"
 #include "sim/host/program/program.h"
+#include "sim/host/program/program_load.h"
 #include "sim/host/program/program_memory.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/wait.h>
 
-#define EXIT_NS INT64_C(5000000000) /* in which a program gives up after a shortage */
+#define EXIT_NS         INT64_C(5000000000) /* in which a program gives up after a shortage */
+#define SAMPLE_NS       INT64_C(2000000000)
+#define RESTING_SAMPLES 8
+/* For squall's own code in each process, and for the differences between hosts. */
+#define OWN_BYTES      (UINT64_C(1) << 20)
+#define MARGIN_DIVISOR 4
 
 static void print_bytes(struct process *process, const char *event, uint64_t bytes)
 {
@@ -42,6 +50,71 @@ void memory_load(struct process *process)
     shared->fail_bytes = process->memory->fail_bytes;
     shared->kill_bytes = is_own ? shared->limit_bytes : process->memory->kill_bytes;
     shared->kills_all = is_own && is_in_pod(process);
+}
+
+/* The process's share of the anonymous pages that it has touched. A huge page counts as half
+ * touched, because hosts differ in their use. 0: the host does not tell. */
+static uint64_t read_touched_bytes(pid_t pid)
+{
+    char line[128];
+    int64_t kib = 0;
+    (void)snprintf(line, sizeof(line), "/proc/%d/smaps_rollup", (int)pid);
+    FILE *file = fopen(line, "re");
+    if (file == NULL) {
+        return 0;
+    }
+    while (fgets(line, sizeof(line), file) != NULL) {
+        const int64_t value = strtoll(line + strcspn(line, " "), NULL, 10);
+        kib += text_glob("Pss_Anon:*", line)        ? value
+               : text_glob("AnonHugePages:*", line) ? -value / 2
+                                                    : 0;
+    }
+    (void)fclose(file);
+    const int64_t bytes = (kib * 1024) - (int64_t)OWN_BYTES;
+    return bytes > 0 ? (uint64_t)bytes : 0;
+}
+
+/* A program touches memory after it has committed it, and may never wake up again. */
+static bool take_sample(struct process *process, uint64_t margin_bytes, bool will_rest)
+{
+    const struct shm *shm = process->shm;
+    if (shm->memory_use.committed_bytes >= process->resident_due_bytes) {
+        process->resident_due_bytes = shm->memory_use.committed_bytes + margin_bytes;
+        process->resting_samples = RESTING_SAMPLES;
+    } else if (shm->now_ns < process->resident_due_at) {
+        if (!will_rest || process->resting_samples == 0) {
+            return false;
+        }
+        process->resting_samples--;
+    }
+    process->resident_due_at = shm->now_ns + SAMPLE_NS;
+    return true;
+}
+
+void memory_compare_with_limit(struct process *process, int64_t timer_ns)
+{
+    const struct shm *shm = process->shm;
+    const struct shm_memory *shared = &shm->memory_use;
+    const uint64_t margin_bytes = shared->limit_bytes / MARGIN_DIVISOR;
+    const uint64_t excess_bytes = shared->limit_bytes + margin_bytes;
+    if (shared->limit_bytes == 0 || shared->committed_bytes <= excess_bytes ||
+        !is_in_pod(process) ||
+        !take_sample(process, margin_bytes, timer_ns > shm->now_ns + SAMPLE_NS)) {
+        return;
+    }
+    uint64_t bytes = 0;
+    for (uint32_t i = 0; shm_has_process(shm, i); i++) {
+        bytes +=
+            shm->process[i].memory.bytes > 0 ? read_touched_bytes(shm->process[i].real_pid) : 0;
+    }
+    if (bytes > excess_bytes) {
+        program_interfere(process->env, INTERFERENCE_EXCEEDED_MEMORY,
+                          "Kubernetes would have killed a container for its use of memory, in the "
+                          "group");
+        process->resident_due_at = INT64_MAX;
+        process->resident_due_bytes = UINT64_MAX;
+        process->resting_samples = 0;
+    }
 }
 
 void memory_save(struct process *process)

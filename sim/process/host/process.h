@@ -77,6 +77,9 @@ struct process {
     sq_time exhausted_at;          /* when a memory fault last failed an allocation or killed */
     bool is_exhausted;             /* that has happened since the start */
     bool is_over_limit;            /* the latest kill was for the option `memoryLimit` */
+    sq_time resident_due_at;       /* the next comparison of the memory in use with that option */
+    uint64_t resident_due_bytes;   /* or when the node has committed this much */
+    uint32_t resting_samples;      /* further ones that may come before a long sleep */
     bool is_oom_killed;            /* the main program was the victim */
     char probe_result[256];        /* the latest log line about `roleCommand` */
     bool has_announced_exit;       /* a log line has matched the option `expectedExit` */

@@ -674,6 +674,7 @@ static void run(struct process *process, enum run_cause cause)
     step = is_ahead ? step : (struct shm_step){shm_next_time(shm), shm->calls, shm->history};
     digest_calls(process, step.calls, step.history);
     stalls_save(process);
+    memory_compare_with_limit(process, step.timer_ns);
     if (is_ahead || !shm->compute.is_full) { /* else a thread must first finish computing */
         set_timer(process, step.timer_ns);
     }
