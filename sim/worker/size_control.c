@@ -30,21 +30,39 @@ static bool has_failed_node(const struct run_result *result)
     return failure != NULL && failure->node != SQ_NODE_NONE;
 }
 
-/* The requests that the system has rejected in a run without faults, as a program does that sheds
- * load. An overload causes timeouts instead, and a workload's own conflicts have other errors. */
-static uint64_t count_rejected(const struct run_result *result)
+/* True for the errors with which a program may shed load. An overload causes timeouts instead, and
+ * a workload's own conflicts have other errors. */
+static bool is_rejection(uint32_t failure)
 {
-    static const uint32_t ignored[] = {SQ_OK,           SQ_E_TIMEOUT,      SQ_E_KEY_NOT_FOUND,
-                                       SQ_E_KEY_EXISTS, SQ_E_PRECONDITION, SQ_E_CONFLICT,
-                                       SQ_E_NOT_LEADER};
-    uint64_t count = 0;
+    return failure != SQ_OK && failure != SQ_E_TIMEOUT && failure != SQ_E_KEY_NOT_FOUND &&
+           failure != SQ_E_KEY_EXISTS && failure != SQ_E_PRECONDITION && failure != SQ_E_CONFLICT &&
+           failure != SQ_E_NOT_LEADER;
+}
+
+/* Most faults break connections, so that alone justifies a control only for one seed. */
+static bool has_rejections(const struct run_result *result)
+{
+    const bool expects_breaks = result->fault_total > 0 && result->seed != CONTROL_SEED;
     for (uint32_t i = 0; i < STATUS_FAILURE_COUNT; i++) {
-        count += result->unanswered[i];
+        const bool is_break = i == SQ_E_REFUSED || i == SQ_E_CRASH;
+        if (result->unanswered[i] > 0 && is_rejection(i) && !(is_break && expects_breaks)) {
+            return true;
+        }
     }
-    for (uint32_t i = 0; i < ARRAY_COUNT(ignored); i++) {
-        count -= result->unanswered[ignored[i]];
+    return false;
+}
+
+/* Each error counts alone, so that those of a fault do not hide another one. */
+static bool rejects_differently(const struct run_result *own, const struct run_result *control)
+{
+    for (uint32_t i = 0; i < STATUS_FAILURE_COUNT; i++) {
+        const uint64_t fewer = min_u64(own->unanswered[i], control->unanswered[i]);
+        const uint64_t more = max_u64(own->unanswered[i], control->unanswered[i]);
+        if (is_rejection(i) && more > (REJECTED_FACTOR * fewer) + REJECTED_SLACK) {
+            return true;
+        }
     }
-    return result->fault_total == 0 ? count : 0;
+    return false;
 }
 
 /* The node whose readings may have changed the run, or NULL. Any error may explain its failure, or
@@ -63,7 +81,7 @@ static struct node *find_suspect(struct world *world, const struct run_result *r
         }
         worst = error_kib_of(node) > error_kib_of(worst) ? node : worst;
     }
-    if (error_kib_of(worst) > 0 && count_rejected(result) > 0) {
+    if (error_kib_of(worst) > 0 && has_rejections(result)) {
         return worst;
     }
     const bool is_flawed =
@@ -102,11 +120,8 @@ static bool differs(const struct run_result *own, const struct run_result *contr
 {
     const uint64_t gap = own->ok > control->ok ? own->ok - control->ok : control->ok - own->ok;
     const bool has_verdict = control->verdict == VERDICT_PASS || control->verdict == VERDICT_FAIL;
-    const uint64_t fewer = min_u64(count_rejected(own), count_rejected(control));
-    const uint64_t more = max_u64(count_rejected(own), count_rejected(control));
     return !has_verdict || has_failed_node(own) != has_failed_node(control) ||
-           more > (REJECTED_FACTOR * fewer) + REJECTED_SLACK ||
-           gap > 1 + (own->offered / SHARE_DIVISOR);
+           rejects_differently(own, control) || gap > 1 + (own->offered / SHARE_DIVISOR);
 }
 
 void size_control(struct runner *runner, struct run_result *result)

@@ -47,6 +47,13 @@ for case in '0:report, untouched' '3:reject, untouched' '3:reject, file'; do
         --set system.options.protocol=http --set system.options.port=8080 --set 'thresholds={success: [rate > 99%]}' \
         --set 'load={api: {rate: 50/s, arrivals: uniform, requests: [{path: /}]}}'
 done
+# The errors of a fault neither hide those rejections nor count as such.
+for case in 0:report 3:reject; do
+    scenario "shed, ${case#*:}, untouched" 'port: 8080'
+    expect_outcome "${case%:*}" "any(claims(\"interference\"); .topic == \"estimated-memory\") == (${case%:*} == 3)" -- run --set time.limit=3s \
+        --set system.options.protocol=http --set 'load={api: {rate: 50/s, arrivals: uniform, requests: [{path: /}]}}' --seeds 2 \
+        --set 'faults=[{name: f, kind: NodeChaos, action: kill, at: 1s, duration: 150ms}]'
+done
 
 # Ignored CPU time prevents a pass if it nears the limit. The computation never ends, so the host's speed does not matter.
 scenario 'compute, 9' 'ulimits: {cpu: 100}'
