@@ -81,6 +81,9 @@ expect_outcome 3 "$doubt" -- late "$quitter" "$(fault 60s 1s)" --set system.node
 expect_outcome 3 "$doubt" -- late "$quitter" "$(fault 45s 50s)" --set system.nodes=2 --set time.limit=105s
 expect_outcome 3 "$doubt" -- late "$quitter" "$(fault 27s 1s)" --set system.nodes=2 --set time.limit=105s
 expect_outcome 0 "$(resets 1)" -- late 'echo >&3' "$(fault 27s 62s)" --set system.nodes=2 --set time.limit=105s
+# Only a run without the fault exposes pings that stopped just before a long one.
+expect_outcome 3 "$doubt" -- late "$quitter" "$(fault 27s 62s)" --set system.nodes=2 --set time.limit=105s
+expect_outcome 3 "$doubt" -- late "${quitter/-gt 5/-gt 16}" "$(fault 82s 62s)" --set time.limit=160s
 
 # ---------------------------------------------------------------------------------------------- containers
 "$root/scenarios/compose/make-image.sh" oci box busybox >/dev/null || exit 2

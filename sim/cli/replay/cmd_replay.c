@@ -38,6 +38,7 @@
 #include "sim/worker/arms.h"
 #include "sim/worker/breakpoint_control.h"
 #include "sim/worker/size_control.h"
+#include "sim/worker/watchdog_control.h"
 #include "sim/worker/crash/crash.h"
 #include "sim/worker/episodes.h"
 #include "sim/worker/story/failure_trace.h"
@@ -546,6 +547,7 @@ static void run_controls(struct runner *runner, struct run_result *result)
 {
     breakpoint_control(runner, result);
     size_control(runner, result);
+    watchdog_control(runner, result);
 }
 
 static int replay(struct replay_arguments *arguments, struct opened *opened)

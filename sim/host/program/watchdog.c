@@ -65,6 +65,7 @@ static void count_ping(struct node *node, const struct watchdog_device *device, 
     }
     if (is_ping && device->is_running && device->is_open && device->has_keepalive) {
         const int64_t gap_ns = series->length.count > 0 ? monotonic_ns(node) - series->last_ns : 0;
+        operator_watchdog_pings(node)->total++;
         series->length.count++;
         series->length.span_ns += gap_ns;
         series->length.gap_ns_max = max_i64(series->length.gap_ns_max, gap_ns);
@@ -91,6 +92,10 @@ static void doubt_series(struct node *node)
     const int64_t silence_ns = start_ns != INT64_MAX ? start_ns - last_ns : INT64_MAX;
     /* A program that stays silent after a short fault may have stopped just before it. */
     const bool is_held = fault_has_acted_since(faults, now_ns - late_ns);
+    if (is_held && start_ns != INT64_MAX && series->length.count >= pings->cut.length.count) {
+        pings->cut =
+            (struct watchdog_cut){series->length, start_ns, now_ns, pings->total, pings->resets};
+    }
     if (is_held && silence_ns <= late_ns && series->length.count > 1 &&
         series->length.span_ns >= series->timeout_ns) {
         extend(&pings->proven, series->length);
@@ -125,6 +130,12 @@ static bool is_explained(struct node *node)
            (!pings->needs_node || is_longer(proven_length(node), pings->doubted_on_node));
 }
 
+const struct watchdog_cut *watchdog_doubtful_cut(struct node *node)
+{
+    const struct watchdog_cut *cut = &operator_watchdog_pings(node)->cut;
+    return cut->reset_ns > 0 && !is_longer(proven_length(node), cut->length) ? cut : NULL;
+}
+
 void watchdog_finish(struct node *node)
 {
     if (operator_watchdog(node)->has_excused_reset && !is_explained(node)) {
@@ -154,6 +165,7 @@ static void expire(void *context, struct sched_event *event)
                            "its host booted");
     }
     operator_watchdog_pings(node)->series = (struct watchdog_series){0};
+    operator_watchdog_pings(node)->resets++;
     fault_reset_host(faults, node, reboot_ns);
 }
 

@@ -26,7 +26,20 @@ struct watchdog_series {
     bool is_over;       /* the timer has stopped, or the node has */
 };
 
+/* A series that ended when a fault began. Only a run without that fault shows whether it would have
+ * continued (sim/worker/watchdog_control.h). These times are those of the world. */
+struct watchdog_cut {
+    struct watchdog_length length;
+    int64_t fault_ns;
+    int64_t reset_ns; /* 0: there is no such series */
+    uint64_t pings;   /* the node's totals before that reset */
+    uint64_t resets;
+};
+
 struct watchdog_pings {
+    uint64_t total;
+    uint64_t resets;
+    struct watchdog_cut cut; /* the longest one */
     struct watchdog_series series;
     /* The maxima of the series that were still regular when they ended. */
     struct watchdog_length proven;
@@ -39,5 +52,7 @@ struct watchdog_pings {
 };
 
 struct watchdog_pings *operator_watchdog_pings(struct node *node);
+/* The node's cut series. NULL: it has none, or another of its series is longer. */
+const struct watchdog_cut *watchdog_doubtful_cut(struct node *node);
 
 #endif
