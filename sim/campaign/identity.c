@@ -87,7 +87,8 @@ static bool accepts_voiding_cause(const char *line)
     while (end != NULL && (end[1] == ' ' || end[1] == '-')) {
         end = strchr(end + 1, '\n');
     }
-    static const char *const words[] = {"api-server", "shared-ipc", "unshared-network"};
+    static const char *const words[] = {"api-server", "shared-ipc", "unshared-network",
+                                        "ignored-socket-option"};
     for (uint32_t i = 0; i < ARRAY_COUNT(words); i++) {
         const char *found = strstr(line, words[i]);
         if (found != NULL && (end == NULL || found < end)) {

@@ -20,7 +20,7 @@ static const char *values_of(const struct sysctl_row *row, struct arena *arena)
 {
     const char *range = row->most == INT32_MAX
                             ? arena_printf(arena, "of at least %d", row->least)
-                            : arena_printf(arena, "from %d to %d", row->least, row->most);
+                            : arena_printf(arena, "from %d to %u", row->least, row->most);
     switch (row->type) {
     case SYSCTL_NUMBER:
         return arena_printf(arena, "a number %s", range);

@@ -45,7 +45,7 @@ struct sysctl_row {
     size_t offset;
     enum sysctl_type type;
     int32_t least;
-    int32_t most;
+    uint32_t most; /* a member has a value above INT32_MAX in its unsigned form */
 };
 
 extern const struct sysctl_row sysctl_rows[SYSCTL_ROWS];

@@ -195,6 +195,8 @@ void limit_note_discard(const struct run_spec *spec, struct run_result *result)
         limit_note_void(result, INTERFERENCE_SHARED_IPC);
     } else if (is_unaccepted(spec, result, INTERFERENCE_UNSHARED_NETWORK)) {
         limit_note_void(result, INTERFERENCE_UNSHARED_NETWORK);
+    } else if (is_unaccepted(spec, result, INTERFERENCE_IGNORED_OPTION)) {
+        limit_note_void(result, INTERFERENCE_IGNORED_OPTION);
     }
 }
 

@@ -120,8 +120,21 @@ for case in 0:kill '0:power-loss, unsynced: kept' '1:power-loss, unsynced: lost'
         --set "faults=[{name: off, kind: NodeChaos, action: ${case#*:}, at: 1s, duration: 200ms}, $slow]"
 done
 # It also does if the kill directly follows the submission.
-expect_outcome 0 -- durable 'aio, last, 0, 0' --set 'system.options.probes={sent: submitted}' --set disk.default.write=1ms \
-    --set 'faults=[{name: off, kind: NodeChaos, action: kill, when: {probe: sent}, duration: 200ms}]'
+killed()
+{
+    durable "$1, 0, 0" --set 'system.options.probes={sent: submitted}' --set disk.default.write=1ms \
+        --set 'faults=[{name: off, kind: NodeChaos, action: kill, when: {probe: sent}, duration: 200ms}]' "${@:2}"
+}
+expect_outcome 0 -- killed 'aio, last'
+# squall cannot finish the direct writes that wait for a thread. Linux may cancel buffered ones.
+expect_outcome 3 '.claims[.answer.claim].topic == "io-limit"' -- killed 'direct, crowded'
+expect_outcome 0 -- killed 'buffered, crowded'
+# The seed decides whether a buffered write survives that kill, and whether a write sees a later change of its buffer.
+mixed='check("process.runs") | .fail > 0 and .fail < 8'
+expect_outcome 1 "$mixed" -- killed 'buffered, last' --seeds 1..8
+for interface in buffered direct aio; do
+    expect_outcome 1 "$mixed" -- durable "$interface, reused, 0, 0" --seeds 1..8
+done
 
 # ---------------------------------------------------------------------------------------------- refusals
 refused()

@@ -39,7 +39,7 @@ passes interfaces
 passes options
 
 scenario without_effect
-expect 0 'refused-call: setsockopt \(TCP_WINDOW_CLAMP\)[^(]*$' -- squall run ipv6.yaml --allow-processes -j1
+expect 0 'refused-call: setsockopt \(TCP_CONGESTION\)[^(]*$' -- squall run ipv6.yaml --allow-processes -j1
 scenario outside
 expect 3 'refused-connection: "\[2001:db8::1\]:80"' -- squall run ipv6.yaml --allow-processes -j1
 

@@ -102,6 +102,22 @@ between 0 0 parting 2000 "$(cut 'duration: 80s')"
 between 0 0 impatient 2000 "$(cut 'duration: 9s')"
 between 200000 200000 stale 250
 between 100000 131072 stale 400
+host=127.0.0.1 between 200000 200000 shut 320
+host=127.0.0.1 between 100000 131072 shut 330
+roomy=$(setting server 'net.ipv4.tcp_wmem: 4096 262144 262144')
+between 200000 200000 stale 320 "$(link 'transport: datagram')" "$roomy"
+between 100000 131072 stale 330 "$(link 'transport: datagram')" "$roomy"
+# TCP_NOTSENT_LOWAT and its setting limit the unsent data, but do not slow down a transfer.
+for host in '' 127.0.0.1; do
+    between 70000 4000000 unsent 0
+    between 8192 65536 unsent 16384
+    between 8192 65536 unsent 0 "$(setting client 'net.ipv4.tcp_notsent_lowat: 16384')"
+done
+host=
+between 1 1 writable 1000
+between 0 0 writable 1000 "$(cut 'duration: 9s')"
+between 1 1 writable 0 "$(cut 'duration: 9s')"
+between 800 1600 bulk 20000000 "$far" "$(setting server 'net.ipv4.tcp_notsent_lowat: 16384')"
 # A reset is not retransmitted.
 between 0 0 abort 2000 "$(cut 'duration: 2s')"
 between 1 1 abort 4000 "$(cut 'duration: 2s')"
@@ -177,11 +193,34 @@ faults='faults=[
     {name: slow, kind: NetworkChaos, action: delay, delay: {latency: 300ms}, mode: all, every: 900ms, duration: 200ms},
     {name: narrow, kind: NetworkChaos, action: bandwidth, bandwidth: 2mbit, mode: all, every: 500ms, duration: 250ms}]'
 mix=(squall run tcp.yaml --allow-processes -j1 --restart --seeds 1..8)
-for settings in '' 'net.ipv4.tcp_wmem: 4096 4096 4096, net.ipv4.tcp_rmem: 4096 4096 4096'; do
+for settings in '' 'net.ipv4.tcp_wmem: 4096 4096 4096, net.ipv4.tcp_rmem: 4096 4096 4096' 'net.ipv4.tcp_notsent_lowat: 1'; do
     expect 0 -- "${mix[@]}" --set "$faults" "$(setting client "$settings")" "$(setting server "$settings")" \
         --set 'system.groups.client.options.command=[./transport, server-1, mix, "500"]'
 done
 host=127.0.0.1 between 1 600000 mix 2000
+host=127.0.0.1 between 1 600000 mix 500 "$(setting client 'net.ipv4.tcp_notsent_lowat: 1')"
 between 1 600000 mix 500 "$(link 'transport: datagram')"
+
+# An option that squall ignores prevents a verdict only if Linux would have applied it (tests/process/ignored_options.py).
+cp "$root/tests/process/ignored_options.py" .
+# ignored STATUS OPTION VALUE BYTES [FAULT]
+ignored()
+{
+    expect_outcome "$1" "any(claims(\"interference\"); .topic == \"ignored-socket-option\") == ($1 == 3)" -- \
+        squall run tcp.yaml --allow-processes -j1 --restart --seeds 1 --set time.limit=4s --set time.window=1s "$far" "${@:5}" \
+        --set 'checks=[always: process.runs]' --set 'system.groups.server.options.command=[python3, -S, ./ignored_options.py]' \
+        --set "system.groups.client.options.command=[python3, -S, ./ignored_options.py, $2, '$3', '$4']"
+}
+ignored 0 SO_MAX_PACING_RATE 1000 10000
+ignored 3 SO_MAX_PACING_RATE 1000 20000
+ignored 0 TCP_WINDOW_CLAMP 4096 4000
+ignored 3 TCP_WINDOW_CLAMP 4096 20000
+ignored 0 TCP_THIN_LINEAR_TIMEOUTS 1 100
+ignored 3 TCP_THIN_LINEAR_TIMEOUTS 1 100 "$(cut 'duration: 1500ms')"
+ignored 0 TCP_CONGESTION bbr 40000
+ignored 3 TCP_CONGESTION bbr 40000 "$(cut 'duration: 1500ms')"
+ignored 0 TCP_CONGESTION cubic 40000 "$(cut 'duration: 1500ms')"
+ignored 3 SO_TIMESTAMP 1 100
+ignored 0 IP_MINTTL 1 100
 
 finish

@@ -169,7 +169,7 @@ def options():
 def without_effect():
     own = socket.socket()
     own.setsockopt(socket.SOL_TCP, socket.TCP_NODELAY, 1)
-    own.setsockopt(socket.SOL_TCP, socket.TCP_WINDOW_CLAMP, 4096)
+    own.setsockopt(socket.SOL_TCP, socket.TCP_CONGESTION, b'reno')
 
 
 def outside():

@@ -258,8 +258,32 @@ static void check_epoll(void)
     CHECK(close(ends[1]) == 0 && next_ready(outer) == ends[0]);
 }
 
+/* The full window of the peer keeps data unsent. */
+static void check_unsent_limit(void)
+{
+    int ends[2];
+    long total = 0;
+    new_connection(ends);
+    set(ends[0], SOL_TCP, TCP_NOTSENT_LOWAT, 1000);
+    set(ends[0], SOL_TCP, TCP_NODELAY, 1);
+    for (long sent; (sent = send(ends[0], buffer, sizeof(buffer), MSG_DONTWAIT)) > 0 ||
+                    events_of(ends[0], POLLOUT, 100) != 0;) {
+        total += sent > 0 ? sent : 0;
+    }
+    CHECK(total > 1000 && total < (long)sizeof(buffer));
+    set(ends[0], SOL_TCP, TCP_NOTSENT_LOWAT, sizeof(buffer));
+    CHECK(events_of(ends[0], POLLOUT, 0) == POLLOUT);
+    set(ends[0], SOL_TCP, TCP_NOTSENT_LOWAT, 1000);
+    CHECK(events_of(ends[0], POLLOUT, 0) == 0);
+    CHECK(recv(ends[1], buffer, (size_t)total, MSG_WAITALL) == total);
+    CHECK(events_of(ends[0], POLLOUT, 5000) == POLLOUT);
+    close(ends[0]);
+    close(ends[1]);
+}
+
 static void check_local(void)
 {
+    check_unsent_limit();
     int ends[2];
     check_endings();
     check_listeners();

@@ -9,6 +9,8 @@
  *   greet    how many connections the server has accepted after NUMBER connects
  *   fill     the bytes that the client can write to a server that does not read. NUMBER is the
  *            SO_SNDBUF of the client, or 0.
+ *   unsent   SIOCOUTQNSD after the same. NUMBER is the TCP_NOTSENT_LOWAT of the client, or 0.
+ *   writable 1 if a socket with that option is writable after 24,000 bytes, 2 s after its start
  *   lost     the bytes that arrive if the server closes with unread data after NUMBER bytes
  *   silent, keepalive, half
  *            the milliseconds until a read fails. The client reads NUMBER bytes after 2 s, and the
@@ -18,7 +20,8 @@
  *            closed
  *   orphan   the bytes that arrive within 1 s of each other, if the client starts to read after
  *            2 s. The server has closed after NUMBER bytes. An end of file must follow only all.
- *   stale    the bytes that arrive of 200,000, if the client starts to read after NUMBER seconds
+ *   stale    the bytes that arrive of 200,000, if the client starts to read after NUMBER seconds.
+ *            With `shut`, it has shut down its side.
  *   parting, impatient, abort
  *            1 if the client learns within 300 s that the server has closed after NUMBER ms.
  *            With `impatient`, the server has a TCP_USER_TIMEOUT of 3 s. With `abort`, it resets.
@@ -30,6 +33,7 @@
  *   nagle, nodelay, quickack, cork, more, vector, corked, sendfile
  *            the mean microseconds of NUMBER requests, whose replies have a header and a body */
 #include <errno.h>
+#include <linux/sockios.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -39,6 +43,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/sendfile.h>
 #include <sys/uio.h>
@@ -198,14 +203,14 @@ static void answer(int link, const struct request *request, long accepted)
         pause();
     } else if (is(request, "greet")) {
         CHECK(send(link, &accepted, sizeof(accepted), 0) == sizeof(accepted));
-    } else if (is(request, "stale")) {
+    } else if (is(request, "stale") || is(request, "shut")) {
         send_pattern(link, STALE_BYTES);
     } else if (is_parting(request)) {
         set_tcp(link, TCP_USER_TIMEOUT, is(request, "impatient") ? 3000 : 0);
         set_linger(link, (struct linger){is(request, "abort"), 0});
         usleep((useconds_t)request->number * 1000);
     } else if (is(request, "fill") || is(request, "linger") || is(request, "unacked") ||
-               is(request, "resent")) {
+               is(request, "resent") || is(request, "unsent") || is(request, "writable")) {
         sleep(5);
     } else if (is(request, "overflow")) {
         serve_slowly(link, request->number);
@@ -280,6 +285,20 @@ static long fill(int link)
         }
     }
     return done;
+}
+
+static long count_unsent(int link)
+{
+    int bytes = 0;
+    CHECK(fill(link) > 0 && ioctl(link, SIOCOUTQNSD, &bytes) == 0);
+    return bytes;
+}
+
+static long is_writable_later(int link)
+{
+    sleep(2);
+    send_pattern(link, 24000);
+    return poll(&(struct pollfd){link, POLLOUT, 0}, 1, 300);
 }
 
 static long overflow(int link, long count)
@@ -447,7 +466,12 @@ static long measure(const struct request *request)
     if (is(request, "orphan")) {
         return receive_later(link, request->number);
     }
-    if (is(request, "stale")) {
+    if (is(request, "unsent") || is(request, "writable")) {
+        set_tcp(link, TCP_NOTSENT_LOWAT, (int)request->number);
+        return is(request, "unsent") ? count_unsent(link) : is_writable_later(link);
+    }
+    if (is(request, "stale") || is(request, "shut")) {
+        CHECK(is(request, "stale") || shutdown(link, SHUT_WR) == 0);
         sleep((unsigned)request->number);
         return receive_all(link);
     }

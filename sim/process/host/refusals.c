@@ -6,6 +6,7 @@
 #include "sim/host/env_notes.h"
 #include "sim/process/arch/arch.h"
 #include "sim/process/host/blame.h"
+#include "sim/process/host/net/tcp_ignored.h"
 #include "sim/process/host/paths.h"
 #include "sim/process/host/process.h"
 #include "sim/host/program/dns_zone.h"
@@ -221,6 +222,10 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
         _Static_assert(SHM_THREADS == 256 && SHM_PROCESSES == 128, "messages state the limits");
         env->trace->log(env, PROGRAM_REFUSED "the call %s (too many threads or processes)", call);
         program_reach_thread_limit(env);
+        return;
+    }
+    if (reason == REFUSAL_IGNORED_OPTION) {
+        tcp_ignored_report(process, argument);
         return;
     }
     if (reason == REFUSAL_LEAK_CHECK) {

@@ -152,6 +152,7 @@ struct shm {
     bool lacks_pages;       /* no page was left for the data of a socket or a pipe */
     bool lacks_workers;     /* no thread was left for an asynchronous request */
     bool has_async;         /* `async` is in use. Reading it earlier would cost page faults. */
+    uint32_t queued_writes; /* direct asynchronous writes that still wait for a thread */
     int32_t host_errno;     /* a host call failed for lack of a resource; 0: none */
     struct shm_thread thread[SHM_THREADS];
     struct shm_process process[SHM_PROCESSES];

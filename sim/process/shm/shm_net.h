@@ -94,7 +94,11 @@ enum shm_socket_option {
     SOCKET_CORK,
     SOCKET_QUICK_ACK,
     SOCKET_DEFER_ACCEPT_S,
-    SOCKET_FIN_TIMEOUT_S, /* 0: net.ipv4.tcp_fin_timeout; negative: there is no FIN_WAIT2 */
+    SOCKET_FIN_TIMEOUT_S,    /* 0: net.ipv4.tcp_fin_timeout; negative: there is no FIN_WAIT2 */
+    SOCKET_UNSENT_LOW_WATER, /* unsigned; 0: net.ipv4.tcp_notsent_lowat */
+    SOCKET_PACING_RATE,      /* unsigned; only tcp_ignored.c reads this and the next two */
+    SOCKET_WINDOW_CLAMP,
+    SOCKET_LINEAR_TIMEOUTS,
     SOCKET_IPV6_ONLY,
     SOCKET_IPV6_CLASS,
     SOCKET_IPV6_HOPS,
@@ -119,6 +123,7 @@ struct shm_socket_options {
     int32_t linger_s;
     bool fixes_send_buffer; /* the program has set its size, so it does not grow */
     bool fixes_receive_buffer;
+    bool has_other_congestion;  /* the program has chosen another algorithm than CUBIC */
     int64_t receive_timeout_ns; /* 0: none */
     int64_t send_timeout_ns;
 };

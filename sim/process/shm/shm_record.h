@@ -72,6 +72,7 @@ enum shm_refusal {
     REFUSAL_LEAK_CHECK,        /* no call has failed: LeakSanitizer is turned off */
     REFUSAL_COPIED_BREAKPOINT, /* no call has failed: the program has run a copy of one */
     REFUSAL_CPU_QUERY, /* a file may have an unreplaced query. With an error, it does not fault. */
+    REFUSAL_IGNORED_OPTION, /* no call has failed: Linux would have applied a socket option */
     REFUSAL_COUNT,
 };
 

@@ -63,6 +63,13 @@ static inline bool shm_tcp_is_writable(const struct shm_tcp *tcp)
     return tcp->window > 0 && tcp->window >= tcp->window_min;
 }
 
+/* A write needs fewer unsent bytes than this. UINT32_MAX: there is no limit. */
+static inline uint32_t shm_unsent_limit(const struct shm *shm, const struct shm_socket *socket)
+{
+    const int32_t own = socket->options.value[SOCKET_UNSENT_LOW_WATER];
+    return (uint32_t)(own != 0 ? own : shm->settings.tcp_notsent_lowat);
+}
+
 static inline bool shm_is_udp(const struct shm_socket *socket)
 {
     return socket->transport == IPPROTO_UDP;

@@ -15,6 +15,8 @@
  *   exit, landed    a child exits or is killed during its write
  *   killed          the same, and its write must not overwrite a later one
  *   last            there is no sync, and the program prints a line after the submission
+ *   crowded         the same, but 70 other writes come first
+ *   reused          the program clears the buffer during the write, and then syncs
  *   late            there is no sync, and the write begins after about 900 ms */
 #include "ring.h"
 
@@ -25,6 +27,7 @@
 
 #define BLOCK 4096
 #define PLACE 8192
+#define CROWD 70
 
 static _Alignas(BLOCK) char block[BLOCK];
 static bool is_aio;
@@ -119,6 +122,23 @@ static void sync_beside_thread(const char *order)
     require(fsync(file) == 0 && pthread_join(thread, NULL) == 0, "fsync");
 }
 
+static void submit_last(int others)
+{
+    usleep(500000);
+    for (int i = 0; i <= others; i++) {
+        submit_write();
+    }
+    dprintf(1, "submitted\n");
+}
+
+static void reuse_buffer(void)
+{
+    start_write();
+    memset(block, 0, BLOCK);
+    finish();
+    require(fsync(file) == 0, "fsync");
+}
+
 static void store(const char *order, char **range)
 {
     if (strcmp(order, "killed") == 0) {
@@ -133,10 +153,12 @@ static void store(const char *order, char **range)
         require(fsync(file) == 0, "fsync");
         return;
     }
-    if (strcmp(order, "last") == 0) {
-        usleep(500000);
-        submit_write();
-        dprintf(1, "submitted\n");
+    if (strcmp(order, "last") == 0 || strcmp(order, "crowded") == 0) {
+        submit_last(strcmp(order, "last") == 0 ? 0 : CROWD);
+        return;
+    }
+    if (strcmp(order, "reused") == 0) {
+        reuse_buffer();
         return;
     }
     if (strcmp(order, "late") == 0) {

@@ -177,6 +177,8 @@ const struct call calls[] = {
     INTEGER_OPTION(TCP, SOL_TCP, OF(TCP_USER_TIMEOUT), -1, 0, 900000),
     INTEGER_OPTION(TCP, SOL_IP, OF(IP_FREEBIND, IP_BIND_ADDRESS_NO_PORT), 0, 1),
     INTEGER_OPTION(TCP, SOL_TCP, OF(TCP_NODELAY, TCP_CORK), 0, 1),
+    /* After a disconnect, Linux counts a whole window as unsent. sockets.c compares low limits. */
+    INTEGER_OPTION(TCP, SOL_TCP, OF(TCP_NOTSENT_LOWAT), -1, 0, 1 << 20),
     INTEGER_OPTION(TCP, SOL_TCP, OF(TCP_LINGER2), 0, 30),
     INTEGER_OPTION(TCP, SOL_TCP, OF(TCP_DEFER_ACCEPT), -1, 0), /* more would make accept wait */
     CALL(setsockopt, TCP, 3, CLOSED, SOCKET, OF(SOL_TCP), OF(TCP_QUICKACK), INT(1), OR(1, 4)),

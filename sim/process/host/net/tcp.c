@@ -11,12 +11,14 @@
 #include "sim/process/host/kept_state.h"
 #include "sim/process/host/net/tcp_accept.h"
 #include "sim/process/host/net/tcp_client.h"
+#include "sim/process/host/net/tcp_ignored.h"
 #include "sim/process/host/net/tcp_input.h"
 #include "sim/process/host/net/tcp_output.h"
 #include "sim/process/host/net/time_wait.h"
 #include "sim/host/program/backlog.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/program.h"
+#include "sim/host/program/program_load.h"
 #include "sim/host/program/services.h"
 
 #include <errno.h>
@@ -219,6 +221,8 @@ static bool on_numbered(struct process *process, uint32_t socket, const struct m
             return true;
         }
         tcp_input_receive(process, socket, message, data);
+    } else if ((message->flags & MESSAGE_IS_ORPHAN) != 0) {
+        tcp_input_orphan(process, socket);
     }
     const bool has_room = tcp_output_receive(process, socket, message);
     return stream->is_pending ? tcp_accept_on_message(process, socket)
@@ -316,9 +320,14 @@ static void send_reset(struct process *process, struct stream *stream)
 /* A closed socket has its own limit on retransmissions, unless it has TCP_USER_TIMEOUT. */
 static void send_rest(struct process *process, uint32_t socket)
 {
-    const struct stream *stream = tcp_stream(process, socket);
+    struct stream *stream = tcp_stream(process, socket);
     const int64_t limit_ms = stream->options.value[SOCKET_USER_TIMEOUT_MS];
     tcp_output_flush(process, socket);
+    if (stream->tcp == NULL && stream->out.sent > stream->out.limit) {
+        tcp_message_send_next(process, stream,
+                              (struct message){.kind = MESSAGE_TAKEN, .flags = MESSAGE_IS_ORPHAN},
+                              (struct sq_buffer){NULL, 0});
+    }
     kernel_set_retries(stream->tcp, TCP_ORPHAN_RETRIES);
     if (stream->tcp != NULL && limit_ms > 0) {
         tcp_give_up_after(stream->tcp, limit_ms * NS_PER_MS);
@@ -383,6 +392,9 @@ static void on_send(struct process *process, struct shm_record_send send, struct
         return;
     }
     traffic_send(stream->traffic, data.data, data.size);
+    if (tcp_socket(process, socket)->options.value[SOCKET_PACING_RATE] != -1) {
+        tcp_ignored_on_write(process, socket, data.size);
+    }
     process->has_sent |= stream->kind == STREAM_CLIENT ||
                          (stream->kind == STREAM_NODE && stream->peer != process->env->self);
     if (stream->kind == STREAM_CLIENT) {
@@ -542,6 +554,10 @@ static bool on_progress(struct sq_env *env, uint64_t tag)
 static void on_retransmit(struct sq_env *env, uint32_t segments)
 {
     process_of(env)->shm->net.counters.retransmissions += segments;
+    if (process_of(env)->streams->has_ignored_recovery) { /* a connection is not reentrant */
+        process_of(env)->streams->has_retransmitted = true;
+        kernel_set_timer(env, kernel_now(env));
+    }
 }
 
 /* A program that has run ahead may have changed the socket's options in the future. */
@@ -567,6 +583,10 @@ static bool on_timer(struct sq_env *env)
 {
     struct process *process = process_of(env);
     bool has_work = false;
+    if (process->streams->has_retransmitted) {
+        process->streams->has_retransmitted = false;
+        tcp_ignored_on_retransmit(process);
+    }
     for (uint32_t i = 1; i < process->streams->end; i++) {
         has_work = run_timers(process, i) || has_work;
         has_work = deliver_local(process) || has_work;
@@ -582,6 +602,9 @@ static void on_process_exit(struct sq_env *env)
         return;
     }
     kept_state_save(process);
+    if (process->shm->queued_writes > 0) { /* Linux would finish them */
+        program_reach_io_limit(env, "a node was killed while direct writes waited for a thread");
+    }
     for (uint32_t i = 1; i <= process->shm->net.socket_end; i++) {
         const struct shm_socket *socket = tcp_socket(process, i);
         const struct stream *stream = tcp_stream(process, i);

@@ -59,6 +59,7 @@ struct tcp_input {
     uint32_t update_count;
     int64_t stalled_ns;  /* since when the sender has waited for the window */
     int64_t orphaned_ns; /* when it was closed */
+    bool is_orphan;      /* without a connection in the network: the sender is closed */
     bool is_abandoned;   /* it has given up the withheld data */
     bool withholds_fin;
     bool is_interactive; /* the peer knows that this end delays its acknowledgements */

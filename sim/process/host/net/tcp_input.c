@@ -13,6 +13,7 @@
 #include "sim/base/units.h"
 #include "sim/host/program/program_load.h"
 #include "sim/process/host/kept_state.h"
+#include "sim/process/host/net/tcp_ignored.h"
 
 #include <errno.h>
 
@@ -127,10 +128,47 @@ static bool was_lost(const struct stream *stream, const struct tcp_update *updat
     return now_ns - update->sent_ns > PROBE_NS_MIN + tcp_status(stream->tcp).round_trip_ns;
 }
 
+/* The same without a connection in the network, where every probe gets an answer. */
+static int64_t orphan_end_ns(const struct tcp_input *in)
+{
+    int64_t interval_ns = PROBE_NS_MIN;
+    int64_t at_ns = in->stalled_ns + interval_ns;
+    while (at_ns < in->orphaned_ns || interval_ns < PROBE_NS_MAX) {
+        interval_ns = min_i64(2 * interval_ns, PROBE_NS_MAX);
+        at_ns += interval_ns;
+    }
+    return at_ns;
+}
+
+void tcp_input_orphan(struct process *process, uint32_t socket)
+{
+    struct tcp_input *in = &tcp_stream(process, socket)->in;
+    in->is_orphan = true;
+    in->orphaned_ns = kernel_now(process->env);
+    kernel_set_timer(process->env, orphan_end_ns(in));
+}
+
+/* Returns true if the connection has failed. */
+static bool expire_orphan(struct process *process, uint32_t socket)
+{
+    struct shm_socket *own = tcp_socket(process, socket);
+    const int64_t end_ns = orphan_end_ns(&tcp_stream(process, socket)->in);
+    if (kernel_now(process->env) < end_ns) {
+        kernel_set_timer(process->env, end_ns);
+        return false;
+    }
+    own->state = own->state == SOCKET_IDLE ? SOCKET_OPEN : own->state; /* the FIN came too early */
+    tcp_fail(process, socket, ECONNRESET);
+    return true;
+}
+
 bool tcp_input_resume(struct process *process, uint32_t socket)
 {
     struct stream *stream = tcp_stream(process, socket);
     struct tcp_input *in = &stream->in;
+    if (in->is_orphan) {
+        return in->received > in->limit && expire_orphan(process, socket);
+    }
     const uint64_t withheld_bytes = in->withheld_bytes;
     while (in->update_count > 0 && tcp_acknowledged_count(stream->tcp) >= in->updates[0].messages) {
         const int64_t now_ns = kernel_now(process->env);
@@ -155,6 +193,7 @@ static void await_admission(struct process *process, uint32_t socket)
     struct stream *stream = tcp_stream(process, socket);
     struct tcp_input *in = &stream->in;
     if (stream->tcp == NULL) {
+        in->stalled_ns = kernel_now(process->env);
         admit(process, socket, in->limit);
     } else if (in->withheld != NULL) {
         in->update_count += in->update_count < TCP_UPDATES_MAX ? 1 : 0;
@@ -192,9 +231,12 @@ void tcp_input_receive(struct process *process, uint32_t socket, const struct me
     const uint64_t room = in->withheld == NULL ? in->limit - min_u64(in->limit, in->received) : 0;
     const size_t size = stream->peer == process->env->self ? data.size : min_u64(data.size, room);
     traffic_receive(stream->traffic, data.data, data.size);
+    if (own->options.value[SOCKET_WINDOW_CLAMP] != 0) {
+        tcp_ignored_on_arrival(process, socket, data.size);
+    }
     in->received += data.size;
     in->data_ns = kernel_now(process->env);
-    in->stalled_ns = size > 0 ? in->data_ns : in->stalled_ns;
+    in->stalled_ns = room > 0 ? in->data_ns : in->stalled_ns;
     in->orphaned_ns = in->withheld == NULL ? in->data_ns : in->orphaned_ns;
     if (size < data.size) {
         withhold(process, in, (struct sq_buffer){(const char *)data.data + size, data.size - size});

@@ -16,6 +16,8 @@ void tcp_input_update(struct process *process, struct shm_record_taken taken);
 /* Admits withheld data whose window update is acknowledged. If the sender has given that up, the
  * connection may fail. True: the program can see a change. */
 bool tcp_input_resume(struct process *process, uint32_t socket);
+/* A MESSAGE_IS_ORPHAN has arrived. */
+void tcp_input_orphan(struct process *process, uint32_t socket);
 /* TCP_QUICKACK: acknowledges the received data, and stops delaying acknowledgements. */
 void tcp_input_hurry(struct process *process, uint32_t socket);
 /* The connection has failed. Data beyond the window is discarded, and so is a FIN after it. */

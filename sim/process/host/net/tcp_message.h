@@ -23,10 +23,11 @@ enum message_kind {
 
 enum message_flag {
     MESSAGE_IS_IPV6 = 1,
-    MESSAGE_IS_QUEUED = 2, /* the program has put the data into the peer's socket itself */
-    MESSAGE_IS_ANSWER = 4, /* the sender delays its acknowledgements from now on */
-    MESSAGE_IS_QUICK = 8,  /* it stops delaying them */
-    MESSAGE_IS_BOUND = 16, /* the program has chosen the source port of this request */
+    MESSAGE_IS_QUEUED = 2,  /* the program has put the data into the peer's socket itself */
+    MESSAGE_IS_ANSWER = 4,  /* the sender delays its acknowledgements from now on */
+    MESSAGE_IS_QUICK = 8,   /* it stops delaying them */
+    MESSAGE_IS_BOUND = 16,  /* the program has chosen the source port of this request */
+    MESSAGE_IS_ORPHAN = 32, /* the sender is closed, and has sent data beyond the window */
 };
 
 struct message {
@@ -46,8 +47,10 @@ struct streams {
     uint64_t withheld_bytes; /* in the chunks of all connections (tcp_input.c) */
     uint32_t end;            /* higher entries are not initialized */
     uint32_t local_count;
-    uint32_t hints;       /* a bit for each enum tcp_hint that the log has */
-    bool has_due_clients; /* see tcp_client_on_timer */
+    uint32_t hints;            /* a bit for each enum tcp_hint that the log has */
+    bool has_ignored_recovery; /* a socket has had an option for tcp_ignored_on_retransmit */
+    bool has_retransmitted;    /* that function is due */
+    bool has_due_clients;      /* see tcp_client_on_timer */
     struct {
         struct message message;
         struct sq_buffer data; /* must stay valid until tcp.c has delivered it */

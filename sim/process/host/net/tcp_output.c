@@ -223,6 +223,22 @@ static uint32_t adjust_capacity(const struct sender *sender, const struct tcp_st
     return max_u32((uint32_t)*bytes, (uint32_t)shm->settings.tcp_wmem[SYSCTL_SIZE_MIN]);
 }
 
+/* TCP_NOTSENT_LOWAT stops a writer at the limit, and wakes it below half of that
+ * (tcp_stream_memory_free). No write to such a socket is plain. */
+static void limit_unsent(const struct sender *sender, uint32_t limit)
+{
+    struct tcp_output *out = sender->out;
+    struct shm_tcp *tcp = &sender->socket->tcp;
+    const uint64_t written = out->granted - tcp->window;
+    const uint64_t unsent = written - min_u64(out->sent, out->limit);
+    const bool is_writable = shm_tcp_is_writable(tcp) && 2 * unsent < limit;
+    tcp->window =
+        unsent < limit ? (uint32_t)min_u64(tcp->window, limit - unsent + OVERRUN_BYTES) : 0;
+    tcp->window_min = is_writable ? 0 : UINT32_MAX;
+    out->granted = written + tcp->window;
+    out->is_refilling |= unsent > 0;
+}
+
 /* It must not run for a plain write, because the program may have run ahead of that. */
 static bool refill(const struct sender *sender)
 {
@@ -239,6 +255,10 @@ static bool refill(const struct sender *sender)
     tcp->reserve = has_acks ? OVERRUN_BYTES + capacity - capacity / RESERVE_SHARE : 0;
     tcp->window_min = has_acks ? OVERRUN_BYTES + capacity / WRITABLE_SHARE : 0;
     out->is_refilling = has_acks && tcp->window <= tcp->reserve;
+    const uint32_t limit = shm_unsent_limit(sender->process->shm, sender->socket);
+    if (limit != UINT32_MAX) {
+        limit_unsent(sender, limit);
+    }
     if (was_writable || !shm_tcp_is_writable(tcp)) {
         return false;
     }

@@ -18,6 +18,7 @@
 #define WORKERS_MAX  65                    /* of a process, including the free one */
 #define WORKER_SLOTS (SHM_THREADS * 3 / 4) /* beyond these, one worker per process blocks */
 #define FLUSH_TRIES  100
+#define SUM_FACTOR   UINT64_C(0x9e3779b97f4a7c15)
 
 struct async_process {
     struct shm_description *epoll; /* has the interests of its requests, and wakes its workers */
@@ -176,6 +177,12 @@ struct async_request *async_new(struct async_context *context)
     return request;
 }
 
+static void set_queued_write(struct async_request *request, bool is_queued)
+{
+    shm->queued_writes += (uint32_t)is_queued - (uint32_t)request->is_queued_write;
+    request->is_queued_write = is_queued;
+}
+
 static void unlink_request(struct async_request *request)
 {
     struct async_context *context = request->context;
@@ -184,6 +191,7 @@ static void unlink_request(struct async_request *request)
     *(request->next != NULL ? &request->next->previous : &context->last) = request->previous;
     context->request_count--;
     own_state()->requests--;
+    set_queued_write(request, false);
     if (request->interest != 0) {
         epoll_unwatch(request->interest);
     }
@@ -367,10 +375,17 @@ static bool is_disk_write(const struct async_request *request)
            opcode == IORING_OP_WRITE_FIXED;
 }
 
-/* A direct write spends its delay in the file system, where it outlives a killed node. */
+static bool is_in_memory(const struct shm_description *file)
+{
+    const uint32_t mount = file->object >> FS_MOUNT_SHIFT;
+    return mount != FS_MOUNT_DISK && mount < FS_MOUNTS;
+}
+
+/* A write spends its delay in the file system, where it can outlive a killed node. */
 long async_delay(struct async_request *request)
 {
-    if (is_disk_write(request) && (request->file->flags & O_DIRECT) != 0) {
+    if (is_disk_write(request) && !is_in_memory(request->file)) {
+        set_queued_write(request, (request->file->flags & O_DIRECT) != 0);
         return async_schedule(request, shm->now_ns);
     }
     const bool is_late = shm_random(&shm->sched_rng) % FS_LATE_ODDS == 0;
@@ -407,6 +422,7 @@ void async_run(struct async_request *request)
     SHM_ASSERT(request->process == process_self() && request->state != ASYNC_RUNNING);
     if (request->state != ASYNC_ENDING) {
         request->state = ASYNC_RUNNING;
+        set_queued_write(request, false);
         request->due_ns = SHM_NEVER;
         if (request->interest != 0) {
             epoll_unlist(request->interest);
@@ -584,13 +600,48 @@ long async_call(const struct async_request *request, long number, const struct s
     return result;
 }
 
+/* A positive checksum of a request's buffers. */
+static long sum_buffers(const long *arg)
+{
+    const struct async_request *request = POINTER(const struct async_request, arg[0]);
+    uint64_t sum = 0;
+    for (int i = 0; i < request->count; i++) {
+        const uint8_t *bytes = request->parts[i].iov_base;
+        size_t left = request->parts[i].iov_len;
+        for (uint64_t word; left >= sizeof(word); left -= sizeof(word), bytes += sizeof(word)) {
+            __builtin_memcpy(&word, bytes, sizeof(word));
+            sum = ((sum << 5 | sum >> 59) ^ word) * SUM_FACTOR;
+        }
+        for (; left > 0; left--) {
+            sum = (sum ^ *bytes++) * SUM_FACTOR;
+        }
+    }
+    return (long)(sum >> 1);
+}
+
+/* Linux may read the buffer of a write at any time until its completion. If the buffer has changed
+ * by then, the seed decides whether a second write replaces the data. */
+static long write_in_place(const struct async_request *request, const struct syscall_args *args)
+{
+    const long before = trap_guarded(sum_buffers, (const long[]){ARG(request)});
+    const long result = async_call(request, SYS_pwritev2, args);
+    const long after =
+        result > 0 ? trap_guarded(sum_buffers, (const long[]){ARG(request)}) : before;
+    return after == before || after == TRAP_FAULT || shm_random(&shm->sched_rng) % 2 == 0
+               ? result
+               : async_call(request, SYS_pwritev2, args);
+}
+
 long async_transfer(const struct async_request *request, bool is_write, int64_t offset,
                     uint32_t flags)
 {
     const long number = is_write ? SYS_pwritev2 : SYS_preadv2;
     struct syscall_args args = {
         {request->descriptor, ARG(request->parts), request->count, offset, 0, flags}};
-    const long result = async_call(request, number, &args);
+    const bool is_in_place = thread_self()->is_worker && is_disk_write(request) && offset >= 0 &&
+                             (flags & RWF_APPEND) == 0 && (request->file->flags & O_APPEND) == 0;
+    const long result =
+        is_in_place ? write_in_place(request, &args) : async_call(request, number, &args);
     args.arg[3] = FD_AT_OFFSET;
     return result == -ESPIPE ? async_call(request, number, &args) : result;
 }

@@ -58,7 +58,8 @@ struct async_request {
     struct async_request *next;
     uint32_t process;
     enum async_state state;
-    bool blocks; /* it needs a worker of its own */
+    bool blocks;          /* it needs a worker of its own */
+    bool is_queued_write; /* shm->queued_writes counts it */
     uint32_t interest;
     int64_t due_ns;
     long result;

@@ -407,11 +407,22 @@ static long send_on(struct shm_socket *socket, struct socket_call *call)
     return socket_count(&shm->net.counters.out, socket, call, sent);
 }
 
+/* True if Linux would report times of arrival, which squall keeps only for internet datagrams. */
+static bool lacks_timestamps(const struct shm_socket *socket)
+{
+    const int32_t *options = socket->options.value;
+    return (options[SOCKET_TIMESTAMP_US] != 0 || options[SOCKET_TIMESTAMP_NS] != 0) &&
+           (shm_is_tcp(socket) || (socket->family == AF_UNIX && socket->type != SOCK_STREAM));
+}
+
 static long receive_on(struct shm_socket *socket, struct socket_call *call)
 {
     call->until_ns = deadline_of(socket, socket->options.receive_timeout_ns, call->flags);
     const long got = shm_is_tcp(socket) ? socket_short_receive(socket, call)
                                         : methods_of(socket)->receive(socket, call);
+    if (got > 0 && call->control_size > 0 && lacks_timestamps(socket)) {
+        outbox_refuse(REFUSAL_IGNORED_OPTION, "SO_TIMESTAMP", 0);
+    }
     return socket_count(&shm->net.counters.in, socket, call, got);
 }
 

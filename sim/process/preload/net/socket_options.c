@@ -74,6 +74,10 @@ static const struct integer_option {
     [SOCKET_QUICK_ACK] = {SOL_TCP, TCP_QUICKACK, 1, BOOLEAN},
     [SOCKET_DEFER_ACCEPT_S] = {SOL_TCP, TCP_DEFER_ACCEPT, 0, 0, INT_MAX, CLAMP_RETRIES},
     [SOCKET_FIN_TIMEOUT_S] = {SOL_TCP, TCP_LINGER2, 0, -1, RETRY_S_MAX, CLAMP_NEAREST},
+    [SOCKET_UNSENT_LOW_WATER] = {SOL_TCP, TCP_NOTSENT_LOWAT, 0, ANY},
+    [SOCKET_PACING_RATE] = {SOL_SOCKET, SO_MAX_PACING_RATE, -1, ANY},
+    [SOCKET_WINDOW_CLAMP] = {SOL_TCP, TCP_WINDOW_CLAMP, 0, ANY},
+    [SOCKET_LINEAR_TIMEOUTS] = {SOL_TCP, TCP_THIN_LINEAR_TIMEOUTS, 0, RANGE(0, 1)},
     [SOCKET_IPV6_ONLY] = {SOL_IPV6, IPV6_V6ONLY, 0, BOOLEAN},
     [SOCKET_IPV6_CLASS] = {SOL_IPV6, IPV6_TCLASS, 0, 0, UINT8_MAX, CLAMP_DEFAULT},
     [SOCKET_IPV6_HOPS] = {SOL_IPV6, IPV6_UNICAST_HOPS, 64, 0, UINT8_MAX, CLAMP_DEFAULT},
@@ -101,13 +105,9 @@ static const struct integer_option {
     {SOL_SOCKET, SO_MARK, 0, ANY},
     {SOL_SOCKET, SO_BUSY_POLL, 0, RANGE(0, INT_MAX)},
     {SOL_SOCKET, SO_INCOMING_CPU, -1, ANY},
-    {SOL_SOCKET, SO_MAX_PACING_RATE, -1, ANY},
     {SOL_SOCKET, SO_PASSSEC, 0, BOOLEAN},
-    {SOL_TCP, TCP_WINDOW_CLAMP, 0, ANY},
-    {SOL_TCP, TCP_THIN_LINEAR_TIMEOUTS, 0, RANGE(0, 1)},
     {SOL_TCP, TCP_FASTOPEN, 0, RANGE(0, INT_MAX)},
     {SOL_TCP, TCP_FASTOPEN_CONNECT, 0, RANGE(0, 1)},
-    {SOL_TCP, TCP_NOTSENT_LOWAT, 0, ANY},
     {SOL_IP, IP_MINTTL, 0, RANGE(0, 255)},
 };
 #define INTEGER_COUNT (sizeof(integers) / sizeof(integers[0]))
@@ -188,22 +188,6 @@ static long check_change(const struct shm_socket *socket, size_t index, int valu
                : 0;
 }
 
-/* True if the option would change what a program observes on Linux, but has no effect here. */
-static bool is_missed(const struct shm_socket *socket, const struct integer_option *option)
-{
-    const int name = option->name;
-    switch (option->level) {
-    case SOL_SOCKET:
-        return name == SO_MAX_PACING_RATE ||
-               ((name == SO_TIMESTAMP || name == SO_TIMESTAMPNS) && !shm_has_datagrams(socket));
-    case SOL_TCP:
-        return name == TCP_WINDOW_CLAMP || name == TCP_NOTSENT_LOWAT ||
-               name == TCP_THIN_LINEAR_TIMEOUTS;
-    default:
-        return name == (option->level == SOL_IP ? IP_MINTTL : IPV6_MINHOPCOUNT);
-    }
-}
-
 static void apply_change(struct shm_socket *socket, size_t index)
 {
     const struct integer_option *option = &integers[index];
@@ -213,12 +197,14 @@ static void apply_change(struct shm_socket *socket, size_t index)
         shm_notify(shm, socket->description, SHM_ALL_EVENTS);
     } else if (index == SOCKET_IPV6_ONLY && !socket->inet.is_address_bound) {
         socket->inet.own.address = inet_wildcard(socket);
-    } else if (is_missed(socket, option)) {
-        const enum flag_set set = option->level == SOL_SOCKET ? FLAGS_SOCKET_OPTION
-                                  : option->level == SOL_TCP  ? FLAGS_TCP_OPTION
-                                  : option->level == SOL_IP   ? FLAGS_IP_OPTION
-                                                              : FLAGS_IPV6_OPTION;
-        outbox_refuse(REFUSAL_NO_EFFECT, flag_name(set, option->name), 0);
+    } else if (index == SOCKET_UNSENT_LOW_WATER) {
+        tcp_buffers_changed(socket);
+    } else if (shm_is_tcp(socket) && socket->options.value[index] > 1) {
+        if (option->level == SOL_IP && option->name == IP_MINTTL) { /* segments have no TTL */
+            outbox_refuse(REFUSAL_IGNORED_OPTION, "IP_MINTTL", 0);
+        } else if (option->level == SOL_IPV6 && option->name == IPV6_MINHOPCOUNT) {
+            outbox_refuse(REFUSAL_IGNORED_OPTION, "IPV6_MINHOPCOUNT", 0);
+        }
     }
 }
 
@@ -366,14 +352,17 @@ static long set_own_option(struct shm_socket *socket, int level, int name, struc
                : FD_UNHANDLED;
 }
 
-static long set_congestion(const char *data, size_t size)
+static long set_congestion(struct shm_socket *socket, const char *data, size_t size)
 {
     char name[CONGESTION_MAX] = "";
     if (size == 0) {
         return -EINVAL;
     }
     memcpy(name, data, strnlen(data, size < sizeof(name) ? size : sizeof(name) - 1));
-    return strcmp(name, "cubic") == 0 ? 0 : outbox_refuse(REFUSAL_NO_EFFECT, "TCP_CONGESTION", 0);
+    socket->options.has_other_congestion = strcmp(name, "cubic") != 0;
+    return socket->options.has_other_congestion
+               ? outbox_refuse(REFUSAL_NO_EFFECT, "TCP_CONGESTION", 0)
+               : 0;
 }
 
 long sys_setsockopt(const long *arg)
@@ -398,7 +387,7 @@ long sys_setsockopt(const long *arg)
         return error;
     }
     if (level == SOL_TCP && name == TCP_CONGESTION) {
-        return set_congestion(data, size);
+        return set_congestion(socket, data, size);
     }
     if (udp_has_option(level, name)) {
         return udp_set_option(socket, level, name, given);
@@ -407,7 +396,7 @@ long sys_setsockopt(const long *arg)
         return set_device(socket, data, size);
     }
     if (level == SOL_IP && name == IP_OPTIONS) {
-        return size == 0 ? 0 : outbox_refuse(REFUSAL_NO_EFFECT, "IP_OPTIONS", 0);
+        return size == 0 ? 0 : outbox_refuse(REFUSAL_IGNORED_OPTION, "IP_OPTIONS", 0);
     }
     if (size < (level == SOL_IP ? 1 : sizeof(value)) || data == NULL) {
         return size < sizeof(value) ? -EINVAL : -EFAULT;

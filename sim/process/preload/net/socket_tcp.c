@@ -359,7 +359,10 @@ static uint32_t send_part(struct shm_socket *socket, const struct socket_call *c
                            socket->options.value[SOCKET_CORK] != 0 || (io->has_more && left > 0);
     const enum shm_push push = is_last ? push_of(socket, is_corked) : PUSH_LATER;
     const bool may_shrink = socket->tcp.is_local && shm_is_short_of_pages(shm);
-    const bool is_plain = socket->tcp.has_program && left > socket->tcp.reserve && !may_shrink;
+    const bool has_program = socket->tcp.has_program;
+    const bool limits_unsent = has_program && shm_unsent_limit(shm, socket) != UINT32_MAX;
+    const bool is_plain =
+        has_program && left > socket->tcp.reserve && !may_shrink && !limits_unsent;
     const bool is_queued = is_plain && size == io->size && size <= QUEUED_MAX &&
                            !shm->has_effects && is_direct(socket, push);
     const struct shm_record record = {
@@ -375,7 +378,7 @@ static uint32_t send_part(struct shm_socket *socket, const struct socket_call *c
         shm->skips++;
         shm->net.socket[socket->tcp.peer].tcp.awaits_answer = false;
         shm_put(shm, socket->tcp.peer, data, (uint32_t)size);
-    } else if (socket->tcp.is_local && is_last) {
+    } else if ((socket->tcp.is_local || limits_unsent) && is_last) {
         scheduler_flush_outbox(); /* not earlier: a reset must not split the parts of a vector */
     }
     return (uint32_t)size;
