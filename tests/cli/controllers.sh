@@ -91,10 +91,11 @@ expect 0 '^ *1[34]\..* web-0 .*old web-0$' '!^ *[3-9]\..* web-0 .*old' -- replay
 # ------------------------------------------------------------------------------------------ deletions and lost machines
 given 'kind: StatefulSet' "{name: gone, kind: NodeChaos, action: delete, selector: {node: web-log-1}, gracePeriod: 0s, at: 1s}"
 expect 0 '^ *[12]\..* web-1 .*old web-1$' '!SIGTERM' -- replay
-# Kubernetes would start the new pod on another machine.
-given 'kind: StatefulSet' "{name: loss, kind: NodeChaos, action: node-loss, selector: {node: web-1}, at: 1s, duration: 9s},
+# Once Kubernetes has noticed the loss, it would start the new pod on another machine.
+limit=60s given 'kind: StatefulSet' "{name: loss, kind: NodeChaos, action: node-loss, selector: {node: web-1}, at: 1s, duration: 9s},
     {name: gone, kind: NodeChaos, action: delete, selector: {node: web-1}, gracePeriod: 0s, at: 2s}"
-expect_outcome 3 '.claims[.answer.claim].topic == "pod-limit"' -- run
+expect_outcome 0 "$(changed gone 1)" -- run
+expect_outcome 3 '.claims[.answer.claim].topic == "pod-limit"' -- run --set faults.loss.duration=55s
 # The final reads must not go to a terminating pod, which still has the data that its end destroys.
 cp "$root/tests/process/etcd_mock.py" .
 scenario store.yaml <<'END'

@@ -27,6 +27,20 @@ static void note_lack_of_slot(struct workload_state *workload)
     workload->has_lacked_slot = true;
 }
 
+/* The scheduler can still bind a pod to a lost machine until Kubernetes has noticed the loss. */
+static void wait_for_machine(const struct pod_slot *slot)
+{
+    if (slot->down_ns == INT64_MAX) {
+        return;
+    }
+    const int64_t noticed_ns = slot->down_ns + SPEC_MACHINE_GRACE_NS;
+    if (workload_now(slot->workload) < noticed_ns) {
+        workload_sync_at(slot->workload, noticed_ns);
+    } else {
+        note_lack_of_slot(slot->workload);
+    }
+}
+
 static uint32_t count_active(const struct workload_state *workload, struct revision revision)
 {
     uint32_t count = 0;
@@ -67,8 +81,8 @@ static void sync_stateful_set(struct workload_state *workload)
         struct pod_slot *slot = &workload->slots[i];
         if (slot_is_free(slot)) {
             slot_create(slot, revision_for(workload, i));
-        } else if (!slot->has_pod && slot->down_ns != INT64_MAX) {
-            note_lack_of_slot(workload);
+        } else if (!slot->has_pod) {
+            wait_for_machine(slot);
         }
         if (spec->is_ordered && !slot_is_available(slot)) {
             return;
@@ -285,8 +299,8 @@ static void start_job_pods(struct workload_state *workload, uint32_t running)
         }
         if (slot_is_free(slot)) {
             slot_create(slot, workload->update);
-        } else if (slot->down_ns != INT64_MAX) {
-            note_lack_of_slot(workload);
+        } else {
+            wait_for_machine(slot);
         }
         running++;
     }
