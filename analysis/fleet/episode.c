@@ -17,6 +17,7 @@
 #include "sim/base/units.h"
 #include "sim/fault/fleet.h"
 #include "sim/spec/controller.h"
+#include "sim/spec/judging.h"
 
 #include <string.h>
 
@@ -236,6 +237,26 @@ static void derive(const struct run_spec *spec, int64_t limit_ns, struct arena *
     keep_faults(spec, arena, derived);
 }
 
+bool episode_evaluates(const struct spec_check *check)
+{
+    static const char *const excluded[] = {"leader-stays", "members-caught-up", "stays-writable"};
+    bool evaluates = check->word == SPEC_ALWAYS && check->sql == NULL && check->command == NULL;
+    for (uint32_t i = 0; i < ARRAY_COUNT(excluded); i++) {
+        evaluates = evaluates && strcmp(check->name, excluded[i]) != 0;
+    }
+    return evaluates;
+}
+
+static void keep_checks(const struct run_spec *spec, struct arena *arena, struct run_spec *derived)
+{
+    derived->checks = arena_alloc_array(arena, spec->check_count + 1, sizeof(*derived->checks));
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        if (episode_evaluates(&spec->checks[i])) {
+            derived->checks[derived->check_count++] = spec->checks[i];
+        }
+    }
+}
+
 static struct node_set nodes_of(const struct spec_group *group, uint64_t machines)
 {
     struct node_set nodes = {{0}};
@@ -301,6 +322,7 @@ void episode_derive(const struct run_spec *spec, const struct episode *episode, 
 {
     const struct spec_group *group = &spec->groups[episode->class_.group];
     derive(spec, episode_end_ns(spec, episode) + patience(spec), arena, derived);
+    keep_checks(spec, arena, derived);
     if (decompose_is_planned(episode->class_.kind)) {
         add_planned(derived, episode);
     }

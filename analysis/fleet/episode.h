@@ -66,10 +66,11 @@ static inline bool episode_is_lasting(const struct result_episode *row)
 void episode_plan(const struct run_spec *spec, enum episode_stage stage, uint64_t seed,
                   const struct decompose_class *class_, uint32_t number, struct episode *episode);
 bool episode_is_possible(const struct run_spec *spec, const struct decompose_class *class_);
-/* The spec of its run, over the parts of `spec`, with what differs in `arena`. It has no checks:
- * what the code must never do is the business of the scenario's own run. */
+/* The spec of its run, over the parts of `spec`, with what differs in `arena`. */
 void episode_derive(const struct run_spec *spec, const struct episode *episode, struct arena *arena,
                     struct run_spec *derived);
+/* True for the checks that episodes keep: the invariants that must also hold during an outage. */
+bool episode_evaluates(const struct spec_check *check);
 /* How long the clients are watched after the transition. With pods, a failover gets the grace
  * period of a lost machine in addition, and so does `settle` if a machine is down. */
 int64_t episode_window_ns(const struct run_spec *spec, const struct decompose_class *class_);

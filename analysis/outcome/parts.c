@@ -5,7 +5,9 @@
 #include "analysis/outcome/judging.h"
 
 #include "analysis/fleet/decompose_store.h"
+#include "analysis/fleet/episode.h"
 #include "analysis/fleet/estimate_store.h"
+#include "sim/spec/judging.h"
 
 #include <string.h>
 
@@ -79,12 +81,15 @@ static void observe_episodes(struct judging *judging)
 {
     unsigned long long episodes = 0;
     unsigned long long outages = 0;
-    bool has_checks = false;
+    bool skips_checks = false;
     for (uint32_t i = 0; i < judging->decompositions.count; i++) {
         const struct outcome_decomposition *part = vec_at(&judging->decompositions, i);
         episodes += part->report->estimate.episodes - part->report->estimate.unsettled;
         outages += part->report->estimate.hits;
-        has_checks |= judging->asked->cells[part->cell].spec->check_count > 0;
+        const struct run_spec *spec = judging->asked->cells[part->cell].spec;
+        for (uint32_t k = 0; k < spec->check_count; k++) {
+            skips_checks |= !episode_evaluates(&spec->checks[k]);
+        }
     }
     if (episodes > 0) {
         judging_observation(
@@ -93,7 +98,8 @@ static void observe_episodes(struct judging *judging)
                          "%llu failures and repairs of nodes; %llu caused an outage "
                          "while a quorum was up%s",
                          episodes, outages,
-                         has_checks ? "; they test no checks, so data loss is untested" : ""));
+                         skips_checks ? "; they evaluate only the invariants among the checks"
+                                      : ""));
     }
 }
 

@@ -3,6 +3,7 @@
  * The run of the episode shows which nodes had a role, so the faults can name them. */
 #include "sim/search/episode_scenario.h"
 
+#include "sim/spec/judging.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/search/tree_edit.h"
@@ -81,6 +82,22 @@ static const struct yaml_node *list_faults(const struct yaml_node *tree,
     return tree_edit_list(arena, items, count);
 }
 
+/* The normalized scenario lists the checks in the order of the spec. */
+static const struct yaml_node *list_checks(const struct yaml_node *tree,
+                                           const struct run_spec *spec, struct arena *arena)
+{
+    const struct yaml_node *own = tree_edit_at(tree, "checks");
+    const struct yaml_node **items = (const struct yaml_node **)arena_alloc_array(
+        arena, spec->check_count + 1, sizeof(const struct yaml_node *));
+    uint32_t count = 0;
+    for (uint32_t i = 0; own != NULL && i < own->count && i < spec->check_count; i++) {
+        if (episode_evaluates(&spec->checks[i])) {
+            items[count++] = own->items[i];
+        }
+    }
+    return tree_edit_list(arena, items, count);
+}
+
 static const struct yaml_node *rewrite(const struct run_spec *derived,
                                        const struct run_result *result, int64_t from_ns,
                                        struct arena *arena)
@@ -126,6 +143,11 @@ bool episode_scenario_open(struct episode_scenario *scenario, const struct cell 
     const struct yaml_node *tree = rewrite(
         &derived, &result, episode_evidence_from_ns(&cell->spec, episode, &view), &scenario->arena);
     ASSERT(tree != NULL);
+    if (derived.check_count > 0) {
+        const struct yaml_node *own = yaml_parse_own(derived.canonical, &scenario->arena);
+        tree = tree_edit_put_node(&scenario->arena, tree, "checks",
+                                  list_checks(own, &cell->spec, &scenario->arena));
+    }
     scenario->digest = result.digest;
     client_view_release(&view);
     result_release(&result);

@@ -13,6 +13,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
 #include "sim/spec/interference.h"
+#include "sim/spec/judging.h"
 #include "sim/worker/episode_review.h"
 #include "sim/worker/machine.h"
 
@@ -277,7 +278,7 @@ static void set_unknown(struct run_result *result, struct result_check *row)
     row->is_unknown = true;
     if (result->verdict == VERDICT_PASS) {
         result->verdict = VERDICT_UNKNOWN;
-        result_copy_text(result->reason, sizeof(result->reason), EPISODE_CHECK);
+        result_copy_text(result->reason, sizeof(result->reason), row->name);
     }
 }
 
@@ -484,12 +485,48 @@ static void adopt_notes(const struct run_result *from, struct run_result *result
     }
 }
 
+/* Adds the comparisons of an episode's checks, and marks those that it has decided. */
+static void adopt_checks(const struct run_spec *spec, const struct run_result *from,
+                         struct run_result *result, bool *is_decided)
+{
+    for (uint32_t i = 0; i < from->checks.count; i++) {
+        const struct result_check *own = vec_at(&from->checks, i);
+        for (uint32_t k = 0; k < spec->check_count; k++) {
+            if (strcmp(own->name, spec->checks[k].name) == 0 && !own->is_unknown &&
+                result->checks.count < RESULT_CHECKS_MAX) {
+                result_check_row(result, own->name)->comparisons += own->comparisons;
+                is_decided[k] = true;
+            }
+        }
+    }
+}
+
+/* The scenario's own run usually has no faults, so its pass says little about such a check. */
+static void doubt_checks(const struct run_spec *spec, const bool *is_decided,
+                         struct run_result *result)
+{
+    for (uint32_t k = 0; k < spec->check_count && result->episodes.count > 0; k++) {
+        if (episode_evaluates(&spec->checks[k]) && !is_decided[k] &&
+            result->checks.count < RESULT_CHECKS_MAX) {
+            struct result_check *row = result_check_row(result, spec->checks[k].name);
+            if (!row->is_unknown && !row->is_violated) {
+                set_unknown(result, row);
+                result_copy_text(row->why, sizeof(row->why),
+                                 "no episode of the estimate could decide it. Increase "
+                                 "availability.episodes.window");
+            }
+        }
+    }
+}
+
 /* All episodes of a seed. */
 static void run_main(struct session *session, uint64_t seed, struct decompose_steady *steady,
                      struct run_result *result)
 {
     struct episodes *episodes = session->episodes;
     const struct run_spec *spec = &session->cell->spec;
+    bool *is_decided = calloc(spec->check_count + 1, sizeof(*is_decided));
+    ASSERT(is_decided != NULL);
     memset(episodes->sums, 0, sizeof(episodes->sums));
     for (uint32_t i = 0; i < episodes->fleet.class_count; i++) {
         for (uint32_t number = 0; number < episodes->allocation[i]; number++) {
@@ -499,6 +536,7 @@ static void run_main(struct session *session, uint64_t seed, struct decompose_st
             run_one(session, &episode, seed, &row);
             adopt_violations(&episodes->result, &row, result);
             adopt_notes(&episodes->result, result);
+            adopt_checks(spec, &episodes->result, result, is_decided);
             episode_review_add(session->review, &episode, &episodes->view, &row);
             add(&episodes->sums[i], &row);
             decompose_add_steady(steady, (double)row.steady_ns / 3.6e12,
@@ -506,6 +544,8 @@ static void run_main(struct session *session, uint64_t seed, struct decompose_st
             vec_append(&result->episodes, &row);
         }
     }
+    doubt_checks(spec, is_decided, result);
+    free(is_decided);
 }
 
 void episodes_run(struct episodes *episodes, const struct cell *cell, uint64_t seed,

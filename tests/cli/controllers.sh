@@ -112,6 +112,11 @@ END
 expect_outcome 1 'claim("no-lost-acked-write").result == "FAIL"' -- squall run store.yaml --allow-processes --jobs 1
 # Without --seed, `shrink` takes the failure from the results.
 expect 0 'action: delete' -- squall shrink store.yaml --allow-processes --jobs 1 --max-runs 1
+# The episodes of an estimate evaluate the invariants. The scenario's own run has no fault.
+sed -i 's/, preStop: .*}$/}/; s/rate: 5\/s/rate: 1\/s/; s/recordCount: 1/recordCount: 99, updateProportion: 100%/; s/limit: 2s/limit: 5s/
+    s/^faults: .*/availability: {mttf: 90d, mttr: 4h, rollouts: {every: 7d}, episodes: {pilot: 0, count: 2}}/' store.yaml
+expect_outcome 1 'claim("no-lost-acked-write").result == "FAIL"' -- squall run store.yaml --allow-processes --jobs 1
+expect_outcome 0 'signatures == []' -- squall run store.yaml --allow-processes --jobs 1 --set 'checks=[]'
 # Nothing replaces a bare pod.
 given 'kind: Pod' "{name: gone, $on_web, action: drain, at: 1s}"
 expect_outcome 3 '.claims[.answer.claim].topic == "untested-service"' -- run

@@ -245,7 +245,7 @@ TEST(episode, a_group_may_be_of_any_kind_and_a_shock_takes_one_where_groups_have
     close_plan(&planned);
 }
 
-TEST(episode, its_spec_asks_nothing_and_lasts_long_enough)
+TEST(episode, its_spec_keeps_invariants_and_lasts_long_enough)
 {
     struct episodes_planned planned;
     struct run_spec derived;
@@ -253,7 +253,7 @@ TEST(episode, its_spec_asks_nothing_and_lasts_long_enough)
     const struct run_spec *spec = spec_of(&planned);
     struct episode episode = plan_one(&planned, "leader-lost:4-3", 1, 0);
     episode_derive(spec, &episode, &planned.arena, &derived);
-    CHECK_EQUAL(derived.check_count, 0);
+    CHECK_EQUAL(derived.check_count, 1);
     CHECK_EQUAL(derived.limit_ns, episode.at_ns + 8 * NS_PER_S + 300 * NS_PER_MS);
     CHECK_EQUAL(derived.fault_count, 2);
     CHECK_EQUAL(derived.faults[1].selector.role, SQ_ROLE_LEADER);
