@@ -18,7 +18,8 @@ struct run_bundle {
     const char *file;     /* the scenario's original path */
     const char *models;   /* the versions of the built-in models' libraries */
     uint64_t seed;
-    const char *digest; /* 16 hexadecimal digits; "": the run has crashed or hung */
+    const char *episode; /* of an availability estimate; "": the scenario's own run */
+    const char *digest;  /* 16 hexadecimal digits; "": the run has crashed or hung */
     const char *verdict;
     const char *reason;
     uint64_t cpu_features;

@@ -227,6 +227,7 @@ static bool read_manifest(struct reader *reader, int file, struct run_bundle *bu
         return refuse(reader, "is invalid");
     }
     read_host(reader, json, bundle);
+    (void)read_string(reader, json_find(json, "episode"), &bundle->episode); /* it may be absent */
     return reader->meter.total_bytes <= RUN_BUNDLE_BYTES_MAX ||
            err_input(reader->err, MISTAKE_BUNDLE_TOO_LARGE, "the bundle has more than %d GiB",
                      RUN_BUNDLE_GIB_MAX);

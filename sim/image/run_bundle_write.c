@@ -218,6 +218,7 @@ static bool put_manifest(struct writer *writer, const struct run_bundle *bundle)
     json_add_count(&out, "bytes", writer->meter.total_bytes);
     json_add_string(&out, "squall", bundle->version);
     json_add_string(&out, "scenario", bundle->file);
+    json_add_string(&out, "episode", bundle->episode);
     json_add_string(&out, "models", bundle->models);
     json_add_string(&out, "digest", bundle->digest);
     json_add_string(&out, "verdict", bundle->verdict);

@@ -49,6 +49,11 @@ stored half 'SELECT count(*) > 0 FROM story'
 line=$(jq -r '.outcomes[0].failures[0].replay' "$json")
 expect 0 '"identical":true' 'episode machine-lost:2-1' episode.lost -- typed "$line" --format json
 expect 0 'episode machine-lost:2-1' episode.lost -- squall replay half
+# A bundle keeps its episode, and another episode is not compared with it.
+expect 0 -- squall replay half --pack half.tgz
+expect 0 '"identical":true' 'episode machine-lost:2-1' -- squall replay half.tgz --format json
+expect 0 '!"identical":true' 'episode machine-lost:2-1#3' -- squall replay half.tgz --episode machine-lost:2-1#3 --format json
+expect 0 -- typed "$line" --pack typed.tgz
 expect 0 -- typed "${line/replay/shrink}" --max-runs 30 -o typed.yaml
 expect 4 @different-digest -- squall shrink half --episode machine-lost:2-1#1 --expect-hash 0123456789abcdef
 expect 2 @no-match -- squall shrink half --episode machine-lost:3-2

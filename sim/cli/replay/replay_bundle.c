@@ -14,6 +14,7 @@
 #include "sim/core/engine.h"
 #include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
+#include "sim/worker/episodes.h"
 #include "sim/worker/software/cpu_features.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/software/programs.h"
@@ -52,6 +53,16 @@ const struct run_bundle *replay_bundle_original(void)
     return replayed;
 }
 
+/* "": the scenario's own run. */
+static const char *episode_of(const struct replay_arguments *arguments, struct arena *arena)
+{
+    char label[EPISODE_LABEL_SIZE] = "";
+    if (arguments->has_episode) {
+        episodes_label(&arguments->episode, arguments->episode_number, label);
+    }
+    return arena_strdup(arena, label);
+}
+
 int replay_bundle_open(struct replay_arguments *arguments, struct opened *opened)
 {
     const struct plan_options options = {.sets = arguments->sets,
@@ -68,8 +79,13 @@ int replay_bundle_open(struct replay_arguments *arguments, struct opened *opened
     }
     arguments->seed = arguments->has_seed ? arguments->seed : bundle->seed;
     arguments->has_seed = true;
+    if (bundle->episode[0] != '\0' && arguments->seed == bundle->seed && !arguments->has_episode) {
+        arguments->has_episode =
+            episodes_parse(bundle->episode, &arguments->episode, &arguments->episode_number);
+    }
     if (arguments->seed == bundle->seed && arguments->set_count == 0 && arguments->order == 0 &&
-        arguments->arm == ARM_TRIGGER && !arguments->has_episode &&
+        arguments->arm == ARM_TRIGGER &&
+        strcmp(episode_of(arguments, &opened->plan.arena), bundle->episode) == 0 &&
         (arguments->expected == NULL || strcmp(arguments->expected, bundle->digest) == 0)) {
         replayed = bundle;
         arguments->expected = bundle_expected_digest(arguments->expected, true);
@@ -115,8 +131,9 @@ void replay_bundle_parse(struct argp_state *state, const char *path)
 
 void replay_bundle_check(struct argp_state *state, const struct replay_arguments *arguments)
 {
-    if (destination != NULL &&
-        (needs_bundle(arguments->scenario) || replay_is_partial(arguments))) {
+    struct replay_arguments whole = *arguments;
+    whole.has_episode = false; /* the bundle names it */
+    if (destination != NULL && (needs_bundle(arguments->scenario) || replay_is_partial(&whole))) {
         usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
                     "--pack takes the whole run of a scenario or of results. To stop it or "
                     "select a part, pass those options when you replay the bundle");
@@ -404,6 +421,7 @@ static int pack(struct replay_arguments *arguments, struct opened *opened, pid_t
                    .file = scenario_file(opened->scenario),
                    .models = bundle_models(spec, &opened->plan.arena),
                    .seed = arguments->seed,
+                   .episode = episode_of(arguments, &opened->plan.arena),
                    .cpu_features = cpu_features_of_run(spec),
                    .architecture = host_condition("architecture", &opened->plan.arena),
                    .host_cpu = host_condition("host-cpu", &opened->plan.arena),
