@@ -179,17 +179,24 @@ static void run_variant(struct speed_variants *variants, const struct cell *cell
 
 /* Has preemption changed the figure, although the speed works against that? NaN: no answer. */
 static double point_change(struct speed_variants *variants, const struct cell *cell,
-                           enum point_figure figure, struct point_loss own)
+                           enum point_figure figure, struct run_result *result)
 {
     const struct run_spec *spec = &cell->spec;
+    const struct point_loss own = speed_point_loss(spec, figure, result);
+    bool has_race = false;
     double shift = 0;
     if (own.value > own.noise) {
         repeat(variants, cell, (struct repetition){POINT_SLOWER, true, true});
         shift = own.value - speed_point_loss(spec, figure, &variants->result).value;
+        has_race = is_unsafe(spec, &variants->result);
     }
     if (shift <= own.noise && own.value < 1 - own.noise) {
         repeat(variants, cell, (struct repetition){POINT_FASTER, true, true});
         shift = speed_point_loss(spec, figure, &variants->result).value - own.value;
+        has_race = has_race || is_unsafe(spec, &variants->result);
+    }
+    if (has_race) {
+        result_add_metric(result, SPEED_METRIC_RACE, 1);
     }
     return __builtin_isnan(shift) ? shift : shift > own.noise;
 }
@@ -200,8 +207,7 @@ static void confirm_point(struct speed_variants *variants, const struct cell *ce
                           enum point_figure figure, struct run_result *result)
 {
     const struct speed_question question = {.spec = &cell->spec};
-    const struct point_loss own = speed_point_loss(&cell->spec, figure, result);
-    if (__builtin_isnan(own.value)) {
+    if (__builtin_isnan(speed_point_loss(&cell->spec, figure, result).value)) {
         return;
     }
     const bool passes = figure == POINT_GOODPUT || speed_value(&question, result) == 0;
@@ -209,8 +215,9 @@ static void confirm_point(struct speed_variants *variants, const struct cell *ce
     char name[RESULT_METRIC_SIZE];
     speed_metric_name(&question, SPEED_OWN, name);
     result_add_metric(result, name, passes ? 0 : 1);
-    const double change = count_of(variants, key) == 0 ? point_change(variants, cell, figure, own)
-                                                       : __builtin_nan("");
+    const double change = count_of(variants, key) == 0
+                              ? point_change(variants, cell, figure, result)
+                              : __builtin_nan("");
     if (!__builtin_isnan(change)) {
         speed_metric_name(&question, SPEED_PREEMPTED, name);
         result_add_metric(result, name, passes ? change : 1 - change);
