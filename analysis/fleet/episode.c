@@ -18,6 +18,7 @@
 #include "sim/fault/fleet.h"
 #include "sim/spec/controller.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/readiness.h"
 
 #include <string.h>
 
@@ -237,10 +238,24 @@ static void derive(const struct run_spec *spec, int64_t limit_ns, struct arena *
     keep_faults(spec, arena, derived);
 }
 
-bool episode_evaluates(const struct spec_check *check)
+/* Without a condition of readiness, the command would start before a repaired server listens. */
+static bool runs_after_repair(const struct run_spec *spec, const struct spec_command *command)
+{
+    bool runs = command->is_at_end && command->every_ns == INT64_MAX;
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        const struct spec_group *group = &spec->groups[i];
+        const struct node_set own = node_set_range(group->first, group->count);
+        runs = runs && (!node_set_meets(&own, &command->nodes) ||
+                        spec_may_be_awaited_later(spec_program_of(group)));
+    }
+    return runs;
+}
+
+bool episode_evaluates(const struct run_spec *spec, const struct spec_check *check)
 {
     static const char *const excluded[] = {"leader-stays", "members-caught-up", "stays-writable"};
-    bool evaluates = check->word == SPEC_ALWAYS && check->sql == NULL && check->command == NULL;
+    bool evaluates = check->word == SPEC_ALWAYS &&
+                     (check->command == NULL || runs_after_repair(spec, check->command));
     for (uint32_t i = 0; i < ARRAY_COUNT(excluded); i++) {
         evaluates = evaluates && strcmp(check->name, excluded[i]) != 0;
     }
@@ -251,7 +266,7 @@ static void keep_checks(const struct run_spec *spec, struct arena *arena, struct
 {
     derived->checks = arena_alloc_array(arena, spec->check_count + 1, sizeof(*derived->checks));
     for (uint32_t i = 0; i < spec->check_count; i++) {
-        if (episode_evaluates(&spec->checks[i])) {
+        if (episode_evaluates(spec, &spec->checks[i])) {
             derived->checks[derived->check_count++] = spec->checks[i];
         }
     }
@@ -384,8 +399,12 @@ bool episode_is_served(const struct run_spec *spec, const struct client_view *vi
                        int64_t until_ns)
 {
     const struct client_span last = client_view_span(view, from_ns, until_ns);
-    return last.asked > 0 && (unsigned __int128)last.ok << 32 >=
-                                 (unsigned __int128)spec->availability.success_min * last.asked;
+    if (last.asked == 0) {
+        const int64_t recent_ns = from_ns - (3 * (until_ns - from_ns));
+        return last.down_ns == 0 && client_view_span(view, recent_ns, from_ns).ok > 0;
+    }
+    return (unsigned __int128)last.ok << 32 >=
+           (unsigned __int128)spec->availability.success_min * last.asked;
 }
 
 int64_t episode_evidence_from_ns(const struct run_spec *spec, const struct episode *episode,

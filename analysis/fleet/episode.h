@@ -69,15 +69,17 @@ bool episode_is_possible(const struct run_spec *spec, const struct decompose_cla
 /* The spec of its run, over the parts of `spec`, with what differs in `arena`. */
 void episode_derive(const struct run_spec *spec, const struct episode *episode, struct arena *arena,
                     struct run_spec *derived);
-/* True for the checks that episodes keep: the invariants that must also hold during an outage. */
-bool episode_evaluates(const struct spec_check *check);
+/* True for the checks that episodes keep: the invariants that must also hold during an outage, and
+ * the commands that run after it. */
+bool episode_evaluates(const struct run_spec *spec, const struct spec_check *check);
 /* How long the clients are watched after the transition. With pods, a failover gets the grace
  * period of a lost machine in addition, and so does `settle` if a machine is down. */
 int64_t episode_window_ns(const struct run_spec *spec, const struct decompose_class *class_);
 /* The end of the window. A repair is followed by `settle`, a window, and half of the time that
  * the repair took. */
 int64_t episode_end_ns(const struct run_spec *spec, const struct episode *episode);
-/* Is what is asked in a span answered, as far as a window counts as up? */
+/* True if enough requests of a span succeed for a window to count as up. If a light load starts none
+ * in it, the previous request decides, unless that is older than three such spans. */
 bool episode_is_served(const struct run_spec *spec, const struct client_view *view, int64_t from_ns,
                        int64_t until_ns);
 /* The start of the requests that show the outage best. That is the second half of the window if

@@ -77,19 +77,30 @@ const struct decompose_report *judging_episodes(const struct judging *judging, u
     return NULL;
 }
 
+/* A clause for the observation of episodes. NULL: they evaluate all checks. */
+static const char *name_skipped_checks(struct judging *judging, uint32_t cell)
+{
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    const char *text = NULL;
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        if (!episode_evaluates(spec, &spec->checks[i])) {
+            text = arena_printf(&judging->outcome->arena, "%s%s '%s'", text != NULL ? text : "",
+                                text != NULL ? "," : "; they do not test", spec->checks[i].name);
+        }
+    }
+    return text;
+}
+
 static void observe_episodes(struct judging *judging)
 {
     unsigned long long episodes = 0;
     unsigned long long outages = 0;
-    bool skips_checks = false;
+    const char *skipped = NULL;
     for (uint32_t i = 0; i < judging->decompositions.count; i++) {
         const struct outcome_decomposition *part = vec_at(&judging->decompositions, i);
         episodes += part->report->estimate.episodes - part->report->estimate.unsettled;
         outages += part->report->estimate.hits;
-        const struct run_spec *spec = judging->asked->cells[part->cell].spec;
-        for (uint32_t k = 0; k < spec->check_count; k++) {
-            skips_checks |= !episode_evaluates(&spec->checks[k]);
-        }
+        skipped = skipped != NULL ? skipped : name_skipped_checks(judging, part->cell);
     }
     if (episodes > 0) {
         judging_observation(
@@ -97,9 +108,7 @@ static void observe_episodes(struct judging *judging)
             arena_printf(&judging->outcome->arena,
                          "%llu failures and repairs of nodes; %llu caused an outage "
                          "while a quorum was up%s",
-                         episodes, outages,
-                         skips_checks ? "; they evaluate only the invariants among the checks"
-                                      : ""));
+                         episodes, outages, skipped != NULL ? skipped : ""));
     }
 }
 

@@ -91,7 +91,7 @@ static const struct yaml_node *list_checks(const struct yaml_node *tree,
         arena, spec->check_count + 1, sizeof(const struct yaml_node *));
     uint32_t count = 0;
     for (uint32_t i = 0; own != NULL && i < own->count && i < spec->check_count; i++) {
-        if (episode_evaluates(&spec->checks[i])) {
+        if (episode_evaluates(spec, &spec->checks[i])) {
             items[count++] = own->items[i];
         }
     }

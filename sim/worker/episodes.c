@@ -506,7 +506,7 @@ static void doubt_checks(const struct run_spec *spec, const bool *is_decided,
                          struct run_result *result)
 {
     for (uint32_t k = 0; k < spec->check_count && result->episodes.count > 0; k++) {
-        if (episode_evaluates(&spec->checks[k]) && !is_decided[k] &&
+        if (episode_evaluates(spec, &spec->checks[k]) && !is_decided[k] &&
             result->checks.count < RESULT_CHECKS_MAX) {
             struct result_check *row = result_check_row(result, spec->checks[k].name);
             if (!row->is_unknown && !row->is_violated) {

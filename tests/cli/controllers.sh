@@ -117,6 +117,25 @@ sed -i 's/, preStop: .*}$/}/; s/rate: 5\/s/rate: 1\/s/; s/recordCount: 1/recordC
     s/^faults: .*/availability: {mttf: 90d, mttr: 4h, rollouts: {every: 7d}, episodes: {pilot: 0, count: 2}}/' store.yaml
 expect_outcome 1 'claim("no-lost-acked-write").result == "FAIL"' -- squall run store.yaml --allow-processes --jobs 1
 expect_outcome 0 'signatures == []' -- squall run store.yaml --allow-processes --jobs 1 --set 'checks=[]'
+# They also run a command at the end, after the repair. A periodic one could meet the outage.
+scenario boots.yaml <<'END'
+time: {warmup: 1s, limit: 3s}
+system:
+  model: process
+  nodes: 1
+  options:
+    protocol: etcd
+    command: [sh, -c, 'sleep 0.3; test -e ran && : >again; : >ran; sync; exec python3 -S "$0" ok', ./etcd_mock.py]
+    ready: {port: 2379}
+load: {all: {rate: 2/s, workload: {recordCount: 1, updateProportion: 100%}}}
+availability: {mttf: 90d, mttr: 4h, estimator: decompose, episodes: {pilot: 0, count: 2, window: 4s}}
+seeds: 1
+END
+boots() { squall run boots.yaml --allow-processes --jobs 1 --set "checks=[always: {name: own, command: $1}]" "${@:2}"; }
+expect_outcome 1 'claim("own").result == "FAIL"' -- boots 'test ! -e again'
+expect_outcome 0 'claim("own").result == "PASS"' -- boots 'test -e ran'
+expect_outcome 0 'claim("own").result == "PASS"' -- boots 'test ! -e again' --set system.options.ready=null
+expect_outcome 0 'claim("own").result == "PASS"' -- boots 'test ! -e again, every: 1s'
 # Nothing replaces a bare pod.
 given 'kind: Pod' "{name: gone, $on_web, action: drain, at: 1s}"
 expect_outcome 3 '.claims[.answer.claim].topic == "untested-service"' -- run

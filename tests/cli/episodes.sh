@@ -38,6 +38,10 @@ expect_outcome 3 "$(supports 'needed: majority')" '.downtime == []' -- run --set
 # No request succeeds.
 expect_outcome 3 -- run --set "$(needs any)" --set 'system.options={serviceTime: 2s}'
 
+# A light load may start no request at the end of a window.
+expect_outcome 0 -- run --set "$(needs any)" --set 'load={light: {rate: 3/s, arrivals: poisson}}' --out light \
+    --set availability.episodes.window=4s --set availability.episodes.count=100
+
 # ---------------------------------------------------------------------------------------------- lasting outages
 # Without retries, half of the requests go to the failed node. One of the two is down for 24.3 h per year.
 set -- --set "$(needs any)" --set "$limit" --set client.retry.maxAttempts=1 --set client.route=random
