@@ -179,6 +179,12 @@ expect_outcome 1 'signatures | length == 1' -- run
 sed -i 's/\.\/images/.\/capable/' s.yaml
 passes
 expect 5 'not permitted' -- run --set 'system.groups.app.options.droppedCapabilities=[NET_RAW]'
+# With no_new_privs, the first program still gets its file capabilities. The child of an ordinary program gets none.
+sed -i 's/user: nobody/&, noNewPrivileges: true/' s.yaml
+passes
+expect_outcome 1 'signatures | length == 1' -- run --set system.groups.app.options.init=true
+pods 1s '' "app: command: $(sh "grep -q \"NoNewPrivs:.1\" /proc/self/status || echo WRONG; $idle"), noNewPrivileges: true"
+passes
 
 # ---------------------------------------------------------------------------------------------- hooks and stops
 stubborn="command: $(sh 'echo start; trap "echo term" TERM; while :; do sleep 999 & wait; done')"

@@ -231,6 +231,10 @@ def main():
     groups, messages = compile_project(project_with('services', 'security_opt', ['seccomp=own.json']))
     report.check((lookup(groups, 'options.unconfined'), messages) == ('false', [warning]),
                  'another seccomp profile is reported')
+    for suffix, expected in (('', 'true'), (':true', 'true'), ('=false', 'false')):
+        groups, messages = compile_project(project_with('services', 'security_opt', ['no-new-privileges' + suffix]))
+        report.check((lookup(groups, 'options.noNewPrivileges'), messages) == (expected, []),
+                     f'no-new-privileges{suffix} is applied')
     groups = compile_project(project_with('services', 'privileged', True), 'privileged')[0]
     report.check(lookup(groups, 'options.unconfined') == 'true', 'a privileged service has no seccomp profile')
     for key, good, bad in (('sysctls', 'net.core.somaxconn', 'kernel.shmmax'), ('ulimits', 'nofile', 'nice'),

@@ -982,6 +982,9 @@ exceptions:
   - keys: "model.process.{droppedCapabilities,runAsNonRoot}"
     kinds: anywhere
     reason: They need an image, which tests/cli/pod_files.sh has.
+  - keys: "model.process.noNewPrivileges"
+    kinds: anywhere
+    reason: It needs an image with file capabilities, which tests/cli/pods.sh has.
   - keys: "model.process.unconfined"
     kinds: anywhere
     reason: It needs an image, which tests/cli/async_io.sh has.

@@ -211,6 +211,9 @@ def test_edges() -> None:
     has(options_of(confined)['web'], {'droppedCapabilities': 'ALL', 'runAsNonRoot': 'true'})
     has(options_of(confined, '', '--set', 'system.kubernetes.ignore=[drop, runAsNonRoot]')['web'],
         {'droppedCapabilities': [], 'runAsNonRoot': 'false'})
+    for allows, expected in (('false', 'true'), ('no', 'true'), ('true', 'false')):
+        has(options_of(workload('securityContext: {allowPrivilegeEscalation: ' + allows + '}'))['web'],
+            {'noNewPrivileges': expected})
 
 
 def test_reports() -> None:

@@ -106,7 +106,7 @@ SHARED = ['sim/spec/program_cost.', 'sim/spec/cpu_quota.h', 'sim/spec/sysctl.',
           'sim/host/fs/fs_call.h', 'sim/host/fs/credentials.h',  # with programs
           'sim/host/program/assertions_names.h', 'sim/host/fs/host_status.h', 'sim/base/node_address.h',
           'sim/base/rooted_path.h', 'sim/base/fixed_path.h', 'sim/host/fs/fs_guard.h', 'sim/base/cpu_segment.h',
-          'sim/base/virtual_cpu.',
+          'sim/base/virtual_cpu.', 'sim/image/pack.h',
           'sim/host/program/short_io.h', 'sim/host/program/watchdog.h']
 for part, used in PARTS.items():
     is_in_program = part.startswith(('shm/', 'arch/', 'loader/', 'preload/', 'voidstar/'))

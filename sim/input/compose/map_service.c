@@ -80,21 +80,38 @@ static const struct yaml_node *image_of(struct compose_map *map, const struct ya
         arena_printf(map->arena, "%s-%s", convert_text(map->project, "name"), name->text));
 }
 
-/* True if the service runs without Docker's seccomp profile. Warns of other security options. */
-static bool is_unconfined(struct compose_map *map, const struct yaml_node *service)
+/* Docker also accepts a colon in place of the equals sign. */
+static bool is_security_option(const char *text, const char *name, const char *value)
+{
+    const size_t length = strlen(name);
+    return strncmp(text, name, length) == 0 && (text[length] == '=' || text[length] == ':') &&
+           strcmp(text + length + 1, value) == 0;
+}
+
+static const struct yaml_node *add_security(struct compose_map *map,
+                                            const struct yaml_node *service,
+                                            const struct yaml_node *options)
 {
     const struct yaml_node *entries = convert_at(service, "security_opt");
-    bool is_lifted = strcmp(convert_text(service, "privileged"), "true") == 0;
+    const struct yaml_node *yes = convert_scalar(map->arena, service, "true");
+    bool is_unconfined = strcmp(convert_text(service, "privileged"), "true") == 0;
+    bool has_no_new_privileges = false;
     for (uint32_t i = 0; entries != NULL && i < entries->count; i++) {
         const char *text = entries->items[i]->text;
-        if (strcmp(text, "seccomp=unconfined") == 0 || strcmp(text, "seccomp:unconfined") == 0) {
-            is_lifted = true;
+        if (is_security_option(text, "seccomp", "unconfined")) {
+            is_unconfined = true;
+        } else if (strcmp(text, "no-new-privileges") == 0 ||
+                   is_security_option(text, "no-new-privileges", "true")) {
+            has_no_new_privileges = true;
+        } else if (is_security_option(text, "no-new-privileges", "false")) {
+            has_no_new_privileges = false;
         } else {
             compose_warn(map, entries->items[i], "security_opt",
-                         "Only 'seccomp=unconfined' has an effect.");
+                         "Only 'seccomp=unconfined' and 'no-new-privileges' have an effect.");
         }
     }
-    return is_lifted;
+    options = convert_with(map->arena, options, "unconfined", is_unconfined ? yes : NULL);
+    return convert_with(map->arena, options, "noNewPrivileges", has_no_new_privileges ? yes : NULL);
 }
 
 static bool is_watchdog(const char *path)
@@ -161,10 +178,7 @@ static const struct yaml_node *program_options(struct compose_map *map,
         options = convert_with(map->arena, options, "stdinOpen",
                                convert_scalar(map->arena, name, "true"));
     }
-    if (is_unconfined(map, service)) {
-        options = convert_with(map->arena, options, "unconfined",
-                               convert_scalar(map->arena, name, "true"));
-    }
+    options = add_security(map, service, options);
     options = convert_with(map->arena, options, "environment", environment_of(map, service));
     options = compose_add_memory(map, service, options);
     return compose_add_settings(map, service, compose_add_cpus(map, service, options));

@@ -105,6 +105,10 @@ static const struct yaml_node *security_options(const struct kubernetes_subject 
     if (kubernetes_has(non_root, "", "true")) {
         options = convert_with(arena, options, "runAsNonRoot", non_root);
     }
+    if (kubernetes_has(spec, "securityContext.allowPrivilegeEscalation", "false")) {
+        options =
+            convert_with(arena, options, "noNewPrivileges", convert_scalar(arena, spec, "true"));
+    }
     if (kubernetes_is_one_of(convert_text(security_of(subject, "seccompProfile"), "type"),
                              "|Unconfined")) {
         options = convert_with(arena, options, "unconfined", convert_scalar(arena, spec, "true"));

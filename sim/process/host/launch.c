@@ -494,12 +494,15 @@ static void start_real(struct process *process, const struct executable *program
 }
 
 /* In an image, a process starts as root and changes its user itself. */
-static struct shm_user initial_user(const struct shm *shm)
+static struct shm_user initial_user(const struct process *process)
 {
+    const struct shm *shm = process->shm;
     if (shm->has_image) {
         return (struct shm_user){.privileges = {.capabilities = shm->container.capabilities},
                                  .permitted = shm->container.capabilities,
-                                 .bounding = shm->container.capabilities};
+                                 .bounding = shm->container.capabilities,
+                                 .has_no_new_privileges =
+                                     program_options(process->env)->has_no_new_privileges};
     }
     const struct credentials ids = SHM_NOBODY;
     return (struct shm_user){.users = {ids.user, ids.user, ids.user, ids.user},
@@ -530,7 +533,7 @@ static uint32_t add_process(struct process *process, int32_t pid, const struct s
                                                .pid = pid,
                                                .group = pid,
                                                .session = shm->has_image ? pid : 1,
-                                               .user = initial_user(shm),
+                                               .user = initial_user(process),
                                                .is_launched = 1,
                                                .streams = *streams,
                                                .start_ns = now,

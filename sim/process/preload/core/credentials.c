@@ -2,6 +2,7 @@
  *
  * User ids, group ids and capabilities, by the rules of credentials(7) and capabilities(7). They do
  * not depend on the host's user. All threads of a process share them. */
+#include "sim/image/pack.h"
 #include "sim/process/preload/core/kernel.h"
 
 #include <fcntl.h>
@@ -9,9 +10,8 @@
 #include <sys/prctl.h>
 #include <sys/stat.h>
 
-#define UNCHANGED      UINT32_MAX
-#define LOCK_BITS      0xaaU /* of the securebits: each one locks the next lower bit */
-#define FILE_EFFECTIVE (UINT32_C(1) << 31) /* a flag in the result of FS_CAPABILITIES */
+#define UNCHANGED UINT32_MAX
+#define LOCK_BITS 0xaaU /* of the securebits: each one locks the next lower bit */
 #define FILE_CAPABILITIES                                                                          \
     (CAPABILITY(CAP_CHOWN) | CAPABILITY(CAP_DAC_OVERRIDE) | CAPABILITY(CAP_DAC_READ_SEARCH) |      \
      CAPABILITY(CAP_FOWNER) | CAPABILITY(CAP_FSETID) | CAPABILITY(CAP_LINUX_IMMUTABLE) |           \
@@ -422,8 +422,8 @@ long credentials_control(const long *arg)
 
 bool credentials_may_exec(uint32_t capabilities)
 {
-    return (capabilities & FILE_EFFECTIVE) == 0 ||
-           (capabilities & ~FILE_EFFECTIVE & ~own_user()->bounding) == 0;
+    return (capabilities & PACK_EFFECTIVE) == 0 ||
+           (capabilities & ~PACK_EFFECTIVE & ~own_user()->bounding) == 0;
 }
 
 void credentials_exec(const struct stat *program, uint32_t capabilities, struct handoff *handoff)
@@ -445,9 +445,9 @@ void credentials_exec(const struct stat *program, uint32_t capabilities, struct 
         (user->secure_bits & SECBIT_NOROOT) == 0 && (users->real == 0 || users->effective == 0);
     const uint64_t limit = user->has_no_new_privileges ? user->permitted : ALL_CAPABILITIES;
     const uint64_t granted = is_root ? user->inheritable | user->bounding
-                                     : capabilities & ~FILE_EFFECTIVE & user->bounding;
+                                     : capabilities & ~PACK_EFFECTIVE & user->bounding;
     const bool is_effective =
-        (is_root && users->effective == 0) || (capabilities & FILE_EFFECTIVE) != 0;
+        (is_root && users->effective == 0) || (capabilities & PACK_EFFECTIVE) != 0;
     user->ambient = is_set_id || capabilities != 0 ? 0 : user->ambient;
     user->permitted = (granted & limit) | user->ambient;
     user->privileges.capabilities = is_effective ? user->permitted : user->ambient;

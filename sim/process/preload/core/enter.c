@@ -400,6 +400,10 @@ ARCH_ALIGNS_STACK void container_enter(void)
     if (shm->has_init && own_process()->pid == CONTAINER_PID) {
         run_init();
         words += 2; /* CONTAINER_INIT and "--" */
+    } else if (own_process()->user.has_no_new_privileges) {
+        /* runc keeps the permitted set when it changes the user (finalizeNamespace). The file
+         * capabilities of its program are therefore not new, unlike those of a later program. */
+        own_process()->user.permitted = own_process()->user.bounding;
     }
     execute(words, variables);
 }
