@@ -130,6 +130,8 @@ void fs_crash(struct sq_env *env);
 int64_t fs_call(struct sq_env *env, const struct fs_call *call);
 /* Copies the start of an open file without any effect on the run, and returns the file's size. */
 size_t fs_peek(struct sq_env *env, uint32_t file, void *data, size_t size);
+/* The size of the files in the node's in-memory mounts, with those of other nodes. */
+uint64_t fs_memory_bytes(struct sq_env *env);
 
 /* A number that lasts as long as the files in memory do. It becomes `fresh` at the first call after
  * a power loss. */

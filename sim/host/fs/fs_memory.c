@@ -44,6 +44,21 @@ struct disk *fs_memory_disk(const struct node *node, uint32_t mount)
     return *memory;
 }
 
+uint64_t fs_memory_bytes(struct sq_env *env)
+{
+    const struct fs *disk = node_of(env)->fs;
+    uint64_t pages = 0;
+    for (uint32_t i = 0; disk != NULL && i < FS_MOUNTS_MAX; i++) {
+        const struct fs *fs = disk->mounts[i];
+        bool is_counted = fs != NULL && fs_is_in_memory(fs);
+        for (uint32_t k = 0; k < i && is_counted; k++) { /* a volume can have several mounts */
+            is_counted = disk->mounts[k] == NULL || disk->mounts[k]->disk != fs->disk;
+        }
+        pages += is_counted ? fs->disk->inodes.used_pages : 0;
+    }
+    return pages * DISK_PAGE_BYTES;
+}
+
 uint64_t fs_boot_id(struct sq_env *env, uint64_t fresh)
 {
     struct disk *disk = node_of(env)->disk;

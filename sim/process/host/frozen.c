@@ -199,6 +199,7 @@ bool frozen_copy(const struct frozen *frozen, pid_t *group)
     }
     *group = *group != 0 ? *group : copy.pid;
     frozen->shm->process[frozen->index].real_pid = copy.pid;
+    frozen->shm->process[frozen->index].memory.original_pid = frozen->pid;
     return resume(&copy);
 }
 

@@ -12,6 +12,7 @@
 #include "sim/process/host/children.h"
 #include "sim/process/host/container.h"
 #include "sim/process/host/coverage/hits.h"
+#include "sim/process/host/memory.h"
 #include "sim/process/host/paths.h"
 #include "sim/process/host/process.h"
 #include "sim/process/host/requires.h"
@@ -444,6 +445,20 @@ void launch_begin(struct process *process)
     coverage_hits_begin(process);
 }
 
+/* The host's huge pages would change the memory that a container seems to touch. The setting
+ * belongs to the address space, which the child shares until execve. */
+static pid_t clone_child(struct launch *launch, char *stack_end)
+{
+    const bool has_disabled = memory_is_watched(launch->process) &&
+                              prctl(PR_GET_THP_DISABLE, 0, 0, 0, 0) == 0 &&
+                              prctl(PR_SET_THP_DISABLE, 1, 0, 0, 0) == 0;
+    const pid_t pid = clone(exec_child, stack_end, CLONE_VM | CLONE_VFORK | SIGCHLD, launch);
+    if (has_disabled) {
+        prctl(PR_SET_THP_DISABLE, 0, 0, 0, 0);
+    }
+    return pid;
+}
+
 /* Creates the real process for a slot. It loads the program and waits for the turn. */
 static void start_real(struct process *process, const struct executable *program,
                        const char *const *const lists[2], uint32_t slot)
@@ -469,8 +484,7 @@ static void start_real(struct process *process, const struct executable *program
                             .start = &start,
                             .squall = (pid_t)syscall(SYS_getpid)};
     char *stack = env->mem->alloc(env, STACK_SIZE);
-    const pid_t pid =
-        clone(exec_child, stack + STACK_SIZE, CLONE_VM | CLONE_VFORK | SIGCHLD, &launch);
+    const pid_t pid = clone_child(&launch, stack + STACK_SIZE);
     if (pid < 0) {
         note_host_error(process, "cannot start the program", strerror(errno));
     }

@@ -1,22 +1,27 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/host/memory.h"
 
-#include "sim/base/text.h"
+#include "sim/base/order.h"
+#include "sim/host/fs/fs.h"
+#include "sim/host/program/networks.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/program_memory.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #define EXIT_NS         INT64_C(5000000000) /* in which a program gives up after a shortage */
 #define SAMPLE_NS       INT64_C(2000000000)
 #define RESTING_SAMPLES 8
-/* For squall's own code in each process, and for the differences between hosts. */
-#define OWN_BYTES      (UINT64_C(1) << 20)
-#define MARGIN_DIVISOR 4
+#define MARGIN_DIVISOR  4                   /* of the limit, for the differences between hosts */
+#define UNTOLD_BYTES    (UINT64_C(1) << 52) /* stands for a figure that the host withholds */
+
+#define EXCESS_TEXT "Kubernetes would have killed a container for its use of memory, in the group"
 
 static void print_bytes(struct process *process, const char *event, uint64_t bytes)
 {
@@ -39,6 +44,11 @@ static bool is_own_limit_lowest(const struct process *process)
            (fault_bytes == 0 || (uint64_t)options->memory_limit_bytes < fault_bytes);
 }
 
+bool memory_is_watched(const struct process *process)
+{
+    return program_options(process->env)->memory_limit_bytes != 0 && is_in_pod(process);
+}
+
 /* The kubelet sets memory.oom.group, and Docker does not. */
 void memory_load(struct process *process)
 {
@@ -46,40 +56,116 @@ void memory_load(struct process *process)
     struct shm_memory *shared = &process->shm->memory_use;
     const bool is_own = is_own_limit_lowest(process);
     shared->limit_bytes = (uint64_t)program_options(process->env)->memory_limit_bytes;
+    shared->excess_bytes = memory_is_watched(process)
+                               ? shared->limit_bytes + (shared->limit_bytes / MARGIN_DIVISOR)
+                               : 0;
     shared->has_cgroup = shared->limit_bytes != 0 || is_in_pod(process);
     shared->fail_bytes = process->memory->fail_bytes;
     shared->kill_bytes = is_own ? shared->limit_bytes : process->memory->kill_bytes;
     shared->kills_all = is_own && is_in_pod(process);
 }
 
-/* The process's share of the anonymous pages that it has touched. A huge page counts as half
- * touched, because hosts differ in their use. 0: the host does not tell. */
-static uint64_t read_touched_bytes(pid_t pid)
+static bool has_prefix(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+static FILE *open_host_file(pid_t pid, const char *name)
+{
+    char path[64];
+    (void)snprintf(path, sizeof(path), "/proc/%d/%s", (int)pid, name);
+    return fopen(path, "re");
+}
+
+/* All pages that a real process maps, with those of files. It costs far less than read_share. */
+static uint64_t read_resident_bytes(pid_t pid)
 {
     char line[128];
-    int64_t kib = 0;
-    (void)snprintf(line, sizeof(line), "/proc/%d/smaps_rollup", (int)pid);
-    FILE *file = fopen(line, "re");
+    FILE *file = pid > 0 ? open_host_file(pid, "statm") : NULL;
     if (file == NULL) {
+        return pid > 0 && errno != ENOENT ? UNTOLD_BYTES : 0;
+    }
+    const bool is_read = fgets(line, sizeof(line), file) != NULL;
+    (void)fclose(file);
+    return is_read ? strtoull(line + strcspn(line, " "), NULL, 10) * (uint64_t)getpagesize() : 0;
+}
+
+/* A real process's share of the anonymous pages that it maps, private or shared. The original of a
+ * snapshot counts only for the pages that it may have in common with its copy. */
+static uint64_t read_share(pid_t pid, bool is_original)
+{
+    if (read_resident_bytes(pid) == 0) {
         return 0;
     }
-    while (fgets(line, sizeof(line), file) != NULL) {
-        const int64_t value = strtoll(line + strcspn(line, " "), NULL, 10);
-        kib += text_glob("Pss_Anon:*", line)        ? value
-               : text_glob("AnonHugePages:*", line) ? -value / 2
-                                                    : 0;
+    FILE *file = open_host_file(pid, "smaps");
+    if (file == NULL) {
+        return UNTOLD_BYTES;
     }
+    char *line = NULL;
+    size_t size = 0;
+    int64_t kib = 0;
+    int64_t share_kib = 0;
+    int64_t unshared_kib = 0;
+    bool is_shared = false;
+    while (getline(&line, &size, file) > 0) {
+        const char *end = line + strcspn(line, ":-");
+        if (*end == '-') {
+            is_shared = strstr(line, " /dev/zero (deleted)") != NULL;
+        } else if (has_prefix(line, "Pss:")) {
+            share_kib = strtoll(end + 1, NULL, 10);
+        } else if (is_original && has_prefix(line, "Private_Dirty:")) {
+            unshared_kib = strtoll(end + 1, NULL, 10);
+        } else if (has_prefix(line, "Anonymous:")) {
+            const int64_t private_kib = min_i64(share_kib, strtoll(end + 1, NULL, 10));
+            kib += is_shared ? share_kib : max_i64(private_kib - unshared_kib, 0);
+        }
+    }
+    free(line);
     (void)fclose(file);
-    const int64_t bytes = (kib * 1024) - (int64_t)OWN_BYTES;
-    return bytes > 0 ? (uint64_t)bytes : 0;
+    return (uint64_t)kib * 1024;
+}
+
+/* Without `is_exact`, the result is an upper bound. */
+static uint64_t read_touched_bytes(const struct shm *shm, bool is_exact)
+{
+    uint64_t sum = 0;
+    for (uint32_t i = 0; shm_has_process(shm, i); i++) {
+        const pid_t pid = shm->process[i].real_pid;
+        const pid_t original = shm->process[i].memory.original_pid;
+        if (shm->process[i].memory.bytes > 0) {
+            const uint64_t bytes = is_exact
+                                       ? read_share(pid, false) + read_share(original, true)
+                                       : read_resident_bytes(pid) + read_resident_bytes(original);
+            sum += bytes > SHM_OWN_BYTES ? bytes - SHM_OWN_BYTES : 0;
+        }
+    }
+    return sum;
+}
+
+/* Linux charges a file in memory to its writer. This is the part that the limits of the pod's other
+ * containers have no room for. */
+static uint64_t file_bytes(const struct process *process)
+{
+    uint64_t bytes = fs_memory_bytes(process->env);
+    struct sq_env *other = NULL;
+    for (uint32_t i = 0;
+         bytes > 0 && (other = networks_container(process->env, process->env->self, i)) != NULL;
+         i++) {
+        const uint64_t limit_bytes = (uint64_t)program_options(other)->memory_limit_bytes;
+        if (other != process->env) {
+            bytes = limit_bytes != 0 && limit_bytes < bytes ? bytes - limit_bytes : 0;
+        }
+    }
+    return bytes;
 }
 
 /* A program touches memory after it has committed it, and may never wake up again. */
-static bool take_sample(struct process *process, uint64_t margin_bytes, bool will_rest)
+static bool take_sample(struct process *process, uint64_t committed_bytes, bool will_rest)
 {
     const struct shm *shm = process->shm;
-    if (shm->memory_use.committed_bytes >= process->resident_due_bytes) {
-        process->resident_due_bytes = shm->memory_use.committed_bytes + margin_bytes;
+    if (committed_bytes >= process->resident_due_bytes) {
+        process->resident_due_bytes =
+            committed_bytes + (shm->memory_use.limit_bytes / MARGIN_DIVISOR);
         process->resting_samples = RESTING_SAMPLES;
     } else if (shm->now_ns < process->resident_due_at) {
         if (!will_rest || process->resting_samples == 0) {
@@ -91,29 +177,32 @@ static bool take_sample(struct process *process, uint64_t margin_bytes, bool wil
     return true;
 }
 
+static void note_excess(struct process *process, const char *text)
+{
+    if (process->resident_due_at != INT64_MAX) {
+        process->resident_due_at = INT64_MAX;
+        program_interfere(process->env, INTERFERENCE_EXCEEDED_MEMORY, text);
+    }
+}
+
 void memory_compare_with_limit(struct process *process, int64_t timer_ns)
 {
     const struct shm *shm = process->shm;
-    const struct shm_memory *shared = &shm->memory_use;
-    const uint64_t margin_bytes = shared->limit_bytes / MARGIN_DIVISOR;
-    const uint64_t excess_bytes = shared->limit_bytes + margin_bytes;
-    if (shared->limit_bytes == 0 || shared->committed_bytes <= excess_bytes ||
-        !is_in_pod(process) ||
-        !take_sample(process, margin_bytes, timer_ns > shm->now_ns + SAMPLE_NS)) {
+    const uint64_t excess_bytes = shm->memory_use.excess_bytes;
+    if (excess_bytes == 0 || process->resident_due_at == INT64_MAX) {
         return;
     }
-    uint64_t bytes = 0;
-    for (uint32_t i = 0; shm_has_process(shm, i); i++) {
-        bytes +=
-            shm->process[i].memory.bytes > 0 ? read_touched_bytes(shm->process[i].real_pid) : 0;
+    uint64_t bytes = file_bytes(process);
+    if (take_sample(process, shm->memory_use.committed_bytes + shm->memory_use.shared_bytes + bytes,
+                    timer_ns > shm->now_ns + SAMPLE_NS) &&
+        bytes + read_touched_bytes(shm, false) > excess_bytes) {
+        bytes += read_touched_bytes(shm, true);
     }
     if (bytes > excess_bytes) {
-        program_interfere(process->env, INTERFERENCE_EXCEEDED_MEMORY,
-                          "Kubernetes would have killed a container for its use of memory, in the "
-                          "group");
-        process->resident_due_at = INT64_MAX;
-        process->resident_due_bytes = UINT64_MAX;
-        process->resting_samples = 0;
+        note_excess(process, bytes >= UNTOLD_BYTES / 2
+                                 ? "the host's /proc did not tell whether a container exceeded its "
+                                   "limit, in the group"
+                                 : EXCESS_TEXT);
     }
 }
 
@@ -121,6 +210,9 @@ void memory_save(struct process *process)
 {
     struct shm_memory *shared = &process->shm->memory_use;
     struct program_memory *memory = process->memory;
+    if (shared->has_excess) {
+        note_excess(process, EXCESS_TEXT);
+    }
     if (shared->committed_bytes != 0) { /* a fault may need it after the program has ended */
         memory->committed_bytes = shared->committed_bytes;
     }

@@ -13,16 +13,21 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#define SHM_OWN_BYTES (UINT64_C(1) << 20) /* that squall's own code touches in each process */
+
 struct shm;
 
 /* squall sets the limits, and collects and clears the counts. */
 struct shm_memory {
-    uint64_t fail_bytes;  /* an allocation that would exceed it fails; 0: no limit */
-    uint64_t kill_bytes;  /* above it, the largest process is killed; 0: no limit */
-    uint64_t limit_bytes; /* that the control group shows; 0: no limit */
-    bool has_cgroup;      /* even without a CPU quota */
-    bool kills_all;       /* `kill_bytes` ends the main program, as with memory.oom.group */
+    uint64_t fail_bytes;   /* an allocation that would exceed it fails; 0: no limit */
+    uint64_t kill_bytes;   /* above it, the largest process is killed; 0: no limit */
+    uint64_t limit_bytes;  /* that the control group shows; 0: no limit */
+    uint64_t excess_bytes; /* touched memory above it sets `has_excess`; 0: nothing is watched */
+    bool has_excess;       /* it comes from the host, so it must not affect the run */
+    bool has_cgroup;       /* even without a CPU quota */
+    bool kills_all;        /* `kill_bytes` ends the main program, as with memory.oom.group */
     uint64_t committed_bytes;
+    uint64_t shared_bytes; /* of all shared anonymous mappings so far, which commit nothing */
     uint64_t peak_bytes;
     uint64_t allocations; /* under a limit */
     uint64_t exceeded;    /* of these, the ones that failed or caused a kill */
@@ -32,6 +37,7 @@ struct shm_process_memory {
     uint64_t bytes;           /* its part of shm_memory.committed_bytes */
     uint64_t peak_bytes;      /* the most that it had committed at the start of a memory call */
     int64_t peak_private_kib; /* the same without the untouched parts of stacks */
+    int32_t original_pid;     /* the real process of a snapshot that this one is a copy of, or 0 */
     bool is_counted;          /* false: it is exempt, or it is ending */
     bool is_borrowing;        /* it uses its parent's memory, after vfork(2) */
     bool has_failed;          /* an allocation has failed, and the log says so */

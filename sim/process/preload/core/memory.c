@@ -74,6 +74,7 @@ void memory_begin(void)
         process->memory.is_counted = true;
     }
     process->memory.is_borrowing = false;
+    process->memory.original_pid = 0;
     process->memory.peak_bytes = 0;
     process->memory.peak_private_kib = 0;
     RESIDENT->space.asked_bytes = 0;
@@ -159,7 +160,9 @@ long memory_map(enum space_part part, const long *arg)
     if ((arg[3] & (MAP_FIXED | MAP_FIXED_NOREPLACE)) != 0 && is_own(arg[0], arg[1])) {
         return (arg[3] & MAP_FIXED_NOREPLACE) != 0 ? -EEXIST : -ENOMEM;
     }
-    code_forget(arg[0], (arg[3] & MAP_FIXED) != 0 ? arg[1] : 0);
+    const long replaced_bytes = (arg[3] & MAP_FIXED) != 0 ? arg[1] : 0;
+    sizes_check_excess((uint64_t)replaced_bytes);
+    code_forget(arg[0], replaced_bytes);
     const long address = end_call(stores_map(begin_call(), part, arg));
     if (address >= 0) {
         const long mapped[] = {address, arg[1], arg[2], arg[3], arg[4], arg[5]};
@@ -167,6 +170,9 @@ long memory_map(enum space_part part, const long *arg)
         code_on_map(mapped);
     }
     const bool is_shared = address >= 0 && (arg[3] & MAP_TYPE) != MAP_PRIVATE;
+    if (is_shared && (arg[3] & MAP_ANONYMOUS) != 0 && part == SPACE_PROGRAM) {
+        shm->memory_use.shared_bytes += (uint64_t)arg[1];
+    }
     if (is_shared && (arg[2] & PROT_WRITE) != 0) {
         pause_on_shared((uint64_t)address, (uint64_t)arg[1]);
     }
@@ -204,6 +210,7 @@ bool memory_overwrite(void *address, const void *data, size_t size, long protect
 
 long sys_munmap(const long *arg)
 {
+    sizes_check_excess((uint64_t)arg[1]);
     code_forget(arg[0], arg[1]);
     return end_call(stores_unmap(begin_call(), arg));
 }
@@ -372,6 +379,7 @@ long sys_mremap(const long *arg)
     if (error != 0) {
         return error;
     }
+    sizes_check_excess(arg[2] < arg[1] ? (uint64_t)arg[1] - (uint64_t)arg[2] : 0);
     code_forget(arg[0], arg[1]);
     code_forget(arg[4], (arg[3] & MREMAP_FIXED) != 0 ? arg[2] : 0);
     /* The host must not see a move of several mappings. From Linux 6.17 on, it would succeed. Older
@@ -391,6 +399,8 @@ long sys_mremap(const long *arg)
 
 long sys_brk(const long *arg)
 {
+    const uint64_t end = RESIDENT->space.heap_end;
+    sizes_check_excess(arg[0] != 0 && (uint64_t)arg[0] < end ? end - (uint64_t)arg[0] : 0);
     return end_call(space_break(begin_call(), arg));
 }
 
@@ -424,6 +434,10 @@ long sys_mlockall(const long *arg)
 bool memory_handle(long number, const long *arg, long *result)
 {
     if (number == SYS_madvise) {
+        const int advice = (int)arg[2];
+        if (advice == MADV_DONTNEED || advice == MADV_FREE) {
+            sizes_check_excess((uint64_t)arg[1]);
+        }
         return advice_handle(arg, result);
     }
     /* That flag may be refused, and a report needs the dispatcher. */

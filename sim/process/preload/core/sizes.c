@@ -17,6 +17,8 @@
 #define AMPLE_DIVISOR 4
 #define CHECK_NS      (5 * NS_PER_S) /* between two comparisons of an unchanged estimate */
 
+#define RELEASE_BYTES_MIN (128 << 10) /* the least that glibc's malloc returns to the kernel */
+
 /* An empty range if the set lacks the address. */
 static struct space_range range_at(const struct space_set *set, uint64_t address)
 {
@@ -135,6 +137,18 @@ void sizes_keep_peak(void)
         const int64_t kib = private_kib(process_self(), bytes);
         memory->peak_bytes = bytes;
         memory->peak_private_kib = kib > memory->peak_private_kib ? kib : memory->peak_private_kib;
+    }
+}
+
+/* Only the caller's own private pages count, because it may share them with other processes. */
+void sizes_check_excess(uint64_t released_bytes)
+{
+    struct shm_memory *memory = &shm->memory_use;
+    if (memory->excess_bytes != 0 && released_bytes >= RELEASE_BYTES_MIN &&
+        own_process()->memory.bytes > memory->excess_bytes) {
+        const struct host_sizes host = read_host_sizes(process_self());
+        memory->has_excess |= (host.resident_kib - host.shared_kib) * 1024 >
+                              (int64_t)(memory->excess_bytes + SHM_OWN_BYTES);
     }
 }
 

@@ -18,6 +18,9 @@ struct sizes sizes_of(uint32_t process);
 struct sizes sizes_peak_of(uint32_t process);
 /* Call it before the calling process may release memory. */
 void sizes_keep_peak(void);
+/* Call it before the calling process releases that much memory, or all of it (UINT64_MAX). It notes
+ * a peak above shm_memory.excess_bytes, which squall would miss between its samples. */
+void sizes_check_excess(uint64_t released_bytes);
 /* The memory of all processes, up to what the node or its container has. */
 int64_t sizes_used_kib(int64_t available_kib);
 int64_t sizes_free_kib(void);

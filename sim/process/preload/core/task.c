@@ -443,6 +443,7 @@ void task_end(int event, int status)
     }
     futex_exit(thread_self());
     stores_exit();
+    sizes_check_excess(UINT64_MAX);
     shm_memory_release(shm, index);
     process->event = event; /* its asynchronous writes depend on that */
     async_process_ops.exit();

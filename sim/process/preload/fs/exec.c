@@ -3,6 +3,7 @@
  * Replaces the program of a process. */
 #include "sim/process/preload/fs/exec.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/sizes.h"
 #include "sim/process/preload/core/stores.h"
 
 #include <fcntl.h>
@@ -141,6 +142,7 @@ static long execute(struct request request)
         }
     }
     stores_exit();
+    sizes_check_excess(UINT64_MAX);
     stpcpy(own_process()->program, target.path);
     /* A late sample would end the process while it has no handler. */
     REAL(SYS_rt_sigaction, SHM_SAMPLE_SIGNAL, ARG(&(struct shm_action){.handler = 1}), 0,
