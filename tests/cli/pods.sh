@@ -164,6 +164,17 @@ pods 17s '' "$flapping"
 doubts unready-pod
 pods 9s '' "$flapping"
 passes
+# A load on another workload does not notice it either, unless that workload calls this one.
+beside_load()
+{
+    pods 17s '' "${flapping/while/httpd -p 80; while}" "web: $(web 80 | sed "s|mkdir|$1 \& mkdir|"), port: 80"
+    sed -i '/name: web/{s/protocol: none/protocol: http/; s/pod: app/pod: web/}
+        $aload: {web: {target: web, rate: 1/s, requests: [{path: /a/}]}}' s.yaml
+}
+beside_load :
+doubts unready-pod
+beside_load '{ sleep 1; nc ${{nodes app "{address}"}} 80; }'
+passes
 
 # ---------------------------------------------------------------------------------------------- memory and capabilities
 # dd touches its buffer only if it has something to read.

@@ -27,7 +27,8 @@ int main(int argc, char **argv)
     if (bytes == MAP_FAILED) {
         return 1;
     }
-    for (size_t at = 0; at < size - (is_sparse ? HUGE_BYTES : 0); at += is_sparse ? HUGE_BYTES : 4096) {
+    for (size_t at = 0; at < size - (is_sparse ? HUGE_BYTES : 0);
+         at += is_sparse ? HUGE_BYTES : 4096) {
         bytes[at] = 1;
     }
     if (strcmp(behavior, "exit") == 0) {

@@ -126,11 +126,67 @@ static bool has_load(const struct world *world)
     return world->spec->load_count > 0 || templates_exist(world);
 }
 
-/* A load shows what the loss of readiness costs. Without one, nothing else would notice it. */
+static void add_targets(struct world *world, const struct spec_client *client)
+{
+    const uint32_t end =
+        min_u32(client->target_group + spec_copies(client), world->spec->group_count);
+    for (uint32_t i = client->target_group; i < end; i++) {
+        const struct spec_group *group = &world->spec->groups[i];
+        for (sq_node node = group->first; node < group->first + group->count; node++) {
+            node_set_add(&world->pods->loaded, pod_main(&world->nodes[node])->index);
+        }
+    }
+}
+
+/* Built-in models pass a load on with their clients, and programs with messages. */
+static void find_targets(struct world *world)
+{
+    const struct run_spec *spec = world->spec;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        add_targets(world, &spec->loads[i].client);
+    }
+    for (uint32_t i = 0; spec->load_count > 0 && i < spec->group_count; i++) {
+        for (uint32_t k = 0; k < spec->groups[i].client_count; k++) {
+            add_targets(world, &spec->groups[i].clients[k]);
+        }
+    }
+}
+
+/* Requests have responses, so this also finds a worker that fetches its work from a queue. */
+void pod_watch_on_message(const struct node *node, sq_node sender)
+{
+    struct world *world = node->world;
+    if (world->pods != NULL && sender < world->node_count &&
+        node_set_has(&world->pods->loaded, pod_main(&world->nodes[sender])->index)) {
+        node_set_add(&world->pods->loaded, pod_main(node)->index);
+    }
+}
+
+static bool are_replicas(const struct pod *one, const struct pod *other)
+{
+    const struct node_set nodes = controller_nodes(one->main);
+    return node_set_has(&nodes, other->main->index);
+}
+
+/* The commands of test templates can run in any container. */
+static bool is_under_load(const struct pod *pod)
+{
+    const struct pods *pods = pod->main->world->pods;
+    bool is_found = templates_exist(pod->main->world);
+    for (const struct pod *other = pods->items; other < pods->items + pods->count; other++) {
+        is_found = is_found ||
+                   (node_set_has(&pods->loaded, other->main->index) && are_replicas(pod, other));
+    }
+    return is_found;
+}
+
+/* A load that reaches the workload shows what the loss of readiness costs, and may be its cause.
+ * Without one, nothing else would notice it. */
 void pod_watch_on_unready(struct container *container)
 {
     struct world *world = container->node->world;
-    if (world->startup == NULL && !has_load(world) && container->pod->phase == POD_RUNNING &&
+    if (world->startup == NULL && !is_under_load(container->pod) &&
+        container->pod->phase == POD_RUNNING &&
         !fault_has_acted_since(world->faults, container->ready_ns - world->startup_ns) &&
         ++container->flap_count == FLAPS_MAX) {
         program_interfere(&container->node->env, INTERFERENCE_UNREADY_POD,
@@ -165,12 +221,6 @@ struct census {
     uint32_t ready;
     uint32_t declining;
 };
-
-static bool are_replicas(const struct pod *one, const struct pod *other)
-{
-    const struct node_set nodes = controller_nodes(one->main);
-    return node_set_has(&nodes, other->main->index);
-}
 
 static struct census count_replicas(const struct pod *pod)
 {
@@ -539,6 +589,7 @@ void pod_watch_begin(struct world *world)
     if (pods == NULL) {
         return;
     }
+    find_targets(world);
     pods->is_watching = true;
     pods->watch_ns = pods->progress_ns = pod_now(world);
     for (sq_node i = 0; i < world->node_count; i++) {
