@@ -118,6 +118,9 @@ loaded()
 }
 loaded 60s 6
 expect_outcome 3 '.claims[.answer.claim].topic == "cut-restart-loop"' 'signatures == []' -- run
+# A loop that goes on is only a violation.
+loaded 60s ''
+expect_outcome 1 'all(.claims[]; .topic != "cut-restart-loop")' -- run
 # Starts that never pass the probe may be parts of one long recovery. Those that have passed it are not.
 loaded 280s 8
 expect_outcome 3 '.claims[.answer.claim].topic == "cut-restart-loop"' 'signatures == []' -- run
@@ -219,7 +222,8 @@ pods 1s '' "app: command: $(sh "grep -q \"CapEff:.0*2000\$\" /proc/self/status |
 expect_outcome 1 'signatures | length == 1' -- run
 sed -i 's/\.\/images/.\/capable/' s.yaml
 passes
-expect 5 'not permitted' -- run --set 'system.groups.app.options.droppedCapabilities=[NET_RAW]'
+expect_outcome 1 'signatures | length == 1 and (.[0] | test("restart loop: exited with status 126"))' -- \
+    run --set 'system.groups.app.options.droppedCapabilities=[NET_RAW]'
 # With no_new_privs, the first program still gets its file capabilities. The child of an ordinary program gets none.
 sed -i 's/user: nobody/&, noNewPrivileges: true/' s.yaml
 passes

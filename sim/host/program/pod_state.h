@@ -53,6 +53,7 @@ struct container {
     bool is_ready;
     bool was_ready;          /* since its latest start */
     bool was_live;           /* it has passed its liveness probe since then */
+    bool is_loop_cut;        /* it kept failing until the load ended */
     uint32_t flap_count;     /* losses of readiness that no fault explains */
     int64_t ready_ns;        /* when it last became ready */
     bool is_probe_kill;      /* the cause of the stop that has begun */

@@ -542,12 +542,30 @@ bool pod_watch_report_startup(struct world *world)
     return world->pods != NULL && report_first(world);
 }
 
+/* A loop that has gone on to a violation leaves no doubt. */
+static void note_cut_loops(const struct world *world)
+{
+    const struct pods *pods = world->pods;
+    for (sq_node i = 0; pods != NULL && i < world->node_count; i++) {
+        const struct container *container = pods->by_node[i];
+        bool is_open = container != NULL && container->is_loop_cut;
+        for (uint32_t k = 0; k < pods->count && is_open; k++) {
+            is_open = !pods->items[k].is_reported || !are_replicas(container->pod, &pods->items[k]);
+        }
+        if (is_open) {
+            program_interfere(&container->node->env, INTERFERENCE_CUT_RESTART_LOOP,
+                              "the load ended while a container kept failing in the group");
+        }
+    }
+}
+
 bool pod_watch_report(struct world *world)
 {
     /* With `knownDefects`, one pod's violation must not hide that of another. */
     while (world->pods != NULL && services_can_wait(world) && !services_has_violation(world) &&
            report_first(world)) {
     }
+    note_cut_loops(world);
     return false;
 }
 
@@ -578,8 +596,7 @@ static void check_loop_at_limit(struct container *container)
     if (container->failures.proven_count >= FAILURES_MAX) {
         report_loop(container, " that has outlasted all faults");
     } else {
-        program_interfere(&container->node->env, INTERFERENCE_CUT_RESTART_LOOP,
-                          "the load ended while a container kept failing in the group");
+        container->is_loop_cut = true;
     }
 }
 

@@ -316,6 +316,9 @@ _Noreturn static void execute(char **words, char **variables)
     const char *path =
         strchr(words[0], '/') != NULL ? words[0] : search(words[0], directories, buffer);
     const long error = CALL(SYS_execve, ARG(path), ARG(words), ARG(variables));
+    if (error == -EPERM && shm->container.adopts_all) { /* the kubelet restarts a pod's container */
+        is_required = false;
+    }
     if (error != -ENOENT) {
         FAIL(CANNOT_EXECUTE, CONTAINER_CANNOT_EXECUTE, path, "': ",
              exec_is_foreign
