@@ -14,31 +14,71 @@
 
 #define STEP_NS NS_PER_S /* between two looks at the pings */
 
-/* Without the fault, the last ping may come later, and so may the reset. */
-static bool stops_by_itself(struct runner *runner, sq_node node, const struct watchdog_cut *cut)
+enum control_end {
+    CONTROL_PINGS,
+    CONTROL_IDLES, /* it has neither a further ping nor a reset */
+    CONTROL_RESETS,
+    CONTROL_LIMIT,
+    CONTROL_NO_WORLD,
+};
+
+/* Repeats the run without faults from `healed_ns` on. The last ping may then come later, and so may
+ * the reset. A further ping exceeds the series in both number and time. */
+static enum control_end run_control(struct runner *runner, sq_node node,
+                                    const struct watchdog_cut *cut, int64_t healed_ns)
 {
     struct world *world = runner_other_world(runner);
     if (world == NULL) {
-        return true;
+        return CONTROL_NO_WORLD;
     }
     const uint32_t segments = cpu_recording_count();
     const int64_t end_ns = cut->reset_ns + (cut->reset_ns - cut->fault_ns);
     int64_t until_ns = max_i64(cut->fault_ns - 1, 0);
     world_reset(world, runner->world->spec, runner->seed, NULL);
-    enum world_end end = world_run(world, until_ns, UINT64_MAX);
+    enum world_end end = world_run(world, max_i64(healed_ns - 1, 0), UINT64_MAX);
     fault_heal(world->faults);
+    if (end == WORLD_RUNNING && healed_ns < cut->fault_ns) {
+        end = world_run(world, until_ns, UINT64_MAX);
+    }
     const struct watchdog_pings *pings = operator_watchdog_pings(&world->nodes[node]);
-    while (end == WORLD_RUNNING && until_ns < end_ns && pings->total <= cut->pings &&
+    const uint64_t total = max_u64(cut->pings, pings->total);
+    while (end == WORLD_RUNNING && until_ns < end_ns && pings->total <= total &&
            pings->resets <= cut->resets) {
         until_ns += STEP_NS;
         end = world_run(world, until_ns, UINT64_MAX);
     }
-    const bool stops =
-        pings->resets > cut->resets || end == WORLD_CPU_LIMIT || end == WORLD_EVENT_LIMIT;
+    const enum control_end result = pings->resets > cut->resets ? CONTROL_RESETS
+                                    : end == WORLD_CPU_LIMIT || end == WORLD_EVENT_LIMIT
+                                        ? CONTROL_LIMIT
+                                    : pings->total > total ? CONTROL_PINGS
+                                                           : CONTROL_IDLES;
     world_finish(world);
     world_stop(world);
     cpu_recording_truncate(segments); /* the control's CPU time is no input of this run */
-    return stops;
+    return result;
+}
+
+/* Why the faults do not explain the reset; NULL: they do. An earlier fault may be the cause, if the
+ * next one was unrelated. Only a further ping shows that. */
+static const char *find_doubt(struct runner *runner, sq_node node, const struct watchdog_cut *cut)
+{
+    enum control_end end = run_control(runner, node, cut, cut->fault_ns);
+    if (end == CONTROL_RESETS && cut->first_ns < cut->fault_ns) {
+        const enum control_end earlier = run_control(runner, node, cut, cut->first_ns);
+        end = earlier != CONTROL_IDLES ? earlier : end;
+    }
+    switch (end) {
+    case CONTROL_PINGS:
+    case CONTROL_IDLES:
+        break;
+    case CONTROL_RESETS:
+        return "its program also stops pinging without that fault";
+    case CONTROL_LIMIT:
+        return "the run without that fault reached time.cpuLimit or time.eventLimit";
+    case CONTROL_NO_WORLD:
+        return "squall could not repeat the run without that fault";
+    }
+    return NULL;
 }
 
 void watchdog_control(struct runner *runner, struct run_result *result)
@@ -48,15 +88,14 @@ void watchdog_control(struct runner *runner, struct run_result *result)
         struct node *node = &world->nodes[i];
         const struct watchdog_cut *cut =
             operator_ops_of(node) != NULL ? watchdog_doubtful_cut(node) : NULL;
-        if (cut != NULL && stops_by_itself(runner, i, cut)) {
+        const char *doubt = cut != NULL ? find_doubt(runner, i, cut) : NULL;
+        if (doubt != NULL) {
             struct result_note note = {.kind = interference_note(INTERFERENCE_UNPINGED_WATCHDOG),
                                        .count = 1};
             result_copy_text(note.node, sizeof(note.node), node->env.name);
             result_copy_text(note.subject, sizeof(note.subject), node->group->name);
             (void)snprintf(note.text, sizeof(note.text),
-                           "a watchdog reset %.64s during a fault, but its program also stops "
-                           "pinging without that fault",
-                           note.node);
+                           "a watchdog reset %.64s during a fault, but %s", note.node, doubt);
             result_add_note(result, &note);
             return;
         }

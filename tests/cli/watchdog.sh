@@ -84,6 +84,36 @@ expect_outcome 0 "$(resets 1)" -- late 'echo >&3' "$(fault 27s 62s)" --set syste
 # Only a run without the fault exposes pings that stopped just before a long one.
 expect_outcome 3 "$doubt" -- late "$quitter" "$(fault 27s 62s)" --set system.nodes=2 --set time.limit=105s
 expect_outcome 3 "$doubt" -- late "${quitter/-gt 5/-gt 16}" "$(fault 82s 62s)" --set time.limit=160s
+# That run shows nothing if it reaches a limit.
+expect_outcome 3 "$doubt" '.claims[.answer.claim].observed | contains("time.eventLimit")' -- \
+    late "${quitter%%||*}; case \$? in 0) exec python3 -S busy.py ;; *) echo >&3 ;; esac" "$(fault 27s 62s)" \
+    --set 'system.options.files={busy.py: "import time\nwhile True: time.sleep(0.001)"}' \
+    --set system.nodes=2 --set time.limit=105s --set time.eventLimit=5000
+
+# fenced START PINGS: n1 stops after PINGS, or soon after it has noticed a pause. An unrelated fault begins at START.
+cat >fence.sh <<'END'
+exec 3>/dev/watchdog
+left=$2
+[ "$1" = n1 ] || left=99
+while [ $((left -= 1)) -ge 0 ]; do
+    before=$(date +%s)
+    sleep 5
+    [ $(($(date +%s) - before)) -lt 7 ] || left=2
+    echo >&3
+done
+sleep 999
+END
+fenced()
+{
+    local kind='kind: NodeChaos, action: pause'
+    local cause="{name: cause, $kind, selector: {node: n1}, at: 7s, duration: 6s}"
+    run --set "system.options.command=[sh, ./fence.sh, '\${{name}}', '$2']" --set system.nodes=3 --set time.limit=105s \
+        --set "faults=[$cause, {name: other, $kind, selector: {node: n3}, at: $1, duration: 40s}]" "${@:3}"
+}
+for start in 45s 70s; do
+    expect_outcome 0 "$(resets 1)" -- fenced $start 99
+    expect_outcome 3 "$doubt" -- fenced $start 4
+done
 
 # ---------------------------------------------------------------------------------------------- containers
 "$root/scenarios/compose/make-image.sh" oci box busybox >/dev/null || exit 2

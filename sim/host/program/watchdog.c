@@ -93,13 +93,23 @@ static void doubt_series(struct node *node)
     /* A program that stays silent after a short fault may have stopped just before it. */
     const bool is_held = fault_has_acted_since(faults, now_ns - late_ns);
     if (is_held && start_ns != INT64_MAX && series->length.count >= pings->cut.length.count) {
-        pings->cut =
-            (struct watchdog_cut){series->length, start_ns, now_ns, pings->total, pings->resets};
+        const int64_t first_ns =
+            series->was_disturbed ? min_i64(last_ns - series->length.span_ns, start_ns) : start_ns;
+        pings->cut = (struct watchdog_cut){.length = series->length,
+                                           .fault_ns = start_ns,
+                                           .first_ns = first_ns,
+                                           .reset_ns = now_ns,
+                                           .pings = pings->total,
+                                           .resets = pings->resets};
     }
     if (is_held && silence_ns <= late_ns && series->length.count > 1 &&
         series->length.span_ns >= series->timeout_ns) {
         extend(&pings->proven, series->length);
     } else if (is_held && silence_ns <= late_ns) { /* any other regular series will do */
+        pings->needs_group = true;
+    } else if (is_held && silence_ns <= series->timeout_ns / 2 && series->was_disturbed) {
+        pings->disturbed_silence_ns_max = max_i64(pings->disturbed_silence_ns_max, silence_ns);
+        extend(&pings->disturbed, series->length);
         pings->needs_group = true;
     } else if (is_held && silence_ns <= series->timeout_ns / 2) {
         /* The first gaps can be much shorter than the usual ones, which are up to half a timeout.
@@ -126,6 +136,8 @@ static bool is_explained(struct node *node)
     }
     return operator_watchdog(node)->has_keepalive &&
            pings->silence_ns_max <= LATE_GAPS * group.gap_ns_max &&
+           (pings->disturbed_silence_ns_max <= LATE_GAPS * group.gap_ns_max ||
+            is_longer(group, pings->disturbed)) &&
            (!pings->needs_group || is_longer(group, pings->doubted_in_group)) &&
            (!pings->needs_node || is_longer(proven_length(node), pings->doubted_on_node));
 }

@@ -31,6 +31,7 @@ struct watchdog_series {
 struct watchdog_cut {
     struct watchdog_length length;
     int64_t fault_ns;
+    int64_t first_ns; /* its first ping, if an earlier fault may have ended it; else fault_ns */
     int64_t reset_ns; /* 0: there is no such series */
     uint64_t pings;   /* the node's totals before that reset */
     uint64_t resets;
@@ -47,6 +48,9 @@ struct watchdog_pings {
     struct watchdog_length doubted_in_group;
     struct watchdog_length doubted_on_node;
     int64_t silence_ns_max; /* before a fault. A proven series must have similar gaps. */
+    /* The same for series that followed an earlier fault. A longer series also explains them. */
+    int64_t disturbed_silence_ns_max;
+    struct watchdog_length disturbed;
     bool needs_group;
     bool needs_node;
 };
