@@ -41,6 +41,7 @@ struct tcp *tcp_claim(struct tcp *shared, const struct tcp_owner *owner)
     }
     tcp_forget(*at);
     (*at)->owner = *owner;
+    (*at)->watch = (struct tcp_watch){NULL, NULL};
     (*at)->give_up_ns = shared->give_up_ns;
     return *at;
 }

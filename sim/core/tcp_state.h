@@ -44,6 +44,7 @@ struct tcp {
     int64_t variation_ns;
     struct tcp *sibling;    /* the next private connection of the link */
     struct tcp_owner owner; /* on_broken is NULL unless it is private and claimed */
+    struct tcp_watch watch; /* on_transmit may be NULL */
     bool is_private;
     uint32_t in_flight; /* transmissions of messages that will arrive */
     /* the sender's side */

@@ -196,6 +196,19 @@ void tcp_window_on_timeout(struct tcp *tcp)
     window->unsent = tcp->first;
 }
 
+static void show_to_watch(const struct tcp *tcp, const struct packet *packet)
+{
+    const struct tcp_window *window = &tcp->window;
+    const int64_t now_ns = world_now(tcp->world);
+    const struct tcp_transmission transmission = {
+        .bytes = packet->size - window->options.header_bytes,
+        .acked_bytes = window->acked_bytes,
+        .queued_ns = max_i64(net_departure_ns(tcp->link) - now_ns, 0),
+        .waited_ns = now_ns - tcp->progress_ns,
+        .is_repeated = packet->sequence < window->transmitted_end};
+    tcp->watch.on_transmit(tcp->watch.context, &transmission);
+}
+
 /* --------------------------------------------------------------------------------- from tcp.c */
 
 void tcp_window_send(struct tcp *tcp, struct packet *packet)
@@ -213,6 +226,9 @@ void tcp_window_on_transmit(struct tcp *tcp, struct packet *packet, bool is_lost
     packet->is_in_flight = true;
     if (packet->sequence < window->transmitted_end && tcp->owner.on_broken != NULL) {
         tcp->owner.on_retransmit(&tcp->owner, segments);
+    }
+    if (tcp->watch.on_transmit != NULL && packet->sequence < window->data_end) {
+        show_to_watch(tcp, packet);
     }
     window->transmitted_end = max_u64(window->transmitted_end, packet->sequence + 1);
     if (segments == 0) {
@@ -372,6 +388,12 @@ void tcp_give_up_after(struct tcp *tcp, int64_t retransmitting_ns)
 {
     ASSERT(tcp->is_private && retransmitting_ns >= 0);
     tcp->give_up_ns = retransmitting_ns;
+}
+
+void tcp_set_watch(struct tcp *tcp, struct tcp_watch watch)
+{
+    ASSERT(tcp->is_private);
+    tcp->watch = watch;
 }
 
 bool tcp_is_stalled(const struct tcp *tcp)

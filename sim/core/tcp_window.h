@@ -40,4 +40,22 @@ bool tcp_is_stalled(const struct tcp *tcp);
 /* Calls on_progress once, when `room` or `acked_bytes` may have grown. */
 void tcp_await(struct tcp *tcp);
 
+/* Sizes exclude headers. */
+struct tcp_transmission {
+    uint64_t bytes;
+    uint64_t acked_bytes; /* of the connection */
+    int64_t queued_ns;    /* until the link has sent its last segment */
+    int64_t waited_ns;    /* for an acknowledgement */
+    bool is_repeated;
+};
+
+struct tcp_watch {
+    /* Gets each message with data or a FIN. It must not use the connection. */
+    void (*on_transmit)(void *context, const struct tcp_transmission *transmission);
+    void *context;
+};
+
+/* The watch outlasts tcp_release. It applies until the connection is claimed again. */
+void tcp_set_watch(struct tcp *tcp, struct tcp_watch watch);
+
 #endif

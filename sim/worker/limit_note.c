@@ -182,12 +182,15 @@ static bool is_unaccepted(const struct run_spec *spec, const struct run_result *
     return false;
 }
 
-/* A program that cannot reach its peer may fail in any way. */
-void limit_note_discard(const struct run_spec *spec, struct run_result *result)
+/* A program that cannot reach its peer may fail in any way. A run that `io-limit` has stopped is
+ * incomplete, whatever the scenario accepts. */
+void limit_note_discard(const struct world *world, struct run_result *result)
 {
+    const struct run_spec *spec = world->spec;
     if (limit_note_lacking(result) != NULL) {
         limit_note_void(result, INTERFERENCE_INCOMPLETE_BUNDLE);
-    } else if (find_text(result, INTERFERENCE_IO_LIMIT) != NULL) {
+    } else if (world->stop_asked ? find_text(result, INTERFERENCE_IO_LIMIT) != NULL
+                                 : is_unaccepted(spec, result, INTERFERENCE_IO_LIMIT)) {
         limit_note_void(result, INTERFERENCE_IO_LIMIT);
     } else if (is_unaccepted(spec, result, INTERFERENCE_API_SERVER)) {
         limit_note_void(result, INTERFERENCE_API_SERVER);

@@ -19,7 +19,7 @@ void limit_note_add(const struct world *world, struct run_result *result);
 const char *limit_note_lacking(const struct run_result *result);
 /* Voids the result of such a run, and of one with the interference `io-limit`, `api-server`,
  * `shared-ipc`, `unshared-network` or `ignored-socket-option`. */
-void limit_note_discard(const struct run_spec *spec, struct run_result *result);
+void limit_note_discard(const struct world *world, struct run_result *result);
 /* Makes a run UNKNOWN that says nothing about the program. It keeps only its digest, its length,
  * its costs and the notes on limits. */
 void limit_note_void(struct run_result *result, enum interference_kind cause);

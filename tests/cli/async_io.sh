@@ -128,6 +128,7 @@ killed()
 expect_outcome 0 -- killed 'aio, last'
 # squall cannot finish the direct writes that wait for a thread. Linux may cancel buffered ones.
 expect_outcome 3 '.claims[.answer.claim].topic == "io-limit"' -- killed 'direct, crowded'
+expect_outcome 0 -- killed 'direct, crowded' --set 'accept=[io-limit]'
 expect_outcome 0 -- killed 'buffered, crowded'
 # The seed decides whether a buffered write survives that kill, and whether a write sees a later change of its buffer.
 mixed='check("process.runs") | .fail > 0 and .fail < 8'

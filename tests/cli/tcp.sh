@@ -118,6 +118,11 @@ between 1 1 writable 1000
 between 0 0 writable 1000 "$(cut 'duration: 9s')"
 between 1 1 writable 0 "$(cut 'duration: 9s')"
 between 800 1600 bulk 20000000 "$far" "$(setting server 'net.ipv4.tcp_notsent_lowat: 16384')"
+# With TCP_CORK, they never leave a writer waiting for the timer of 200 ms.
+for limit in 1 1024 16384; do
+    between 0 199 stream 1000000 "$(link 'latency: 100us')" "$(setting server "net.ipv4.tcp_notsent_lowat: $limit")"
+    host=127.0.0.1 between 0 199 stream 1000000 "$(setting client "net.ipv4.tcp_notsent_lowat: $limit")"
+done
 # A reset is not retransmitted.
 between 0 0 abort 2000 "$(cut 'duration: 2s')"
 between 1 1 abort 4000 "$(cut 'duration: 2s')"
@@ -213,6 +218,10 @@ ignored()
 }
 ignored 0 SO_MAX_PACING_RATE 1000 10000
 ignored 3 SO_MAX_PACING_RATE 1000 20000
+ignored 0 SO_MAX_PACING_RATE $((2 ** 32 + 1000)) 20000
+ignored 0 SO_MAX_PACING_RATE 1500000 200000 "$(link 'bandwidth: 10mbit')"
+ignored 3 SO_MAX_PACING_RATE 1000000 200000 "$(link 'bandwidth: 10mbit')"
+ignored 3 SO_MAX_PACING_RATE 1000 20000 "$(link 'transport: datagram')"
 ignored 0 TCP_WINDOW_CLAMP 4096 4000
 ignored 3 TCP_WINDOW_CLAMP 4096 20000
 ignored 0 TCP_THIN_LINEAR_TIMEOUTS 1 100
@@ -220,6 +229,8 @@ ignored 3 TCP_THIN_LINEAR_TIMEOUTS 1 100 "$(cut 'duration: 1500ms')"
 ignored 0 TCP_CONGESTION bbr 40000
 ignored 3 TCP_CONGESTION bbr 40000 "$(cut 'duration: 1500ms')"
 ignored 0 TCP_CONGESTION cubic 40000 "$(cut 'duration: 1500ms')"
+ignored 3 TCP_CONGESTION bbr 20000:closed "$(cut 'duration: 1500ms')"
+ignored 0 TCP_CONGESTION bbr 200000:other "$(cut 'duration: 450ms')"
 ignored 3 SO_TIMESTAMP 1 100
 ignored 0 IP_MINTTL 1 100
 

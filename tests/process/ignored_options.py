@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`ignored_options.py OPTION VALUE BYTES` sets a socket option, and exchanges data after 1.2 s.
+"""`ignored_options.py OPTION VALUE BYTES[:MODE]` sets a socket option, and exchanges data after 1.2 s.
 
-Without arguments, it is the server."""
+With the mode `closed`, it closes the socket after its write. With `other`, a second connection
+without the option has first sent a byte to the port 7001. Without arguments, it is the server."""
 import socket
+import struct
 import sys
 import time
 
@@ -11,6 +13,7 @@ OPTIONS = {'SO_MAX_PACING_RATE': (socket.SOL_SOCKET, 47), 'SO_TIMESTAMP': (socke
            'TCP_THIN_LINEAR_TIMEOUTS': (socket.SOL_TCP, 16), 'IP_MINTTL': (socket.SOL_IP, 21)}
 
 if len(sys.argv) == 1:
+    other = socket.create_server(('', 7001))
     listener = socket.create_server(('', 7000))
     while True:
         with listener.accept()[0] as link:
@@ -18,10 +21,20 @@ if len(sys.argv) == 1:
                 link.sendall(data)
 
 level, name = OPTIONS[sys.argv[1]]
-value, size = sys.argv[2], int(sys.argv[3])
+value = sys.argv[2]
+count, _, mode = sys.argv[3].partition(':')
+size = int(count)
 link = socket.create_connection(('server-1', 7000))
-link.setsockopt(level, name, int(value) if value.isdigit() else value.encode())
+link.setsockopt(level, name, struct.pack('Q', int(value)) if value.isdigit() else value.encode())
+if mode == 'other':
+    other = socket.create_connection(('server-1', 7001))
 time.sleep(1.2)
+if mode == 'other':
+    other.send(b'x')
+    time.sleep(0.2)
 link.sendall(bytes(size))
+if mode == 'closed':
+    link.close()
+    time.sleep(9)
 while size > 0:
     size -= len(link.recvmsg(size, 100)[0])

@@ -281,9 +281,53 @@ static void check_unsent_limit(void)
     close(ends[1]);
 }
 
+/* A writer fills a corked segment, even beyond that limit. */
+static void check_corked_limit(int flags)
+{
+    int ends[2];
+    new_connection(ends);
+    set(ends[0], SOL_TCP, TCP_NOTSENT_LOWAT, 1000);
+    set(ends[0], SOL_TCP, TCP_CORK, flags == 0);
+    for (int i = 0; i < 10; i++) {
+        CHECK(send(ends[0], buffer, 8000, MSG_DONTWAIT | flags) == 8000);
+    }
+    close(ends[0]);
+    close(ends[1]);
+}
+
+/* The time of a message is that of its arrival, and precedes the credentials. */
+static void check_timestamp(int type)
+{
+    int ends[2];
+    struct timespec times[3];
+    _Alignas(struct cmsghdr) char control[128];
+    struct msghdr message = {NULL, 0, &(struct iovec){buffer, 1}, 1, control, sizeof(control), 0};
+    CHECK(socketpair(AF_UNIX, type, 0, ends) == 0);
+    set(ends[1], SOL_SOCKET, SO_TIMESTAMPNS, 1);
+    set(ends[1], SOL_SOCKET, SO_PASSCRED, 1);
+    clock_gettime(CLOCK_REALTIME, &times[0]);
+    CHECK(write(ends[0], "a", 1) == 1);
+    clock_gettime(CLOCK_REALTIME, &times[2]);
+    usleep(1000);
+    CHECK(recvmsg(ends[1], &message, 0) == 1);
+    const struct cmsghdr *header = CMSG_FIRSTHDR(&message);
+    CHECK(header != NULL && header->cmsg_type == SCM_TIMESTAMPNS);
+    memcpy(&times[1], CMSG_DATA(header), sizeof(times[1]));
+    for (int i = 0; i < 2; i++) {
+        const long seconds = times[i + 1].tv_sec - times[i].tv_sec;
+        CHECK(seconds > 0 || (seconds == 0 && times[i + 1].tv_nsec >= times[i].tv_nsec));
+    }
+    close(ends[0]);
+    close(ends[1]);
+}
+
 static void check_local(void)
 {
     check_unsent_limit();
+    check_corked_limit(0);
+    check_corked_limit(MSG_MORE);
+    check_timestamp(SOCK_DGRAM);
+    check_timestamp(SOCK_SEQPACKET);
     int ends[2];
     check_endings();
     check_listeners();

@@ -5,6 +5,7 @@
  *
  *   bulk     milliseconds to receive NUMBER bytes from a server that closes after its last write
  *   fixed    the same with a SO_SNDBUF of 128 KiB
+ *   stream   the same with TCP_CORK and nonblocking writes
  *   piece    the bytes that the first read of a reply with NUMBER bytes returns
  *   greet    how many connections the server has accepted after NUMBER connects
  *   fill     the bytes that the client can write to a server that does not read. NUMBER is the
@@ -59,6 +60,7 @@
 #define CLIENTS_MAX 64
 #define CROWD_MAX   128
 #define STALE_BYTES 200000
+#define ODD_BYTES   7001 /* no multiple of a segment */
 
 #define RETRANS_SEGS_COLUMN 12
 
@@ -190,11 +192,25 @@ static void set_linger(int link, struct linger linger)
     CHECK(setsockopt(link, SOL_SOCKET, SO_LINGER, &linger, sizeof(linger)) == 0);
 }
 
+/* Like nginx, it writes until EAGAIN and then waits for the socket. */
+static void send_without_blocking(int link, long size)
+{
+    for (long done = 0; done < size;) {
+        const long part = size - done < ODD_BYTES ? size - done : ODD_BYTES;
+        const long count = send(link, pattern + done % PERIOD, (size_t)part, MSG_DONTWAIT);
+        CHECK(count > 0 || poll(&(struct pollfd){link, POLLOUT, 0}, 1, -1) == 1);
+        done += count > 0 ? count : 0;
+    }
+}
+
 static void answer(int link, const struct request *request, long accepted)
 {
     if (is(request, "fixed")) {
         CHECK(setsockopt(link, SOL_SOCKET, SO_SNDBUF, &(int){128 << 10}, sizeof(int)) == 0);
         send_pattern(link, request->number);
+    } else if (is(request, "stream")) {
+        set_tcp(link, TCP_CORK, 1);
+        send_without_blocking(link, request->number);
     } else if (is(request, "bulk") || is(request, "piece") || is(request, "lost") ||
                is(request, "late") || is(request, "orphan")) {
         send_pattern(link, request->number);
@@ -495,7 +511,7 @@ static long measure(const struct request *request)
     if (is(request, "fill") || is(request, "overflow")) {
         return is(request, "fill") ? fill(link) : overflow(link, request->number);
     }
-    if (is(request, "bulk") || is(request, "fixed")) {
+    if (is(request, "bulk") || is(request, "fixed") || is(request, "stream")) {
         CHECK(receive_all(link) == request->number);
     } else if (is(request, "mix")) {
         mix(link, request->number);

@@ -392,9 +392,7 @@ static void on_send(struct process *process, struct shm_record_send send, struct
         return;
     }
     traffic_send(stream->traffic, data.data, data.size);
-    if (tcp_socket(process, socket)->options.value[SOCKET_PACING_RATE] != -1) {
-        tcp_ignored_on_write(process, socket, data.size);
-    }
+    tcp_ignored_on_write(process, socket, data.size);
     process->has_sent |= stream->kind == STREAM_CLIENT ||
                          (stream->kind == STREAM_NODE && stream->peer != process->env->self);
     if (stream->kind == STREAM_CLIENT) {
@@ -554,10 +552,6 @@ static bool on_progress(struct sq_env *env, uint64_t tag)
 static void on_retransmit(struct sq_env *env, uint32_t segments)
 {
     process_of(env)->shm->net.counters.retransmissions += segments;
-    if (process_of(env)->streams->has_ignored_recovery) { /* a connection is not reentrant */
-        process_of(env)->streams->has_retransmitted = true;
-        kernel_set_timer(env, kernel_now(env));
-    }
 }
 
 /* A program that has run ahead may have changed the socket's options in the future. */
@@ -583,10 +577,6 @@ static bool on_timer(struct sq_env *env)
 {
     struct process *process = process_of(env);
     bool has_work = false;
-    if (process->streams->has_retransmitted) {
-        process->streams->has_retransmitted = false;
-        tcp_ignored_on_retransmit(process);
-    }
     for (uint32_t i = 1; i < process->streams->end; i++) {
         has_work = run_timers(process, i) || has_work;
         has_work = deliver_local(process) || has_work;
@@ -603,7 +593,9 @@ static void on_process_exit(struct sq_env *env)
     }
     kept_state_save(process);
     if (process->shm->queued_writes > 0) { /* Linux would finish them */
-        program_reach_io_limit(env, "a node was killed while direct writes waited for a thread");
+        program_interfere(
+            env, INTERFERENCE_IO_LIMIT,
+            "a node was killed while direct writes waited for a thread, in the group");
     }
     for (uint32_t i = 1; i <= process->shm->net.socket_end; i++) {
         const struct shm_socket *socket = tcp_socket(process, i);

@@ -35,10 +35,9 @@ struct stream {
     int64_t probe_ns;   /* the last probe or SYN; if it is pending or to a client, its next timer */
     int64_t pending_ns; /* since when is_pending is set */
     int64_t full_ns;    /* since when is_full is set */
-    int64_t paced_ns;   /* these three belong to tcp_ignored.c */
-    int64_t clamped_ns;
-    uint64_t paced_segments;
-    uint32_t state; /* of the socket at the last tcp_timer_run, like the options */
+    struct tcp_ignored *ignored; /* NULL until it sends with an option of tcp_ignored.c */
+    int64_t clamped_ns;          /* belongs to that file too */
+    uint32_t state;              /* of the socket at the last tcp_timer_run, like the options */
     struct shm_socket_options options;
     struct tcp_output out;
     struct tcp_input in;

@@ -17,29 +17,93 @@
 #define DELAY_NS_MAX     NS_PER_MS /* a shorter delay counts as jitter */
 #define BACKOFF_NS_MIN   (400 * NS_PER_MS) /* of the second linear timeout */
 
-void tcp_ignored_report(struct process *process, const char *option)
+/* The sending side of a connection. It outlives the socket and the process, like their data. */
+struct tcp_ignored {
+    struct sq_env *env;
+    uint32_t rate; /* in bytes per second; 0 and UINT32_MAX: there is no limit */
+    bool has_linear_timeouts;
+    bool has_other_congestion;
+    uint64_t written_bytes;
+    uint64_t paced_segments;
+    int64_t paced_ns;
+};
+
+static void report(struct sq_env *env, const char *option)
 {
     char text[128];
     (void)snprintf(text, sizeof(text),
                    "Linux would have applied %.32s, which squall ignores, in the group", option);
-    program_interfere(process->env, INTERFERENCE_IGNORED_OPTION, text);
+    program_interfere(env, INTERFERENCE_IGNORED_OPTION, text);
 }
 
-/* The last segment of a write delays only later writes. */
-void tcp_ignored_on_write(struct process *process, uint32_t socket, size_t size)
+void tcp_ignored_report(struct process *process, const char *option)
 {
-    const uint32_t rate = (uint32_t)tcp_socket(process, socket)->options.value[SOCKET_PACING_RATE];
-    struct stream *stream = tcp_stream(process, socket);
-    const int64_t now_ns = kernel_now(process->env);
-    for (size_t done = 0; rate != 0 && done < size; done += SEGMENT_BYTES) {
-        if (stream->paced_ns > now_ns + DELAY_NS_MAX) {
-            tcp_ignored_report(process, "SO_MAX_PACING_RATE");
+    report(process->env, option);
+}
+
+/* The last segment delays only later data. */
+static void pace(struct tcp_ignored *ignored, const struct tcp_transmission *sent)
+{
+    const int64_t now_ns = kernel_now(ignored->env);
+    const bool is_paced = ignored->rate != 0 && ignored->rate != UINT32_MAX;
+    for (uint64_t done = 0; is_paced && done < sent->bytes; done += SEGMENT_BYTES) {
+        if (ignored->paced_ns > now_ns + sent->queued_ns + DELAY_NS_MAX) {
+            report(ignored->env, "SO_MAX_PACING_RATE");
             return;
         }
-        if (++stream->paced_segments >= UNPACED_SEGMENTS) {
-            const int64_t bytes = (int64_t)min_u64(size - done, SEGMENT_BYTES);
-            stream->paced_ns = max_i64(stream->paced_ns, now_ns) + (bytes * NS_PER_S / rate);
+        if (++ignored->paced_segments >= UNPACED_SEGMENTS) {
+            const int64_t bytes = (int64_t)min_u64(sent->bytes - done, SEGMENT_BYTES);
+            ignored->paced_ns =
+                max_i64(ignored->paced_ns, now_ns) + (bytes * NS_PER_S / ignored->rate);
         }
+    }
+}
+
+/* Algorithms for congestion control differ little without losses, or within the initial window. */
+static void on_transmit(void *context, const struct tcp_transmission *sent)
+{
+    struct tcp_ignored *ignored = context;
+    pace(ignored, sent);
+    if (sent->is_repeated && ignored->has_linear_timeouts && sent->waited_ns >= BACKOFF_NS_MIN) {
+        report(ignored->env, "TCP_THIN_LINEAR_TIMEOUTS");
+    }
+    if (sent->is_repeated && ignored->has_other_congestion &&
+        ignored->written_bytes >
+            sent->acked_bytes + ((uint64_t)CUBIC_WINDOW_INITIAL * SEGMENT_BYTES)) {
+        report(ignored->env, "TCP_CONGESTION");
+    }
+}
+
+void tcp_ignored_watch(struct process *process, uint32_t socket, size_t size)
+{
+    const struct shm_socket_options *options = &tcp_socket(process, socket)->options;
+    struct stream *stream = tcp_stream(process, socket);
+    const uint32_t rate = (uint32_t)options->value[SOCKET_PACING_RATE];
+    const bool has_linear_timeouts = options->value[SOCKET_LINEAR_TIMEOUTS] != 0;
+    if (stream->ignored == NULL) {
+        if (rate == UINT32_MAX && !has_linear_timeouts && !options->has_other_congestion) {
+            return;
+        }
+        stream->ignored = kernel_alloc(process->env, sizeof(*stream->ignored));
+    }
+    struct tcp_ignored *ignored = stream->ignored;
+    ignored->env = process->env;
+    ignored->rate = rate;
+    ignored->has_linear_timeouts = has_linear_timeouts;
+    ignored->has_other_congestion = options->has_other_congestion;
+    ignored->written_bytes = stream->out.sent + stream->out.size + size;
+    if (stream->kind == STREAM_NODE && stream->tcp != NULL) {
+        tcp_set_watch(stream->tcp, (struct tcp_watch){on_transmit, ignored});
+    }
+}
+
+/* Without a connection in the network, a write counts as sent immediately. */
+void tcp_ignored_on_write(struct process *process, uint32_t socket, size_t size)
+{
+    const struct stream *stream = tcp_stream(process, socket);
+    tcp_ignored_watch(process, socket, size);
+    if (stream->ignored != NULL && stream->tcp == NULL) {
+        pace(stream->ignored, &(struct tcp_transmission){.bytes = size});
     }
 }
 
@@ -57,27 +121,5 @@ void tcp_ignored_on_arrival(struct process *process, uint32_t socket, size_t siz
     if (stream->clamped_ns > now_ns + round_trip_ns + DELAY_NS_MAX) {
         tcp_ignored_report(process, "TCP_WINDOW_CLAMP");
         stream->clamped_ns = now_ns;
-    }
-}
-
-/* Algorithms for congestion control differ little without losses, or within the initial window. */
-void tcp_ignored_on_retransmit(struct process *process)
-{
-    for (uint32_t i = 1; i < process->streams->end; i++) {
-        const struct stream *stream = tcp_stream(process, i);
-        if (stream->kind != STREAM_NODE || stream->tcp == NULL || !stream->is_established) {
-            continue;
-        }
-        const struct shm_socket_options *options = &stream->options;
-        if (options->value[SOCKET_LINEAR_TIMEOUTS] != 0 &&
-            kernel_waited_ns(stream->tcp) >= BACKOFF_NS_MIN) {
-            tcp_ignored_report(process, "TCP_THIN_LINEAR_TIMEOUTS");
-        }
-        if (options->has_other_congestion &&
-            stream->out.sent + stream->out.size >
-                tcp_status(stream->tcp).acked_bytes +
-                    ((uint64_t)CUBIC_WINDOW_INITIAL * SEGMENT_BYTES)) {
-            tcp_ignored_report(process, "TCP_CONGESTION");
-        }
     }
 }

@@ -8,11 +8,11 @@
 #include "sim/process/host/process.h"
 
 void tcp_ignored_report(struct process *process, const char *option);
-/* The program has written this many bytes to a socket with SO_MAX_PACING_RATE. */
+/* The socket may have new options, and is about to get this many bytes from the program. */
+void tcp_ignored_watch(struct process *process, uint32_t socket, size_t size);
+/* The program writes this many bytes to a socket. */
 void tcp_ignored_on_write(struct process *process, uint32_t socket, size_t size);
 /* This many bytes have arrived at a socket with TCP_WINDOW_CLAMP. */
 void tcp_ignored_on_arrival(struct process *process, uint32_t socket, size_t size);
-/* One of the node's connections has just retransmitted data. */
-void tcp_ignored_on_retransmit(struct process *process);
 
 #endif

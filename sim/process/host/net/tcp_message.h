@@ -47,10 +47,8 @@ struct streams {
     uint64_t withheld_bytes; /* in the chunks of all connections (tcp_input.c) */
     uint32_t end;            /* higher entries are not initialized */
     uint32_t local_count;
-    uint32_t hints;            /* a bit for each enum tcp_hint that the log has */
-    bool has_ignored_recovery; /* a socket has had an option for tcp_ignored_on_retransmit */
-    bool has_retransmitted;    /* that function is due */
-    bool has_due_clients;      /* see tcp_client_on_timer */
+    uint32_t hints;       /* a bit for each enum tcp_hint that the log has */
+    bool has_due_clients; /* see tcp_client_on_timer */
     struct {
         struct message message;
         struct sq_buffer data; /* must stay valid until tcp.c has delivered it */

@@ -128,11 +128,12 @@ static void send_data(const struct sender *sender, struct sq_buffer data, uint8_
     send_message(sender, message, data);
 }
 
-/* True if the last partial segment must wait. */
+/* True if the last partial segment must wait. Linux pushes everything before it stops a writer
+ * (tcp_sendmsg_locked). */
 static bool is_held(const struct sender *sender)
 {
     struct tcp_output *out = sender->out;
-    if (out->ends || out->push == PUSH_NOW) {
+    if (out->ends || out->is_stopped || out->push == PUSH_NOW) {
         return false;
     }
     if (out->push == PUSH_NAGLE) {
@@ -224,7 +225,8 @@ static uint32_t adjust_capacity(const struct sender *sender, const struct tcp_st
 }
 
 /* TCP_NOTSENT_LOWAT stops a writer at the limit, and wakes it below half of that
- * (tcp_stream_memory_free). No write to such a socket is plain. */
+ * (tcp_stream_memory_free). A writer may always fill a partial segment that waits alone. No write
+ * to such a socket is plain. */
 static void limit_unsent(const struct sender *sender, uint32_t limit)
 {
     struct tcp_output *out = sender->out;
@@ -232,8 +234,11 @@ static void limit_unsent(const struct sender *sender, uint32_t limit)
     const uint64_t written = out->granted - tcp->window;
     const uint64_t unsent = written - min_u64(out->sent, out->limit);
     const bool is_writable = shm_tcp_is_writable(tcp) && 2 * unsent < limit;
-    tcp->window =
-        unsent < limit ? (uint32_t)min_u64(tcp->window, limit - unsent + OVERRUN_BYTES) : 0;
+    const bool is_partial = out->sent <= out->limit && unsent < sender->segment_bytes;
+    const uint64_t room = max_u64(unsent < limit ? limit - unsent + OVERRUN_BYTES : 0,
+                                  is_partial && unsent > 0 ? sender->segment_bytes - unsent : 0);
+    tcp->window = (uint32_t)min_u64(tcp->window, room);
+    out->is_stopped |= tcp->window == 0;
     tcp->window_min = is_writable ? 0 : UINT32_MAX;
     out->granted = written + tcp->window;
     out->is_refilling |= unsent > 0;
@@ -317,6 +322,7 @@ void tcp_output_write(struct process *process, struct shm_record_send send, stru
     struct tcp_output *out = sender.out;
     out->writes += data.size > 0 && !send.is_continued ? 1 : 0;
     out->push = (enum shm_push)send.push;
+    out->is_stopped &= data.size == 0;
     if (send.is_queued) {
         SHM_ASSERT(out->size == 0 && data.size < LOOPBACK_SEGMENT_BYTES);
         out->partial_end = out->sent + data.size;

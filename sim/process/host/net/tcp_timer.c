@@ -3,7 +3,8 @@
  * The timers of a TCP connection, after Linux's net/ipv4/tcp_timer.c and tcp(7): retries of the
  * connection request, TCP_USER_TIMEOUT, keepalive, and probes of a full receive buffer.
  * sim/core/tcp.c retransmits data. */
-#include "sim/process/host/net/tcp_message.h"
+#include "sim/process/host/net/tcp.h"
+#include "sim/process/host/net/tcp_ignored.h"
 #include "sim/host/program/neighbors.h"
 
 #include <errno.h>
@@ -188,7 +189,6 @@ bool tcp_timer_run(struct process *process, uint32_t socket)
     struct stream *stream = tcp_stream(process, socket);
     stream->state = process->shm->net.socket[socket].state;
     stream->options = shm_effective_options(process->shm, &process->shm->net.socket[socket]);
-    process->streams->has_ignored_recovery |=
-        stream->options.has_other_congestion || stream->options.value[SOCKET_LINEAR_TIMEOUTS] != 0;
+    tcp_ignored_watch(process, socket, 0);
     return tcp_timer_rerun(process, socket);
 }

@@ -407,12 +407,26 @@ static long send_on(struct shm_socket *socket, struct socket_call *call)
     return socket_count(&shm->net.counters.out, socket, call, sent);
 }
 
-/* True if Linux would report times of arrival, which squall keeps only for internet datagrams. */
+void socket_add_timestamp(const struct shm_socket *socket, struct socket_call *call,
+                          int64_t date_ns)
+{
+    const int64_t ns = date_ns % NS_PER_S;
+    if (socket->options.value[SOCKET_TIMESTAMP_NS] != 0) {
+        socket_add_control(call, (struct control_type){SOL_SOCKET, SCM_TIMESTAMPNS},
+                           &(struct timespec){date_ns / NS_PER_S, ns}, sizeof(struct timespec));
+    } else if (socket->options.value[SOCKET_TIMESTAMP_US] != 0) {
+        socket_add_control(call, (struct control_type){SOL_SOCKET, SCM_TIMESTAMP},
+                           &(struct timeval){date_ns / NS_PER_S, ns / NS_PER_US},
+                           sizeof(struct timeval));
+    }
+}
+
+/* True if Linux would report times of arrival, which squall keeps only for datagrams. */
 static bool lacks_timestamps(const struct shm_socket *socket)
 {
     const int32_t *options = socket->options.value;
     return (options[SOCKET_TIMESTAMP_US] != 0 || options[SOCKET_TIMESTAMP_NS] != 0) &&
-           (shm_is_tcp(socket) || (socket->family == AF_UNIX && socket->type != SOCK_STREAM));
+           shm_is_tcp(socket);
 }
 
 static long receive_on(struct shm_socket *socket, struct socket_call *call)

@@ -88,6 +88,9 @@ size_t socket_receive_target(const struct shm_socket *socket, const struct socke
 /* Appends one control message to a receive, truncated to the room that is left. */
 void socket_add_control(struct socket_call *call, struct control_type kind, const void *data,
                         size_t size);
+/* Appends a datagram's time of arrival, if the socket has SO_TIMESTAMP or SO_TIMESTAMPNS. */
+void socket_add_timestamp(const struct shm_socket *socket, struct socket_call *call,
+                          int64_t date_ns);
 
 /* The size of an IPv6 socket address without its scope, which Linux also accepts (RFC 2133). */
 #define INET6_SIZE_MIN offsetof(struct sockaddr_in6, sin6_scope_id)

@@ -365,6 +365,14 @@ static long set_congestion(struct shm_socket *socket, const char *data, size_t s
                : 0;
 }
 
+/* The rate may have 64 bits. One that needs them, over 34 Gbit/s, counts as no limit. */
+static int read_pacing_rate(const void *data)
+{
+    uint64_t rate = 0;
+    memcpy(&rate, data, sizeof(rate));
+    return rate < UINT32_MAX ? (int)(uint32_t)rate : -1;
+}
+
 long sys_setsockopt(const long *arg)
 {
     const int level = (int)arg[1];
@@ -412,6 +420,9 @@ long sys_setsockopt(const long *arg)
     }
     const size_t index = find_integer(level, name);
     memcpy(&value, data, size < sizeof(value) ? 1 : sizeof(value));
+    if (index == SOCKET_PACING_RATE && size >= sizeof(uint64_t)) {
+        value = read_pacing_rate(data);
+    }
     return index < INTEGER_COUNT ? set_integer(socket, index, value) : -ENOPROTOOPT;
 }
 

@@ -25,6 +25,7 @@ struct message {
     uint32_t size;             /* bytes of data that belong to it */
     struct shm_identity owner; /* the process that sent it */
     bool is_claimed;           /* SCM_CREDENTIALS has named another user or group */
+    int64_t date_ns;           /* CLOCK_REALTIME when it was queued */
     struct shm_unix_name sender;
     uint32_t right_count;
     uint16_t rights[RIGHTS_MAX]; /* descriptions; the message holds a reference to each */
@@ -516,6 +517,7 @@ static void enqueue(struct shm_socket *receiver, const struct message *message,
     if (page != 0) {
         *message_at(page) = *message;
         message_at(page)->size = (uint32_t)span.size;
+        message_at(page)->date_ns = shm->now_ns + shm->date_ns;
         receiver->local.messages++;
         for (uint32_t i = 0; i < message->right_count; i++) {
             fd_ref(&shm->net.fd.description[message->rights[i]]);
@@ -661,6 +663,9 @@ static size_t take_message(struct shm_socket *socket, struct socket_call *call, 
     }
     if (call->address != NULL && message.sender.size > 0) {
         show_name(&message.sender, call->address);
+    }
+    if (socket->type != SOCK_STREAM) {
+        socket_add_timestamp(socket, call, message.date_ns);
     }
     deliver_control(socket, call, &message);
     if (consumes) {

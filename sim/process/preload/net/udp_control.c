@@ -127,19 +127,6 @@ long udp_read_control(const struct shm_socket *socket, const struct socket_call 
 
 /* ----------------------------------------------------------------------------------- receiving */
 
-static void put_timestamp(const int32_t *options, struct socket_call *call, int64_t date_ns)
-{
-    const int64_t ns = date_ns % NS_PER_S;
-    if (options[SOCKET_TIMESTAMP_NS] != 0) {
-        socket_add_control(call, (struct control_type){SOL_SOCKET, SCM_TIMESTAMPNS},
-                           &(struct timespec){date_ns / NS_PER_S, ns}, sizeof(struct timespec));
-    } else if (options[SOCKET_TIMESTAMP_US] != 0) {
-        socket_add_control(call, (struct control_type){SOL_SOCKET, SCM_TIMESTAMP},
-                           &(struct timeval){date_ns / NS_PER_S, ns / NS_PER_US},
-                           sizeof(struct timeval));
-    }
-}
-
 static void put_ipv4_header(const int32_t *options, struct socket_call *call,
                             const struct shm_datagram *header)
 {
@@ -251,7 +238,7 @@ static void put_error(const struct shm_socket *socket, struct socket_call *call,
 void udp_write_control(const struct shm_socket *socket, struct socket_call *call,
                        const struct shm_udp_entry *entry)
 {
-    put_timestamp(socket->options.value, call, entry->date_ns);
+    socket_add_timestamp(socket, call, entry->date_ns);
     if ((call->flags & MSG_ERRQUEUE) != 0) {
         put_error(socket, call, entry);
     } else {
