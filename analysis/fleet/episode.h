@@ -78,8 +78,8 @@ int64_t episode_window_ns(const struct run_spec *spec, const struct decompose_cl
 /* The end of the window. A repair is followed by `settle`, a window, and half of the time that
  * the repair took. */
 int64_t episode_end_ns(const struct run_spec *spec, const struct episode *episode);
-/* True if enough requests of a span succeed for a window to count as up. If a light load starts none
- * in it, the previous request decides, unless that is older than three such spans. */
+/* True if enough requests of a span succeed for a window to count as up. If a light load starts
+ * none in it, the previous request decides, unless that is older than three such spans. */
 bool episode_is_served(const struct run_spec *spec, const struct client_view *view, int64_t from_ns,
                        int64_t until_ns);
 /* The start of the requests that show the outage best. That is the second half of the window if
