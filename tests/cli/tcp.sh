@@ -123,6 +123,8 @@ for limit in 1 1024 16384; do
     between 0 199 stream 1000000 "$(link 'latency: 100us')" "$(setting server "net.ipv4.tcp_notsent_lowat: $limit")"
     host=127.0.0.1 between 0 199 stream 1000000 "$(setting client "net.ipv4.tcp_notsent_lowat: $limit")"
 done
+# A complete write leaves its last segment corked, even if it has reached the limit.
+between 200 299 tail 35005 "$(link 'latency: 1ms')" "$(setting server 'net.ipv4.tcp_notsent_lowat: 16384')"
 # A reset is not retransmitted.
 between 0 0 abort 2000 "$(cut 'duration: 2s')"
 between 1 1 abort 4000 "$(cut 'duration: 2s')"

@@ -6,6 +6,7 @@
  *   bulk     milliseconds to receive NUMBER bytes from a server that closes after its last write
  *   fixed    the same with a SO_SNDBUF of 128 KiB
  *   stream   the same with TCP_CORK and nonblocking writes
+ *   tail     the same from a server that leaves TCP_CORK set, and the connection open
  *   piece    the bytes that the first read of a reply with NUMBER bytes returns
  *   greet    how many connections the server has accepted after NUMBER connects
  *   fill     the bytes that the client can write to a server that does not read. NUMBER is the
@@ -208,9 +209,10 @@ static void answer(int link, const struct request *request, long accepted)
     if (is(request, "fixed")) {
         CHECK(setsockopt(link, SOL_SOCKET, SO_SNDBUF, &(int){128 << 10}, sizeof(int)) == 0);
         send_pattern(link, request->number);
-    } else if (is(request, "stream")) {
+    } else if (is(request, "stream") || is(request, "tail")) {
         set_tcp(link, TCP_CORK, 1);
         send_without_blocking(link, request->number);
+        usleep(is(request, "tail") ? 1000000 : 0);
     } else if (is(request, "bulk") || is(request, "piece") || is(request, "lost") ||
                is(request, "late") || is(request, "orphan")) {
         send_pattern(link, request->number);
@@ -513,6 +515,8 @@ static long measure(const struct request *request)
     }
     if (is(request, "bulk") || is(request, "fixed") || is(request, "stream")) {
         CHECK(receive_all(link) == request->number);
+    } else if (is(request, "tail")) {
+        CHECK(recv(link, block, (size_t)request->number, MSG_WAITALL) == request->number);
     } else if (is(request, "mix")) {
         mix(link, request->number);
     } else if (is_silent(request)) {

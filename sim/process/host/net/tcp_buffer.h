@@ -18,7 +18,6 @@ struct tcp_output {
     bool ends;            /* a FIN follows the bytes */
     bool is_refilling;    /* each acknowledgement may give the program more room */
     bool has_filled;      /* the program has used up its room once */
-    bool is_stopped;      /* TCP_NOTSENT_LOWAT has left it no room since its last write */
     int64_t cork_ns;      /* when a corked segment is sent anyway; 0: none waits */
     uint64_t sent;        /* position of `data + start` */
     uint64_t limit;       /* the end of the peer's receive window */

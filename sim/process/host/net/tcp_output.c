@@ -128,12 +128,11 @@ static void send_data(const struct sender *sender, struct sq_buffer data, uint8_
     send_message(sender, message, data);
 }
 
-/* True if the last partial segment must wait. Linux pushes everything before it stops a writer
- * (tcp_sendmsg_locked). */
+/* True if the last partial segment must wait. */
 static bool is_held(const struct sender *sender)
 {
     struct tcp_output *out = sender->out;
-    if (out->ends || out->is_stopped || out->push == PUSH_NOW) {
+    if (out->ends || out->push == PUSH_NOW) {
         return false;
     }
     if (out->push == PUSH_NAGLE) {
@@ -238,7 +237,6 @@ static void limit_unsent(const struct sender *sender, uint32_t limit)
     const uint64_t room = max_u64(unsent < limit ? limit - unsent + OVERRUN_BYTES : 0,
                                   is_partial && unsent > 0 ? sender->segment_bytes - unsent : 0);
     tcp->window = (uint32_t)min_u64(tcp->window, room);
-    out->is_stopped |= tcp->window == 0;
     tcp->window_min = is_writable ? 0 : UINT32_MAX;
     out->granted = written + tcp->window;
     out->is_refilling |= unsent > 0;
@@ -322,7 +320,6 @@ void tcp_output_write(struct process *process, struct shm_record_send send, stru
     struct tcp_output *out = sender.out;
     out->writes += data.size > 0 && !send.is_continued ? 1 : 0;
     out->push = (enum shm_push)send.push;
-    out->is_stopped &= data.size == 0;
     if (send.is_queued) {
         SHM_ASSERT(out->size == 0 && data.size < LOOPBACK_SEGMENT_BYTES);
         out->partial_end = out->sent + data.size;

@@ -339,6 +339,23 @@ static bool is_direct(const struct shm_socket *socket, enum shm_push push)
            (push == PUSH_NOW || (push == PUSH_NAGLE && !socket->tcp.awaits_answer));
 }
 
+static bool has_unsent_limit(const struct shm_socket *socket)
+{
+    return socket->tcp.has_program && shm_unsent_limit(shm, socket) != UINT32_MAX;
+}
+
+/* Linux pushes a corked segment before it stops a writer (tcp_sendmsg_locked). That matters if the
+ * segment counts against TCP_NOTSENT_LOWAT. */
+static void push_if_stopped(const struct shm_socket *socket)
+{
+    if (socket->tcp.window == 0 && socket->state == SOCKET_OPEN && !socket->is_shut &&
+        has_unsent_limit(socket)) {
+        report(socket,
+               &(struct shm_record){.kind = RECORD_SEND,
+                                    .send = {.socket = socket_index(socket), .push = PUSH_NOW}});
+    }
+}
+
 /* Sends adjacent bytes from `done` on, and returns their number. */
 static uint32_t send_part(struct shm_socket *socket, const struct socket_call *call, size_t done)
 {
@@ -360,7 +377,7 @@ static uint32_t send_part(struct shm_socket *socket, const struct socket_call *c
     const enum shm_push push = is_last ? push_of(socket, is_corked) : PUSH_LATER;
     const bool may_shrink = socket->tcp.is_local && shm_is_short_of_pages(shm);
     const bool has_program = socket->tcp.has_program;
-    const bool limits_unsent = has_program && shm_unsent_limit(shm, socket) != UINT32_MAX;
+    const bool limits_unsent = has_unsent_limit(socket);
     const bool is_plain =
         has_program && left > socket->tcp.reserve && !may_shrink && !limits_unsent;
     const bool is_queued = is_plain && size == io->size && size <= QUEUED_MAX &&
@@ -391,6 +408,9 @@ static long send_tcp(struct shm_socket *socket, const struct socket_call *call)
     }
     size_t done = 0;
     do {
+        if (done < call->io.size) {
+            push_if_stopped(socket);
+        }
         long error = await_window(socket, call);
         if (error != 0 && done > 0) {
             break;
