@@ -210,7 +210,9 @@ for behavior in keep shared; do
     sed -i "s/more: '9'/more: '1'/" s.yaml
     passes
 done
-# Files in memory count, unless another container of the pod has room for them.
+# Files in memory count for their writer.
+limited 'dd if=/dev/zero of=/dev/shm/f bs=1M count=24' '' "side: command: $(sh "$idle")"
+doubts exceeded-memory
 limited 'dd if=/dev/zero of=/dev/shm/f bs=1M count=24'
 doubts exceeded-memory
 limited : '' "side: command: $(sh "dd if=/dev/zero of=/dev/shm/f bs=1M count=24; $idle"), memoryLimit: 32MiB"

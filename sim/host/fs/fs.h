@@ -130,8 +130,9 @@ void fs_crash(struct sq_env *env);
 int64_t fs_call(struct sq_env *env, const struct fs_call *call);
 /* Copies the start of an open file without any effect on the run, and returns the file's size. */
 size_t fs_peek(struct sq_env *env, uint32_t file, void *data, size_t size);
-/* The size of the files in the node's in-memory mounts, with those of other nodes. */
-uint64_t fs_memory_bytes(struct sq_env *env);
+/* The size of the files in the node's in-memory mounts, with those of other nodes. `own_bytes`
+ * gets the part that the node has added since it started. */
+uint64_t fs_memory_bytes(struct sq_env *env, uint64_t *own_bytes);
 
 /* A number that lasts as long as the files in memory do. It becomes `fresh` at the first call after
  * a power loss. */

@@ -5,6 +5,7 @@
  * empties. */
 #include "sim/host/fs/fs_volume.h"
 
+#include "sim/base/order.h"
 #include "sim/host/disk/disk_state.h"
 
 _Static_assert(FS_MOUNTS_MAX - 1 == DISK_MEMORIES, "each in-memory mount has a disk");
@@ -44,18 +45,21 @@ struct disk *fs_memory_disk(const struct node *node, uint32_t mount)
     return *memory;
 }
 
-uint64_t fs_memory_bytes(struct sq_env *env)
+uint64_t fs_memory_bytes(struct sq_env *env, uint64_t *own_bytes)
 {
     const struct fs *disk = node_of(env)->fs;
     uint64_t pages = 0;
+    uint64_t own_pages = 0;
     for (uint32_t i = 0; disk != NULL && i < FS_MOUNTS_MAX; i++) {
         const struct fs *fs = disk->mounts[i];
         bool is_counted = fs != NULL && fs_is_in_memory(fs);
+        own_pages += is_counted ? (uint64_t)fs->added_pages : 0;
         for (uint32_t k = 0; k < i && is_counted; k++) { /* a volume can have several mounts */
             is_counted = disk->mounts[k] == NULL || disk->mounts[k]->disk != fs->disk;
         }
         pages += is_counted ? fs->disk->inodes.used_pages : 0;
     }
+    *own_bytes = min_u64(own_pages, pages) * DISK_PAGE_BYTES;
     return pages * DISK_PAGE_BYTES;
 }
 

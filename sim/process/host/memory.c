@@ -142,11 +142,12 @@ static uint64_t read_touched_bytes(const struct shm *shm, bool is_exact)
     return sum;
 }
 
-/* Linux charges a file in memory to its writer. This is the part that the limits of the pod's other
- * containers have no room for. */
+/* Linux charges a file in memory to its writer. That is what the container has added, and at least
+ * the part that the limits of the pod's other containers have no room for. */
 static uint64_t file_bytes(const struct process *process)
 {
-    uint64_t bytes = fs_memory_bytes(process->env);
+    uint64_t own_bytes = 0;
+    uint64_t bytes = fs_memory_bytes(process->env, &own_bytes);
     struct sq_env *other = NULL;
     for (uint32_t i = 0;
          bytes > 0 && (other = networks_container(process->env, process->env->self, i)) != NULL;
@@ -156,7 +157,7 @@ static uint64_t file_bytes(const struct process *process)
             bytes = limit_bytes != 0 && limit_bytes < bytes ? bytes - limit_bytes : 0;
         }
     }
-    return bytes;
+    return max_u64(bytes, own_bytes);
 }
 
 /* A program touches memory after it has committed it, and may never wake up again. */
