@@ -238,24 +238,33 @@ static void derive(const struct run_spec *spec, int64_t limit_ns, struct arena *
     keep_faults(spec, arena, derived);
 }
 
-/* Without a condition of readiness, the command would start before a repaired server listens. */
-static bool runs_after_repair(const struct run_spec *spec, const struct spec_command *command)
+static bool runs_only_at_end(const struct spec_command *command)
 {
-    bool runs = command->is_at_end && command->every_ns == INT64_MAX;
+    return command->is_at_end && command->every_ns == INT64_MAX;
+}
+
+bool episode_needs_readiness(const struct run_spec *spec, const struct spec_check *check)
+{
+    const struct spec_command *command = check->command;
+    if (command == NULL || !runs_only_at_end(command)) {
+        return false;
+    }
+    bool needs = false;
     for (uint32_t i = 0; i < spec->group_count; i++) {
         const struct spec_group *group = &spec->groups[i];
         const struct node_set own = node_set_range(group->first, group->count);
-        runs = runs && (!node_set_meets(&own, &command->nodes) ||
-                        spec_may_be_awaited_later(spec_program_of(group)));
+        needs = needs || (node_set_meets(&own, &command->nodes) &&
+                          !spec_may_be_awaited_later(spec_program_of(group)));
     }
-    return runs;
+    return needs;
 }
 
 bool episode_evaluates(const struct run_spec *spec, const struct spec_check *check)
 {
     static const char *const excluded[] = {"leader-stays", "members-caught-up", "stays-writable"};
     bool evaluates = check->word == SPEC_ALWAYS &&
-                     (check->command == NULL || runs_after_repair(spec, check->command));
+                     (check->command == NULL || runs_only_at_end(check->command)) &&
+                     !episode_needs_readiness(spec, check);
     for (uint32_t i = 0; i < ARRAY_COUNT(excluded); i++) {
         evaluates = evaluates && strcmp(check->name, excluded[i]) != 0;
     }

@@ -72,6 +72,9 @@ void episode_derive(const struct run_spec *spec, const struct episode *episode, 
 /* True for the checks that episodes keep: the invariants that must also hold during an outage, and
  * the commands that run after it. */
 bool episode_evaluates(const struct run_spec *spec, const struct spec_check *check);
+/* True for a command that episodes skip, because it would start before a repaired server is
+ * ready. */
+bool episode_needs_readiness(const struct run_spec *spec, const struct spec_check *check);
 /* How long the clients are watched after the transition. With pods, a failover gets the grace
  * period of a lost machine in addition, and so does `settle` if a machine is down. */
 int64_t episode_window_ns(const struct run_spec *spec, const struct decompose_class *class_);

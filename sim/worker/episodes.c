@@ -506,14 +506,18 @@ static void doubt_checks(const struct run_spec *spec, const bool *is_decided,
                          struct run_result *result)
 {
     for (uint32_t k = 0; k < spec->check_count && result->episodes.count > 0; k++) {
-        if (episode_evaluates(spec, &spec->checks[k]) && !is_decided[k] &&
+        const bool needs_readiness = episode_needs_readiness(spec, &spec->checks[k]);
+        if ((needs_readiness || episode_evaluates(spec, &spec->checks[k])) && !is_decided[k] &&
             result->checks.count < RESULT_CHECKS_MAX) {
             struct result_check *row = result_check_row(result, spec->checks[k].name);
             if (!row->is_unknown && !row->is_violated) {
                 set_unknown(result, row);
                 result_copy_text(row->why, sizeof(row->why),
-                                 "no episode of the estimate could decide it. Increase "
-                                 "availability.episodes.window");
+                                 needs_readiness
+                                     ? "episodes cannot tell when a repaired node can run it. Set "
+                                       "the option 'ready'"
+                                     : "no episode of the estimate could decide it. Increase "
+                                       "availability.episodes.window");
             }
         }
     }

@@ -134,7 +134,7 @@ END
 boots() { squall run boots.yaml --allow-processes --jobs 1 --set "checks=[always: {name: own, command: $1}]" "${@:2}"; }
 expect_outcome 1 'claim("own").result == "FAIL"' -- boots 'test ! -e again'
 expect_outcome 0 'claim("own").result == "PASS"' -- boots 'test -e ran'
-expect_outcome 0 'claim("own").result == "PASS"' -- boots 'test ! -e again' --set system.options.ready=null
+expect_outcome 3 'claim("own").result == "UNKNOWN"' -- boots 'test ! -e again' --set system.options.ready=null
 expect_outcome 0 'claim("own").result == "PASS"' -- boots 'test ! -e again, every: 1s'
 # Nothing replaces a bare pod.
 given 'kind: Pod' "{name: gone, $on_web, action: drain, at: 1s}"
