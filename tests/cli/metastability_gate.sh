@@ -20,7 +20,8 @@ simulated 29 gate2
 { cat clock.yaml; echo 'sweep: {metastability.gate.accept: [1%, 2%]}'; } | sed 's/^name: .*/name: gates/' >gates.yaml
 # The summary cannot state one limit for both configurations.
 expect 1 -- squall run gates.yaml --seeds 1..2 --out gates
-snapshot several-gates grep 'metastability\.gate'
+# The order of equal failures depends on the engine number.
+snapshot several-gates sh -c "grep 'metastability\.gate' | LC_ALL=C sort"
 rejected='.cells[0].arms.gate == "rejected" and claims("expectation").status == 1'
 expect_outcome 1 "$rejected" '.spared == 192' -- gate --seed 1..200 --out gate3
 expect_outcome 1 "$rejected" '.cells[0].stuck | .value == 1 and (.low | between(0.6755; 0.6765))' -- \
