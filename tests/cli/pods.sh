@@ -178,6 +178,11 @@ beside_load :
 doubts unready-pod
 beside_load '{ sleep 1; nc ${{nodes app "{address}"}} 80; }'
 passes
+# A call in the other direction carries no load.
+call='nc ${{nodes web "{address}"}} 80'
+flapping=${flapping/sleep 6/$call; sleep 6}
+beside_load :
+doubts unready-pod
 
 # ---------------------------------------------------------------------------------------------- memory and capabilities
 # dd touches its buffer only if it has something to read.

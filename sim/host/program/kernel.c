@@ -297,7 +297,9 @@ bool kernel_receive(struct node *node, const struct packet *packet)
     struct node *before = enter(node);
     answer(node, packet);
     neighbors_hear(node, packet->from);
-    pod_watch_on_message(node, packet->from);
+    if (!packet->flow.is_from_server) {
+        pod_watch_on_message(node, packet->from);
+    }
     const bool has_work =
         node->kernel.ops->on_message(&node->env, packet->from, packet->data, packet->size);
     node_step_back(before);

@@ -152,7 +152,6 @@ static void find_targets(struct world *world)
     }
 }
 
-/* Requests have responses, so this also finds a worker that fetches its work from a queue. */
 void pod_watch_on_message(const struct node *node, sq_node sender)
 {
     struct world *world = node->world;
