@@ -198,16 +198,16 @@ limited()
     pods 6s '' "app: command: $(sh "$1; $idle"), memoryLimit: 16MiB${2:+, $2}" "${@:3}"
     sed -i 's/\.\/images/.\/touching/' s.yaml
 }
-for behavior in shared exit unmap advise exec; do
+for behavior in shared exit unmap advise exec memfd-written memfd-mapped memfd-both; do
     limited "toucher $behavior 24"
     doubts exceeded-memory
 done
-for arguments in 'fork 15' 'sparse 128'; do
+for arguments in 'fork 15' 'sparse 128' 'memfd-both 15'; do
     limited "toucher $arguments"
     passes
 done
 # A shared boot neither hides its pages nor doubles them.
-for behavior in keep shared; do
+for behavior in keep shared memfd-mapped; do
     limited "toucher $behavior 15 & sleep 1; : >/tmp/up; sleep 3; toucher keep \$more" \
         "readinessProbe: {command: [test, -e, /tmp/up], period: 1s}, environment: {more: '9'}"
     sed -i 's/^seeds: 1/seeds: 1..2\nseedsPerBoot: 2/' s.yaml

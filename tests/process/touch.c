@@ -10,6 +10,31 @@
 
 #define HUGE_BYTES (2L << 20)
 
+/* "memfd-written" keeps only a descriptor, "memfd-mapped" only a mapping, "memfd-both" both. */
+static int fill_memfd(const char *behavior, size_t size)
+{
+    const int file = memfd_create("touch", 0);
+    if (strcmp(behavior, "memfd-written") == 0) {
+        static const char page[4096] = {1};
+        for (size_t at = 0; at < size; at += sizeof(page)) {
+            if (write(file, page, sizeof(page)) < 0) {
+                return 1;
+            }
+        }
+        return pause();
+    }
+    /* The second half stays sparse. */
+    char *bytes = ftruncate(file, (off_t)size * 2) == 0
+                      ? mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0)
+                      : MAP_FAILED;
+    if (bytes == MAP_FAILED ||
+        (strcmp(behavior, "memfd-both") == 0 ? dup(file) : close(file)) < 0) {
+        return 1;
+    }
+    memset(bytes, 1, size);
+    return pause();
+}
+
 int main(int argc, char **argv)
 {
     if (argc != 3) {
@@ -17,6 +42,9 @@ int main(int argc, char **argv)
     }
     const char *behavior = argv[1];
     const size_t size = strtoul(argv[2], NULL, 10) << 20;
+    if (strncmp(behavior, "memfd-", strlen("memfd-")) == 0) {
+        return fill_memfd(behavior, size);
+    }
     const bool is_sparse = strcmp(behavior, "sparse") == 0;
     const int type = strcmp(behavior, "shared") == 0 ? MAP_SHARED : MAP_PRIVATE;
     char *bytes = mmap(NULL, size, PROT_READ | PROT_WRITE, type | MAP_ANONYMOUS, -1, 0);

@@ -7,19 +7,16 @@
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/program_memory.h"
+#include "sim/process/host/touched.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 #define EXIT_NS         INT64_C(5000000000) /* in which a program gives up after a shortage */
 #define SAMPLE_NS       INT64_C(2000000000)
 #define RESTING_SAMPLES 8
-#define MARGIN_DIVISOR  4                   /* of the limit, for the differences between hosts */
-#define UNTOLD_BYTES    (UINT64_C(1) << 52) /* stands for a figure that the host withholds */
+#define MARGIN_DIVISOR  4 /* of the limit, for the differences between hosts */
 
 #define EXCESS_TEXT "Kubernetes would have killed a container for its use of memory, in the group"
 
@@ -63,83 +60,6 @@ void memory_load(struct process *process)
     shared->fail_bytes = process->memory->fail_bytes;
     shared->kill_bytes = is_own ? shared->limit_bytes : process->memory->kill_bytes;
     shared->kills_all = is_own && is_in_pod(process);
-}
-
-static bool has_prefix(const char *text, const char *prefix)
-{
-    return strncmp(text, prefix, strlen(prefix)) == 0;
-}
-
-static FILE *open_host_file(pid_t pid, const char *name)
-{
-    char path[64];
-    (void)snprintf(path, sizeof(path), "/proc/%d/%s", (int)pid, name);
-    return fopen(path, "re");
-}
-
-/* All pages that a real process maps, with those of files. It costs far less than read_share. */
-static uint64_t read_resident_bytes(pid_t pid)
-{
-    char line[128];
-    FILE *file = pid > 0 ? open_host_file(pid, "statm") : NULL;
-    if (file == NULL) {
-        return pid > 0 && errno != ENOENT ? UNTOLD_BYTES : 0;
-    }
-    const bool is_read = fgets(line, sizeof(line), file) != NULL;
-    (void)fclose(file);
-    return is_read ? strtoull(line + strcspn(line, " "), NULL, 10) * (uint64_t)getpagesize() : 0;
-}
-
-/* A real process's share of the anonymous pages that it maps, private or shared. The original of a
- * snapshot counts only for the pages that it may have in common with its copy. */
-static uint64_t read_share(pid_t pid, bool is_original)
-{
-    if (read_resident_bytes(pid) == 0) {
-        return 0;
-    }
-    FILE *file = open_host_file(pid, "smaps");
-    if (file == NULL) {
-        return UNTOLD_BYTES;
-    }
-    char *line = NULL;
-    size_t size = 0;
-    int64_t kib = 0;
-    int64_t share_kib = 0;
-    int64_t unshared_kib = 0;
-    bool is_shared = false;
-    while (getline(&line, &size, file) > 0) {
-        const char *end = line + strcspn(line, ":-");
-        if (*end == '-') {
-            is_shared = strstr(line, " /dev/zero (deleted)") != NULL;
-        } else if (has_prefix(line, "Pss:")) {
-            share_kib = strtoll(end + 1, NULL, 10);
-        } else if (is_original && has_prefix(line, "Private_Dirty:")) {
-            unshared_kib = strtoll(end + 1, NULL, 10);
-        } else if (has_prefix(line, "Anonymous:")) {
-            const int64_t private_kib = min_i64(share_kib, strtoll(end + 1, NULL, 10));
-            kib += is_shared ? share_kib : max_i64(private_kib - unshared_kib, 0);
-        }
-    }
-    free(line);
-    (void)fclose(file);
-    return (uint64_t)kib * 1024;
-}
-
-/* Without `is_exact`, the result is an upper bound. */
-static uint64_t read_touched_bytes(const struct shm *shm, bool is_exact)
-{
-    uint64_t sum = 0;
-    for (uint32_t i = 0; shm_has_process(shm, i); i++) {
-        const pid_t pid = shm->process[i].real_pid;
-        const pid_t original = shm->process[i].memory.original_pid;
-        if (shm->process[i].memory.bytes > 0) {
-            const uint64_t bytes = is_exact
-                                       ? read_share(pid, false) + read_share(original, true)
-                                       : read_resident_bytes(pid) + read_resident_bytes(original);
-            sum += bytes > SHM_OWN_BYTES ? bytes - SHM_OWN_BYTES : 0;
-        }
-    }
-    return sum;
 }
 
 /* Linux charges a file in memory to its writer. That is what the container has added, and at least
@@ -194,13 +114,14 @@ void memory_compare_with_limit(struct process *process, int64_t timer_ns)
         return;
     }
     uint64_t bytes = file_bytes(process);
-    if (take_sample(process, shm->memory_use.committed_bytes + shm->memory_use.shared_bytes + bytes,
-                    timer_ns > shm->now_ns + SAMPLE_NS) &&
-        bytes + read_touched_bytes(shm, false) > excess_bytes) {
-        bytes += read_touched_bytes(shm, true);
+    const struct shm_memory *use = &shm->memory_use;
+    const uint64_t memfd_bytes = use->memfd_count * use->limit_bytes; /* each may grow that much */
+    if (take_sample(process, use->committed_bytes + use->shared_bytes + memfd_bytes + bytes,
+                    timer_ns > shm->now_ns + SAMPLE_NS)) {
+        bytes += touched_bytes(shm, excess_bytes > bytes ? excess_bytes - bytes : 0);
     }
     if (bytes > excess_bytes) {
-        note_excess(process, bytes >= UNTOLD_BYTES / 2
+        note_excess(process, bytes >= TOUCHED_UNTOLD_BYTES / 2
                                  ? "the host's /proc did not tell whether a container exceeded its "
                                    "limit, in the group"
                                  : EXCESS_TEXT);

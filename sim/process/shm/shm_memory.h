@@ -28,6 +28,7 @@ struct shm_memory {
     bool kills_all;        /* `kill_bytes` ends the main program, as with memory.oom.group */
     uint64_t committed_bytes;
     uint64_t shared_bytes; /* of all shared anonymous mappings so far, which commit nothing */
+    uint64_t memfd_count;  /* that the programs have created */
     uint64_t peak_bytes;
     uint64_t allocations; /* under a limit */
     uint64_t exceeded;    /* of these, the ones that failed or caused a kill */

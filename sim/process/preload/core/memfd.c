@@ -21,6 +21,7 @@ long sys_memfd_create(const long *arg)
     if ((flags & ~(MFD_CLOEXEC | MFD_ALLOW_SEALING)) != 0) {
         return -EINVAL;
     }
+    shm->memory_use.memfd_count++;
     const long file = REAL(SYS_memfd_create, arg[0], flags | EXECUTABLE);
     return host_checked(file == -EINVAL || file == -EACCES ? REAL(SYS_memfd_create, arg[0], flags)
                                                            : file);
