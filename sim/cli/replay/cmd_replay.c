@@ -69,8 +69,9 @@ static void tell_episode(const struct failure_trace *run, const struct episode *
         text_add(out, "no node matched, so the fault was not injected\n");
         return;
     }
-    text_printf(out, "transition at %s, outage %.6f s, %s\n",
-                units_format_instant(row.at_ns, at, sizeof(at)), (double)row.outage_ns / 1e9,
+    text_printf(out, "transition at %s, outage %.6f s%s, %s\n",
+                units_format_instant(row.at_ns, at, sizeof(at)), (double)llabs(row.outage_ns) / 1e9,
+                row.outage_ns < 0 ? " shorter than the time without the needed nodes" : "",
                 !row.is_settled    ? "but the service was already down before it"
                 : row.is_recovered ? "recovered"
                                    : "NOT RECOVERED");
