@@ -53,6 +53,9 @@ stored half 'SELECT count(*) > 0 FROM story'
 line=$(jq -r '.outcomes[0].failures[0].replay' "$json")
 expect 0 '"identical":true' 'episode machine-lost:2-1' episode.lost -- typed "$line" --format json
 expect 0 'episode machine-lost:2-1' episode.lost -- squall replay half
+# The scenario's own run passes. Its replay names the failed episode, and does not claim that failure.
+expect 0 '"identical":true' '"failure_recurred":null' '--episode machine-lost:2-1#' -- \
+    squall replay web.yaml "$@" --out half --format json
 # A bundle keeps its episode, and another episode is not compared with it.
 expect 0 -- squall replay half --pack half.tgz
 expect 0 '"identical":true' 'episode machine-lost:2-1' -- squall replay half.tgz --format json

@@ -5,6 +5,7 @@
  */
 #include "sim/cli/replay/replay_comparison.h"
 
+#include "analysis/fleet/episode_choice.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/json_writer.h"
 #include "sim/base/outfile.h"
@@ -25,6 +26,7 @@ struct comparison {
     struct stored_digest newest;   /* preferably of the same code; it decides the exit status */
     struct stored_digest original; /* the run with the expected digest, or else `newest` */
     struct mismatch mismatch;      /* with `original` */
+    struct episode_choice episode; /* in which `original` failed, unless the replay names one */
     bool meets_expected;
 };
 
@@ -44,13 +46,14 @@ static enum answer is_identical(const struct comparison *comparison)
                                                                                      : ANSWER_NO;
 }
 
-/* The verdict of a stored run does not apply to one of its arms or episodes. */
+/* The verdict of a stored run does not apply to one of its arms or episodes, and that of an
+ * episode does not apply to the run. */
 static enum answer has_recurred(const struct comparison *comparison)
 {
     const struct stored_digest *stored = &comparison->original;
     const struct replayed *replayed = comparison->replayed;
     if (!stored->has_failed || comparison->arguments->has_arm ||
-        comparison->arguments->has_episode) {
+        comparison->arguments->has_episode || comparison->episode.label[0] != '\0') {
         return ANSWER_NONE;
     }
     /* Another release may judge the same events differently. A slow host can leave them open. */
@@ -101,6 +104,10 @@ static bool read_results(struct comparison *comparison, struct plan *plan, struc
     struct mismatch *mismatch = &comparison->mismatch;
     if (original->run_id == 0) {
         return true;
+    }
+    if (original->has_failed && !arguments->has_episode &&
+        !episode_choose(results, original->run_id, NULL, &comparison->episode, err)) {
+        return false;
     }
     /* A changed image is worth knowing even if this run does not depend on the change. */
     if ((original->hex[0] == '\0' || strcmp(original->hex, comparison->hex) == 0) &&
@@ -198,7 +205,10 @@ static void print_comparison(const struct comparison *comparison)
         print_expected(comparison);
     }
     print_stored(comparison);
-    if (has_recurred(comparison) == ANSWER_NO) {
+    if (comparison->episode.label[0] != '\0') {
+        printf("  The stored run failed with %s in an episode. To replay it, add --episode %s\n",
+               comparison->original.reason, comparison->episode.label);
+    } else if (has_recurred(comparison) == ANSWER_NO) {
         printf("  THE STORED FAILURE DID NOT RECUR: the stored run failed with %s, and this replay "
                "%s%s\n",
                comparison->original.reason,
