@@ -167,7 +167,7 @@ pods 17s '' "$flapping"
 doubts unready-pod
 pods 9s '' "$flapping"
 passes
-# A load on another workload does not notice it either, unless that workload calls this one.
+# A load on another workload does not notice it either, even if that workload once calls this one.
 beside_load()
 {
     pods 17s '' "${flapping/while/httpd -p 80; while}" "web: $(web 80 | sed "s|mkdir|$1 \& mkdir|"), port: 80"
@@ -177,12 +177,10 @@ beside_load()
 beside_load :
 doubts unready-pod
 beside_load '{ sleep 1; nc ${{nodes app "{address}"}} 80; }'
-passes
-# A call in the other direction carries no load.
-call='nc ${{nodes web "{address}"}} 80'
-flapping=${flapping/sleep 6/$call; sleep 6}
-beside_load :
 doubts unready-pod
+sed -i '/name: app/s/protocol: none/protocol: http, port: 80/; s/target: web/target: app/; s,path: /a/,path: /tmp/up,' s.yaml
+sed -i 's/httpd -p 80; while/httpd -p 80 -h \/; while/' s.yaml
+passes
 
 # ---------------------------------------------------------------------------------------------- memory and capabilities
 # dd touches its buffer only if it has something to read.

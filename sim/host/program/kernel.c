@@ -13,7 +13,6 @@
 #include "sim/host/node.h"
 #include "sim/host/program/neighbors.h"
 #include "sim/host/program/networks.h"
-#include "sim/host/program/pod_watch.h"
 
 #include <string.h>
 
@@ -297,9 +296,6 @@ bool kernel_receive(struct node *node, const struct packet *packet)
     struct node *before = enter(node);
     answer(node, packet);
     neighbors_hear(node, packet->from);
-    if (!packet->flow.is_from_server) {
-        pod_watch_on_message(node, packet->from);
-    }
     const bool has_work =
         node->kernel.ops->on_message(&node->env, packet->from, packet->data, packet->size);
     node_step_back(before);

@@ -99,7 +99,7 @@ struct pods {
     int64_t watch_ns;           /* since when */
     int64_t progress_ns;        /* the latest event that may let a pod recover */
     sched_handle poll;
-    struct node_set loaded; /* the main nodes that a load may reach, also through other nodes */
+    struct node_set loaded; /* the main nodes that a load or a model's client calls */
 };
 
 /* Unlike world_now, it does not return to 0 after the startup phase. */

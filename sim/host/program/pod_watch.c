@@ -138,7 +138,7 @@ static void add_targets(struct world *world, const struct spec_client *client)
     }
 }
 
-/* Built-in models pass a load on with their clients, and programs with messages. */
+/* Built-in models pass a load on with their clients. A program's calls may be unrelated to it. */
 static void find_targets(struct world *world)
 {
     const struct run_spec *spec = world->spec;
@@ -149,15 +149,6 @@ static void find_targets(struct world *world)
         for (uint32_t k = 0; k < spec->groups[i].client_count; k++) {
             add_targets(world, &spec->groups[i].clients[k]);
         }
-    }
-}
-
-void pod_watch_on_message(const struct node *node, sq_node sender)
-{
-    struct world *world = node->world;
-    if (world->pods != NULL && sender < world->node_count &&
-        node_set_has(&world->pods->loaded, pod_main(&world->nodes[sender])->index)) {
-        node_set_add(&world->pods->loaded, pod_main(node)->index);
     }
 }
 
@@ -179,7 +170,7 @@ static bool is_under_load(const struct pod *pod)
     return is_found;
 }
 
-/* A load that reaches the workload shows what the loss of readiness costs, and may be its cause.
+/* A load on the workload shows what the loss of readiness costs, and may be its cause.
  * Without one, nothing else would notice it. */
 void pod_watch_on_unready(struct container *container)
 {

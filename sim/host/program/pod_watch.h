@@ -22,8 +22,6 @@ void pod_watch_begin(struct world *world);
 void pod_watch_end(struct world *world);
 /* A node outside the pods has become ready. */
 void pod_watch_on_progress(struct world *world);
-/* The node has received a message from another one, which is no response of a TCP server. */
-void pod_watch_on_message(const struct node *node, sq_node sender);
 /* True if a pod can still become ready, or has just done so. */
 bool pod_watch_is_recovering(const struct world *world);
 
