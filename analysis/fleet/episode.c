@@ -238,32 +238,30 @@ static void derive(const struct run_spec *spec, int64_t limit_ns, struct arena *
     keep_faults(spec, arena, derived);
 }
 
-static bool runs_only_at_end(const struct spec_command *command)
+/* An image may lack a health check, and a pod without probes is ready as soon as it starts. */
+static bool tells_readiness(const struct spec_program *program)
 {
-    return command->is_at_end && command->every_ns == INT64_MAX;
+    return program->pod[0] != '\0'
+               ? program->readiness_probe.count > 0 || program->startup_probe.count > 0
+               : spec_readiness_of(program, SPEC_START_RESTART, false, false).is_awaited;
 }
 
 bool episode_needs_readiness(const struct run_spec *spec, const struct spec_check *check)
 {
-    const struct spec_command *command = check->command;
-    if (command == NULL || !runs_only_at_end(command)) {
-        return false;
-    }
     bool needs = false;
     for (uint32_t i = 0; i < spec->group_count; i++) {
         const struct spec_group *group = &spec->groups[i];
-        const struct node_set own = node_set_range(group->first, group->count);
-        needs = needs || (node_set_meets(&own, &command->nodes) &&
-                          !spec_may_be_awaited_later(spec_program_of(group)));
+        needs = needs || ((i == 0 || spec_find_node_group(&spec->fleet, i) != NULL) &&
+                          spec_runs_programs(group) && !tells_readiness(spec_program_of(group)));
     }
-    return needs;
+    return needs && check->command != NULL && check->command->is_at_end;
 }
 
 bool episode_evaluates(const struct run_spec *spec, const struct spec_check *check)
 {
     static const char *const excluded[] = {"leader-stays", "members-caught-up", "stays-writable"};
     bool evaluates = check->word == SPEC_ALWAYS &&
-                     (check->command == NULL || runs_only_at_end(check->command)) &&
+                     (check->command == NULL || check->command->is_at_end) &&
                      !episode_needs_readiness(spec, check);
     for (uint32_t i = 0; i < ARRAY_COUNT(excluded); i++) {
         evaluates = evaluates && strcmp(check->name, excluded[i]) != 0;
@@ -275,8 +273,15 @@ static void keep_checks(const struct run_spec *spec, struct arena *arena, struct
 {
     derived->checks = arena_alloc_array(arena, spec->check_count + 1, sizeof(*derived->checks));
     for (uint32_t i = 0; i < spec->check_count; i++) {
-        if (episode_evaluates(spec, &spec->checks[i])) {
-            derived->checks[derived->check_count++] = spec->checks[i];
+        if (!episode_evaluates(spec, &spec->checks[i])) {
+            continue;
+        }
+        struct spec_check *check = &derived->checks[derived->check_count++];
+        *check = spec->checks[i];
+        if (check->command != NULL) { /* a periodic one would meet the outage */
+            struct spec_command *command = arena_memdup(arena, check->command, sizeof(*command));
+            command->every_ns = INT64_MAX;
+            check->command = command;
         }
     }
 }

@@ -82,6 +82,12 @@ static const struct yaml_node *list_faults(const struct yaml_node *tree,
     return tree_edit_list(arena, items, count);
 }
 
+static const struct yaml_node *without_period(const struct yaml_node *check, struct arena *arena)
+{
+    return yaml_with(arena, check, check->keys[0],
+                     tree_edit_with(arena, check->items[0], "every", NULL));
+}
+
 /* The normalized scenario lists the checks in the order of the spec. */
 static const struct yaml_node *list_checks(const struct yaml_node *tree,
                                            const struct run_spec *spec, struct arena *arena)
@@ -92,7 +98,8 @@ static const struct yaml_node *list_checks(const struct yaml_node *tree,
     uint32_t count = 0;
     for (uint32_t i = 0; own != NULL && i < own->count && i < spec->check_count; i++) {
         if (episode_evaluates(spec, &spec->checks[i])) {
-            items[count++] = own->items[i];
+            items[count++] = spec->checks[i].command != NULL ? without_period(own->items[i], arena)
+                                                             : own->items[i];
         }
     }
     return tree_edit_list(arena, items, count);

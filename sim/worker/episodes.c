@@ -514,8 +514,8 @@ static void doubt_checks(const struct run_spec *spec, const bool *is_decided,
                 set_unknown(result, row);
                 result_copy_text(row->why, sizeof(row->why),
                                  needs_readiness
-                                     ? "episodes cannot tell when a repaired node can run it. Set "
-                                       "the option 'ready'"
+                                     ? "episodes cannot tell when a repaired node is ready for it. "
+                                       "Give such nodes 'ready', or a readiness probe"
                                      : "no episode of the estimate could decide it. Increase "
                                        "availability.episodes.window");
             }

@@ -117,7 +117,7 @@ sed -i 's/, preStop: .*}$/}/; s/rate: 5\/s/rate: 1\/s/; s/recordCount: 1/recordC
     s/^faults: .*/availability: {mttf: 90d, mttr: 4h, rollouts: {every: 7d}, episodes: {pilot: 0, count: 2}}/' store.yaml
 expect_outcome 1 'claim("no-lost-acked-write").result == "FAIL"' -- squall run store.yaml --allow-processes --jobs 1
 expect_outcome 0 'signatures == []' -- squall run store.yaml --allow-processes --jobs 1 --set 'checks=[]'
-# They also run a command at the end, after the repair. A periodic one could meet the outage.
+# They also run a command at the end, after the repair. A periodic one runs only then, because it would meet the outage.
 scenario boots.yaml <<'END'
 time: {warmup: 1s, limit: 3s}
 system:
@@ -135,7 +135,19 @@ boots() { squall run boots.yaml --allow-processes --jobs 1 --set "checks=[always
 expect_outcome 1 'claim("own").result == "FAIL"' -- boots 'test ! -e again'
 expect_outcome 0 'claim("own").result == "PASS"' -- boots 'test -e ran'
 expect_outcome 3 'claim("own").result == "UNKNOWN"' -- boots 'test ! -e again' --set system.options.ready=null
-expect_outcome 0 'claim("own").result == "PASS"' -- boots 'test ! -e again, every: 1s'
+expect_outcome 1 'claim("own").result == "FAIL"' -- boots 'test ! -e again, every: 1s' --out periodic
+expect 0 -- squall shrink periodic --allow-processes --jobs 1 --max-runs 2 -o shrunk.yaml
+holds 'the shrunk episode has a periodic command' [ "$(grep -c 'every:' shrunk.yaml)" = 0 ]
+# The readiness of the repaired node counts, and not that of the command's node.
+# beside SERVER TOOL: further options of both groups.
+beside()
+{
+    boots '"true", selector: {group: tool}' --set 'accept=[never-fails]' --set 'load.all.target=db' --set "system={groups: [
+        {name: db, model: process, nodes: 1, options: {protocol: etcd, command: [python3, -S, ./etcd_mock.py, ok]${1:+, $1}}},
+        {name: tool, model: process, nodes: 1, options: {protocol: none, command: [sh, -c, 'echo up; sleep 9999']${2:+, $2}}}]}" "${@:3}"
+}
+expect_outcome 0 'claim("own").result == "PASS"' -- beside 'ready: {port: 2379}' ''
+expect_outcome 3 'claim("own").result == "UNKNOWN"' -- beside '' 'ready: {log: up}'
 # Nothing replaces a bare pod.
 given 'kind: Pod' "{name: gone, $on_web, action: drain, at: 1s}"
 expect_outcome 3 '.claims[.answer.claim].topic == "untested-service"' -- run
