@@ -125,6 +125,14 @@ expect_outcome 99 "$unknown | .expected" -- "${unlimited[@]}" --set 'accept=[spe
 expect_outcome 99 "none($unknown)" -- "${unlimited[@]}" --set system.groups.app.options.cpus=1
 expect_outcome 0 "none($unknown)" -- "${unlimited[@]}" --set 'thresholds={goodput: ["rate > 1/s"]}'
 
+# At a low load, and under a limit, more CPUs can remove only the time for which a request computes.
+light=("${unlimited[@]}" --set 'load.ops={target: app, rate: 2/s, arrivals: uniform}' --set time.limit=3s
+    --set 'network.default={latency: 100ms, jitter: 0s}' --set 'thresholds={latency: ["p50 < 205ms"]}')
+expect_outcome 3 "$unknown | .status == 3" -- "${light[@]}"
+expect_outcome 3 "$unknown | .status == 3" -- "${light[@]}" --set system.groups.app.options.cpus=1 --set system.groups.app.options.cpuQuota=100ms
+expect_outcome 99 "none($unknown)" -- "${light[@]}" --set system.groups.app.options.cpus=4 --set system.groups.app.options.cpuQuota=100ms
+expect_outcome 99 "none($unknown)" -- "${light[@]}" --set 'thresholds={latency: ["p50 < 100ms"]}'
+
 # The same holds for fixed costs, unless the CPU has been idle or a quota is the limit.
 sed -i '/cpuTime:/d; /cpuSpeed:/d; /cpuReference:/d; s/speed-dependent, late-interrupt, early-result, //' unlimited.yaml
 app=--set=system.groups.app.options
