@@ -456,7 +456,12 @@ static long read_stream(struct shm_socket *socket, const struct socket_call *cal
         return (call->flags & MSG_ERRQUEUE) != 0 ? -EAGAIN : -ENOTCONN;
     }
     for (;;) {
+        const size_t before = done;
         done = take(socket, call, done);
+        if (done < target && done > before && (call->flags & MSG_PEEK) == 0 &&
+            shm_unread(socket) > 0) {
+            continue; /* its window update has released data on this node, and woken nobody */
+        }
         const bool is_over = socket->is_ended || socket->state == SOCKET_IDLE;
         if (done >= target || (call->io.size == 0 && shm_unread(socket) > 0) ||
             (done > 0 && (is_over || error != 0))) {
