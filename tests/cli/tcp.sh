@@ -125,6 +125,22 @@ for limit in 1 1024 16384; do
 done
 # A complete write leaves its last segment corked, even if it has reached the limit.
 between 200 299 tail 35005 "$(link 'latency: 1ms')" "$(setting server 'net.ipv4.tcp_notsent_lowat: 16384')"
+# MSG_MORE holds the last segment until the next acknowledgement. Without data in flight, it waits for the timer.
+near=$(link 'latency: 1ms')
+between 200 299 ending 1000 "$near"
+between 4 9 ending 3000 "$near"
+between 4 19 ending 100005 "$near"
+between 4 9 trailing 1000 "$near"
+between 4 9 rushed 1000 "$near"
+between 600 699 trailing 1000 "$(link 'latency: 150ms')"
+host=127.0.0.1 between 200 299 ending 20005
+host=127.0.0.1 between 200 299 trailing 1000
+host=127.0.0.1 between 0 9 ending 35005
+host=127.0.0.1 between 0 9 ending 100005
+host=127.0.0.1 between 0 9 ending 100005 "$(setting client 'net.ipv4.tcp_notsent_lowat: 16384')"
+# A window update releases it too, and the reader that has caused the update gets it.
+host=127.0.0.1 between 200 299 chunks 16384
+host=127.0.0.1 between 0 9 chunks 196608
 # A reset is not retransmitted.
 between 0 0 abort 2000 "$(cut 'duration: 2s')"
 between 1 1 abort 4000 "$(cut 'duration: 2s')"
@@ -235,5 +251,22 @@ ignored 3 TCP_CONGESTION bbr 20000:closed "$(cut 'duration: 1500ms')"
 ignored 0 TCP_CONGESTION bbr 200000:other "$(cut 'duration: 450ms')"
 ignored 3 SO_TIMESTAMP 1 100
 ignored 0 IP_MINTTL 1 100
+
+# Linux stalls a long corked write on a new loopback connection if it has a low limit on unsent data.
+# stalls STATUS HOST CASE BYTES LIMIT
+stalls()
+{
+    local limit="net.ipv4.tcp_notsent_lowat: $5"
+    expect_outcome "$1" "any(claims(\"interference\"); .topic == \"ignored-socket-option\") == ($1 == 3)" -- \
+        squall run tcp.yaml --allow-processes -j1 --restart --seeds 1 --set time.limit=4s --set time.window=1s \
+        --set 'checks=[always: process.runs]' --set 'accept=[nothing-checked]' "$(setting client "$limit")" "$(setting server "$limit")" \
+        --set "system.groups.client.options.command=[sh, -c, './transport serve & sleep 0.1; ./transport $2 $3 $4']"
+}
+stalls 3 127.0.0.1 whole 100005 16384
+stalls 0 127.0.0.1 whole 98000 16384
+stalls 0 127.0.0.1 whole 100005 65536
+stalls 0 127.0.0.1 ending 100005 16384
+stalls 0 127.0.0.1 stream 1000000 16384
+stalls 0 server-1 whole 100005 16384
 
 finish

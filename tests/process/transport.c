@@ -7,6 +7,10 @@
  *   fixed    the same with a SO_SNDBUF of 128 KiB
  *   stream   the same with TCP_CORK and nonblocking writes
  *   tail     the same from a server that leaves TCP_CORK set, and the connection open
+ *   ending   the same for one write with MSG_MORE
+ *   trailing the same after a write of 100 bytes without the flag. `rushed` adds TCP_NODELAY.
+ *   chunks   the same for writes of 16 KiB with MSG_MORE
+ *   whole    the same for one write between setting and clearing TCP_CORK
  *   piece    the bytes that the first read of a reply with NUMBER bytes returns
  *   greet    how many connections the server has accepted after NUMBER connects
  *   fill     the bytes that the client can write to a server that does not read. NUMBER is the
@@ -74,6 +78,7 @@ struct request {
 
 static uint8_t pattern[BLOCK_BYTES + PERIOD];
 static uint8_t block[BLOCK_BYTES];
+static uint8_t reply[STALE_BYTES];
 
 static void check(bool holds, int line)
 {
@@ -204,6 +209,29 @@ static void send_without_blocking(int link, long size)
     }
 }
 
+static bool is_flagged(const struct request *request)
+{
+    return is(request, "ending") || is(request, "trailing") || is(request, "rushed") ||
+           is(request, "chunks") || is(request, "whole");
+}
+
+static void write_flagged(int link, const struct request *request)
+{
+    const long first = is(request, "trailing") || is(request, "rushed") ? PART_BYTES : 0;
+    const long size = is(request, "chunks") ? 16384 : request->number - first;
+    CHECK(request->number <= STALE_BYTES);
+    set_tcp(link, TCP_NODELAY, is(request, "rushed"));
+    set_tcp(link, TCP_CORK, is(request, "whole"));
+    send_pattern(link, first);
+    for (long done = first; done < request->number; done += size) {
+        CHECK(send(link, reply, (size_t)size, is(request, "whole") ? 0 : MSG_MORE) == size);
+    }
+    if (is(request, "whole")) {
+        set_tcp(link, TCP_CORK, 0);
+    }
+    sleep(1);
+}
+
 static void answer(int link, const struct request *request, long accepted)
 {
     if (is(request, "fixed")) {
@@ -213,6 +241,8 @@ static void answer(int link, const struct request *request, long accepted)
         set_tcp(link, TCP_CORK, 1);
         send_without_blocking(link, request->number);
         usleep(is(request, "tail") ? 1000000 : 0);
+    } else if (is_flagged(request)) {
+        write_flagged(link, request);
     } else if (is(request, "bulk") || is(request, "piece") || is(request, "lost") ||
                is(request, "late") || is(request, "orphan")) {
         send_pattern(link, request->number);
@@ -515,8 +545,9 @@ static long measure(const struct request *request)
     }
     if (is(request, "bulk") || is(request, "fixed") || is(request, "stream")) {
         CHECK(receive_all(link) == request->number);
-    } else if (is(request, "tail")) {
-        CHECK(recv(link, block, (size_t)request->number, MSG_WAITALL) == request->number);
+    } else if (is(request, "tail") || is_flagged(request)) {
+        CHECK(request->number <= STALE_BYTES);
+        CHECK(recv(link, reply, (size_t)request->number, MSG_WAITALL) == request->number);
     } else if (is(request, "mix")) {
         mix(link, request->number);
     } else if (is_silent(request)) {

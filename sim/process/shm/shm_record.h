@@ -145,7 +145,10 @@ struct shm_record_net {
 enum shm_push {
     PUSH_NOW,   /* TCP_NODELAY */
     PUSH_NAGLE, /* when the previous partial segment is acknowledged */
-    PUSH_CORK,  /* TCP_CORK or MSG_MORE: when it is full, or after 200 ms */
+    PUSH_CORK,  /* TCP_CORK: when it is full, or after 200 ms */
+    /* MSG_MORE: the same, but the next acknowledgement changes them to PUSH_NOW and PUSH_NAGLE */
+    PUSH_MORE_NOW,
+    PUSH_MORE_NAGLE,
     PUSH_LATER, /* the next record continues the write */
 };
 

@@ -12,6 +12,7 @@
 
 #include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/process/host/net/tcp_ignored.h"
 
 #include <poll.h>
 
@@ -24,6 +25,11 @@
 #define WRITABLE_SHARE         3 /* a socket is writable when 1/3 of it is free */
 /* Linux checks for room only before it starts a packet of up to 64 KiB, and then fills that. */
 #define OVERRUN_BYTES 32768
+/* A segment has at most half of the peer's largest window (tcp_bound_to_half_wnd). On loopback,
+ * that matters until the first data has widened the window. */
+#define LOOPBACK_FIRST_SEGMENT_BYTES 32768
+#define LOOPBACK_EARLY_SEGMENT_BYTES 47616 /* after small writes, as measured on Linux */
+#define LOOPBACK_EARLY_BYTES         4000  /* of such writes */
 
 struct sender {
     struct process *process;
@@ -34,17 +40,24 @@ struct sender {
     int64_t now_ns;
 };
 
+static bool is_loopback(const struct process *process, const struct stream *stream)
+{
+    return stream->peer == process->env->self && stream->flow.mtu == FLOW_MTU;
+}
+
 static struct sender sender_of(struct process *process, uint32_t socket)
 {
     struct stream *stream = tcp_stream(process, socket);
     SHM_ASSERT(stream->kind == STREAM_NODE && stream->is_established);
-    const bool is_loopback = stream->peer == process->env->self && stream->flow.mtu == FLOW_MTU;
+    const uint32_t loopback_bytes =
+        stream->out.sent == 0 ? LOOPBACK_FIRST_SEGMENT_BYTES : LOOPBACK_SEGMENT_BYTES;
     return (struct sender){.process = process,
                            .socket = tcp_socket(process, socket),
                            .stream = stream,
                            .out = &stream->out,
-                           .segment_bytes = is_loopback ? LOOPBACK_SEGMENT_BYTES
-                                                        : tcp_flow_segment_bytes(&stream->flow),
+                           .segment_bytes = is_loopback(process, stream)
+                                                ? loopback_bytes
+                                                : tcp_flow_segment_bytes(&stream->flow),
                            .now_ns = kernel_now(process->env)};
 }
 
@@ -65,8 +78,25 @@ static struct tcp_status status_of(const struct sender *sender)
 /* ----------------------------------------------------------------------- delayed acknowledgements
  */
 
+static bool has_more(enum shm_push push)
+{
+    return push == PUSH_MORE_NOW || push == PUSH_MORE_NAGLE;
+}
+
+/* MSG_MORE corks only the push of its own write (tcp_push). The push that follows an
+ * acknowledgement has the socket's options (tcp_data_snd_check). */
+static void forget_more(struct tcp_output *out)
+{
+    if (has_more(out->push)) {
+        out->push = out->push == PUSH_MORE_NOW ? PUSH_NOW : PUSH_NAGLE;
+    }
+}
+
 static void acknowledge(struct tcp_output *out, uint64_t position)
 {
+    if (position > out->acknowledged) {
+        forget_more(out);
+    }
     out->acknowledged = max_u64(out->acknowledged, position);
     out->delayed_until_ns = out->acknowledged >= out->arrived ? 0 : out->delayed_until_ns;
 }
@@ -138,8 +168,25 @@ static bool is_held(const struct sender *sender)
     if (out->push == PUSH_NAGLE) {
         return out->partial_end > out->acknowledged;
     }
+    if (has_more(out->push) && out->sent > out->acknowledged) {
+        return true; /* the timer runs only if nothing is in flight */
+    }
     out->cork_ns = out->cork_ns != 0 ? out->cork_ns : sender->now_ns + CORK_NS;
     return sender->now_ns < out->cork_ns;
+}
+
+/* An acknowledgement that has already arrived does not release a write with MSG_MORE. The exception
+ * is an immediate one for an earlier part of that write, which Linux processes when the call
+ * unlocks the socket. */
+static void begin_more(const struct sender *sender, struct shm_record_send send)
+{
+    struct tcp_output *out = sender->out;
+    const struct tcp_status status = status_of(sender);
+    follow_acknowledgements(sender, &status);
+    out->push = (enum shm_push)send.push;
+    if (sender->stream->tcp == NULL && send.is_continued && out->acknowledged > out->write_start) {
+        forget_more(out);
+    }
 }
 
 /* Sends the start of the waiting bytes, and returns how many it has sent. */
@@ -242,6 +289,24 @@ static void limit_unsent(const struct sender *sender, uint32_t limit)
     out->is_refilling |= unsent > 0;
 }
 
+/* A long write on a new loopback connection sends two segments, and TCP_NOTSENT_LOWAT stops it
+ * after the third. The window then grows, and so does the segment size. The third segment is no
+ * longer full, so TCP_CORK holds it and the writer for 200 ms. squall does not simulate that. */
+static void watch_for_stall(const struct sender *sender, size_t size)
+{
+    const struct tcp_output *out = sender->out;
+    const uint64_t segment_bytes =
+        out->write_start == 0 ? LOOPBACK_FIRST_SEGMENT_BYTES : LOOPBACK_EARLY_SEGMENT_BYTES;
+    const uint64_t written = out->sent + out->size;
+    const uint64_t stop = out->write_start + (3 * segment_bytes);
+    if (out->write_start < LOOPBACK_EARLY_BYTES && written <= stop && written + size > stop &&
+        is_loopback(sender->process, sender->stream) &&
+        sender->socket->options.value[SOCKET_CORK] != 0 &&
+        shm_unsent_limit(sender->process->shm, sender->socket) <= segment_bytes) {
+        tcp_ignored_report(sender->process, "TCP_CORK with TCP_NOTSENT_LOWAT");
+    }
+}
+
 /* It must not run for a plain write, because the program may have run ahead of that. */
 static bool refill(const struct sender *sender)
 {
@@ -284,7 +349,9 @@ static void await_progress(const struct sender *sender)
     if (stream->tcp != NULL && (out->is_refilling || out->size > 0)) {
         tcp_await(stream->tcp);
     }
-    const int64_t release_ns = out->push == PUSH_NAGLE ? out->delayed_until_ns : out->cork_ns;
+    const bool awaits_ack =
+        out->push == PUSH_NAGLE || (has_more(out->push) && out->sent > out->acknowledged);
+    const int64_t release_ns = awaits_ack ? out->delayed_until_ns : out->cork_ns;
     if (out->size > 0 && release_ns > sender->now_ns) {
         kernel_set_timer(sender->process->env, release_ns);
         if (out->push == PUSH_NAGLE && out->size < sender->segment_bytes) {
@@ -318,8 +385,18 @@ void tcp_output_write(struct process *process, struct shm_record_send send, stru
 {
     const struct sender sender = sender_of(process, send.socket);
     struct tcp_output *out = sender.out;
-    out->writes += data.size > 0 && !send.is_continued ? 1 : 0;
-    out->push = (enum shm_push)send.push;
+    if (data.size > 0 && !send.is_continued) {
+        out->writes++;
+        out->write_start = out->sent;
+    }
+    if (!send.is_plain) {
+        watch_for_stall(&sender, data.size);
+    }
+    if (has_more((enum shm_push)send.push)) {
+        begin_more(&sender, send);
+    } else {
+        out->push = (enum shm_push)send.push;
+    }
     if (send.is_queued) {
         SHM_ASSERT(out->size == 0 && data.size < LOOPBACK_SEGMENT_BYTES);
         out->partial_end = out->sent + data.size;
@@ -384,6 +461,10 @@ bool tcp_output_receive(struct process *process, uint32_t socket, const struct m
     out->is_peer_interactive |= (message->flags & MESSAGE_IS_ANSWER) != 0;
     out->is_peer_interactive &= (message->flags & MESSAGE_IS_QUICK) == 0;
     const bool is_update = message->kind == MESSAGE_TAKEN;
+    /* Linux sends far fewer window updates, so only one that the data needs counts. */
+    if (message->kind == MESSAGE_END || (is_update && out->sent + out->size > out->limit)) {
+        forget_more(out);
+    }
     out->limit += is_update ? message->word : 0;
     if (out->size == 0 && !is_update) {
         return false;

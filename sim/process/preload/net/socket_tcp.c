@@ -55,11 +55,12 @@ void tcp_buffers_changed(const struct shm_socket *socket)
     }
 }
 
-static enum shm_push push_of(const struct shm_socket *socket, bool is_corked)
+static enum shm_push push_of(const struct shm_socket *socket, bool has_more)
 {
-    return is_corked                                     ? PUSH_CORK
-           : socket->options.value[SOCKET_NO_DELAY] != 0 ? PUSH_NOW
-                                                         : PUSH_NAGLE;
+    if (socket->options.value[SOCKET_NO_DELAY] != 0) {
+        return has_more ? PUSH_MORE_NOW : PUSH_NOW;
+    }
+    return has_more ? PUSH_MORE_NAGLE : PUSH_NAGLE;
 }
 
 void tcp_push_pending(const struct shm_socket *socket)
@@ -372,9 +373,10 @@ static uint32_t send_part(struct shm_socket *socket, const struct socket_call *c
     const uint32_t left = socket->tcp.window - (uint32_t)size;
     const char *data = (const char *)part->iov_base + skip;
     const bool is_last = done + size == io->size || left == 0;
-    const bool is_corked = (call->flags & MSG_MORE) != 0 ||
-                           socket->options.value[SOCKET_CORK] != 0 || (io->has_more && left > 0);
-    const enum shm_push push = is_last ? push_of(socket, is_corked) : PUSH_LATER;
+    const bool is_corked = socket->options.value[SOCKET_CORK] != 0 || (io->has_more && left > 0);
+    const enum shm_push push = !is_last    ? PUSH_LATER
+                               : is_corked ? PUSH_CORK
+                                           : push_of(socket, (call->flags & MSG_MORE) != 0);
     const bool may_shrink = socket->tcp.is_local && shm_is_short_of_pages(shm);
     const bool has_program = socket->tcp.has_program;
     const bool limits_unsent = has_unsent_limit(socket);
