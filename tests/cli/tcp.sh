@@ -179,11 +179,16 @@ host=
 
 # The built-in clients delay their acknowledgements too, but only on a busy connection. Python writes a header and a body.
 cat >web.py <<'END'
-import http.server, sys
+import http.server, socket, sys
 class Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = sys.argv[1] == "nodelay"
     def do_GET(self):
+        if sys.argv[1] == "more":
+            size, flag = int(sys.argv[2]), socket.MSG_MORE if sys.argv[3] == "last" else 0
+            self.connection.send(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n" % size, socket.MSG_MORE)
+            self.connection.send(b"x" * size, flag)
+            return
         self.send_response(200)
         self.send_header("Content-Length", "2")
         self.end_headers()
@@ -203,6 +208,10 @@ web=(squall run web.yaml --allow-processes -j1 --restart --recheck 100%)
 expect_outcome 99 '.cells[0].ok >= 190' -- "${web[@]}"
 expect 0 -- "${web[@]}" --set 'system.options.command=[python3, ./web.py, nodelay]'
 expect 0 -- "${web[@]}" --set load.api.rate=10/s
+# A response that ends with MSG_MORE waits for the timer, unless it fills a segment.
+expect_outcome 99 '.cells[0].ok >= 170' -- "${web[@]}" --set 'system.options.command=[python3, ./web.py, more, "2", last]'
+expect 0 -- "${web[@]}" --set 'system.options.command=[python3, ./web.py, more, "3000", last]'
+expect 0 -- "${web[@]}" --set 'system.options.command=[python3, ./web.py, more, "2", first]'
 
 # A full accept queue delays connections, or resets them. The server forgets those that have a SYN cookie.
 between 2 2 overflow 6

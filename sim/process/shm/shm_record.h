@@ -152,6 +152,11 @@ enum shm_push {
     PUSH_LATER, /* the next record continues the write */
 };
 
+static inline bool shm_push_has_more(enum shm_push push)
+{
+    return push == PUSH_MORE_NOW || push == PUSH_MORE_NAGLE;
+}
+
 struct shm_record_send {
     uint32_t socket;
     bool is_continued; /* the previous record has an earlier part of the same write */

@@ -20,7 +20,7 @@ struct tcp_output {
     bool has_filled;      /* the program has used up its room once */
     int64_t cork_ns;      /* when a corked segment is sent anyway; 0: none waits */
     uint64_t sent;        /* position of `data + start` */
-    uint64_t write_start; /* `sent` when the last write began */
+    uint64_t write_start; /* `sent` when the last write began, or a built-in client last sent */
     uint64_t limit;       /* the end of the peer's receive window */
     uint64_t granted;     /* the program may write up to this position */
     uint64_t partial_end; /* of the last segment that was not full */

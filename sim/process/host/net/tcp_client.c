@@ -3,7 +3,8 @@
  * The request of a simulated client has already crossed the network, so the data of its connection
  * needs no further time. The exception is Nagle's algorithm in the program. Like Linux, a client
  * delays its acknowledgements after it has sent a request soon after a response. A small write then
- * waits if an earlier one is unacknowledged. */
+ * waits if an earlier one is unacknowledged. A response that is smaller than a segment and ends
+ * with MSG_MORE causes no acknowledgement, so it waits for the timer. */
 #include "sim/process/host/net/tcp_client.h"
 
 #include "sim/base/order.h"
@@ -31,6 +32,7 @@ void tcp_send_client(struct process *process, uint32_t socket, struct sq_buffer 
     tcp_output_expire_delay(out, now_ns);
     out->is_peer_interactive |= out->sent > 0 && now_ns - stream->active_ns < TCP_DELAYED_ACK_NS;
     out->acknowledged = out->arrived;
+    out->write_start = out->sent;
     out->delayed_until_ns = 0;
     if (out->size > 0) {
         stream->probe_ns = now_ns;
@@ -114,19 +116,25 @@ void tcp_client_write(struct process *process, struct shm_record_send send, stru
                 stream->is_unread ? 0 : (uint32_t)data.size);
     tcp_output_expire_delay(out, kernel_now(process->env));
     out->push = (enum shm_push)send.push;
-    const bool waits = out->delayed_until_ns != 0 && out->push != PUSH_NOW &&
-                       out->size + data.size < SEGMENT_BYTES;
-    if (!waits && out->size == 0) {
+    const bool is_small = out->size + data.size < SEGMENT_BYTES;
+    const bool waits = is_small && out->delayed_until_ns != 0 && out->push != PUSH_NOW;
+    const bool is_corked =
+        is_small && shm_push_has_more(out->push) && out->sent == out->write_start;
+    if (!waits && !is_corked && out->size == 0) {
         deliver(process, send.socket, data);
         return;
     }
+    const bool was_empty = out->size == 0;
     tcp_output_append(process, out, data);
     if (waits) {
         tcp_hint(process, TCP_HINT_NAGLE, tcp_socket(process, send.socket)->inet.own.port);
         stream->probe_ns = out->delayed_until_ns;
         kernel_set_timer(process->env, stream->probe_ns);
-    } else {
+    } else if (!is_corked) {
         tcp_client_release(process, send.socket);
+    } else if (was_empty) {
+        stream->probe_ns = kernel_now(process->env) + TCP_CORK_NS;
+        kernel_set_timer(process->env, stream->probe_ns);
     }
 }
 

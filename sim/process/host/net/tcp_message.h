@@ -8,6 +8,7 @@
 
 #define LOCAL_MAX          16 /* messages to this node that wait at a time */
 #define TCP_DELAYED_ACK_NS INT64_C(40000000)
+#define TCP_CORK_NS        INT64_C(200000000)
 
 enum message_kind {
     MESSAGE_OPEN,    /* SYN; word and to: see tcp_message_ends */

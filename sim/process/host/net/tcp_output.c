@@ -16,7 +16,6 @@
 
 #include <poll.h>
 
-#define CORK_NS                (200 * NS_PER_MS)
 #define TICK_NS                (4 * NS_PER_MS)
 #define LOOPBACK_SEGMENT_BYTES 65483
 #define BYTES_PER_SEGMENT      4608 /* of buffer, for each segment of the congestion window */
@@ -78,16 +77,11 @@ static struct tcp_status status_of(const struct sender *sender)
 /* ----------------------------------------------------------------------- delayed acknowledgements
  */
 
-static bool has_more(enum shm_push push)
-{
-    return push == PUSH_MORE_NOW || push == PUSH_MORE_NAGLE;
-}
-
 /* MSG_MORE corks only the push of its own write (tcp_push). The push that follows an
  * acknowledgement has the socket's options (tcp_data_snd_check). */
 static void forget_more(struct tcp_output *out)
 {
-    if (has_more(out->push)) {
+    if (shm_push_has_more(out->push)) {
         out->push = out->push == PUSH_MORE_NOW ? PUSH_NOW : PUSH_NAGLE;
     }
 }
@@ -168,10 +162,10 @@ static bool is_held(const struct sender *sender)
     if (out->push == PUSH_NAGLE) {
         return out->partial_end > out->acknowledged;
     }
-    if (has_more(out->push) && out->sent > out->acknowledged) {
+    if (shm_push_has_more(out->push) && out->sent > out->acknowledged) {
         return true; /* the timer runs only if nothing is in flight */
     }
-    out->cork_ns = out->cork_ns != 0 ? out->cork_ns : sender->now_ns + CORK_NS;
+    out->cork_ns = out->cork_ns != 0 ? out->cork_ns : sender->now_ns + TCP_CORK_NS;
     return sender->now_ns < out->cork_ns;
 }
 
@@ -350,7 +344,7 @@ static void await_progress(const struct sender *sender)
         tcp_await(stream->tcp);
     }
     const bool awaits_ack =
-        out->push == PUSH_NAGLE || (has_more(out->push) && out->sent > out->acknowledged);
+        out->push == PUSH_NAGLE || (shm_push_has_more(out->push) && out->sent > out->acknowledged);
     const int64_t release_ns = awaits_ack ? out->delayed_until_ns : out->cork_ns;
     if (out->size > 0 && release_ns > sender->now_ns) {
         kernel_set_timer(sender->process->env, release_ns);
@@ -392,7 +386,7 @@ void tcp_output_write(struct process *process, struct shm_record_send send, stru
     if (!send.is_plain) {
         watch_for_stall(&sender, data.size);
     }
-    if (has_more((enum shm_push)send.push)) {
+    if (shm_push_has_more((enum shm_push)send.push)) {
         begin_more(&sender, send);
     } else {
         out->push = (enum shm_push)send.push;
@@ -407,7 +401,7 @@ void tcp_output_write(struct process *process, struct shm_record_send send, stru
                           (struct sq_buffer){(const uint8_t *)data.data + done, data.size - done});
     } else {
         tcp_output_append(process, out, data);
-        out->cork_ns = out->cork_ns != 0 ? out->cork_ns : sender.now_ns + CORK_NS;
+        out->cork_ns = out->cork_ns != 0 ? out->cork_ns : sender.now_ns + TCP_CORK_NS;
         if (out->push != PUSH_LATER) {
             send_buffered(&sender);
         }
