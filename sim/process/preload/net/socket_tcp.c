@@ -462,7 +462,7 @@ static long read_stream(struct shm_socket *socket, const struct socket_call *cal
         done = take(socket, call, done);
         if (done < target && done > before && (call->flags & MSG_PEEK) == 0 &&
             shm_unread(socket) > 0) {
-            continue; /* its window update has released data on this node, and woken nobody */
+            continue; /* a local peer has answered the window update before this thread waits */
         }
         const bool is_over = socket->is_ended || socket->state == SOCKET_IDLE;
         if (done >= target || (call->io.size == 0 && shm_unread(socket) > 0) ||
