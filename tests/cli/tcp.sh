@@ -189,6 +189,13 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.connection.send(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n" % size, socket.MSG_MORE)
             self.connection.send(b"x" * size, flag)
             return
+        if sys.argv[1] == "cork":
+            size = int(sys.argv[2])
+            self.connection.setsockopt(socket.SOL_TCP, socket.TCP_CORK, 1)
+            self.connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n" % size)
+            self.connection.sendall(b"x" * size)
+            self.connection.setsockopt(socket.SOL_TCP, socket.TCP_CORK, sys.argv[3] == "stays")
+            return
         self.send_response(200)
         self.send_header("Content-Length", "2")
         self.end_headers()
@@ -212,6 +219,11 @@ expect 0 -- "${web[@]}" --set load.api.rate=10/s
 expect_outcome 99 '.cells[0].ok >= 170' -- "${web[@]}" --set 'system.options.command=[python3, ./web.py, more, "2", last]'
 expect 0 -- "${web[@]}" --set 'system.options.command=[python3, ./web.py, more, "3000", last]'
 expect 0 -- "${web[@]}" --set 'system.options.command=[python3, ./web.py, more, "2", first]'
+# A server that forgets to uncork delays a response of any size.
+for size in 2 30000; do
+    expect_outcome 99 '.cells[0].ok >= 170' -- "${web[@]}" --set "system.options.command=[python3, ./web.py, cork, '$size', stays]"
+    expect 0 -- "${web[@]}" --set "system.options.command=[python3, ./web.py, cork, '$size', ends]"
+done
 
 # A full accept queue delays connections, or resets them. The server forgets those that have a SYN cookie.
 between 2 2 overflow 6

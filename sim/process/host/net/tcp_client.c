@@ -4,7 +4,8 @@
  * needs no further time. The exception is Nagle's algorithm in the program. Like Linux, a client
  * delays its acknowledgements after it has sent a request soon after a response. A small write then
  * waits if an earlier one is unacknowledged. A response that is smaller than a segment and ends
- * with MSG_MORE causes no acknowledgement, so it waits for the timer. */
+ * with MSG_MORE causes no acknowledgement, so it waits for the timer. With TCP_CORK, the last
+ * partial segment of any response does. */
 #include "sim/process/host/net/tcp_client.h"
 
 #include "sim/base/order.h"
@@ -104,22 +105,19 @@ void tcp_client_release(struct process *process, uint32_t socket)
     }
 }
 
-void tcp_client_write(struct process *process, struct shm_record_send send, struct sq_buffer data)
+static void deliver_or_hold(struct process *process, struct shm_record_send send,
+                            struct sq_buffer data)
 {
     struct stream *stream = tcp_stream(process, send.socket);
     struct tcp_output *out = &stream->out;
-    if (stream->client == NULL) {
-        tcp_fail(process, send.socket, ECONNRESET);
-        return;
-    }
-    open_window(process, tcp_socket(process, send.socket),
-                stream->is_unread ? 0 : (uint32_t)data.size);
     tcp_output_expire_delay(out, kernel_now(process->env));
     out->push = (enum shm_push)send.push;
     const bool is_small = out->size + data.size < SEGMENT_BYTES;
-    const bool waits = is_small && out->delayed_until_ns != 0 && out->push != PUSH_NOW;
+    const bool waits =
+        is_small && out->delayed_until_ns != 0 && out->push != PUSH_NOW && out->push != PUSH_CORK;
     const bool is_corked =
-        is_small && shm_push_has_more(out->push) && out->sent == out->write_start;
+        is_small &&
+        (out->push == PUSH_CORK || (shm_push_has_more(out->push) && out->sent == out->write_start));
     if (!waits && !is_corked && out->size == 0) {
         deliver(process, send.socket, data);
         return;
@@ -135,6 +133,28 @@ void tcp_client_write(struct process *process, struct shm_record_send send, stru
     } else if (was_empty) {
         stream->probe_ns = kernel_now(process->env) + TCP_CORK_NS;
         kernel_set_timer(process->env, stream->probe_ns);
+    }
+}
+
+void tcp_client_write(struct process *process, struct shm_record_send send, struct sq_buffer data)
+{
+    const struct stream *stream = tcp_stream(process, send.socket);
+    if (stream->client == NULL) {
+        tcp_fail(process, send.socket, ECONNRESET);
+        return;
+    }
+    open_window(process, tcp_socket(process, send.socket),
+                stream->is_unread ? 0 : (uint32_t)data.size);
+    const size_t tail_size =
+        send.push == PUSH_CORK ? min_u64((stream->out.size + data.size) % SEGMENT_BYTES, data.size)
+                               : 0;
+    const size_t head_size = data.size - tail_size;
+    if (head_size > 0) {
+        deliver_or_hold(process, send, (struct sq_buffer){data.data, head_size});
+    }
+    if (tail_size > 0 && stream->kind == STREAM_CLIENT && stream->client != NULL) {
+        deliver_or_hold(process, send,
+                        (struct sq_buffer){(const uint8_t *)data.data + head_size, tail_size});
     }
 }
 
