@@ -193,12 +193,14 @@ static struct disk_page *new_page(struct disk_inode_table *table, struct disk_in
                                   uint64_t index, enum disk_page_kind kind)
 {
     struct disk_page **place = &pages_of(inode)[index];
+    const uint16_t account = *place != NULL ? (*place)->account : table->pool->account;
     if (*place != NULL) {
         disk_pool_page_free(table->pool, *place);
     } else {
         count_pages(table, inode, 1);
     }
     *place = disk_pool_page(table->pool, kind);
+    disk_pool_charge(table->pool, *place, account);
     return *place;
 }
 

@@ -136,6 +136,7 @@ struct disk_page *inode_full_page(struct disk_inode_table *table, const struct d
         disk_inode_page_bytes(page, full->data, 0, page->there);
         full->there = page->there;
         full->epoch = page->epoch;
+        disk_pool_charge(table->pool, full, page->account);
         pages_of(inode)[index] = full;
         disk_pool_page_free(table->pool, page);
         page = full;

@@ -36,6 +36,50 @@ void disk_pool_release(struct disk_pool *pool)
     *pool = (struct disk_pool){0};
 }
 
+static uint64_t *balance_of(const struct disk_pool *pool, uint16_t account)
+{
+    ASSERT(account > 0 && account <= pool->account_count);
+    return (uint64_t *)pool->accounts.data + account - 1;
+}
+
+uint16_t disk_pool_account_open(struct disk_pool *pool)
+{
+    uint32_t account = 1;
+    while (account <= pool->account_count && *balance_of(pool, (uint16_t)account) != 0) {
+        account++;
+    }
+    if (account > UINT16_MAX) {
+        return 0;
+    }
+    if (account > pool->account_count) {
+        disk_pool_reserve(pool, &pool->accounts, pool->account_count * sizeof(uint64_t),
+                          account * sizeof(uint64_t));
+        pool->account_count++;
+    }
+    *balance_of(pool, (uint16_t)account) = 1;
+    return (uint16_t)account;
+}
+
+void disk_pool_account_close(struct disk_pool *pool, uint16_t account)
+{
+    if (account != 0) {
+        --*balance_of(pool, account);
+    }
+}
+
+uint64_t disk_pool_account_pages(const struct disk_pool *pool, uint16_t account)
+{
+    return account != 0 ? *balance_of(pool, account) - 1 : 0;
+}
+
+void disk_pool_charge(struct disk_pool *pool, struct disk_page *page, uint16_t account)
+{
+    if (account != 0) {
+        page->account = account;
+        ++*balance_of(pool, account);
+    }
+}
+
 static void add_slab(struct disk_pool *pool, enum disk_page_kind kind)
 {
     static const size_t sizes[DISK_PAGE_KINDS] = {
@@ -49,7 +93,8 @@ static void add_slab(struct disk_pool *pool, enum disk_page_kind kind)
     memory += (LINE_BYTES - (uintptr_t)memory % LINE_BYTES) % LINE_BYTES;
     for (size_t at = bytes / page_bytes; at > 0; at--) {
         struct disk_page *page = (struct disk_page *)(void *)(memory + (at - 1) * page_bytes);
-        page->kind = kind;
+        page->kind = (uint16_t)kind;
+        page->account = 0;
         disk_pool_page_free(pool, page);
     }
 }
@@ -75,6 +120,10 @@ void disk_pool_page_free(struct disk_pool *pool, struct disk_page *page)
 {
     ASSERT(pool != NULL);
     ASSERT(page != NULL);
+    if (page->account != 0) {
+        --*balance_of(pool, page->account);
+        page->account = 0;
+    }
     struct disk_page **list = &pool->free_pages[page->kind];
     page->next = *list;
     *list = page;

@@ -30,8 +30,9 @@ struct disk_page {
     uint64_t epoch;         /* in the page cache when equal to that of the disk */
     const uint8_t *shared;  /* of a bare page: read-only bytes in place of `data`, or NULL */
     uint32_t there;         /* bytes of data that a file's page has; zeros follow, unwritten */
-    enum disk_page_kind kind;
-    uint64_t index; /* in its file; of stale pages only, see disk_inode.h */
+    uint16_t kind;          /* enum disk_page_kind */
+    uint16_t account;       /* that is charged for it; 0: none */
+    uint64_t index;         /* in its file; of stale pages only, see disk_inode.h */
     uint64_t reserved[3];
     uint8_t data[DISK_PAGE_BYTES];
 };
@@ -46,6 +47,9 @@ struct disk_pool {
     struct arena arena;
     struct disk_page *free_pages[DISK_PAGE_KINDS];
     void *free_blocks[DISK_BLOCK_ORDERS]; /* by the logarithm of the size; the first word links */
+    struct disk_block accounts; /* uint64_t: the charged pages, plus 1 while the account is open */
+    uint16_t account_count;
+    uint16_t account; /* that is charged when a hole of a file gets a page; 0: none */
 };
 
 void disk_pool_init(struct disk_pool *pool);
@@ -60,6 +64,14 @@ void disk_pool_reserve(struct disk_pool *pool, struct disk_block *block, size_t 
                        size_t size_bytes);
 /* Gives the memory back; the block is empty afterwards. */
 void disk_pool_block_free(struct disk_pool *pool, struct disk_block *block);
+
+/* An account counts the pages of one writer until any caller frees them. Returns its
+ * number, or 0 if none is left. */
+uint16_t disk_pool_account_open(struct disk_pool *pool);
+void disk_pool_account_close(struct disk_pool *pool, uint16_t account);
+uint64_t disk_pool_account_pages(const struct disk_pool *pool, uint16_t account);
+/* Charges a new page to an account, which may be 0. */
+void disk_pool_charge(struct disk_pool *pool, struct disk_page *page, uint16_t account);
 
 /* The page's first `there` bytes. */
 static inline const uint8_t *disk_page_data(const struct disk_page *page)
