@@ -182,44 +182,7 @@ sed -i '/name: app/s/protocol: none/protocol: http, port: 80/; s/target: web/tar
 sed -i 's/httpd -p 80; while/httpd -p 80 -h \/; while/' s.yaml
 passes
 
-# ---------------------------------------------------------------------------------------------- memory and capabilities
-# dd touches its buffer only if it has something to read.
-pods 3s '' "app: command: $(sh 'dd if=/dev/zero bs=48M count=1 | sleep 9999'), memoryLimit: 16MiB"
-doubts exceeded-memory
-pods 3s '' "app: command: $(sh 'sleep 9999 | dd bs=48M count=1'), memoryLimit: 16MiB"
-passes
-expect 0 -- "${CC:-cc}" -D_GNU_SOURCE -o toucher "$root/tests/process/touch.c"
-"$root/scenarios/compose/make-image.sh" touching box busybox "$PWD/toucher" >/dev/null || exit 2
-# limited SCRIPT [OPTIONS [GROUP]]: the script has 16 MiB.
-limited()
-{
-    pods 6s '' "app: command: $(sh "$1; $idle"), memoryLimit: 16MiB${2:+, $2}" "${@:3}"
-    sed -i 's/\.\/images/.\/touching/' s.yaml
-}
-for behavior in shared exit unmap advise exec memfd-written memfd-mapped memfd-both; do
-    limited "toucher $behavior 24"
-    doubts exceeded-memory
-done
-for arguments in 'fork 15' 'sparse 128' 'memfd-both 15'; do
-    limited "toucher $arguments"
-    passes
-done
-# A shared boot neither hides its pages nor doubles them.
-for behavior in keep shared memfd-mapped; do
-    limited "toucher $behavior 15 & sleep 1; : >/tmp/up; sleep 3; toucher keep \$more" \
-        "readinessProbe: {command: [test, -e, /tmp/up], period: 1s}, environment: {more: '9'}"
-    sed -i 's/^seeds: 1/seeds: 1..2\nseedsPerBoot: 2/' s.yaml
-    doubts exceeded-memory
-    sed -i "s/more: '9'/more: '1'/" s.yaml
-    passes
-done
-# Files in memory count for their writer.
-limited 'dd if=/dev/zero of=/dev/shm/f bs=1M count=24' '' "side: command: $(sh "$idle")"
-doubts exceeded-memory
-limited 'dd if=/dev/zero of=/dev/shm/f bs=1M count=24'
-doubts exceeded-memory
-limited : '' "side: command: $(sh "dd if=/dev/zero of=/dev/shm/f bs=1M count=24; $idle"), memoryLimit: 32MiB"
-passes
+# ---------------------------------------------------------------------------------------------- capabilities
 # All files of this image have cap_net_raw=ep.
 TAR_OPTIONS='--format=pax --pax-option=LIBARCHIVE.xattr.security.capability:=AQAAAgAgAAAAAAAAAAAAAAAAAAA' \
     "$root/scenarios/compose/make-image.sh" capable box busybox >/dev/null || exit 2

@@ -130,9 +130,22 @@ void fs_crash(struct sq_env *env);
 int64_t fs_call(struct sq_env *env, const struct fs_call *call);
 /* Copies the start of an open file without any effect on the run, and returns the file's size. */
 size_t fs_peek(struct sq_env *env, uint32_t file, void *data, size_t size);
-/* The size of the files in the node's in-memory mounts, with those of other nodes. `own_bytes`
- * gets the part that the node has added since it started. */
-uint64_t fs_memory_bytes(struct sq_env *env, uint64_t *own_bytes);
+
+/* Memory that files in a tmpfs take. */
+struct fs_memory_use {
+    uint64_t bytes;
+    uint64_t own_bytes; /* the part that the node has added since it started */
+};
+
+/* For the node's mounts and its pod's volumes. It omits stores to mappings. */
+struct fs_memory_use fs_memory_use(struct sq_env *env);
+/* What stores to mappings add to that, for the inode numbers that `counts` accepts. The figure
+ * comes from the host, so it must not affect a run. */
+struct fs_memory_use fs_memory_stores(struct sq_env *env,
+                                      bool (*counts)(struct sq_env *, uint64_t));
+/* True for the number of a mapped file in a tmpfs that has no name and is not open. Only its
+ * mappings hold its pages, so the two functions above omit them. */
+bool fs_memory_is_orphan(struct sq_env *env, uint64_t inode);
 
 /* A number that lasts as long as the files in memory do. It becomes `fresh` at the first call after
  * a power loss. */

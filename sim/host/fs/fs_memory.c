@@ -45,23 +45,116 @@ struct disk *fs_memory_disk(const struct node *node, uint32_t mount)
     return *memory;
 }
 
-uint64_t fs_memory_bytes(struct sq_env *env, uint64_t *own_bytes)
+/* ------------------------------------------------------------------------------------------ use */
+
+/* An iterator over the file systems in memory that count for a node. Each comes once. */
+struct walk {
+    const struct node *node;
+    uint32_t mount;
+    const struct fs_volume *volume; /* the next candidate */
+    const struct disk *disk;
+    const struct vec *windows;
+};
+
+static struct walk walk_begin(struct sq_env *env)
+{
+    return (struct walk){.node = node_of(env), .volume = node_of(env)->world->volumes};
+}
+
+/* An emptyDir counts against its pod's limit even if no running container mounts it. */
+static bool is_of_node(const struct fs_volume *volume, const struct node *node)
+{
+    const struct fs *peer = volume->mounts;
+    while (peer != NULL && peer->node != node) {
+        peer = peer->next_peer;
+    }
+    return peer != NULL ||
+           (volume->pod_kind == FS_POD_EMPTY && volume->scope == fs_author_of(node));
+}
+
+static bool walk_next(struct walk *walk)
+{
+    while (walk->node->fs != NULL && walk->mount < FS_MOUNTS_MAX) {
+        const struct fs *fs = walk->node->fs->mounts[walk->mount++];
+        if (fs != NULL && fs->volume == NULL && fs_is_in_memory(fs)) {
+            walk->disk = fs->disk;
+            walk->windows = fs->windows;
+            return true;
+        }
+    }
+    while (walk->volume != NULL) {
+        const struct fs_volume *volume = walk->volume;
+        walk->volume = volume->next;
+        if (volume->is_temporary && is_of_node(volume, walk->node)) {
+            walk->disk = volume->disk;
+            walk->windows = &volume->windows;
+            return true;
+        }
+    }
+    return false;
+}
+
+struct fs_memory_use fs_memory_use(struct sq_env *env)
 {
     const struct fs *disk = node_of(env)->fs;
     uint64_t pages = 0;
     uint64_t own_pages = 0;
-    for (uint32_t i = 0; disk != NULL && i < FS_MOUNTS_MAX; i++) {
-        const struct fs *fs = disk->mounts[i];
-        bool is_counted = fs != NULL && fs_is_in_memory(fs);
-        own_pages += is_counted ? (uint64_t)fs->added_pages : 0;
-        for (uint32_t k = 0; k < i && is_counted; k++) { /* a volume can have several mounts */
-            is_counted = disk->mounts[k] == NULL || disk->mounts[k]->disk != fs->disk;
-        }
-        pages += is_counted ? fs->disk->inodes.used_pages : 0;
+    for (struct walk walk = walk_begin(env); walk_next(&walk);) {
+        pages += walk.disk->inodes.used_pages;
     }
-    *own_bytes = min_u64(own_pages, pages) * DISK_PAGE_BYTES;
-    return pages * DISK_PAGE_BYTES;
+    for (uint32_t i = 0; disk != NULL && pages > 0 && i < FS_MOUNTS_MAX; i++) {
+        const struct fs *fs = disk->mounts[i];
+        own_pages += fs != NULL ? disk_pool_account_pages(fs->disk->inodes.pool, fs->account) : 0;
+    }
+    return (struct fs_memory_use){pages * DISK_PAGE_BYTES,
+                                  min_u64(own_pages, pages) * DISK_PAGE_BYTES};
 }
+
+/* The window has a copy of each page of the inode that holds data. */
+static uint64_t stored_bytes(const struct fs_window *window)
+{
+    struct stat status;
+    const int error = fstat(window->memory, &status);
+    ASSERT(error == 0);
+    const uint64_t bytes = (uint64_t)status.st_blocks * S_BLKSIZE;
+    return bytes - min_u64(bytes, window->inode->page_count * DISK_PAGE_BYTES);
+}
+
+struct fs_memory_use fs_memory_stores(struct sq_env *env, bool (*counts)(struct sq_env *, uint64_t))
+{
+    struct fs_memory_use use = {0, 0};
+    for (struct walk walk = walk_begin(env); walk_next(&walk);) {
+        for (uint32_t i = 0; i < walk.windows->count; i++) {
+            const struct fs_window *window = *(struct fs_window **)vec_at(walk.windows, i);
+            if (window->inode->users > 0 && counts(env, window->inode->serial)) {
+                const uint64_t bytes = stored_bytes(window);
+                use.bytes += bytes;
+                use.own_bytes += window->writer != NULL && window->writer->env == env ? bytes : 0;
+            }
+        }
+    }
+    return use;
+}
+
+/* The high bits of an inode number identify its file system. */
+bool fs_memory_is_orphan(struct sq_env *env, uint64_t inode)
+{
+    for (struct walk walk = walk_begin(env); walk_next(&walk);) {
+        if (walk.disk->inodes.serial >> FS_MOUNT_SHIFT != inode >> FS_MOUNT_SHIFT) {
+            continue;
+        }
+        for (uint32_t i = 0; i < walk.windows->count; i++) {
+            const struct fs_window *window = *(struct fs_window **)vec_at(walk.windows, i);
+            if (window->inode->serial == inode) {
+                return window->inode->users == 0;
+            }
+        }
+        return true;
+    }
+    return false;
+}
+
+/* ---------------------------------------------------------------------------------------- calls */
 
 uint64_t fs_boot_id(struct sq_env *env, uint64_t fresh)
 {

@@ -9,6 +9,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+struct sq_env;
+
 struct program_memory {
     /* Above these limits, an allocation fails or the largest process is killed. 0: no limit. */
     uint64_t fail_bytes;
@@ -22,5 +24,8 @@ struct program_memory {
     int64_t size_error_kib;
     bool has_low_estimate; /* a program has read a resident size below the host's figure */
 };
+
+/* The memory limit of the node's pod, in bytes. 0: it has none, because a container has none. */
+uint64_t program_memory_pod_limit(struct sq_env *env);
 
 #endif

@@ -5,12 +5,16 @@
 #include "sim/process/host/frozen.h"
 
 #include "sim/base/cpu_pin.h"
+#include "sim/base/order.h"
 #include "sim/base/text.h"
+#include "sim/process/host/children.h"
+#include "sim/process/shm/shm_layout.h"
 
 #include <dirent.h>
 #include <fcntl.h>
 #include <linux/futex.h>
 #include <sched.h>
+#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
@@ -112,8 +116,8 @@ static bool wake_and_wait(const struct frozen *frozen, uint32_t *word, uint32_t 
     for (uint32_t i = 0; __atomic_load_n(is_done, __ATOMIC_SEQ_CST) == 0; i++) {
         siginfo_t info = {.si_pid = 0};
         if (i == WAITS_MAX ||
-            waitid(P_PID, (id_t)frozen->pid, &info, WEXITED | WNOHANG | WNOWAIT) != 0 ||
-            info.si_pid != 0) {
+            (i > 0 &&
+             (!children_wait(P_PID, frozen->pid, &info, WNOHANG | WNOWAIT) || info.si_pid != 0))) {
             return false;
         }
         syscall(SYS_futex, is_done, FUTEX_WAIT, 0, &(struct timespec){0, WAIT_NS}, NULL, 0);
@@ -164,16 +168,44 @@ static bool add_file(void *context, int descriptor, const char *target)
     return is_fine;
 }
 
+static bool freeze(const struct frozen *frozen, uint32_t process)
+{
+    struct shm *shm = frozen->shm;
+    shm->frozen.freezing = frozen->index + 1;
+    const bool is_frozen = wake_and_wait(frozen, &shm->process[process].turn, TURN_HERE);
+    shm->frozen.freezing = 0;
+    return is_frozen;
+}
+
+/* The original of a copy awaits its orders under the index of the process. */
+bool frozen_count_pages(struct shm *shm, uint32_t index, const struct frozen_mapping *range,
+                        uint64_t *pages)
+{
+    const struct frozen frozen = {
+        .shm = shm, .index = FROZEN_COPY, .pid = shm->process[index].real_pid};
+    const long states = SHM_ADDRESS + (long)offsetof(struct shm, frozen.pages);
+    if (!freeze(&frozen, index)) {
+        return false;
+    }
+    bool is_fine = true;
+    for (long done = 0, size = 0; done < range->size && is_fine; done += size) {
+        size = min_i64(range->size - done, (long)sizeof(shm->frozen.pages) * SHM_PAGE);
+        is_fine =
+            frozen_call(&frozen, SYS_mincore, (const long[]){range->start + done, size, states});
+        for (long i = 0; i < size / SHM_PAGE; i++) {
+            *pages += shm->frozen.pages[i] & 1U;
+        }
+    }
+    return resume(&frozen) && is_fine;
+}
+
 bool frozen_init(struct frozen *frozen, struct shm *shm, uint32_t index)
 {
     SHM_ASSERT(shm->holder == SHM_THREADS && shm->process[index].state == PROCESS_LIVE);
     *frozen = (struct frozen){.shm = shm, .index = index, .pid = shm->process[index].real_pid};
     vec_init(&frozen->mappings, sizeof(struct frozen_mapping), UINT32_MAX);
     vec_init(&frozen->files, sizeof(struct frozen_file), UINT32_MAX);
-    shm->frozen.freezing = index + 1;
-    const bool is_frozen = wake_and_wait(frozen, &shm->process[index].turn, TURN_HERE);
-    shm->frozen.freezing = 0;
-    return is_frozen && frozen_read_mappings(frozen->pid, &frozen->mappings) &&
+    return freeze(frozen, index) && frozen_read_mappings(frozen->pid, &frozen->mappings) &&
            advise(frozen, false) && frozen_visit_files(frozen->pid, add_file, frozen);
 }
 
@@ -200,6 +232,7 @@ bool frozen_copy(const struct frozen *frozen, pid_t *group)
     *group = *group != 0 ? *group : copy.pid;
     frozen->shm->process[frozen->index].real_pid = copy.pid;
     frozen->shm->process[frozen->index].memory.original_pid = frozen->pid;
+    frozen->shm->process[frozen->index].memory.faults = 0;
     return resume(&copy);
 }
 

@@ -55,6 +55,11 @@ bool frozen_copy(const struct frozen *frozen, pid_t *group);
 /* Undoes what a copy has done to the offsets and flags of the open files. */
 bool frozen_restore_files(const struct frozen *frozen);
 
+/* Adds the allocated pages behind a range to `pages`, also those that only other processes have
+ * touched. The process must be waiting for the turn. It may be a copy. */
+bool frozen_count_pages(struct shm *shm, uint32_t index, const struct frozen_mapping *range,
+                        uint64_t *pages);
+
 /* Parses a line of /proc/PID/maps, which lacks the flags and counts of smaps. */
 struct frozen_mapping frozen_parse_mapping(const char *line);
 /* Replaces the contents of `mappings` by the current mappings of any process. */

@@ -8,6 +8,7 @@
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/program_memory.h"
 #include "sim/process/host/touched.h"
+#include "sim/process/host/watcher.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -17,6 +18,7 @@
 #define SAMPLE_NS       INT64_C(2000000000)
 #define RESTING_SAMPLES 8
 #define MARGIN_DIVISOR  4 /* of the limit, for the differences between hosts */
+#define MINOR_DIVISOR   8 /* of a pod's limit: files that justify no sample of all its containers */
 
 #define EXCESS_TEXT "Kubernetes would have killed a container for its use of memory, in the group"
 
@@ -46,6 +48,11 @@ bool memory_is_watched(const struct process *process)
     return program_options(process->env)->memory_limit_bytes != 0 && is_in_pod(process);
 }
 
+static uint64_t with_margin(uint64_t limit_bytes)
+{
+    return limit_bytes + (limit_bytes / MARGIN_DIVISOR);
+}
+
 /* The kubelet sets memory.oom.group, and Docker does not. */
 void memory_load(struct process *process)
 {
@@ -53,9 +60,7 @@ void memory_load(struct process *process)
     struct shm_memory *shared = &process->shm->memory_use;
     const bool is_own = is_own_limit_lowest(process);
     shared->limit_bytes = (uint64_t)program_options(process->env)->memory_limit_bytes;
-    shared->excess_bytes = memory_is_watched(process)
-                               ? shared->limit_bytes + (shared->limit_bytes / MARGIN_DIVISOR)
-                               : 0;
+    shared->excess_bytes = memory_is_watched(process) ? with_margin(shared->limit_bytes) : 0;
     shared->has_cgroup = shared->limit_bytes != 0 || is_in_pod(process);
     shared->fail_bytes = process->memory->fail_bytes;
     shared->kill_bytes = is_own ? shared->limit_bytes : process->memory->kill_bytes;
@@ -63,21 +68,42 @@ void memory_load(struct process *process)
 }
 
 /* Linux charges a file in memory to its writer. That is what the container has added, and at least
- * the part that the limits of the pod's other containers have no room for. */
-static uint64_t file_bytes(const struct process *process)
+ * the part that the rest of the pod's limit has no room for. */
+static uint64_t file_bytes(const struct process *process, struct fs_memory_use files)
 {
-    uint64_t own_bytes = 0;
-    uint64_t bytes = fs_memory_bytes(process->env, &own_bytes);
+    const uint64_t pod_bytes =
+        files.bytes > files.own_bytes ? program_memory_pod_limit(process->env) : 0;
+    const uint64_t room_bytes =
+        pod_bytes != 0 ? pod_bytes - process->shm->memory_use.limit_bytes : UINT64_MAX;
+    return max_u64(files.bytes - min_u64(files.bytes, room_bytes), files.own_bytes);
+}
+
+/* The sum of touched_bytes for the running containers of the pod. */
+static uint64_t pod_touched_bytes(struct sq_env *env, uint64_t harmless_bytes)
+{
+    uint64_t bytes = 0;
     struct sq_env *other = NULL;
-    for (uint32_t i = 0;
-         bytes > 0 && (other = networks_container(process->env, process->env->self, i)) != NULL;
-         i++) {
-        const uint64_t limit_bytes = (uint64_t)program_options(other)->memory_limit_bytes;
-        if (other != process->env) {
-            bytes = limit_bytes != 0 && limit_bytes < bytes ? bytes - limit_bytes : 0;
+    for (uint32_t i = 0; (other = networks_container(env, env->self, i)) != NULL; i++) {
+        struct process *process = networks_is_running(env, other->self) ? process_of(other) : NULL;
+        if (process != NULL && process->shm != NULL && process->end[0] == '\0' &&
+            !process->is_killed && !process->is_stopping) {
+            bytes += touched_bytes(process, harmless_bytes);
         }
     }
-    return max_u64(bytes, own_bytes);
+    return bytes;
+}
+
+/* The files of containers that have ended count only against the pod's limit. The pod's use, if it
+ * is above that. Otherwise 0. */
+static uint64_t pod_excess_bytes(struct sq_env *env, struct fs_memory_use files)
+{
+    const uint64_t limit_bytes = program_memory_pod_limit(env);
+    if (limit_bytes == 0 || files.bytes - files.own_bytes < limit_bytes / MINOR_DIVISOR ||
+        files.bytes + pod_touched_bytes(env, UINT64_MAX) <= with_margin(limit_bytes)) {
+        return 0;
+    }
+    const uint64_t bytes = files.bytes + pod_touched_bytes(env, 0);
+    return bytes > with_margin(limit_bytes) ? bytes : 0;
 }
 
 /* A program touches memory after it has committed it, and may never wake up again. */
@@ -106,25 +132,39 @@ static void note_excess(struct process *process, const char *text)
     }
 }
 
-void memory_compare_with_limit(struct process *process, int64_t timer_ns)
+/* A debugger may have stopped the processes that a sample needs. */
+void memory_sample(struct process *process)
 {
-    const struct shm *shm = process->shm;
-    const uint64_t excess_bytes = shm->memory_use.excess_bytes;
-    if (excess_bytes == 0 || process->resident_due_at == INT64_MAX) {
+    const uint64_t excess_bytes = process->shm->memory_use.excess_bytes;
+    if (process->resident_due_at == INT64_MAX || run_watcher != NULL) {
         return;
     }
-    uint64_t bytes = file_bytes(process);
-    const struct shm_memory *use = &shm->memory_use;
-    const uint64_t memfd_bytes = use->memfd_count * use->limit_bytes; /* each may grow that much */
-    if (take_sample(process, use->committed_bytes + use->shared_bytes + memfd_bytes + bytes,
-                    timer_ns > shm->now_ns + SAMPLE_NS)) {
-        bytes += touched_bytes(shm, excess_bytes > bytes ? excess_bytes - bytes : 0);
-    }
-    if (bytes > excess_bytes) {
+    const struct fs_memory_use files = touched_files(process);
+    uint64_t bytes = file_bytes(process, files);
+    bytes += touched_bytes(process, excess_bytes - min_u64(bytes, excess_bytes));
+    bytes = bytes > excess_bytes ? bytes : pod_excess_bytes(process->env, files);
+    if (bytes > 0) {
         note_excess(process, bytes >= TOUCHED_UNTOLD_BYTES / 2
                                  ? "the host's /proc did not tell whether a container exceeded its "
                                    "limit, in the group"
                                  : EXCESS_TEXT);
+    }
+}
+
+void memory_compare_with_limit(struct process *process, int64_t timer_ns)
+{
+    const struct shm *shm = process->shm;
+    const struct shm_memory *use = &shm->memory_use;
+    if (use->excess_bytes == 0 || process->resident_due_at == INT64_MAX) {
+        return;
+    }
+    const uint64_t bytes = file_bytes(process, fs_memory_use(process->env));
+    const uint64_t memfd_bytes = use->memfd_count * use->limit_bytes; /* each may grow that much */
+    if (bytes > use->excess_bytes) {
+        note_excess(process, EXCESS_TEXT);
+    } else if (take_sample(process, use->committed_bytes + use->shared_bytes + memfd_bytes + bytes,
+                           timer_ns > shm->now_ns + SAMPLE_NS)) {
+        memory_sample(process);
     }
 }
 

@@ -17,6 +17,8 @@ bool memory_is_watched(const struct process *process);
 /* Call when the programs are idle until `timer_ns`. It notes a pod's container that is far above
  * its `memoryLimit`. The figure comes from the host, so it never affects the run. */
 void memory_compare_with_limit(struct process *process, int64_t timer_ns);
+/* The same for a REQUEST_SAMPLE. */
+void memory_sample(struct process *process);
 /* Handles a RECORD_MEMORY. */
 void memory_record(struct process *process, const void *data);
 /* The functions `limit_memory` and `oom_kill` of struct operator_ops. */

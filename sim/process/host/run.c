@@ -192,6 +192,13 @@ static int64_t sample_wait_ns(int64_t *own_ns)
     return wait_ns < SAMPLE_NS ? SAMPLE_NS : wait_ns < SAMPLE_MAX_NS ? wait_ns : SAMPLE_MAX_NS;
 }
 
+static void wake(struct shm *shm, uint32_t thread)
+{
+    if (shm_give(shm_turn_of(shm, thread))) {
+        syscall(SYS_futex, shm_turn_of(shm, thread), FUTEX_WAKE, 1, NULL, NULL, 0);
+    }
+}
+
 /* False: a program still has the turn. */
 static bool take_turn(struct process *process)
 {
@@ -215,6 +222,11 @@ static bool take_turn(struct process *process)
                 cut_run(process);
             }
             break;
+        case REQUEST_SAMPLE:
+            shm->request = REQUEST_NONE;
+            memory_sample(process);
+            wake(shm, shm->holder);
+            continue;
         }
         shm->request = REQUEST_NONE;
         threads_resume(shm);
@@ -253,9 +265,7 @@ static bool give_turn(struct process *process, uint32_t thread)
     shm_scans_share(&scans, &shm->scans);
     shm->short_io = *short_io;
     shm->holder = thread;
-    if (shm_give(shm_turn_of(shm, thread))) {
-        syscall(SYS_futex, shm_turn_of(shm, thread), FUTEX_WAKE, 1, NULL, NULL, 0);
-    }
+    wake(shm, thread);
     while (process->end[0] == '\0' && !take_turn(process)) {
         if (!await_turn(process, &wait)) {
             continue;

@@ -42,6 +42,7 @@ enum shm_request {
     REQUEST_EXIT,    /* it ends while some of its threads may be deadlocked */
     REQUEST_CODE,    /* it has mapped code (shm_coverage.h) */
     REQUEST_SEGMENT, /* of the recording (shm_recording.h) */
+    REQUEST_SAMPLE,  /* of the touched memory; it waits as for the turn, so that it can be frozen */
 };
 
 #define SHM_STUCK_NS INT64_C(1000000000) /* a healthy wait for a lock is shorter */

@@ -8,11 +8,11 @@
 
 #include "sim/process/shm/shm_base.h"
 
-#define FROZEN_COPY   SHM_PROCESSES /* the index of `is_ordered` for that child */
+#define FROZEN_COPY   SHM_PROCESSES /* the index of `is_ordered` for that child, or for a sample */
 #define FROZEN_RESUME (-1)          /* a call number: the process waits for the turn again */
 
 struct shm_frozen {
-    uint32_t freezing; /* index + 1 of a process that gets the turn only to freeze */
+    uint32_t freezing; /* not 0: a process gets the turn only to await `is_ordered[freezing - 1]` */
     int32_t twin_pid;  /* the fork of squall that runs the copies; 0: these are the originals */
     uint32_t is_ordered[SHM_PROCESSES + 1]; /* futex words, by process */
     uint32_t is_done;                       /* a futex word */

@@ -27,8 +27,10 @@ struct shm_memory {
     bool has_cgroup;       /* even without a CPU quota */
     bool kills_all;        /* `kill_bytes` ends the main program, as with memory.oom.group */
     uint64_t committed_bytes;
-    uint64_t shared_bytes; /* of all shared anonymous mappings so far, which commit nothing */
+    uint64_t shared_bytes; /* of all mappings of shared memory so far, which commit nothing */
     uint64_t memfd_count;  /* that the programs have created */
+    uint64_t
+        grown_bytes; /* that they may have touched since the last REQUEST_SAMPLE; of the host */
     uint64_t peak_bytes;
     uint64_t allocations; /* under a limit */
     uint64_t exceeded;    /* of these, the ones that failed or caused a kill */
@@ -38,6 +40,7 @@ struct shm_process_memory {
     uint64_t bytes;           /* its part of shm_memory.committed_bytes */
     uint64_t peak_bytes;      /* the most that it had committed at the start of a memory call */
     int64_t peak_private_kib; /* the same without the untouched parts of stacks */
+    int64_t faults;           /* the host's count of page faults that `grown_bytes` includes */
     int32_t original_pid;     /* the real process of a snapshot that this one is a copy of, or 0 */
     bool is_counted;          /* false: it is exempt, or it is ending */
     bool is_borrowing;        /* it uses its parent's memory, after vfork(2) */

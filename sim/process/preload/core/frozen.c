@@ -31,7 +31,7 @@ void frozen_serve(void)
 {
     struct shm_frozen *frozen = &shm->frozen;
     uint32_t index = frozen->freezing - 1;
-    SHM_ASSERT(index < SHM_PROCESSES);
+    SHM_ASSERT(index <= FROZEN_COPY);
     respond(0);
     for (;;) {
         while (__atomic_exchange_n(&frozen->is_ordered[index], 0, __ATOMIC_SEQ_CST) == 0) {

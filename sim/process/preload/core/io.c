@@ -6,6 +6,7 @@
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/misorder.h"
+#include "sim/process/preload/core/sizes.h"
 #include "sim/process/preload/core/ubsan.h"
 
 #include <fcntl.h>
@@ -124,6 +125,8 @@ static long transfer_on_host(const struct fd_io *io, bool is_write)
     syscall_uncounted();
     if (result > 0 && !is_write) {
         replace_date(io, result);
+    } else if (result > 0) { /* only a memfd is writable */
+        sizes_count_growth((uint64_t)result);
     }
     return result;
 }

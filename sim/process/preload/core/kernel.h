@@ -120,6 +120,8 @@ void scheduler_delay(int64_t ns);
 void scheduler_preempt(void);
 /* Wakes squall without returning the turn, and waits until it has looked at the process. */
 void scheduler_request(enum shm_request request);
+/* The same for REQUEST_SAMPLE. */
+void scheduler_request_sample(void);
 /* Passes the turn on from a process whose slots are free. */
 void scheduler_leave(bool to_squall);
 /* The same for one thread. `sibling` is another thread of its process. */

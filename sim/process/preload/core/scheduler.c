@@ -135,6 +135,16 @@ void scheduler_request(enum shm_request request)
     }
 }
 
+void scheduler_request_sample(void)
+{
+    shm_turn *const turn = shm_turn_of(shm, shm->holder);
+    shm->request = REQUEST_SAMPLE;
+    if (shm_give(&shm->squall)) {
+        REAL(SYS_futex, ARG(&shm->squall), FUTEX_WAKE, 1);
+    }
+    await_turn(turn);
+}
+
 void scheduler_leave(bool to_squall)
 {
     SHM_ASSERT(thread_self()->state == THREAD_FREE);

@@ -6,6 +6,7 @@
 #include "sim/process/preload/core/sysinfo.h"
 
 #include <fcntl.h>
+#include <sys/resource.h>
 
 /* The sizes of a process that has committed no memory. They stand for its code and its stack. */
 #define VIRTUAL_KIB   65536
@@ -18,6 +19,7 @@
 #define CHECK_NS      (5 * NS_PER_S) /* between two comparisons of an unchanged estimate */
 
 #define RELEASE_BYTES_MIN (128 << 10) /* the least that glibc's malloc returns to the kernel */
+#define GROWTH_DIVISOR    8           /* of the limit: the growth between two requested samples */
 
 /* An empty range if the set lacks the address. */
 static struct space_range range_at(const struct space_set *set, uint64_t address)
@@ -140,12 +142,41 @@ void sizes_keep_peak(void)
     }
 }
 
-/* Only the caller's own private pages count, because it may share them with other processes. */
+void sizes_count_growth(uint64_t bytes)
+{
+    struct shm_memory *memory = &shm->memory_use;
+    if (memory->excess_bytes == 0 || !own_process()->memory.is_counted) {
+        return;
+    }
+    memory->grown_bytes += bytes;
+    if (memory->grown_bytes >= memory->limit_bytes / GROWTH_DIVISOR) {
+        memory->grown_bytes = 0;
+        scheduler_request_sample();
+    }
+}
+
+/* Each page that a mapping adds to shared memory takes a fault. */
+static void count_faults(void)
+{
+    struct shm_process_memory *memory = &own_process()->memory;
+    struct rusage usage = {.ru_minflt = 0};
+    REAL(SYS_getrusage, RUSAGE_SELF, ARG(&usage));
+    const int64_t faults = usage.ru_minflt - memory->faults;
+    memory->faults = usage.ru_minflt;
+    sizes_count_growth((uint64_t)faults * PAGE_BYTES);
+}
+
+/* The caller reads only its private pages. Shared ones need squall's view of all processes. */
 void sizes_check_excess(uint64_t released_bytes)
 {
     struct shm_memory *memory = &shm->memory_use;
-    if (memory->excess_bytes != 0 && released_bytes >= RELEASE_BYTES_MIN &&
-        own_process()->memory.bytes > memory->excess_bytes) {
+    if (memory->excess_bytes == 0 || released_bytes < RELEASE_BYTES_MIN) {
+        return;
+    }
+    if (memory->shared_bytes > 0 || memory->memfd_count > 0) {
+        count_faults();
+    }
+    if (own_process()->memory.bytes > memory->excess_bytes) {
         const struct host_sizes host = read_host_sizes(process_self());
         memory->has_excess |= (host.resident_kib - host.shared_kib) * 1024 >
                               (int64_t)(memory->excess_bytes + SHM_OWN_BYTES);

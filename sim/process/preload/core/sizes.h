@@ -21,6 +21,9 @@ void sizes_keep_peak(void);
 /* Call it before the calling process releases that much memory, or all of it (UINT64_MAX). It notes
  * a peak above shm_memory.excess_bytes, which squall would miss between its samples. */
 void sizes_check_excess(uint64_t released_bytes);
+/* Call it when shared memory may have grown by that much. It lets squall take a sample if enough
+ * has accumulated. */
+void sizes_count_growth(uint64_t bytes);
 /* The memory of all processes, up to what the node or its container has. */
 int64_t sizes_used_kib(int64_t available_kib);
 int64_t sizes_free_kib(void);

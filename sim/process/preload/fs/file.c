@@ -5,6 +5,7 @@
  * OFFSET_UNKNOWN. The copy saves a switch to squall when a program only asks for the offset. */
 #include "sim/process/loader/resident.h"
 #include "sim/process/preload/core/locks.h"
+#include "sim/process/preload/core/sizes.h"
 #include "sim/process/preload/fs/file_limit.h"
 
 #include <fcntl.h>
@@ -521,7 +522,9 @@ static long resize(long number, const long *arg, struct fs_call call)
         return error;
     }
     if (description == NULL) {
-        return host_checked(REAL(number, arg[0], arg[1], arg[2], arg[3]));
+        const long result = host_checked(REAL(number, arg[0], arg[1], arg[2], arg[3]));
+        sizes_count_growth(result == 0 && number == SYS_fallocate ? (uint64_t)call.size : 0);
+        return result;
     }
     if (description->kind == FD_LOG && description->state[1] != 0) {
         return 0; /* Go's SDK truncates the file of assertions, and gives up if that fails */

@@ -59,6 +59,7 @@ long file_map(uint32_t number, uint32_t flags, const long *arg)
         memory_map(SPACE_PROGRAM, (const long[]){arg[0], arg[1], arg[2], arg[3], file, offset});
     sensitive_file_start = 0;
     REAL(SYS_close, file);
+    shm->memory_use.shared_bytes += address >= 0 && mapped.is_in_memory ? (uint64_t)arg[1] : 0;
     const long record = mapped.stores >= 0 ? frozen_reopen(mapped.stores, O_RDWR) : -1;
     if (record >= 0) {
         stores_guard((const long[]){address, arg[1], arg[2], arg[3], -1, offset}, record);
@@ -71,13 +72,15 @@ static long map_on_host(const long *arg)
 {
     const long sealed = memfd_reopen_sealed(arg);
     syscall_uncounted();
-    if (sealed < 0) {
-        return memory_map(
-            space_is_linker_cache(arg) && linker_is_caller() ? SPACE_OWN : SPACE_PROGRAM, arg);
+    const bool is_own = sealed < 0 && space_is_linker_cache(arg) && linker_is_caller();
+    const long address = memory_map(
+        is_own ? SPACE_OWN : SPACE_PROGRAM,
+        (const long[]){arg[0], arg[1], arg[2], arg[3], sealed < 0 ? arg[4] : sealed, arg[5]});
+    if (sealed >= 0) {
+        REAL(SYS_close, sealed);
     }
-    const long address =
-        memory_map(SPACE_PROGRAM, (const long[]){arg[0], arg[1], arg[2], arg[3], sealed, arg[5]});
-    REAL(SYS_close, sealed);
+    const bool may_be_memfd = (arg[3] & MAP_ANONYMOUS) == 0 && shm->memory_use.memfd_count > 0;
+    shm->memory_use.shared_bytes += address >= 0 && may_be_memfd ? (uint64_t)arg[1] : 0;
     return address;
 }
 
