@@ -69,12 +69,14 @@ static void tell_episode(const struct failure_trace *run, const struct episode *
         text_add(out, "no node matched, so the fault was not injected\n");
         return;
     }
-    text_printf(out, "transition at %s, outage %.6f s%s, %s\n",
-                units_format_instant(row.at_ns, at, sizeof(at)), (double)llabs(row.outage_ns) / 1e9,
-                row.outage_ns < 0 ? " shorter than the time without the needed nodes" : "",
+    text_printf(out, "transition at %s, outage %.6f s, %s\n",
+                units_format_instant(row.at_ns, at, sizeof(at)), (double)row.outage_ns / 1e9,
                 !row.is_settled    ? "but the service was already down before it"
                 : row.is_recovered ? "recovered"
                                    : "NOT RECOVERED");
+    if (row.outage_ns < 0) {
+        text_add(out, "  The outage is negative, because it omits the time without a quorum.\n");
+    }
     if (has_story && (has_outage || result_first_violation(result) != NULL)) {
         struct story story;
         story_init(&story);
