@@ -25,7 +25,7 @@ replay=(squall replay --allow-processes --seed 1 --program-log)
 untrapped=(probe untrapped)
 # not squall's wording
 virtual=('name Simulated CPU, version 306c4, core 0$' 'registers 7$' 'avx2 1, avx512 0, hwcap2 0, constant a2$'
-    'cache 16777216$' 'state 836, kept 1$' 'generated 306c4 13, unused a2, read 1$')
+    'cache 16777216$' 'case 306c4$' 'state 836, kept 1$' 'generated 306c4 13, unused a2, read 1$')
 
 # run OUT COMMAND [WRAPPER...]
 run()

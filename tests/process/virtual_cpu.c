@@ -90,6 +90,27 @@ static int print_mapped(void)
     return fflush(stdout);
 }
 
+/* Only a jump table leads to this cpuid. */
+__attribute__((noinline)) static unsigned query_in_case(int choice)
+{
+    unsigned word[4];
+    switch (choice) {
+    case 0:
+        return (unsigned)getpid();
+    case 1:
+        __cpuid(1, word[0], word[1], word[2], word[3]);
+        return word[0];
+    case 2:
+        return (unsigned)getppid();
+    case 3:
+        return getuid();
+    case 4:
+        return getgid();
+    default:
+        return 0;
+    }
+}
+
 static int run_untrapped(char **command)
 {
     struct sock_filter code[] = {
@@ -131,6 +152,7 @@ int main(int count, char **words)
     printf("avx2 %d, avx512 %d, hwcap2 %lx, constant %x\n", __builtin_cpu_supports("avx2") != 0,
            __builtin_cpu_supports("avx512f") != 0, getauxval(AT_HWCAP2), constant[7]);
     printf("cache %ld\n", sysconf(_SC_LEVEL3_CACHE_SIZE));
+    printf("case %x\n", query_in_case(count));
     print_frame();
     print_generated();
     return fflush(stdout);

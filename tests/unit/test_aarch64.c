@@ -197,7 +197,8 @@ static enum arch_certainty prove(const uint32_t *words, size_t count, bool has_f
     const struct arch_code code = {(const uint8_t *)words, count * sizeof(*words)};
     const size_t at = arch_find_sensitive(code, 0);
     CHECK(at < code.size);
-    return arch_prove_sensitive(code, at, (struct arch_function){0, has_function ? code.size : 0});
+    return arch_prove_sensitive(code, at, (struct arch_function){0, has_function ? code.size : 0},
+                                (struct arch_constants){0});
 }
 
 TEST(aarch64, only_code_is_replaced)

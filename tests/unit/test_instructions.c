@@ -81,7 +81,8 @@ static enum arch_certainty find(struct bytes function, size_t offset, bool is_li
     memcpy(area + PAGE + offset, function.data, function.size);
     const size_t at = arch_find_sensitive(code, 0);
     const enum arch_certainty found =
-        at < PAGE ? arch_prove_sensitive(code, at, bounds) : CERTAINTY_NONE;
+        at < PAGE ? arch_prove_sensitive(code, at, bounds, (struct arch_constants){0})
+                  : CERTAINTY_NONE;
     munmap(area, 3 * PAGE);
     return found;
 }
@@ -131,13 +132,36 @@ TEST(instructions, only_reachable_instructions_are_proven)
     }
 }
 
+/* As in the dynamic linker of glibc 2.41: lea table(%rip), %rcx; jmp *%rax; and two cases. */
+TEST(instructions, a_case_of_a_jump_table_is_reachable)
+{
+    static const uint8_t bytes[] = "\x48\x8d\x0d\xf9\x0f\0\0\xff\xe0\xc3\x31\xc0\x0f\xa2\xc3";
+    static const struct {
+        int32_t entries[2];
+        enum arch_certainty certainty;
+    } tables[] = {
+        {{9 - 0x1000, 10 - 0x1000}, CERTAINTY_PROVEN},
+        {{9 - 0x1000, 14 - 0x1000}, CERTAINTY_POSSIBLE}, /* no case has it */
+        {{1, 10 - 0x1000}, CERTAINTY_POSSIBLE},          /* the constants are no such table */
+    };
+    const struct arch_code code = {bytes, sizeof(bytes)};
+    REQUIRE(arch_find_sensitive(code, 0) == 12);
+    for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++) {
+        const struct arch_constants constants = {(const uint8_t *)tables[i].entries,
+                                                 sizeof(tables[i].entries), 0x1000};
+        CHECK_EQUAL(arch_prove_sensitive(code, 12, (struct arch_function){0, code.size}, constants),
+                    tables[i].certainty);
+    }
+}
+
 /* From glibc's _dl_tlsdesc_dynamic_xsave: mov $mask, %eax; xor %edx, %edx; xsave 64(%rsp). */
 TEST(instructions, a_mask_for_xsave_loses_amx)
 {
     uint8_t bytes[] = "\xb8\xee\x00\x0e\x00\x31\xd2\x0f\xae\x64\x24\x40\xc3";
     const struct arch_code code = {bytes, sizeof(bytes)};
     REQUIRE(arch_find_sensitive(code, 0) == 0);
-    CHECK_EQUAL(arch_prove_sensitive(code, 0, (struct arch_function){0, code.size}),
+    CHECK_EQUAL(arch_prove_sensitive(code, 0, (struct arch_function){0, code.size},
+                                     (struct arch_constants){0}),
                 CERTAINTY_PROVEN);
     arch_replace_sensitive(bytes);
     CHECK(memcmp(bytes, "\xb8\xee\x00\x08\x00\x31\xd2", 7) == 0);

@@ -52,11 +52,19 @@ struct arch_function {
     size_t end;
 };
 
+/* A file's read-only data, which has the jump tables of its functions. It may be empty. */
+struct arch_constants {
+    const uint8_t *bytes;
+    size_t size;
+    size_t position; /* in memory, relative to the code and modulo SIZE_MAX + 1 */
+};
+
 /* The first position at or after `from` that may have a sensitive instruction, or the size. */
 size_t arch_find_sensitive(struct arch_code code, size_t from);
 /* Decides about such a position. It lies in a section of code, which may also have constants. */
 enum arch_certainty arch_prove_sensitive(struct arch_code code, size_t at,
-                                         struct arch_function function);
+                                         struct arch_function function,
+                                         struct arch_constants constants);
 enum arch_sensitive arch_sensitive_kind(const uint8_t *instruction);
 /* It changes at most the first ARCH_SENSITIVE_BYTES. */
 void arch_replace_sensitive(uint8_t *instruction);

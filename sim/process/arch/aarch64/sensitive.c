@@ -85,9 +85,11 @@ static bool is_literal_of(struct arch_code code, size_t at, struct arch_function
 
 /* musl and assembly code often have no unwind tables. Their neighbors then show what they are. */
 enum arch_certainty arch_prove_sensitive(struct arch_code code, size_t at,
-                                         struct arch_function function)
+                                         struct arch_function function,
+                                         struct arch_constants constants)
 {
     uint32_t typical = 0;
+    (void)constants;
     if (function.start < function.end) {
         return is_literal_of(code, at, function) ? CERTAINTY_NONE : CERTAINTY_PROVEN;
     }

@@ -227,6 +227,7 @@ size_t arch_find_sensitive(struct arch_code code, size_t from)
 /* A search for a path to `goal` that stays within [start, end). */
 struct search {
     struct arch_code code;
+    struct arch_constants constants; /* empty: no jump table is followed */
     size_t goal;
     size_t start;
     size_t end;
@@ -291,6 +292,23 @@ static bool calls_over_data(struct arch_code code, size_t at)
     return first[first[0] == REX_B] >> 3 == POP >> 3;
 }
 
+/* The jump table of a `switch` holds the distance from the table to each case. Other constants
+ * hardly ever lead back into the function that refers to them. */
+static void add_cases(struct search *search, size_t table)
+{
+    const struct arch_constants *constants = &search->constants;
+    int32_t distance = 0;
+    for (size_t at = table - constants->position;
+         at < constants->size && constants->size - at >= sizeof(distance); at += sizeof(distance)) {
+        memcpy(&distance, constants->bytes + at, sizeof(distance));
+        const size_t target = table + (size_t)(int64_t)distance;
+        if (distance == 0 || target < search->start || target >= search->end) {
+            return;
+        }
+        add_branch(search, target);
+    }
+}
+
 static bool leads_to_goal(struct search *search, size_t entry)
 {
     const uint8_t *bytes = search->code.bytes;
@@ -309,6 +327,8 @@ static bool leads_to_goal(struct search *search, size_t entry)
         }
         if (flow.target == ARCH_TARGET_JUMP) {
             add_branch(search, next + (size_t)flow.offset);
+        } else if (flow.target == ARCH_TARGET_OPERAND) {
+            add_cases(search, next + (size_t)flow.offset);
         }
         if (!flow.is_last &&
             (!flow.is_call || (search->passes_calls && !calls_over_data(search->code, at)))) {
@@ -383,7 +403,8 @@ static bool is_called(struct search *search)
 }
 
 enum arch_certainty arch_prove_sensitive(struct arch_code code, size_t at,
-                                         struct arch_function function)
+                                         struct arch_function function,
+                                         struct arch_constants constants)
 {
     struct search *search = begin_search(code, at, function);
     if (leads_to_goal(search, function.start)) {
@@ -391,6 +412,7 @@ enum arch_certainty arch_prove_sensitive(struct arch_code code, size_t at,
     }
     search = begin_search(code, at, function);
     search->passes_calls = true;
+    search->constants = constants;
     if (leads_to_goal(search, function.start)) {
         /* The call may never return, and a table may follow it. */
         const bool is_typical = code.bytes[at] == MOVE_TO_EAX || looks_like_code(code, at);

@@ -103,6 +103,29 @@ static void find_functions(struct scan_file *file, struct batch *batch)
     }
 }
 
+/* Linkers put the read-only data into the segment that has the index of the unwind tables. A static
+ * program of GNU ld has no index, and there it is the last segment that is not writable. */
+static struct arch_constants constants_of(const struct scan_file *file,
+                                          const struct candidate *candidate)
+{
+    const Elf64_Phdr *segments = file->functions.segments;
+    uint64_t index_offset = UINT64_MAX;
+    struct arch_constants constants = {0};
+    for (uint32_t i = 0; i < file->functions.segment_count; i++) {
+        index_offset = segments[i].p_type == PT_GNU_EH_FRAME ? segments[i].p_offset : index_offset;
+    }
+    for (uint32_t i = 0; i < file->functions.segment_count; i++) {
+        const Elf64_Phdr *own = &segments[i];
+        if (own->p_type == PT_LOAD && (own->p_flags & PF_W) == 0 && own->p_offset <= index_offset &&
+            own->p_offset <= file->size && own->p_filesz <= file->size - own->p_offset) {
+            constants =
+                (struct arch_constants){file->bytes + own->p_offset, own->p_filesz,
+                                        own->p_vaddr - (candidate->address - candidate->at)};
+        }
+    }
+    return constants;
+}
+
 /* Some linkers put constants into the segment of the code, and these may be whole programs. Outside
  * the known functions, only a section can tell them apart. */
 static enum arch_certainty decide(const struct scan_file *file, struct arch_code code,
@@ -119,8 +142,8 @@ static enum arch_certainty decide(const struct scan_file *file, struct arch_code
     if (count > 0 && !is_in_text) {
         return CERTAINTY_NONE;
     }
-    const enum arch_certainty found =
-        arch_prove_sensitive(code, candidate->at, candidate->function);
+    const enum arch_certainty found = arch_prove_sensitive(code, candidate->at, candidate->function,
+                                                           constants_of(file, candidate));
     return found == CERTAINTY_PROVEN && !is_in_text && candidate->function.end == 0
                ? CERTAINTY_POSSIBLE
                : found;
