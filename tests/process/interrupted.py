@@ -7,6 +7,7 @@ plain    each request computes to the end
 """
 import _thread
 import contextlib
+import os
 import signal
 import socket
 import sys
@@ -26,6 +27,7 @@ def compute() -> None:
 def compute_later() -> None:
     time.sleep(0.2)
     compute()
+    os.getppid()  # ends the measured stretch before the thread's exit releases the global lock
 
 
 def main() -> None:
