@@ -25,12 +25,9 @@ import report  # noqa: E402
 
 VERDICTS = {1, 3, 99}
 # (subject, form): why that form passes, or that control does not.
-# The form 'any' stands for a subject that cannot be broken.
 EXCEPTIONS = {
     ('overload-recovery', 'control'): 'the template shows a system that does not recover',
     ('web-stack', 'control'): 'the template shows a system that does not recover',
-    ('replicas', 'any'): 'an exact estimate runs no code',
-    ('zones', 'any'): 'an exact estimate runs no code',
 }
 READINESS = ('ready', 'readyAfterRestart', 'healthcheck', 'after')
 PROTOCOL_PORTS = {'http': 80, 'redis': 6379, 'etcd': 2379}
@@ -63,6 +60,10 @@ def servers_of(scenario):
             if options['protocol'] != 'client' and options['oneShot'] != 'true']
 
 
+def is_exact(scenario):
+    return scenario.get('availability', {}).get('estimator') == 'exact'
+
+
 def one_configuration(scenario):
     """Also replaces `utilization`, which squall refuses for a system without capacity."""
     for key in ('sweep', 'zip', 'expect'):
@@ -73,11 +74,15 @@ def one_configuration(scenario):
     for load in scenario.get('load', {}).values():
         if load.pop('utilization', None):
             load['rate'] = '10/s'
+    if is_exact(scenario):
+        scenario['system']['nodes'] = '3'
+        scenario['thresholds'] = thresholds or {'downtime{service:majority}': ['value < 1h']}
     return scenario
 
 
 def without_criteria(scenario):
-    criteria = ('checks', 'thresholds', 'metastability', 'knownDefects')
+    """An exact estimate runs no code, so nothing but its threshold can judge it."""
+    criteria = () if is_exact(scenario) else ('checks', 'thresholds', 'metastability', 'knownDefects')
     return {key: value for key, value in scenario.items() if key not in criteria}
 
 
@@ -141,8 +146,21 @@ def faults_in_warm_up(scenario, facts):
     return True
 
 
+def repairs_take_a_month(scenario, _facts):
+    availability = scenario.get('availability', {})
+    availability.pop('repair', None)
+    availability['mttr'] = '30d'
+    return is_exact(scenario)
+
+
+def all_in_one_zone(scenario, _facts):
+    zones = scenario.get('availability', {}).get('zones', {})
+    zones['count'] = '1'
+    return is_exact(scenario) and 'mttf' in zones
+
+
 FORMS = (listens_on_another_port, never_answers, answers_only_errors, stays_down, workload_never_ends,
-         faults_in_warm_up)
+         faults_in_warm_up, repairs_take_a_month, all_in_one_zone)
 
 
 # ------------------------------------------------------------------------------------------------ running
@@ -239,7 +257,7 @@ def break_scenario(lab, name, scenario):
             variants[', unchecked'] = without_criteria(broken)
         for suffix, variant in variants.items():
             judge(name, form.__name__.replace('_', ' ') + suffix, lab.run(variant), VERDICTS)
-    report.check((applied == 0) == ((name, 'any') in EXCEPTIONS), f'{name}: {applied} forms apply')
+    report.check(applied > 0, f'{name}: no form applies')
 
 
 def main():
