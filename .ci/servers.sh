@@ -1,9 +1,10 @@
 #!/bin/sh
 # Provides the servers of scenarios/servers/ without starting or enabling a service.
 # Debian's server packages are unpacked into DIRECTORY, not installed. Their programs are linked in DIRECTORY/bin.
+# A second call changes no program, because `tests/run --resume` would then repeat every test.
 #   servers.sh DIRECTORY          the servers that CI runs
 #   servers.sh DIRECTORY redis    only Redis
-#   servers.sh DIRECTORY all      also the heavy servers, which only `make soak` runs
+#   servers.sh DIRECTORY all      also the heavy servers, which `make release-check` and `make soak` run
 set -eu
 deps=$(cd "$(dirname "$0")" && pwd)/deps.sh
 mkdir -p "$1/bin"
@@ -51,10 +52,10 @@ if [ "${2:-}" = all ]; then
     done
 fi
 for program in root/usr/bin/* root/usr/sbin/* root/usr/lib/postgresql/*/bin/*; do
-    [ ! -f "$program" ] || ln -sf "../$program" bin/
+    [ ! -f "$program" ] || [ -e "bin/${program##*/}" ] || ln -sf "../$program" bin/
 done
 # The unpacked Patroni must be told where its Python modules are.
-if [ -e root/usr/bin/patroni ]; then
+if [ -L bin/patroni ]; then
     /usr/bin/python3 -m compileall -q root/usr/lib/python3/dist-packages
     rm bin/patroni
     cat >bin/patroni <<'END'
@@ -66,7 +67,7 @@ END
 fi
 
 # The unpacked Erlang must be told where it is.
-if [ -e root/usr/lib/erlang/bin/erl ]; then
+if [ -e root/usr/lib/erlang/bin/erl ] && ! grep -qF "ROOTDIR='$PWD/" root/usr/lib/erlang/bin/erl; then
     sed -i "s|ROOTDIR=\"*/.*usr/lib/erlang\"*$|ROOTDIR='$PWD/root/usr/lib/erlang'|" root/usr/lib/erlang/bin/erl root/usr/lib/erlang/erts-*/bin/erl
 fi
 # Debian's wrappers of RabbitMQ's scripts work only for the users root and rabbitmq.

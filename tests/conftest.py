@@ -28,7 +28,7 @@ CPU_COUNT = len(os.sched_getaffinity(0))
 def pytest_addoption(parser):
     add = parser.getgroup('squall').addoption
     add('--select', action='append', default=[], metavar='SELECTION',
-        help='a tier (smoke, quick, check, extra, all, soak), a name, a pattern, FILE or FILE:LINE; default: check')
+        help=f'{", ".join([*selection.SETS, *selection.AREAS])}, a name, a pattern, FILE or FILE:LINE; default: check')
     add('--without', action='append', default=[], metavar='SELECTION', help='leave these items out')
     add('--list', action='store_true', help='print the name, tier and CPU seconds of each selected item')
     add('--failed', action='store_true', help='run only the items that failed when they last ran')
@@ -214,7 +214,7 @@ class Summary:
             if len(result.skips) > SKIPS_SHOWN:
                 print(f'skipped in {result.name}: {len(result.skips) - SKIPS_SHOWN} more')
         if self.config.option.save_times:
-            suites.save_times(self.results)
+            suites.save_times(self.results, plan_of(self.config).records)
         failed = [result.name for result in self.results if result.failures]
         if failed:
             print(f'failed items: {" ".join(sorted(failed))}\nrun them again with: tests/run --failed')

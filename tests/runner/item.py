@@ -15,7 +15,7 @@ ROOT = Path(__file__).resolve().parents[2]
 SYSTEM_PATH = '/usr/bin:/bin:/usr/sbin:/sbin:/usr/local/bin:/usr/local/sbin'
 # Tests inherit only these variables. Those from CONDA on are for micromamba, which downloads Kubernetes.
 INHERITED = re.compile(r'HOME|USER|LOGNAME|TMPDIR|XDG_CACHE_HOME|CCACHE_DIR|CC|EMULATED|SQUALL_UPDATE_SNAPSHOTS|KINDS|'
-                       r'MACHINES_LOG|(CONDA|MAMBA)\w*|SSL_CERT_\w+|\w+_CA_BUNDLE|\w+_(proxy|PROXY)')
+                       r'MIRROR|MACHINES_LOG|(CONDA|MAMBA)\w*|SSL_CERT_\w+|\w+_CA_BUNDLE|\w+_(proxy|PROXY)')
 GRACE_S = 5  # between SIGTERM, which lets a script remove its files, and SIGKILL
 
 
@@ -31,6 +31,7 @@ class Item:
     is_alone: bool = False  # it measures real CPU time, so nothing runs beside it
     is_smoke: bool = False  # it belongs to `smoke`, as all of the tier `quick` does
     is_too_long: bool = False  # it belongs to `soak-too-long`
+    is_before_release: bool = False  # it belongs to `release`, although its tier is `soak`
     line: int = 0  # only the case at this line of the source counts
 
     def resolve(self):

@@ -7,8 +7,31 @@ import os
 
 from runner.item import ROOT
 
-TIERS = {'quick': {'quick'}, 'check': {'quick', 'check'}, 'extra': {'extra'}, 'all': {'quick', 'check', 'extra'}}
-SECONDS_MIN = 0.2  # assumed for an item that is too short to be listed in times.txt
+SETS = {
+    'quick': lambda item: item.tier == 'quick',
+    'check': lambda item: item.tier in ('quick', 'check'),
+    'smoke': lambda item: item.is_smoke,
+    'sample': lambda item: item.tier == 'sample',
+    'ci': lambda item: item.is_smoke or item.tier in ('quick', 'check', 'sample'),
+    'extra': lambda item: item.tier in ('sample', 'extra'),
+    'all': lambda item: item.tier != 'soak',
+    'soak-too-long': lambda item: item.is_too_long,
+    'release': lambda item: item.tier != 'soak' or item.is_too_long or item.is_before_release,
+}
+# The long tests to run after a change. CONTRIBUTING.md names the directories of each area.
+AREAS = {
+    'area/verdicts': ('breaks', 'bugs', 'matrix', 'scenario', 'server', 'theory', 'cli/interference', 'cli/durability',
+                      'cli/*recovery', 'cli/metastability*', 'cli/services', 'cli/restarts', 'cli/utilization*',
+                      'cli/*downtime*', 'cli/import_compose', 'cli/kubernetes'),
+    'area/engine': ('golden', 'unit', 'scenario', 'replay', 'forks', 'theory', 'calibration/partition', 'cli/client*',
+                    'cli/fault_mix*', 'cli/network_faults', 'cli/debug*'),
+    'area/kernel': ('server', 'forks', 'docker', 'guests', 'calibration/transport', 'cli/programs*', 'cli/measured*',
+                    'cli/pauses*', 'cli/differential', 'cli/tcp', 'cli/async_io', 'cli/system_files', 'cli/go'),
+    'area/readers': ('keys', 'fuzz', 'image', 'compose-keys', 'docker', 'controllers', 'sanitized/cli',
+                     'sanitized/compose', 'sanitized/kubernetes', 'sanitized/image', 'cli/check*', 'cli/compose*',
+                     'cli/import*', 'cli/kubernetes', 'cli/inputs'),
+}
+SECONDS_UNLISTED = 0.45  # the mean of the items that are too short to be listed in times.txt
 
 
 def by_name(items, word):
@@ -35,10 +58,10 @@ def select(items, words):
     """Raises LookupError for a word that selects nothing."""
     chosen = {}
     for word in words:
-        if word in TIERS:
-            found = [item for item in items if item.tier in TIERS[word]]
-        elif word in ('smoke', 'soak-too-long'):
-            found = [item for item in items if (item.is_smoke if word == 'smoke' else item.is_too_long)]
+        if word in SETS:
+            found = [item for item in items if SETS[word](item)]
+        elif word in AREAS:
+            found = select(items, AREAS[word])
         else:
             # A pattern such as `*raft*` must not start campaigns that take hours.
             candidates = [item for item in items if item.tier != 'soak' or word.startswith('soak')]
@@ -62,6 +85,10 @@ def singles(items, names):
     return found
 
 
+def seconds_of(item):
+    return item.seconds or SECONDS_UNLISTED
+
+
 def in_order(items):
     """The longest item starts first. One that runs alone starts last, when it has the least to wait for."""
     return sorted(items, key=lambda item: (item.is_alone, -item.seconds, item.name))
@@ -77,5 +104,5 @@ def shard(items, index, count):
         own = loads[item.tier, item.is_smoke]
         lightest = own.index(min(own))
         shards[lightest].append(item)
-        own[lightest] += max(item.seconds, SECONDS_MIN)
+        own[lightest] += seconds_of(item)
     return shards[index - 1]

@@ -1,19 +1,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Lists every item of the test suite. A new topic, scenario, page, unit test or planted bug joins by itself.
 
-extra.txt moves items from the tier `check` to `extra`. times.txt has the CPU seconds of the longer items."""
+extra.txt moves items from the tier `check` to `extra`, and sample.txt from either to `sample`. times.txt has the CPU
+seconds of the longer items."""
 import dataclasses
 import re
+import statistics
 from pathlib import Path
 
-from runner import units
+from runner import selection, units
 from runner.item import ROOT, Item
 from runner.records import source_files
 
 TIMES = ROOT / 'tests/runner/times.txt'
+RATIOS_MIN = 20  # items from which save_times takes the speed of this host
 # Percentiles of long tails need a million trials, and shares of split votes a thousand seeds.
 SOAK_ONLY = {'downtime-by-replica-count', 'pbs-disk', 'pbs-ymmr', 'pbs-wan', 'election-timeouts'}
-# Heavy servers, and long scenarios whose features shorter ones have too. `tests/run soak-too-long` runs them.
+# Heavy servers, and long scenarios whose features shorter ones have too. `make release-check` runs them.
 TOO_LONG = {
     'servers/galera', 'servers/galera-crash', 'servers/galera-unsynced-snapshot', 'servers/galera-find-bugs',
     'servers/mongodb', 'servers/mongodb-rollback', 'servers/mongodb-find-bugs',
@@ -34,12 +37,13 @@ TOO_LONG = {
 FORKED = {name: f'scenarios/servers/{name}.yaml' for name in (
     'consul', 'etcd', 'galera', 'http-service', 'mongodb', 'nats', 'patroni', 'postgres', 'rabbitmq', 'redis-cluster',
     'redis-sentinel', 'storage-server', 'web-stack', 'zookeeper')} | {'shop': 'scenarios/compose/shop/shop.yml'}
-# CI breaks these, and the templates without programs. `make soak` also breaks the passing server scenarios.
+# CI breaks these, and the templates without programs. `soak/breaks` also breaks the passing server scenarios.
 BROKEN_IN_CI = {'redis-fork-fails', 'workload'}
 LONG_SCENARIO_S = 2  # a scenario with this time in times.txt is in the tier `extra`; cli/check validates it
+SAMPLED_KEYS = ('time.*', 'outages.*', 'metastability.*')
 SLOW_TIDY = {'headers', 'lints'}
-# The readers of images, Compose files, manifests, bundles and HTTP. These items also run as sanitized/NAME.
-SANITIZED = {'compose/read', 'kubernetes/read', 'kubernetes/fields',
+# Pods, rollouts, and the readers of images, Compose files, manifests, bundles and HTTP also run as sanitized/NAME.
+SANITIZED = {'compose/read', 'kubernetes/read', 'kubernetes/fields', 'cli/pods', 'cli/controllers',
              'image/sources', 'cli/compose', 'cli/http', 'cli/programs_bundles'}
 # A finding gets an exit status that no test expects.
 SANITIZER_OPTIONS = ('env', 'ASAN_OPTIONS=exitcode=97', 'UBSAN_OPTIONS=exitcode=97')
@@ -104,7 +108,7 @@ def break_items(squall):
     for name, subject in subjects.items():
         is_light = name in built_in or name in BROKEN_IN_CI
         yield script(f'{"" if is_light else "soak/"}breaks/{name}', 'tests/scenarios/breaks.py', squall, subject,
-                     tier='extra' if is_light else 'soak', is_too_long=f'servers/{name}' in TOO_LONG)
+                     tier='extra' if is_light else 'soak', is_before_release=True)
 
 
 def tidy_items(build):
@@ -128,6 +132,7 @@ def check_items(build, squall):
     yield script('compose-keys', 'tests/import/compose_keys.py', squall)
     yield script('image/sources', 'tests/image/sources.py', squall)
     yield script('runner', 'tests/runner/test.sh', targets=())
+    yield script('budgets', 'tests/runner/budgets.py', targets=())
     yield script('excerpt', 'tests/docs/excerpt_test.py', targets=())
     for path, topic in files('tests/cli/*.sh'):
         if topic == 'programs_calibrate':
@@ -163,6 +168,9 @@ def extra_items(build, squall, extra):
     yield script('controllers', 'tests/controllers/differential.py', squall)
     yield script('keys', 'tests/keys/keys.py', squall)
     yield script('matrix', 'tests/matrix/matrix.py', squall, targets=('all', 'matrix-programs'))
+    yield script('sample/keys', 'tests/keys/keys.py', squall, *SAMPLED_KEYS, source='')
+    yield script('sample/matrix', 'tests/matrix/matrix.py', squall, 'register', 'queue', source='',
+                 targets=('all', 'matrix-programs'))
     yield script('machines', 'tests/platform/machines.sh', squall)
     yield script('guests', 'tests/platform/guests.sh', squall, f'{build}/mine.so')
     yield script('package', 'tests/platform/package.sh', squall)
@@ -201,6 +209,8 @@ def soak_items(build, squall):
     yield script('soak/compose', 'tests/compose/compare.py', f'{build}/compose-print',
                  targets=(f'{build}/compose-print',))
     yield script('soak/package', 'tests/platform/package.sh', squall, 'whole')
+    yield script('soak/fresh/13', 'tests/platform/fresh_root.sh', '13', targets=(), reports_cases=False,
+                 is_before_release=True)
     yield script('soak/reworded', 'tests/wording/reworded.sh', build,
                  targets=('all', f'{build}/unit', f'{squall}-recorded'))
 
@@ -218,15 +228,26 @@ def items(build):
     }
     placed = [(item, tier or ('extra' if item.name in extra else item.tier))
               for tier, members in tiers.items() for item in members]
-    return [dataclasses.replace(item, tier=tier, is_smoke=item.is_smoke or tier == 'quick',
+    words = [row[0] for row in rows(ROOT / 'tests/runner/sample.txt')]
+    sample = {item.name for item in selection.select([item for item, _ in placed], words)}
+    return [dataclasses.replace(item, tier='sample' if item.name in sample else tier,
+                                is_smoke=item.is_smoke or tier == 'quick',
                                 seconds=seconds.get(item.name, 0)) for item, tier in placed]
 
 
-def save_times(results):
-    """Updates times.txt. Items that take under 2 seconds are left out."""
+def save_times(results, records):
+    """Updates times.txt. Items that take under 2 seconds are left out.
+
+    The budgets must not depend on the speed of this host. Its times are therefore scaled by their median ratio to the
+    listed ones, over all items that have a record."""
     names = {item.name for item in items('build/release')}
     seconds = {name: float(value) for value, name in rows(TIMES)}
-    seconds.update((result.name, result.cpu_s) for result in results if result.passed and not result.failures)
+    ratios = [value / result.cpu_s for name, value in seconds.items()
+              if (result := records.load(name)) and result.passed and not result.failures]
+    if len(ratios) < RATIOS_MIN:
+        print(f'times.txt is unchanged: at least {RATIOS_MIN} of its items must have passed here. Run "make check"')
+        return
+    scale = statistics.median(ratios)
+    seconds.update((result.name, scale * result.cpu_s) for result in results if result.passed and not result.failures)
     lines = [f'{value:.0f} {name}\n' for name, value in sorted(seconds.items()) if value >= 2 and name in names]
-    TIMES.write_text('# CPU seconds, for the order of items and for shards. `tests/run --save-times` updates them.\n' +
-                     ''.join(lines))
+    TIMES.write_text(TIMES.read_text().splitlines(keepends=True)[0] + ''.join(lines))

@@ -21,7 +21,7 @@ from runner.item import ROOT, Item
 def items(build):
     return [Item(f'fake/{path.stem}', ('bash' if path.suffix == '.sh' else 'python3', f'tests/fake/{path.name}'),
                  source=f'tests/fake/{path.name}', targets=(), seconds=len(path.stem), is_alone=path.stem == 'alone',
-                 tier='extra' if path.stem == 'reader' else 'check', is_smoke=path.stem == 'passes')
+                 tier='sample' if path.stem == 'reader' else 'check', is_smoke=path.stem == 'passes')
             for path in ROOT.glob('tests/fake/*')]
 END
 
@@ -132,7 +132,7 @@ holds 'after an edit of a page, only its reader runs again' test "$(cat build/ru
 # ------------------------------------------------------------------------------------------------- CI
 mkdir .ci
 cp "$root/.ci/run" .ci
-printf 'builds:\n\t@test ! -e broken\nsmoke check:\n\t@tests/run -n0 $@ $(RUN)\ncheck-extra:\n\t@tests/run -n0 extra $(RUN)\n' >Makefile
+printf 'builds:\n\t@test ! -e broken\nsmoke check:\n\t@tests/run -n0 $@ $(RUN)\ncheck-sample:\n\t@tests/run -n0 sample $(RUN)\n' >Makefile
 find tests/fake -type f ! -name passes.sh ! -name reader.sh ! -name python.py -delete
 
 # ci STATUS LAST_LINE RUNS: `passes` and `reader` note each of their runs.
@@ -160,5 +160,5 @@ holds 'names are unique' test -z "$(cut -f1 "$work/items" | uniq -d)"
 while read -r name; do
     grep -q "^$name	extra" "$work/items" || echo "$name"
 done < <(grep -v '^#\|^$' tests/runner/extra.txt) >"$log"
-if [ -s "$log" ]; then bad 'tests/runner/extra.txt names items that do not exist'; else good; fi
+if [ -s "$log" ]; then bad 'tests/runner/extra.txt names items that do not exist, or that are in the sample'; else good; fi
 finish
