@@ -97,4 +97,10 @@ for bundle in "$root"/tests/released/*/*.tgz; do
     [[ $bundle == */model.tgz ]] || is_x86 "$bundle" || continue
     expect_replay 1 '.failure_recurred and .nondeterministic == false' -- squall replay "$bundle" --allow-processes
 done
+# A released recording of CPU time is followed in its bundle. As a file, it is read whole, even if it no longer applies.
+for recording in "$root"/tests/released/*/*.cpu; do
+    is_x86 "$recording" || continue
+    expect_replay 1 '.cpu_recording == "followed"' -- squall replay "${recording%.cpu}.tgz" --allow-processes
+    expect 1 @outdated-recording -- squall replay "${recording%.cpu}.tgz" --allow-processes --cpu-recording "$recording"
+done
 finish
