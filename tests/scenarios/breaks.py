@@ -26,6 +26,7 @@ import report  # noqa: E402
 VERDICTS = {1, 3, 99}
 # (subject, form): why that form passes, or that control does not.
 EXCEPTIONS = {
+    ('etcd-log-repair', 'control'): 'only the checks see its last fault',
     ('overload-recovery', 'control'): 'the template shows a system that does not recover',
     ('web-stack', 'control'): 'the template shows a system that does not recover',
 }
@@ -223,7 +224,8 @@ def judge(name, title, result, wanted):
 
 
 def run_control(lab, name, scenario):
-    """Returns the facts, or None if a server is missing. Of a fault mix, it takes a seed that restarts a node."""
+    """Returns the facts, or None if a server is missing. Of a fault mix, it takes a seed that restarts a node,
+    and that finds no bug of the real server."""
     control = without_criteria(copy.deepcopy(scenario))
     is_long = bool(servers_of(scenario)) and 'estimator' in scenario.get('availability', {})
     if is_long:  # the episodes of an estimate take minutes, so a broken form gives the facts
@@ -235,7 +237,8 @@ def run_control(lab, name, scenario):
             return None
         assert result[0] in VERDICTS | {0}, result[1]
         facts = lab.facts(scenario)
-        if facts['has_restart'] or not servers_of(scenario) or scenario.get('faultMix', 'false') == 'false':
+        is_usable = facts['has_restart'] and result[0] != 1
+        if is_usable or not servers_of(scenario) or scenario.get('faultMix', 'false') == 'false':
             break
     if not is_long:
         judge(name, 'control', result, {0})
