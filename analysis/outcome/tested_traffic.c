@@ -4,6 +4,8 @@
  * policies. The claims for those that sent or received nothing come from calls.c. */
 #include "analysis/outcome/tested_part.h"
 
+#include "sim/spec/verdict.h"
+
 #include <string.h>
 
 /* Faults that squall chose can make fewer requests of one kind fail at random. */
@@ -92,7 +94,7 @@ static bool never_recovers(const struct outcome_cell *cell, const struct run_spe
         const struct spec_fault *fault = &spec->faults[i];
         is_unchecked =
             is_unchecked && fault->has_at && !fault->has_no_end &&
-            dist_mean(&fault->duration) <= spec->limit_ns - fault->at_ns - PART_OUTAGE_NS_MIN;
+            dist_mean(&fault->duration) <= spec->limit_ns - fault->at_ns - VERDICT_GRACE_NS;
     }
     return is_unchecked && cell->struck > 0 && cell->recovered + cell->unclear == 0;
 }

@@ -7,9 +7,10 @@
 #include "sim/core/world.h"
 #include "sim/host/node.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/verdict.h"
 
 /* A system has stopped serving if it fails this many requests, or lets one wait, for
- * PART_OUTAGE_NS_MIN without a fault. Fewer failures need a longer time. */
+ * VERDICT_GRACE_NS without a fault. Fewer failures need a longer time. */
 #define OUTAGE_FAILURES_MIN    5
 #define SPARSE_FAILURES_MIN    3
 #define SPARSE_OUTAGE_MULTIPLE 4
@@ -141,7 +142,7 @@ static int64_t shortest_outage_ns(const struct run_spec *spec)
             return OUTAGE_NS_MIN_DRAWN;
         }
     }
-    return PART_OUTAGE_NS_MIN;
+    return VERDICT_GRACE_NS;
 }
 
 /* The state of load_tally_observe. */
@@ -190,7 +191,7 @@ static bool is_checked(const struct load_tally *tally, const struct counts *coun
         reads = reads || (operation == SPEC_HTTP_READ && i < part_request_count(load) &&
                           counts == &tally->requests[i]);
     }
-    const bool all_stopped = counts->success_ns + PART_OUTAGE_NS_MIN > tally->all.success_ns;
+    const bool all_stopped = counts->success_ns + VERDICT_GRACE_NS > tally->all.success_ns;
     return has_keys && (spec_has_check(spec, "stays-writable") ||
                         (audit_is_wanted(spec) && (reads || all_stopped)));
 }
@@ -201,14 +202,14 @@ static bool has_criterion(const struct review *review, const struct counts *coun
 {
     const struct load_tally *tally = review->tally;
     const struct run_spec *spec = tally->world->spec;
-    const bool is_hidden = review->context->success_ns - counts->success_ns >= PART_OUTAGE_NS_MIN;
+    const bool is_hidden = review->context->success_ns - counts->success_ns >= VERDICT_GRACE_NS;
     bool tests_recovery = spec->metastability.is_asked;
     for (uint32_t i = 0; i < spec->check_count; i++) {
         tests_recovery = tests_recovery || spec->checks[i].word == SPEC_EVENTUALLY;
     }
     /* The check of an outage test judges each load, so other loads cannot hide it. */
     const bool is_own_check =
-        spec->outage != NULL && tally->all.success_ns - counts->success_ns < PART_OUTAGE_NS_MIN;
+        spec->outage != NULL && tally->all.success_ns - counts->success_ns < VERDICT_GRACE_NS;
     return (tests_recovery && !is_hidden) || is_own_check || spec->fleet.is_asked ||
            tally->spec->is_trigger ||
            spec_is_detector(spec, (uint32_t)(tally->spec - spec->loads)) ||

@@ -21,8 +21,6 @@ enum part_kind {
 #define PART_METRIC_SIZE   192
 #define PART_NAME_SIZE     128
 
-/* A system gets at least this long to recover from a fault. */
-#define PART_OUTAGE_NS_MIN (3 * NS_PER_S)
 /* Suffixes for further observations of a load, in nanoseconds without a fault: the outage with
  * which the run ended, and the longest one that a success has ended. */
 #define PART_LOAD_STOPPED " stopped"
