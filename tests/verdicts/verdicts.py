@@ -1,0 +1,193 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verdict matrix: compares squall's exit statuses with the known answers for drawn systems.
+
+A system's number decides its behavior, mode, rates, times and seed. Odd numbers have a defect."""
+import argparse
+import collections
+import dataclasses
+import json
+import os
+import shlex
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+import yaml
+
+sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
+import behaviors  # noqa: E402
+import documents  # noqa: E402
+import report  # noqa: E402
+
+ROOT = Path(report.ROOT)
+PASS, FAIL, UNKNOWN, CROSSED = VERDICTS = 0, 1, 3, 99
+ERROR = 2  # also stands for a failure of `import` or of service.c
+DECIDED_PERCENT_MIN = 90  # of the defects, where the recovery is checked
+FALSE_ALARM_PERCENT_MAX = 2
+
+
+@dataclasses.dataclass
+class Result:
+    system: behaviors.System
+    status: int
+    replay: int = None
+    has_shown: bool = True  # the replay's log has the behavior's event
+
+    def must_fail(self):
+        behavior = self.system.behavior
+        return behavior.is_defect and not behavior.is_limit and self.system.mode in behaviors.TIMED
+
+    def mistakes(self):
+        is_defect = self.system.behavior.is_defect
+        found = {'error': self.status not in VERDICTS,
+                 'wrong-pass': is_defect and self.status == PASS,
+                 'undecided': self.must_fail() and self.status == UNKNOWN,
+                 'false-alarm': not is_defect and self.status != PASS,
+                 'replay-differs': self.replay not in (None, PASS if self.status == CROSSED else self.status),
+                 'not-shown': not self.has_shown}
+        return [name for name, holds in found.items() if holds]
+
+
+def parse_numbers(text):
+    ranges = [part.split('..') for part in text.split(',')]
+    return [number for ends in ranges for number in range(int(ends[0]), int(ends[-1]) + 1)]
+
+
+def parse_arguments():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument('squall', type=os.path.abspath)
+    parser.add_argument('numbers', type=parse_numbers, help='such as 1..300 or 7,20..29')
+    parser.add_argument('--behavior', action='append', metavar='NAME', help='only this one; may be repeated',
+                        choices=[behavior.name for behavior in behaviors.DEFECTS + behaviors.QUIRKS])
+    parser.add_argument('--mode', action='append', choices=behaviors.MODES, help='only this one; may be repeated')
+    parser.add_argument('--no-replay', action='store_true', help='also skips the check that each behavior shows')
+    parser.add_argument('--keep', metavar='DIR', help="keep each system's files, commands and output in DIR/NUMBER")
+    parser.add_argument('--list', action='store_true', help='print the systems, and run nothing')
+    return parser.parse_args()
+
+
+def build(work):
+    """Builds the image and the plugin, which all systems share."""
+    compiler = ['cc', '-std=c17', '-D_GNU_SOURCE', '-Isim/include', '-O1', '-s']
+    for command in ([*compiler, '-static', '-o', work / 'service', 'tests/verdicts/service.c'],
+                    [*compiler, '-shared', '-fPIC', '-o', work / 'plugin.so', 'tests/verdicts/plugin.c'],
+                    ['scenarios/compose/make-image.sh', work / 'images', 'service', work / 'service']):
+        done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
+        if done.returncode:
+            sys.exit(done.stderr)
+
+
+def examine(system, directory, arguments):
+    def write(name, document):
+        # JSON separates the objects that are used twice, which would get YAML anchors.
+        text = yaml.safe_dump(json.loads(json.dumps(document)), sort_keys=False, default_flow_style=None)
+        (directory / name).write_text(text)
+
+    def squall(*words):
+        command = [arguments.squall, *words, '--allow-processes']
+        done = subprocess.run(command, cwd=directory, stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                              env={**os.environ, 'XDG_CACHE_HOME': str(directory.parent / 'cache')})
+        (directory / f'{words[0]}.log').write_text(f'$ {shlex.join(command)}\n{done.stderr}{done.stdout}')
+        if 'unintended failure' in done.stdout:
+            done.returncode = ERROR
+        if done.returncode not in VERDICTS:
+            print(done.stderr, end='')
+        return done
+
+    shutil.rmtree(directory, ignore_errors=True)
+    directory.mkdir()
+    if not system.model:
+        deployment = documents.manifests if system.mode == 'kubernetes' else documents.compose_file
+        write('deployment.yaml', deployment(system))
+    if system.mode in behaviors.IMPORTED:
+        imported = squall('import', system.mode, 'deployment.yaml', '--image-path=../images')
+        if imported.returncode:
+            return Result(system, ERROR)
+        scenario = documents.outage_test(system, yaml.safe_load(imported.stdout))
+    else:
+        scenario = documents.written_scenario(system)
+    write('scenario.yaml', {**scenario, 'seeds': f'{system.number}..{system.number}'})
+    status = squall('run', 'scenario.yaml', '--jobs=1', '--recheck=0%').returncode
+    if arguments.no_replay or status not in VERDICTS:
+        return Result(system, status)
+    event = system.behavior.event
+    replay = squall('replay', 'scenario.yaml', *(['--program-log'] if event else []))
+    return Result(system, status, replay.returncode, not event or f'event: {event}\n' in replay.stdout + replay.stderr)
+
+
+def describe(system):
+    fault = ' '.join(filter(None, (system.fault, system.victim))) if system.fault else 'no fault'
+    kind = 'defect' if system.behavior.is_defect else 'correct'
+    return f'{system.number:4} {kind:7} {system.behavior.name:22} {system.mode:10} {fault:22}'
+
+
+def print_matrix(results):
+    columns = (*VERDICTS, 'other')
+    heading = ''.join(f'{column:>6}' for column in columns)
+    print(f'\n{"":10}{"status of defects":>30} |{"status of correct systems":>30} | replays')
+    print(f'{"mode":10}{heading} |{heading} | that differ')
+    for mode in (*behaviors.MODES, 'all'):
+        own = [result for result in results if mode in (result.system.mode, 'all')]
+        counts = collections.Counter((result.system.behavior.is_defect,
+                                      result.status if result.status in VERDICTS else 'other') for result in own)
+        halves = [''.join(f'{counts[is_defect, column]:6}' for column in columns) for is_defect in (True, False)]
+        differing = sum('replay-differs' in result.mistakes() for result in own)
+        print(f'{mode:10}{" |".join(halves)} | {differing} of {sum(result.replay is not None for result in own)}')
+    print()
+
+
+def check_limits(results):
+    def limit(text, among, mistakes, percent_max=0):
+        numbers = [str(result.system.number) for result in among if mistakes & set(result.mistakes())]
+        if among:
+            report.measured(100 * len(numbers) <= percent_max * len(among),
+                            f'{len(numbers)} of {len(among)} {text} (limit: {percent_max}%) {",".join(numbers)}')
+
+    defects = [result for result in results if result.system.behavior.is_defect]
+    correct = [result for result in results if not result.system.behavior.is_defect]
+    replayed = [result for result in results if result.replay is not None]
+    limit('systems got no verdict', results, {'error'})
+    limit('defects passed', defects, {'wrong-pass'})
+    limit('defects did not fail a check of their recovery', [result for result in results if result.must_fail()],
+          {'wrong-pass', 'undecided'}, 100 - DECIDED_PERCENT_MIN)
+    limit('correct systems did not pass', correct, {'false-alarm'}, FALSE_ALARM_PERCENT_MAX)
+    limit('replays disagree with their run', replayed, {'replay-differs'})
+    # A rare quirk can miss one run by chance.
+    shown = {result.system.behavior.name for result in replayed if result.has_shown}
+    missing = sorted({result.system.behavior.name for result in replayed} - shown)
+    report.check(not missing, f'these behaviors never showed: {", ".join(missing)}')
+
+
+def main():
+    arguments = parse_arguments()
+    systems = [system for system in map(behaviors.System, arguments.numbers)
+               if system.mode in (arguments.mode or behaviors.MODES)
+               and (not arguments.behavior or system.behavior.name in arguments.behavior)]
+    if not systems:
+        sys.exit('No system matches. Give more numbers.')
+    if arguments.list:
+        print('\n'.join(map(describe, systems)))
+        return 0
+    if '\nprocess ' not in '\n' + subprocess.check_output([arguments.squall, 'list', 'models'], text=True):
+        report.skip('the verdict matrix', 'the build omits the model process')
+        return report.finish()
+    results = []
+    with tempfile.TemporaryDirectory() as temporary:
+        work = Path(arguments.keep or temporary).resolve()
+        work.mkdir(parents=True, exist_ok=True)
+        build(work)
+        for system in systems:
+            result = examine(system, work / str(system.number), arguments)
+            results.append(result)
+            replay = '' if result.replay is None else f' replay {result.replay}'
+            print(f'{describe(system)} run {result.status:<2}{replay}', *result.mistakes(), flush=True)
+    print_matrix(results)
+    check_limits(results)
+    return report.finish()
+
+
+if __name__ == '__main__':
+    sys.exit(main())
