@@ -76,7 +76,8 @@ class System:
     def hit(self, victim, *faults):
         """Draws one of those faults that the mode has."""
         absent = {'kubernetes': (), 'compose': REPLACEMENTS}.get(self.mode, REPLACEMENTS + GLOBAL_CASES)
-        self.victim, self.fault = victim, self.pick(*(fault for fault in faults if fault not in absent))
+        self.fault = self.pick(*(fault for fault in faults if fault not in absent))
+        self.victim = None if self.fault in GLOBAL_CASES else victim
 
     def allow(self, within_s):
         """The user of a system that is slow by design allows for that in a written scenario."""

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Turns a system of behaviors.py into the files that its user would write."""
-from behaviors import GLOBAL_CASES
 
 GRACE_S = 60  # of a service that drains slowly
 HTTP_PROBE = {'httpGet': {'path': '/health', 'port': 80}}
@@ -113,7 +112,7 @@ def written_scenario(system):
 
 def outage_test(system, imported):
     """Selects the case in what `import` wrote, and makes the user's changes."""
-    imported['outages']['case'] = system.fault if system.fault in GLOBAL_CASES else f'{system.fault}-{system.victim}'
+    imported['outages']['case'] = f'{system.fault}-{system.victim}' if system.victim else system.fault
     if system.required_s:
         imported['outages']['within'] = f'{system.required_s}s'
     if system.load:

@@ -9,7 +9,7 @@
  *   check   is the health check of a container
  *
  * Environment variables add defects and quirks: see `struct settings`. The log has a line
- * "event: NAME" for each that has happened. Every message is small enough to arrive in one read. */
+ * "event: NAME" when one has happened. Every message is small enough to arrive in one read. */
 #include <netdb.h>
 #include <netinet/in.h>
 #include <signal.h>
