@@ -171,6 +171,8 @@ def extra_items(build, squall, extra):
     yield script('sample/keys', 'tests/keys/keys.py', squall, *SAMPLED_KEYS, source='')
     yield script('sample/matrix', 'tests/matrix/matrix.py', squall, 'register', 'queue', source='',
                  targets=('all', 'matrix-programs'))
+    yield script('verdicts/sample', 'tests/verdicts/verdicts.py', squall, '1..100')
+    yield script('verdicts/all', 'tests/verdicts/verdicts.py', squall, '1..300', source='')
     yield script('machines', 'tests/platform/machines.sh', squall)
     yield script('guests', 'tests/platform/guests.sh', squall, f'{build}/mine.so')
     yield script('package', 'tests/platform/package.sh', squall)
