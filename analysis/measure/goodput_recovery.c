@@ -7,9 +7,7 @@
  * arrives, however patient the clients are. By the operation's intended start: the ends of a span
  * do not blur this count, and responses to old requests are excluded.
  *
- * Limitations: loads are summed, so a large load hides a small one with the same kinds of
- * operation. Users that a permanent fault adds to or removes from a closed load are not accounted
- * for. */
+ * Users that a permanent fault adds to or removes from a closed load are not accounted for. */
 #include "analysis/measure/goodput_recovery.h"
 
 #include "sim/base/base.h"
@@ -47,7 +45,6 @@ struct search {
     int64_t length;            /* windows for which goodput must stay recovered */
     int64_t end_ns;            /* of the load */
     int64_t last;              /* window that contains `end_ns` */
-    struct kind_span kinds_before;
     struct span back;
     struct span lost;
 };
@@ -229,14 +226,14 @@ static struct fault_span span_of_faults(const struct metrics *metrics)
     return span;
 }
 
-/* True if the seed chooses when the fault starts, or with `or_ends` when it ends. */
+/* True if squall chooses when the fault starts, or with `or_ends` when it ends. */
 static bool is_random(const struct run_spec *spec, const char *name, bool or_ends)
 {
     for (uint32_t i = 0; name != NULL && i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
         if (fault->name != NULL && strcmp(fault->name, name) == 0) {
-            return (!fault->has_at && (fault->is_swarm || fault->mixed != NULL ||
-                                       fault->every.kind != DIST_CONSTANT)) ||
+            return (fault->mixed != NULL && (!or_ends || !fault->has_at)) ||
+                   (!fault->has_at && (fault->is_swarm || fault->every.kind != DIST_CONSTANT)) ||
                    (or_ends && fault->duration.kind != DIST_CONSTANT);
         }
     }
@@ -295,23 +292,6 @@ static int64_t find_return(struct search *search, int64_t first, struct goodput_
     return begin;
 }
 
-/* Total goodput has recovered from the window `begin` on. Returns the window from which every kind
- * of operation has; -1: there is none. */
-static int64_t find_return_of_kinds(const struct search *search, int64_t begin,
-                                    struct goodput_recovery *recovery)
-{
-    recovery->kind = kind_recovery_judge(
-        &(struct kind_question){.baseline = search->kinds_before,
-                                .after = metrics_kind_span(search->metrics, begin, search->last),
-                                .hold = search->length,
-                                .final_from = begin,
-                                .ratio_millionths = search->question->ratio_millionths,
-                                .significance = KIND_RECOVERY_VERDICT});
-    const bool has_recovered = recovery->kind.state == KIND_RECOVERED;
-    recovery->is_by_kind = !has_recovered || recovery->kind.window > begin;
-    return has_recovered ? recovery->kind.window : -1;
-}
-
 /* Random think times make the request rate of a closed load vary, also in the baseline. Can that
  * explain the missing goodput from the window `from` on? */
 static bool is_noise(const struct search *search, int64_t from)
@@ -332,16 +312,11 @@ static void judge_return(struct search *search, struct goodput_recovery *recover
     const int64_t window_ns = search->metrics->window_ns;
     const int64_t within_ns = search->question->within_ns;
     const int64_t first = (recovery->ends_ns + window_ns - 1) / window_ns;
-    const int64_t total = find_return(search, first, recovery);
-    const int64_t begin = total < 0 ? -1 : find_return_of_kinds(search, total, recovery);
+    const int64_t begin = find_return(search, first, recovery);
     const bool was_long =
         first + search->length <= search->last && search->end_ns - recovery->ends_ns >= within_ns;
-    if (was_long && recovery->kind.state == KIND_UNDECIDED) {
-        recovery->state = GOODPUT_RECOVERY_RARE_KIND;
-        return;
-    }
     const int64_t due = max_i64(first, first + within_ns / window_ns - search->length);
-    if (was_long && (total < 0 || total > due) && is_noise(search, due)) {
+    if (was_long && (begin < 0 || begin > due) && is_noise(search, due)) {
         recovery->state = GOODPUT_RECOVERY_NOISY;
         return;
     }
@@ -402,7 +377,6 @@ static struct goodput_recovery judge_against(const struct metrics *metrics,
     }
     recovery.before = before.sum;
     search.before = before.sum;
-    search.kinds_before = metrics_kind_span(metrics, first, quiet);
     search.users_before = users_in(metrics, first, quiet);
     search.last = search.end_ns / window_ns;
     if (metrics->fault_total == 0) {
@@ -438,7 +412,39 @@ static int64_t longest_timeout_ns(const struct run_spec *spec)
     return timeout_ns;
 }
 
+/* Total goodput has recovered. Without a deadline, the run only measures its recovery time. */
+static void apply_rule(const struct metrics *metrics, const struct flows *flows,
+                       const struct goodput_recovery_question *question,
+                       struct goodput_recovery *recovery)
+{
+    const int64_t hold_ns = question->hold_ns > 0 ? question->hold_ns : metrics->availability_ns;
+    const int64_t held_ns = recovery->ends_ns + recovery->after_ns + hold_ns;
+    const bool is_check = question->within_ns > 0;
+    recovery->terms = (struct recovery_terms){.spec = metrics->spec,
+                                              .flows = flows,
+                                              .start_ns = span_of_faults(metrics).first_start,
+                                              .end_ns = recovery->ends_ns,
+                                              .due_ns = recovery->ends_ns + question->within_ns,
+                                              .relapse_ns = hold_ns,
+                                              .ratio_millionths = question->ratio_millionths,
+                                              .is_measurement = !is_check,
+                                              .is_check = is_check};
+    recovery->finding = recovery_of_run(&recovery->terms, metrics->region);
+    const struct recovery_answer *answer = &recovery->finding.answer;
+    if (answer->until_ns > held_ns) {
+        recovery->after_ns = answer->until_ns - recovery->ends_ns;
+    }
+    if (answer->state == RECOVERY_UNDECIDED) {
+        recovery->state = load_end(metrics) < recovery->terms.due_ns ? GOODPUT_RECOVERY_SHORT
+                                                                     : GOODPUT_RECOVERY_UNCLEAR;
+    } else if (answer->state != RECOVERY_IN_TIME) {
+        recovery->state =
+            answer->state == RECOVERY_LATE ? GOODPUT_RECOVERY_LATE : GOODPUT_RECOVERY_MISSED;
+    }
+}
+
 struct goodput_recovery goodput_recovery_judge(const struct metrics *metrics,
+                                               const struct flows *flows,
                                                const struct goodput_recovery_question *question)
 {
     ASSERT(question->ratio_millionths >= 0);
@@ -456,6 +462,10 @@ struct goodput_recovery goodput_recovery_judge(const struct metrics *metrics,
                           max_i64(safe_ns, min_i64(spec->warmup_ns, quiet_ns)));
         recovery.is_early_by_chance = is_scant;
         recovery = lacks_baseline(&wider) ? recovery : wider;
+    }
+    if (recovery.state == GOODPUT_RECOVERY_REACHED ||
+        (recovery.state == GOODPUT_RECOVERY_LATE && question->within_ns == 0)) {
+        apply_rule(metrics, flows, question, &recovery);
     }
     recovery.is_late_by_chance =
         (!faults.is_over ||
@@ -530,26 +540,27 @@ static void explain_absence(const struct goodput_recovery *recovery,
                 recovery->best_per_mille / 10, recovery->best_per_mille % 10);
 }
 
-static void explain_kind(const struct goodput_recovery *recovery, struct text *text)
-{
-    text_add(text, "total goodput recovered after the last fault, but then ");
-    kind_recovery_print(&recovery->kind, text);
-    text_add(text, " before the first fault");
-}
-
 void goodput_recovery_explain(const struct goodput_recovery *recovery,
                               const struct goodput_recovery_question *question,
                               const struct run_spec *spec, struct text *text)
 {
     char after[32];
+    if (recovery->finding.answer.state != RECOVERY_IN_TIME &&
+        recovery->state != GOODPUT_RECOVERY_SHORT) {
+        text_add(text, "total goodput recovered after the last fault, but ");
+        recovery_explain(spec, &recovery->finding, text);
+        text_add(text, recovery->state == GOODPUT_RECOVERY_UNCLEAR
+                           ? "; these are too few to decide, so send more of them"
+                           : "");
+        return;
+    }
     switch (recovery->state) {
     case GOODPUT_RECOVERY_NO_FAULT:
     case GOODPUT_RECOVERY_REACHED:
+    case GOODPUT_RECOVERY_UNCLEAR:
         return;
     case GOODPUT_RECOVERY_LATE:
-        if (recovery->is_by_kind) {
-            explain_kind(recovery, text);
-        } else if (recovery->losses > 0) {
+        if (recovery->losses > 0) {
             explain_loss(recovery, text);
         } else {
             explain_absence(recovery, question, text);
@@ -559,17 +570,11 @@ void goodput_recovery_explain(const struct goodput_recovery *recovery,
         return;
     case GOODPUT_RECOVERY_LOST:
     case GOODPUT_RECOVERY_MISSED:
-        if (recovery->is_by_kind) {
-            explain_kind(recovery, text);
-        } else if (recovery->state == GOODPUT_RECOVERY_LOST) {
+        if (recovery->state == GOODPUT_RECOVERY_LOST) {
             explain_loss(recovery, text);
         } else {
             explain_absence(recovery, question, text);
         }
-        return;
-    case GOODPUT_RECOVERY_RARE_KIND:
-        explain_kind(recovery, text);
-        text_add(text, "; these are too few to decide, so send more of them");
         return;
     case GOODPUT_RECOVERY_NOISY:
         text_add(text, "all requests succeeded in time after the last fault, but the virtual users "
@@ -608,7 +613,7 @@ int64_t goodput_recovery_recovery_ns(const struct goodput_recovery *recovery)
     case GOODPUT_RECOVERY_FAULTY:
     case GOODPUT_RECOVERY_NO_BASELINE:
     case GOODPUT_RECOVERY_ILL:
-    case GOODPUT_RECOVERY_RARE_KIND:
+    case GOODPUT_RECOVERY_UNCLEAR:
     case GOODPUT_RECOVERY_NOISY:
         return RESULT_RECOVERY_UNKNOWN;
     }

@@ -15,8 +15,8 @@
  *         number of successes are tolerated
  * Goodput has recovered if it is back and not lost again before the load ends. After a loss, it is
  * permanently back only if it stays back longer than it did before. A fault that the scenario never
- * ends counts as over once it is injected. Each kind of operation must recover as well
- * (kind_recovery.h).
+ * ends counts as over once it is injected. These are further conditions on total goodput: the
+ * rule for recovery must hold as well (recovery_review.h).
  *
  * A fault at a random time may leave too few requests for a baseline. The second half of the
  * warm-up then belongs to the baseline, and the last timeout before the fault does not. */
@@ -24,6 +24,7 @@
 #define SQUALL_ANALYSIS_GOODPUT_RECOVERY_H
 
 #include "analysis/measure/metrics.h"
+#include "analysis/measure/recovery_review.h"
 #include "sim/base/text.h"
 
 #include <stdbool.h>
@@ -44,7 +45,7 @@ enum goodput_recovery_state {
     GOODPUT_RECOVERY_FAULTY,      /* a fault was still there at the end */
     GOODPUT_RECOVERY_NO_BASELINE, /* no request between the warm-up and the first fault */
     GOODPUT_RECOVERY_ILL,         /* the success rate was too low in that period */
-    GOODPUT_RECOVERY_RARE_KIND,   /* a kind of operation had only a few failures since */
+    GOODPUT_RECOVERY_UNCLEAR,     /* the rule for recovery is undecided */
     GOODPUT_RECOVERY_NOISY,       /* a closed load sent fewer requests, which can be chance */
 };
 
@@ -65,10 +66,11 @@ struct goodput_recovery {
     int64_t back_after_ns;      /* and the time of the recovery before that loss */
     uint32_t best_per_mille;    /* highest success rate of any tested span */
     struct metrics_sum before;  /* totals before the first fault */
-    bool is_by_kind;            /* total goodput has recovered, and `kind` decided the result */
     bool is_early_by_chance;    /* undecided, because a random fault left no baseline */
     bool is_late_by_chance;     /* a random fault ended less than within_ns before the load */
-    struct kind_recovery kind;
+    /* The rule for recovery, which is applied only if total goodput has recovered: */
+    struct recovery_terms terms;
+    struct recovery_finding finding;
 };
 
 /* The recovery criteria of an `eventually` check. */
@@ -79,6 +81,7 @@ struct goodput_recovery_question goodput_recovery_usual(const struct run_spec *s
 int64_t goodput_recovery_recovery_ns(const struct goodput_recovery *recovery);
 /* After metrics_finish. */
 struct goodput_recovery goodput_recovery_judge(const struct metrics *metrics,
+                                               const struct flows *flows,
                                                const struct goodput_recovery_question *question);
 /* True if the result is undecided. */
 bool goodput_recovery_is_open(const struct goodput_recovery *recovery);

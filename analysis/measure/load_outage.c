@@ -1,31 +1,27 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/measure/load_outage.h"
 
-#include "analysis/measure/kind_recovery.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/spec/status.h"
+#include "sim/spec/verdict.h"
 
-#define ALL_KINDS           OPERATION_KIND_COUNT
 #define BASELINE_MIN        10 /* requests */
-#define SERIES_FAILURES_MIN 3
-#define SERIES_GAP_MIN      2 /* successes between two failures of a series */
+#define SERIES_GAP_MIN      2  /* successes between two failures of a series */
 #define SERIES_GAP_MAX      50
 #define SERIES_SIGNIFICANCE 10000 /* as a reciprocal; a run has many series */
-#define LUCK_SIGNIFICANCE   50    /* likewise */
-#define STREAK_MIN          4     /* failures in a row that are no background noise */
 #define TAIL_MIN            3     /* successes that show the end of a series */
 #define KIND_DOWN_MIN       5     /* requests that show the outage of one kind */
-#define SLOW_MARGIN_NS      (250 * NS_PER_MS)
 
 /* The requests of one kind, or all of them. */
 struct stream {
-    const struct outage_request *requests;
+    const struct flow_request *requests;
     uint32_t count;
-    uint32_t kind;
+    uint32_t kind; /* kind_count: all */
+    uint32_t kind_count;
     const struct outage_times *times;
     int64_t baseline_from_ns;
-    struct kind_count baseline;
+    struct recovery_count baseline;
     int64_t slow_ns; /* a longer latency is an effect of the faults */
 };
 
@@ -33,8 +29,8 @@ struct series {
     int64_t failures; /* 0: there is none */
     int64_t requests; /* from the first failure to the last */
     int64_t gap;      /* the most successes between two failures in the reviewed period */
-    const struct outage_request *first;
-    const struct outage_request *last;
+    const struct flow_request *first;
+    const struct flow_request *last;
 };
 
 /* The successes after a series. */
@@ -43,17 +39,17 @@ struct tail {
     int64_t first_end_ns;
 };
 
-static bool is_member(const struct stream *stream, const struct outage_request *request)
+static bool is_member(const struct stream *stream, const struct flow_request *request)
 {
-    return stream->kind == ALL_KINDS || request->kind == stream->kind;
+    return stream->kind == stream->kind_count || request->labels[FLOW_KIND] == stream->kind;
 }
 
-static bool is_before(const struct stream *stream, const struct outage_request *request)
+static bool is_before(const struct stream *stream, const struct flow_request *request)
 {
     return request->end_ns < stream->times->start_ns;
 }
 
-static int64_t latency_of(const struct outage_request *request)
+static int64_t latency_of(const struct flow_request *request)
 {
     return request->end_ns - request->start_ns;
 }
@@ -73,7 +69,7 @@ static int64_t baseline_start(const struct stream *stream)
 {
     uint32_t first_success = 0;
     while (first_success < stream->count &&
-           (stream->requests[first_success].has_failed ||
+           (stream->requests[first_success].error != 0 ||
             !is_before(stream, &stream->requests[first_success]))) {
         first_success++;
     }
@@ -93,17 +89,17 @@ static int64_t baseline_start(const struct stream *stream)
 static void measure_baseline(struct stream *stream)
 {
     int64_t slowest_ns = 0;
-    stream->baseline = (struct kind_count){0};
+    stream->baseline = (struct recovery_count){0};
     for (uint32_t i = 0; i < stream->count; i++) {
-        const struct outage_request *request = &stream->requests[i];
+        const struct flow_request *request = &stream->requests[i];
         if (is_member(stream, request) && is_before(stream, request) &&
             request->start_ns >= stream->baseline_from_ns) {
             stream->baseline.judged++;
-            stream->baseline.good += request->has_failed ? 0 : 1;
-            slowest_ns = max_i64(slowest_ns, request->has_failed ? 0 : latency_of(request));
+            stream->baseline.good += request->error != 0 ? 0 : 1;
+            slowest_ns = max_i64(slowest_ns, request->error != 0 ? 0 : latency_of(request));
         }
     }
-    stream->slow_ns = 2 * slowest_ns + SLOW_MARGIN_NS;
+    stream->slow_ns = (VERDICT_UNUSUAL_FACTOR * slowest_ns) + VERDICT_SLOW_NS;
 }
 
 static struct stream stream_of_kind(const struct stream *all, uint32_t kind)
@@ -117,21 +113,21 @@ static struct stream stream_of_kind(const struct stream *all, uint32_t kind)
 /* False if the baseline shows nothing but a system that is still starting. */
 static bool has_baseline(const struct stream *stream)
 {
-    const struct kind_count baseline = stream->baseline;
+    const struct recovery_count baseline = stream->baseline;
     return stream->times->may_be_early ? baseline.good > 0 && baseline.judged >= BASELINE_MIN
                                        : baseline.judged > 0;
 }
 
 static int64_t usual_failures(const struct stream *stream)
 {
-    return has_baseline(stream) ? (int64_t)(stream->baseline.judged - stream->baseline.good) : 0;
+    return has_baseline(stream) ? stream->baseline.judged - stream->baseline.good : 0;
 }
 
 static bool has_success(const struct stream *stream)
 {
     uint32_t i = 0;
     while (i < stream->count &&
-           (!is_member(stream, &stream->requests[i]) || stream->requests[i].has_failed)) {
+           (!is_member(stream, &stream->requests[i]) || stream->requests[i].error != 0)) {
         i++;
     }
     return i < stream->count;
@@ -140,14 +136,14 @@ static bool has_success(const struct stream *stream)
 /* A load needs a success rate of 90%. One kind has fewer requests, and needs one success. */
 static bool is_unhealthy(const struct stream *stream)
 {
-    const struct kind_count baseline = stream->baseline;
-    if (stream->kind != ALL_KINDS) {
-        return usual_failures(stream) >= SERIES_FAILURES_MIN && baseline.good == 0;
+    const struct recovery_count baseline = stream->baseline;
+    if (stream->kind != stream->kind_count) {
+        return usual_failures(stream) >= VERDICT_FAILURES_MIN && baseline.good == 0;
     }
     if (!has_baseline(stream)) {
         return !stream->times->may_be_early || !has_success(stream);
     }
-    return 10 * baseline.good < 9 * baseline.judged;
+    return 100 * baseline.good < VERDICT_HEALTHY_PERCENT * baseline.judged;
 }
 
 /* -------------------------------------------------------------------------------------- series */
@@ -158,14 +154,11 @@ static bool counts(const struct stream *stream, const struct series *series)
         return false;
     }
     if (usual_failures(stream) == 0) {
-        return series->failures >= SERIES_FAILURES_MIN ||
+        return series->failures >= VERDICT_FAILURES_MIN ||
                series->first->start_ns < stream->times->end_ns;
     }
-    const struct kind_question question = {.ratio_millionths = UNITS_RATIO_ONE,
-                                           .significance = SERIES_SIGNIFICANCE};
-    const struct kind_count count = {(uint64_t)series->requests,
-                                     (uint64_t)(series->requests - series->failures)};
-    return kind_recovery_is_short(&question, count, stream->baseline);
+    const struct recovery_count count = {series->requests, series->requests - series->failures};
+    return recovery_is_worse(count, stream->baseline, SERIES_SIGNIFICANCE);
 }
 
 /* A quarter of the usual distance between failures, so that those rarely prolong a series. Two
@@ -173,7 +166,7 @@ static bool counts(const struct stream *stream, const struct series *series)
 static int64_t series_gap(const struct stream *stream)
 {
     const int64_t usual = usual_failures(stream);
-    const int64_t gap = (int64_t)stream->baseline.judged / (4 * (usual + 2));
+    const int64_t gap = stream->baseline.judged / (4 * (usual + 2));
     return usual == 0 ? SERIES_GAP_MAX : min_i64(max_i64(gap, SERIES_GAP_MIN), SERIES_GAP_MAX);
 }
 
@@ -187,7 +180,7 @@ static struct series last_series(const struct stream *stream, int64_t until_ns)
     struct series open = {0};
     int64_t successes = 0;
     for (uint32_t i = 0; i <= stream->count; i++) {
-        const struct outage_request *request = &stream->requests[i];
+        const struct flow_request *request = &stream->requests[i];
         const bool is_end = i == stream->count || request->start_ns >= until_ns;
         if (!is_end && (!is_member(stream, request) || is_before(stream, request))) {
             continue;
@@ -202,7 +195,7 @@ static struct series last_series(const struct stream *stream, int64_t until_ns)
         if (is_end) {
             break;
         }
-        if (request->has_failed) {
+        if (request->error != 0) {
             const bool is_first = open.failures++ == 0;
             open.requests += is_first ? 1 : successes + 1;
             if (!is_first && open.last->start_ns >= period_ns) {
@@ -211,7 +204,7 @@ static struct series last_series(const struct stream *stream, int64_t until_ns)
             open.first = is_first ? request : open.first;
             open.last = request;
         }
-        successes = request->has_failed ? 0 : successes + 1;
+        successes = request->error != 0 ? 0 : successes + 1;
     }
     return found;
 }
@@ -221,9 +214,9 @@ static struct tail tail_of(const struct stream *stream, const struct series *ser
                            int64_t from_ns, int64_t until_ns)
 {
     struct tail tail = {.first_end_ns = INT64_MAX};
-    const struct outage_request *request = series->failures > 0 ? series->last : stream->requests;
+    const struct flow_request *request = series->failures > 0 ? series->last : stream->requests;
     for (; request < stream->requests + stream->count; request++) {
-        if (is_member(stream, request) && !request->has_failed && request->end_ns >= from_ns &&
+        if (is_member(stream, request) && request->error == 0 && request->end_ns >= from_ns &&
             request->end_ns < until_ns) {
             tail.count++;
             tail.first_end_ns = min_i64(tail.first_end_ns, request->end_ns);
@@ -248,8 +241,8 @@ static int64_t commonest_error(const struct stream *stream, int64_t until_ns)
     uint32_t most = 0;
     int64_t error = OUTAGE_ERROR_WAITED;
     for (uint32_t i = 0; i < stream->count && stream->requests[i].start_ns < until_ns; i++) {
-        const struct outage_request *request = &stream->requests[i];
-        if (request->has_failed &&
+        const struct flow_request *request = &stream->requests[i];
+        if (request->error != 0 &&
             (until_ns == stream->times->start_ns || !is_before(stream, request))) {
             const uint32_t seen = ++tally[slot_of(request->error)];
             error = seen > most ? request->error : error;
@@ -263,28 +256,29 @@ static int64_t commonest_error(const struct stream *stream, int64_t until_ns)
 static void count_away(const struct stream *stream, struct load_outage *outage)
 {
     for (uint32_t i = 0; i < stream->count; i++) {
-        const struct outage_request *request = &stream->requests[i];
+        const struct flow_request *request = &stream->requests[i];
         const bool is_late = request->end_ns >= stream->times->end_ns;
         const bool has_waited = is_late && latency_of(request) > stream->slow_ns;
         if (is_member(stream, request) && !is_before(stream, request) &&
             request->start_ns < stream->times->end_ns &&
-            (request->has_failed || has_waited || !is_late)) {
+            (request->error != 0 || has_waited || !is_late)) {
             outage->away++;
-            outage->away_failed += request->has_failed || has_waited ? 1 : 0;
+            outage->away_hung += request->error == 0 && has_waited ? 1 : 0;
+            outage->away_failed += request->error != 0 || has_waited ? 1 : 0;
             outage->slowest_ns =
-                max_i64(outage->slowest_ns, request->has_failed ? 0 : latency_of(request));
+                max_i64(outage->slowest_ns, request->error != 0 ? 0 : latency_of(request));
         }
     }
 }
 
 static bool is_down(const struct stream *all)
 {
-    for (uint32_t kind = 0; kind <= ALL_KINDS; kind++) {
+    for (uint32_t kind = 0; kind <= all->kind_count; kind++) {
         struct stream stream = *all;
         struct load_outage counted = {0};
         stream.kind = kind;
         count_away(&stream, &counted);
-        if (counted.away >= (kind == ALL_KINDS ? 1 : KIND_DOWN_MIN) &&
+        if (counted.away >= (kind == all->kind_count ? 1 : KIND_DOWN_MIN) &&
             10 * counted.away_failed >= 9 * counted.away) {
             return true;
         }
@@ -318,16 +312,6 @@ static void judge_impact(const struct stream *all, struct load_outage *outage)
 
 /* ------------------------------------------------------------------------------------ recovery */
 
-static const struct outage_request *last_request(const struct stream *stream)
-{
-    for (uint32_t i = stream->count; i > 0; i--) {
-        if (is_member(stream, &stream->requests[i - 1])) {
-            return &stream->requests[i - 1];
-        }
-    }
-    return NULL;
-}
-
 /* True if a request failed after the service's return, or the next one was slow. Otherwise the time
  * to the next success shows only the rate of the load. */
 static bool is_recovery_delayed(const struct stream *all, const struct series *series)
@@ -338,101 +322,55 @@ static bool is_recovery_delayed(const struct stream *all, const struct series *s
         next++;
     }
     return (series->failures > 0 && series->last->end_ns >= back_ns) ||
-           (next < all->count && !all->requests[next].has_failed &&
+           (next < all->count && all->requests[next].error == 0 &&
             latency_of(&all->requests[next]) > all->slow_ns);
 }
 
-/* True if the failures after the service's return are so sparse that the system may always have
- * had them, and the baseline missed them at random. */
-static bool may_be_usual(const struct stream *stream, const struct series *series)
+/* A success that has waited beyond the deadline is late too. */
+static void judge_recovery(const struct stream *all, const struct recovery_answer *answer,
+                           struct load_outage *outage)
 {
-    const struct kind_question question = {.ratio_millionths = UNITS_RATIO_ONE,
-                                           .significance = LUCK_SIGNIFICANCE};
-    struct kind_count count = {0};
-    uint32_t streak = 0;
-    if (series->gap == 0 || usual_failures(stream) > 0 || !has_baseline(stream)) {
-        return false;
-    }
-    for (const struct outage_request *at = series->first; at <= series->last; at++) {
-        if (is_member(stream, at) && at->start_ns >= stream->times->end_ns &&
-            (count.judged > 0 || !at->has_failed)) {
-            count.judged++;
-            count.good += at->has_failed ? 0 : 1;
-            streak = at->has_failed ? streak + 1 : 0;
-        }
-    }
-    return streak < STREAK_MIN && !kind_recovery_is_short(&question, count, stream->baseline);
-}
-
-/* Only the whole load is dense enough to tell when it recovered. One kind is late only if it was
- * seen to fail after the deadline. */
-static enum outage_recovery recovery_of(const struct stream *stream, int64_t *recovery_ns)
-{
-    const struct outage_times *times = stream->times;
-    const struct outage_request *last = last_request(stream);
-    const struct series series = last_series(stream, INT64_MAX);
-    const struct tail tail = tail_of(stream, &series, times->end_ns, INT64_MAX);
-    const bool is_whole = stream->kind == ALL_KINDS;
-    if (is_unhealthy(stream)) {
-        return RECOVERY_UNHEALTHY;
-    }
-    if (last == NULL) {
-        return is_whole ? RECOVERY_UNDECIDED : RECOVERY_IN_TIME;
-    }
-    const int64_t failed_ns = series.failures > 0 ? series.last->start_ns : 0;
-    const bool is_delayed = is_whole && is_recovery_delayed(stream, &series);
-    if (failed_ns >= times->due_ns && may_be_usual(stream, &series)) {
-        return RECOVERY_UNDECIDED;
-    }
-    if (failed_ns >= times->due_ns ||
-        (is_delayed && tail.count > 0 && tail.first_end_ns > times->due_ns)) {
-        const bool is_back = shows_end(&series, tail);
-        *recovery_ns = is_back ? tail.first_end_ns - times->end_ns : -1;
-        return is_back ? RECOVERY_LATE : RECOVERY_NEVER;
-    }
-    const bool ends_badly = last->has_failed && !is_before(stream, last) &&
-                            (usual_failures(stream) == 0 || last == series.last);
-    if (ends_badly || (is_whole && (tail.count == 0 || tail.count <= series.gap))) {
-        return RECOVERY_UNDECIDED;
-    }
-    *recovery_ns = is_delayed ? tail.first_end_ns - times->end_ns : 0;
-    return RECOVERY_IN_TIME;
-}
-
-static void judge_recovery(const struct stream *all, struct load_outage *outage)
-{
-    outage->recovery = recovery_of(all, &outage->recovery_ns);
-    uint32_t failing = 0;
-    uint32_t present = 0;
-    for (uint32_t kind = 0; kind < ALL_KINDS; kind++) {
+    const struct outage_times *times = all->times;
+    const struct series series = last_series(all, times->due_ns);
+    const struct tail tail =
+        tail_of(all, &series, max_i64(times->end_ns, answer->until_ns), INT64_MAX);
+    outage->recovery = answer->state;
+    for (uint32_t kind = 0; kind <= all->kind_count; kind++) {
         const struct stream stream = stream_of_kind(all, kind);
-        int64_t own_ns = -1;
-        const enum outage_recovery own = recovery_of(&stream, &own_ns);
-        if (own > outage->recovery && outage->recovery != RECOVERY_UNHEALTHY) {
-            outage->recovery = own;
-            outage->recovery_ns = own_ns;
+        if (is_unhealthy(&stream) && (kind == all->kind_count || answer->state < RECOVERY_LATE)) {
+            outage->recovery = RECOVERY_UNHEALTHY;
         }
-        present += last_request(&stream) != NULL ? 1 : 0;
-        failing += own != RECOVERY_IN_TIME ? 1 : 0;
-        outage->kind = own != RECOVERY_IN_TIME ? kind : outage->kind;
     }
-    outage->kind = failing == 1 && present > 1 ? outage->kind : ALL_KINDS;
+    if (outage->recovery != RECOVERY_IN_TIME && outage->recovery != RECOVERY_LATE) {
+        return;
+    }
+    if (tail.count == 0) {
+        outage->recovery = RECOVERY_UNDECIDED;
+        return;
+    }
+    const bool is_delayed = answer->until_ns > 0 || is_recovery_delayed(all, &series);
+    const struct tail any = tail_of(all, &(struct series){0}, times->end_ns, INT64_MAX);
+    outage->recovery_ns = is_delayed ? tail.first_end_ns - times->end_ns : 0;
+    outage->recovery =
+        is_delayed && any.first_end_ns > times->due_ns ? RECOVERY_LATE : outage->recovery;
 }
 
-struct load_outage load_outage_of(const struct outage_request *requests, uint32_t count,
-                                  const struct outage_times *times)
+struct load_outage load_outage_of(const struct vec *requests, uint32_t kind_count,
+                                  const struct outage_times *times,
+                                  const struct recovery_answer *answer)
 {
-    static const struct outage_request none;
-    struct stream all = {.requests = count > 0 ? requests : &none,
-                         .count = count,
-                         .kind = ALL_KINDS,
+    static const struct flow_request none;
+    struct stream all = {.requests = requests->count > 0 ? requests->items : &none,
+                         .count = requests->count,
+                         .kind = kind_count,
+                         .kind_count = kind_count,
                          .times = times};
     all.baseline_from_ns = baseline_start(&all);
     measure_baseline(&all);
     const struct series series = last_series(&all, INT64_MAX);
     struct load_outage outage = {
-        .before = (int64_t)all.baseline.judged,
-        .before_failed = (int64_t)(all.baseline.judged - all.baseline.good),
+        .before = all.baseline.judged,
+        .before_failed = all.baseline.judged - all.baseline.good,
         .away_ns = times->end_ns - times->start_ns,
         .first_failure_ns =
             series.failures > 0 ? max_i64(series.first->start_ns - times->start_ns, 0) : -1,
@@ -441,7 +379,7 @@ struct load_outage load_outage_of(const struct outage_request *requests, uint32_
         .observed_ns = max_i64(times->limit_ns - times->end_ns, 0),
     };
     judge_impact(&all, &outage);
-    judge_recovery(&all, &outage);
+    judge_recovery(&all, answer, &outage);
     if (outage.recovery == RECOVERY_UNHEALTHY && outage.before_failed > 0) {
         outage.error = commonest_error(&all, times->start_ns);
     }

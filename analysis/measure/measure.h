@@ -30,6 +30,7 @@ struct measure_run {
     struct gauges gauges;
     const struct kv_history *history;  /* with the operation that is being dispatched */
     const struct freshness *freshness; /* set by its measure; NULL: not needed */
+    const struct flows *flows;         /* at the end of the run; may be NULL */
 };
 
 struct measure {

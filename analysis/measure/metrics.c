@@ -35,7 +35,6 @@ struct series_window {
     uint32_t closed;        /* of those intended in it: of closed loads */
     uint32_t cut_off;       /* of those intended in it: open at the end, for less than a time-out */
     uint32_t judged_attempts; /* of those intended in it and not cut off: all their attempts */
-    struct result_kinds kinds;
 };
 
 struct availability_window {
@@ -52,7 +51,6 @@ struct closing_operation {
     int64_t invoked;
     uint32_t load;
     uint32_t attempts;
-    enum operation_kind kind;
 };
 
 void metrics_init(struct metrics *metrics)
@@ -231,7 +229,6 @@ void metrics_on_invoke(struct metrics *metrics, const struct sq_operation *opera
     advance(metrics, operation->invoked);
     struct series_window *window = window_of_time(metrics, operation->intended);
     window->offered++;
-    window->kinds.judged[operation_kind_of(operation)]++;
     window->closed += is_closed(metrics, operation);
     availability_at(metrics, availability_index(metrics, operation->intended))->offered++;
     metrics->offered += is_counted(metrics, operation);
@@ -298,7 +295,6 @@ static void complete_ok(struct metrics *metrics, const struct sq_operation *oper
     struct series_window *intended = window_of_time(metrics, operation->intended);
     const bool is_good = latency <= patience_of(metrics, operation->load);
     intended->good += is_good;
-    intended->kinds.good[operation_kind_of(operation)] += is_good;
     intended->answered++;
     if (is_counted(metrics, operation)) {
         metrics->ok++;
@@ -323,8 +319,7 @@ static void complete_info(struct metrics *metrics, const struct sq_operation *op
     struct closing_operation closing = {.intended = operation->intended,
                                         .invoked = operation->invoked,
                                         .load = operation->load,
-                                        .attempts = operation->attempts,
-                                        .kind = operation_kind_of(operation)};
+                                        .attempts = operation->attempts};
     vec_append(&metrics->closing, &closing);
 }
 
@@ -416,7 +411,6 @@ static void forget_cut_off(struct metrics *metrics, int64_t sim_ns, struct run_r
         if (sim_ns - closing->invoked < timeout_ns) {
             struct series_window *windows = metrics->windows.items;
             windows[closing->intended / metrics->window_ns].cut_off++;
-            windows[closing->intended / metrics->window_ns].kinds.judged[closing->kind]--;
             windows[closing->intended / metrics->window_ns].judged_attempts -= closing->attempts;
         }
         if (!cut_off_has(&metrics->cut_off, closing->load, closing->intended)) {
@@ -540,7 +534,6 @@ void metrics_windows(struct metrics *metrics, struct vec *windows)
             .judged = from->offered - from->cut_off,
             .good = from->good,
             .judged_attempts = from->judged_attempts,
-            .kinds = from->kinds,
             .p50_ns = -1,
             .p99_ns = -1,
             .is_up = availability_at(metrics, availability_index(metrics, start))->is_up,
@@ -584,13 +577,6 @@ void metrics_sum_add(const struct metrics *metrics, int64_t window, struct metri
     sum->ok += one.ok;
     sum->failed += one.failed;
     sum->info += one.info;
-}
-
-struct kind_span metrics_kind_span(const struct metrics *metrics, int64_t from, int64_t until)
-{
-    const struct series_window *first = vec_at(&metrics->windows, 0);
-    return (struct kind_span){&first->kinds, sizeof(*first), from,
-                              until < metrics->windows.count ? until : metrics->windows.count};
 }
 
 void metrics_sum_take(const struct metrics *metrics, int64_t window, struct metrics_sum *sum)

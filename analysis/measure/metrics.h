@@ -19,7 +19,6 @@
 #define SQUALL_ANALYSIS_METRICS_H
 
 #include "analysis/measure/cut_off.h"
-#include "analysis/measure/kind_recovery.h"
 #include "analysis/run/result.h"
 #include "sim/spec/run.h"
 #include "squall_check.h"
@@ -118,7 +117,5 @@ struct metrics_sum {
 /* One window more, or less; one that the run has not got is empty. */
 void metrics_sum_add(const struct metrics *metrics, int64_t window, struct metrics_sum *sum);
 void metrics_sum_take(const struct metrics *metrics, int64_t window, struct metrics_sum *sum);
-/* After metrics_finish: the windows [from, until), as far as the run has them. */
-struct kind_span metrics_kind_span(const struct metrics *metrics, int64_t from, int64_t until);
 
 #endif

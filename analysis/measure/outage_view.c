@@ -1,72 +1,25 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/measure/outage_view.h"
 
-#include "analysis/measure/kind_recovery.h"
 #include "sim/base/order.h"
+#include "sim/base/units.h"
 #include "sim/spec/outage.h"
 #include "sim/spec/status.h"
 
 #include <stdio.h>
 
-#define RECORDS_MAX (UINT32_C(1) << 28)
-#define IN_FLIGHT   INT64_MAX
-
-struct record {
-    struct outage_request request;
-    uint32_t load;
-    bool is_ignored;
-};
-
 struct outage_view {
-    struct vec records; /* by operation id */
-    int64_t start_ns;   /* of the first fault; -1: none so far */
+    int64_t start_ns; /* of the first fault; -1: none so far */
     int64_t end_ns;
     uint32_t active_count;
     struct node_set replaced; /* by a recreation or a deletion */
 };
 
-static void init(void *state)
-{
-    vec_init(&((struct outage_view *)state)->records, sizeof(struct record), RECORDS_MAX);
-}
-
-static void release(void *state)
-{
-    vec_release(&((struct outage_view *)state)->records);
-}
-
 static bool begin(struct measure *measure)
 {
     struct outage_view *view = measure->state;
-    vec_clear(&view->records);
-    *view = (struct outage_view){.records = view->records, .start_ns = -1};
+    *view = (struct outage_view){.start_ns = -1};
     return measure->run->spec->outage != NULL;
-}
-
-static void on_invoke(struct measure *measure, const struct sq_operation *operation)
-{
-    struct outage_view *view = measure->state;
-    ASSERT(operation->id == view->records.count);
-    const struct record record = {.request = {.start_ns = operation->intended,
-                                              .end_ns = IN_FLIGHT,
-                                              .kind = (uint8_t)operation_kind_of(operation)},
-                                  .load = operation->load};
-    vec_append(&view->records, &record);
-}
-
-/* At the time limit squall heals all faults and starts all nodes, so later responses show nothing.
- * A transaction that conflicts with another is neither a success nor a sign of an outage. */
-static void on_complete(struct measure *measure, const struct sq_operation *operation)
-{
-    struct outage_view *view = measure->state;
-    struct record *record = vec_at(&view->records, (uint32_t)operation->id);
-    if (operation->completed < measure->run->spec->limit_ns) {
-        const bool is_http = status_failure_of(operation) >= SQ_STATUS_COUNT;
-        record->request.end_ns = operation->completed;
-        record->request.has_failed = !sq_is_answered(operation);
-        record->request.error = is_http ? (int32_t)operation->result : (int32_t)operation->status;
-        record->is_ignored = operation->kind == SQ_KV_STEPS && operation->status == SQ_E_CONFLICT;
-    }
 }
 
 /* A fault that the scenario never ends counts as over once it is injected. */
@@ -118,61 +71,56 @@ static bool times_of(const struct measure *measure, sq_time now, struct outage_t
     return view->start_ns >= 0 && view->start_ns < limit_ns;
 }
 
-/* A page that stays different may be an error message, or rightly new. If the load recovers apart
- * from such pages, they are no evidence against the service that was away either. */
-static void doubt_changed_pages(struct vec *requests, const struct outage_times *times,
-                                struct load_outage *outage)
+struct recovery_terms outage_view_terms(const struct measure_run *run,
+                                        const struct outage_times *times)
 {
-    bool has_changed = false;
-    for (uint32_t i = 0; i < requests->count; i++) {
-        struct outage_request *request = vec_at(requests, i);
-        if (request->has_failed && request->error == SPEC_HTTP_CHANGED_CONTENT) {
-            request->has_failed = false;
-            has_changed = true;
-        }
-    }
-    const struct load_outage rest = load_outage_of(requests->items, requests->count, times);
-    if (has_changed && rest.recovery < RECOVERY_LATE) {
-        *outage = rest;
-        outage->recovery = RECOVERY_UNDECIDED;
-        outage->recovery_ns = -1;
-        outage->impact = rest.impact >= IMPACT_PARTIAL ? rest.impact : IMPACT_NO_REQUEST;
-        outage->has_changed_page = true;
-    }
+    return (struct recovery_terms){.spec = run->spec,
+                                   .flows = run->flows,
+                                   .start_ns = times->start_ns,
+                                   .end_ns = times->end_ns,
+                                   .due_ns = times->due_ns,
+                                   .ratio_millionths = UNITS_RATIO_ONE,
+                                   .is_check = true};
 }
 
-/* A request that is in flight at the end has failed if it has waited for a timeout, or beyond the
- * whole time that a recovery may take. The other ones are left out. */
+/* At the time limit squall heals all faults, so later responses show nothing. A request that is in
+ * flight then has failed if it has waited for a timeout, or beyond the whole time that a recovery
+ * may take. A page that stays different may be an error message, or rightly new. */
 static bool review_load(const struct measure *measure, uint32_t load,
                         const struct outage_times *times, struct load_outage *outage)
 {
-    const struct outage_view *view = measure->state;
     const struct run_spec *spec = measure->run->spec;
     const struct spec_load *own = &spec->loads[load];
-    if (spec_is_detector(spec, load) || spec_load_end(own) <= times->start_ns) {
+    if (!recovery_judges_load(spec, load) || spec_load_end(own) <= times->start_ns) {
         return false;
     }
+    const struct recovery_terms terms = outage_view_terms(measure->run, times);
+    const struct recovery_finding finding = recovery_of_load(&terms, load);
+    const bool has_changed_page =
+        finding.answer.state >= RECOVERY_LATE && finding.answer.error == SPEC_HTTP_CHANGED_CONTENT;
+    const int64_t patience_ns = min_i64(own->client.timeout_ns, times->due_ns - times->end_ns);
     struct vec requests;
-    vec_init(&requests, sizeof(struct outage_request), RECORDS_MAX);
-    for (uint32_t i = 0; i < view->records.count; i++) {
-        const struct record *record = vec_at(&view->records, i);
-        struct outage_request request = record->request;
-        const bool is_open = request.end_ns == IN_FLIGHT;
-        const bool is_overdue = times->limit_ns - request.start_ns >=
-                                min_i64(own->client.timeout_ns, spec->outage->within_ns);
-        if (record->load != load || record->is_ignored || (is_open && !is_overdue)) {
-            continue;
-        }
+    vec_init(&requests, sizeof(struct flow_request), UINT32_MAX);
+    for (uint32_t i = 0; finding.flow != NULL && i < finding.flow->requests.count; i++) {
+        struct flow_request request = *(struct flow_request *)vec_at(&finding.flow->requests, i);
+        const bool is_open = request.end_ns >= terms.flows->until_ns;
         if (is_open) {
             request.end_ns = times->limit_ns;
             request.error = SQ_E_TIMEOUT;
-            request.has_failed = true;
+        } else if (has_changed_page && request.error == SPEC_HTTP_CHANGED_CONTENT) {
+            request.error = 0;
         }
-        vec_append(&requests, &request);
+        if (is_open ? times->limit_ns - request.start_ns >= patience_ns
+                    : request.error != SQ_E_CONFLICT) {
+            vec_append(&requests, &request);
+        }
     }
-    *outage = load_outage_of(requests.items, requests.count, times);
-    if (outage->recovery >= RECOVERY_LATE) {
-        doubt_changed_pages(&requests, times, outage);
+    *outage = load_outage_of(&requests, recovery_kind_count(own), times, &finding.answer);
+    if (has_changed_page && outage->recovery >= RECOVERY_LATE) {
+        outage->recovery = RECOVERY_UNDECIDED;
+        outage->recovery_ns = -1;
+        outage->impact = outage->impact >= IMPACT_PARTIAL ? outage->impact : IMPACT_NO_REQUEST;
+        outage->has_changed_page = true;
     }
     vec_release(&requests);
     return true;
@@ -213,11 +161,7 @@ static void finish(struct measure *measure, sq_time now, struct run_result *resu
 }
 
 const struct measure_ops measure_outage_view = {.state_size = sizeof(struct outage_view),
-                                                .init = init,
-                                                .release = release,
                                                 .begin = begin,
-                                                .on_invoke = on_invoke,
-                                                .on_complete = on_complete,
                                                 .on_fault = on_fault,
                                                 .on_life = on_life,
                                                 .finish = finish};

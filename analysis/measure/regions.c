@@ -166,7 +166,8 @@ static void finish(struct measure *measure, sq_time now, struct run_result *resu
     for (struct place *place = regions->used; place != NULL; place = place->next) {
         result_clear(own);
         metrics_finish(&place->metrics, now, own);
-        const struct goodput_recovery recovery = goodput_recovery_judge(&place->metrics, &question);
+        const struct goodput_recovery recovery =
+            goodput_recovery_judge(&place->metrics, measure->run->flows, &question);
         struct result_region *region = vec_push(&result->regions);
         result_copy_text(region->name, sizeof(region->name), spec->regions[place->region - 1].name);
         region->offered = own->offered;

@@ -19,9 +19,15 @@ static bool has_damaged_data(const struct outage_case *outage)
     return outage->data == DATA_DAMAGED;
 }
 
+static bool has_hidden_failure(const struct outage_case *outage)
+{
+    return outage->slowest != NULL && outage->slowest->spec == NULL;
+}
+
 static bool has_not_recovered(const struct outage_case *outage)
 {
-    return outage->slowest != NULL && outage->slowest->worst.recovery >= RECOVERY_LATE;
+    return outage->slowest != NULL && outage->slowest->worst.recovery >= RECOVERY_LATE &&
+           !has_hidden_failure(outage);
 }
 
 static bool has_dropped_requests(const struct outage_case *outage)
@@ -189,6 +195,7 @@ bool answer_outages(struct answering *answering)
     const char *damaged = list_cases(answering, &review, has_damaged_data);
     const char *stuck = list_cases(answering, &review, has_not_recovered);
     const char *failed = list_cases(answering, &review, has_failed_service);
+    const char *hidden = list_cases(answering, &review, has_hidden_failure);
     if (lost != NULL) {
         answer_say(answering, "acknowledged writes were lost in %s", lost);
     }
@@ -200,6 +207,10 @@ bool answer_outages(struct answering *answering)
     }
     if (stuck != NULL) {
         answer_say(answering, "requests did not recover in time after %s", stuck);
+    }
+    if (hidden != NULL) {
+        answer_say(answering, "the loads recovered, but a node or its traffic did not, after %s",
+                   hidden);
     }
     cite_failures(answering, failed != NULL);
     say_dropped_requests(answering, &review);

@@ -216,6 +216,14 @@ static void say_recovered(struct answering *answering, const struct subset *subs
                         : "it recovered",
                (long long)subset->matching, answer_total(answering, subset->runs),
                subset->matching > 1 ? "on average " : "", time);
+    const struct spec_metastability *asked =
+        &answering->judging->asked->cells[slowest].spec->metastability;
+    if (asked->is_within_required && cells[slowest].fail > 0 &&
+        cells[slowest].arms.recovery_s * 1e9 > (double)asked->within_ns) {
+        cite(answering, subset);
+        answer_say(answering, "that is too late, because the scenario allows %s",
+                   seconds(answering, (double)asked->within_ns / 1e9));
+    }
 }
 
 bool answer_recovery(struct answering *answering)

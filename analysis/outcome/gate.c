@@ -53,6 +53,9 @@ static bool on_row(void *context, const struct results_row *row)
     struct gate_loader *loader = context;
     const struct asked_seeds *seeds = loader->seeds;
     struct gate_run run = {.class = tally_class(row->values[1].text, row->values[2].text)};
+    if (run.class == TALLY_STABLE && row->values[3].integer != 0) {
+        run.class = TALLY_STUCK; /* it recovered later than `within` */
+    }
     if (seeds->find(seeds->context, strtoull(row->values[0].text, NULL, 16), &run.index) &&
         run.index < seeds->count) {
         vec_append(&loader->runs, &run);
@@ -81,7 +84,8 @@ bool gate_judge(struct results *results, const struct run_spec *spec, int64_t ce
     struct gate_loader loader = {.seeds = seeds};
     vec_init(&loader.runs, sizeof(struct gate_run), UINT32_MAX);
     const bool is_fine = results_query_id(results,
-                                          "SELECT r.seed, m.verdict, a.outcome FROM run r JOIN "
+                                          "SELECT r.seed, m.verdict, a.outcome, "
+                                          "r.reason='verdict' FROM run r JOIN "
                                           "metastability m USING(run_id) LEFT JOIN arm a ON "
                                           "a.run_id=r.run_id AND a.arm='doubled' WHERE "
                                           "r.cell_id=CAST(?1 AS INTEGER)",

@@ -124,6 +124,9 @@ static const char *recovery_clause(struct arena *arena, const struct outage_load
     if (recovery < RECOVERY_LATE) {
         return "the recovery is unknown";
     }
+    if (slowest->spec == NULL) {
+        return "a node or its traffic never recovered";
+    }
     return arena_printf(arena, "the load %s %s", slowest->spec->name,
                         recovery == RECOVERY_NEVER
                             ? "never recovered"

@@ -67,6 +67,11 @@ const char *outage_away_phrase(struct arena *arena, const struct load_outage *ou
     if (outage->recovery == RECOVERY_UNHEALTHY) {
         return "failed before";
     }
+    const long long errors = outage->away_failed - outage->away_hung;
+    if (outage->impact >= IMPACT_PARTIAL && errors > 0 && outage->away_hung > errors) {
+        return arena_printf(arena, "%.0f%% hung, %lld failed",
+                            100.0 * (double)outage->away_hung / (double)outage->away, errors);
+    }
     if (outage->impact >= IMPACT_PARTIAL && outage->away > 0) {
         return arena_printf(arena, "%.0f%% %s",
                             fmax(100.0 * (double)outage->away_failed / (double)outage->away, 1),

@@ -283,6 +283,11 @@ static void find_slowest(const struct check_row *check, struct outage_case *outa
             outage->slowest = load;
         }
     }
+    if (is_violated && outage->slowest != NULL && outage->slowest->worst.recovery < RECOVERY_LATE) {
+        static const struct outage_load hidden = {
+            .worst = {.recovery = RECOVERY_NEVER, .recovery_ns = -1}};
+        outage->slowest = &hidden;
+    }
 }
 
 static struct outage_case *load_cases(struct judging *judging)

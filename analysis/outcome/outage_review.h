@@ -42,10 +42,11 @@ struct outage_case {
     const struct run_spec *spec;
     enum spec_outage_kind kind;
     bool is_of_job;
-    bool has_broken_service;           /* at the end of a run, even if all requests succeeded */
-    const char *setting;               /* its label without the case: "nodes=3" or "" */
-    struct outage_load *loads;         /* as in the spec */
-    const struct outage_load *slowest; /* to recover; NULL: no load was measured */
+    bool has_broken_service;   /* at the end of a run, even if all requests succeeded */
+    const char *setting;       /* its label without the case: "nodes=3" or "" */
+    struct outage_load *loads; /* as in the spec */
+    /* To recover; NULL: no load was measured. Without a `spec`, it stands for a node or a hop. */
+    const struct outage_load *slowest;
     enum outage_data data;
     const char *other_failure; /* a failed check that is about neither recovery nor data; or NULL */
     bool *calls;               /* by calling and called group */

@@ -86,7 +86,7 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
 static bool is_observed(const struct asked *asked)
 {
     uint32_t i = 0;
-    while (i < asked->cell_count && !part_is_observed(asked->cells[i].spec)) {
+    while (i < asked->cell_count && !part_has_user_code(asked->cells[i].spec)) {
         i++;
     }
     return i < asked->cell_count;
@@ -96,7 +96,14 @@ static void load(struct testing *testing)
 {
     struct judging *judging = testing->judging;
     judging->context = testing;
-    if (is_observed(judging->asked)) {
+    /* With min() as the only such aggregate, SQLite takes `text` from the row of that minimum. */
+    judging_ask(judging,
+                "SELECT r.cell_id, t.kind, t.subject, count(DISTINCT run_id), "
+                "count(DISTINCT iif(r.verdict='pass', run_id, NULL)), "
+                "min((r.verdict<>'pass')||r.seed), t.text FROM note t CROSS JOIN run r "
+                "USING(run_id) GROUP BY 1, 2, 3",
+                take_note);
+    if (is_observed(judging->asked) || testing->notes.count > 0) {
         judging_ask(judging,
                     "SELECT r.cell_id, m.name, CAST(total(m.value) AS INTEGER), "
                     "CAST(max(m.value) AS INTEGER), sum(r.verdict='pass'), "
@@ -105,13 +112,6 @@ static void load(struct testing *testing)
                     "GROUP BY 1, 2 ORDER BY 1, 2",
                     take_observation);
     }
-    /* With min() as the only such aggregate, SQLite takes `text` from the row of that minimum. */
-    judging_ask(judging,
-                "SELECT r.cell_id, t.kind, t.subject, count(DISTINCT run_id), "
-                "count(DISTINCT iif(r.verdict='pass', run_id, NULL)), "
-                "min((r.verdict<>'pass')||r.seed), t.text FROM note t CROSS JOIN run r "
-                "USING(run_id) GROUP BY 1, 2, 3",
-                take_note);
     judging->context = NULL;
     for (uint32_t i = 0; i < judging->claims.count; i++) {
         const struct outcome_claim *claim = vec_at(&judging->claims, i);

@@ -4,6 +4,7 @@
 #include "analysis/outcome/tested_part.h"
 
 #include "analysis/check/evidence.h"
+#include "analysis/measure/recovery_review.h"
 #include "analysis/outcome/answer.h"
 #include "analysis/outcome/tested.h"
 #include "sim/base/base.h"
@@ -224,6 +225,37 @@ static void describe_faults(struct testing *testing)
     add_line(testing, "faults", &listing);
 }
 
+/* cell, percent */
+static void take_unseen(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    (void)cell;
+    *(int64_t *)judging->context = max_i64(*(int64_t *)judging->context, row->values[1].integer);
+}
+
+/* The figure is that of the best run of the worst configuration. */
+static void describe_recovery(struct testing *testing)
+{
+    struct judging *judging = testing->judging;
+    int64_t percent = 0;
+    if (judging->outcome->failing > 0 || testing->notes.count > 0) {
+        return;
+    }
+    judging->context = &percent;
+    judging_ask(judging,
+                "SELECT r.cell_id, CAST(min(m.value) AS INTEGER) FROM run r CROSS JOIN metric m ON "
+                "m.run_id=r.run_id AND m.name='" RECOVERY_METRIC_UNSEEN
+                "' WHERE r.verdict='pass' GROUP BY 1",
+                take_unseen);
+    judging->context = NULL;
+    if (percent > 0) {
+        judging_observation(
+            judging, "recovery",
+            arena_printf(testing->arena,
+                         "a lasting failure of up to %lld%% of a load could have gone unseen",
+                         (long long)percent));
+    }
+}
+
 /* ----------------------------------------------------------------------- checks and thresholds */
 
 static void describe_checks(struct testing *testing)
@@ -314,6 +346,7 @@ void testing_describe(struct testing *testing)
 {
     describe_requests(testing);
     describe_faults(testing);
+    describe_recovery(testing);
     describe_checks(testing);
     describe_thresholds(testing);
     describe_programs(testing);

@@ -4,8 +4,6 @@
  * policies. The claims for those that sent or received nothing come from calls.c. */
 #include "analysis/outcome/tested_part.h"
 
-#include "sim/spec/verdict.h"
-
 #include <string.h>
 
 /* Faults that squall chose can make fewer requests of one kind fail at random. */
@@ -74,29 +72,13 @@ static int64_t longest_of(struct testing *testing, const struct part *part,
     return seen != NULL ? seen->max : 0;
 }
 
-/* True if a passing run ended in an outage of these requests. It proves nothing if it is hardly
- * longer than one from which the system was seen to recover. */
+/* True if a passing run ended in an outage of these requests that no other run excuses. */
 static bool has_stopped(struct testing *testing, struct part *part, const struct spec_load *load)
 {
     const struct part_note *note = testing_explain(testing, part);
     return note != NULL && note->passes > 0 &&
-           longest_of(testing, part, load, PART_LOAD_STOPPED) / 5 >
-               longest_of(testing, part, load, PART_LOAD_ENDED) / 4;
-}
-
-/* Built-in models record no outages. Without any criterion, a system must still recover from
- * faults that end. */
-static bool never_recovers(const struct outcome_cell *cell, const struct run_spec *spec)
-{
-    bool is_unchecked =
-        spec->check_count + spec->threshold_count == 0 && !spec->metastability.is_asked;
-    for (uint32_t i = 0; i < spec->fault_count; i++) {
-        const struct spec_fault *fault = &spec->faults[i];
-        is_unchecked =
-            is_unchecked && fault->has_at && !fault->has_no_end &&
-            dist_mean(&fault->duration) <= spec->limit_ns - fault->at_ns - VERDICT_GRACE_NS;
-    }
-    return is_unchecked && cell->struck > 0 && cell->recovered + cell->unclear == 0;
+           part_outlasts(longest_of(testing, part, load, PART_LOAD_STOPPED),
+                         longest_of(testing, part, load, PART_LOAD_ENDED));
 }
 
 /* True for a spike on top of another load, which is meant to overload their target. */
@@ -169,10 +151,6 @@ void observe_load(struct testing *testing, struct part *part, const struct run_s
     const struct calls calls = calls_of(testing->judging, part, spec);
     if (silent != NULL && strcmp(silent->topic, "load") == 0) {
         testing_adopt(part, silent, false);
-    } else if (calls.succeeded > 0 && seen == NULL && never_recovers(cell, spec)) {
-        part->gap = arena_printf(testing->arena, "the goodput of the load '%s' never recovered",
-                                 part->name);
-        part->remedy = "raise time.limit, or add a threshold on 'success' or 'recovery'";
     } else if (calls.succeeded > 0 || (calls.sent == 0 && seen != NULL && seen->sum > 0)) {
         part->state = has_stopped(testing, part, load) ? PART_UNTESTED : PART_CLEARED;
         part->remedy = OUTAGE_REMEDY;

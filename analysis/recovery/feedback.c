@@ -4,6 +4,7 @@
  * directly. */
 #include "analysis/recovery/feedback.h"
 
+#include "analysis/recovery/trigger.h"
 #include "analysis/run/usage_names.h"
 
 #include <math.h>
@@ -194,18 +195,21 @@ static void add_utilization(struct run_result *result, uint32_t index, struct pe
     }
 }
 
-static bool is_trigger(const struct run_spec *spec, const char *name)
+/* A backlog that approaches a new steady level shrinks ever more slowly. */
+bool feedback_is_draining(const struct run_result *run, int64_t since_ns)
 {
-    bool is_found = false;
-    for (uint32_t i = 0; i < spec->fault_count; i++) {
-        is_found |= spec->faults[i].is_trigger &&
-                    strncmp(spec->faults[i].name, name, RESULT_NAME_SIZE - 1) == 0;
+    const int64_t quarter_ns = (run->sim_ns - since_ns) / 4;
+    double backlog[3] = {0};
+    for (uint32_t i = 0; i < run->hops.count; i++) {
+        for (int64_t k = 0; k < 3; k++) {
+            const int64_t from_ns = since_ns + ((k + 1) * quarter_ns);
+            backlog[k] +=
+                fmax(sums_of(run, i, (struct period){from_ns, from_ns + quarter_ns}).in_flight, 0);
+        }
     }
-    for (uint32_t i = 0; i < spec->load_count; i++) {
-        is_found |= spec->loads[i].is_trigger &&
-                    strncmp(spec->loads[i].name, name, RESULT_NAME_SIZE - 1) == 0;
-    }
-    return is_found;
+    return backlog[2] > 1 && backlog[1] > (GROWTH * backlog[2]) + 1 &&
+           backlog[0] > (GROWTH * backlog[1]) + 1 &&
+           backlog[0] * backlog[2] < backlog[1] * backlog[1];
 }
 
 void feedback_measure(const struct run_spec *spec, struct run_result *result)
@@ -215,15 +219,9 @@ void feedback_measure(const struct run_spec *spec, struct run_result *result)
         (arm->outcome != ARM_STUCK && arm->outcome != ARM_DEGRADED)) {
         return;
     }
-    struct period periods[2] = {{spec->warmup_ns, spec->warmup_ns},
-                                {arm->since_ns, spec->limit_ns}};
-    for (uint32_t i = 0; i < result->faults.count; i++) {
-        const struct result_fault *fault = vec_at(&result->faults, i);
-        if (is_trigger(spec, fault->name)) {
-            periods[0].until_ns = fault->start_ns;
-            break;
-        }
-    }
+    /* A paused node receives its waiting requests in the window in which the trigger ends. */
+    const struct period periods[2] = {{spec->warmup_ns, trigger_of(spec, result).start_ns},
+                                      {arm->since_ns + 1, spec->limit_ns}};
     for (uint32_t i = 0; i < result->hops.count; i++) {
         const struct result_hop *hop = vec_at(&result->hops, i);
         /* Traffic within a group, such as replication, has no requests that it could multiply. */

@@ -16,7 +16,10 @@
 #include "analysis/recovery/metastability.h"
 
 #include "analysis/measure/metrics.h"
+#include "analysis/measure/recovery_rule.h"
+#include "analysis/recovery/feedback.h"
 #include "analysis/recovery/mitigation_text.h"
+#include "analysis/recovery/trigger.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
@@ -44,8 +47,8 @@ const char *metastability_description(const char *name)
         "such as load shedding",
         "the system recovers only partly from a temporary fault or load spike",
         "the system cannot serve the load even when no temporary fault or load spike is injected",
-        "the system does not recover, and squall could not determine whether a mitigation would "
-        "end the overload",
+        "the system recovers later than 'metastability.within', or it does not recover and squall "
+        "could not determine whether a mitigation would end the overload",
         "the system gets a different verdict than the scenario lists in 'expect.verdicts'. A "
         "verdict, such as 'stable' or 'metastable', says whether the system recovers from a "
         "temporary overload",
@@ -59,25 +62,6 @@ const char *metastability_description(const char *name)
 }
 
 /* ------------------------------------------------------------------------------------- deriving */
-
-static void leave_trigger_out(const struct run_spec *spec, struct arena *arena,
-                              struct run_spec *derived)
-{
-    derived->faults = arena_alloc_array(arena, spec->fault_count + 1, sizeof(*derived->faults));
-    derived->fault_count = 0;
-    for (uint32_t i = 0; i < spec->fault_count; i++) {
-        if (!spec->faults[i].is_trigger) {
-            derived->faults[derived->fault_count++] = spec->faults[i];
-        }
-    }
-    derived->loads = arena_alloc_array(arena, spec->load_count + 1, sizeof(*derived->loads));
-    for (uint32_t i = 0; i < spec->load_count; i++) {
-        derived->loads[i] = spec->loads[i];
-        if (spec->loads[i].is_trigger) {
-            derived->loads[i].duration_ns = 0;
-        }
-    }
-}
 
 static void add_restart(const struct run_spec *spec, struct arena *arena, struct run_spec *derived)
 {
@@ -113,11 +97,12 @@ void metastability_derive(const struct run_spec *spec, enum run_arm arm, struct 
     if (arm == ARM_TRIGGER) {
         return;
     }
+    if (arm == ARM_CONTROL) {
+        trigger_leave_out(spec, arena, derived);
+    }
     derived->check_count = 0;
     derived->limit_ns = 2 * spec->limit_ns;
-    if (arm == ARM_CONTROL) {
-        leave_trigger_out(spec, arena, derived);
-    } else if (arm == ARM_PROBE) {
+    if (arm == ARM_PROBE) {
         derived->limit_ns = probe_end(spec) + asked->within_ns + 2 * asked->hold_ns;
         derived->relief = (struct spec_relief){
             .from_ns = spec->limit_ns,
@@ -242,50 +227,6 @@ static int64_t find_healthy(const struct spec_metastability *asked, const struct
 /* -------------------------------------------------------------------------------------- outcomes
  */
 
-/* When the trigger was over in this run. */
-struct trigger {
-    int64_t end_ns;
-    bool has_struck;
-    bool is_over;
-};
-
-static bool is_trigger(const struct run_spec *spec, const char *name, bool *is_endless)
-{
-    *is_endless = false;
-    for (uint32_t i = 0; i < spec->fault_count; i++) {
-        if (strncmp(spec->faults[i].name, name, RESULT_NAME_SIZE - 1) == 0 &&
-            spec->faults[i].is_trigger) {
-            *is_endless = spec->faults[i].has_no_end;
-            return true;
-        }
-    }
-    for (uint32_t i = 0; i < spec->load_count; i++) {
-        if (strncmp(spec->loads[i].name, name, RESULT_NAME_SIZE - 1) == 0 &&
-            spec->loads[i].is_trigger) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static struct trigger trigger_of(const struct run_spec *spec, const struct run_result *run)
-{
-    struct trigger trigger = {0, false, run->fault_total <= run->faults.count};
-    for (uint32_t i = 0; i < run->faults.count; i++) {
-        const struct result_fault *fault = vec_at(&run->faults, i);
-        bool is_endless;
-        if (!is_trigger(spec, fault->name, &is_endless)) {
-            continue;
-        }
-        bool is_active = fault->end_ns == INT64_MAX;
-        int64_t end_ns = is_endless || is_active ? fault->start_ns : fault->end_ns;
-        trigger.has_struck = true;
-        trigger.is_over = trigger.is_over && (is_endless || !is_active);
-        trigger.end_ns = end_ns > trigger.end_ns ? end_ns : trigger.end_ns;
-    }
-    return trigger;
-}
-
 /* The control arm over the same time as the windows of `series` from `from` on. A probe arm can
  * outlast the control arm. It is then compared with an equally long span at the control's end. */
 static struct window_sum sum_of_control(const struct series *control, const struct series *series,
@@ -364,6 +305,18 @@ static void judge_failed_probe(const struct run_spec *spec, const struct series 
     }
 }
 
+/* If the control exceeds `timeouts` too, that limit applies to the further timeouts. */
+static int64_t find_recovery(const struct run_spec *spec, const struct series *series,
+                             const struct series *control, int64_t since_ns)
+{
+    struct spec_metastability asked = spec->metastability;
+    const struct window_sum usual =
+        sum_of(control, windows_of(control, spec->warmup_ns), control->count);
+    const uint64_t share = usual.attempts > 0 ? ((wide)usual.timeouts << 32) / usual.attempts : 0;
+    asked.timeouts_max += share > asked.timeouts_max ? share : 0;
+    return find_healthy(&asked, series, since_ns, series->count * series->window_ns);
+}
+
 /* `control`: of the control arm; empty for the trigger arm, which is judged before it. */
 static void judge_recovery(const struct run_spec *spec, const struct run_result *run,
                            const struct series *series, const struct series *control,
@@ -374,14 +327,22 @@ static void judge_recovery(const struct run_spec *spec, const struct run_result 
     int64_t horizon_ns = (int64_t)series->count * series->window_ns;
     bool is_probe = arm->arm == ARM_PROBE;
     arm->since_ns = is_probe ? probe_end(spec) : trigger.end_ns;
-    if (!trigger.has_struck || !trigger.is_over || arm->since_ns >= horizon_ns) {
+    if (!trigger.has_begun || !trigger.is_over || arm->since_ns >= horizon_ns) {
         arm->outcome = ARM_CUT;
         return;
     }
     arm->looked_ns = horizon_ns - arm->since_ns;
-    int64_t at_ns = find_healthy(asked, series, arm->since_ns, horizon_ns);
+    int64_t at_ns = find_recovery(spec, series, control, arm->since_ns);
+    if (at_ns >= 0 && run->lag.until_ns > at_ns + asked->hold_ns) {
+        at_ns = windows_of(series, run->lag.until_ns) * series->window_ns;
+    }
     bool is_late = arm->arm != ARM_DOUBLED && at_ns - arm->since_ns > asked->within_ns;
-    if (at_ns >= 0 && !is_late && is_well_at_end(asked, series, at_ns)) {
+    const bool is_well = at_ns >= 0 && !is_late && is_well_at_end(asked, series, at_ns);
+    if (is_well && run->lag.state == RECOVERY_UNDECIDED && arm->arm == ARM_DOUBLED) {
+        arm->outcome = ARM_CUT;
+        return;
+    }
+    if (is_well && run->lag.state == RECOVERY_IN_TIME) {
         arm->outcome = ARM_RECOVERED;
         arm->after_ns = at_ns - arm->since_ns;
         return;
@@ -390,48 +351,6 @@ static void judge_recovery(const struct run_spec *spec, const struct run_result 
     if (is_probe) {
         judge_failed_probe(spec, series, arm);
     }
-}
-
-static struct kind_span kinds_in(const struct series *series, int64_t from_ns)
-{
-    return (struct kind_span){series->count > 0 ? &window_at(series, 0)->kinds : NULL,
-                              series->stride, windows_of(series, from_ns), series->count};
-}
-
-/* `arm` and the control have been added to `result`. */
-static struct kind_recovery kinds_of(const struct run_spec *spec, const struct run_result *result,
-                                     const struct result_arm *arm)
-{
-    const struct spec_metastability *asked = &spec->metastability;
-    const struct series series = series_of_arm(result, arm->arm);
-    const struct series control = series_of_arm(result, ARM_CONTROL);
-    const int64_t healthy_ns = find_healthy(asked, &series, arm->since_ns, INT64_MAX);
-    return kind_recovery_judge(&(struct kind_question){
-        .baseline = kinds_in(&control, spec->warmup_ns),
-        .after = kinds_in(&series, healthy_ns >= 0 ? healthy_ns : arm->since_ns),
-        .hold = windows_of(&series, asked->hold_ns),
-        .final_from = series.count - windows_of(&series, asked->within_ns),
-        .ratio_millionths = asked->ratio_millionths,
-        .significance = arm->arm == ARM_TRIGGER ? KIND_RECOVERY_SCREENING : KIND_RECOVERY_VERDICT});
-}
-
-static void judge_kinds(const struct run_spec *spec, const struct run_result *result,
-                        struct result_arm *arm)
-{
-    if (arm->outcome != ARM_RECOVERED) {
-        return;
-    }
-    const struct kind_recovery kinds = kinds_of(spec, result, arm);
-    const int64_t at_ns = kinds.window * series_of_arm(result, arm->arm).window_ns;
-    const bool is_late =
-        arm->arm != ARM_DOUBLED && at_ns - arm->since_ns > spec->metastability.within_ns;
-    if (kinds.state == KIND_RECOVERED && !is_late) {
-        arm->after_ns = at_ns - arm->since_ns;
-        return;
-    }
-    arm->outcome =
-        kinds.state == KIND_UNDECIDED && arm->arm == ARM_DOUBLED ? ARM_CUT : ARM_DEGRADED;
-    arm->after_ns = RESULT_RECOVERY_NEVER;
 }
 
 void metastability_add_arm(const struct run_spec *spec, enum run_arm arm,
@@ -469,8 +388,11 @@ void metastability_add_arm(const struct run_spec *spec, enum run_arm arm,
                        is_stuck(&spec->metastability, &before, &control, trigger->since_ns);
         trigger->outcome = is_down ? ARM_STUCK : trigger->outcome;
     }
-    if (arm != ARM_TRIGGER) {
-        judge_kinds(spec, result, arm == ARM_CONTROL ? trigger : made);
+    if (arm == ARM_DOUBLED) {
+        result->lag = run->lag;
+        if (made->outcome == ARM_STUCK && feedback_is_draining(run, made->since_ns)) {
+            result->lag.state = RECOVERY_LATE;
+        }
     }
 }
 
@@ -518,6 +440,9 @@ bool metastability_has_probe(const struct run_spec *spec, const struct run_resul
     const struct result_arm *stuck = result_arm_find(result, ARM_DOUBLED);
     const enum spec_probe probe = spec->metastability.probe;
     ASSERT(stuck != NULL);
+    if (result->lag.state == RECOVERY_LATE) {
+        return false; /* a mitigation would get the credit for a backlog that drains by itself */
+    }
     if (probe == SPEC_PROBE_RETRIES_OFF && has_programs(spec)) {
         return stuck->attempts > stuck->offered;
     }
@@ -641,26 +566,19 @@ static bool is_unlabelled(const struct run_result *result)
            outcome_of(result, ARM_DOUBLED) == ARM_STUCK;
 }
 
-/* The kind of operation that has not recovered although another kind has. Its state is
- * KIND_RECOVERED if there is none. */
-static struct kind_recovery lagging_kind(const struct run_spec *spec,
-                                         const struct run_result *result)
+/* The run recovered by itself, but later than the scenario demands. */
+static bool is_overdue(const struct run_spec *spec, const struct run_result *result)
 {
-    const struct kind_recovery none = {.state = KIND_RECOVERED};
-    const struct result_arm *arm = result_arm_find(result, ARM_DOUBLED);
-    if (arm == NULL || arm->looked_ns == 0) {
-        return none;
-    }
-    const struct kind_recovery kinds = kinds_of(spec, result, arm);
-    const enum kind_state decisive = arm->outcome == ARM_CUT ? KIND_UNDECIDED : KIND_FAILED;
-    return kinds.has_recovered_kind && kinds.state == decisive ? kinds : none;
+    return result->metastability == METASTABILITY_STABLE &&
+           spec->metastability.is_within_required &&
+           (spec->verdicts_expected & ~(1u << SPEC_VERDICT_STABLE)) == 0 &&
+           metastability_outcome(result)->after_ns > spec->metastability.within_ns;
 }
 
-static void add_kind(struct text *out, const struct kind_recovery *kinds)
+static bool has_lagging_part(const struct run_result *result)
 {
-    text_add(out, "other operations recovered, but ");
-    kind_recovery_print(kinds, out);
-    text_add(out, " without the trigger");
+    return result->lag.state == RECOVERY_NEVER && result->lag.name[0] != '\0' &&
+           result_arm_find(result, ARM_DOUBLED) != NULL;
 }
 
 /* The attempts of an arm are those of its loads. */
@@ -692,12 +610,15 @@ static void explain(struct text *out, const struct run_spec *spec, const struct 
     if (result->metastability == METASTABILITY_STABLE) {
         text_printf(out, "goodput recovered %s after the trigger",
                     units_format_duration(arm->after_ns, time, sizeof(time)));
+        if (is_overdue(spec, result)) {
+            text_printf(out, ", but metastability.within is %s",
+                        units_format_duration(spec->metastability.within_ns, time, sizeof(time)));
+        }
         return;
     }
-    const struct kind_recovery kinds = lagging_kind(spec, result);
-    if (kinds.state == KIND_FAILED) {
-        add_kind(out, &kinds);
-        text_add(out, ". In total, ");
+    if (has_lagging_part(result) ||
+        (result->lag.state == RECOVERY_NEVER && result->metastability == METASTABILITY_DEGRADED)) {
+        text_printf(out, "%s. In total, ", result->lag.text);
     }
     text_printf(out,
                 "for %s after the trigger, goodput was %.1f%% of the goodput without the trigger. "
@@ -715,9 +636,8 @@ static void explain(struct text *out, const struct run_spec *spec, const struct 
 static void add_doubt(struct text *out, const struct run_spec *spec,
                       const struct run_result *result)
 {
-    const struct kind_recovery kinds = lagging_kind(spec, result);
-    if (kinds.state == KIND_UNDECIDED) {
-        add_kind(out, &kinds);
+    if (result->lag.state == RECOVERY_UNDECIDED && outcome_of(result, ARM_DOUBLED) == ARM_CUT) {
+        text_add(out, result->lag.text);
         text_add(out, ". These are too few to decide: send more of them, or raise time.limit");
     } else if (is_unlabelled(result)) {
         text_add(out, "the system did not recover, but the expected verdict is not confirmed. ");
@@ -759,7 +679,7 @@ static void violate(const struct run_spec *spec, const char *name, struct run_re
         violation->node = SQ_NODE_NONE;
         struct text message;
         text_init(&message);
-        if (spec->verdicts_expected != 0) {
+        if (spec->verdicts_expected != 0 && !is_overdue(spec, result)) {
             text_printf(&message, "%s, and %s was expected: ",
                         is_unlabelled(result) ? "did not recover"
                                               : metastability_name(result->metastability),
@@ -783,6 +703,9 @@ static enum metastability_match match(const struct run_spec *spec, const struct 
     if (is_unlabelled(result)) {
         return metastability_match_unlabelled(allowed);
     }
+    if (is_overdue(spec, result)) {
+        return METASTABILITY_DIFFERS;
+    }
     if (result->metastability == METASTABILITY_UNDECIDED) {
         return METASTABILITY_MAY_MATCH;
     }
@@ -795,18 +718,17 @@ void metastability_decide(const struct run_spec *spec, struct run_result *result
     ASSERT(result->metastability == METASTABILITY_NONE);
     result->metastability = verdict_of(result);
     result->is_metastable = result->metastability == METASTABILITY_METASTABLE;
-    const struct kind_recovery kinds = lagging_kind(spec, result);
-    if (kinds.state == KIND_FAILED) {
+    if (has_lagging_part(result)) {
         char metric[RESULT_METRIC_SIZE];
-        (void)snprintf(metric, sizeof(metric), METASTABILITY_METRIC_KIND "%s",
-                       operation_kind_name(kinds.kind));
+        (void)snprintf(metric, sizeof(metric), METASTABILITY_METRIC_KIND "%s", result->lag.name);
         result_add_metric(result, metric, 1);
     }
     const bool is_open = match(spec, result) == METASTABILITY_MAY_MATCH;
     const bool is_violated = match(spec, result) == METASTABILITY_DIFFERS;
+    const bool lacks_label = is_unlabelled(result) || is_overdue(spec, result);
     const char *name = spec->verdicts_expected != 0 ? "verdict"
                        : !is_violated               ? "metastable"
-                       : is_unlabelled(result)      ? METASTABILITY_NO_RECOVERY
+                       : lacks_label                ? METASTABILITY_NO_RECOVERY
                                                     : metastability_name(result->metastability);
     if (result->checks.count < RESULT_CHECKS_MAX) {
         struct result_check *row = vec_push(&result->checks);

@@ -32,9 +32,9 @@
  * (DRAINING), and not when a single window since its begin was well (DEGRADED): it fell back.
  * Such an inconclusive probe is rerun 4 and then 16 times as long. Only the last one is kept.
  *
- * An arm has RECOVERED only if each kind of operation has (analysis/measure/kind_recovery.h), with
- * the control as its baseline. Otherwise it is DEGRADED. A weak sign of that suffices to run the
- * doubled arm. If that arm has too few operations of the kind to decide, it is CUT.
+ * An arm has RECOVERED only if the rule for recovery holds too (analysis/measure/recovery_review.h).
+ * Otherwise it is DEGRADED. If that rule is undecided even in the doubled arm, the arm is CUT. A
+ * stable run fails if it recovered later than the scenario's own `within`.
  *
  * Bronson et al., "Metastable Failures in Distributed Systems", HotOS 2021; Huang et al.,
  * "Metastable Failures in the Wild", OSDI 2022. Neither has a control arm. */
@@ -49,7 +49,7 @@
 #define METASTABILITY_PROBE_FACTOR_MAX 16
 /* The check that a run violates when it does not recover and no probe tells why. */
 #define METASTABILITY_NO_RECOVERY "did-not-recover"
-/* Followed by a kind of operation: the metric of a run in which other kinds have recovered. */
+/* Followed by result_lag.name: the metric of a run in which everything else has recovered. */
 #define METASTABILITY_METRIC_KIND "metastability.not_recovered."
 
 /* Checks that a verdict violates, NULL-terminated: "metastable", "permanent", "degraded",

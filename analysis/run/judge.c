@@ -24,6 +24,7 @@
 #include "analysis/run/judge_state.h"
 #include "analysis/measure/freshness.h"
 #include "analysis/measure/goodput_recovery.h"
+#include "analysis/recovery/trigger.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/spec/outage_test.h"
@@ -348,7 +349,7 @@ static struct goodput_recovery judge_recovery(struct judge *judge, const struct 
 {
     const struct goodput_recovery_question question = goodput_recovery_asked(asked);
     const struct goodput_recovery recovery =
-        goodput_recovery_judge(&judge->measures.run.metrics, &question);
+        goodput_recovery_judge(&judge->measures.run.metrics, end->flows, &question);
     const bool has_recovered = recovery.state == GOODPUT_RECOVERY_REACHED;
     if (recovery.state == GOODPUT_RECOVERY_NO_FAULT || recovery.is_early_by_chance) {
         return recovery; /* it has compared nothing, so another run must */
@@ -449,7 +450,7 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
         }
         if (spec_is_outage_check(spec, asked)) {
             const bool is_hurried =
-                judge_outage(judge, end, result_check_row(result, asked->name));
+                judge_outage(judge, end, result);
             is_late = is_late || is_hurried;
             late_count += is_hurried ? 1 : 0;
             continue;
@@ -457,6 +458,9 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
         if (asked->word == SPEC_EVENTUALLY) {
             const struct goodput_recovery recovery =
                 judge_recovery(judge, asked, end, result_check_row(result, asked->name));
+            for (uint32_t load = 0; load < spec->load_count; load++) {
+                recovery_add_unseen(&recovery.terms, load, result);
+            }
             is_late = is_late || recovery.is_late_by_chance;
             late_count += recovery.is_late_by_chance && (recovery.state == GOODPUT_RECOVERY_SHORT ||
                                                          recovery.state == GOODPUT_RECOVERY_FAULTY);
@@ -516,7 +520,7 @@ static void judge_rest(struct judge *judge, const struct judge_end *end, struct 
 {
     const struct goodput_recovery_question question = goodput_recovery_usual(judge->run.spec);
     const struct goodput_recovery recovery =
-        goodput_recovery_judge(&judge->measures.run.metrics, &question);
+        goodput_recovery_judge(&judge->measures.run.metrics, end->flows, &question);
     result->baseline_per_1000s = recovery.baseline_per_1000s;
     result->recovery_ns = goodput_recovery_recovery_ns(&recovery);
     finish_checks(judge, end, result);
@@ -547,6 +551,10 @@ void judge_finish(struct judge *judge, const struct judge_end *end, struct run_r
     result->cpu_ns = end->cpu_ns;
     result->is_cut = has_limit(end);
     metrics_finish(&judge->measures.run.metrics, end->sim_ns, result);
+    judge->measures.run.flows = end->flows;
+    if (judge->run.spec->metastability.is_asked) {
+        trigger_review(&judge->measures.run.metrics, end->flows, result);
+    }
     if (!judge->is_series_only) {
         judge->run.faults.stalled_until_ns = end->stalled_until_ns;
         judge_rest(judge, end, result);

@@ -21,12 +21,13 @@
 #include "sim/spec/run.h"
 #include "squall_check.h"
 
+struct flows;
 struct judge;
 struct ordering_again;
 
 /* Rises when other rows are made of the same run. Stored runs of another number are made anew
  * (sim/campaign/identity.c). */
-#define JUDGE_NUMBER 27
+#define JUDGE_NUMBER 28
 
 enum judge_windows {
     JUDGE_WINDOWS_NONE,
@@ -85,6 +86,7 @@ struct judge_end {
     const struct power_count *powers;   /* in the same order; NULL: not counted */
     const int64_t *stalled_until_ns;    /* as in struct check_faults */
     const struct ordering_again *again; /* ordering.h; NULL: nobody can make the run again */
+    const struct flows *flows;          /* NULL: nobody has recorded them */
     int64_t start_ns; /* that the services took to become ready before time 0 */
     bool has_lost_program; /* squall has caused the failure of one, so recovery is not judged */
 };

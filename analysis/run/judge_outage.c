@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The check of an outage test. Each load must succeed before the faults, and again in time after
- * them. Every load that does not recover is a violation with its own signature. */
-#include "analysis/measure/kind_recovery.h"
+ * them. Every load, node or hop that does not recover is a violation with its own signature. */
 #include "analysis/measure/outage_view.h"
 #include "analysis/run/judge_state.h"
 #include "sim/base/order.h"
@@ -15,12 +14,8 @@ struct verdict_on_load {
     const char *name;
     const struct outage_times *times;
     struct load_outage outage;
+    struct recovery_finding finding;
 };
-
-static const char *requests_of(const struct load_outage *outage)
-{
-    return outage->kind < OPERATION_KIND_COUNT ? operation_kind_name(outage->kind) : "requests";
-}
 
 /* Rounded to a tenth of a second. */
 static const char *format_time(int64_t ns, char *out, size_t size)
@@ -36,13 +31,14 @@ static void violate(struct judge *judge, const struct verdict_on_load *load)
     char within[UNITS_BYTES];
     struct text message;
     text_init(&message);
-    text_printf(&message, "%s of the load '%s' ", requests_of(outage), load->name);
     if (outage->recovery == RECOVERY_LATE) {
-        text_printf(&message, "succeeded again only %s after the last fault",
+        recovery_name(judge->run.spec, &load->finding, &message);
+        text_printf(&message, " succeeded again only %s after the last fault",
                     format_time(outage->recovery_ns, time, sizeof(time)));
     } else {
-        text_printf(&message, "still failed %s after the last fault",
-                    format_time(outage->observed_ns, time, sizeof(time)));
+        recovery_explain(judge->run.spec, &load->finding, &message);
+        text_printf(&message, ". The last fault ended at %s",
+                    format_time(load->times->end_ns, time, sizeof(time)));
     }
     text_printf(&message, "; the limit is %s",
                 units_format_duration(judge->run.spec->outage->within_ns, within, sizeof(within)));
@@ -69,33 +65,55 @@ static void explain_doubt(const struct verdict_on_load *load, struct text *why)
             why, "the load '%s' kept getting HTTP 429, which may be a rate limit. Lower its rate",
             load->name);
     } else if (outage->recovery == RECOVERY_UNDECIDED) {
-        text_printf(
-            why,
-            "too few %s of the load '%s' preceded or followed the faults to show a recovery. Raise "
-            "its rate, or let it run longer",
-            requests_of(outage), load->name);
+        text_printf(why,
+                    "too few requests of the load '%s' preceded or followed the faults to show a "
+                    "recovery. Raise "
+                    "its rate, or let it run longer",
+                    load->name);
     } else if (outage->before == 0) {
         text_printf(why, "no request of the load '%s' succeeded before the first fault",
                     load->name);
     } else {
         text_printf(why,
-                    "%s of the load '%s' failed even before the first fault: %" PRId64
+                    "requests of the load '%s' failed even before the first fault: %" PRId64
                     " of %" PRId64
                     " requests succeeded (most frequent error: %s). Correct the load, or "
                     "see why with --program-log",
-                    requests_of(outage), load->name, outage->before - outage->before_failed,
-                    outage->before, outage_error_name(outage->error));
+                    load->name, outage->before - outage->before_failed, outage->before,
+                    outage_error_name(outage->error));
     }
 }
 
-bool judge_outage(struct judge *judge, const struct judge_end *end, struct result_check *row)
+/* Returns true for a violation. Its signature names the service, or the load whose retries hide it.
+ */
+static bool judge_nodes(struct judge *judge, const struct outage_times *times, struct text *why)
 {
+    const struct recovery_terms terms = outage_view_terms(&judge->measures.run, times);
+    bool is_violated = false;
+    for (uint32_t i = 0; terms.flows != NULL && i < terms.flows->count; i++) {
+        const struct recovery_finding finding =
+            recovery_of_nodes(&terms, vec_at(&terms.flows->items, i));
+        if (finding.answer.state == RECOVERY_NEVER) {
+            const struct recovery_subject subject = recovery_subject_of(terms.spec, &finding);
+            violate(judge, &(struct verdict_on_load){subject.name, times, .finding = finding});
+            is_violated = true;
+        } else if (finding.answer.state == RECOVERY_UNDECIDED && why->length == 0) {
+            recovery_explain(terms.spec, &finding, why);
+        }
+    }
+    return is_violated;
+}
+
+bool judge_outage(struct judge *judge, const struct judge_end *end, struct run_result *result)
+{
+    struct result_check *row = result_check_row(result, SPEC_OUTAGE_CHECK);
     const struct run_spec *spec = judge->run.spec;
     struct outage_times times;
     if (!outage_view_times(&judge->measures, end->sim_ns, &times)) {
         return false; /* it has compared nothing, so another run must */
     }
     bool is_hurried = spec->outage->kind == OUTAGE_RANDOM && times.due_ns > spec->limit_ns;
+    const struct recovery_terms terms = outage_view_terms(&judge->measures.run, &times);
     bool is_violated = false;
     struct text why;
     text_init(&why);
@@ -104,10 +122,11 @@ bool judge_outage(struct judge *judge, const struct judge_end *end, struct resul
         if (!outage_view_load(&judge->measures, i, &times, &load.outage)) {
             continue;
         }
-        const enum outage_recovery recovery = load.outage.recovery;
+        const enum recovery_state recovery = load.outage.recovery;
         is_hurried = is_hurried && recovery <= RECOVERY_UNDECIDED;
         if (recovery == RECOVERY_IN_TIME) {
             row->comparisons++;
+            recovery_add_unseen(&terms, i, result);
         } else if (end->has_lost_program) {
             text_add(&why, why.length == 0
                                ? "squall refused a call of a program, or its login was rejected"
@@ -121,10 +140,14 @@ bool judge_outage(struct judge *judge, const struct judge_end *end, struct resul
         } else if (recovery >= RECOVERY_LATE) {
             row->comparisons++;
             is_violated = true;
+            load.finding = recovery_of_load(&terms, i);
             violate(judge, &load);
         } else if (why.length == 0) {
             explain_doubt(&load, &why);
         }
+    }
+    if (!is_violated && why.length == 0 && !end->has_lost_program && judge->violations.count == 0) {
+        is_violated = judge_nodes(judge, &times, &why);
     }
     row->is_unknown = why.length > 0 && !is_violated;
     if (row->is_unknown) {

@@ -73,7 +73,7 @@ bool judge_is_accepted(const struct judge *judge, const struct judge_finding *fi
 void judge_add_violation(struct judge *judge, const struct judge_finding *finding, bool is_known);
 /* judge_outage.c: decides the check of an outage test. Returns true if it is undecided only because
  * a random fault ended too late. */
-bool judge_outage(struct judge *judge, const struct judge_end *end, struct result_check *row);
+bool judge_outage(struct judge *judge, const struct judge_end *end, struct run_result *result);
 /* The observer that passes every event to the checkers and measures. */
 struct sq_observer judge_observer_of_all(struct judge *judge);
 

@@ -151,6 +151,18 @@ static bool has_metric(const struct run_result *result, const char *name)
     return false;
 }
 
+void result_set_metric(struct run_result *result, const char *name, double value)
+{
+    for (uint32_t i = 0; i < result->metrics.count; i++) {
+        struct result_metric *metric = vec_at(&result->metrics, i);
+        if (strcmp(metric->name, name) == 0) {
+            metric->value = value;
+            return;
+        }
+    }
+    result_add_metric(result, name, value);
+}
+
 void result_add_metric(struct run_result *result, const char *name, double value)
 {
     if (isnan(value) || result->metrics.count == RESULT_METRICS_MAX || has_metric(result, name)) {

@@ -101,15 +101,6 @@ struct result_check {
     char why[RESULT_MESSAGE_SIZE]; /* it could not; "": it does not say */
 };
 
-#define RESULT_KINDS 8
-
-/* A window's `judged` and `good` for each kind of operation (analysis/measure/kind_recovery.h).
- * They are not stored. */
-struct result_kinds {
-    uint32_t judged[RESULT_KINDS];
-    uint32_t good[RESULT_KINDS];
-};
-
 /* One bin of the time series, [t_ns, t_ns + duration_ns). Operations are counted where they were
  * intended (offered), sent (attempts) and completed (the others). */
 struct result_window {
@@ -129,7 +120,6 @@ struct result_window {
     uint32_t judged;
     uint32_t good;
     uint32_t judged_attempts; /* all attempts of the judged ones, whenever they were sent */
-    struct result_kinds kinds;
     /* latency of the OK ones, completion minus intended start; -1 when there was none */
     int64_t p50_ns;
     int64_t p99_ns;
@@ -360,6 +350,14 @@ struct estimate_sums {
             sums_->unavailability, sums_->outages_per_h, sums_->mttf_h, sums_->worst_h             \
     }
 
+/* What the rule for recovery found in an arm of a recovery test. It is not stored. */
+struct result_lag {
+    uint32_t state;   /* enum recovery_state, without a deadline */
+    int64_t until_ns; /* the end of an outage that began with the trigger */
+    char name[RESULT_TARGET_SIZE]; /* of what did not recover; "": all requests */
+    char text[RESULT_MESSAGE_SIZE];
+};
+
 struct run_result {
     uint64_t seed;
     enum verdict verdict;
@@ -393,6 +391,7 @@ struct run_result {
     /* from the end of the last fault until goodput was back for good; -1 = never; -2 = no fault
      * struck; -3 = not known (goodput_recovery.h) */
     int64_t recovery_ns;
+    struct result_lag lag;
     int64_t cpu_ns;          /* real processor time of the run: not deterministic */
     int64_t programs_cpu_ns; /* the same of real programs, in addition */
     int64_t boot_cpu_ns;     /* the part of both before time 0 */
@@ -457,6 +456,8 @@ void result_set_error(struct run_result *result, uint64_t seed, const char *reas
 struct result_check *result_check_row(struct run_result *result, const char *name);
 /* Adds a number of the run, once for each name; a NaN is none. */
 void result_add_metric(struct run_result *result, const char *name, double value);
+/* The same, but it replaces a metric with that name. */
+void result_set_metric(struct run_result *result, const char *name, double value);
 /* Copies the input into the result. */
 void result_add_input(struct run_result *result, const struct result_input *input);
 /* Iterates over the inputs; *at starts at 0. The path points into the result. */

@@ -62,6 +62,7 @@ static const struct field scalar_fields[] = {
     FIELD(up_ns), FIELD(measured_ns), FIELD(is_cut), FIELD(fault_total),
     BELOW(metastability, METASTABILITY_COUNT), FIELD(is_metastable), FIELD(baseline_per_1000s),
     FIELD(recovery_ns), FIELD(cpu_ns), FIELD(programs_cpu_ns), FIELD(boot_cpu_ns),
+    FIELD(lag.state), FIELD(lag.until_ns), FIELD(lag.name), FIELD(lag.text),
     FIELD(latency), FIELD(visibility), {0}};
 #undef RECORD
 
@@ -100,7 +101,7 @@ static const struct field checks_fields[] = {
     FIELD(in t_ns), FIELD(in duration_ns), FIELD(in offered), FIELD(in attempts), FIELD(in ok),    \
     FIELD(in failed), FIELD(in info), FIELD(in in_flight), FIELD(in timeouts),                     \
     FIELD(in unwanted), FIELD(in judged), FIELD(in good), FIELD(in judged_attempts),               \
-    FIELD(in kinds.judged), FIELD(in kinds.good), FIELD(in p50_ns),                                \
+    FIELD(in p50_ns),                                                                              \
     FIELD(in p99_ns), FIELD(in is_up)
 
 #define RECORD struct result_window

@@ -23,6 +23,7 @@
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/base/time.h"
+#include "sim/core/request_flows.h"
 #include "sim/core/net.h"
 #include "sim/core/world.h"
 #include "sim/host/node.h"
@@ -228,6 +229,22 @@ void attempt_give_up(struct call *call, uint32_t index)
     record_latency(stub, &attempt);
 }
 
+/* A node that is not the leader answers rightly. One that does not listen may still be starting,
+ * which the rules for services judge. */
+static void record_flow(const struct stub *stub, const struct call_attempt *attempt,
+                        enum sq_status status)
+{
+    const struct world *world = stub->world;
+    const uint32_t index = world->load_count + stub->caller.endpoint - world->node_count;
+    struct request_flow *flow = is_load(stub) ? flows_at(&world->flows, index) : NULL;
+    if (flow != NULL && !attempt->is_held && status != SQ_E_NOT_LEADER && status != SQ_E_REFUSED) {
+        ASSERT(flow->role == FLOW_ATTEMPTS);
+        vec_append(&flow->requests,
+                   &(struct flow_request){attempt->sent_ns, world_now(world), (uint16_t)status,
+                                          .labels[FLOW_NODE] = (uint16_t)attempt->node});
+    }
+}
+
 void attempt_end(struct call *call, uint32_t index, enum sq_status status)
 {
     struct stub *stub = call->stub;
@@ -239,6 +256,7 @@ void attempt_end(struct call *call, uint32_t index, enum sq_status status)
     if (stub->pool != NULL && !call->is_pinned) {
         service_pool_return(stub, &attempt, status);
     }
+    record_flow(stub, &attempt, status);
     stub->count->ok += status == SQ_OK && is_measured(stub, attempt.sent_ns);
     if (stub->policy->breaker.is_enabled) {
         const enum breaker_state before = stub->breaker.state;

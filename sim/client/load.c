@@ -38,14 +38,16 @@
 #include "sim/base/vec.h"
 #include "sim/client/arrivals.h"
 #include "sim/client/contenders.h"
-#include "sim/client/load_tally.h"
 #include "sim/client/read_back.h"
 #include "sim/client/reader.h"
 #include "sim/client/request.h"
 #include "sim/client/watchers.h"
 #include "sim/client/workload.h"
+#include "sim/core/request_flows.h"
 #include "sim/core/world.h"
 #include "sim/host/node.h"
+#include "sim/spec/operation_kind.h"
+#include "sim/spec/status.h"
 
 #include <stdlib.h>
 
@@ -80,7 +82,7 @@ struct identity {
     uint32_t actor;       /* this and the next two: as in struct workload_call */
     uint32_t node;
     bool has_node;
-    uint32_t request; /* of an HTTP load: the index in `requests` */
+    uint32_t request; /* the index of the running operation in the load's flow */
 };
 
 struct load {
@@ -117,7 +119,7 @@ struct load {
     struct vec idle;            /* uint32_t, places among them, the last used on top */
     struct vec given_up;        /* the same of those that are never used again */
     unsigned char *payload;
-    struct load_tally *tally; /* NULL: the run is not observed */
+    uint8_t *usual_statuses;
 };
 
 static void *allocate(size_t count, size_t size)
@@ -216,7 +218,6 @@ static void ask(struct load *load, struct stub *stub, uint32_t index,
     const int64_t now = world_now(load->world);
     struct identity *identity = vec_at(&load->identities, index);
     identity->sequence++;
-    identity->request = (uint32_t)load->workload.http.request;
     operation->process = load->index << load->identity_bits | identity->number;
     const struct request_sender sender = {.session = (uint64_t)operation->process + 1,
                                           .sequence = identity->sequence,
@@ -224,8 +225,17 @@ static void ask(struct load *load, struct stub *stub, uint32_t index,
                                           .http = &load->workload.http};
     const size_t size = request_write(load->payload, operation, &sender);
     const uint64_t place = history_invoke(&load->world->history, operation, now);
-    if (load->tally != NULL) {
-        load_tally_start(load->tally, operation, identity->request);
+    struct request_flow *flow = flows_at(&load->world->flows, load->index);
+    if (flow != NULL) {
+        const bool is_http = load->spec->requests != NULL;
+        const uint16_t entry = (uint16_t)load->workload.http.request;
+        identity->request = flow->requests.count;
+        *(struct flow_request *)vec_add(&flow->requests) = (struct flow_request){
+            .start_ns = now,
+            .end_ns = FLOW_NEVER,
+            .labels = {[FLOW_KIND] = is_http ? entry : operation_kind_of(operation),
+                       [FLOW_PART] = is_http ? entry : operation->kind - 1,
+                       [FLOW_NODE] = UINT16_MAX}};
     }
     stub_call(stub, &(struct stub_call_options){
                         .data = load->payload,
@@ -287,9 +297,13 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
         on_success(world, operation);
     }
     const struct identity *sender = vec_at(&load->identities, identity);
-    if (load->tally != NULL) {
-        load_tally_end(load->tally, operation, sender->request,
-                       result->replied_by != SQ_NODE_NONE ? result->replied_by : result->sent_to);
+    const struct request_flow *flow = flows_at(&world->flows, load->index);
+    if (flow != NULL) {
+        struct flow_request *request = vec_at(&flow->requests, sender->request);
+        request->end_ns = operation->completed;
+        request->error = status_error_of(operation);
+        request->labels[FLOW_NODE] =
+            (uint16_t)(result->replied_by != SQ_NODE_NONE ? result->replied_by : result->sent_to);
     }
     if (load->watchers != NULL) {
         watchers_complete(load->watchers, sender->actor, operation);
@@ -705,9 +719,9 @@ struct watchers *load_watchers(struct load *load)
     return load->watchers;
 }
 
-const struct load_tally *load_tally(const struct load *load)
+uint8_t *load_usual_statuses(struct load *load)
 {
-    return load->tally;
+    return load->usual_statuses;
 }
 
 struct workload *load_workload(struct load *load)
@@ -732,7 +746,7 @@ struct load *load_new(struct world *world, uint32_t index)
     load->end_ns = time_add(spec->start_ns, spec->duration_ns);
     const char *name = arena_printf(&world->arena, "load %s", spec->name);
     load->name = name;
-    load->tally = load_tally_new(world, index);
+    load->usual_statuses = arena_alloc(&world->arena, world->spec->loads[index].request_count + 1);
     load->factor = LOAD_SCALE_ONE;
     load->policy = &spec->client;
     load->client_count = spec_callers(&spec->client);

@@ -58,7 +58,8 @@ uint32_t load_new_process(struct load *load);
 /* NULL unless the workload is `watch`. */
 struct watchers *load_watchers(struct load *load);
 struct workload *load_workload(struct load *load);
-/* NULL: the run is not observed (sim/spec/part.h). */
-const struct load_tally *load_tally(const struct load *load);
+/* For each entry of an HTTP load's `requests`, the bits 1 << (status / 100) of its responses before
+ * the first fault. The caller sets them. */
+uint8_t *load_usual_statuses(struct load *load);
 
 #endif

@@ -23,8 +23,9 @@ struct spec_metastability {
     int64_t ratio_millionths; /* recovered: this fraction of requests succeeds in time ... */
     /* ... and at most this fraction of attempts times out, out of 2^32 ... */
     uint64_t timeouts_max;
-    int64_t hold_ns;   /* ... for this long */
-    int64_t within_ns; /* a run that recovers this soon after the trigger is not extended */
+    int64_t hold_ns;         /* ... for this long */
+    int64_t within_ns;       /* a run that recovers this soon after the trigger is not extended */
+    bool is_within_required; /* the scenario states it, so a later recovery fails */
     struct spec_place within_place; /* line 0: the default */
     int64_t left_ns; /* scheduled run time after the trigger; random timing may use more */
     /* a sequential test over the seeds decides the cells that must be stable: P(stuck) <=

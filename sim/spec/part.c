@@ -56,7 +56,7 @@ bool part_knows_key(const char *key)
     return strstr(keys, word) != NULL;
 }
 
-bool part_is_observed(const struct run_spec *spec)
+bool part_has_user_code(const struct run_spec *spec)
 {
     for (uint32_t i = 0; i < spec->group_count; i++) {
         const char *model = spec->groups[i].model_name;
@@ -158,4 +158,13 @@ bool part_measures_failures(const struct run_spec *spec, const struct spec_load 
         }
     }
     return false;
+}
+
+bool part_limits_latency(const struct run_spec *spec)
+{
+    uint32_t i = 0;
+    while (i < spec->threshold_count && spec->thresholds[i].limit.metric != THRESHOLD_LATENCY) {
+        i++;
+    }
+    return i < spec->threshold_count;
 }

@@ -25,6 +25,14 @@ enum part_kind {
  * which the run ended, and the longest one that a success has ended. */
 #define PART_LOAD_STOPPED " stopped"
 #define PART_LOAD_ENDED   " ended"
+/* The first of these for a partial outage, which no other one excuses. */
+#define PART_LOAD_DEGRADED (INT64_C(1) << 62)
+
+/* An outage proves nothing if it is hardly longer than one from which the system has recovered. */
+static inline bool part_outlasts(int64_t stopped_ns, int64_t ended_ns)
+{
+    return stopped_ns / 5 > ended_ns / 4;
+}
 
 /* The observation of a service: the lowest value among the group's nodes. */
 enum part_service {
@@ -50,8 +58,8 @@ void part_metric(enum part_kind kind, const char *name, char metric[PART_METRIC_
 /* True if part.def accounts for this top-level key. */
 bool part_knows_key(const char *key);
 
-/* True if a group runs programs or a plugin. Only runs of such code record observations. */
-bool part_is_observed(const struct run_spec *spec);
+/* True if a group runs programs or a plugin. Only such runs store an observation of each part. */
+bool part_has_user_code(const struct run_spec *spec);
 
 /* A load's requests are counted by their entry in `requests`, or else by the kind of operation.
  * The requests of an access log are not told apart. */
@@ -63,5 +71,7 @@ void part_request_name(const struct spec_load *load, uint32_t index, char name[P
  * threshold on all requests counts only if it demands failures. */
 bool part_measures_failures(const struct run_spec *spec, const struct spec_load *load,
                             bool is_hidden);
+/* True if a threshold states how slow responses may be. */
+bool part_limits_latency(const struct run_spec *spec);
 
 #endif

@@ -60,4 +60,14 @@ static inline uint32_t status_failure_of(const struct sq_operation *operation)
                : (uint32_t)operation->status;
 }
 
+/* The HTTP status of a failed operation, or else its enum sq_status; 0: it succeeded. */
+static inline uint16_t status_error_of(const struct sq_operation *operation)
+{
+    if (sq_is_answered(operation)) {
+        return 0;
+    }
+    const bool is_http = status_failure_of(operation) >= SQ_STATUS_COUNT;
+    return (uint16_t)(is_http ? operation->result : operation->status);
+}
+
 #endif

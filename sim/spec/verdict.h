@@ -10,6 +10,36 @@
 
 /* A system gets at least this long to recover from a fault, which covers a usual election. */
 #define VERDICT_GRACE_NS (3 * NS_PER_S)
+/* The same where the user could not plan for it: after a fault at a time that squall chose, and for
+ * traffic that clients do not see. It covers the usual delays before a reconnection. */
+#define VERDICT_LONG_GRACE_NS (8 * NS_PER_S)
+/* A shorter series of failures after a recovery, such as that of a leader transfer, is no relapse.
+ */
+#define VERDICT_RELAPSE_NS NS_PER_S
+/* The share of its good requests that a system may lose. It is well below 5%, so that one dead
+ * connection in a pool of 20 stands out. */
+#define VERDICT_MARGIN_MILLIONTHS 20000
+/* Fewer failures can come from a single event, such as a closed connection. */
+#define VERDICT_FAILURES_MIN 3
+/* Levels of significance, as reciprocals. The first is for an outage anywhere in a run, and allows
+ * for thousands of comparisons in a campaign. The second is for requests that all failed since the
+ * faults, where it only chooses between FAIL and UNKNOWN. The third is for the end of an outage. */
+#define VERDICT_ODDS_OUTAGE 1000000
+#define VERDICT_ODDS_DEAD   1000
+#define VERDICT_ODDS_ENDED  100
+/* A latency or a burst of failures is unusual if it exceeds that of the reference by this factor.
+ */
+#define VERDICT_UNUSUAL_FACTOR 2
+/* Added to an unusual latency. It covers one retransmission of TCP. */
+#define VERDICT_SLOW_NS (250 * NS_PER_MS)
+/* A hop has stopped after this multiple of its longest pause. Random traffic with N messages pauses
+ * for that long with a probability of about 6 / N^3. */
+#define VERDICT_SILENCE_FACTOR 3
+/* Traffic with a lower success rate before the faults cannot show a recovery. */
+#define VERDICT_HEALTHY_PERCENT 90
+/* A load hardly works if three quarters of its last requests fail. A third of this number is enough
+ * to tell that from a usual error rate. */
+#define VERDICT_ENDING_REQUESTS 60
 
 /* ------------------------------------------------------------------------ time for observation */
 

@@ -3,7 +3,7 @@
 
 #include "sim/base/units.h"
 #include "sim/client/load.h"
-#include "sim/client/load_tally.h"
+#include "sim/core/request_flows.h"
 #include "sim/host/node.h"
 #include "sim/host/program/pauses.h"
 #include "sim/spec/interference.h"
@@ -134,7 +134,7 @@ uint32_t limit_note_kind_of(const struct world *world, const struct notes_item *
     const bool is_login = note->kind == interference_note(INTERFERENCE_REJECTED_LOGIN);
     for (uint32_t i = 0; is_login && i < world->load_count; i++) {
         if (world->spec->loads[i].client.target_group == world->nodes[note->node].group_index &&
-            load_tally_success_ns(load_tally(world->loads[i])) > 0) {
+            flows_success_ns(flows_at(&world->flows, i), (struct flow_filter){FLOW_WHOLE, 0}) > 0) {
             return SQ_NOTE_SERVER_ERROR;
         }
     }

@@ -4,12 +4,15 @@
 #ifndef SQUALL_WORKER_OBSERVATIONS_H
 #define SQUALL_WORKER_OBSERVATIONS_H
 
+#include "sim/spec/part.h"
+
 struct run_result;
 struct world;
 
-/* Adds the observations to the result's metrics. Call it when the result has its faults and hops,
- * and before the world's
- * notes are copied, because it may add some. */
+/* Adds the observations to the result's metrics. */
 void observations_export(struct world *world, struct run_result *result);
+/* Adds or replaces one observation. */
+void observations_set(struct run_result *result, enum part_kind kind, const char *name,
+                      int64_t value);
 
 #endif

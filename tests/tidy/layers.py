@@ -14,10 +14,12 @@ LAYERS = {
     'sim/spec/': ['sim/base/', 'sim/spec/', 'sim/include/squall.h'],
     'sim/spec/coordination.h': ['sim/spec/', 'sim/include/squall_check.h'],  # for struct sq_operation
     'sim/spec/status.h': ['sim/base/', 'sim/spec/', 'sim/include/squall_check.h'],  # likewise
+    'sim/spec/operation_kind.h': ['sim/base/', 'sim/include/squall_check.h'],  # likewise
     'sim/input/': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/include/squall.h'],
     'sim/': ['sim/base/', 'sim/spec/run.h', 'sim/spec/program_paths.h',
              'sim/spec/client.h', 'sim/spec/fault', 'sim/spec/fleet.h',
-             'sim/spec/http.h', 'sim/spec/http_aws.h',
+             'sim/spec/http.h', 'sim/spec/http_aws.h', 'sim/spec/request_flow.h', 'sim/spec/operation_kind.h',
+             'sim/spec/status.h',
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
              'sim/spec/cluster.h', 'sim/spec/node_names.h', 'sim/spec/lifecycle.h', 'sim/spec/traffic.h',
              'sim/spec/readiness.h', 'sim/spec/part.h', 'sim/spec/computation.h', 'sim/spec/outage.h',

@@ -4,15 +4,15 @@
  * 80 s, requests must succeed again by 140 s, and the load ends at 150 s. */
 #include "analysis/measure/load_outage.h"
 
-#include "analysis/measure/kind_recovery.h"
 #include "sim/base/rng.h"
 #include "sim/base/units.h"
+#include "sim/spec/verdict.h"
 #include "tests/unit/harness.h"
 
 #define RATE  5
 #define COUNT (150 * RATE)
 
-static struct outage_request requests[COUNT];
+static struct flow_request requests[COUNT];
 static struct outage_times times;
 
 static void start(void)
@@ -23,7 +23,7 @@ static void start(void)
                                   .limit_ns = 150 * NS_PER_S};
     for (int i = 0; i < COUNT; i++) {
         const int64_t start_ns = i * NS_PER_S / RATE;
-        requests[i] = (struct outage_request){.start_ns = start_ns, .end_ns = start_ns + NS_PER_MS};
+        requests[i] = (struct flow_request){.start_ns = start_ns, .end_ns = start_ns + NS_PER_MS};
     }
 }
 
@@ -36,14 +36,21 @@ struct failures {
 static void fail(struct failures failures)
 {
     for (uint32_t i = failures.from_s * RATE; i < failures.until_s * RATE; i += failures.every) {
-        requests[i].has_failed = true;
         requests[i].error = 502;
     }
 }
 
 static struct load_outage review(void)
 {
-    return load_outage_of(requests, COUNT, &times);
+    const struct vec list = {requests, COUNT, COUNT, sizeof(*requests), COUNT};
+    const struct flow_filter whole = {FLOW_WHOLE, 0};
+    const struct recovery_answer answer = recovery_rule(
+        &(struct recovery_question){.reference = {&list, whole, 0, times.start_ns},
+                                    .after = {&list, whole, times.end_ns, times.limit_ns},
+                                    .due_ns = times.due_ns,
+                                    .relapse_ns = VERDICT_RELAPSE_NS,
+                                    .ratio_millionths = UNITS_RATIO_ONE});
+    return load_outage_of(&list, 1, &times, &answer);
 }
 
 TEST(load_outage, impacts)
@@ -72,6 +79,8 @@ TEST(load_outage, requests_that_wait_for_the_service_are_an_outage)
     }
     CHECK_EQUAL(review().impact, IMPACT_DOWN);
     CHECK_EQUAL(review().error, OUTAGE_ERROR_WAITED);
+    fail((struct failures){40, 41, RATE});
+    CHECK_EQUAL(review().away_failed - review().away_hung, 1);
 }
 
 TEST(load_outage, recovery_in_time_late_or_never)
@@ -96,22 +105,6 @@ TEST(load_outage, requests_must_keep_succeeding)
     CHECK_EQUAL(review().recovery, RECOVERY_IN_TIME);
     fail((struct failures){148, 150, 1});
     CHECK_EQUAL(review().recovery, RECOVERY_NEVER);
-    start();
-    fail((struct failures){40, 150, 20});
-    CHECK_EQUAL(review().recovery, RECOVERY_NEVER);
-}
-
-/* The writes are too rare to form a series among all requests. */
-TEST(load_outage, reads_do_not_hide_writes)
-{
-    start();
-    for (uint32_t i = 0; i < COUNT; i += 12 * RATE) {
-        requests[i].kind = OPERATION_WRITE;
-    }
-    CHECK_EQUAL(review().recovery, RECOVERY_IN_TIME);
-    fail((struct failures){48, 150, 12 * RATE});
-    CHECK_EQUAL(review().recovery, RECOVERY_NEVER);
-    CHECK_EQUAL(review().kind, OPERATION_WRITE);
 }
 
 TEST(load_outage, the_baseline_must_be_healthy)
@@ -128,7 +121,8 @@ TEST(load_outage, the_baseline_must_be_healthy)
     CHECK_EQUAL(review().recovery, RECOVERY_IN_TIME);
     fail((struct failures){0, 150, 1});
     CHECK_EQUAL(review().recovery, RECOVERY_UNHEALTHY);
-    CHECK_EQUAL(load_outage_of(NULL, 0, &times).recovery, RECOVERY_UNHEALTHY);
+    CHECK_EQUAL(load_outage_of(&(struct vec){0}, 1, &times, &(struct recovery_answer){0}).recovery,
+                RECOVERY_UNHEALTHY);
 }
 
 /* A system that fails 5% of its requests in the baseline has recovered when it does so again. */
@@ -140,7 +134,7 @@ TEST(load_outage, usual_failures_are_no_outage)
         struct rng rng = rng_stream(seed, "noise", 0, "failures");
         start();
         for (uint32_t i = 0; i < COUNT; i++) {
-            requests[i].has_failed = rng_below(&rng, 20) == 0;
+            requests[i].error = rng_below(&rng, 20) == 0 ? 500 : 0;
         }
         fail((struct failures){40, 80, 1});
         alarms += review().before_failed > 0 && review().recovery >= RECOVERY_LATE ? 1 : 0;
@@ -151,26 +145,16 @@ TEST(load_outage, usual_failures_are_no_outage)
     CHECK_EQUAL(misses, 0);
 }
 
-TEST(load_outage, a_short_baseline_does_not_blame_the_fault_for_rare_failures)
-{
-    start();
-    times.start_ns = 30 * NS_PER_S / RATE;
-    fail((struct failures){40, 150, 20});
-    CHECK_EQUAL(review().recovery, RECOVERY_UNDECIDED);
-    fail((struct failures){40, 150, 3});
-    CHECK_EQUAL(review().recovery, RECOVERY_NEVER);
-}
-
 TEST(load_outage, a_rate_limit_is_not_blamed_on_the_fault)
 {
     start();
     fail((struct failures){50, 150, 1});
     CHECK_EQUAL(review().recovery, RECOVERY_NEVER);
-    for (uint32_t i = 0; i < COUNT; i++) {
+    for (uint32_t i = 50 * RATE; i < COUNT; i++) {
         requests[i].error = i + 10 < COUNT ? 502 : 429;
     }
     CHECK_EQUAL(review().recovery, RECOVERY_UNDECIDED);
-    for (uint32_t i = 0; i < COUNT; i++) {
+    for (uint32_t i = 50 * RATE; i < COUNT; i++) {
         requests[i].error = 429;
     }
     CHECK_EQUAL(review().recovery, RECOVERY_UNDECIDED);

@@ -133,6 +133,10 @@ TEST(metastability, what_comes_back_late_is_found_by_the_doubled_arm)
     CHECK_EQUAL(result.metastability, METASTABILITY_STABLE);
     CHECK_EQUAL(metastability_outcome(&result)->after_ns, 70 * NS_PER_S);
     CHECK_EQUAL(result_arm_find(&result, ARM_TRIGGER)->outcome, ARM_STUCK);
+    CHECK_EQUAL(result.verdict, VERDICT_PASS);
+    spec.metastability.is_within_required = true;
+    judge((const struct step *const[]){slow, always_well, slow, NULL}, &result);
+    CHECK_TEXT(result.reason, "did-not-recover");
     result_release(&result);
 }
 

@@ -2,6 +2,7 @@
 #include "sim/host/program/program_load.h"
 
 #include "sim/base/base.h"
+#include "sim/fault/fault.h"
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/program/program.h"
@@ -12,6 +13,8 @@
 
 #include <stdio.h>
 #include <string.h>
+
+#define HTTP_NOT_MODIFIED 304
 
 #define THREAD_LIMIT_SUBJECT "clone (too many threads or processes)"
 #define REFUSAL_SIGNATURE    "(refusal) " /* no check has this name */
@@ -46,6 +49,24 @@ bool program_http_is_aws(struct sq_env *env, const struct spec_http_wire *wire)
 {
     const struct spec_load *load = &node_of(env)->world->spec->loads[wire->load];
     return spec_http_has(&load->client.retry_on_http, SPEC_HTTP_AWS_ERRORS);
+}
+
+bool program_http_expects(struct sq_env *env, const struct spec_http_wire *wire, uint32_t status)
+{
+    const struct world *world = node_of(env)->world;
+    const struct spec_http_request *request =
+        &world->spec->loads[wire->load].requests[wire->request];
+    const bool is_listed = spec_http_has(&request->success, status);
+    if (!is_listed || !request->doubts_redirects || status == HTTP_NOT_MODIFIED) {
+        return is_listed;
+    }
+    uint8_t *usual = &load_usual_statuses(world->loads[wire->load])[wire->request];
+    bool has_fault = false;
+    for (uint32_t i = 0; i < world->spec->fault_count; i++) {
+        has_fault = has_fault || fault_counts(world->faults)[i].began > 0;
+    }
+    *usual |= has_fault ? 0 : 1U << (status / 100);
+    return status / 100 != 3 || *usual != 1U << 2;
 }
 
 bool program_note_response(struct sq_env *env, const struct spec_http_wire *wire,

@@ -6,6 +6,7 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/histogram.h"
+#include "sim/core/request_flows.h"
 #include "sim/host/traffic/listener.h"
 #include "sim/host/node.h"
 #include "sim/host/program/program_load.h"
@@ -19,6 +20,7 @@
 
 struct hop {
     struct traffic_hop out;
+    uint32_t flow;              /* its index; UINT32_MAX for a load, and within one group */
     bool is_mixed;              /* its connections use different protocols */
     struct traffic_counts open; /* the current window */
     struct histogram latency;   /* of that window */
@@ -137,6 +139,9 @@ static struct hop *find_hop(struct traffic *traffic, uint32_t sender, sq_node ca
         return NULL;
     }
     struct hop *hop = arena_alloc(&world->arena, sizeof(*hop));
+    const struct request_flow ends = {FLOW_HOP, wanted.caller, wanted.callee, .port = port};
+    hop->flow =
+        is_load || ends.caller == ends.callee ? UINT32_MAX : flows_add(&world->flows, &ends);
     hop->out = wanted;
     hop->out.windows = arena_alloc_array(&world->arena, usage_window_room(world->usage),
                                          sizeof(struct traffic_counts));
@@ -157,6 +162,27 @@ static void count_response(struct hop *hop, int64_t latency_ns, bool is_error)
     hop->open.failures += is_error;
     hop->latency_ns_sum += (uint64_t)latency_ns;
     histogram_record(&hop->latency, (uint64_t)latency_ns);
+}
+
+/* NULL: the hop has none, or the scenario's time has not begun. */
+static struct request_flow *flow_of(const struct traffic_tap *tap)
+{
+    const struct world *world = tap->traffic->world;
+    return tap->hop != NULL && world->startup == NULL ? flows_at(&world->flows, tap->hop->flow)
+                                                      : NULL;
+}
+
+static void record_request(const struct traffic_tap *tap, const struct dialogue_origin *origin,
+                           bool has_succeeded)
+{
+    const struct world *world = tap->traffic->world;
+    struct request_flow *flow = flow_of(tap);
+    if (flow != NULL) {
+        vec_append(&flow->requests,
+                   &(struct flow_request){origin->sent_ns - world->startup_ns, world_now(world),
+                                          has_succeeded ? SQ_OK : SQ_E_UNAVAILABLE,
+                                          .labels[FLOW_NODE] = (uint16_t)tap->callee});
+    }
 }
 
 static void on_event(struct dialogue *dialogue, enum dialogue_event event,
@@ -188,6 +214,7 @@ static void on_event(struct dialogue *dialogue, enum dialogue_event event,
     if (event == DIALOGUE_UNTRACKED) {
         return;
     }
+    record_request(tap, origin, event == DIALOGUE_SUCCESS);
     if (event == DIALOGUE_ABANDONED || now_ns > origin->deadline_ns) {
         counts->abandoned++;
         counts->failures++;
@@ -413,6 +440,11 @@ void traffic_send(struct traffic_end end, const void *data, size_t size)
 
 void traffic_receive(struct traffic_end end, const void *data, size_t size)
 {
+    struct request_flow *flow = tap_of(end) != NULL ? flow_of(end.tap) : NULL;
+    /* Where requests have responses, only these show that the hop works. */
+    if (flow != NULL && (!end.is_callee || end.tap->dialogue.mode != DIALOGUE_PARSING)) {
+        flows_count_message(flow, world_now(end.tap->traffic->world));
+    }
     if (tap_of(end) != NULL && !end.is_callee) {
         feed(end.tap, DIALOGUE_CALLEE, data, size);
     }

@@ -526,7 +526,8 @@ static void read_metastability(struct build *build)
         .probe_ns = view_number(probe, "for", PROBE_NS_USUAL),
         .timeouts_max = (uint64_t)view_number(view, "timeouts", 0),
         .hold_ns = view_number(view, "for", 0),
-        .within_ns = view_number(view, "within", 0),
+        .within_ns = view_number(view, "within", WITHIN_NS_USUAL),
+        .is_within_required = view_has(view, "within"),
         .place = view.node->place,
     };
     read_gate(build, view_at(view, "gate"), asked);

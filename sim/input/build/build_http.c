@@ -59,7 +59,8 @@ static const struct schema_key request_keys[] = {
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,
      .description = "HTTP statuses that count as success, such as 200 or 2xx. The default is 2xx "
-                    "and 3xx, or only 2xx with 'operation'. Any other status is counted as an "
+                    "and 3xx, or only 2xx with 'operation'. By default, a page that redirects "
+                    "only after the first fault has failed. Any other status is counted as an "
                     "error such as http-503",
      .example = "[2xx, 404]"},
     {.name = "contains",
@@ -351,6 +352,7 @@ static struct spec_http_request read_request(struct build *build, struct view vi
     read_statuses(build, view, "success", &request.success);
     if (!view_has(view, "success")) {
         spec_http_add(&request.success, 200, request.operation == SPEC_HTTP_OTHER ? 399 : 299);
+        request.doubts_redirects = strchr(request.path, '{') == NULL; /* it is always one page */
     } else if (view_count(view, "success") == 0) {
         build_complain(build, view, "success", MISTAKE_TOO_SMALL,
                        "no status counts as success: list one, such as 200");
@@ -545,6 +547,7 @@ void build_http_requests(struct build *build, struct view view, struct spec_load
     struct spec_http_request *request = arena_alloc(build->arena, sizeof(*request));
     *request = root;
     spec_http_add(&request->success, 200, 399);
+    request->doubts_redirects = load->access_count == 0;
     load->requests = request;
     load->request_count = 1;
     if (load->access_count > 0) {

@@ -319,14 +319,13 @@ static const struct schema_key metastability_keys[] = {
      .example = "5s"},
     {.name = "within",
      .type = SCHEMA_DURATION,
-     .initial = "30s",
      .min = 1,
      .max = 365 * DAY,
      .description = "Time limit for recovery, measured from the end of the disturbance ('trigger') "
                     "or of squall's intervention ('probe'). If a run misses the time limit, squall "
-                    "repeats the run with twice the duration to detect a late recovery. A run "
-                    "counts as not recovered only if the system also fails to recover in that "
-                    "longer run",
+                    "repeats the run with twice the duration to detect a late recovery. A late "
+                    "recovery fails the check 'did-not-recover'. Without this key, the time limit "
+                    "is 30s, and a recovery in the longer run passes",
      .example = "30s"},
     {.name = "gate",
      .form = SCHEMA_OBJECT,

@@ -257,7 +257,7 @@ static void on_response(struct http_call *call, enum http_event event, const cha
         return;
     }
     env->trace->always(env, true, "process.replies", NULL);
-    const bool is_expected = spec_http_has(&slot->request->success, call->status);
+    const bool is_expected = program_http_expects(env, &slot->wire, call->status);
     const char *failed = is_expected ? failed_key(slot) : NULL;
     const bool is_wrong = failed != NULL;
     note_response(slot, failed, text);

@@ -1,0 +1,457 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "analysis/measure/recovery_review.h"
+
+#include "sim/base/order.h"
+#include "sim/spec/operation_kind.h"
+#include "sim/spec/part.h"
+#include "sim/spec/verdict.h"
+
+static const struct flow_filter whole = {FLOW_WHOLE, 0};
+
+bool recovery_judges_load(const struct run_spec *spec, uint32_t load)
+{
+    return !spec_is_detector(spec, load) && !spec->loads[load].is_trigger;
+}
+
+uint32_t recovery_kind_count(const struct spec_load *load)
+{
+    return load->requests != NULL ? part_request_count(load) : OPERATION_KIND_COUNT;
+}
+
+/* True if the scenario leaves the system in another state than it began in. With `allows_removal`,
+ * stopped nodes do not count. */
+static bool is_changed(const struct run_spec *spec, bool allows_removal)
+{
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        const struct spec_fault *fault = &spec->faults[i];
+        const bool is_removal =
+            fault->action == SPEC_ACTION_KILL || fault->action == SPEC_ACTION_POWER_LOSS;
+        const bool continues = spec->metastability.is_asked && !fault->is_trigger;
+        if (!spec_fault_is_permanent(fault, spec->warmup_ns) &&
+            (continues || (fault->has_no_end && !(allows_removal && is_removal)))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The flow with the same ends in another run. It is empty if that run lacks it. */
+static const struct request_flow *twin_in(const struct flows *flows,
+                                          const struct request_flow *flow)
+{
+    static const struct request_flow none;
+    for (uint32_t i = 0; i < flows->count; i++) {
+        const struct request_flow *other = vec_at(&flows->items, i);
+        if (other->role == flow->role && other->caller == flow->caller &&
+            other->callee == flow->callee && other->port == flow->port) {
+            return other;
+        }
+    }
+    return &none;
+}
+
+static bool is_accepted(const struct recovery_terms *terms, const struct recovery_finding *finding)
+{
+    const struct recovery_subject subject = recovery_subject_of(terms->spec, finding);
+    const char *word = interference_row_of(part_interference(subject.kind))->word;
+    return terms->is_check && spec_accepts(terms->spec, word, subject.name);
+}
+
+static void keep_worse(struct recovery_finding *worst, struct recovery_finding other)
+{
+    if (other.answer.state != worst->answer.state
+            ? other.answer.state > worst->answer.state
+            : other.answer.until_ns > worst->answer.until_ns) {
+        *worst = other;
+    }
+}
+
+/* ------------------------------------------------------------------------------------ requests */
+
+/* An early fault leaves no other reference than the warm-up. */
+static struct recovery_question question_of(const struct recovery_terms *terms,
+                                            const struct request_flow *flow,
+                                            struct flow_filter filter)
+{
+    return (struct recovery_question){
+        .reference = {&flow->requests, filter, min_i64(terms->spec->warmup_ns, terms->start_ns / 2),
+                      terms->start_ns},
+        .after = {&flow->requests, filter, terms->end_ns, terms->flows->until_ns},
+        .due_ns = terms->due_ns,
+        .relapse_ns = max_i64(terms->relapse_ns, VERDICT_RELAPSE_NS),
+        .ratio_millionths = terms->ratio_millionths};
+}
+
+static bool is_healthy(struct recovery_count count)
+{
+    return 100 * count.good >= VERDICT_HEALTHY_PERCENT * count.judged;
+}
+
+/* A new or idle node must answer as well as its group did. Latency may recover late, because the
+ * scenario's deadline concerns failures. */
+static struct recovery_answer ask(const struct recovery_terms *terms,
+                                  struct recovery_question question)
+{
+    const bool is_node = question.after.filter.label == FLOW_NODE;
+    struct recovery_answer answer = recovery_rule(&question);
+    if (is_node && answer.reference.judged == 0) {
+        question.reference.filter = whole;
+        answer = recovery_rule(&question);
+    }
+    const bool may_be_late = terms->may_be_late || question.is_about_latency;
+    if ((may_be_late && answer.state != RECOVERY_NEVER) ||
+        (is_node && !is_healthy(answer.reference))) {
+        return (struct recovery_answer){.reference = answer.reference, .after = answer.after};
+    }
+    if (terms->has_no_deadline && answer.state == RECOVERY_LATE) {
+        answer.state = RECOVERY_IN_TIME;
+    }
+    return answer;
+}
+
+static struct recovery_finding compare(const struct recovery_terms *terms,
+                                       const struct request_flow *flow,
+                                       struct recovery_question question)
+{
+    struct recovery_finding finding = {ask(terms, question), flow, .filter = question.after.filter};
+    const struct recovery_answer *answer = &finding.answer;
+    struct recovery_question screening = question;
+    screening.is_screening = true;
+    const bool is_clear = answer->state == RECOVERY_IN_TIME
+                              ? answer->after.good == answer->after.judged ||
+                                    terms->is_measurement ||
+                                    ask(terms, screening).state == RECOVERY_IN_TIME
+                              : answer->is_outright || terms->is_measurement;
+    const struct flows *other = is_clear ? NULL : terms->flows->reference(terms->flows->context);
+    if (other != NULL) {
+        question.reference.requests = &twin_in(other, flow)->requests;
+        question.reference.until_ns = other->until_ns;
+        finding.answer = ask(terms, question);
+        finding.is_without_fault = true;
+    }
+    return finding;
+}
+
+/* What the requests since the faults could show at all. This saves most runs the rule's passes. */
+struct signs {
+    bool has_failed;
+    bool has_waited;
+    bool has_kinds;
+};
+
+static struct signs signs_of(const struct recovery_terms *terms, const struct request_flow *flow)
+{
+    const struct flow_request *requests = flow->requests.items;
+    const int64_t until_ns = terms->flows->until_ns;
+    const int64_t from_ns = terms->may_be_late ? terms->due_ns : terms->end_ns;
+    struct signs signs = {0};
+    for (uint32_t i = 0; i < flow->requests.count; i++) {
+        const struct flow_request *request = &requests[i];
+        if (request->end_ns >= min_i64(from_ns, until_ns)) {
+            const bool is_open = request->end_ns >= until_ns;
+            const int64_t waited_ns = min_i64(request->end_ns, until_ns) - request->start_ns;
+            signs.has_failed |= is_open ? waited_ns > VERDICT_GRACE_NS
+                                        : request->error != 0 && request->start_ns >= from_ns;
+            signs.has_waited |= waited_ns > VERDICT_SLOW_NS && request->end_ns >= terms->due_ns;
+            signs.has_kinds |= request->labels[FLOW_KIND] != requests[0].labels[FLOW_KIND];
+        }
+    }
+    return signs;
+}
+
+static bool has_request(const struct request_flow *flow, struct flow_filter filter)
+{
+    uint32_t i = 0;
+    while (i < flow->requests.count && !flow_matches(filter, vec_at(&flow->requests, i))) {
+        i++;
+    }
+    return i < flow->requests.count;
+}
+
+/* The finding names a kind only if another kind has recovered. */
+static struct recovery_finding compare_kinds(const struct recovery_terms *terms,
+                                             const struct request_flow *flow,
+                                             struct recovery_question question, uint32_t kind_count)
+{
+    struct recovery_finding all = compare(terms, flow, question);
+    struct recovery_finding worst = {0};
+    bool has_recovered_kind = false;
+    for (uint32_t kind = 0; kind < kind_count; kind++) {
+        question.reference.filter = question.after.filter = (struct flow_filter){FLOW_KIND, kind};
+        if (!has_request(flow, question.after.filter)) {
+            continue;
+        }
+        const struct recovery_finding own = compare(terms, flow, question);
+        if (own.answer.state != RECOVERY_IN_TIME && is_accepted(terms, &own)) {
+            all.answer = (struct recovery_answer){0}; /* it includes this kind */
+            continue;
+        }
+        has_recovered_kind |= own.answer.state == RECOVERY_IN_TIME && own.answer.after.good > 0;
+        keep_worse(&worst, own);
+    }
+    if (worst.answer.state != all.answer.state) {
+        return worst.answer.state > all.answer.state ? worst : all;
+    }
+    const bool is_later =
+        all.answer.state != RECOVERY_NEVER && worst.answer.until_ns > all.answer.until_ns;
+    return is_later || (has_recovered_kind && all.answer.state != RECOVERY_IN_TIME) ? worst : all;
+}
+
+struct recovery_finding recovery_of_load(const struct recovery_terms *terms, uint32_t load)
+{
+    const struct run_spec *spec = terms->spec;
+    struct recovery_finding finding = {.filter = whole};
+    if (terms->flows == NULL || load >= terms->flows->count || !recovery_judges_load(spec, load)) {
+        return finding;
+    }
+    const struct request_flow *flow = vec_at(&terms->flows->items, load);
+    const struct signs signs = signs_of(terms, flow);
+    const uint32_t kind_count = signs.has_kinds ? recovery_kind_count(&spec->loads[load]) : 0;
+    struct recovery_question question = question_of(terms, flow, whole);
+    finding.flow = flow;
+    if (is_accepted(terms, &finding)) {
+        return finding;
+    }
+    if (signs.has_failed) {
+        finding = compare_kinds(terms, flow, question, kind_count);
+    }
+    if (signs.has_waited && finding.answer.state == RECOVERY_IN_TIME && !terms->is_measurement &&
+        !is_changed(spec, false) && !part_limits_latency(spec)) {
+        question.is_about_latency = true;
+        question.relapse_ns = max_i64(question.relapse_ns, VERDICT_LONG_GRACE_NS);
+        keep_worse(&finding, compare_kinds(terms, flow, question, kind_count));
+    }
+    return finding;
+}
+
+/* A suspicion would lead to the run without faults, which has as many requests as this one. */
+void recovery_add_unseen(const struct recovery_terms *terms, uint32_t load,
+                         struct run_result *result)
+{
+    if (terms->flows == NULL || load >= terms->flows->count ||
+        !recovery_judges_load(terms->spec, load)) {
+        return;
+    }
+    const struct vec *requests =
+        &((struct request_flow *)vec_at(&terms->flows->items, load))->requests;
+    struct recovery_count before = {0};
+    int64_t after = 0;
+    for (uint32_t i = 0; i < requests->count; i++) {
+        const struct flow_request *request = vec_at(requests, i);
+        if (request->end_ns < terms->start_ns && (before.good > 0 || request->error == 0)) {
+            before.judged++;
+            before.good += request->error == 0 ? 1 : 0;
+        }
+        after += request->start_ns >= terms->end_ns ? 1 : 0;
+    }
+    const int64_t all = requests->count;
+    const struct recovery_count reference = {
+        all, before.judged > 0 ? all * before.good / before.judged : all};
+    const double percent = recovery_unseen_percent(after, reference, terms->ratio_millionths);
+    for (uint32_t i = 0; i < result->metrics.count && after > 0; i++) {
+        struct result_metric *metric = vec_at(&result->metrics, i);
+        if (strcmp(metric->name, RECOVERY_METRIC_UNSEEN) == 0) {
+            metric->value = percent > metric->value ? percent : metric->value;
+            return;
+        }
+    }
+    if (after > 0) {
+        result_add_metric(result, RECOVERY_METRIC_UNSEEN, percent);
+    }
+}
+
+/* --------------------------------------------------------------------------------------- nodes */
+
+/* True if the same caller is served by a node that refused it before. The two have changed roles,
+ * as a primary and its standby do. */
+static bool has_successor(const struct recovery_terms *terms, const struct request_flow *flow)
+{
+    for (uint32_t i = 0; i < terms->flows->count; i++) {
+        const struct request_flow *other = vec_at(&terms->flows->items, i);
+        const struct spec_group *group = &terms->spec->groups[other->callee];
+        const bool is_alike =
+            other->role == flow->role && other->caller == flow->caller && other->port == flow->port;
+        for (uint32_t k = 0; is_alike && k < group->count; k++) {
+            const struct recovery_question question =
+                question_of(terms, other, (struct flow_filter){FLOW_NODE, group->first + k});
+            const struct recovery_answer answer = recovery_rule(&question);
+            if (!is_healthy(answer.reference) &&
+                recovery_is_worse(answer.reference, answer.after, VERDICT_ODDS_ENDED)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* A node that restarts after the faults gets its time from then on. */
+static struct recovery_finding review_node(const struct recovery_terms *terms,
+                                           const struct request_flow *flow, sq_node node)
+{
+    const int64_t up_ns = terms->flows->up_since_ns[node];
+    struct recovery_terms own = *terms;
+    if (up_ns == FLOW_NEVER) {
+        return (struct recovery_finding){0};
+    }
+    own.due_ns = max_i64(terms->end_ns, up_ns) + VERDICT_LONG_GRACE_NS;
+    own.relapse_ns = VERDICT_LONG_GRACE_NS;
+    own.may_be_late = true;
+    const struct recovery_finding finding =
+        compare(&own, flow, question_of(&own, flow, (struct flow_filter){FLOW_NODE, node}));
+    return finding.answer.state == RECOVERY_NEVER && !has_successor(terms, flow)
+               ? finding
+               : (struct recovery_finding){0};
+}
+
+/* ---------------------------------------------------------------------------------------- hops */
+
+struct seconds {
+    int64_t from;
+    int64_t until;
+};
+
+struct pulse {
+    int64_t messages;
+    int64_t longest_pause_s;
+    int64_t last_pause_s;
+};
+
+static struct pulse pulse_of(const struct request_flow *flow, struct seconds span)
+{
+    struct pulse pulse = {0};
+    for (int64_t at = span.from; at < span.until; at++) {
+        const uint32_t count =
+            at < flow->messages.count ? *(uint32_t *)vec_at(&flow->messages, (uint32_t)at) : 0;
+        pulse.messages += count;
+        pulse.last_pause_s = count > 0 ? 0 : pulse.last_pause_s + 1;
+        pulse.longest_pause_s = max_i64(pulse.longest_pause_s, pulse.last_pause_s);
+    }
+    return pulse;
+}
+
+static bool is_unusual(struct seconds silence, struct pulse usual)
+{
+    return usual.messages > 0 &&
+           silence.until - silence.from >= VERDICT_SILENCE_FACTOR * (usual.longest_pause_s + 1);
+}
+
+/* True if hops to the same port that share an end with this one took over most of its traffic. The
+ * gain of a much busier hop can be noise. */
+static bool has_moved(const struct flows *flows, const struct flows *usual,
+                      const struct request_flow *flow, struct seconds silence)
+{
+    int64_t gain = 0;
+    for (uint32_t i = 0; i < flows->count; i++) {
+        const struct request_flow *other = vec_at(&flows->items, i);
+        if (other->role == FLOW_HOP && other->port == flow->port &&
+            (other->caller == flow->caller || other->callee == flow->callee ||
+             other->callee == flow->caller)) {
+            const int64_t before = pulse_of(twin_in(usual, other), silence).messages;
+            const int64_t after = pulse_of(other, silence).messages;
+            gain += VERDICT_HEALTHY_PERCENT * after > 100 * before ? after - before : 0;
+        }
+    }
+    return 2 * gain >= pulse_of(twin_in(usual, flow), silence).messages;
+}
+
+/* The instant since which a node of the group has been running. */
+static int64_t group_up_ns(const struct recovery_terms *terms, uint32_t index)
+{
+    const struct spec_group *group = &terms->spec->groups[index];
+    int64_t up_ns = FLOW_NEVER;
+    for (uint32_t i = 0; i < group->count; i++) {
+        up_ns = min_i64(up_ns, terms->flows->up_since_ns[group->first + i]);
+    }
+    return up_ns;
+}
+
+/* A hop may carry nothing but the work of the loads. */
+static int64_t loads_end_ns(const struct recovery_terms *terms)
+{
+    int64_t end_ns = 0;
+    for (uint32_t i = 0; i < terms->spec->load_count; i++) {
+        end_ns = max_i64(end_ns, spec_load_end(&terms->spec->loads[i]));
+    }
+    return end_ns > terms->end_ns ? min_i64(end_ns, terms->flows->until_ns)
+                                  : terms->flows->until_ns;
+}
+
+/* Only the run without faults tells a hop that they broke from one that fell silent by itself. */
+static struct recovery_finding review_silence(const struct recovery_terms *terms,
+                                              const struct request_flow *flow)
+{
+    const int64_t up_ns =
+        max_i64(group_up_ns(terms, flow->caller), group_up_ns(terms, flow->callee));
+    const struct seconds run = {0, loads_end_ns(terms) / NS_PER_S};
+    const int64_t since_s = run.until - pulse_of(flow, run).last_pause_s;
+    const struct seconds silence = {max_i64(since_s, max_i64(terms->end_ns, up_ns) / NS_PER_S),
+                                    run.until};
+    const struct pulse before = pulse_of(flow, (struct seconds){0, terms->start_ns / NS_PER_S + 1});
+    if (silence.until - silence.from < VERDICT_LONG_GRACE_NS / NS_PER_S ||
+        !is_unusual(silence, before)) {
+        return (struct recovery_finding){0};
+    }
+    const struct flows *usual = terms->flows->reference(terms->flows->context);
+    if (usual != NULL && (!is_unusual(silence, pulse_of(twin_in(usual, flow), run)) ||
+                          has_moved(terms->flows, usual, flow, silence))) {
+        return (struct recovery_finding){0};
+    }
+    return (struct recovery_finding){{.state = usual != NULL ? RECOVERY_NEVER : RECOVERY_UNDECIDED,
+                                      .from_ns = since_s * NS_PER_S,
+                                      .until_ns = run.until * NS_PER_S},
+                                     flow,
+                                     whole,
+                                     .is_silent = true,
+                                     .is_without_fault = usual != NULL};
+}
+
+/* ------------------------------------------------------------------------------------ the run */
+
+static void keep_hidden(const struct recovery_terms *terms, struct recovery_finding *worst,
+                        struct recovery_finding finding)
+{
+    if (finding.answer.state != RECOVERY_IN_TIME && !is_accepted(terms, &finding)) {
+        const bool had_time = terms->flows->until_ns >= terms->due_ns;
+        finding.answer.state = had_time ? finding.answer.state : RECOVERY_UNDECIDED;
+        keep_worse(worst, finding);
+    }
+}
+
+struct recovery_finding recovery_of_nodes(const struct recovery_terms *terms,
+                                          const struct request_flow *flow)
+{
+    struct recovery_finding worst = {0};
+    if (terms->flows == NULL || terms->is_measurement || is_changed(terms->spec, true)) {
+        return worst;
+    }
+    for (uint32_t i = terms->spec->load_count; i < terms->flows->count; i++) {
+        const struct request_flow *own = vec_at(&terms->flows->items, i);
+        const struct spec_group *group = &terms->spec->groups[own->callee];
+        if ((flow != NULL && own != flow) ||
+            (own->role != FLOW_HOP && !recovery_judges_load(terms->spec, own->caller))) {
+            continue;
+        }
+        const bool has_failed = signs_of(terms, own).has_failed;
+        for (uint32_t k = 0; k < group->count && has_failed; k++) {
+            keep_hidden(terms, &worst, review_node(terms, own, group->first + k));
+        }
+        if (own->role == FLOW_HOP) {
+            keep_hidden(terms, &worst, review_silence(terms, own));
+        }
+    }
+    return worst;
+}
+
+struct recovery_finding recovery_of_run(const struct recovery_terms *terms, uint32_t region)
+{
+    struct recovery_finding worst = {0};
+    for (uint32_t i = 0; i < terms->spec->load_count; i++) {
+        if (region == 0 || terms->spec->loads[i].region == region) {
+            keep_worse(&worst, recovery_of_load(terms, i));
+        }
+    }
+    if (worst.answer.state == RECOVERY_IN_TIME && region == 0) {
+        keep_worse(&worst, recovery_of_nodes(terms, NULL));
+    }
+    return worst;
+}

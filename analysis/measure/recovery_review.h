@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Applies the rule for recovery (recovery_rule.h) to a run: to each kind of request of each load,
+ * to each node, and to each steady hop. Every mode calls these functions with its own terms.
+ *
+ * The reference is the time before the first fault. If that leaves a suspicion, the whole run of
+ * the same seed without faults replaces it. */
+#ifndef SQUALL_ANALYSIS_RECOVERY_REVIEW_H
+#define SQUALL_ANALYSIS_RECOVERY_REVIEW_H
+
+#include "analysis/measure/recovery_rule.h"
+#include "analysis/run/result.h"
+#include "sim/base/text.h"
+#include "sim/spec/run.h"
+
+/* A metric of a run: the largest recovery_unseen_percent among its loads. */
+#define RECOVERY_METRIC_UNSEEN "recovery.unseen_percent"
+
+struct recovery_terms {
+    const struct run_spec *spec;
+    const struct flows *flows; /* NULL: none were recorded, so nothing is found */
+    int64_t start_ns;          /* of the first fault */
+    int64_t end_ns;            /* of the last one */
+    int64_t due_ns;            /* this and the next two: as in struct recovery_question */
+    int64_t relapse_ns;
+    int64_t ratio_millionths;
+    bool may_be_late;     /* only an outage that has not ended counts */
+    bool has_no_deadline; /* the caller judges the end of an outage, so none is RECOVERY_LATE */
+    bool is_measurement; /* no verdict depends on it, so only failures count, without another run */
+    bool is_check;       /* a finding fails the run, so those that `accept` lists are left out */
+};
+
+struct recovery_finding {
+    struct recovery_answer answer; /* RECOVERY_IN_TIME: nothing was found */
+    const struct request_flow *flow;
+    struct flow_filter filter;
+    bool is_silent;        /* the hop has had no traffic since answer.from_ns */
+    bool is_without_fault; /* the reference is the run without faults */
+};
+
+/* False for a monitor, and for a load spike, which is a fault itself. */
+bool recovery_judges_load(const struct run_spec *spec, uint32_t load);
+/* The number of values of FLOW_KIND. */
+uint32_t recovery_kind_count(const struct spec_load *load);
+
+/* The worst finding among the kinds of request of a load. */
+struct recovery_finding recovery_of_load(const struct recovery_terms *terms, uint32_t load);
+/* The same for a node or a hop of one flow, or of all flows if it is NULL. Clients may not notice
+ * these, so they may recover late. */
+struct recovery_finding recovery_of_nodes(const struct recovery_terms *terms,
+                                          const struct request_flow *flow);
+/* The worst finding among the loads of a region (0: of all), or else among the nodes and hops. */
+struct recovery_finding recovery_of_run(const struct recovery_terms *terms, uint32_t region);
+/* Raises RECOVERY_METRIC_UNSEEN to the figure of this load. */
+void recovery_add_unseen(const struct recovery_terms *terms, uint32_t load,
+                         struct run_result *result);
+
+/* recovery_text.c */
+
+/* Where a finding is reported and accepted. `kind` is an enum part_kind. */
+struct recovery_subject {
+    uint32_t kind;
+    char name[RESULT_TARGET_SIZE];
+};
+struct recovery_subject recovery_subject_of(const struct run_spec *spec,
+                                            const struct recovery_finding *finding);
+/* "writes of the load 'users'", "requests from proxy to web-2" */
+void recovery_name(const struct run_spec *spec, const struct recovery_finding *finding,
+                   struct text *text);
+/* A sentence with the name and the figures, without a full stop. */
+void recovery_explain(const struct run_spec *spec, const struct recovery_finding *finding,
+                      struct text *text);
+/* Sets the texts of `lag`. */
+void recovery_describe_lag(const struct run_spec *spec, const struct recovery_finding *finding,
+                           struct result_lag *lag);
+
+#endif

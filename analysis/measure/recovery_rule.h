@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The rule for recovery: whatever worked before the faults works as well after them. It is a pure
+ * function of two series of requests, and its constants are in sim/spec/verdict.h.
+ *
+ * An OUTAGE is a stretch of requests with a lower share of good ones than the reference. It must be
+ * lower by more than the margin, by more than chance explains (Fisher's exact test), and by more
+ * than the reference's own bursts. It has ENDED if the later requests are significantly better, and
+ * closer to the reference than to the outage. The last outage decides. */
+#ifndef SQUALL_ANALYSIS_RECOVERY_RULE_H
+#define SQUALL_ANALYSIS_RECOVERY_RULE_H
+
+#include "sim/spec/request_flow.h"
+
+/* In ascending order of severity. Results files store these values. */
+enum recovery_state {
+    RECOVERY_IN_TIME,
+    RECOVERY_UNDECIDED, /* too few requests followed the faults, or they prove nothing */
+    RECOVERY_UNHEALTHY, /* only in outage tests: too few requests succeeded before the faults */
+    RECOVERY_LATE,
+    RECOVERY_NEVER,
+};
+
+/* The requests that started in [from_ns, until_ns), and those that were in flight at its end. */
+struct recovery_span {
+    const struct vec *requests; /* struct flow_request */
+    struct flow_filter filter;
+    int64_t from_ns;
+    int64_t until_ns;
+};
+
+struct recovery_count {
+    int64_t judged;
+    int64_t good;
+};
+
+struct recovery_question {
+    struct recovery_span reference; /* its failures before the first success do not count */
+    struct recovery_span after;     /* from the end of the faults */
+    int64_t due_ns;                 /* an outage must end before this instant */
+    int64_t relapse_ns;             /* a shorter outage that follows a good request is ignored */
+    int64_t ratio_millionths;       /* the required share of the reference's good requests */
+    bool is_about_latency; /* failures are left out, and an unusually slow success is bad */
+    bool is_screening;     /* chance explains nothing, because a longer reference will decide */
+};
+
+struct recovery_answer {
+    enum recovery_state state;
+    struct recovery_count reference;
+    struct recovery_count after;
+    int64_t slow_ns; /* if the question is about latency: the longest good one; else 0 */
+    /* The last outage. All members are 0 if there is none. */
+    struct recovery_count outage;
+    int64_t from_ns;
+    int64_t until_ns; /* the start of its last bad request */
+    uint16_t error;   /* of that request */
+    bool is_outright; /* it began with the faults, and most of its requests were bad */
+};
+
+struct recovery_answer recovery_rule(const struct recovery_question *question);
+/* True if `count` has a lower share of good requests than `other`, and chance gives such a
+ * difference at most once in `odds` cases. */
+bool recovery_is_worse(struct recovery_count count, struct recovery_count other, uint32_t odds);
+/* The percentage of `judged` requests that could keep failing without being an outage. */
+uint32_t recovery_unseen_percent(int64_t judged, struct recovery_count reference,
+                                 int64_t ratio_millionths);
+
+#endif

@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Names and explains what did not recover (recovery_review.h). */
+#include "analysis/measure/recovery_review.h"
+
+#include "sim/spec/cluster.h"
+#include "sim/spec/lifecycle.h"
+#include "sim/spec/node_names.h"
+#include "sim/spec/operation_kind.h"
+#include "sim/spec/part.h"
+
+#include <inttypes.h>
+
+static_assert(PART_NAME_SIZE == RESULT_TARGET_SIZE, "the name of a part is a subject");
+
+/* The index for part_request_name of the finding's kind of request. */
+static uint32_t part_of(const struct recovery_finding *finding)
+{
+    uint32_t index = 0;
+    while (!flow_matches(finding->filter, vec_at(&finding->flow->requests, index))) {
+        index++;
+    }
+    return ((struct flow_request *)vec_at(&finding->flow->requests, index))->labels[FLOW_PART];
+}
+
+/* The caller answers for a silent hop, and the callee for failed requests. */
+struct recovery_subject recovery_subject_of(const struct run_spec *spec,
+                                            const struct recovery_finding *finding)
+{
+    const struct request_flow *flow = finding->flow;
+    struct recovery_subject subject = {.kind = PART_UNTESTED_LOAD};
+    if (flow->role == FLOW_HOP) {
+        const struct spec_group *caller = spec_part(&spec->groups[flow->caller], 0);
+        const struct spec_group *callee = &spec->groups[flow->callee];
+        const struct spec_group *service =
+            finding->is_silent && spec_is_service_part(spec, caller)
+                ? caller
+                : spec_part_of(callee, finding->is_silent ? callee->first : finding->filter.value);
+        subject.kind = PART_UNTESTED_SERVICE;
+        result_copy_text(subject.name, sizeof(subject.name), service->name);
+    } else if (finding->filter.label <= FLOW_PART && part_has_user_code(spec)) {
+        subject.kind = PART_UNTESTED_REQUEST;
+        part_request_name(&spec->loads[flow->caller], part_of(finding), subject.name);
+    } else {
+        result_copy_text(subject.name, sizeof(subject.name), spec->loads[flow->caller].name);
+    }
+    return subject;
+}
+
+void recovery_name(const struct run_spec *spec, const struct recovery_finding *finding,
+                   struct text *text)
+{
+    const struct request_flow *flow = finding->flow;
+    const struct flow_filter filter = finding->filter;
+    if (flow->role == FLOW_HOP) {
+        text_printf(text, "%s from %s", finding->is_silent ? "the traffic" : "requests",
+                    spec->groups[flow->caller].name);
+    } else if (filter.label == FLOW_PART ||
+               (filter.label == FLOW_KIND && spec->loads[flow->caller].requests != NULL)) {
+        char name[PART_NAME_SIZE];
+        part_request_name(&spec->loads[flow->caller], filter.value, name);
+        text_printf(text, "requests '%s'", name);
+    } else {
+        text_printf(text, "%s of the load '%s'",
+                    filter.label == FLOW_KIND     ? operation_kind_name(filter.value)
+                    : flow->role == FLOW_ATTEMPTS ? "attempts"
+                                                  : "requests",
+                    spec->loads[flow->caller].name);
+    }
+    if (filter.label == FLOW_NODE) {
+        char name[SPEC_NODE_NAME_SIZE];
+        text_printf(text, " to %s",
+                    spec_node_name(spec, &spec->groups[flow->callee], filter.value, name));
+    } else if (flow->role == FLOW_HOP) {
+        text_printf(text, " to %s:%" PRIu32, spec->groups[flow->callee].name, flow->port);
+    }
+}
+
+static const char *rounded(int64_t ns, int64_t step_ns, char out[UNITS_BYTES])
+{
+    return units_format_duration((ns + (step_ns / 2)) / step_ns * step_ns, out, UNITS_BYTES);
+}
+
+void recovery_explain(const struct run_spec *spec, const struct recovery_finding *finding,
+                      struct text *text)
+{
+    const struct recovery_answer *answer = &finding->answer;
+    const char *reference = finding->is_without_fault ? "without faults" : "before the first fault";
+    char from[UNITS_BYTES];
+    char until[UNITS_BYTES];
+    char slow[UNITS_BYTES];
+    rounded(answer->from_ns, NS_PER_S / 10, from);
+    rounded(answer->until_ns, NS_PER_S / 10, until);
+    if (finding->is_silent) {
+        recovery_name(spec, finding, text);
+        text_printf(text, " stopped at %s and had not resumed at %s, although it was steady %s",
+                    from, until, reference);
+        return;
+    }
+    text_printf(text, "%" PRId64 " of %" PRId64 " ", answer->outage.judged - answer->outage.good,
+                answer->outage.judged);
+    recovery_name(spec, finding, text);
+    text_printf(text, " %s%s ", answer->slow_ns > 0 ? "took over " : "failed",
+                answer->slow_ns > 0 ? rounded(answer->slow_ns, NS_PER_MS, slow) : "");
+    if (answer->until_ns == 0) {
+        text_add(text, "after the last fault");
+    } else {
+        text_printf(text, "from %s to %s", from,
+                    answer->state == RECOVERY_LATE ? until : "the end");
+    }
+    text_printf(text, ", against %" PRId64 " of %" PRId64 " %s",
+                answer->reference.judged - answer->reference.good, answer->reference.judged,
+                reference);
+}
+
+void recovery_describe_lag(const struct run_spec *spec, const struct recovery_finding *finding,
+                           struct result_lag *lag)
+{
+    const struct request_flow *flow = finding->flow;
+    struct text text;
+    text_init(&text);
+    if (finding->answer.slow_ns > 0) {
+        text_add(&text, "latency");
+    } else if (finding->filter.label == FLOW_KIND && spec->loads[flow->caller].requests == NULL) {
+        text_add(&text, operation_kind_name(finding->filter.value));
+    } else if (finding->filter.label != FLOW_WHOLE || flow->role != FLOW_LOAD) {
+        recovery_name(spec, finding, &text);
+    }
+    result_copy_text(lag->name, sizeof(lag->name), text_of(&text));
+    text_clear(&text);
+    recovery_explain(spec, finding, &text);
+    result_copy_text(lag->text, sizeof(lag->text), text_of(&text));
+    text_release(&text);
+}

@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "analysis/recovery/trigger.h"
+
+#include "analysis/measure/recovery_review.h"
+#include "sim/base/order.h"
+#include "sim/base/units.h"
+
+#include <string.h>
+
+void trigger_leave_out(const struct run_spec *spec, struct arena *arena, struct run_spec *derived)
+{
+    const bool is_marked = spec->metastability.is_asked;
+    *derived = *spec;
+    derived->check_count = 0;
+    derived->relief = (struct spec_relief){0};
+    derived->faults = arena_alloc_array(arena, spec->fault_count + 1, sizeof(*derived->faults));
+    derived->fault_count = 0;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        if (is_marked ? !spec->faults[i].is_trigger
+                      : spec_fault_is_permanent(&spec->faults[i], spec->warmup_ns)) {
+            derived->faults[derived->fault_count++] = spec->faults[i];
+        }
+    }
+    derived->loads = arena_alloc_array(arena, spec->load_count + 1, sizeof(*derived->loads));
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        derived->loads[i] = spec->loads[i];
+        if (is_marked ? spec->loads[i].is_trigger : spec_load_is_surge(spec, i)) {
+            derived->loads[i].duration_ns = 0;
+        }
+    }
+}
+
+static bool is_trigger(const struct run_spec *spec, const char *name, bool *is_endless)
+{
+    *is_endless = false;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        if (strncmp(spec->faults[i].name, name, RESULT_NAME_SIZE - 1) == 0 &&
+            spec->faults[i].is_trigger) {
+            *is_endless = spec->faults[i].has_no_end;
+            return true;
+        }
+    }
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        if (strncmp(spec->loads[i].name, name, RESULT_NAME_SIZE - 1) == 0 &&
+            spec->loads[i].is_trigger) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct trigger trigger_of(const struct run_spec *spec, const struct run_result *run)
+{
+    struct trigger trigger = {0, 0, false, run->fault_total <= run->faults.count};
+    for (uint32_t i = 0; i < run->faults.count; i++) {
+        const struct result_fault *fault = vec_at(&run->faults, i);
+        bool is_endless;
+        if (!is_trigger(spec, fault->name, &is_endless)) {
+            continue;
+        }
+        bool is_active = fault->end_ns == INT64_MAX;
+        int64_t end_ns = is_endless || is_active ? fault->start_ns : fault->end_ns;
+        trigger.start_ns = trigger.has_begun ? trigger.start_ns : fault->start_ns;
+        trigger.has_begun = true;
+        trigger.is_over = trigger.is_over && (is_endless || !is_active);
+        trigger.end_ns = end_ns > trigger.end_ns ? end_ns : trigger.end_ns;
+    }
+    return trigger;
+}
+
+/* A load that is still overloaded needs no reference, and explains all other failures. */
+void trigger_review(const struct metrics *metrics, const struct flows *flows,
+                    struct run_result *run)
+{
+    const struct run_spec *spec = metrics->spec;
+    const struct spec_metastability *asked = &spec->metastability;
+    const struct trigger trigger = trigger_of(spec, run);
+    const int64_t since_ns = max_i64(trigger.end_ns, spec->relief.until_ns);
+    const int64_t last_ns = max_i64(metrics->end_ns - (2 * asked->hold_ns), since_ns);
+    if (!trigger.has_begun || !trigger.is_over) {
+        return;
+    }
+    const struct recovery_terms terms = {
+        .spec = spec,
+        .flows = flows,
+        .start_ns = trigger.start_ns,
+        .end_ns = since_ns,
+        .due_ns = since_ns,
+        .relapse_ns = asked->hold_ns,
+        .ratio_millionths = asked->ratio_millionths,
+        .is_measurement =
+            !metrics_are_served(metrics, last_ns, metrics->end_ns, UNITS_RATIO_ONE / 2),
+        .is_check = true,
+        .has_no_deadline = true};
+    const struct recovery_finding finding = recovery_of_run(&terms, 0);
+    run->lag.state = finding.answer.state;
+    run->lag.until_ns = finding.answer.is_outright ? finding.answer.until_ns : 0;
+    for (uint32_t i = 0; i < spec->load_count && !terms.is_measurement; i++) {
+        recovery_add_unseen(&terms, i, run);
+    }
+    if (finding.answer.state != RECOVERY_IN_TIME) {
+        recovery_describe_lag(spec, &finding, &run->lag);
+    }
+}

@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/core/request_flows.h"
+
+#include "sim/base/order.h"
+#include "sim/spec/part.h"
+
+void flows_init(struct flows *flows)
+{
+    *flows = (struct flows){0};
+    vec_init(&flows->items, sizeof(struct request_flow), UINT32_MAX);
+}
+
+void flows_release(struct flows *flows)
+{
+    for (uint32_t i = 0; i < flows->items.count; i++) {
+        struct request_flow *flow = vec_at(&flows->items, i);
+        vec_release(&flow->requests);
+        vec_release(&flow->messages);
+    }
+    vec_release(&flows->items);
+}
+
+uint32_t flows_add(struct flows *flows, const struct request_flow *ends)
+{
+    if (flows->count == flows->items.count) {
+        struct request_flow *added = vec_push(&flows->items);
+        vec_init(&added->requests, sizeof(struct flow_request), UINT32_MAX);
+        vec_init(&added->messages, sizeof(uint32_t), UINT32_MAX);
+    }
+    struct request_flow *flow = vec_at(&flows->items, flows->count);
+    *flow = (struct request_flow){ends->role, ends->caller,   ends->callee,
+                                  ends->port, flow->requests, flow->messages};
+    vec_clear(&flow->requests);
+    vec_clear(&flow->messages);
+    return flows->count++;
+}
+
+static void add_loads(struct flows *flows, const struct run_spec *spec, enum flow_role role)
+{
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        flows_add(flows, &(struct request_flow){.role = role,
+                                                .caller = i,
+                                                .callee = spec->loads[i].client.target_group});
+    }
+}
+
+void flows_begin(struct flows *flows, const struct run_spec *spec)
+{
+    const bool may_be_disturbed = spec->fault_count > 0 || spec->load_count > 1;
+    *flows = (struct flows){.items = flows->items, .is_wanted = flows->is_wanted};
+    if (flows->is_wanted || part_has_user_code(spec) ||
+        (may_be_disturbed && !spec->fleet.is_asked)) {
+        add_loads(flows, spec, FLOW_LOAD);
+    }
+    if (part_has_user_code(spec)) {
+        add_loads(flows, spec, FLOW_ATTEMPTS);
+    }
+}
+
+void flows_count_message(struct request_flow *flow, int64_t now_ns)
+{
+    const uint32_t second = (uint32_t)(now_ns / NS_PER_S);
+    while (flow->messages.count <= second) {
+        vec_push(&flow->messages);
+    }
+    ++*(uint32_t *)vec_at(&flow->messages, second);
+}
+
+int64_t flows_success_ns(const struct request_flow *flow, struct flow_filter filter)
+{
+    const struct flow_request *requests = flow->requests.items;
+    int64_t success_ns = 0;
+    for (uint32_t i = 0; i < flow->requests.count; i++) {
+        if (flow_matches(filter, &requests[i]) && flow_is_success(&requests[i])) {
+            success_ns = max_i64(success_ns, requests[i].end_ns);
+        }
+    }
+    return success_ns;
+}

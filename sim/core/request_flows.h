@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Records the flows of a run (sim/spec/request_flow.h). */
+#ifndef SQUALL_CORE_REQUEST_FLOWS_H
+#define SQUALL_CORE_REQUEST_FLOWS_H
+
+#include "sim/spec/request_flow.h"
+
+struct run_spec;
+
+void flows_init(struct flows *flows);
+void flows_release(struct flows *flows);
+/* Begins a run, with the requests and then the attempts of each load. Built-in models get no flows
+ * if they have nothing to recover from. */
+void flows_begin(struct flows *flows, const struct run_spec *spec);
+/* Adds an empty flow with the same ends, and returns its index. */
+uint32_t flows_add(struct flows *flows, const struct request_flow *ends);
+void flows_count_message(struct request_flow *flow, int64_t now_ns);
+/* The end of the latest success; 0: there is none. */
+int64_t flows_success_ns(const struct request_flow *flow, struct flow_filter filter);
+
+/* NULL: the run does not record this flow. */
+static inline struct request_flow *flows_at(const struct flows *flows, uint32_t index)
+{
+    return index < flows->count ? vec_at(&flows->items, index) : NULL;
+}
+
+#endif

@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The flows of a run: what became of each request of a load, and of each request between programs.
+ * The engine records them (sim/core/request_flows.h), and the rule for recovery reads them
+ * (analysis/measure/recovery_review.h). They are not stored, and do not enter the digest. */
+#ifndef SQUALL_SPEC_REQUEST_FLOW_H
+#define SQUALL_SPEC_REQUEST_FLOW_H
+
+#include "sim/base/vec.h"
+
+#include <stdint.h>
+
+#define FLOW_NEVER INT64_MAX
+
+/* The ways to divide the requests of a flow. */
+enum flow_label {
+    FLOW_KIND,  /* the entry of an HTTP load's `requests`, or else an enum operation_kind */
+    FLOW_PART,  /* the index for part_request_name */
+    FLOW_NODE,  /* that got the last attempt */
+    FLOW_WHOLE, /* no division */
+};
+
+struct flow_request {
+    int64_t start_ns;
+    int64_t end_ns; /* FLOW_NEVER: it is in flight */
+    uint16_t error; /* an HTTP status, or else an enum sq_status; 0: a success */
+    uint16_t labels[FLOW_WHOLE];
+};
+
+/* The requests whose label has this value. */
+struct flow_filter {
+    enum flow_label label;
+    uint32_t value;
+};
+
+enum flow_role {
+    FLOW_LOAD,     /* the requests of a load, in order of their start */
+    FLOW_ATTEMPTS, /* those of their attempts that reached a node, in order of their end */
+    FLOW_HOP,      /* likewise, from one group of programs to a port of another */
+};
+
+struct request_flow {
+    enum flow_role role;
+    uint32_t caller; /* the index of a load, or of a hop's group */
+    uint32_t callee; /* the index of a group */
+    uint32_t port;
+    struct vec requests; /* struct flow_request. A hop has none if its protocol is unknown. */
+    struct vec messages; /* of a hop: a uint32_t for each second, up to that of the latest one */
+};
+
+struct flows {
+    struct vec items; /* struct request_flow. The first are FLOW_LOAD, in the order of the spec. */
+    uint32_t count;   /* further items only keep their memory */
+    bool is_wanted;   /* also in runs without faults; it outlives the run */
+    /* The rest is set when the run has ended. */
+    int64_t until_ns;           /* the time limit, after which squall heals all faults */
+    const int64_t *up_since_ns; /* by node; FLOW_NEVER: it was not running at the time limit */
+    /* Returns the flows of the same seed without faults, which the first call simulates. NULL: that
+     * run could not be completed. */
+    const struct flows *(*reference)(void *context);
+    void *context;
+};
+
+static inline bool flow_matches(struct flow_filter filter, const struct flow_request *request)
+{
+    return filter.label == FLOW_WHOLE || request->labels[filter.label] == filter.value;
+}
+
+static inline bool flow_is_success(const struct flow_request *request)
+{
+    return request->error == 0 && request->end_ns != FLOW_NEVER;
+}
+
+#endif

@@ -1,0 +1,326 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The rule for recovery needs faults that have ended. Requests that have stopped altogether need no
+ * reference, so they also count between faults and in runs without any. */
+#include "sim/worker/final_outage.h"
+
+#include "analysis/measure/recovery_review.h"
+#include "sim/base/order.h"
+#include "sim/client/audit.h"
+#include "sim/core/request_flows.h"
+#include "sim/core/world.h"
+#include "sim/host/node.h"
+#include "sim/host/program/lifecycle.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/part.h"
+#include "sim/spec/verdict.h"
+#include "sim/worker/calm.h"
+#include "sim/worker/observations.h"
+
+struct review {
+    struct world *world;
+    struct run_result *result;
+    int64_t grace_ns;
+    int64_t success_ns; /* the latest of any load */
+    bool has_check;     /* of recovery */
+    bool is_explained;  /* a load has not recovered, which explains failures behind it */
+    /* Of the current load: */
+    const struct spec_load *load;
+    const struct request_flow *flow;
+    struct calm calm;
+    int64_t load_success_ns;
+    int64_t stopped_ns; /* as PART_LOAD_STOPPED */
+    int64_t ended_ns;   /* as PART_LOAD_ENDED */
+};
+
+static const struct flow_filter whole = {FLOW_WHOLE, 0};
+
+static void note(const struct review *review, const struct recovery_finding *finding,
+                 struct text *text)
+{
+    const struct recovery_subject subject = recovery_subject_of(review->world->spec, finding);
+    notes_add(&review->world->notes, interference_note(part_interference(subject.kind)),
+              SQ_NODE_NONE, subject.name, text_of(text));
+    if (subject.kind == PART_UNTESTED_SERVICE) {
+        observations_set(review->result, PART_UNTESTED_SERVICE, subject.name, SERVICE_BROKEN);
+    }
+    text_release(text);
+}
+
+/* ---------------------------------------------------------------------- requests that stopped */
+
+static int64_t calm_in(const struct review *review, struct calm_span gap, int64_t success_ns)
+{
+    gap.until_ns = min_i64(gap.until_ns, review->world->flows.until_ns);
+    return calm_ns(&review->calm, gap, success_ns);
+}
+
+/* Returns how long the requests have gone without a success and without a fault at the end of the
+ * run. Raises `ended_ns` to their longest earlier gap. */
+static int64_t final_gap_ns(struct review *review, struct flow_filter filter, int64_t success_ns)
+{
+    struct calm_span series = {FLOW_NEVER, 0};
+    int64_t failures = 0;
+    int64_t waited_ns = 0;
+    int64_t gap_from_ns = FLOW_NEVER;
+    int64_t served_ns = 0;
+    for (uint32_t i = 0; i < review->flow->requests.count; i++) {
+        const struct flow_request *request = vec_at(&review->flow->requests, i);
+        if (!flow_matches(filter, request)) {
+            continue;
+        }
+        gap_from_ns = min_i64(gap_from_ns, max_i64(request->start_ns, served_ns));
+        if (flow_is_success(request)) {
+            const struct calm_span gap = {gap_from_ns, request->end_ns};
+            if (gap.until_ns - gap.from_ns > max_i64(review->ended_ns, review->grace_ns / 2)) {
+                review->ended_ns = max_i64(review->ended_ns, calm_in(review, gap, 0));
+            }
+            served_ns = max_i64(served_ns, request->end_ns);
+            gap_from_ns = FLOW_NEVER;
+        } else if (request->end_ns >= success_ns) {
+            const struct calm_span own = {max_i64(request->start_ns, success_ns), request->end_ns};
+            waited_ns = waited_ns < review->grace_ns
+                            ? max_i64(waited_ns, calm_in(review, own, success_ns))
+                            : waited_ns;
+            series = (struct calm_span){min_i64(series.from_ns, own.from_ns),
+                                        max_i64(series.until_ns, own.until_ns)};
+            failures += request->end_ns != FLOW_NEVER ? 1 : 0;
+        }
+    }
+    return failures >= VERDICT_FAILURES_MIN ? calm_in(review, series, success_ns) : waited_ns;
+}
+
+/* The final reads show whether a load's keys can be read again, but not whether writes succeed. */
+static bool is_checked(const struct review *review, struct flow_filter filter,
+                       bool have_all_stopped)
+{
+    const struct run_spec *spec = review->world->spec;
+    const struct spec_load *load = review->load;
+    bool has_keys = load->requests == NULL;
+    for (uint32_t i = 0; load->requests != NULL && i < load->request_count; i++) {
+        has_keys = has_keys || load->requests[i].operation != SPEC_HTTP_OTHER;
+    }
+    const bool reads =
+        filter.label == FLOW_PART &&
+        (load->requests != NULL ? load->requests[filter.value].operation == SPEC_HTTP_READ
+                                : filter.value == SQ_KV_READ - 1);
+    return has_keys && (spec_has_check(spec, "stays-writable") ||
+                        (audit_is_wanted(spec) && (reads || have_all_stopped)));
+}
+
+/* Notes the requests if they have stopped, and the scenario has no criterion for that. Other
+ * requests that succeed can hide them from a criterion on all requests. True: they have stopped. */
+static bool review_stop(struct review *review, struct flow_filter filter)
+{
+    const struct run_spec *spec = review->world->spec;
+    const int64_t success_ns = flows_success_ns(review->flow, filter);
+    const int64_t gap_ns = final_gap_ns(review, filter, success_ns);
+    const bool is_hidden = review->success_ns - success_ns >= VERDICT_GRACE_NS;
+    const bool have_all_stopped = review->load_success_ns - success_ns < VERDICT_GRACE_NS;
+    const bool has_criterion = (review->has_check && !is_hidden) ||
+                               (spec->outage != NULL && have_all_stopped) ||
+                               is_checked(review, filter, have_all_stopped) ||
+                               part_measures_failures(spec, review->load, is_hidden);
+    if (gap_ns >= review->grace_ns && !has_criterion && review->stopped_ns == 0 &&
+        part_outlasts(gap_ns, review->ended_ns)) {
+        const struct recovery_finding finding = {.flow = review->flow, .filter = filter};
+        char since[UNITS_BYTES];
+        struct text text;
+        text_init(&text);
+        text_add(&text, "no ");
+        recovery_name(spec, &finding, &text);
+        text_printf(&text, " succeeded after %s, even while no fault was active",
+                    units_format_instant(max_i64(success_ns, review->load->start_ns), since,
+                                         sizeof(since)));
+        note(review, &finding, &text);
+        review->stopped_ns = gap_ns;
+    }
+    return gap_ns >= review->grace_ns;
+}
+
+/* The nodes of an HTTP target are interchangeable, so each must serve. */
+static bool review_stops(struct review *review)
+{
+    const struct spec_group *target = &review->world->spec->groups[review->flow->callee];
+    const bool has_parts = part_has_user_code(review->world->spec);
+    bool has_stopped = review_stop(review, whole);
+    for (uint32_t i = 0; has_parts && i < part_request_count(review->load); i++) {
+        has_stopped |= review_stop(review, (struct flow_filter){FLOW_PART, i});
+    }
+    for (uint32_t i = 0; review->load->requests != NULL && i < target->count; i++) {
+        if (review->world->flows.up_since_ns[target->first + i] != FLOW_NEVER) {
+            has_stopped |= review_stop(review, (struct flow_filter){FLOW_NODE, target->first + i});
+        }
+    }
+    return has_stopped;
+}
+
+/* ----------------------------------------------------------------------- the rule for recovery */
+
+/* A node that nothing has restarted is a fault that lasts. The rules for services judge it. */
+static bool lacks_node(const struct review *review)
+{
+    const struct world *world = review->world;
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        const struct node *node = &world->nodes[i];
+        if (world->flows.up_since_ns[i] == FLOW_NEVER && node_is_member(node) &&
+            node_set_has(&review->calm.reach, i) && !lifecycle_has_completed(node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* False: the run has no time after its faults, or a check or a violation speaks for it. */
+static bool find_terms(const struct review *review, struct recovery_terms *terms)
+{
+    const struct calm_span faults = calm_faults(&review->calm);
+    const struct flows *flows = &review->world->flows;
+    if (review->has_check || review->result->violations.count > 0 ||
+        faults.until_ns >= flows->until_ns - review->grace_ns || lacks_node(review)) {
+        return false;
+    }
+    *terms = (struct recovery_terms){.spec = review->world->spec,
+                                     .flows = flows,
+                                     .start_ns = faults.from_ns,
+                                     .end_ns = faults.until_ns,
+                                     .due_ns = faults.until_ns + review->grace_ns,
+                                     .relapse_ns = review->grace_ns,
+                                     .ratio_millionths = UNITS_RATIO_ONE,
+                                     .may_be_late = true};
+    return true;
+}
+
+static void note_finding(const struct review *review, const struct recovery_finding *finding)
+{
+    struct text text;
+    text_init(&text);
+    recovery_explain(review->world->spec, finding, &text);
+    note(review, finding, &text);
+}
+
+/* A few successes must not hide that a load hardly works, even if it never did. */
+static void review_ending(struct review *review, const struct recovery_terms *terms)
+{
+    const struct vec *requests = &review->flow->requests;
+    struct recovery_count count = {0};
+    for (uint32_t i = requests->count; i > 0 && count.judged < VERDICT_ENDING_REQUESTS; i--) {
+        const struct flow_request *request = vec_at(requests, i - 1);
+        if (request->start_ns >= terms->due_ns && request->end_ns != FLOW_NEVER) {
+            count.judged++;
+            count.good += request->error == 0 ? 1 : 0;
+        }
+    }
+    if (3 * count.judged >= VERDICT_ENDING_REQUESTS && 4 * count.good <= count.judged &&
+        !is_checked(review, whole, true)) {
+        struct text text;
+        text_init(&text);
+        text_printf(
+            &text,
+            "%lld of the last %lld requests of the load '%s' failed while no fault was active",
+            (long long)(count.judged - count.good), (long long)count.judged, review->load->name);
+        note(review, &(struct recovery_finding){.flow = review->flow, .filter = whole}, &text);
+        review->stopped_ns = PART_LOAD_DEGRADED;
+    }
+}
+
+static void review_recovery(struct review *review, uint32_t index)
+{
+    const struct run_spec *spec = review->world->spec;
+    struct recovery_terms terms;
+    if (!find_terms(review, &terms)) {
+        return;
+    }
+    const struct recovery_finding finding =
+        terms.end_ns > 0 ? recovery_of_load(&terms, index) : (struct recovery_finding){0};
+    const bool is_measured = part_measures_failures(spec, review->load, false);
+    if (finding.answer.state == RECOVERY_IN_TIME) {
+        if (terms.end_ns > 0 && !is_measured) {
+            recovery_add_unseen(&terms, index, review->result);
+        }
+        if (!is_measured && part_has_user_code(spec)) {
+            review_ending(review, &terms);
+        }
+        return;
+    }
+    review->is_explained = true;
+    if (!is_measured || finding.answer.slow_ns > 0) {
+        note_finding(review, &finding);
+        review->stopped_ns = PART_LOAD_DEGRADED;
+    }
+}
+
+static void observe(const struct review *review, const char *suffix, int64_t value)
+{
+    if (value > 0) {
+        observations_set(review->result, PART_UNTESTED_LOAD,
+                         arena_printf(&review->world->arena, "%s%s", review->load->name, suffix),
+                         value);
+    }
+}
+
+static void review_load(struct review *review, uint32_t index)
+{
+    const struct run_spec *spec = review->world->spec;
+    review->load = &spec->loads[index];
+    review->flow = flows_at(&review->world->flows, index);
+    review->calm = calm_of(spec, review->result, review->load);
+    review->load_success_ns = flows_success_ns(review->flow, whole);
+    review->stopped_ns = 0;
+    review->ended_ns = 0;
+    if (review_stops(review)) {
+        review->is_explained = true;
+    } else {
+        review_recovery(review, index);
+    }
+    observe(review, PART_LOAD_STOPPED, review->stopped_ns);
+    observe(review, PART_LOAD_ENDED, review->ended_ns);
+}
+
+static void review_nodes(struct review *review)
+{
+    const struct world *world = review->world;
+    struct recovery_terms terms;
+    review->calm = calm_of(world->spec, review->result, NULL);
+    if (review->is_explained || !find_terms(review, &terms) || terms.end_ns == 0) {
+        return;
+    }
+    for (uint32_t i = world->spec->load_count; i < world->flows.count; i++) {
+        const struct request_flow *flow = flows_at(&world->flows, i);
+        const struct recovery_finding finding = recovery_of_nodes(&terms, flow);
+        if (finding.answer.state == RECOVERY_IN_TIME) {
+            continue;
+        }
+        note_finding(review, &finding);
+        if (flow->role == FLOW_ATTEMPTS) {
+            review->load = &world->spec->loads[flow->caller];
+            observe(review, PART_LOAD_STOPPED, PART_LOAD_DEGRADED);
+        }
+    }
+}
+
+void final_outage_observe(struct world *world, struct run_result *result)
+{
+    const struct run_spec *spec = world->spec;
+    struct review review = {world, result, VERDICT_GRACE_NS,
+                            .has_check = spec->metastability.is_asked};
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        review.has_check = review.has_check || spec->checks[i].word == SPEC_EVENTUALLY;
+    }
+    if (world->flows.count == 0 || spec->fleet.is_asked) {
+        return;
+    }
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        review.grace_ns = spec->faults[i].has_at ? review.grace_ns : VERDICT_LONG_GRACE_NS;
+    }
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        review.success_ns =
+            max_i64(review.success_ns, flows_success_ns(flows_at(&world->flows, i), whole));
+    }
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        if (recovery_judges_load(spec, i)) {
+            review_load(&review, i);
+        }
+    }
+    review_nodes(&review);
+}
