@@ -10,6 +10,9 @@
 
 struct world *world_new(void);
 void world_free(struct world *world);
+/* Ends the previous run, and returns the spec that an observer of the next one must read. That is a
+ * copy if the run can move its time limit (sim/fault/deadline.h). */
+const struct run_spec *world_adopt_spec(struct world *world, const struct run_spec *spec);
 /* Prepares a run: nodes boot at time 0, and loads start as the spec specifies. `observer` and
  * `spec` must outlive the run. A later reset or world_free does not access them. */
 void world_reset(struct world *world, const struct run_spec *spec, uint64_t seed,

@@ -7,7 +7,7 @@
 #include "sim/host/node.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/operator.h"
-#include "sim/host/program/startup.h"
+#include "sim/host/program/services.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/interference.h"
 #include "sim/worker/runner.h"
@@ -42,6 +42,7 @@ static void add_nodes(struct world *world, struct arena *arena, struct survey *s
         survey->nodes[i] = (struct survey_node){
             .group = arena_strdup(arena, spec_part_of(node->group, i)->name),
             .is_follower = node->role == SQ_ROLE_FOLLOWER,
+            .was_never_healthy = ops != NULL && services_was_never_healthy(node),
             .has_completed = lifecycle_has_completed(node) && lifecycle_has_succeeded(node),
         };
         if (node->state == NODE_UP && ops != NULL) {
@@ -165,6 +166,9 @@ static void add_result(const struct run_result *result, struct arena *arena, str
             violation->node < survey->node_count) {
             survey->nodes[violation->node].sent_bad_reply = true;
         }
+        if (strcmp(violation->check, "process.runs") == 0 && violation->node < survey->node_count) {
+            survey->nodes[violation->node].has_failed = true;
+        }
         if (survey->failure == NULL) {
             survey->failure =
                 arena_printf(arena, "%s%s%s", violation->node_name,
@@ -192,7 +196,6 @@ bool import_survey(const char *scenario, uint64_t seed, struct arena *arena, str
     runner_begin(&runner, &opened.plan.cells[0], seed);
     world_run(runner.world, INT64_MAX, UINT64_MAX);
     add_nodes(runner.world, arena, survey);
-    survey->start_ns = startup_duration_ns(runner.world);
     runner_finish(&runner, real_cpu_ns() - started_ns, &result);
     add_notes(runner.world, &result, arena, survey);
     add_callers(runner.world, &result, arena, survey);

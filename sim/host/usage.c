@@ -10,6 +10,7 @@
 #include "sim/host/node.h"
 #include "sim/host/traffic/traffic.h"
 #include "sim/spec/cpu_quota.h"
+#include "sim/spec/verdict.h"
 
 #define WINDOWS_MAX      300
 #define NODE_WINDOWS_MAX (INT64_C(1) << 17) /* nodes times windows, to bound the cost */
@@ -131,6 +132,9 @@ void usage_start(struct world *world)
     usage->start_ns = spec->warmup_ns % usage->window_ns;
     usage->warmup_ns = spec->warmup_ns;
     usage->limit_ns = spec->limit_ns;
+    /* An automatic deadline may raise that limit. */
+    const int64_t added_ns_max = spec->outage != NULL ? VERDICT_PATIENCE_NS : 0;
+    usage->window_room = (uint32_t)((spec->limit_ns + added_ns_max) / usage->window_ns) + 2;
     usage->nodes = arena_alloc_array(&world->arena, spec->node_count, sizeof(*usage->nodes));
     const uint32_t windows = usage_window_room(usage);
     list_groups(world, windows);
@@ -305,7 +309,7 @@ int64_t *usage_thread_account(struct world *world, sq_node node, struct usage_th
 
 uint32_t usage_window_room(const struct usage *usage)
 {
-    return (uint32_t)(usage->limit_ns / usage->window_ns) + 2;
+    return usage->window_room;
 }
 
 uint32_t usage_first_measured(const struct usage *usage)

@@ -65,6 +65,7 @@ struct usage {
     int64_t start_ns;
     int64_t window_ns;
     int64_t warmup_ns;
+    uint32_t window_room;
     int64_t limit_ns;
     int64_t sampled_ns;    /* the latest boundary */
     uint32_t sample_count; /* boundaries so far: one more than there are windows */

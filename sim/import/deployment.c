@@ -13,12 +13,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SENTINEL_PORT      26379
-#define REDIRECTS_MAX      3
-#define HEALTH_INTERVAL_NS (30 * NS_PER_S) /* Docker's default */
-#define PROBE_NS_MAX       (3600 * NS_PER_S)
-#define HTTP_NOT_FOUND     404
-#define HTTP_PORT          80
+#define SENTINEL_PORT  26379
+#define REDIRECTS_MAX  3
+#define HTTP_NOT_FOUND 404
+#define HTTP_PORT      80
 
 /* The usual ports of TLS, debuggers and other protocols than HTTP. */
 static const uint16_t other_ports[] = {
@@ -340,64 +338,6 @@ static const char *service_named(const struct deployment *deployment, const char
     return host;
 }
 
-static int64_t health_ns(const struct service *service, const char *key, int64_t default_ns)
-{
-    const char *text =
-        yaml_find_text(yaml_find(yaml_find(service->group, "options"), "healthcheck"), key);
-    int64_t ns = 0;
-    return text != NULL && units_duration(text, &ns, NULL) ? ns : default_ns;
-}
-
-/* The time until a pod's probes first can report it ready, for each pod that starts in turn. */
-static int64_t probes_ns(const struct service *service)
-{
-    static const char *const probes[] = {"startupProbe", "readinessProbe"};
-    static const char *const keys[] = {"initialDelay", "period"};
-    const struct yaml_node *options = yaml_find(service->group, "options");
-    int64_t sum_ns = 0;
-    for (uint32_t i = 0; i < 4; i++) {
-        int64_t ns = 0;
-        (void)units_duration(yaml_text_at(yaml_find(options, probes[i / 2]), keys[i % 2]), &ns,
-                             NULL);
-        sum_ns += min_i64(ns, PROBE_NS_MAX);
-    }
-    const bool is_ordered = matches(
-        yaml_find_text(yaml_find(options, "controller"), "podManagementPolicy"), "OrderedReady");
-    const int64_t count = strtoll(yaml_text_at(service->group, "nodes"), NULL, 10);
-    return sum_ns * (is_ordered ? min_i64(count, NODE_SET_MAX) : 1);
-}
-
-int64_t deployment_start_ns(const struct deployment *deployment)
-{
-    const uint32_t count = deployment->service_count;
-    int64_t *start_ns = arena_alloc_array(deployment->arena, count + 1, sizeof(*start_ns));
-    int64_t longest_ns = deployment->survey.start_ns;
-    for (uint32_t i = 0; i < count; i++) {
-        longest_ns = max_i64(longest_ns, health_ns(&deployment->services[i], "startPeriod", 0));
-        longest_ns = max_i64(longest_ns, health_ns(&deployment->services[i], "interval", 0));
-        longest_ns = max_i64(longest_ns, probes_ns(&deployment->services[i]));
-    }
-    /* Each round follows the chains of dependencies by at least one step. */
-    bool has_grown = true;
-    for (uint32_t round = 0; round < count && has_grown; round++) {
-        has_grown = false;
-        for (uint32_t i = 0; i < count * count; i++) {
-            const struct service *needed = &deployment->services[i % count];
-            const struct yaml_node *own =
-                yaml_find(deployment->services[i / count].group, "options");
-            const char *condition = yaml_find_text(yaml_find(own, "after"), needed->name);
-            const int64_t wait_ns =
-                matches(condition, "ready") ? health_ns(needed, "interval", HEALTH_INTERVAL_NS) : 0;
-            if (condition != NULL && start_ns[i % count] + wait_ns > start_ns[i / count]) {
-                start_ns[i / count] = start_ns[i % count] + wait_ns;
-                longest_ns = max_i64(longest_ns, start_ns[i / count]);
-                has_grown = true;
-            }
-        }
-    }
-    return longest_ns;
-}
-
 /* The nodes of a Redis Cluster do not name each other, but the command that creates it does. A
  * single command may leave out nodes that join later, so it separates nothing. */
 static void separate_redis_clusters(struct deployment *deployment)
@@ -585,6 +525,8 @@ static struct survey_node node_of(const struct survey *survey, const struct serv
         const struct survey_node *node = &survey->nodes[i];
         if (matches(node->group, service->name)) {
             all = all.group == NULL ? *node : all;
+            all.was_never_healthy &= node->was_never_healthy;
+            all.has_failed |= node->has_failed;
             all.has_completed &= node->has_completed;
             all.has_data_outside_volumes |= node->has_data_outside_volumes;
             all.sent_bad_reply |= node->sent_bad_reply;
@@ -652,6 +594,11 @@ static bool learn_http(const struct deployment *deployment, struct service *serv
     const uint16_t port = service->ports[0];
     if (!has_port(node->ports, node->port_count, port)) {
         service->closed_port = service->is_published ? port : 0;
+        if (service->is_published && service->pod == NULL && service->awaited_port == 0 &&
+            !service->was_awaited_in_vain && !node->has_completed && !node->is_loopback_only) {
+            service->awaited_port = port;
+            return true;
+        }
     } else if (try_next_port(service, node)) {
         return true;
     }
@@ -711,10 +658,48 @@ void deployment_learn_content(struct deployment *deployment, const struct survey
     }
 }
 
+static bool is_health_awaited(const struct deployment *deployment, const struct service *service)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct yaml_node *options = yaml_find(deployment->services[i].group, "options");
+        is_found |= matches(yaml_find_text(yaml_find(options, "after"), service->name), "ready");
+    }
+    return is_found;
+}
+
+/* Drops the conditions of readiness that have ended the survey, and that Docker would not await.
+ * True: there were some, so the survey shows nothing else. */
+static bool learn_start(struct deployment *deployment, const struct survey *survey)
+{
+    bool has_dropped = false;
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        struct service *service = &deployment->services[i];
+        const struct survey_node node = node_of(survey, service);
+        if (service->awaited_port != 0 && service->closed_port != 0) {
+            if (has_port(node.ports, node.port_count, service->awaited_port)) {
+                service->closed_port = 0;
+            } else {
+                service->awaited_port = 0;
+                service->was_awaited_in_vain = true;
+                has_dropped = true;
+            }
+        }
+        if (node.has_failed && node.was_never_healthy && !is_health_awaited(deployment, service)) {
+            service->has_broken_health_check = true;
+            has_dropped = true;
+        }
+    }
+    return has_dropped;
+}
+
 bool deployment_learn(struct deployment *deployment, const struct survey *survey)
 {
     const bool is_first = deployment->survey.nodes == NULL;
     bool has_guesses = false;
+    if (learn_start(deployment, survey)) {
+        return true;
+    }
     deployment->survey = *survey;
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         struct service *service = &deployment->services[i];

@@ -37,6 +37,7 @@ struct service {
     bool is_published;   /* it publishes a port that users can reach */
     bool is_public;      /* users of the deployment call it */
     bool has_data_outside_volumes;
+    bool has_broken_health_check; /* it never passes, and no service waits for it */
 
     uint16_t ports[SURVEY_PORTS_MAX]; /* that may speak HTTP, the most likely first */
     uint32_t port_count;
@@ -45,7 +46,10 @@ struct service {
     const char *caller; /* these three are as in struct survey_node */
     int64_t calls;
     int64_t requests_received;
-    uint16_t closed_port;    /* published, but a survey found no listener; 0: none */
+    uint16_t closed_port; /* published, but a survey found no listener; 0: none */
+    uint16_t
+        awaited_port; /* such a port, which may open late, so the start waits for it; 0: none */
+    bool was_awaited_in_vain;
     uint16_t listening_port; /* the lowest that a survey has seen; 0: none */
     struct service_request requests[SERVICE_PATHS_MAX]; /* to ports[0] */
     uint32_t request_count;
@@ -79,8 +83,6 @@ void deployment_learn_content(struct deployment *deployment, const struct survey
 
 /* True for the service that stands for its load: the first one of a cluster. */
 bool deployment_leads_load(const struct deployment *deployment, const struct service *service);
-/* The time that a start of all services may take, by their health checks and by the survey. */
-int64_t deployment_start_ns(const struct deployment *deployment);
 /* The name of the load that surveys a request, or the service's store. */
 const char *deployment_survey_load(const struct deployment *deployment,
                                    const struct service *service, uint32_t request);

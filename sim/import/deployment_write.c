@@ -10,8 +10,10 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define SETTLE         "40s"           /* the kernel writes back a file after 30 to 35 s */
-#define BOOT_NS        (40 * NS_PER_S) /* what the last service of a chain may need */
+#define SETTLE        "40s" /* the kernel writes back a file after 30 to 35 s */
+#define READY_TIMEOUT "5m"  /* as `helm install --wait` allows */
+#define HTTP_BASELINE "70s" /* with the warm-up, 150 requests: enough to show that 1 in 20 fails   \
+                             */
 #define MINUTE_NS      (60 * NS_PER_S)
 #define PAGE_BYTES_MIN 32 /* the size of a shorter body varies too much */
 #define TEXT_BYTES_MAX 64
@@ -87,6 +89,24 @@ static bool has_unequal_members(const struct deployment *deployment, const struc
     return is_found && service->store.protocol != NULL && service->no_load == NULL;
 }
 
+static void put_readiness(const struct deployment *deployment, const struct service *service,
+                          struct outline *scenario)
+{
+    if (service->awaited_port == 0 && !service->has_broken_health_check) {
+        return;
+    }
+    struct outline *options = outline_at(group_of(deployment, scenario, service->name), "options");
+    if (service->awaited_port != 0) {
+        outline_put(options, "ready",
+                    arena_printf(deployment->arena, "{port: %u}", service->awaited_port),
+                    "it opens late");
+        outline_put(options, "readyTimeout", READY_TIMEOUT, NULL);
+    }
+    if (service->has_broken_health_check) {
+        outline_put(options, "healthcheck", "{test: [NONE]}", "it fails even without faults");
+    }
+}
+
 static void put_system(const struct deployment *deployment, struct outline *scenario)
 {
     struct outline *system = outline_at(scenario, "system");
@@ -112,6 +132,7 @@ static void put_system(const struct deployment *deployment, struct outline *scen
             outline_put(outline_at(group_of(deployment, scenario, service->name), "options"),
                         "oneShot", "setup", "it completed in a run without faults");
         }
+        put_readiness(deployment, service, scenario);
         if (has_unequal_members(deployment, service)) {
             struct service member = *service; /* a cluster's first member may share its name */
             member.store.port =
@@ -269,7 +290,9 @@ void deployment_write_survey(const struct deployment *deployment, struct outline
 
 bool deployment_write_page_survey(const struct deployment *deployment, struct outline *scenario)
 {
-    put_survey_time(deployment, (int)(outages_limit_ns(NULL, deployment->arena) / NS_PER_S),
+    const struct yaml_node *test =
+        yaml_parse_own("{outages: {baseline: " HTTP_BASELINE "}}", deployment->arena);
+    put_survey_time(deployment, (int)(outages_limit_ns(test, deployment->arena) / NS_PER_S),
                     scenario);
     put_system(deployment, scenario);
     for (uint32_t i = 0; i < deployment->service_count; i++) {
@@ -369,6 +392,16 @@ static void put_time(const struct deployment *deployment, struct outline *scenar
                 arena_printf(deployment->arena, "%lldm", (long long)min_i64(minutes, 1440)), NULL);
 }
 
+static bool has_http_load(const struct deployment *deployment)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct service *service = &deployment->services[i];
+        is_found |= deployment_leads_load(deployment, service) && service->store.protocol == NULL;
+    }
+    return is_found;
+}
+
 static void put_outages(const struct deployment *deployment, struct outline *scenario)
 {
     struct outline *outages = outline_at(scenario, "outages");
@@ -410,13 +443,11 @@ static void put_outages(const struct deployment *deployment, struct outline *sce
                     "a new container keeps only its volumes");
     }
     outline_put(outages, "freshPowerLoss", "true", "a power loss just after installation");
-    const int64_t within_ns = deployment_start_ns(deployment) + BOOT_NS;
-    if (within_ns > outages_within_ns(NULL)) {
-        outline_put(outages, "within",
-                    arena_printf(deployment->arena, "%llds",
-                                 (long long)min_i64(within_ns / NS_PER_S, 86400)),
-                    "a start takes long even without faults");
+    if (has_http_load(deployment)) {
+        outline_put(outages, "baseline", HTTP_BASELINE,
+                    "requests before the fault, for comparison");
     }
+    outline_put(outages, "within", "auto", "or the time in which requests must succeed again");
     outline_put(scenario, "faultMix", "{timeout: 6s}", "the last case has random faults");
 }
 

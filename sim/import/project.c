@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SURVEYS_MAX 6 /* each further one follows a redirect or tries another port */
+#define SURVEYS_MAX 12 /* each further one follows a redirect, or tries another port or start */
 
 static const char *quoted_path(struct import *import, const char *path)
 {
@@ -198,6 +198,13 @@ void project_write_test(struct import *import, const struct project *project,
                       MISTAKE_MISSING_LOAD,
                       "the service '%s' does not listen on its published port %u", service->name,
                       service->closed_port);
+        }
+        if (service->has_broken_health_check) {
+            diag_warn(import->diag, (struct spec_place){import->path, 0, 0}, 1,
+                      MISTAKE_NOT_IMPORTED,
+                      "the health check of the service '%s' fails even without faults, so the "
+                      "scenario turns it off. Repair it, and import again",
+                      service->name);
         }
         const struct service_request *request = &service->requests[0];
         if (service->no_load == NULL && service->request_count == 1 && request->status / 100 > 2) {

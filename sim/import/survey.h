@@ -18,6 +18,8 @@ struct survey_node {
     int64_t calls;      /* their number */
     int64_t requests;   /* those of all groups and loads */
     bool has_completed;
+    bool has_failed; /* it violated process.runs */
+    bool was_never_healthy;
     bool is_follower;
     bool has_rejected_login;
     bool has_data_outside_volumes;
@@ -49,7 +51,6 @@ struct survey {
     uint32_t load_count;
     const char **lookups; /* names outside the deployment that programs looked up */
     uint32_t lookup_count;
-    int64_t start_ns; /* until all services were ready and all awaited jobs had completed */
     int64_t cpu_ns;
 };
 

@@ -11,8 +11,6 @@
 #include "sim/spec/outage.h"
 
 #define OUTAGES_CASE_PATH "outages.case"
-/* Requests run for this long before the fault, and again after the time allowed for recovery. */
-#define OUTAGES_CALM_NS (10 * NS_PER_S)
 
 extern const struct schema_object outages_object;
 
@@ -25,8 +23,6 @@ struct outage_cases {
 struct outage_cases outages_cases(const struct yaml_node *tree, struct arena *arena);
 /* The case that `outages.case` names, or the first one without that key. NULL: there is none. */
 const struct spec_outage *outages_case(const struct yaml_node *tree, struct arena *arena);
-/* The value of `outages.within`, or its default. */
-int64_t outages_within_ns(const struct yaml_node *tree);
 /* The shortest `time.limit` that leaves room for every case. */
 int64_t outages_limit_ns(const struct yaml_node *tree, struct arena *arena);
 /* Returns the tree with that limit, unless it has its own or lacks the key. */

@@ -5,7 +5,15 @@
 #ifndef SQUALL_SPEC_OUTAGE_H
 #define SQUALL_SPEC_OUTAGE_H
 
+#include "sim/base/units.h"
+
+#include <stdbool.h>
 #include <stdint.h>
+
+/* Requests run for this long after the time allowed for recovery. */
+#define OUTAGES_CALM_NS (10 * NS_PER_S)
+/* The metric of a run that holds `backoff_ns`. */
+#define OUTAGE_BACKOFF_METRIC "restart_backoff_ns"
 
 enum spec_outage_kind {
     OUTAGE_KILL,
@@ -27,7 +35,13 @@ struct spec_outage {
     /* A kill or partition hits one node of this group, which may be a part of a cluster. A power
      * loss or recreation hits all nodes of this group or cluster. NULL: the whole system. */
     const char *service;
-    int64_t within_ns; /* time allowed for recovery after the last fault */
+    int64_t within_ns;   /* time allowed for recovery after the last fault */
+    int64_t baseline_ns; /* from the warm-up to the faults */
+    /* With `within: auto`, a run raises `within_ns` and the following (sim/fault/deadline.h). */
+    bool is_automatic;
+    int64_t due_ns;     /* a recovery until this instant is in time, even beyond `within_ns` */
+    int64_t added_ns;   /* the part of the spec's `limit_ns` that the run has added */
+    int64_t backoff_ns; /* the longest that a node spent in restart backoffs after the faults */
 };
 
 #endif

@@ -102,7 +102,7 @@ static void run_control(struct runner *runner, struct run_result *result)
     }
     control.judge = judge_new();
     judge_read_signatures(control.judge, &control.world->signature);
-    judge_begin(control.judge, spec, control.seed);
+    judge_begin(control.judge, world_adopt_spec(control.world, spec), control.seed);
     world_reset(control.world, spec, control.seed, judge_observer(control.judge));
     for (uint32_t i = 0; i < control.world->node_count; i++) {
         operator_memory(&control.world->nodes[i])->has_host_sizes = true;

@@ -310,6 +310,25 @@ static int64_t timeout_ns(const struct pod *pod)
     return lifecycle_ready_timeout_ns(&pod->main->env);
 }
 
+enum services_wait pod_watch_wait_of(const struct node *node)
+{
+    const struct container *container = container_of_node(node);
+    const int64_t age_ns = pod_now(node->world) - container->start_ns;
+    if (container_is_stopping(container)) {
+        return SERVICES_STOPPING;
+    }
+    if (!pod_awaits_ready(node)) {
+        return SERVICES_NO_WAIT;
+    }
+    if (container->step == CONTAINER_WAITING && age_ns < 0) {
+        return SERVICES_BACKING_OFF;
+    }
+    return container_is_alive(container) && !container->was_ready &&
+                   age_ns < timeout_ns(container->pod)
+               ? SERVICES_STARTING
+               : SERVICES_NO_WAIT;
+}
+
 static bool is_hopeless(const struct pod *pod)
 {
     const struct world *world = pod->main->world;
@@ -600,7 +619,9 @@ void pod_watch_begin(struct world *world)
     pods->is_watching = true;
     pods->watch_ns = pods->progress_ns = pod_now(world);
     for (sq_node i = 0; i < world->node_count; i++) {
-        if (pods->by_node[i] != NULL && services_can_wait(world)) {
+        /* A recovery test classifies a loop that the load sustains by its further arms. */
+        if (pods->by_node[i] != NULL && services_can_wait(world) &&
+            !world->spec->metastability.is_asked) {
             check_loop_at_limit(pods->by_node[i]);
         }
     }

@@ -9,7 +9,7 @@
 #ifndef SQUALL_SIM_POD_WATCH_H
 #define SQUALL_SIM_POD_WATCH_H
 
-#include "sim/spec/part.h"
+#include "sim/host/program/services.h"
 
 struct node;
 struct world;
@@ -35,5 +35,6 @@ bool pod_watch_report(struct world *world);
 bool pod_watch_report_startup(struct world *world);
 /* For services.h, with a container. NULL: its pod is running well, or has been reported. */
 const char *pod_watch_problem(const struct node *node);
+enum services_wait pod_watch_wait_of(const struct node *node);
 
 #endif

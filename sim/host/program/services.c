@@ -367,6 +367,35 @@ static bool has_closed_published_port(const struct node *node)
     return false;
 }
 
+enum services_wait services_wait_of(struct node *node)
+{
+    if (pod_has(node)) {
+        return pod_watch_wait_of(node);
+    }
+    /* A periodic job backs off between its runs, with or without faults. */
+    if (!is_service(node) || lifecycle_has_succeeded(node)) {
+        return SERVICES_NO_WAIT;
+    }
+    if (node->state == NODE_DOWN) {
+        return node->supervisor.is_pending ? SERVICES_BACKING_OFF : SERVICES_NO_WAIT;
+    }
+    if (operator_is_stopping(node)) {
+        return SERVICES_STOPPING;
+    }
+    const bool has_time =
+        node->supervisor.started_ns > 0 && world_now(node->world) - node->supervisor.started_ns <
+                                               lifecycle_ready_timeout_ns(&node->env);
+    return has_time && (operator_awaits_ready(node) || has_stopped_listening(node))
+               ? SERVICES_STARTING
+               : SERVICES_NO_WAIT;
+}
+
+bool services_was_never_healthy(const struct node *node)
+{
+    return node->state == NODE_UP && !service_of(node)->was_healthy &&
+           service_of(node)->unhealthy_incarnation == node->env.incarnation;
+}
+
 bool services_lacks_dependency(struct node *node)
 {
     return any_dependency(node, is_lost);
@@ -379,7 +408,7 @@ bool services_has_violation(const struct world *world)
 
 bool services_can_wait(const struct world *world)
 {
-    return !world->spec->metastability.is_asked && !world->spec->fleet.is_asked;
+    return !world->spec->fleet.is_asked;
 }
 
 static const char *find_running_defect(struct node *node)

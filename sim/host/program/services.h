@@ -43,7 +43,14 @@ void services_on_connect(struct sq_env *env, sq_node peer, bool is_accepted);
 void services_on_loopback_refusal(struct sq_env *env, uint32_t port);
 struct healing *services_healing(const struct node *node);
 
-/* False for a recovery test and an availability estimate, which need runs of a fixed length. */
+/* Why a node that may be correct does not serve yet. */
+enum services_wait { SERVICES_NO_WAIT, SERVICES_STOPPING, SERVICES_BACKING_OFF, SERVICES_STARTING };
+/* Takes any node. A start counts only for as long as the node may take to become ready. */
+enum services_wait services_wait_of(struct node *node);
+/* True if the running node is unhealthy, and has never been healthy. */
+bool services_was_never_healthy(const struct node *node);
+
+/* False for an availability estimate, whose episodes have a fixed length. */
 bool services_can_wait(const struct world *world);
 /* True after a violation that no entry of `knownDefects` can cover. */
 bool services_has_violation(const struct world *world);

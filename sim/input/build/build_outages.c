@@ -85,13 +85,24 @@ static const struct schema_key outages_keys[] = {
      .max = DAY,
      .description = "Longest time for which a kill or partition lasts. The seed chooses the time",
      .example = "2m"},
+    {.name = "baseline",
+     .type = SCHEMA_DURATION,
+     .initial = "10s",
+     .min = 10 * NS_PER_S,
+     .max = DAY,
+     .description = "Time from the end of the warm-up to the first fault. More requests in that "
+                    "time reveal a smaller lasting failure. 'fresh-power-loss' always has 10 s",
+     .example = "70s"},
     {.name = "within",
      .type = SCHEMA_DURATION,
-     .initial = "75s",
+     .initial = "auto",
+     .word = "auto",
      .min = NS_PER_S,
      .max = DAY,
-     .description = "Time after the end of a fault within which requests must succeed again. The "
-                    "default exceeds the longest restart backoff of Docker",
+     .description =
+         "Time after the end of a fault within which requests must succeed again. 'auto' "
+         "allows 75 s, and more for the starts, restart backoffs and grace periods that a run "
+         "shows. It can prolong the run by up to 20 minutes",
      .example = "30s"},
     {.name = "case",
      .type = SCHEMA_TEXT,

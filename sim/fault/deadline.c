@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Two rules keep a broken system from moving its own deadline. The waits must follow the faults
+ * without a long gap, so a relapse gains no time. A node gets only a few starts after the latest
+ * progress, so a restart loop gains little. */
+#include "sim/fault/deadline.h"
+
+#include "sim/base/order.h"
+#include "sim/fault/process.h"
+#include "sim/host/node.h"
+#include "sim/host/program/services.h"
+#include "sim/host/program/startup.h"
+#include "sim/host/usage.h"
+#include "sim/spec/verdict.h"
+
+#define POLL_NS     NS_PER_S
+#define WINDOWS_MAX 1000000 /* that a result can store */
+
+struct watched_node {
+    uint32_t incarnation; /* at the latest progress */
+    int64_t waited_ns;    /* the end of its latest wait since the faults changed; 0: it had none */
+    bool has_returned;    /* since then */
+    int64_t backoff_ns;   /* likewise, in total */
+};
+
+struct watch {
+    struct deadline *deadline;
+    struct world *world;
+    uint64_t fault_changes; /* starts and ends */
+    int64_t busy_ns;        /* when a fault was last active, or a node was waiting */
+    int64_t limit_ns_max;
+    struct watched_node *nodes;
+};
+
+const struct run_spec *deadline_init(struct deadline *deadline, const struct run_spec *spec)
+{
+    if (spec->outage == NULL || !spec->outage->is_automatic) {
+        return spec;
+    }
+    deadline->outage = *spec->outage;
+    deadline->spec = *spec;
+    deadline->spec.outage = &deadline->outage;
+    deadline->spec.limit_ns -= deadline->outage.added_ns;
+    deadline->outage.within_ns = VERDICT_WITHIN_NS;
+    deadline->outage.added_ns = 0;
+    deadline->outage.due_ns = 0;
+    deadline->outage.backoff_ns = 0;
+    return &deadline->spec;
+}
+
+static void prolong(const struct watch *watch, int64_t limit_ns)
+{
+    struct deadline *deadline = watch->deadline;
+    limit_ns = min_i64(limit_ns, watch->limit_ns_max);
+    if (limit_ns > deadline->spec.limit_ns) {
+        deadline->outage.added_ns += limit_ns - deadline->spec.limit_ns;
+        deadline->spec.limit_ns = limit_ns;
+        watch->world->limit_ns = limit_ns;
+        watch->world->usage->limit_ns = limit_ns;
+    }
+}
+
+/* Each node may have been failing for want of whatever has just returned. */
+static void note_progress(struct watch *watch)
+{
+    for (sq_node i = 0; i < watch->world->node_count; i++) {
+        watch->nodes[i].incarnation = watch->world->nodes[i].env.incarnation;
+    }
+    watch->busy_ns = world_now(watch->world);
+}
+
+/* True if a fault is active. One that the scenario never ends is over once it is injected. */
+static bool follow_faults(struct watch *watch)
+{
+    const struct fault_set *set = watch->world->faults;
+    uint32_t active = 0;
+    for (uint32_t i = 0; i < set->count; i++) {
+        active += set->processes[i].is_active && !set->processes[i].fault->has_no_end;
+    }
+    const uint64_t changes = (2 * (uint64_t)fault_injections(set)) - active;
+    if (changes != watch->fault_changes) {
+        watch->fault_changes = changes;
+        memset(watch->nodes, 0, watch->world->node_count * sizeof(*watch->nodes));
+        watch->deadline->outage.backoff_ns = 0;
+        note_progress(watch);
+    }
+    return active > 0;
+}
+
+/* True if the node is in a wait that moves the deadline. */
+static bool follow_node(struct watch *watch, struct node *node)
+{
+    struct watched_node *own = &watch->nodes[node->index];
+    struct spec_outage *outage = &watch->deadline->outage;
+    const int64_t now_ns = world_now(watch->world);
+    const enum services_wait wait = services_wait_of(node);
+    if (wait == SERVICES_NO_WAIT) {
+        if (own->waited_ns != 0 && !own->has_returned && node->state == NODE_UP &&
+            now_ns - own->waited_ns >= VERDICT_STABLE_NS) {
+            own->has_returned = true;
+            note_progress(watch);
+        }
+        return false;
+    }
+    own->waited_ns = now_ns;
+    own->backoff_ns += wait == SERVICES_BACKING_OFF ? POLL_NS : 0;
+    outage->backoff_ns = max_i64(outage->backoff_ns, own->backoff_ns);
+    const uint32_t upcoming = wait == SERVICES_STARTING ? 0 : 1;
+    return node->env.incarnation - own->incarnation + upcoming <= VERDICT_STARTS_MAX;
+}
+
+static void follow(struct watch *watch)
+{
+    struct world *world = watch->world;
+    struct spec_outage *outage = &watch->deadline->outage;
+    const int64_t now_ns = world_now(world);
+    const bool has_fault = follow_faults(watch);
+    if (!has_fault && (watch->fault_changes == 0 || now_ns - watch->busy_ns > VERDICT_STABLE_NS)) {
+        return;
+    }
+    bool is_waiting = false;
+    for (sq_node i = 0; i < world->node_count; i++) {
+        is_waiting |= follow_node(watch, &world->nodes[i]);
+    }
+    if (is_waiting) {
+        /* A rollout or drain ends only with its last wait, and the whole time counts from then. */
+        const int64_t allowed_ns =
+            world->faults->operations != NULL ? outage->within_ns : VERDICT_RECONNECT_NS;
+        watch->busy_ns = now_ns;
+        prolong(watch, now_ns + allowed_ns + OUTAGES_CALM_NS);
+        outage->due_ns = min_i64(now_ns + VERDICT_RECONNECT_NS, world->limit_ns - OUTAGES_CALM_NS);
+    }
+}
+
+static void poll_nodes(void *context, struct sched_event *event)
+{
+    struct watch *watch = context;
+    struct world *world = watch->world;
+    if (world->is_auditing || world_now(world) >= world->limit_ns) {
+        return;
+    }
+    follow(watch);
+    event = sched_push(&world->sched, world_now(world) + POLL_NS, NULL);
+    event->fire = poll_nodes;
+    event->context = watch;
+}
+
+void deadline_start(struct deadline *deadline, struct world *world)
+{
+    const struct run_spec *spec = world->spec;
+    if (spec != &deadline->spec || world->services == NULL) {
+        return;
+    }
+    const int64_t window_ns = min_i64(spec->window_ns, spec->availability.window_ns);
+    const int64_t room_ns = (min_i64(window_ns, NS_PER_S) * WINDOWS_MAX) - spec->limit_ns;
+    const int64_t patience_ns = min_i64(VERDICT_PATIENCE_NS, max_i64(room_ns, 0));
+    struct watch *watch = arena_alloc(&world->arena, sizeof(*watch));
+    *watch = (struct watch){
+        .deadline = deadline,
+        .world = world,
+        .limit_ns_max = spec->limit_ns + patience_ns,
+        .nodes = arena_alloc_array(&world->arena, world->node_count, sizeof(*watch->nodes))};
+    /* A recovery may repeat the whole first start, including its set-up jobs. */
+    const int64_t start_ns = startup_duration_ns(world) / NS_PER_S * NS_PER_S;
+    prolong(watch, spec->limit_ns + start_ns + VERDICT_RECONNECT_NS - VERDICT_WITHIN_NS);
+    deadline->outage.within_ns += deadline->outage.added_ns;
+    poll_nodes(watch, NULL);
+}

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The deadline of an outage test with `within: auto`. It moves while the faults keep a node
+ * stopping, backing off or starting, and the time limit of the run moves with it. Such a run has
+ * its own copy of the spec, in which the engine and the observers find the current times. */
+#ifndef SQUALL_SIM_FAULT_DEADLINE_H
+#define SQUALL_SIM_FAULT_DEADLINE_H
+
+#include "sim/core/world.h"
+#include "sim/spec/outage.h"
+
+struct deadline {
+    struct run_spec spec;
+    struct spec_outage outage;
+};
+
+/* Returns the copy with the planned times, or `spec` itself if its times are fixed. `spec` may be
+ * the copy of any earlier run. */
+const struct run_spec *deadline_init(struct deadline *deadline, const struct run_spec *spec);
+/* Call at time 0 of every run. */
+void deadline_start(struct deadline *deadline, struct world *world);
+
+#endif
