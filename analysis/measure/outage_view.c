@@ -109,12 +109,12 @@ static bool times_of(const struct measure *measure, sq_time now, struct outage_t
     const struct run_spec *spec = measure->run->spec;
     const int64_t limit_ns = min_i64(now, spec->limit_ns);
     const int64_t end_ns = view->active_count > 0 ? limit_ns : min_i64(view->end_ns, limit_ns);
-    *times = (struct outage_times){.start_ns = view->start_ns,
-                                   .end_ns = end_ns,
-                                   .due_ns = end_ns + spec->outage->within_ns,
-                                   .limit_ns = limit_ns,
-                                   .may_be_early = spec->outage->kind == OUTAGE_FRESH ||
-                                                   spec->outage->kind == OUTAGE_RANDOM};
+    *times = (struct outage_times){
+        .start_ns = view->start_ns,
+        .end_ns = end_ns,
+        .due_ns = max_i64(end_ns + spec->outage->within_ns, spec->outage->due_ns),
+        .limit_ns = limit_ns,
+        .may_be_early = spec->outage->kind == OUTAGE_FRESH || spec->outage->kind == OUTAGE_RANDOM};
     return view->start_ns >= 0 && view->start_ns < limit_ns;
 }
 

@@ -6,6 +6,7 @@
 #include "sim/spec/interference.h"
 #include "analysis/outcome/outages.h"
 #include "sim/spec/outage_test.h"
+#include "sim/spec/verdict.h"
 
 static const struct table_column columns[] = {
     [OUTAGE_NOTE_TOPIC] = {COLUMN_NAME, "topic", NULL, NULL, 0},
@@ -217,6 +218,26 @@ static void add_changed_page(struct judging *judging, uint32_t cell)
         cell, take_page);
 }
 
+static void take_backoff(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct arena *arena = &judging->outcome->arena;
+    add_note(
+        judging, "restart-backoff",
+        arena_printf(arena,
+                     "In the case %s, a restart backoff kept a node down for %s after the faults.",
+                     judging->asked->cells[cell].spec->outage->name,
+                     outage_seconds(arena, row->values[0].integer)));
+}
+
+static void add_backoff(struct judging *judging, uint32_t cell)
+{
+    judging_ask_cell(judging,
+                     "SELECT CAST(m.value AS INTEGER) FROM run r CROSS JOIN metric m USING(run_id) "
+                     "WHERE r.cell_id=?1 AND m.name='" OUTAGE_BACKOFF_METRIC
+                     "' ORDER BY 1 DESC LIMIT 1",
+                     cell, take_backoff);
+}
+
 static void load(struct judging *judging, uint32_t cell)
 {
     const struct outage_review review =
@@ -229,6 +250,9 @@ static void load(struct judging *judging, uint32_t cell)
             add_pod_case(judging, &review.cases[i]);
         }
         const struct outage_load *slowest = review.cases[i].slowest;
+        if (slowest != NULL && slowest->worst.recovery_ns > VERDICT_WITHIN_NS) {
+            add_backoff(judging, i);
+        }
         if (slowest != NULL && slowest->worst.recovery == RECOVERY_NEVER) {
             add_server_error(judging, i);
         }

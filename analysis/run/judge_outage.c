@@ -44,8 +44,10 @@ static void violate(struct judge *judge, const struct verdict_on_load *load)
         text_printf(&message, "still failed %s after the last fault",
                     format_time(outage->observed_ns, time, sizeof(time)));
     }
-    text_printf(&message, "; the limit is %s",
-                units_format_duration(judge->run.spec->outage->within_ns, within, sizeof(within)));
+    text_printf(
+        &message, "; the limit is %s",
+        units_format_duration((load->times->due_ns - load->times->end_ns) / NS_PER_MS * NS_PER_MS,
+                              within, sizeof(within)));
     const struct check_place place = {.time = min_i64(load->times->due_ns, load->times->limit_ns),
                                       .event = RESULT_EVENT_NONE,
                                       .node = SQ_NODE_NONE};
