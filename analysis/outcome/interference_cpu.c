@@ -340,8 +340,10 @@ static const char *doubted_by(struct judging *judging, uint32_t cell, const stru
         const bool may_overload = spec_is_outage_check(spec, check)
                                       ? harm->late_ns > (double)check->within_ns
                                       : harm->peak >= PEAK_OF_RECOVERY;
+        /* A slower start would move an automatic deadline. */
+        const bool is_fixed = !spec_is_outage_check(spec, check) || !spec->outage->is_automatic;
         if (check->word == SPEC_EVENTUALLY && row != NULL && row->violated == 0 &&
-            (may_overload || harm->recovered_ns > (double)check->within_ns)) {
+            (may_overload || (is_fixed && harm->recovered_ns > (double)check->within_ns))) {
             return arena_printf(arena, "the check '%s'", check->name);
         }
     }
