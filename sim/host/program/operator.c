@@ -24,6 +24,7 @@
 #include "sim/spec/outage.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
+#include "sim/spec/verdict.h"
 
 struct operator_node {
     const struct operator_ops *ops; /* NULL: it is of another model, or has never booted */
@@ -467,6 +468,15 @@ void operator_expected_exit(struct sq_env *env)
 
 /* ------------------------------------------------------------------------- the end of the run */
 
+/* The workloads have ended the run before its time limit, and the program may have waited for them
+ * to hang up. A new version is not awaited, because no workload is left to test it. */
+static bool is_stop_awaited(struct node *node)
+{
+    const struct operator_node *own = state_of(node);
+    return node->world->limit_ns < node->world->spec->limit_ns && operator_is_stopping(node) &&
+           own->is_swapped == own->is_upgraded;
+}
+
 bool operator_has_closed(const struct world *world)
 {
     const struct operator_state *state = world->operator_state;
@@ -476,7 +486,7 @@ bool operator_has_closed(const struct world *world)
         }
     }
     for (uint32_t i = 0; i < world->node_count; i++) {
-        if (ready_watch_prolongs_run(&state->nodes[i].watch)) {
+        if (ready_watch_prolongs_run(&state->nodes[i].watch) || is_stop_awaited(&world->nodes[i])) {
             return false;
         }
     }
@@ -513,6 +523,9 @@ bool operator_begin_closing(struct world *world)
     int64_t ready_ns = start_ns;
     for (uint32_t i = 0; i < world->node_count; i++) {
         ready_ns = max_i64(ready_ns, ready_watch_latest_ns(&state->nodes[i].watch, start_ns));
+        if (is_stop_awaited(&world->nodes[i])) {
+            ready_ns = max_i64(ready_ns, time_add(start_ns, VERDICT_PATIENCE_NS));
+        }
     }
     /* The last round of a comparison starts within one timeout, and ends within another. A check
      * may wait for a command in the same way. */
