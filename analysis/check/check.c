@@ -4,9 +4,11 @@
 #include "analysis/check/check.h"
 
 #include "sim/base/base.h"
+#include "sim/base/units.h"
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 const struct check_row check_table[CHECK_COUNT] = {
 #define CHECK(symbol, name, evidence, description) {name, &check_##symbol, evidence},
@@ -97,6 +99,17 @@ static void print_line(struct text *line, const struct finding *finding)
     }
 }
 
+/* An element that counts as lost may only be later than the final reads. */
+static void add_wait(struct text *line, const struct check *check, const struct finding *finding)
+{
+    const int64_t waited_ns =
+        time_of(&check->run->op_history, finding) - check->run->spec->limit_ns;
+    if (finding->anomaly != NULL && strcmp(finding->anomaly, "lost") == 0 &&
+        waited_ns >= NS_PER_S) {
+        text_printf(line, " (%lld s after the time limit)", (long long)(waited_ns / NS_PER_S));
+    }
+}
+
 void check_conclude(struct check *check, const struct finding *finding)
 {
     struct text line;
@@ -110,6 +123,7 @@ void check_conclude(struct check *check, const struct finding *finding)
                                           .operations = finding->operations,
                                           .operation_count = finding->operation_count,
                                           .other_order = finding->other_order};
+        add_wait(&line, check, finding);
         check_violate(check, &place, "%s", text_of(&line));
     } else if (finding->verdict == FINDING_UNKNOWN) {
         check_doubt(check, "%s", text_of(&line));

@@ -8,13 +8,24 @@
 #include "analysis/check/check.h"
 
 struct sound {
-    uint32_t end; /* the first operation of the audit */
+    uint32_t end;        /* the first operation of the audit */
+    struct map latest;   /* load and key to the latest successful final read */
+    struct map repeated; /* the earlier ones */
 };
+
+static void release(struct check *check)
+{
+    struct sound *state = check->state;
+    map_release(&state->latest);
+    map_release(&state->repeated);
+}
 
 static void begin(struct check *check)
 {
     struct sound *state = check->state;
     state->end = UINT32_MAX;
+    map_clear(&state->latest);
+    map_clear(&state->repeated);
 }
 
 static void on_invoke(struct check *check, const struct sq_operation *operation)
@@ -22,6 +33,20 @@ static void on_invoke(struct check *check, const struct sq_operation *operation)
     struct sound *state = check->state;
     if (spec_is_final_read(check->run->spec, operation->load) && operation->id < state->end) {
         state->end = (uint32_t)operation->id;
+    }
+}
+
+static void on_complete(struct check *check, const struct sq_operation *operation)
+{
+    struct sound *state = check->state;
+    if (spec_is_final_read(check->run->spec, operation->load) &&
+        operation->outcome == SQ_OUTCOME_OK) {
+        const uint64_t name = (uint64_t)operation->load << 32 | operation->key;
+        const uint64_t *earlier = map_find(&state->latest, name);
+        if (earlier != NULL) {
+            map_put(&state->repeated, *earlier, 1);
+        }
+        map_put(&state->latest, name, operation->id);
     }
 }
 
@@ -33,7 +58,7 @@ static void finish(struct check *check)
         return;
     }
     finding_init(&finding);
-    eventual_judge(&check->run->op_history, state->end, &finding);
+    eventual_judge(&check->run->op_history, state->end, &state->repeated, &finding);
     check_conclude(check, &finding);
     finding_release(&finding);
 }
@@ -42,7 +67,9 @@ const struct check_ops check_sound_by_type = {
     .needs_op_history = true,
     .needs_time = true,
     .state_size = sizeof(struct sound),
+    .release = release,
     .begin = begin,
     .on_invoke = on_invoke,
+    .on_complete = on_complete,
     .finish = finish,
 };

@@ -44,8 +44,9 @@ struct settled {
     struct place *places; /* by key */
     struct vec items;     /* struct item */
     struct map item_of;
-    uint32_t end;    /* the first operation that looks at it */
-    uint64_t shared; /* elements that two had taken */
+    const struct map *repeated; /* may be NULL */
+    uint32_t end;               /* the first operation that looks at it */
+    uint64_t shared;            /* elements that two had taken */
 };
 
 static uint32_t bit(enum sq_step_kind kind)
@@ -161,6 +162,12 @@ static bool is_whole_list(const struct op_history_step *step)
            step->count != OP_HISTORY_UNKNOWN;
 }
 
+static bool is_final(const struct settled *settled, uint32_t operation)
+{
+    return operation >= settled->end &&
+           (settled->repeated == NULL || map_find(settled->repeated, operation) == NULL);
+}
+
 static void see_list(struct settled *settled, uint32_t operation, uint32_t index)
 {
     const struct op_history *op_history = settled->op_history;
@@ -273,7 +280,7 @@ static uint32_t who_missed(const struct settled *settled, const struct item *ite
         const struct op_history_operation *at = op_history_at(op_history, i);
         for (uint32_t j = 0; j < at->step_count && at->outcome == SQ_OUTCOME_OK; j++) {
             const struct op_history_step *step = op_history_step_at(op_history, at, j);
-            if (step->key == item->key && is_whole_list(step) &&
+            if (step->key == item->key && is_final(settled, i) && is_whole_list(step) &&
                 !has_value(op_history, step, item->value)) {
                 return i;
             }
@@ -343,16 +350,18 @@ static void go_through(struct settled *settled, uint32_t end, bool is_adding)
                 add(settled, i, step);
             } else if (!is_adding && step->kind == SQ_STEP_TAKE) {
                 take(settled, i, step, i >= end);
-            } else if (!is_adding && i >= end) {
+            } else if (!is_adding && is_final(settled, i)) {
                 look(settled, i, at->first_step + j);
             }
         }
     }
 }
 
-void eventual_judge(const struct op_history *op_history, uint32_t end, struct finding *finding)
+void eventual_judge(const struct op_history *op_history, uint32_t end, const struct map *repeated,
+                    struct finding *finding)
 {
-    struct settled settled = {.op_history = op_history, .finding = finding, .end = end};
+    struct settled settled = {
+        .op_history = op_history, .finding = finding, .end = end, .repeated = repeated};
     settled.places = calloc((size_t)op_history->keys.count + 1, sizeof(*settled.places));
     if (settled.places == NULL) {
         machine_refused("out of memory (history of %u keys)", op_history->keys.count);

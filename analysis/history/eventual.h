@@ -19,7 +19,9 @@
 #include "analysis/history/op_history.h"
 
 /* Operations from index `end` on read the final state, either whole or by taking elements until
- * none is left. `finding` must be initialised and empty. */
-void eventual_judge(const struct op_history *op_history, uint32_t end, struct finding *finding);
+ * none is left. `finding` must be initialised and empty.
+ * `repeated` has the indices of the reads that a later one replaces, or is NULL. */
+void eventual_judge(const struct op_history *op_history, uint32_t end, const struct map *repeated,
+                    struct finding *finding);
 
 #endif

@@ -9,7 +9,8 @@
  *
  * A key is read as the load's own reads do it. So queues are emptied, one element after the other,
  * and a bank's accounts are read all at once. Watchers poll until they have received the last
- * acknowledged change, for at most WATCH_NS.
+ * acknowledged change, for at most WATCH_NS. A set that lacks an acknowledged element is read
+ * again until a deadline, because a background job may still add it.
  *
  * Where replicas are to be the same in the end, they are left alone for SETTLE_NS; where it matters
  * what is there then, nobody reads before, and they are left alone once more, as a queue that was
@@ -18,6 +19,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/map.h"
+#include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/client/reader.h"
 #include "sim/client/request.h"
@@ -27,6 +29,7 @@
 #include "sim/host/program/pod.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/threshold.h"
+#include "sim/spec/verdict.h"
 #include "sim/base/vec.h"
 
 #include <stdlib.h>
@@ -40,6 +43,9 @@
 #define WATCH_NS    (30 * NS_PER_S)
 #define POLL_NS     (100 * NS_PER_MS)
 #define TIMEOUT_NS  NS_PER_S
+#define REPEAT_NS   (2 * NS_PER_S)
+
+enum audit_turn { TURN_FIRST, TURN_REPEATED, TURN_LAST };
 
 struct audit_load {
     struct reader reader; /* first */
@@ -66,6 +72,9 @@ struct audit {
     int64_t progress_ns; /* of the last read that brought the end nearer */
     uint64_t takes_left; /* that count as progress: a broken queue may never run empty */
     uint64_t takes_max;  /* after so many more, the audit stops draining such a queue */
+    struct map elements; /* the acknowledged elements of sets, which are unique, to their keys */
+    struct map sizes;    /* keys to the number of those */
+    int64_t elements_due_ns;
 };
 
 /* Workloads of steps are there to be judged, by whatever check. */
@@ -108,6 +117,12 @@ static void add_key(struct audit *audit, struct map *seen, uint32_t load, uint64
     }
 }
 
+static uint64_t size_of_set(const struct audit *audit, uint64_t key)
+{
+    const uint64_t *size = map_find(&audit->sizes, key);
+    return size != NULL ? *size : 0;
+}
+
 static void collect_keys(struct audit *audit)
 {
     const struct world *world = audit->world;
@@ -131,6 +146,12 @@ static void collect_keys(struct audit *audit)
             if (spec_step_is_storing(operation->steps[k].kind)) {
                 add_key(audit, &seen, operation->load, is_bank ? 0 : operation->steps[k].key);
             }
+            const struct sq_step *step = &operation->steps[k];
+            if (step->kind == SQ_STEP_INCLUDE &&
+                world->spec->loads[operation->load].workload == SPEC_WORKLOAD_SET) {
+                map_put(&audit->elements, step->value, step->key);
+                map_put(&audit->sizes, step->key, size_of_set(audit, step->key) + 1);
+            }
         }
     }
     map_release(&seen);
@@ -141,13 +162,52 @@ static void collect_keys(struct audit *audit)
 
 static void read_more(struct audit_load *load);
 
-static void read_key(struct audit_load *load, uint64_t key);
+static void read_key(struct audit_load *load, uint64_t key, enum audit_turn turn);
+
+static bool lacks_element(const struct audit *audit, const struct sq_operation *read)
+{
+    uint64_t found = 0;
+    for (uint32_t i = 1; i < read->word_count; i++) {
+        const uint64_t *key = map_find(&audit->elements, read->words[i]);
+        found += key != NULL && *key == read->key;
+    }
+    return found < size_of_set(audit, read->key);
+}
+
+static void read_again(void *context, struct sched_event *event)
+{
+    struct audit_load *load = context;
+    load->running--;
+    read_key(load, event->words[0], TURN_REPEATED);
+}
+
+/* Repetition would sooner or later hit a replica that is complete, and hide one that is not. One
+ * further read therefore decides, whatever it returns. */
+static void await_elements(struct audit_load *load, const struct sq_operation *read,
+                           enum audit_turn turn)
+{
+    const struct audit *audit = load->audit;
+    const int64_t now_ns = world_now(audit->world);
+    if (!lacks_element(audit, read)) {
+        if (turn == TURN_REPEATED) {
+            read_key(load, read->key, TURN_LAST);
+        }
+    } else if (turn != TURN_LAST && now_ns < audit->elements_due_ns) {
+        struct sched_event *event = sched_push(
+            &audit->world->sched, min_i64(now_ns + REPEAT_NS, audit->elements_due_ns), NULL);
+        event->fire = read_again;
+        event->context = load;
+        event->kind = TRACE_LOAD;
+        event->words[0] = read->key;
+        load->running++;
+    }
+}
 
 static void on_done(void *context, uint64_t word, const struct stub_result *result)
 {
     struct audit_load *load = context;
     struct world *world = load->audit->world;
-    request_complete(&world->history, word, result);
+    request_complete(&world->history, (uint32_t)word, result);
     const struct sq_operation *operation = vec_at(&world->history.operations, (uint32_t)word);
     const bool is_take = operation->step_count > 0 && operation->steps->kind == SQ_STEP_TAKE;
     const bool has_taken = is_take && operation->word_count > 0 && operation->words[0] > 0;
@@ -160,7 +220,10 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
     /* A take with an unknown outcome is not retried for every target (stub.c). */
     if ((has_taken || (is_take && operation->outcome == SQ_OUTCOME_INFO)) && audit->takes_max > 0) {
         audit->takes_max--;
-        read_key(load, operation->key);
+        read_key(load, operation->key, TURN_FIRST);
+    } else if (operation->outcome == SQ_OUTCOME_OK &&
+               world->spec->loads[load->index].workload == SPEC_WORKLOAD_SET) {
+        await_elements(load, operation, (enum audit_turn)(word >> 32));
     }
     read_more(load);
 }
@@ -172,12 +235,12 @@ static void send_operation(struct audit_load *load, struct sq_operation operatio
     reader_send(&load->reader, operation, options);
 }
 
-static void read_key(struct audit_load *load, uint64_t key)
+static void read_key(struct audit_load *load, uint64_t key, enum audit_turn turn)
 {
     struct sq_step steps[SQ_STEPS_MAX];
     load->running++;
     send_operation(load, reader_read_of(&load->reader, key, steps),
-                   (struct stub_call_options){.on_done = on_done});
+                   (struct stub_call_options){.on_done = on_done, .word = (uint64_t)turn << 32});
 }
 
 static void on_watcher_done(void *context, uint64_t word, const struct stub_result *result)
@@ -234,7 +297,7 @@ static void start_watchers(struct audit_load *load)
 static void read_more(struct audit_load *load)
 {
     while (load->running < AUDIT_WIDTH && load->next < load->keys.count) {
-        read_key(load, *(uint64_t *)vec_at(&load->keys, load->next++));
+        read_key(load, *(uint64_t *)vec_at(&load->keys, load->next++), TURN_FIRST);
     }
 }
 
@@ -357,6 +420,18 @@ static void init_load(struct audit *audit, uint32_t index)
     policy->backoff_max_ns = 2 * NS_PER_S;
 }
 
+/* The shortest time that a check has set, or else the default. */
+static int64_t elements_within_ns(const struct run_spec *spec)
+{
+    int64_t within_ns = INT64_MAX;
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        if (spec->checks[i].word == SPEC_ALWAYS && spec->checks[i].within_ns > 0) {
+            within_ns = min_i64(within_ns, spec->checks[i].within_ns);
+        }
+    }
+    return within_ns != INT64_MAX ? within_ns : VERDICT_ELEMENTS_NS;
+}
+
 struct audit *audit_start(struct world *world)
 {
     const struct run_spec *spec = world->spec;
@@ -367,6 +442,9 @@ struct audit *audit_start(struct world *world)
     ASSERT(audit != NULL);
     audit->world = world;
     audit->end_ns = spec->limit_ns + AUDIT_NS;
+    audit->elements_due_ns = spec->limit_ns + elements_within_ns(spec);
+    map_init(&audit->elements);
+    map_init(&audit->sizes);
     audit->load_count = world->load_count;
     audit->loads = calloc(audit->load_count, sizeof(*audit->loads));
     ASSERT(audit->loads != NULL || audit->load_count == 0);
@@ -411,6 +489,8 @@ void audit_free(struct audit *audit)
         reader_release(&audit->loads[i].reader);
         vec_release(&audit->loads[i].keys);
     }
+    map_release(&audit->elements);
+    map_release(&audit->sizes);
     free(audit->loads);
     free(audit);
 }

@@ -455,10 +455,11 @@ contexts:
       faults: null
       outages: {kill: [], partition: [], powerLoss: [], minDuration: 1s, maxDuration: 2s, within: 1s}
   - {keys: "outages.{kill,partition,powerLoss,recreate}", values: [[store]]}
-  - {keys: "outages.{freshPowerLoss,minDuration,maxDuration,case}", with: {outages.kill: all}}
+  - {keys: "outages.{freshPowerLoss,minDuration,maxDuration,baseline,case}", with: {outages.kill: all}}
   - {keys: outages.minDuration, values: [2s]}
   - {keys: outages.maxDuration, values: [1s]}
   - {keys: outages.within, with: {faultMix: {enabled: true}}, values: [1500ms]}
+  - {keys: outages.baseline, with: {time.limit: 25s}, values: [11s]}
   - {keys: outages.case, values: [kill-store]}
   - {keys: faultMix.enabled, with: {faultMix: {enabled: false}}, values: [true]}
   - keys: "system.groups[].faultModel"
@@ -918,6 +919,8 @@ exceptions:
     reason: They name or describe something.
   - keys: "expect expect.verdict checks[].always.returns checks[].eventually.after"
     reason: The only possible value is the default.
+  - keys: "checks[].always.within"
+    reason: It needs a set whose elements arrive late, which tests/cli/waits.sh has.
   - keys: outages.recreate
     reason: It needs an image, which tests/cli/import_compose.sh has.
   - keys: "baseline.*"

@@ -21,7 +21,8 @@ static void check_examples(const struct example *examples, uint32_t count)
         op_history_init(&op_history);
         finding_init(&finding);
         scribe_write(&op_history, examples[i].history);
-        eventual_judge(&op_history, op_history.operations.count - examples[i].looks, &finding);
+        eventual_judge(&op_history, op_history.operations.count - examples[i].looks, NULL,
+                       &finding);
         const char *found = finding.verdict == FINDING_VIOLATED ? finding.anomaly
                             : finding.compared == 0             ? "idle"
                                                                 : "";

@@ -30,6 +30,14 @@ static const struct schema_key always_keys[] = {
                     "per-key consistency models, transaction isolation levels and session "
                     "guarantees. 'squall list checks' describes each model",
      .example = "linearizable"},
+    {.name = "within",
+     .type = SCHEMA_DURATION,
+     .min = NS_PER_MS,
+     .max = DAY,
+     .description = "For the invariants 'set' and 'sound-by-type': time after 'time.limit' until "
+                    "which the final read of a 'set' workload is repeated if it lacks an "
+                    "acknowledged element. Default: 1m",
+     .example = "5m"},
     {.name = "sql",
      .type = SCHEMA_TEXT,
      .description =
@@ -356,6 +364,16 @@ static void read_plugin(struct build *build, struct view view, struct spec_check
     }
 }
 
+static bool awaits_elements(const struct run_spec *spec, const struct spec_check *check)
+{
+    bool has_set = false;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        has_set |= spec->loads[i].workload == SPEC_WORKLOAD_SET;
+    }
+    return has_set &&
+           (strcmp(check->name, "set") == 0 || strcmp(check->name, "sound-by-type") == 0);
+}
+
 void build_always(struct build *build, struct view view, struct spec_check *check)
 {
     static const char *const words[] = {"invariant", "consistency", "sql", "command", "plugin"};
@@ -380,5 +398,11 @@ void build_always(struct build *build, struct view view, struct spec_check *chec
     } else {
         const char *invariant = view_text(view, "invariant");
         check->name = invariant != NULL ? invariant : view_text(view, "consistency");
+    }
+    check->within_ns = view_number(view, "within", 0);
+    if (check->within_ns != 0 && !awaits_elements(build->spec, check)) {
+        build_complain(build, view, "within", MISTAKE_MISSING_PREREQUISITE,
+                       "'within' requires the invariant 'set' or 'sound-by-type', and a workload "
+                       "of the type 'set'");
     }
 }
