@@ -17,7 +17,7 @@ LAYERS = {
     'sim/input/': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/include/squall.h'],
     'sim/': ['sim/base/', 'sim/spec/run.h', 'sim/spec/program_paths.h',
              'sim/spec/client.h', 'sim/spec/fault', 'sim/spec/fleet.h',
-             'sim/spec/http.h', 'sim/spec/http_aws.h',
+             'sim/spec/http.h', 'sim/spec/http_aws.h', 'sim/spec/verdict.h',
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
              'sim/spec/cluster.h', 'sim/spec/node_names.h', 'sim/spec/lifecycle.h', 'sim/spec/traffic.h',
              'sim/spec/readiness.h', 'sim/spec/part.h', 'sim/spec/computation.h', 'sim/spec/outage.h',
