@@ -54,7 +54,7 @@ expect_outcome 0 "$(load '.recovery_s > 199')" -- killed
 expect 1 -- killed --set outages.within=150s
 # A quick start adds no time, and neither does a later exit.
 web true true
-import
+expect 0 -- import
 expect_outcome 0 "$(load '.observed_s < 86')" -- killed
 web true 'if mkdir again; then httpd; sleep 70; exit 1; else sleep 9; fi'
 expect_outcome 1 "$(load '.observed_s < 86')" -- killed

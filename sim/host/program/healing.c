@@ -10,11 +10,11 @@
 #include "sim/host/program/services.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/lifecycle.h"
+#include "sim/spec/verdict.h"
 
 #include <signal.h>
 #include <sys/wait.h>
 
-#define STABLE_NS       (10 * NS_PER_S) /* after which Docker regards a start as successful */
 #define SIGNAL_STATUS   128
 #define LOOP_ERRORS_MIN 2
 
@@ -67,8 +67,8 @@ static bool awaits_dependency(const struct node *node)
     const uint32_t waiting = services_healing(node)->waiting_incarnation;
     return lifecycle_is_service(node) &&
            (was_refused_by_starter(node) ||
-            (waiting != 0 && waiting + 1 == node->env.incarnation && uptime_ns(node) < STABLE_NS &&
-             fault_injections(node->world->faults) == 0));
+            (waiting != 0 && waiting + 1 == node->env.incarnation &&
+             uptime_ns(node) < VERDICT_STABLE_NS && fault_injections(node->world->faults) == 0));
 }
 
 bool healing_could_cover(struct sq_env *env, int status)
@@ -163,19 +163,19 @@ void healing_restart(struct sq_env *env, int status, const struct lifecycle_fail
 
 /* ----------------------------------------------------------------------------- the end of a run */
 
-/* A node that has exited without a new fault may do so periodically. */
-static int64_t proof_ns(int64_t life_ns)
+int64_t healing_proof_ns(int64_t life_ns)
 {
-    return max_i64(STABLE_NS, time_add(life_ns, life_ns));
+    return max_i64(VERDICT_STABLE_NS, time_add(life_ns, life_ns));
 }
 
 /* The uptime that shows that the node's exits have ended. */
 static int64_t stable_ns(const struct node *node)
 {
     const struct healing *healing = services_healing(node);
-    return max_i64(healing->failure != NULL ? proof_ns(healing->calm_uptime_ns) : 0,
-                   healing->quits_early ? min_i64(healing->steady_ns, proof_ns(healing->cycle_ns))
-                                        : 0);
+    return max_i64(healing->failure != NULL ? healing_proof_ns(healing->calm_uptime_ns) : 0,
+                   healing->quits_early
+                       ? min_i64(healing->steady_ns, healing_proof_ns(healing->cycle_ns))
+                       : 0);
 }
 
 bool healing_is_unstable(const struct node *node)
@@ -189,8 +189,8 @@ bool healing_is_unstable(const struct node *node)
 /* The node's backoff can follow that of a dependency. */
 int64_t healing_delay_ns(const struct node *node)
 {
-    const int64_t once_ns =
-        time_add(node->group->host.restart.delay_max_ns, max_i64(STABLE_NS, stable_ns(node)));
+    const int64_t once_ns = time_add(node->group->host.restart.delay_max_ns,
+                                     max_i64(VERDICT_STABLE_NS, stable_ns(node)));
     return services_healing(node)->healed_incarnation != 0 ? time_add(once_ns, once_ns) : 0;
 }
 

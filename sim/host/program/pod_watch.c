@@ -6,6 +6,7 @@
 #include "sim/base/units.h"
 #include "sim/fault/reset.h"
 #include "sim/host/program/controller.h"
+#include "sim/host/program/healing.h"
 #include "sim/host/program/pod_events.h"
 #include "sim/host/program/pod_state.h"
 #include "sim/host/program/program.h"
@@ -14,11 +15,11 @@
 #include "sim/host/program/startup.h"
 #include "sim/host/program/templates.h"
 #include "sim/spec/interference.h"
+#include "sim/spec/verdict.h"
 
 #include <stdio.h>
 
 #define POLL_NS       NS_PER_S
-#define STABLE_NS     (10 * NS_PER_S)
 #define STABLE_NS_MAX (600 * NS_PER_S) /* after which the kubelet forgets a backoff */
 #define CALM_FAILURES 3                /* in a row may be a loop that the load sustains */
 #define FAILURES_MAX  5                /* after which a further start is no progress */
@@ -45,8 +46,9 @@ static bool is_up(const struct container *container)
 static int64_t proof_ns(const struct container *container)
 {
     const struct container_failures *failures = &container->failures;
-    const int64_t twice_ns = time_add(failures->uptime_ns_max, failures->uptime_ns_max);
-    return failures->latest != NULL ? min_i64(max_i64(STABLE_NS, twice_ns), STABLE_NS_MAX) : 0;
+    return failures->latest != NULL
+               ? min_i64(healing_proof_ns(failures->uptime_ns_max), STABLE_NS_MAX)
+               : 0;
 }
 
 static bool has_outlived_failures(const struct container *container)
@@ -397,7 +399,7 @@ bool pod_watch_is_recovering(const struct world *world)
 {
     const struct pods *pods = world->pods;
     return pods != NULL && pods->is_watching && services_can_wait(world) &&
-           (may_settle(world) || pod_now(world) - pods->progress_ns < STABLE_NS);
+           (may_settle(world) || pod_now(world) - pods->progress_ns < VERDICT_STABLE_NS);
 }
 
 bool pod_watch_is_over(const struct world *world)

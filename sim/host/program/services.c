@@ -367,10 +367,21 @@ static bool has_closed_published_port(const struct node *node)
     return false;
 }
 
+/* Without a probe of that port, Kubernetes takes such a container for ready. */
+static bool is_deaf_container(struct node *node)
+{
+    return pod_has(node) && node->state == NODE_UP && pod_phase(node) == POD_RUNNING &&
+           pod_is_ready(node) && !has_failed(node) && has_stopped_listening(node) &&
+           !any_dependency(node, is_lost);
+}
+
 enum services_wait services_wait_of(struct node *node)
 {
+    const bool has_time = node->supervisor.started_ns > 0 && spec_runs_programs(node->group) &&
+                          world_now(node->world) - node->supervisor.started_ns <
+                              lifecycle_ready_timeout_ns(&node->env);
     if (pod_has(node)) {
-        return pod_watch_wait_of(node);
+        return has_time && is_deaf_container(node) ? SERVICES_STARTING : pod_watch_wait_of(node);
     }
     /* A periodic job backs off between its runs, with or without faults. */
     if (!is_service(node) || lifecycle_has_succeeded(node)) {
@@ -382,9 +393,6 @@ enum services_wait services_wait_of(struct node *node)
     if (operator_is_stopping(node)) {
         return SERVICES_STOPPING;
     }
-    const bool has_time =
-        node->supervisor.started_ns > 0 && world_now(node->world) - node->supervisor.started_ns <
-                                               lifecycle_ready_timeout_ns(&node->env);
     return has_time && (operator_awaits_ready(node) || has_stopped_listening(node))
                ? SERVICES_STARTING
                : SERVICES_NO_WAIT;
@@ -482,6 +490,9 @@ static enum part_service judge_completion(struct node *node, const char **defect
 
 static bool may_recover(struct node *node)
 {
+    if (is_deaf_container(node)) {
+        return services_can_wait(node->world);
+    }
     return is_service(node) && !service_of(node)->was_abandoned &&
            (node->state == NODE_UP || node->supervisor.is_pending) && find_defect(node) != NULL;
 }
@@ -585,7 +596,7 @@ bool services_record(struct world *world)
         struct service *service = service_of(node);
         const char *defect = NULL;
         if (pod_has(node) && services_can_wait(world) && !world->services->has_violation) {
-            defect = pod_watch_problem(node);
+            defect = is_deaf_container(node) ? "had stopped listening" : pod_watch_problem(node);
             service->state = defect != NULL                  ? SERVICE_BROKEN
                              : lifecycle_has_completed(node) ? SERVICE_COMPLETED
                                                              : SERVICE_RUNNING;
