@@ -6,6 +6,7 @@
 #include "sim/base/units.h"
 #include "sim/fault/reset.h"
 #include "sim/host/program/controller.h"
+#include "sim/host/program/healing.h"
 #include "sim/host/program/pod_events.h"
 #include "sim/host/program/pod_state.h"
 #include "sim/host/program/program.h"
@@ -14,11 +15,11 @@
 #include "sim/host/program/startup.h"
 #include "sim/host/program/templates.h"
 #include "sim/spec/interference.h"
+#include "sim/spec/verdict.h"
 
 #include <stdio.h>
 
 #define POLL_NS       NS_PER_S
-#define STABLE_NS     (10 * NS_PER_S)
 #define STABLE_NS_MAX (600 * NS_PER_S) /* after which the kubelet forgets a backoff */
 #define CALM_FAILURES 3                /* in a row may be a loop that the load sustains */
 #define FAILURES_MAX  5                /* after which a further start is no progress */
@@ -45,8 +46,9 @@ static bool is_up(const struct container *container)
 static int64_t proof_ns(const struct container *container)
 {
     const struct container_failures *failures = &container->failures;
-    const int64_t twice_ns = time_add(failures->uptime_ns_max, failures->uptime_ns_max);
-    return failures->latest != NULL ? min_i64(max_i64(STABLE_NS, twice_ns), STABLE_NS_MAX) : 0;
+    return failures->latest != NULL
+               ? min_i64(healing_proof_ns(failures->uptime_ns_max), STABLE_NS_MAX)
+               : 0;
 }
 
 static bool has_outlived_failures(const struct container *container)
@@ -310,6 +312,25 @@ static int64_t timeout_ns(const struct pod *pod)
     return lifecycle_ready_timeout_ns(&pod->main->env);
 }
 
+enum services_wait pod_watch_wait_of(const struct node *node)
+{
+    const struct container *container = container_of_node(node);
+    const int64_t age_ns = pod_now(node->world) - container->start_ns;
+    if (container_is_stopping(container)) {
+        return SERVICES_STOPPING;
+    }
+    if (!pod_awaits_ready(node)) {
+        return SERVICES_NO_WAIT;
+    }
+    if (container->step == CONTAINER_WAITING && age_ns < 0) {
+        return SERVICES_BACKING_OFF;
+    }
+    return container_is_alive(container) && !container->was_ready &&
+                   age_ns < timeout_ns(container->pod)
+               ? SERVICES_STARTING
+               : SERVICES_NO_WAIT;
+}
+
 static bool is_hopeless(const struct pod *pod)
 {
     const struct world *world = pod->main->world;
@@ -378,7 +399,7 @@ bool pod_watch_is_recovering(const struct world *world)
 {
     const struct pods *pods = world->pods;
     return pods != NULL && pods->is_watching && services_can_wait(world) &&
-           (may_settle(world) || pod_now(world) - pods->progress_ns < STABLE_NS);
+           (may_settle(world) || pod_now(world) - pods->progress_ns < VERDICT_STABLE_NS);
 }
 
 bool pod_watch_is_over(const struct world *world)
@@ -600,7 +621,9 @@ void pod_watch_begin(struct world *world)
     pods->is_watching = true;
     pods->watch_ns = pods->progress_ns = pod_now(world);
     for (sq_node i = 0; i < world->node_count; i++) {
-        if (pods->by_node[i] != NULL && services_can_wait(world)) {
+        /* A recovery test classifies a loop that the load sustains by its further arms. */
+        if (pods->by_node[i] != NULL && services_can_wait(world) &&
+            !world->spec->metastability.is_asked) {
             check_loop_at_limit(pods->by_node[i]);
         }
     }
