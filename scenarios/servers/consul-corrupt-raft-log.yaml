@@ -26,5 +26,6 @@ sweep:
   system.groups.consul.options.environment.BEFORE_START: ["true", sync]
 thresholds:
   success: ["rate > 5%"]
+accept: [ignored-cpu]  # the starts compute for longer than the run lasts, but the question is about the disk
 expect: {violated: [process.runs], cells: [BEFORE_START=true]}
 seeds: 1..5

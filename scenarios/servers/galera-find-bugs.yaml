@@ -12,6 +12,7 @@ system:
   groups:
     db:
       options:
+        environment: {innodb_use_native_aio: 0}  # MariaDB's queue of writes exceeds squall's limit
         compare: mariadb --no-defaults -S /tmp/mysql.sock -u app -e 'SELECT * FROM app.kv ORDER BY k'
         probes:  # docs/guides/recipes.md explains these failures
           galera.reversed-history: Reversing history

@@ -28,5 +28,6 @@ elif program=$(missing_program "$out.json"); then
 else
     bad "$2"
 fi
+log=$out.replays.log
 [ ! -e "$out/results.sqlite" ] || holds "$2 replays" tests/scenarios/replays.py "$1" "$out/results.sqlite"
 finish
