@@ -143,7 +143,8 @@ static bool is_unhealthy(const struct stream *stream)
     if (!has_baseline(stream)) {
         return !stream->times->may_be_early || !has_success(stream);
     }
-    return 100 * baseline.good < VERDICT_HEALTHY_PERCENT * baseline.judged;
+    return (baseline.good == 0 || usual_failures(stream) >= VERDICT_FAILURES_MIN) &&
+           100 * baseline.good < VERDICT_HEALTHY_PERCENT * baseline.judged;
 }
 
 /* -------------------------------------------------------------------------------------- series */

@@ -10,10 +10,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define SETTLE        "40s" /* the kernel writes back a file after 30 to 35 s */
-#define READY_TIMEOUT "5m"  /* as `helm install --wait` allows */
-#define HTTP_BASELINE "70s" /* with the warm-up, 150 requests: enough to show that 1 in 20 fails   \
-                             */
+#define SETTLE         "40s" /* the kernel writes back a file after 30 to 35 s */
+#define READY_TIMEOUT  "5m"  /* as `helm install --wait` allows */
 #define MINUTE_NS      (60 * NS_PER_S)
 #define PAGE_BYTES_MIN 32 /* the size of a shorter body varies too much */
 #define TEXT_BYTES_MAX 64
@@ -290,9 +288,7 @@ void deployment_write_survey(const struct deployment *deployment, struct outline
 
 bool deployment_write_page_survey(const struct deployment *deployment, struct outline *scenario)
 {
-    const struct yaml_node *test =
-        yaml_parse_own("{outages: {baseline: " HTTP_BASELINE "}}", deployment->arena);
-    put_survey_time(deployment, (int)(outages_limit_ns(test, deployment->arena) / NS_PER_S),
+    put_survey_time(deployment, (int)(outages_limit_ns(NULL, deployment->arena) / NS_PER_S),
                     scenario);
     put_system(deployment, scenario);
     for (uint32_t i = 0; i < deployment->service_count; i++) {
@@ -392,16 +388,6 @@ static void put_time(const struct deployment *deployment, struct outline *scenar
                 arena_printf(deployment->arena, "%lldm", (long long)min_i64(minutes, 1440)), NULL);
 }
 
-static bool has_http_load(const struct deployment *deployment)
-{
-    bool is_found = false;
-    for (uint32_t i = 0; i < deployment->service_count; i++) {
-        const struct service *service = &deployment->services[i];
-        is_found |= deployment_leads_load(deployment, service) && service->store.protocol == NULL;
-    }
-    return is_found;
-}
-
 static void put_outages(const struct deployment *deployment, struct outline *scenario)
 {
     struct outline *outages = outline_at(scenario, "outages");
@@ -443,10 +429,6 @@ static void put_outages(const struct deployment *deployment, struct outline *sce
                     "a new container keeps only its volumes");
     }
     outline_put(outages, "freshPowerLoss", "true", "a power loss just after installation");
-    if (has_http_load(deployment)) {
-        outline_put(outages, "baseline", HTTP_BASELINE,
-                    "requests before the fault, for comparison");
-    }
     outline_put(outages, "within", "auto", "or the time in which requests must succeed again");
     outline_put(scenario, "faultMix", "{timeout: 6s}", "the last case has random faults");
 }

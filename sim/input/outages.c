@@ -24,8 +24,7 @@
 /* Kubernetes needs less than this to notice a lost machine. */
 #define NOTICE_NS (60 * NS_PER_S)
 /* The fault of OUTAGE_FRESH must come before the kernel's writeback, which starts after 30 s. */
-#define FRESH_SETTLE_NS   (5 * NS_PER_S)
-#define FRESH_BASELINE_NS (10 * NS_PER_S)
+#define FRESH_SETTLE_NS (5 * NS_PER_S)
 
 /* A power loss discards all unsynced data, so that one seed decides. The random case tears it. */
 static const struct kind {
@@ -86,15 +85,11 @@ static int64_t outages_within_ns(const struct yaml_node *tree)
     return is_automatic(tree) ? VERDICT_WITHIN_NS : setting_of(tree, "within");
 }
 
-static int64_t warmup_ns(const struct yaml_node *tree)
-{
-    return number_at(schema_key_of(schema_root(), "time")->object, yaml_find(tree, "time"),
-                     "warmup");
-}
-
 static int64_t start_ns(const struct yaml_node *tree)
 {
-    return warmup_ns(tree) + setting_of(tree, "baseline");
+    return number_at(schema_key_of(schema_root(), "time")->object, yaml_find(tree, "time"),
+                     "warmup") +
+           OUTAGES_CALM_NS;
 }
 
 static const struct yaml_node *groups_of(const struct yaml_node *tree)
@@ -290,8 +285,6 @@ struct outage_cases outages_cases(const struct yaml_node *tree, struct arena *ar
         result.items[i] = *(const struct spec_outage *)vec_at(&cases, i);
         result.items[i].within_ns = outages_within_ns(tree);
         result.items[i].is_automatic = is_automatic(tree);
-        result.items[i].baseline_ns =
-            result.items[i].kind == OUTAGE_FRESH ? FRESH_BASELINE_NS : setting_of(tree, "baseline");
     }
     vec_release(&cases);
     return result;
@@ -429,7 +422,7 @@ static const struct yaml_node *with_start(const struct yaml_node *fault,
         store = is_named(group, outage->service) && is_store(tree, group) ? group : store;
     }
     if (store == NULL) {
-        const char *at = duration_text(arena, warmup_ns(tree) + outage->baseline_ns - OFF_BEAT_NS);
+        const char *at = duration_text(arena, start_ns(tree) - OFF_BEAT_NS);
         return with(arena, fault, "at", yaml_parse_own(at, arena));
     }
     const char *start = duration_text(arena, start_ns(tree));

@@ -375,10 +375,8 @@ static void unfold_outage(struct shrink *shrink)
         return;
     }
     char within[UNITS_BYTES];
-    char baseline[UNITS_BYTES];
     const struct spec_outage *outage = shrink->original->outage;
     units_format_duration(outage->within_ns, within, sizeof(within));
-    units_format_duration(outage->baseline_ns, baseline, sizeof(baseline));
     const struct yaml_node *tree = outages_expand(shrink->tree, arena);
     const struct yaml_node *trees[] = {
         tree_edit_drop(arena, tree, "outages"),
@@ -386,8 +384,8 @@ static void unfold_outage(struct shrink *shrink)
                       arena_printf(arena,
                                    "{kill: [], partition: [], powerLoss: [], recreate: [], "
                                    "freshPowerLoss: false, minDuration: 1s, maxDuration: 1s, "
-                                   "baseline: %s, within: %s}",
-                                   baseline, outage->is_automatic ? "auto" : within))};
+                                   "within: %s}",
+                                   outage->is_automatic ? "auto" : within))};
     shrink_attempt(shrink, trees, ARRAY_COUNT(trees), &(struct shrink_effort){.seeds = 1});
 }
 

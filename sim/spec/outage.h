@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Requests run for this long after the time allowed for recovery. */
+/* Requests run for this long before the fault, and again after the time allowed for recovery. */
 #define OUTAGES_CALM_NS (10 * NS_PER_S)
 /* The metric of a run that holds `backoff_ns`. */
 #define OUTAGE_BACKOFF_METRIC "restart_backoff_ns"
@@ -35,8 +35,7 @@ struct spec_outage {
     /* A kill or partition hits one node of this group, which may be a part of a cluster. A power
      * loss or recreation hits all nodes of this group or cluster. NULL: the whole system. */
     const char *service;
-    int64_t within_ns;   /* time allowed for recovery after the last fault */
-    int64_t baseline_ns; /* from the warm-up to the faults */
+    int64_t within_ns; /* time allowed for recovery after the last fault */
     /* With `within: auto`, a run raises `within_ns` and the following (sim/fault/deadline.h). */
     bool is_automatic;
     int64_t due_ns;     /* a recovery until this instant is in time, even beyond `within_ns` */

@@ -5,6 +5,7 @@
 #include "sim/base/order.h"
 #include "sim/core/request_flows.h"
 #include "sim/host/node.h"
+#include "sim/spec/outage.h"
 
 static int64_t until_ns_of(const struct world *world)
 {
@@ -22,6 +23,12 @@ static void simulate(struct reference_run *reference)
     }
     struct run_spec *spec = arena_alloc(&runner->world->arena, sizeof(*spec));
     trigger_leave_out(runner->world->spec, &runner->world->arena, spec);
+    if (spec->outage != NULL) { /* it keeps the time that the faults have added to the run */
+        struct spec_outage *outage =
+            arena_memdup(&runner->world->arena, spec->outage, sizeof(*outage));
+        outage->is_automatic = false;
+        spec->outage = outage;
+    }
     world->flows.is_wanted = true;
     world_reset(world, spec, runner->world->own_seed, NULL);
     const enum world_end end = world_run(world, runner->world->limit_ns - 1, UINT64_MAX);

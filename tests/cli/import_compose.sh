@@ -24,7 +24,7 @@ durable='.checks == [{always: {invariant: "no-lost-acked-write"}}]'
 
 # ------------------------------------------------------------------------------------------------- HTTP
 guess '{a: {image: a, ports: ["80:8080", "443:443"]}, b: {image: b}}' \
-    '.load | keys == ["a"]' '.system.groups.a.options == {protocol: "http", port: 8080}' '.checks == null' '.outages.baseline == "70s"'
+    '.load | keys == ["a"]' '.system.groups.a.options == {protocol: "http", port: 8080}' '.checks == null'
 expect 0 '^# +b: ' 'target: b' -- cat scenario.yaml
 guess '{a: {image: a, ports: [9000, 3000], healthcheck: {test: "curl -f http://localhost:3000/up || exit 1"}}}' \
     '.system.groups.a.options.port == 3000' '.load.a.requests == [{path: "/up", headers: {Connection: "close"}, success: ["2xx"]}]'
@@ -36,7 +36,7 @@ guess '{web1: {image: a, ports: [80]}, web2: {image: a, ports: [80]}, lb: {image
     '.load | map(.target) == ["lb"]' '.load.lb.requests[0].minSize == "1B"'
 guess '{web1: {image: a, ports: [80]}, web2: {image: a, ports: [80]}, lb: {image: nginx, ports: [80], depends_on: [web2]}}' \
     '.load | map(.target) == ["web1", "lb"]'
-guess '{a: {image: a, healthcheck: {test: [CMD, "true"], start_period: 2m}}}' '.outages.within == "auto"' '.outages.baseline == null'
+guess '{a: {image: a, healthcheck: {test: [CMD, "true"], start_period: 2m}}}' '.outages.within == "auto"'
 guess '{web1: {image: a, ports: [80]}, web2: {image: a, ports: [80]}, ui: {image: b, ports: [80], depends_on: [web2]}}' '.load | length == 3'
 guess '{a: {image: a, ports: [80], command: [wait-for, redis-server]}}' '.system.groups.a.options.protocol == "http"'
 guess '{a: {image: a, ports: [80], scale: 2}}' '.load.a.client.route == "round-robin"'
@@ -134,7 +134,7 @@ expect 0 '^# +mail: ' -- cat scenario.yaml
 short()
 {
     squall run scenario.yaml --allow-processes --recheck 0% -s 1 --set system.settle=10s --set faultMix=null \
-        --set outages.minDuration=2s --set outages.maxDuration=5s --set outages.within=15s --set outages.baseline=10s "$@"
+        --set outages.minDuration=2s --set outages.maxDuration=5s --set outages.within=15s "$@"
 }
 # one CASE OPTION...
 one() { short --set "outages.case=$1" "${@:2}"; }

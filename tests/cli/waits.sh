@@ -6,7 +6,7 @@
 has_programs || finish
 "$root/scenarios/compose/make-image.sh" images box busybox
 run() { squall run test.yaml --allow-processes -j1 --recheck 0% -s 1 "$@"; }
-one() { run --set outages.baseline=10s --set faultMix=null --set load.web.rate=1/s --set "outages.case=$1" "${@:2}"; }
+one() { run --set faultMix=null --set load.web.rate=1/s --set "outages.case=$1" "${@:2}"; }
 load() { echo ".outage_loads[0] | $1"; }
 
 # ------------------------------------------------------------------------------------------------- pods

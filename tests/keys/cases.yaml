@@ -455,11 +455,10 @@ contexts:
       faults: null
       outages: {kill: [], partition: [], powerLoss: [], minDuration: 1s, maxDuration: 2s, within: 1s}
   - {keys: "outages.{kill,partition,powerLoss,recreate}", values: [[store]]}
-  - {keys: "outages.{freshPowerLoss,minDuration,maxDuration,baseline,case}", with: {outages.kill: all}}
+  - {keys: "outages.{freshPowerLoss,minDuration,maxDuration,case}", with: {outages.kill: all}}
   - {keys: outages.minDuration, values: [2s]}
   - {keys: outages.maxDuration, values: [1s]}
   - {keys: outages.within, with: {faultMix: {enabled: true}}, values: [1500ms]}
-  - {keys: outages.baseline, with: {time.limit: 25s}, values: [11s]}
   - {keys: outages.case, values: [kill-store]}
   - {keys: faultMix.enabled, with: {faultMix: {enabled: false}}, values: [true]}
   - keys: "system.groups[].faultModel"

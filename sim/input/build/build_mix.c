@@ -681,7 +681,7 @@ static bool read_times(struct mixer *mixer)
     quiet_ns = quiet_ns < third_ns ? quiet_ns : third_ns;
     mixer->from_ns = spec->warmup_ns;
     if (spec->outage != NULL) { /* its check needs requests before and after the faults */
-        mixer->from_ns += spec->outage->baseline_ns;
+        mixer->from_ns += OUTAGES_CALM_NS;
         quiet_ns = spec->outage->within_ns + OUTAGES_CALM_NS;
     }
     mixer->quiet_from_ns = spec->limit_ns - view_number(mixer->view, "quiet", quiet_ns);
