@@ -54,6 +54,7 @@ static void set_region(struct threshold_data *data, const struct run_result *res
                                               .recovery_ns = region->recovery_ns};
             vec_append(&data->runs, &run);
             set_bins(&data->latency, &region->latency);
+            threshold_data_add_waits(data, result, name);
         }
     }
 }
@@ -132,6 +133,8 @@ struct search {
     struct threshold_data one; /* the run that is considered next */
     struct run_result times;
     struct vec bytes;
+    const struct vec *waits; /* of the cell */
+    uint32_t next_wait;
     struct crossing_run *worst;
 };
 
@@ -184,7 +187,12 @@ static bool take_times(void *context, const struct results_row *row)
             set_bins(&search->one.visibility, &search->times.visibility);
         }
     }
-    consider(search, strtoull(row->values[0].text, NULL, 16));
+    const uint64_t seed = strtoull(row->values[0].text, NULL, 16);
+    const struct threshold_wait *waits = search->waits->items;
+    while (search->next_wait < search->waits->count && waits[search->next_wait].seed <= seed) {
+        vec_append(&search->one.waits, &waits[search->next_wait++]);
+    }
+    consider(search, seed);
     return true;
 }
 
@@ -228,7 +236,7 @@ bool crossing_find_worst(const struct spec_threshold *asked, const struct thresh
                          struct err *err)
 {
     const enum metric_source source = threshold_rule(&asked->limit)->source;
-    struct search search = {.asked = asked, .worst = worst};
+    struct search search = {.asked = asked, .waits = &data->waits, .worst = worst};
     bool is_fine = true;
     *worst = (struct crossing_run){.is_found = false};
     if (!crossing_applies(asked)) {

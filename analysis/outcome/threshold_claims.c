@@ -130,6 +130,7 @@ static void claim_limit(struct judging *judging, const struct limit *limit,
         .is_expected = is_expected,
         .is_open = judged->verdict == THRESHOLD_UNDECIDED,
         .is_idle = isnan(judged->observed),
+        .gap = judged->is_timed_out ? "client-timeout" : NULL,
         .names_cell = judged->reason == NULL && spec->than != NULL,
         .line = spec->place.line,
         .message =
@@ -226,9 +227,12 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
             limit.data = &scoped;
         } else if (limit.spec->region != NULL) {
             limit.data = &scoped;
-            judging->is_fine = threshold_data_load_region(&scoped, judging->results,
-                                                          judging->asked->cells[cell].id,
-                                                          limit.spec->region, judging->err);
+            judging->is_fine =
+                threshold_data_load_region(&scoped, judging->results,
+                                           judging->asked->cells[cell].id, limit.spec->region,
+                                           judging->err) &&
+                threshold_data_load_waits(&scoped, judging->results, judging->asked->cells[cell].id,
+                                          limit.spec->region, judging->err);
         }
         if (load(judging, &limit)) {
             struct threshold_outcome judged = threshold_judge(&limit.spec->limit, limit.data);

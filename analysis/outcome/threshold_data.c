@@ -17,6 +17,7 @@
 #include "analysis/outcome/compare.h"
 #include "sim/base/base.h"
 #include "sim/base/mistakes.h"
+#include "sim/base/order.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -32,6 +33,7 @@ void threshold_data_init(struct threshold_data *data)
     vec_init(&data->wholes, sizeof(double), RUNS_MAX);
     vec_init(&data->boots, sizeof(uint64_t), RUNS_MAX);
     vec_init(&data->seeds, sizeof(uint64_t), RUNS_MAX);
+    vec_init(&data->waits, sizeof(struct threshold_wait), UINT32_MAX);
     boot_sample_init(&data->readers);
     threshold_data_clear(data);
 }
@@ -44,6 +46,7 @@ void threshold_data_release(struct threshold_data *data)
     vec_release(&data->wholes);
     vec_release(&data->boots);
     vec_release(&data->seeds);
+    vec_release(&data->waits);
     boot_sample_release(&data->readers);
 }
 
@@ -55,6 +58,8 @@ void threshold_data_clear(struct threshold_data *data)
     vec_clear(&data->boots);
     vec_clear(&data->seeds);
     vec_clear(&data->wholes);
+    vec_clear(&data->waits);
+    data->abandoned = 0;
     data->is_of_hop = false;
     data->why_absent = NULL;
     histogram_sum_clear(&data->latency);
@@ -87,6 +92,7 @@ void threshold_data_add(struct threshold_data *data, const struct run_result *re
     vec_append(&data->runs, &run);
     histogram_sum_add(&data->latency, &result->latency);
     histogram_sum_add(&data->visibility, &result->visibility);
+    threshold_data_add_waits(data, result, NULL);
 }
 
 static bool take_run(void *context, const struct results_row *row)
@@ -147,6 +153,7 @@ bool threshold_data_load(struct threshold_data *data, struct results *results, i
     snprintf(id, sizeof(id), "%lld", (long long)cell_id);
     const char *parameters[] = {id};
     return threshold_data_load_times(data, results, cell_id, err) &&
+           threshold_data_load_waits(data, results, cell_id, NULL, err) &&
            results_query_runs(
                results,
                "SELECT r.verdict, m.verdict, r.offered, r.attempts, r.ok, r.up_ns, "
@@ -584,6 +591,22 @@ static struct threshold_outcome latency(const struct threshold *threshold,
     return outcome;
 }
 
+/* A request that timed out could have taken any time from its wait on. `timeout_ns_min` selects an
+ * end of that range. Every run ends with requests in flight, so those count only with their wait.
+ */
+static struct threshold_outcome latency_with_waits(const struct threshold *threshold,
+                                                   const struct threshold_data *data,
+                                                   uint64_t timeout_ns_min)
+{
+    struct histogram_sum all = data->latency;
+    for (uint32_t i = 0; i < data->waits.count; i++) {
+        const struct threshold_wait *wait = vec_at(&data->waits, i);
+        histogram_sum_add_bin(&all, max_u64(wait->ns, wait->is_timeout ? timeout_ns_min : 0),
+                              wait->count);
+    }
+    return latency(threshold, &all);
+}
+
 /* Lower or upper end of the bin of a rank, from 1; an infinity beyond the ends. */
 static double histogram_rank(const struct histogram_sum *histogram, uint64_t rank, bool is_upper)
 {
@@ -721,7 +744,7 @@ static struct threshold_outcome observe(const struct threshold *threshold,
     case SOURCE_HOP:
         return of_hop(threshold, data, sample);
     case SOURCE_LATENCY:
-        return latency(threshold, &data->latency);
+        return latency_with_waits(threshold, data, 0);
     case SOURCE_VISIBILITY:
         return visibility(threshold, data);
     case SOURCE_RECOVERY:
@@ -753,6 +776,23 @@ static bool is_cut_short(const struct threshold *threshold, const struct thresho
            cut_off > offered;
 }
 
+/* Could the verdict differ if no caller had given up? */
+static bool depends_on_timeouts(const struct threshold *threshold,
+                                const struct threshold_data *data, bool holds)
+{
+    if (threshold->metric != THRESHOLD_LATENCY) {
+        return !holds && !threshold->is_difference && threshold_needs_patience(threshold, data);
+    }
+    if (!data->is_of_hop) {
+        return holds != compare(threshold, latency_with_waits(threshold, data, INT64_MAX).observed);
+    }
+    const double tail = threshold->aggregation == THRESHOLD_AVG ? 0
+                        : threshold->aggregation == THRESHOLD_MED
+                            ? 0.5
+                            : 1 - (threshold->percentile_milli / 100000.0);
+    return data->abandoned > tail && holds != compare(threshold, INFINITY);
+}
+
 bool threshold_holds(const struct threshold *threshold, double value)
 {
     return compare(threshold, value);
@@ -775,6 +815,13 @@ struct threshold_outcome threshold_judge(const struct threshold *threshold,
                              : "the hop had no requests or responses to measure after the warm-up";
     } else if (isnan(outcome.observed) && !threshold->is_difference) {
         outcome.reason = threshold_rule(threshold)->why_absent;
+    } else if (depends_on_timeouts(threshold, data, compare(threshold, outcome.observed))) {
+        outcome.is_timed_out = true;
+        outcome.reason = data->is_of_hop
+                             ? "the caller abandoned requests, so their latency is unknown. Raise "
+                               "its timeout, which for a load is client.timeout"
+                             : "requests timed out too early to decide it. Raise client.timeout "
+                               "and client.deadline above the limit on latency";
     }
     if (isnan(outcome.observed) || outcome.reason != NULL) {
         outcome.verdict = THRESHOLD_UNDECIDED;

@@ -31,6 +31,13 @@ struct threshold_run {
     int64_t measured_ns;
     int64_t recovery_ns; /* as in run_result: -1 never, -2 no fault, -3 not known */
 };
+/* Requests of one run that had waited about equally long for a response, and got none. */
+struct threshold_wait {
+    uint64_t seed;
+    uint64_t ns;
+    uint64_t count;
+    bool is_timeout; /* false: the run ended */
+};
 struct threshold_data {
     struct vec runs;   /* struct threshold_run */
     struct vec values; /* double: of the metric that is asked about, one for each run that has it */
@@ -39,6 +46,8 @@ struct threshold_data {
     struct vec boots;  /* uint64_t, of each value; empty: no boots are shared */
     struct vec seeds;  /* uint64_t, of each stored value */
     const char *why_absent; /* why the hop has no value; NULL: it may have one */
+    double abandoned;       /* the share of the hop's requests, in the worst run */
+    struct vec waits;       /* struct threshold_wait, in the order of the seeds */
     struct histogram_sum latency;
     struct histogram_sum visibility;
     struct boot_sample readers; /* the runs behind `visibility`, if they share boots */
@@ -65,6 +74,14 @@ bool threshold_data_load_times(struct threshold_data *data, struct results *resu
 /* The same of what clients in a region saw (regions.c). */
 bool threshold_data_load_region(struct threshold_data *data, struct results *results,
                                 int64_t cell_id, const char *region, struct err *err);
+
+/* threshold_waits.c: adds the `waits` of a region's clients, or with NULL those of all. */
+void threshold_data_add_waits(struct threshold_data *data, const struct run_result *result,
+                              const char *region);
+bool threshold_data_load_waits(struct threshold_data *data, struct results *results,
+                               int64_t cell_id, const char *region, struct err *err);
+/* Could a crossed threshold hold if the clients waited as long as the latency thresholds allow? */
+bool threshold_needs_patience(const struct threshold *threshold, const struct threshold_data *data);
 
 /* Adds the bins of a stored `region.latency`. */
 void threshold_data_add_bins(struct histogram_sum *latency, const char *text);
@@ -111,6 +128,7 @@ struct threshold_outcome {
     struct interval interval;
     uint64_t trials_needed; /* shares with no hit: boots that would settle it; 0: not known */
     const char *reason;     /* why it is undecided, where that has to be said; else NULL */
+    bool is_timed_out;      /* it is undecided, because clients gave up too early */
 };
 struct threshold_outcome threshold_judge(const struct threshold *threshold,
                                          const struct threshold_data *data);

@@ -66,7 +66,7 @@ struct loading {
     bool lacks_whole;
 };
 
-/* hops, hops whose requests were counted, part, whole, boot, seed */
+/* hops, hops whose requests were counted, part, whole, boot, seed, the abandoned share */
 static bool take_run(void *context, const struct results_row *row)
 {
     struct loading *loading = context;
@@ -74,6 +74,7 @@ static bool take_run(void *context, const struct results_row *row)
     loading->is_seen |= values[0].integer > 0;
     loading->is_unparsed |= values[1].integer < values[0].integer;
     loading->lacks_whole |= values[0].integer > 0 && values[3].type == RESULTS_NULL;
+    loading->data->abandoned = fmax(loading->data->abandoned, values[6].real);
     if (values[2].type != RESULTS_NULL && values[3].type != RESULTS_NULL) {
         vec_append(&loading->data->values, &values[2].real);
         vec_append(&loading->data->wholes, &values[3].real);
@@ -107,7 +108,8 @@ bool threshold_data_load_hop(struct threshold_data *data, struct results *result
     const int length =
         snprintf(sql, sizeof(sql),
                  "SELECT count(h.ord), count(h.requests), 1.0*%s, 1.0*%s, " BOOT_ROWS_OF_RUN
-                 ", r.seed FROM run r LEFT JOIN hop "
+                 ", r.seed, total(h.abandoned)/max(total(h.abandoned+h.responses), 1) "
+                 "FROM run r LEFT JOIN hop "
                  "h ON h.run_id=r.run_id AND h.caller=?2 AND h.callee=?3 AND "
                  "CAST(?4 AS INTEGER) IN (0, h.port) WHERE r.cell_id=CAST(?1 AS INTEGER) AND "
                  "r.verdict<>'error' GROUP BY r.run_id ORDER BY r.seed",
@@ -183,18 +185,21 @@ void threshold_data_set_hop(struct threshold_data *data, const struct run_result
     const double whole = whole_of(result, asked);
     struct loading loading = {.lacks_whole = isnan(whole)};
     double part = 0;
+    double abandoned = 0;
     for (uint32_t i = 0; i < result->hops.count; i++) {
         const struct result_hop *hop = vec_at(&result->hops, i);
         if (is_selected(hop, &asked->hop)) {
             loading.is_seen = true;
             loading.is_unparsed |= hop->counts.requests == TRAFFIC_UNKNOWN;
             part = add_part(&asked->limit, part, &hop->counts);
+            abandoned += (double)hop->counts.abandoned;
         }
     }
     threshold_data_clear(data);
     data->is_of_hop = true;
     data->why_absent = why_absent(&loading, &asked->limit);
     if (data->why_absent == NULL) {
+        data->abandoned = abandoned / fmax(abandoned + whole, 1); /* only latency needs it */
         vec_append(&data->values, &part);
         vec_append(&data->wholes, &whole);
     }

@@ -49,6 +49,8 @@ struct threshold {
     double confidence;  /* 0.95; 0: the point estimate is compared */
     bool is_difference; /* one cell minus another; `value` may be negative */
     bool is_void;       /* no value can violate it */
+    /* The longest latency that the scenario's thresholds allow for the same requests; 0: none. */
+    double latency_ns_allowed;
 };
 
 /* The scope of a threshold on a model's gauge or counter. */

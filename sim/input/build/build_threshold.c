@@ -246,6 +246,26 @@ static void check_hop(struct build *build, const struct yaml_node *metric,
     }
 }
 
+static bool covers(const char *tag, const char *other)
+{
+    return tag == NULL || (other != NULL && strcmp(tag, other) == 0);
+}
+
+/* A threshold on the failures with one status counts them whatever their latency. */
+static void set_allowed_latency(const struct run_spec *spec, struct spec_threshold *threshold)
+{
+    for (uint32_t i = 0; i < spec->threshold_count && threshold->status == NULL; i++) {
+        const struct spec_threshold *other = &spec->thresholds[i];
+        const struct threshold *limit = &other->limit;
+        if (limit->metric == THRESHOLD_LATENCY && other->hop.to == NULL &&
+            (limit->comparison == THRESHOLD_LESS || limit->comparison == THRESHOLD_LESS_EQUAL) &&
+            covers(other->cell, threshold->cell) && covers(other->region, threshold->region) &&
+            limit->value > threshold->limit.latency_ns_allowed) {
+            threshold->limit.latency_ns_allowed = limit->value;
+        }
+    }
+}
+
 void build_thresholds(struct build *build)
 {
     struct run_spec *spec = build->spec;
@@ -302,4 +322,7 @@ void build_thresholds(struct build *build)
         }
     }
     ASSERT(spec->threshold_count == total);
+    for (uint32_t i = 0; i < total; i++) {
+        set_allowed_latency(spec, &spec->thresholds[i]);
+    }
 }

@@ -4,6 +4,7 @@
  * it. A request between programs is known only from the rerun, which then covers the whole run. */
 #include "sim/worker/story/request_story.h"
 
+#include "analysis/measure/waits.h"
 #include "sim/spec/fault_ports.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
@@ -24,7 +25,7 @@ enum reason {
     REASON_FAILED,
     REASON_REPEATED,
     REASON_OUTAGE,
-    REASON_SLOWEST, /* of the successful ones */
+    REASON_SLOWEST, /* of those that succeeded or timed out */
     REASON_WAITED,  /* the longest wait, if nothing else applies */
 };
 
@@ -127,7 +128,9 @@ static int64_t score_of(const struct choice *choice, const struct sq_operation *
     case REASON_OUTAGE:
         return *(const int64_t *)vec_at(silences, (uint32_t)operation->id);
     case REASON_SLOWEST:
-        return sq_is_answered(operation) ? wait_of(choice, operation) + 1 : 0;
+        return sq_is_answered(operation) || waits_has_timed_out(operation)
+                   ? wait_of(choice, operation) + 1
+                   : 0;
     case REASON_WAITED:
         return wait_of(choice, operation) + 1;
     }
@@ -197,7 +200,7 @@ static void explain_operation(const struct choice *choice, struct text *out)
         [REASON_FAILED] = "The first failed request",
         [REASON_REPEATED] = "The first repeated request",
         [REASON_OUTAGE] = "The first request of the longest outage",
-        [REASON_SLOWEST] = "The slowest successful request",
+        [REASON_SLOWEST] = "The slowest request",
         [REASON_WAITED] = "squall saw no error and no retry. The slowest request"};
     const struct sq_operation *operation = &choice->operation;
     const int64_t from_ns = choice->question->from_ns;
