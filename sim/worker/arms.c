@@ -18,6 +18,7 @@
 #include "sim/host/program/assertions.h"
 #include "sim/host/node.h"
 #include "sim/host/program/program_load.h"
+#include "sim/spec/interference.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/program.h"
 #include "sim/worker/computation_export.h"
@@ -95,6 +96,17 @@ void arms_begin(struct arms *arms, const struct run_spec *spec, uint64_t seed, a
     }
 }
 
+/* A trigger that restarts a node can hide a leak, which the other arms then show. */
+static void adopt_memory_excess(const struct run_result *arm, struct run_result *result)
+{
+    for (uint32_t i = 0; i < arm->notes.count; i++) {
+        const struct result_note *note = vec_at(&arm->notes, i);
+        if (note->kind == interference_note(INTERFERENCE_EXCEEDED_MEMORY)) {
+            result_add_note(result, note);
+        }
+    }
+}
+
 void arms_run(struct arms *arms, const struct run_spec *spec, struct run_result *result,
               arms_run_fn *run, void *context)
 {
@@ -113,6 +125,7 @@ void arms_run(struct arms *arms, const struct run_spec *spec, struct run_result 
         }
         metastability_add_arm(&current, arm, is_known ? arms->control : &arms->result, result);
         limit_note_adopt(is_known ? arms->control : &arms->result, result);
+        adopt_memory_excess(is_known ? arms->control : &arms->result, result);
         computation_adopt(is_known ? arms->control : &arms->result, result);
         metastability_extend_probe(spec, &current, result);
     }

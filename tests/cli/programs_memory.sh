@@ -48,7 +48,7 @@ expect_outcome 0 '.faults[0].changed == 1' -- try await-kill '{name: f, kind: St
 # The option's limit kills only on request, and no fault excuses that exit.
 limit=(--set 'system.options.command=[dd, if=/dev/zero, of=/dev/null, bs=64M, count=1]' --set system.options.oneShot=true
     --set checks=null --set system.host=null --set system.options.probes=null --set system.options.commands=null)
-expect 0 -- try count '' "${limit[@]}" --set system.options.memoryLimit=32MiB
+expect 3 exceeded-memory -- try count '' "${limit[@]}" --set system.options.memoryLimit=32MiB
 expect 0 -- try count '' "${limit[@]}" --set system.options.memoryLimit=96MiB --set system.options.memoryLimitKills=true
 expect 1 SIGKILL -- try count '' "${limit[@]}" --set system.options.memoryLimit=32MiB --set system.options.memoryLimitKills=true
 expect 2 @invalid-option -- squall check node.yaml --set system.options.memoryLimitKills=true

@@ -16,7 +16,7 @@ uint64_t program_memory_pod_limit(struct sq_env *env)
     for (uint32_t i = 0; (other = networks_container(env, env->self, i)) != NULL; i++) {
         const struct spec_program *options = program_options(other);
         const uint64_t bytes = (uint64_t)options->memory_limit_bytes;
-        if (bytes == 0) {
+        if (bytes == 0 || options->pod[0] == '\0') {
             return 0;
         }
         if (options->container == SPEC_CONTAINER_INIT) {

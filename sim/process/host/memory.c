@@ -17,10 +17,10 @@
 #define EXIT_NS         INT64_C(5000000000) /* in which a program gives up after a shortage */
 #define SAMPLE_NS       INT64_C(2000000000)
 #define RESTING_SAMPLES 8
-#define MARGIN_DIVISOR  4 /* of the limit, for the differences between hosts */
+#define GROWTH_DIVISOR  4 /* of the limit: more committed memory justifies an early sample */
 #define MINOR_DIVISOR   8 /* of a pod's limit: files that justify no sample of all its containers */
 
-#define EXCESS_TEXT "Kubernetes would have killed a container for its use of memory, in the group"
+#define EXCESS_TEXT "a container used more memory than its limit allows, in the group"
 
 static void print_bytes(struct process *process, const char *event, uint64_t bytes)
 {
@@ -45,12 +45,7 @@ static bool is_own_limit_lowest(const struct process *process)
 
 bool memory_is_watched(const struct process *process)
 {
-    return program_options(process->env)->memory_limit_bytes != 0 && is_in_pod(process);
-}
-
-static uint64_t with_margin(uint64_t limit_bytes)
-{
-    return limit_bytes + (limit_bytes / MARGIN_DIVISOR);
+    return program_options(process->env)->memory_limit_bytes != 0;
 }
 
 /* The kubelet sets memory.oom.group, and Docker does not. */
@@ -60,7 +55,7 @@ void memory_load(struct process *process)
     struct shm_memory *shared = &process->shm->memory_use;
     const bool is_own = is_own_limit_lowest(process);
     shared->limit_bytes = (uint64_t)program_options(process->env)->memory_limit_bytes;
-    shared->excess_bytes = memory_is_watched(process) ? with_margin(shared->limit_bytes) : 0;
+    shared->excess_bytes = shared->limit_bytes;
     shared->has_cgroup = shared->limit_bytes != 0 || is_in_pod(process);
     shared->fail_bytes = process->memory->fail_bytes;
     shared->kill_bytes = is_own ? shared->limit_bytes : process->memory->kill_bytes;
@@ -99,11 +94,11 @@ static uint64_t pod_excess_bytes(struct sq_env *env, struct fs_memory_use files)
 {
     const uint64_t limit_bytes = program_memory_pod_limit(env);
     if (limit_bytes == 0 || files.bytes - files.own_bytes < limit_bytes / MINOR_DIVISOR ||
-        files.bytes + pod_touched_bytes(env, UINT64_MAX) <= with_margin(limit_bytes)) {
+        files.bytes + pod_touched_bytes(env, UINT64_MAX) <= limit_bytes) {
         return 0;
     }
     const uint64_t bytes = files.bytes + pod_touched_bytes(env, 0);
-    return bytes > with_margin(limit_bytes) ? bytes : 0;
+    return bytes > limit_bytes ? bytes : 0;
 }
 
 /* A program touches memory after it has committed it, and may never wake up again. */
@@ -112,7 +107,7 @@ static bool take_sample(struct process *process, uint64_t committed_bytes, bool 
     const struct shm *shm = process->shm;
     if (committed_bytes >= process->resident_due_bytes) {
         process->resident_due_bytes =
-            committed_bytes + (shm->memory_use.limit_bytes / MARGIN_DIVISOR);
+            committed_bytes + (shm->memory_use.limit_bytes / GROWTH_DIVISOR);
         process->resting_samples = RESTING_SAMPLES;
     } else if (shm->now_ns < process->resident_due_at) {
         if (!will_rest || process->resting_samples == 0) {

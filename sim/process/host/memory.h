@@ -12,7 +12,7 @@
 /* These copy the limits to the shared memory, and the counts back. */
 void memory_load(struct process *process);
 void memory_save(struct process *process);
-/* True for a pod's container with a `memoryLimit`. */
+/* True for a node with a `memoryLimit`. */
 bool memory_is_watched(const struct process *process);
 /* Call when the programs are idle until `timer_ns`. It notes a pod's container that is far above
  * its `memoryLimit`. The figure comes from the host, so it never affects the run. */
