@@ -13,17 +13,13 @@
 #include "sim/spec/computation.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/outage_test.h"
+#include "sim/spec/verdict.h"
 
 #include <inttypes.h>
 #include <math.h>
 
-/* An overload can sustain itself, because retries and lost work multiply the load. These peak
- * utilizations leave room for a factor of 5 in a recovery test, and of 2 in other scenarios. */
-#define PEAK_OF_RECOVERY_TEST (COMPUTATION_FULL / 5.0)
-#define PEAK_OF_RECOVERY      (COMPUTATION_FULL / 2.0)
-
-/* From this delay under a lock on, a process has needed more than one CPU for a lasting time. */
-#define SATURATED_LOCK_NS (100.0 * NS_PER_MS)
+#define PEAK_OF_RECOVERY_TEST ((double)COMPUTATION_FULL / VERDICT_CPU_HEADROOM_RECOVERY_TEST)
+#define PEAK_OF_RECOVERY      ((double)COMPUTATION_FULL / VERDICT_CPU_HEADROOM)
 
 /* One run, with the figures of its groups together. */
 struct sample {
@@ -378,6 +374,52 @@ static bool claim_harm(struct judging *judging, uint32_t cell, bool has_accepted
     return true;
 }
 
+/* group, the largest figure, its seed. The context tells whether there is a claim. */
+static void take_probe(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const char *group = row->values[0].text;
+    if (spec_accepts(judging->asked->cells[cell].spec,
+                     interference_row_of(INTERFERENCE_IGNORED_CPU)->word, group)) {
+        return;
+    }
+    *(bool *)judging->context = true;
+    const char *text = arena_printf(&judging->outcome->arena,
+                                    "the CPU limit of the group '%s' would delay it by %.1f times "
+                                    "what a probe or health check allows",
+                                    group, (double)row->values[1].integer / COMPUTATION_FULL);
+    judging_interference(
+        judging, cell,
+        &(struct interference){.kind = INTERFERENCE_IGNORED_CPU,
+                               .subject = group,
+                               .text = text,
+                               .seed = row->values[2].text,
+                               .doubted = "",
+                               .remedy = "raise the limit, give the probe more time, or set "
+                                         "'system.cpuTime: measured' to test the throttling"});
+}
+
+/* A failed probe can change any verdict. Closed loads would slow down instead of building a queue,
+ * so with them only starts count. False: there is no claim. */
+static bool claim_probes(struct judging *judging, uint32_t cell)
+{
+    struct harm loads = {.users = 0};
+    bool has_claim = false;
+    read_loads(judging->asked->cells[cell].spec, &loads);
+    judging->context = &has_claim;
+    judging_ask_cell(
+        judging,
+        arena_printf(&judging->outcome->arena,
+                     "SELECT c.group_name, max(c.value), r.seed FROM run r CROSS JOIN computation "
+                     "c USING(run_id) WHERE r.cell_id=?1 AND c.figure IN ('%s', '%s') AND "
+                     "c.value>%d GROUP BY 1 ORDER BY 1",
+                     computation_figure_name(COMPUTATION_FIRST_PROBE),
+                     isfinite(loads.users) ? "" : computation_figure_name(COMPUTATION_PROBE),
+                     COMPUTATION_FULL),
+        cell, take_probe);
+    judging->context = NULL;
+    return has_claim;
+}
+
 /* A long delay can lose any number of requests. Shorter ones only add latency, and Markov's
  * inequality bounds the share of the requests that each length affects. */
 static void add_delay_harm(struct harm *harm, double mean_ns)
@@ -388,7 +430,7 @@ static void add_delay_harm(struct harm *harm, double mean_ns)
          i++) {
         harm->delayed[i] = fmin(mean_ns / (double)computation_level_ns(i), 1);
     }
-    if (harm->delay_ns >= fmin(SATURATED_LOCK_NS, harm->timeout_ns / 2)) {
+    if (harm->delay_ns >= fmin((double)VERDICT_SATURATED_LOCK_NS, harm->timeout_ns / 2)) {
         harm->offered = harm->lost = (double)INT64_MAX;
         harm->lost_share = harm->down_ns = 1;
         harm->late_ns = harm->delay_ns;
@@ -510,8 +552,8 @@ void judge_computation(struct judging *judging)
                 take_total);
     judging->context = NULL;
     for (uint32_t i = 0; i < cells; i++) {
-        if (totals.is_measured[i] && has_timing_verdict(judging->asked->cells[i].spec) &&
-            !claim_harm(judging, i, false)) {
+        if (totals.is_measured[i] && !claim_probes(judging, i) &&
+            has_timing_verdict(judging->asked->cells[i].spec) && !claim_harm(judging, i, false)) {
             claim_harm(judging, i, true);
         }
     }

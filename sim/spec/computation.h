@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The real CPU time that a group's programs used in a run without being charged for it, and the
- * delays that a part of it would have caused. Only COMPUTATION_CPU includes the warm-up. All other
- * figures are about that part, and include the CPU faults and the quota. The figures on
- * locks and on measured time are an exception: they are about charged time. */
+ * delays that a part of it would have caused. Only COMPUTATION_CPU and the figures on probes
+ * include the warm-up. All other figures are about that part, and include the CPU faults. A quota
+ * is compared with all of the time. The figures on locks and on measured time are an exception:
+ * they are about charged time. */
 #ifndef SQUALL_SPEC_COMPUTATION_H
 #define SQUALL_SPEC_COMPUTATION_H
 
@@ -11,10 +12,8 @@
 #include <stdint.h>
 #include <string.h>
 
-/* Production machines may be this many times faster than the host. */
-#define COMPUTATION_DIVISOR 3
-#define COMPUTATION_LEVELS  24
-#define COMPUTATION_FULL    1000000 /* a utilization of 100% */
+#define COMPUTATION_LEVELS 24
+#define COMPUTATION_FULL   1000000 /* a utilization of 100% */
 
 /* A run's result carries each figure as a metric "computation FIGURE LEVEL GROUP". The results
  * file has them in a table of their own, because they depend on the host. */
@@ -28,6 +27,10 @@ enum computation_figure {
     COMPUTATION_START_MAX, /* the longest computation of a restarted node before it listens */
     COMPUTATION_DOWN,      /* the sum of those, divided by the group's nodes */
     COMPUTATION_PEAK,      /* the utilization of the busiest node in its busiest second */
+    /* The wait for the quota at a successful probe or health check. COMPUTATION_FULL is the wait at
+     * which it would have failed too often. */
+    COMPUTATION_FIRST_PROBE, /* the first success after a start */
+    COMPUTATION_PROBE,
     /* The delay of the charged work if one lock serialized the threads of each process: */
     COMPUTATION_LOCK_MAX,
     COMPUTATION_LOCK_MEAN, /* weighted by work, on the worst node */
@@ -64,10 +67,11 @@ struct computation {
 static inline const char *computation_figure_name(enum computation_figure figure)
 {
     static const char *const names[COMPUTATION_FIGURES] = {
-        "cpu_ns",    "work_ns",         "job_ns_max",  "delay_ns_max", "start_ns_max",
-        "down_ns",   "peak_millionths", "lock_ns_max", "lock_ns_mean", "interrupt_ns_max",
-        "deadlines", "early_ns_max",    "early_ns",    "early_sends",  "skipped_ns",
-        "overlaps",  "late_ns",         "jobs"};
+        "cpu_ns",           "work_ns",      "job_ns_max",      "delay_ns_max",
+        "start_ns_max",     "down_ns",      "peak_millionths", "first_probe_millionths",
+        "probe_millionths", "lock_ns_max",  "lock_ns_mean",    "interrupt_ns_max",
+        "deadlines",        "early_ns_max", "early_ns",        "early_sends",
+        "skipped_ns",       "overlaps",     "late_ns",         "jobs"};
     return names[figure];
 }
 

@@ -81,19 +81,30 @@ void computation_add_references(const struct cpu_reference references[2], struct
     add_figure(result, COMPUTATION_MACHINE, 0, "", references[0].machine);
 }
 
-void computation_adopt(const struct run_result *arm, struct run_result *result)
+static void adopt_figure(const struct run_result *arm, enum computation_figure figure,
+                         struct run_result *result)
 {
     char prefix[RESULT_METRIC_SIZE];
     (void)snprintf(prefix, sizeof(prefix), COMPUTATION_METRIC "%s ",
-                   computation_figure_name(COMPUTATION_PEAK));
-    for (uint32_t i = 0; i < result->metrics.count; i++) {
-        struct result_metric *own = vec_at(&result->metrics, i);
-        const bool is_peak = strncmp(own->name, prefix, strlen(prefix)) == 0;
-        for (uint32_t k = 0; is_peak && k < arm->metrics.count; k++) {
-            const struct result_metric *other = vec_at(&arm->metrics, k);
+                   computation_figure_name(figure));
+    for (uint32_t k = 0; k < arm->metrics.count; k++) {
+        const struct result_metric *other = vec_at(&arm->metrics, k);
+        if (strncmp(other->name, prefix, strlen(prefix)) != 0) {
+            continue;
+        }
+        result_add_metric(result, other->name, other->value);
+        for (uint32_t i = 0; i < result->metrics.count; i++) {
+            struct result_metric *own = vec_at(&result->metrics, i);
             if (strcmp(other->name, own->name) == 0 && other->value > own->value) {
                 own->value = other->value;
             }
         }
     }
+}
+
+void computation_adopt(const struct run_result *arm, struct run_result *result)
+{
+    adopt_figure(arm, COMPUTATION_PEAK, result);
+    adopt_figure(arm, COMPUTATION_FIRST_PROBE, result);
+    adopt_figure(arm, COMPUTATION_PROBE, result);
 }

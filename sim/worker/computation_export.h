@@ -10,7 +10,7 @@
 struct world;
 
 void computation_export(const struct world *world, struct run_result *result);
-/* Raises the peak utilization of each group to that in another arm of the recovery test. */
+/* Raises the peak utilization and the figures on probes to those of another arm. */
 void computation_adopt(const struct run_result *arm, struct run_result *result);
 /* Adds the reference benchmarks from before and after a run with measured CPU time. */
 void computation_add_references(const struct cpu_reference references[2],

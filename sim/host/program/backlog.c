@@ -6,14 +6,25 @@
 
 #include "sim/base/base.h"
 #include "sim/base/order.h"
+#include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/host/usage.h"
 #include "sim/spec/cpu_quota.h"
+#include "sim/spec/program.h"
+#include "sim/spec/verdict.h"
 
 #define SLOTS       10 /* of the sliding second */
 #define SLOT_NS     (NS_PER_S / SLOTS)
 #define WORK_NS_MAX (INT64_C(1) << 42) /* of one report; it keeps the sums from overflowing */
+
+/* How far the quota would have set the programs back. Unlike the queues, it includes the time
+ * before 0. */
+struct lag {
+    int64_t at_ns;
+    int64_t start_ns;   /* by all work since the boot or the startup probe */
+    int64_t running_ns; /* by the work since the latest first success of a probe */
+};
 
 struct backlog {
     int64_t at_ns;           /* the instant of the two queue lengths */
@@ -30,6 +41,7 @@ struct backlog {
     int64_t start_ns; /* of the latest start */
     int64_t slot;     /* the number of the latest one since time 0 */
     int64_t slots_ns[SLOTS];
+    struct lag lag;
     struct computation figures;
 };
 
@@ -145,10 +157,49 @@ bool backlog_is_after_warmup(struct sq_env *env)
     return backlog_is_measured(env) && world_now(world) >= world->spec->warmup_ns;
 }
 
+bool backlog_needs_work(struct sq_env *env)
+{
+    const struct node *node = node_of(env);
+    return backlog_is_measured(env) || (node->program->cpu_quota_ns > 0 &&
+                                        !node->program->measures_cpu && !node->world->is_auditing);
+}
+
+/* The clock returns to 0 when the startup phase ends. */
+static void drain_lag(struct lag *lag, int64_t now_ns)
+{
+    const int64_t passed_ns = now_ns >= lag->at_ns ? now_ns - lag->at_ns : now_ns;
+    lag->start_ns = max_i64(lag->start_ns - passed_ns, 0);
+    lag->running_ns = max_i64(lag->running_ns - passed_ns, 0);
+    lag->at_ns = now_ns;
+}
+
+/* A starting program refuses a probe immediately, and a busy one lets it time out. */
+void backlog_on_probe(struct sq_env *env, const struct backlog_probe *probe)
+{
+    ASSERT(probe->period_ns > 0 && probe->timeout_ns >= 0 && probe->grace_ns >= 0);
+    struct backlog *backlog = backlog_of(env);
+    struct lag *lag = &backlog->lag;
+    const bool is_later = probe->kind == BACKLOG_PROBE_LATER;
+    const int64_t run_ns =
+        is_later ? probe->timeout_ns : min_i64(probe->timeout_ns, probe->period_ns);
+    const int64_t allowed_ns =
+        time_add(time_scale(max_i64(probe->period_ns, run_ns), max_i64(probe->failures_left, 0), 1),
+                 probe->grace_ns + run_ns + CPU_QUOTA_PERIOD_NS);
+    drain_lag(lag, world_now(node_of(env)->world));
+    if (probe->kind != BACKLOG_PROBE_READY) {
+        raise_to(
+            &backlog->figures, is_later ? COMPUTATION_PROBE : COMPUTATION_FIRST_PROBE,
+            time_scale(is_later ? lag->running_ns : lag->start_ns, COMPUTATION_FULL, allowed_ns));
+    }
+    lag->running_ns = is_later ? lag->running_ns : 0;
+    lag->start_ns = probe->kind == BACKLOG_PROBE_STARTUP ? 0 : lag->start_ns;
+}
+
 void backlog_on_boot(struct sq_env *env)
 {
     struct backlog *backlog = backlog_of(env);
     const struct world *world = node_of(env)->world;
+    backlog->lag = (struct lag){0};
     if (backlog_is_measured(env)) {
         drain(world, backlog, max_i64(world_now(world), backlog->at_ns));
         backlog->total_ns = backlog->charged_ns = backlog->start_ns = 0;
@@ -184,17 +235,23 @@ void backlog_add(struct sq_env *env, const struct backlog_work *work)
     const struct node *node = node_of(env);
     const struct world *world = node->world;
     struct backlog *backlog = backlog_of(env);
+    const int64_t whole_ns = uncharged_ns(&backlog->whole_credit_ns, work->real_ns, work);
+    drain_lag(&backlog->lag, world_now(world));
+    backlog->lag.start_ns += quota_time_ns(work, whole_ns);
+    backlog->lag.running_ns += quota_time_ns(work, whole_ns);
+    if (!backlog_is_measured(env)) {
+        return;
+    }
     const int64_t since_ns = backlog->at_ns;
     const int64_t now_ns =
         max_i64(min_i64(world_now(world) + work->ahead_ns, world->limit_ns), since_ns);
     const int64_t charged_ns = slowed_ns(&node->host->cpu, work->charged_ns) / work->jobs;
     const int64_t part_ns =
-        uncharged_ns(&backlog->credit_ns, work->real_ns / COMPUTATION_DIVISOR, work);
+        uncharged_ns(&backlog->credit_ns, work->real_ns / VERDICT_CPU_DIVISOR, work);
     const int64_t cpu_ns = slowed_ns(&node->host->cpu, part_ns) / work->jobs;
-    const int64_t covered_ns = quota_time_ns(work, part_ns / work->jobs);
+    const int64_t covered_ns = quota_time_ns(work, whole_ns / work->jobs);
     const int64_t charged_covered_ns = quota_time_ns(work, work->charged_ns / work->jobs);
-    backlog->figures.values[COMPUTATION_CPU][0] +=
-        uncharged_ns(&backlog->whole_credit_ns, work->real_ns, work);
+    backlog->figures.values[COMPUTATION_CPU][0] += whole_ns;
     for (uint32_t i = work->jobs; i-- > 0;) {
         drain(world, backlog, now_ns - ((now_ns - since_ns) / work->jobs * i));
         const bool counts = backlog->at_ns >= world->spec->warmup_ns;

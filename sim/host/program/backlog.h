@@ -28,6 +28,23 @@ struct backlog_lock {
     int64_t delay_ns;
 };
 
+/* A probe or health check that has just succeeded. */
+struct backlog_probe {
+    enum {
+        BACKLOG_PROBE_LATER,
+        BACKLOG_PROBE_FIRST,   /* since the node's start */
+        BACKLOG_PROBE_STARTUP, /* the same, and the other probes have waited for it */
+        BACKLOG_PROBE_READY,   /* a delay would only have postponed it */
+    } kind;
+    int64_t grace_ns;      /* in which failures would not have counted */
+    int64_t failures_left; /* that would have had no consequence after that */
+    int64_t period_ns;
+    int64_t timeout_ns;
+};
+
+/* True if the node's CPU time needs reports. With a quota, that includes the first start. */
+bool backlog_needs_work(struct sq_env *env);
+void backlog_on_probe(struct sq_env *env, const struct backlog_probe *probe);
 /* False before time 0 and after the time limit. */
 bool backlog_is_measured(struct sq_env *env);
 bool backlog_is_after_warmup(struct sq_env *env);

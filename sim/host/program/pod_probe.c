@@ -6,6 +6,7 @@
 
 #include "sim/base/order.h"
 #include "sim/base/time.h"
+#include "sim/host/program/backlog.h"
 #include "sim/host/program/pod_log.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
@@ -100,6 +101,22 @@ static void report_error(const struct container *container, enum spec_probe_kind
     }
 }
 
+static void report_success(const struct container *container, enum spec_probe_kind kind)
+{
+    const struct pod_probe *probe = &container->probes[kind];
+    const struct spec_entries settings = settings_of(container, kind);
+    const int64_t failures = probe->result == POD_FAILURE ? probe->streak : 0;
+    const struct backlog_probe success = {
+        .kind = kind == SPEC_PROBE_STARTUP                             ? BACKLOG_PROBE_STARTUP
+                : kind == SPEC_PROBE_LIVENESS && !container->was_live  ? BACKLOG_PROBE_FIRST
+                : !container->is_ready && kind == SPEC_PROBE_READINESS ? BACKLOG_PROBE_READY
+                                                                       : BACKLOG_PROBE_LATER,
+        .failures_left = spec_probe_number(settings, SPEC_PROBE_FAILURES) - failures - 1,
+        .period_ns = spec_probe_number(settings, SPEC_PROBE_PERIOD),
+        .timeout_ns = spec_probe_number(settings, SPEC_PROBE_TIMEOUT)};
+    backlog_on_probe(&container->node->env, &success);
+}
+
 static void count_result(struct container *container, enum spec_probe_kind kind)
 {
     struct pod_probe *probe = &container->probes[kind];
@@ -108,6 +125,9 @@ static void count_result(struct container *container, enum spec_probe_kind kind)
     const uint32_t threshold = (uint32_t)spec_probe_number(
         settings_of(container, kind),
         result == POD_SUCCESS ? SPEC_PROBE_SUCCESSES : SPEC_PROBE_FAILURES);
+    if (result == POD_SUCCESS) {
+        report_success(container, kind);
+    }
     probe->latest = result;
     container->was_live |= kind == SPEC_PROBE_LIVENESS && result == POD_SUCCESS;
     if (result != POD_SUCCESS) {

@@ -5,6 +5,7 @@
 #include "sim/process/deploy/health.h"
 
 #include "sim/base/units.h"
+#include "sim/host/program/backlog.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/services.h"
 #include "sim/host/program/program.h"
@@ -125,11 +126,29 @@ static void set_status(struct process *process, enum health_status status)
     lifecycle_on_health(process->env, is_healthy);
 }
 
+static void report_success(struct sq_env *env, const struct health *health)
+{
+    const int64_t *values = health->values;
+    const bool is_healthy = health->status == HEALTH_HEALTHY;
+    const struct backlog_probe success = {
+        .kind = is_healthy                          ? BACKLOG_PROBE_LATER
+                : health->status == HEALTH_STARTING ? BACKLOG_PROBE_STARTUP
+                                                    : BACKLOG_PROBE_READY,
+        .grace_ns = is_in_start_period(health, health->probed_ns)
+                        ? health->booted_ns + values[SPEC_HEALTH_START_PERIOD] - health->probed_ns
+                        : 0,
+        .failures_left = values[SPEC_HEALTH_RETRIES] - health->failures - 1,
+        .period_ns = values[SPEC_HEALTH_INTERVAL] + (is_healthy ? values[SPEC_HEALTH_TIMEOUT] : 0),
+        .timeout_ns = values[SPEC_HEALTH_TIMEOUT]};
+    backlog_on_probe(env, &success);
+}
+
 static void on_done(struct process *process, void *context, const struct shell_result *result)
 {
     struct health *health = context;
     services_on_probe(process->env, result->failure == NULL);
     if (result->failure == NULL) {
+        report_success(process->env, health);
         health->failures = 0;
         set_status(process, HEALTH_HEALTHY);
     } else {

@@ -87,7 +87,7 @@ void stopwatch_before_turn(struct process *process)
 {
     struct stopwatch *watch = &process->stopwatch;
     watch->turn_began_ns = process->shm->now_ns;
-    if (!watch->is_started && !process->shm->recording.is_on && backlog_is_measured(process->env)) {
+    if (!watch->is_started && !process->shm->recording.is_on && backlog_needs_work(process->env)) {
         read_all_clocks(process);
         begin_reading(process);
         watch->user_left_ns = 0;
@@ -153,7 +153,7 @@ void stopwatch_after_turn(struct process *process, bool is_long)
     }
     watch->steps += process->shm->skips;
     if ((++watch->turns < watch->stride && !is_long && process->end[0] == '\0') ||
-        !backlog_is_measured(process->env)) {
+        !backlog_needs_work(process->env)) {
         return;
     }
     read_all_clocks(process);
