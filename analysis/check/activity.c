@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/check/activity.h"
 
+#include "sim/base/probe_name.h"
 #include "sim/spec/program.h"
+
+#include <stdio.h>
 
 void activity_begin(struct activity *activity, const struct check_run *run, struct probes *probes)
 {
@@ -75,6 +78,10 @@ void activity_finish(struct activity *activity, sq_time end, struct run_result *
             node_set_has(&activity->leading, latest) &&
             spec_runs_programs(&run->spec->groups[group]) &&
             !has_leader_per_shard(activity, &run->spec->groups[group], end)) {
+            char name[RESULT_METRIC_SIZE];
+            (void)snprintf(name, sizeof(name), PROBE_LEADERS_METRIC "%s",
+                           run->spec->groups[group].name);
+            result_add_metric(result, name, 1);
             probes_hit(activity->probes, "leader.several-at-end", end);
         }
     }

@@ -13,11 +13,14 @@
 #include "analysis/outcome/judging.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/base/order.h"
 #include "sim/base/probe_name.h"
 #include "sim/base/text.h"
+#include "sim/base/time.h"
 #include "sim/spec/boot.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/mix.h"
+#include "sim/spec/outage_test.h"
 #include "sim/spec/model.h"
 #include "sim/spec/templates.h"
 
@@ -342,7 +345,35 @@ static long long count_faulty_runs(struct judging *judging, uint32_t cell)
     return faulty;
 }
 
-/* A scenario with fixed faults aims at one behavior, so only failed requests count against it. */
+/* True if there were power losses, but the kernel had written back the data of all loads by then.
+ * A store that never syncs survives them. */
+static bool has_only_late_power_losses(struct judging *judging, uint32_t cell)
+{
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    int64_t safe_ns = 0;
+    long long is_late = 0;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        if (spec_load_writes(&spec->loads[i])) {
+            safe_ns =
+                max_i64(safe_ns, time_add(spec_load_end(&spec->loads[i]), spec->disk.data_age_ns));
+        }
+    }
+    if (safe_ns == 0 || safe_ns > spec->limit_ns || spec->disk.data_age_ns == 0) {
+        return false;
+    }
+    judging->context = &is_late;
+    judging_ask_cell(judging,
+                     arena_printf(&judging->outcome->arena,
+                                  "SELECT coalesce(min(f.start_ns)>%lld, 0) FROM run r CROSS JOIN "
+                                  "fault f USING(run_id) WHERE r.cell_id=?1 AND f.action IN "
+                                  "('power-loss', 'node-loss')",
+                                  (long long)safe_ns),
+                     cell, take_count);
+    judging->context = NULL;
+    return is_late != 0;
+}
+
+/* A scenario with fixed faults aims at one behavior, so rare faults do not count against it. */
 static const char *find_cell_weakness(struct judging *judging, uint32_t index)
 {
     struct outcome *outcome = judging->outcome;
@@ -356,6 +387,14 @@ static const char *find_cell_weakness(struct judging *judging, uint32_t index)
                             "%sonly %lld of %lld requests succeeded, so the checks saw little. "
                             "Lower the load, or weaken the faults.",
                             where, (long long)cell->ok, (long long)cell->offered);
+    }
+    if (has_only_late_power_losses(judging, index)) {
+        judging->reach->weakness = "late-power-loss";
+        return arena_printf(&outcome->arena,
+                            "%severy power loss came so long after the last write that the kernel "
+                            "could write the data back, so fsync was not tested. Inject one during "
+                            "the load.",
+                            where);
     }
     const long long faulty = chooses_faults(spec) ? count_faulty_runs(judging, index) : cell->runs;
     if (faulty * RARE_RUNS < cell->runs) {
@@ -392,6 +431,29 @@ static const char *find_accepted(struct judging *judging)
     return NULL;
 }
 
+/* The Redis and PostgreSQL clients take a node that accepts a write for a leader. That is wrong for
+ * a proxy, which gets most of its responses from another group in the same protocol. */
+static long long count_split_runs(struct judging *judging, const struct outcome_reach *reach)
+{
+    long long runs = runs_of(reach, "leader.several-at-end");
+    for (uint32_t i = 0; i < judging->outcome->cell_count && runs > 0; i++) {
+        long long proxied = 0;
+        judging->context = &proxied;
+        judging_ask_cell(
+            judging,
+            "SELECT count(*) FROM run r WHERE r.cell_id=?1 AND (SELECT min(EXISTS (SELECT 1 FROM "
+            "hop l JOIN hop h USING(run_id, protocol) WHERE l.run_id=r.run_id AND l.is_load AND "
+            "m.name='" PROBE_LEADERS_METRIC "'||l.callee AND protocol<>'http' AND NOT "
+            "h.is_load AND h.caller=l.callee AND h.callee<>h.caller AND "
+            "2*h.responses>l.responses)) FROM metric m WHERE m.run_id=r.run_id AND m.name GLOB "
+            "'" PROBE_LEADERS_METRIC "*')",
+            i, take_count);
+        judging->context = NULL;
+        runs -= proxied;
+    }
+    return runs;
+}
+
 static const char *find_weakness(struct judging *judging, const struct outcome_reach *reach)
 {
     struct outcome *outcome = judging->outcome;
@@ -413,7 +475,7 @@ static const char *find_weakness(struct judging *judging, const struct outcome_r
                                 reach->commands[i].name);
         }
     }
-    const long long split = runs_of(reach, "leader.several-at-end");
+    const long long split = count_split_runs(judging, reach);
     if (split > 0) {
         judging->reach->weakness = "several-leaders";
         return arena_printf(&outcome->arena,

@@ -13,4 +13,7 @@
 /* Joins the two texts. A name that is too long ends in "..." and a hash, so it stays unique. */
 void probe_name_make(const char *prefix, const char *text, char name[PROBE_NAME_SIZE]);
 
+/* With the probe `leader.several-at-end`, a run has this metric. The group's name follows. */
+#define PROBE_LEADERS_METRIC "several_leaders "
+
 #endif

@@ -93,6 +93,11 @@ snapshot calm about 'warning|snapshot inst'
 expect_outcome 0 '.coverage | is({weakness: null, warning: ""})' \
     '[probe("leader.changed", "node.restarted", "fault.struck")] | length == 3 and (unique | length == 1 and .[0] > 0)' -- \
     squall run calm.yaml --set 'faults=[{name: kill, kind: NodeChaos, action: kill, selector: {role: leader}, at: 1s, duration: 1s}]'
+# After the kernel's writeback, a power loss cannot show a missing fsync.
+for case in '40s:"late-power-loss"' 2s:null; do
+    expect_outcome 0 ".coverage.weakness == ${case#*:}" -- squall run calm.yaml --out late --seeds 1 --set swarm=false --set time.limit=45s \
+        --set load.steady.duration=3s --set "faults=[{name: power, kind: NodeChaos, action: power-loss, at: ${case%:*}, duration: 1s}]"
+done
 # A run that ends before the old leader steps down has not shown what that leader discards.
 scenario split.yaml <<'END'
 time: {warmup: 0s, limit: 1s}

@@ -113,4 +113,25 @@ END
 expect_outcome 1 'claim("linearizable").result == "FAIL"' -- run broken.yaml
 expect 1 linearizable -- squall replay broken.yaml --allow-processes --seed 1
 
+# Proxies accept writes like leaders, but only separate servers can disagree.
+cat >proxies.yaml <<'END'
+squall: 2
+name: proxies
+time: {warmup: 500ms, limit: 2s}
+system:
+  groups:
+    - {name: store, model: process, nodes: 1, options: {protocol: none, command: [redis-server, --protected-mode, 'no'], ready: {port: 6379}}}
+    - name: front
+      model: process
+      nodes: 2
+      options: {protocol: redis, command: [busybox, nc, -ll, -p, 6379, -e, busybox, nc, store-1, 6379], ready: {port: 6379}}
+load: {ops: {target: front, rate: 20/s}}
+client: {route: round-robin}
+checks: [always: process.runs]
+seeds: 1
+END
+expect_outcome 0 '.coverage.weakness == null' 'probe("leader.several-at-end") == 1' -- run proxies.yaml
+expect_outcome 0 '.coverage.weakness == "several-leaders"' -- run proxies.yaml \
+    --set 'system.groups.front.options.command=[redis-server, --protected-mode, "no"]'
+
 finish
