@@ -3,6 +3,7 @@
  * Finds interference in the stored runs: in their notes, their counts, and their scenario. */
 #include "analysis/outcome/interference.h"
 
+#include "analysis/run/usage_names.h"
 #include "sim/base/units.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/fault_power.h"
@@ -238,6 +239,24 @@ static void find_lucky_power_losses(struct judging *judging, uint32_t cell)
         cell, take_power);
 }
 
+/* cell, metric, its largest value, a seed */
+static void take_zombies(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const char *group = row->values[1].text + strlen(USAGE_ZOMBIES);
+    const char *text = arena_printf(&judging->outcome->arena,
+                                    "a node of the group '%s' ended with %.0f zombies, which count "
+                                    "toward squall's limit of 128 processes",
+                                    group, row->values[2].real);
+    judging_interference(
+        judging, cell,
+        &(struct interference){.kind = INTERFERENCE_THREAD_LIMIT,
+                               .subject = group,
+                               .text = text,
+                               .seed = row->values[3].text,
+                               .is_harmless = true,
+                               .remedy = "reap them, for example with an init process"});
+}
+
 /* the most nodes in a run */
 static void take_first_boots(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
@@ -272,6 +291,12 @@ void judge_interference(struct judging *judging)
                     "SELECT r.cell_id, CAST(m.value AS INTEGER) FROM run r CROSS JOIN metric m ON "
                     "m.run_id=r.run_id AND m.name='" FIRST_BOOT_METRIC "' ORDER BY 2 DESC LIMIT 1",
                     take_first_boots);
+        judging_ask(judging,
+                    "SELECT r.cell_id, m.name, max(m.value), r.seed FROM run r CROSS JOIN metric m "
+                    "ON m.run_id=r.run_id AND m.name GLOB '" USAGE_ZOMBIES "*' WHERE r.cell_id NOT "
+                    "IN (SELECT cell_id FROM note CROSS JOIN run USING(run_id) WHERE "
+                    "kind='thread-limit') GROUP BY 1, 2",
+                    take_zombies);
     }
     judge_computation(judging);
     judge_host_speed(judging);

@@ -14,6 +14,8 @@
 #define USAGE_ATTEMPTS "tier.attempts "
 /* Metric: the prefix, then the name of a group of real programs. The value is in bytes. */
 #define USAGE_MEMORY "memory.peak "
+/* The same for the most zombies of one node at the end, if they accumulate. */
+#define USAGE_ZOMBIES "zombies "
 /* Metrics: the prefix, then the name of a load. The values are per second. */
 #define USAGE_CAPACITY "load.capacity "
 #define USAGE_RATE     "load.rate "

@@ -6,8 +6,10 @@
 
 #include "analysis/run/usage_names.h"
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
+#include "sim/host/program/program_memory.h"
 #include "sim/host/traffic/traffic.h"
 #include "sim/host/usage.h"
 #include "sim/spec/program.h"
@@ -15,6 +17,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#define ZOMBIES_MIN  5 /* a start script may leave a few behind once */
 #define SUBJECT_SIZE 160
 
 static void add_metric(struct run_result *result, const char *prefix, const char *subject,
@@ -83,9 +86,16 @@ static void add_memory(const struct world *world, const struct usage_group *grou
                        struct run_result *result)
 {
     uint64_t peak_bytes = 0;
+    uint32_t zombies = 0;
     for (sq_node node = group->first; node < group->first + group->count; node++) {
         const uint64_t bytes = operator_memory_peak(world, node);
         peak_bytes = bytes > peak_bytes ? bytes : peak_bytes;
+        if (bytes > 0) {
+            zombies = max_u32(zombies, operator_memory(&world->nodes[node])->zombies);
+        }
+    }
+    if (zombies >= ZOMBIES_MIN) {
+        add_metric(result, USAGE_ZOMBIES, group->name, zombies);
     }
     if (peak_bytes > 0) {
         add_metric(result, USAGE_MEMORY, group->name, (double)peak_bytes);

@@ -152,6 +152,7 @@ void container_kill(struct container *container, const char *cause, const struct
     if (refusal != NULL) {
         program_violate(&node->env, text, program_sign_refusal(cause, refusal));
     }
+    program_blame_thread_limit(&node->env, "the kubelet killed a container");
     container_log(container, POD_LOG_KILL "%s", cause);
     container->is_probe_kill = action->hook == NULL;
     pod_watch_on_failure(container, &failure, cause);

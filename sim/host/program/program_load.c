@@ -114,6 +114,20 @@ void program_reach_thread_limit(struct sq_env *env)
               "a node can have at most 256 threads and 128 processes");
 }
 
+bool program_blame_thread_limit(struct sq_env *env, const char *event)
+{
+    if (!notes_has(&node_of(env)->world->notes, SQ_NOTE_REFUSED_CALL, env->self,
+                   THREAD_LIMIT_SUBJECT)) {
+        return false;
+    }
+    char text[192];
+    (void)snprintf(
+        text, sizeof(text),
+        "%.96s after a node reached squall's limit on threads and processes, in the group", event);
+    program_interfere(env, INTERFERENCE_THREAD_LIMIT, text);
+    return true;
+}
+
 void program_reach_file_limit(struct sq_env *env)
 {
     program_interfere(env, INTERFERENCE_FILE_LIMIT,
@@ -186,16 +200,9 @@ bool program_excuse_failure(struct sq_env *env, const char *name)
                                          env->self, node_of(env)->group->name)) {
         return true;
     }
-    if (!notes_has(&world->notes, SQ_NOTE_REFUSED_CALL, env->self, THREAD_LIMIT_SUBJECT)) {
-        return false;
-    }
-    char text[192];
-    (void)snprintf(text, sizeof(text),
-                   "the check '%.64s' failed after a node reached squall's limit on threads and "
-                   "processes, in the group",
-                   name);
-    program_interfere(env, INTERFERENCE_THREAD_LIMIT, text);
-    return true;
+    char text[96];
+    (void)snprintf(text, sizeof(text), "the check '%.64s' failed", name);
+    return program_blame_thread_limit(env, text);
 }
 
 void *program_sibling_state(struct sq_env *env, uint32_t index)

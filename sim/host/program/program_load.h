@@ -34,6 +34,8 @@ uint64_t program_operation_count(struct sq_env *env);
 void program_interfere(struct sq_env *env, enum interference_kind kind, const char *what);
 /* Notes that squall has refused a thread or a process, because the node's table is full. */
 void program_reach_thread_limit(struct sq_env *env);
+/* Records the failure as interference, if the node has reached that limit. */
+bool program_blame_thread_limit(struct sq_env *env, const char *event);
 /* Records that squall's limit on open files or sockets has refused one. */
 void program_reach_file_limit(struct sq_env *env);
 /* squall has dropped data or a request of the node. The run ends after the current event, and has

@@ -17,6 +17,7 @@ struct program_memory {
     uint64_t kill_bytes;
     uint64_t committed_bytes; /* when the programs last ran */
     uint64_t peak_bytes;
+    uint32_t zombies;     /* when the programs were last idle */
     uint64_t allocations; /* under a limit */
     uint64_t exceeded;    /* of these, the ones that failed or caused a kill */
     /* See struct shm_sizes. The first is an input of the run, and the second a result. */

@@ -30,6 +30,7 @@
 #include "sim/process/host/watcher.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
+#include "sim/host/program/program_memory.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -560,6 +561,14 @@ static sq_time set_clock(struct process *process)
     return now;
 }
 
+static void count_zombies(struct process *process)
+{
+    process->memory->zombies = 0;
+    for (uint32_t i = 0; shm_has_process(process->shm, i); i++) {
+        process->memory->zombies += process->shm->process[i].state == PROCESS_ZOMBIE;
+    }
+}
+
 /* Thread stalls, memory limits, sockets to other containers and a clock that was set back need
  * squall at every step. */
 static void set_horizon(struct process *process, sq_time now)
@@ -685,6 +694,7 @@ static void run(struct process *process, enum run_cause cause)
     digest_calls(process, step.calls, step.history);
     stalls_save(process);
     memory_compare_with_limit(process, step.timer_ns);
+    count_zombies(process);
     if (is_ahead || !shm->compute.is_full) { /* else a thread must first finish computing */
         set_timer(process, step.timer_ns);
     }
