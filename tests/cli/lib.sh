@@ -424,7 +424,7 @@ case $topic in
 programs* | ci_guide | client* | clusters* | compose | container* | differential | durability | etcd* | first_boot | gdb* | go | \
     host_leaks | http | image_results | ipv6 | networks | one_network | operate | placeholders | protocols* | ready | requires | \
     services | setup | shared_volumes | sockets | system_files | templates | tested_software | traffic* | virtual_addresses | \
-    async_io | holes | measured_order* | short_io | tcp | watchdog)
+    async_io | holes | measured_order* | pod_limits | short_io | tcp | watchdog)
     if ! has_programs; then
         skip "$topic" 'the build omits the model process'
         finish
