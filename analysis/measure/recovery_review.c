@@ -35,6 +35,20 @@ static bool is_changed(const struct run_spec *spec, bool allows_removal)
     return false;
 }
 
+/* True if the offered load changes by plan, so that earlier requests are no reference for later
+ * ones. */
+static bool has_varying_load(const struct run_spec *spec)
+{
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        const struct spec_load *load = &spec->loads[i];
+        if (!load->is_trigger && !spec_load_is_surge(spec, i) &&
+            (load->stage_count + load->access_count > 0 || load->start_ns > spec->warmup_ns)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The flow with the same ends in another run. It is empty if that run lacks it. */
 static const struct request_flow *twin_in(const struct flows *flows,
                                           const struct request_flow *flow)
@@ -117,14 +131,17 @@ static struct recovery_finding compare(const struct recovery_terms *terms,
     const struct recovery_answer *answer = &finding.answer;
     struct recovery_question screening = question;
     screening.is_screening = true;
-    const bool is_clear = answer->state == RECOVERY_IN_TIME
-                              ? answer->after.good == answer->after.judged ||
-                                    terms->is_measurement ||
-                                    ask(terms, screening).state == RECOVERY_IN_TIME
-                              : answer->is_outright || terms->is_measurement;
+    const bool is_varying = has_varying_load(terms->spec);
+    const bool is_clear =
+        terms->is_measurement || answer->after.good == answer->after.judged ||
+        (answer->state == RECOVERY_IN_TIME ? ask(terms, screening).state == RECOVERY_IN_TIME
+                                           : answer->is_outright && !is_varying);
     const struct flows *other = is_clear ? NULL : terms->flows->reference(terms->flows->context);
     if (other != NULL) {
         question.reference.requests = &twin_in(other, flow)->requests;
+        if (is_varying) {
+            question.reference.from_ns = max_i64(terms->end_ns, ask(terms, screening).from_ns);
+        }
         question.reference.until_ns = other->until_ns;
         finding.answer = ask(terms, question);
         finding.is_without_fault = true;

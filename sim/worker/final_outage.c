@@ -171,10 +171,25 @@ static bool lacks_node(const struct review *review)
     return false;
 }
 
+/* A load spike lasts until its clients have stopped retrying. */
+static int64_t spikes_end_ns(const struct world *world)
+{
+    int64_t end_ns = 0;
+    for (uint32_t i = 0; i < world->spec->load_count; i++) {
+        const struct vec *requests = &flows_at(&world->flows, i)->requests;
+        for (uint32_t k = 0; spec_load_is_surge(world->spec, i) && k < requests->count; k++) {
+            const struct flow_request *request = vec_at(requests, k);
+            end_ns = max_i64(end_ns, request->end_ns != FLOW_NEVER ? request->end_ns : 0);
+        }
+    }
+    return end_ns;
+}
+
 /* False: the run has no time after its faults, or a check or a violation speaks for it. */
 static bool find_terms(const struct review *review, struct recovery_terms *terms)
 {
-    const struct calm_span faults = calm_faults(&review->calm);
+    struct calm_span faults = calm_faults(&review->calm);
+    faults.until_ns = max_i64(faults.until_ns, spikes_end_ns(review->world));
     const struct flows *flows = &review->world->flows;
     if (review->has_check || review->result->violations.count > 0 ||
         faults.until_ns >= flows->until_ns - review->grace_ns || lacks_node(review)) {

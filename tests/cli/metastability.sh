@@ -19,7 +19,7 @@ load:
   steady: {rate: 60/s, workload: {recordCount: 100}}
   spike: {rate: 300/s, startTime: 15s, duration: 4s, workload: {recordCount: 100}}
 client: {deadline: none, timeout: 500ms, retry: {maxAttempts: 2, backoff: none}}
-metastability: {probe: {kind: shed, to: 25%, for: 60s}, within: 20s}
+metastability: {probe: {kind: shed, to: 25%, for: 60s}}
 expect: {violated: metastable, cells: [maxAttempts=2]}
 sweep: {client.retry.maxAttempts: [1, 2]}
 EOF
@@ -61,4 +61,10 @@ expect 0 '^metastable ' '^permanent ' '^unstable ' '^verdict ' -- squall list ch
 # metastability_gate.sh has the other decisions of the sequential test.
 expect_outcome 1 '.cells[0].arms.gate == "rejected"' 'claims("expectation") | is({topic: "gate", status: 1})' -- \
     squall run "$root/tests/cli/shared/clock.yaml" --set 'metastability.gate={}' --out gate
+# Without retries, the backlog drains in about 24 s. A written limit is a requirement, also for the gate.
+sed -e '/^expect:/d' -e '/^sweep:/d' -e 's/maxAttempts: 2/maxAttempts: 1/' storm.yaml >drains.yaml
+expect_outcome 1 '.failures[0].reason == "did-not-recover"' -- squall run drains.yaml --seed 1 --set metastability.within=15s
+expect_outcome 0 '.cells[0].arms.stable == 1' -- squall run drains.yaml --seed 1 --set metastability.within=30s
+expect_outcome 1 '.cells[0].arms.gate == "rejected"' -- squall run drains.yaml --seed 1..4 --set metastability.within=15s \
+    --set 'metastability.gate={accept: 1%}'
 finish
