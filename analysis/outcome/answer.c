@@ -8,6 +8,7 @@
 #include "analysis/outcome/baseline.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/spec/interference.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -73,9 +74,7 @@ static uint32_t rank_of(const struct outcome_claim *claim)
     }
     if (claim->kind == OUTCOME_RUNS) {
         /* The message of this claim is the stored reason of a run, which is an identifier. */
-        const bool is_limit = strcmp(claim->message, "event-limit") == 0 ||
-                              strcmp(claim->message, "cpu-limit") == 0 ||
-                              strcmp(claim->message, "recording-limit") == 0;
+        const bool is_limit = interference_reach_of(claim->message) == REACH_CUT;
         return claim->status == EXIT_CHECK_FAILED || is_limit ? 2 : 0;
     }
     return 1;

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Applies the rule of each kind of interference. Only passing verdicts are doubted, so a failure
- * stays a failure, and so does a failure that the scenario expects. */
+ * Collects the doubts, and decides them in one pass. That pass doubts only passing verdicts, so a
+ * failure stays a failure, and so does a failure that the scenario expects. */
 #include "analysis/outcome/interference.h"
 
 #include "analysis/measure/freshness.h"
 #include "sim/base/base.h"
 #include "sim/spec/judging.h"
-#include "sim/spec/part.h"
 #include "sim/spec/threshold.h"
 
 const char *interference_doubted_recovery_test(const struct judging *judging, uint32_t cell)
@@ -62,7 +61,7 @@ static const char *doubted_by_requests(struct judging *judging, uint32_t cell,
                                        const struct interference *interference)
 {
     const char *doubted = interference_doubted_recovery_test(judging, cell);
-    if (doubted == NULL && (interference_row_of(interference->kind)->rule == RULE_UNSENT ||
+    if (doubted == NULL && (interference_row_of(interference->kind)->reach == REACH_UNSENT ||
                             interference_is_about_overload(judging->asked->cells[cell].spec))) {
         doubted = doubted_check(judging, cell, SPEC_EVENTUALLY);
     }
@@ -75,22 +74,25 @@ static const char *doubted_by_requests(struct judging *judging, uint32_t cell,
 static const char *doubted_verdict(struct judging *judging, uint32_t cell,
                                    const struct interference *interference)
 {
-    switch (interference->is_harmless ? RULE_NEVER
-                                      : interference_row_of(interference->kind)->rule) {
-    case RULE_NEVER:
+    switch (interference->is_harmless ? REACH_NONE
+                                      : interference_row_of(interference->kind)->reach) {
+    case REACH_NONE:
         return NULL;
-    case RULE_ALWAYS:
-        return "";
-    case RULE_CHECKS:
-        return doubted_check(judging, cell, SPEC_ALWAYS);
-    case RULE_RECOVERY:
-        return interference_doubted_recovery_test(judging, cell);
-    case RULE_NAMED:
+    case REACH_PASSES:
+    case REACH_TIMING:
+    case REACH_SERVICE:
+    case REACH_CUT:
+    case REACH_VOID:
+    case REACH_LOST:
         return interference->doubted;
-    case RULE_ESTIMATE:
+    case REACH_CHECKS:
+        return doubted_check(judging, cell, SPEC_ALWAYS);
+    case REACH_RECOVERY:
+        return interference_doubted_recovery_test(judging, cell);
+    case REACH_ESTIMATE:
         return doubted_estimate(judging, cell);
-    case RULE_REJECTED:
-    case RULE_UNSENT:
+    case REACH_REJECTED:
+    case REACH_UNSENT:
         return doubted_by_requests(judging, cell, interference);
     }
     UNREACHABLE();
@@ -102,44 +104,142 @@ static enum outcome_kind claim_kind_of(enum interference_kind kind)
     const bool is_released = kind == INTERFERENCE_NOTHING_CHECKED ||
                              kind == INTERFERENCE_UNFINISHED_WORKLOAD ||
                              kind == INTERFERENCE_UNTESTED_RESTART;
-    return is_released || part_of_interference(kind) == PART_KIND_COUNT ? OUTCOME_INTERFERENCE
-                                                                        : OUTCOME_UNTESTED;
+    const enum interference_family family = interference_row_of(kind)->family;
+    return family == FAMILY_UNMET                      ? OUTCOME_UNMET
+           : family == FAMILY_UNTESTED && !is_released ? OUTCOME_UNTESTED
+                                                       : OUTCOME_INTERFERENCE;
+}
+
+static const char *entry_of(struct judging *judging, const struct interference *found)
+{
+    const char *word = interference_row_of(found->kind)->word;
+    return found->subject[0] == '\0' ? word : judging_accept_entry(judging, word, found->subject);
 }
 
 void judging_interference(struct judging *judging, uint32_t cell,
                           const struct interference *interference)
 {
     ASSERT(cell < judging->asked->cell_count);
-    ASSERT(interference->kind < INTERFERENCE_KIND_COUNT);
-    struct arena *arena = &judging->outcome->arena;
     const struct interference_row *row = interference_row_of(interference->kind);
-    const char *subject = interference->subject == NULL ? "" : interference->subject;
-    const char *entry =
-        subject[0] == '\0' ? row->word : judging_accept_entry(judging, row->word, subject);
-    const bool is_accepted = spec_accepts(judging->asked->cells[cell].spec, row->word, subject);
-    const char *doubted = is_accepted ? NULL : doubted_verdict(judging, cell, interference);
-    const char *remark = is_accepted ? " (accepted)" : "";
-    if (doubted != NULL && doubted[0] != '\0') {
-        remark = arena_printf(arena, ", so %s may have passed wrongly", doubted);
+    struct interference found = *interference;
+    found.subject = found.subject != NULL ? judging_text(judging, found.subject) : "";
+    found.doubted = found.doubted != NULL ? judging_text(judging, found.doubted) : "";
+    found.remedy = found.remedy != NULL ? judging_text(judging, found.remedy) : NULL;
+    found.text = found.seed = NULL; /* the claim has them */
+    vec_append(&judging->doubts,
+               &(struct judging_doubt){found, cell, judging->claims.count, false});
+    judging_claim(judging, (struct outcome_claim){
+                               .kind = claim_kind_of(found.kind),
+                               .line = found.line,
+                               .cell = cell,
+                               .topic = row->word,
+                               .name = entry_of(judging, &found),
+                               .observed = judging_text(judging, interference->text),
+                               .is_open = row->family != FAMILY_UNMET,
+                               .is_idle = row->family == FAMILY_UNMET,
+                               .replay = judging_replay(judging, cell, interference->seed),
+                           });
+}
+
+static bool is_accepted(const struct judging *judging, const struct judging_doubt *doubt)
+{
+    return spec_accepts(judging->asked->cells[doubt->cell].spec,
+                        interference_row_of(doubt->found.kind)->word, doubt->found.subject);
+}
+
+bool judging_is_doubted(struct judging *judging, uint32_t cell, enum interference_kind kind)
+{
+    for (uint32_t i = 0; i < judging->doubts.count; i++) {
+        const struct judging_doubt *doubt = vec_at(&judging->doubts, i);
+        if (doubt->cell == cell && (kind == INTERFERENCE_KIND_COUNT || kind == doubt->found.kind) &&
+            !is_accepted(judging, doubt) && doubted_verdict(judging, cell, &doubt->found) != NULL &&
+            !judging_has_effect(judging, interference_row_of(doubt->found.kind)->word,
+                                entry_of(judging, &doubt->found))) {
+            return true;
+        }
     }
-    judging_claim(
-        judging,
-        (struct outcome_claim){
-            .kind = claim_kind_of(interference->kind),
-            .line = interference->line,
-            .cell = cell,
-            .topic = row->word,
-            .name = entry,
-            .observed = arena_printf(arena, "%s%s", interference->text, remark),
-            .status = doubted != NULL ? EXIT_UNKNOWN : EXIT_HELD,
-            .is_expected = is_accepted,
-            .is_open = true,
-            .message = is_accepted
-                           ? ""
-                           : arena_printf(arena, "%s. To tolerate this, add `accept: [%s]`",
-                                          interference->remedy != NULL ? interference->remedy
-                                                                       : row->remedy,
-                                          entry),
-            .replay = judging_replay(judging, cell, interference->seed),
-        });
+    return false;
+}
+
+/* Does the claim ask how the cell recovers, though only other cells have what to recover from? */
+static bool is_spared(const struct outcome *outcome, const struct outcome_claim *claim)
+{
+    const bool is_recovery = claim->kind == OUTCOME_THRESHOLD
+                                 ? strcmp(claim->topic, "recovery") == 0
+                                 : strcmp(claim->topic, "eventually") == 0 ||
+                                       strcmp(claim->name, "members-caught-up") == 0;
+    bool is_struck = false; /* any cell */
+    for (uint32_t i = 0; i < outcome->cell_count && is_recovery && !is_struck; i++) {
+        is_struck = outcome->cells[i].struck > 0;
+    }
+    return is_struck && claim->cell != OUTCOME_WHOLE && outcome->cells[claim->cell].struck == 0;
+}
+
+static bool needs_effect(const struct outcome_claim *claim)
+{
+    return claim->kind == OUTCOME_FAULT || claim->kind == OUTCOME_LOAD ||
+           claim->kind == OUTCOME_UNMET;
+}
+
+bool judging_is_excused(const struct judging *judging, const struct outcome_claim *claim)
+{
+    return claim->is_idle && claim->status == EXIT_UNKNOWN &&
+           (needs_effect(claim) ? judging_has_effect(judging, claim->topic, claim->name)
+                                : is_spared(judging->outcome, claim));
+}
+
+static const char *advice_of(struct judging *judging, const struct interference *found)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const char *remedy =
+        found->remedy != NULL ? found->remedy : interference_row_of(found->kind)->remedy;
+    const char *entry = entry_of(judging, found);
+    return remedy[0] != '\0'
+               ? arena_printf(arena, "%s. To tolerate this, add `accept: [%s]`", remedy, entry)
+               : arena_printf(arena, "If this is intended, add to the scenario: accept: [%s]",
+                              entry);
+}
+
+static void decide(struct judging *judging, const struct judging_doubt *doubt)
+{
+    struct arena *arena = &judging->outcome->arena;
+    struct outcome_claim *claim = vec_at(&judging->claims, doubt->claim);
+    if (doubt->is_adopted && claim->status != EXIT_UNKNOWN) {
+        return; /* it has failed, or the part of another cell has accepted it */
+    }
+    if (is_accepted(judging, doubt)) {
+        claim->status = EXIT_HELD;
+        claim->is_expected = claim->kind != OUTCOME_CHECK; /* that would mean a violation */
+        claim->is_open = true;
+        claim->observed = arena_printf(arena, "%s (accepted)", claim->observed);
+        return;
+    }
+    const char *doubted =
+        doubt->is_adopted ? "" : doubted_verdict(judging, doubt->cell, &doubt->found);
+    claim->status = doubted != NULL ? EXIT_UNKNOWN : EXIT_HELD;
+    claim->message = claim->message[0] != '\0' ? claim->message : advice_of(judging, &doubt->found);
+    if (doubted != NULL && doubted[0] != '\0') {
+        claim->observed =
+            arena_printf(arena, "%s, so %s may have passed wrongly", claim->observed, doubted);
+    }
+}
+
+void judge_doubts(struct judging *judging)
+{
+    for (uint32_t i = 0; i < judging->doubts.count; i++) {
+        decide(judging, vec_at(&judging->doubts, i));
+    }
+    for (uint32_t i = 0; i < judging->claims.count; i++) {
+        struct outcome_claim *claim = vec_at(&judging->claims, i);
+        if (!judging_is_excused(judging, claim)) {
+            continue;
+        }
+        claim->status = EXIT_HELD;
+        if (needs_effect(claim)) {
+            claim->is_open = true;
+            claim->observed =
+                arena_printf(&judging->outcome->arena, "has no effect in this configuration: %s",
+                             claim->observed);
+        }
+    }
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Claims for squall's own interference (sim/spec/interference.def), as a part of outcome_judge. If
- * it could have changed a verdict, the claim is unknown. Otherwise it is a warning. A claim that
- * the scenario accepts is neither. */
+ * Claims for doubts (sim/spec/doubt.def), as a part of outcome_judge. Finders report doubts, and
+ * judge_doubts decides them. If one could have changed a verdict, its claim is unknown. Otherwise
+ * it is a warning. A claim that the scenario accepts is neither. */
 #ifndef SQUALL_ANALYSIS_INTERFERENCE_H
 #define SQUALL_ANALYSIS_INTERFERENCE_H
 
@@ -14,16 +14,32 @@ struct interference {
     const char *subject; /* what `accept` can filter by; NULL: the kind has no subject */
     const char *text;    /* what squall did, as a clause: "squall discarded 3 of 8 episodes" */
     const char *seed;    /* of a run that shows it, as the results file has it; NULL: none */
-    int64_t requests;    /* RULE_REJECTED and RULE_UNSENT: how many it affected */
-    const char *doubted; /* RULE_NAMED: the verdict that it could have changed */
-    bool is_harmless;    /* the caller knows that it changed no verdict, whatever the rule says */
+    int64_t requests;    /* REACH_REJECTED and REACH_UNSENT: how many it affected */
+    const char *doubted; /* from REACH_PASSES on: the verdict in doubt; NULL or "": any */
+    bool is_harmless;    /* the caller knows that it changed no verdict, whatever its reach */
     const char *remedy;  /* NULL: that of the kind */
     uint32_t line;       /* of the scenario; 0: none */
 };
 
-/* Adds the claim. Call it once per cell, kind and subject, after judge_limits. Texts are copied. */
+/* An element of judging.doubts */
+struct judging_doubt {
+    struct interference found;
+    uint32_t cell;
+    uint32_t claim;  /* index in judging.claims */
+    bool is_adopted; /* another module has made that claim */
+};
+
+/* Adds a claim, whose status judge_doubts sets. Call it once per cell, kind and subject. Texts are
+ * copied. */
 void judging_interference(struct judging *judging, uint32_t cell,
                           const struct interference *interference);
+/* Will a doubt that was reported so far make the cell unknown? INTERFERENCE_KIND_COUNT: any kind.
+ */
+bool judging_is_doubted(struct judging *judging, uint32_t cell, enum interference_kind kind);
+/* True for an unknown claim about something idle, which other cells of the sweep have tested. */
+bool judging_is_excused(const struct judging *judging, const struct outcome_claim *claim);
+/* Applies `accept`, the reach of each kind, and the excuses. It needs all other claims. */
+void judge_doubts(struct judging *judging);
 
 /* interference_cpu.c: adds the claims and the observation on uncharged CPU time. */
 void judge_computation(struct judging *judging);

@@ -15,17 +15,13 @@
 /* A host.cpu.perMessage from here on is a chosen capacity. It is 10 times the default. */
 #define COSTLY_MESSAGE_NS (100 * NS_PER_US)
 
-#define IS_CUT                                                                                     \
-    "r.verdict='unknown' AND r.reason IN ('cpu-limit', 'event-limit', 'incomplete-bundle', "       \
-    "'io-limit', 'visible-breakpoints')"
-
 /* ---------------------------------------------------------------------------- runs that were cut
  */
 
 /* A cell needs a complete run, whatever it accepts. */
 static bool accepts_limit(const struct judging *judging, uint32_t cell, const char *reason)
 {
-    return judging->outcome->cells[cell].pass > 0 &&
+    return judging->outcome->cells[cell].pass > 0 && interference_reach_of(reason) >= REACH_CUT &&
            spec_accepts(judging->asked->cells[cell].spec, reason, "");
 }
 
@@ -33,7 +29,8 @@ static bool accepts_limit(const struct judging *judging, uint32_t cell, const ch
 static void take_cut(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     struct cell_sums *sums = &judging->sums[cell];
-    sums->cut += row->values[2].integer;
+    sums->cut +=
+        interference_reach_of(row->values[1].text) >= REACH_CUT ? row->values[2].integer : 0;
     sums->cut_accepted +=
         accepts_limit(judging, cell, row->values[1].text) ? row->values[2].integer : 0;
 }
@@ -50,14 +47,13 @@ static void take_cut_check(struct judging *judging, uint32_t cell, const struct 
 
 void judge_cut_runs(struct judging *judging)
 {
-    judging_ask(
-        judging,
-        "SELECT r.cell_id, r.reason, count(*) FROM run r WHERE r.verdict<>'pass' AND " IS_CUT
-        " GROUP BY 1, 2",
-        take_cut);
+    judging_ask(judging,
+                "SELECT r.cell_id, r.reason, count(*) FROM run r WHERE r.verdict<>'pass' AND "
+                "r.verdict='unknown' GROUP BY 1, 2",
+                take_cut);
     judging_ask(judging,
                 "SELECT r.cell_id, r.reason, d.invariant, count(*) FROM doubt d CROSS JOIN run r "
-                "USING(run_id) WHERE " IS_CUT " GROUP BY 1, 2, 3",
+                "USING(run_id) WHERE r.verdict='unknown' GROUP BY 1, 2, 3",
                 take_cut_check);
 }
 
@@ -83,9 +79,9 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
     const long long count = values[3].integer;
     const long long runs = values[4].integer;
     const long long all = judging->outcome->cells[cell].runs;
-    const bool is_limit = kind == INTERFERENCE_CPU_LIMIT || kind == INTERFERENCE_EVENT_LIMIT ||
-                          kind == INTERFERENCE_RECORDING_LIMIT;
-    if (kind == INTERFERENCE_KIND_COUNT || part_of_interference(kind) != PART_KIND_COUNT) {
+    const bool is_limit = interference_reach_of(values[1].text) == REACH_CUT;
+    if (kind == INTERFERENCE_KIND_COUNT || part_of_interference(kind) != PART_KIND_COUNT ||
+        interference_row_of(kind)->family == FAMILY_UNMET) {
         return; /* judge_notes and judge_tested read these */
     }
     struct arena *arena = &judging->outcome->arena;

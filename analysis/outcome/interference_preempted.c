@@ -200,19 +200,6 @@ static void take_group(struct judging *judging, uint32_t cell, const struct resu
     }
 }
 
-static bool has_claim(const struct judging *judging, uint32_t cell)
-{
-    for (uint32_t i = 0; i < judging->claims.count; i++) {
-        const struct outcome_claim *claim = vec_at(&judging->claims, i);
-        if (claim->cell == cell && claim->kind == OUTCOME_INTERFERENCE &&
-            claim->status == EXIT_UNKNOWN &&
-            interference_find(claim->topic) == INTERFERENCE_EARLY_RESULT) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void judge_cell(struct judging *judging, uint32_t cell)
 {
     struct interference doubt = {.kind = INTERFERENCE_EARLY_RESULT};
@@ -232,7 +219,7 @@ static void judge_cell(struct judging *judging, uint32_t cell)
     if (doubt.subject != NULL && speed_has_episodes(judging->asked->cells[cell].spec)) {
         doubt_episodes(judging, cell, &doubt);
     }
-    if (doubt.text != NULL && !has_claim(judging, cell)) {
+    if (doubt.text != NULL && !judging_is_doubted(judging, cell, doubt.kind)) {
         judging_interference(judging, cell, &doubt);
     }
 }

@@ -103,7 +103,7 @@ static bool is_doubted(struct judging *judging, uint32_t cell,
                        const struct interference *interference)
 {
     const enum threshold_metric metric = threshold->limit.metric;
-    const bool is_unsent = interference_row_of(interference->kind)->rule == RULE_UNSENT;
+    const bool is_unsent = interference_row_of(interference->kind)->reach == REACH_UNSENT;
     const bool is_about_requests = threshold_rule(&threshold->limit)->is_of_operations ||
                                    metric == THRESHOLD_RECOVERY || metric == THRESHOLD_OUTAGE ||
                                    threshold->hop.to != NULL;
@@ -137,7 +137,7 @@ const char *interference_doubted_threshold(struct judging *judging, uint32_t cel
 {
     const struct run_spec *spec = judging->asked->cells[cell].spec;
     ASSERT(interference->requests > 0);
-    if (interference_row_of(interference->kind)->rule == RULE_UNSENT && limits_dropped(spec)) {
+    if (interference_row_of(interference->kind)->reach == REACH_UNSENT && limits_dropped(spec)) {
         return NULL;
     }
     for (uint32_t i = 0; i < spec->threshold_count; i++) {

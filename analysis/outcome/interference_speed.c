@@ -232,7 +232,8 @@ static bool is_decided_otherwise(const struct judging *judging, uint32_t cell)
 static void judge_cell(struct judging *judging, uint32_t cell)
 {
     const struct run_spec *spec = judging->asked->cells[cell].spec;
-    const bool could_pass = !is_decided_otherwise(judging, cell);
+    const bool could_pass = !is_decided_otherwise(judging, cell) &&
+                            !judging_is_doubted(judging, cell, INTERFERENCE_KIND_COUNT);
     struct doubt first = {0};
     judging->context = &first;
     judging_ask_cell(judging,

@@ -71,6 +71,7 @@ struct judging {
     void *context;                    /* state of the part whose query is running */
     struct cell_place *places;        /* in the order of the ids */
     struct vec claims;                /* struct outcome_claim */
+    struct vec doubts;                /* struct judging_doubt */
     struct vec rows;                  /* struct check_row, by cell and name */
     struct vec thresholds;            /* struct results_threshold */
     struct vec decompositions;        /* struct outcome_decomposition */
@@ -167,11 +168,6 @@ void judge_faults(struct judging *judging);
 void judge_calls(struct judging *judging);
 /* unmet.c: the unmet requests that the specs list. */
 void judge_unmet(struct judging *judging);
-/* Adds the claim for one unmet request of a cell: unknown, unless the scenario accepts it. Call it
- * once per cell, kind and subject. Texts are copied. `seed`: of a run that shows it, as the results
- * file has it; NULL: none. */
-void judging_unmet(struct judging *judging, uint32_t cell, const struct spec_unmet *unmet,
-                   const char *seed);
 /* The entry of `accept` for a kind and its subject, as YAML. */
 const char *judging_accept_entry(struct judging *judging, const char *word, const char *subject);
 /* interference_found.c: counts the runs that a limit has cut, and takes accepted ones out of the

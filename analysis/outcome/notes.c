@@ -3,9 +3,8 @@
  * Claims for the notes of runs (sq_trace_ops.note), one per cell, kind and subject. A refused
  * connection, a refused lookup and a rejected signal are unmet requests. The other kinds are only
  * listed, because programs probe for features that they can do without. */
-#include "analysis/outcome/judging.h"
+#include "analysis/outcome/interference.h"
 
-#include "sim/spec/interference.h"
 #include "sim/spec/mix.h"
 
 #include <string.h>
@@ -18,7 +17,8 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
     const struct results_value *values = row->values;
     struct arena *arena = &judging->outcome->arena;
     const char *word = values[1].text;
-    if (interference_find(word) < INTERFERENCE_KIND_COUNT) {
+    const enum interference_kind kind = interference_find(word);
+    if (kind < INTERFERENCE_KIND_COUNT && interference_row_of(kind)->family != FAMILY_UNMET) {
         return; /* judge_interference reads these */
     }
     const char *subject = values[2].text[0] != '\0' ? values[2].text : "(empty)";
@@ -32,7 +32,7 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
                                     count, count == 1 ? "time" : "times", runs);
     /* The other faults of the mix make its commands fail at times, but not every time. */
     const bool is_mixed = judging->asked->cells[cell].spec->mix != NULL &&
-                          strcmp(word, spec_unmet_word(SPEC_UNMET_FAILED_COMMAND)) == 0 &&
+                          kind == INTERFERENCE_FAILED_COMMAND &&
                           strncmp(subject, SPEC_MIX_PREFIX, strlen(SPEC_MIX_PREFIX)) == 0;
     const bool has_succeeded = count < values[8].integer;
     const bool is_excused = is_mixed && (has_succeeded || values[5].integer < MIX_RUNS_MIN);
@@ -40,15 +40,13 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
         text = arena_printf(arena, "%s; it %s", text,
                             has_succeeded ? "succeeded at other times" : "never succeeded");
     }
-    for (uint32_t kind = 0; kind < SPEC_UNMET_KIND_COUNT && !is_excused; kind++) {
-        if (strcmp(word, spec_unmet_word((enum spec_unmet_kind)kind)) != 0) {
-            continue;
-        }
-        const struct spec_unmet unmet = {
-            .kind = (enum spec_unmet_kind)kind, .subject = subject, .text = text};
-        judging_unmet(judging, cell, &unmet, values[6].text);
-        const struct outcome_claim *claim = vec_at(&judging->claims, judging->claims.count - 1);
-        if (kind == SPEC_UNMET_REJECTED_TELL && claim->status == EXIT_HELD) {
+    if (kind < INTERFERENCE_KIND_COUNT && !is_excused) {
+        judging_interference(
+            judging, cell,
+            &(struct interference){
+                .kind = kind, .subject = subject, .text = text, .seed = values[6].text});
+        if (kind == INTERFERENCE_REJECTED_TELL &&
+            spec_accepts(judging->asked->cells[cell].spec, word, subject)) {
             judging_take_effect(judging, "fault", subject); /* accepted: it needs no effect */
         }
         return;

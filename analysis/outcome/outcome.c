@@ -507,48 +507,6 @@ static int compare_claims(const void *left, const void *right)
                               : (a->kind > b->kind) - (a->kind < b->kind);
 }
 
-/* A fault or load that had an effect in another cell is reported here, but does not affect the
- * status. */
-static void excuse_thing(struct judging *judging, struct outcome_claim *claim)
-{
-    if (judging_has_effect(judging, claim->topic, claim->name)) {
-        claim->status = EXIT_HELD;
-        claim->is_open = true;
-        claim->observed = arena_printf(&judging->outcome->arena,
-                                       "has no effect in this configuration: %s", claim->observed);
-    }
-}
-
-/* Does the claim ask how the cell recovers, though only other cells have what to recover from? */
-static bool is_spared(const struct outcome *outcome, const struct outcome_claim *claim)
-{
-    const bool is_recovery = claim->kind == OUTCOME_THRESHOLD
-                                 ? strcmp(claim->topic, "recovery") == 0
-                                 : strcmp(claim->topic, "eventually") == 0 ||
-                                       strcmp(claim->name, "members-caught-up") == 0;
-    bool is_struck = false; /* any cell */
-    for (uint32_t i = 0; i < outcome->cell_count && is_recovery && !is_struck; i++) {
-        is_struck = outcome->cells[i].struck > 0;
-    }
-    return is_struck && claim->cell != OUTCOME_WHOLE && outcome->cells[claim->cell].struck == 0;
-}
-
-static void excuse_idle(struct judging *judging)
-{
-    for (uint32_t i = 0; i < judging->claims.count; i++) {
-        struct outcome_claim *claim = vec_at(&judging->claims, i);
-        if (!claim->is_idle || claim->status != EXIT_UNKNOWN) {
-            continue;
-        }
-        if (claim->kind == OUTCOME_FAULT || claim->kind == OUTCOME_LOAD ||
-            claim->kind == OUTCOME_UNMET) {
-            excuse_thing(judging, claim);
-        } else if (is_spared(judging->outcome, claim)) {
-            claim->status = EXIT_HELD;
-        }
-    }
-}
-
 /* A run has not passed if one of its checks was never evaluated in the whole cell. */
 static void discount_passes(struct judging *judging)
 {
@@ -625,6 +583,7 @@ static void begin(struct judging *judging)
     sort_stable(judging->places, count, sizeof(*judging->places), compare_places);
     map_init(&judging->effective);
     vec_init(&judging->claims, sizeof(struct outcome_claim), UINT32_MAX);
+    vec_init(&judging->doubts, sizeof(struct judging_doubt), UINT32_MAX);
     vec_init(&judging->rows, sizeof(struct check_row), UINT32_MAX);
     vec_init(&judging->thresholds, sizeof(struct results_threshold), UINT32_MAX);
     vec_init(&judging->decompositions, sizeof(struct outcome_decomposition), UINT32_MAX);
@@ -675,14 +634,15 @@ bool judging_evaluate(struct judging *judging)
     determinism_judge(judging);
     claim_current(judging);
     load_failures(judging);
-    excuse_idle(judging);
     judge_tested(judging);
+    judge_doubts(judging);
     conclude(judging);
     judge_weak_pass(judging);
     judge_answer(judging);
     discount_passes(judging);
     map_release(&judging->effective);
     vec_release(&judging->claims);
+    vec_release(&judging->doubts);
     vec_release(&judging->rows);
     vec_release(&judging->thresholds);
     vec_release(&judging->decompositions);

@@ -39,11 +39,8 @@ static bool is_about_points(const struct outcome_claim *claim)
 /* As in `squall run`, only these doubts overturn a failure. */
 static bool doubts_failures(const struct outcome_claim *claim)
 {
-    const enum interference_kind kind = claim->kind == OUTCOME_INTERFERENCE
-                                            ? interference_find(claim->topic)
-                                            : INTERFERENCE_KIND_COUNT;
-    return kind == INTERFERENCE_LATE_INTERRUPT || kind == INTERFERENCE_UNKNOWN_CPUS ||
-           kind == INTERFERENCE_EARLY_RESULT;
+    return claim->kind == OUTCOME_INTERFERENCE &&
+           interference_reach_of(claim->topic) == REACH_TIMING;
 }
 
 static bool has_only_failures(const struct outcome_cell *cell)

@@ -59,8 +59,8 @@ static void take_quorum(struct judging *judging, uint32_t cell, const struct res
         .subject = spec->groups[group != NULL ? group->group : 0].name,
         .text = describe(&judging->outcome->arena, spec, group, (uint32_t)row->values[2].real)};
     judging_interference(judging, cell, &interference);
-    const struct outcome_claim *claim = vec_at(&judging->claims, judging->claims.count - 1);
-    judging->sums[cell].is_estimate_withheld |= !claim->is_expected;
+    judging->sums[cell].is_estimate_withheld |=
+        judging_is_doubted(judging, cell, interference.kind);
 }
 
 /* cell, a load without a success */

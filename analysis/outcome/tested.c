@@ -15,8 +15,8 @@ static const struct {
     void (*list)(struct testing *testing, uint32_t cell, const struct run_spec *spec);
     void (*observe)(struct testing *testing, struct part *part, const struct run_spec *spec);
 } kinds[] = {
-#define PART(kind, noun, ...) {list_##noun, observe_##noun},
-#include "sim/spec/part.def"
+#define PART(noun, kind, ...) {list_##noun, observe_##noun},
+#include "sim/spec/doubt.def"
 };
 
 /* The contents of testing.index */
@@ -190,21 +190,13 @@ static bool could_pass(const struct judging *judging, uint32_t index)
 /* Lets `accept` tolerate a claim that another module has made. */
 static void offer_acceptance(struct testing *testing, const struct part *part)
 {
-    struct outcome_claim *claim = part->claim;
-    const struct interference_row *row = interference_row_of(part_interference(part->kind));
-    if (claim->status != EXIT_UNKNOWN) {
-        return;
-    }
-    if (spec_accepts(testing->judging->asked->cells[part->cell].spec, row->word, part->name)) {
-        claim->status = EXIT_HELD;
-        claim->is_expected = claim->kind != OUTCOME_CHECK; /* that would mean a violation */
-        claim->is_open = true;
-        claim->observed = arena_printf(testing->arena, "%s (accepted)", claim->observed);
-    } else if (claim->message[0] == '\0') {
-        claim->message =
-            arena_printf(testing->arena, "%s. To tolerate this, add `accept: [%s]`", row->remedy,
-                         judging_accept_entry(testing->judging, row->word, part->name));
-    }
+    const struct outcome_claim *claims = testing->judging->claims.items;
+    const struct judging_doubt doubt = {
+        .found = {.kind = part_interference(part->kind), .subject = part->name},
+        .cell = part->cell,
+        .claim = (uint32_t)(part->claim - claims),
+        .is_adopted = true};
+    vec_append(&testing->judging->doubts, &doubt);
 }
 
 static void claim_untested(struct testing *testing, const struct part *part)
@@ -227,8 +219,9 @@ static void claim_parts(struct testing *testing)
 {
     for (uint32_t i = 0; i < testing->parts.count; i++) {
         struct part *part = vec_at(&testing->parts, i);
-        if (part->state == PART_UNTESTED && part->is_shared &&
-            map_find(&testing->index, cleared_key(part)) != NULL) {
+        if (part->state == PART_UNTESTED &&
+            ((part->is_shared && map_find(&testing->index, cleared_key(part)) != NULL) ||
+             (part->claim != NULL && judging_is_excused(testing->judging, part->claim)))) {
             part->state = PART_EXCUSED;
         }
         if (part->state == PART_UNTESTED && part->claim != NULL) {

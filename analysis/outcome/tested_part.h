@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Internal interface of judge_tested. Each kind of part (sim/spec/part.def) has two functions:
+ * Internal interface of judge_tested. Each kind of part (sim/spec/doubt.def) has two functions:
  *
  *   list_NOUN     adds a part for each such thing in a cell's specification
  *   observe_NOUN  looks at the stored runs, and may change the state of one part
@@ -62,10 +62,10 @@ struct testing {
     struct map index;        /* a key of tested.c -> an index in one of the lists */
 };
 
-#define PART(kind, noun, ...)                                                                      \
+#define PART(noun, kind, ...)                                                                      \
     void list_##noun(struct testing *testing, uint32_t cell, const struct run_spec *spec);         \
     void observe_##noun(struct testing *testing, struct part *part, const struct run_spec *spec);
-#include "sim/spec/part.def"
+#include "sim/spec/doubt.def"
 
 /* For list_NOUN. The name must outlive the outcome. */
 void testing_add(struct testing *testing, struct part part);

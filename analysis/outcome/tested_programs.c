@@ -110,7 +110,7 @@ void list_command(struct testing *testing, uint32_t cell, const struct run_spec 
 static bool has_failed_command(const struct testing *testing, const struct part *part)
 {
     const char *const subjects[] = {part->name, "setup_complete", "testTemplates"};
-    const char *word = spec_unmet_word(SPEC_UNMET_FAILED_COMMAND);
+    const char *word = interference_row_of(INTERFERENCE_FAILED_COMMAND)->word;
     for (uint32_t i = 0; i < ARRAY_COUNT(subjects); i++) {
         const char *name = judging_accept_entry(testing->judging, word, subjects[i]);
         if (testing_claim(testing, OUTCOME_UNMET, part->cell, name) != NULL) {

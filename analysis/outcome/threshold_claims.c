@@ -9,6 +9,7 @@
 #include "analysis/outcome/crossing.h"
 #include "sim/base/base.h"
 #include "sim/spec/boot.h"
+#include "sim/spec/interference.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -180,6 +181,7 @@ static void doubt_if_withheld(const struct judging *judging, const struct limit 
 static void take_lost_program(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     *(bool *)judging->context |=
+        interference_reach_of(row->values[1].text) == REACH_SERVICE &&
         !spec_accepts(judging->asked->cells[cell].spec, row->values[1].text, row->values[0].text);
 }
 
@@ -195,7 +197,7 @@ static void doubt_if_refused(struct judging *judging, const struct limit *limit,
     judging->context = &has_lost_program;
     judging_ask_cell(judging,
                      "SELECT DISTINCT t.subject, t.kind FROM note t CROSS JOIN run r USING(run_id) "
-                     "WHERE t.kind IN ('fatal-refusal', 'rejected-login') AND r.cell_id=?1",
+                     "WHERE r.cell_id=?1",
                      limit->cell, take_lost_program);
     judging->context = outer;
     if (has_lost_program) {

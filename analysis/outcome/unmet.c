@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Claims for unmet requests (sim/spec/unmet.h). */
-#include "analysis/outcome/judging.h"
+#include "analysis/outcome/interference.h"
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
@@ -26,40 +26,19 @@ const char *judging_accept_entry(struct judging *judging, const char *word, cons
     return copy;
 }
 
-void judging_unmet(struct judging *judging, uint32_t cell, const struct spec_unmet *unmet,
-                   const char *seed)
+static void report(struct judging *judging, uint32_t cell, const struct spec_unmet *unmet)
 {
-    ASSERT(cell < judging->asked->cell_count);
-    ASSERT(unmet->kind < SPEC_UNMET_KIND_COUNT);
     ASSERT(unmet->subject[0] != '\0');
-    const char *word = spec_unmet_word(unmet->kind);
-    const char *entry = judging_accept_entry(judging, word, unmet->subject);
+    const char *word = interference_row_of(unmet->kind)->word;
     if (unmet->text == NULL) {
-        judging_take_effect(judging, word, entry);
+        judging_take_effect(judging, word, judging_accept_entry(judging, word, unmet->subject));
         return;
     }
-    struct arena *arena = &judging->outcome->arena;
-    const bool is_excused = spec_accepts(judging->asked->cells[cell].spec, word, unmet->subject);
-    judging_claim(
-        judging,
-        (struct outcome_claim){
-            .kind = OUTCOME_UNMET,
-            .cell = cell,
-            .topic = word,
-            .name = entry,
-            .observed = arena_printf(arena, "%s%s", unmet->text, is_excused ? " (accepted)" : ""),
-            .status = is_excused ? EXIT_HELD : EXIT_UNKNOWN,
-            .is_expected = is_excused,
-            .is_open = is_excused,
-            .is_idle = true,
-            .line = unmet->place.line,
-            .message =
-                is_excused
-                    ? ""
-                    : arena_printf(arena, "If this is intended, add to the scenario: accept: [%s]",
-                                   entry),
-            .replay = judging_replay(judging, cell, seed),
-        });
+    judging_interference(judging, cell,
+                         &(struct interference){.kind = unmet->kind,
+                                                .subject = unmet->subject,
+                                                .text = unmet->text,
+                                                .line = unmet->place.line});
 }
 
 static uint64_t key_of(const struct spec_unmet *unmet)
@@ -77,7 +56,7 @@ void judge_unmet(struct judging *judging)
     for (uint32_t cell = 0; cell < asked->cell_count; cell++) {
         const struct run_spec *spec = asked->cells[cell].spec;
         for (uint32_t i = 0; i < spec->unmet_count; i++) {
-            if (spec->unmet[i].kind == SPEC_UNMET_IGNORED_KEY && spec->unmet[i].text == NULL) {
+            if (spec->unmet[i].kind == INTERFERENCE_IGNORED_KEY && spec->unmet[i].text == NULL) {
                 map_put(&read, key_of(&spec->unmet[i]), 0);
             }
         }
@@ -86,7 +65,7 @@ void judge_unmet(struct judging *judging)
         const struct run_spec *spec = asked->cells[cell].spec;
         for (uint32_t i = 0; i < spec->unmet_count; i++) {
             if (map_find(&read, key_of(&spec->unmet[i])) == NULL) {
-                judging_unmet(judging, cell, &spec->unmet[i], NULL);
+                report(judging, cell, &spec->unmet[i]);
             }
         }
     }

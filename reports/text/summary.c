@@ -73,7 +73,7 @@ static bool add_table(struct screen *screen, struct results *results, const stru
 }
 
 static void add_reasons(struct screen *screen, const struct asked *asked,
-                        const struct outcome *outcome)
+                        const struct outcome *outcome, struct arena *arena)
 {
     /* A pass has such entries only if the scenario expects or accepts them. */
     const enum rank rank = outcome->status == EXIT_HELD ? RANK_OTHER : RANK_REASON;
@@ -84,14 +84,17 @@ static void add_reasons(struct screen *screen, const struct asked *asked,
                 screen_add(screen, (struct screen_section){.rank = RANK_REASON,
                                                            .entries_wanted = ROWS_WANTED,
                                                            .entries_max = ROWS_MAX}));
+    for (enum interference_family family = 0; family < FAMILY_COUNT; family++) {
+        FILE *out = add_list(screen, text_family_heading(family, arena), RANK_REASON);
+        text_family(outcome, family, TEXT_DOUBTS_DECISIVE, out);
+        if (family == FAMILY_UNTESTED) {
+            text_claims(asked, outcome, TEXT_IDLE, out);
+            text_family(outcome, family, TEXT_DOUBTS_ACCEPTED, out);
+        }
+    }
     FILE *out = add_list(screen, "UNDECIDED", rank);
-    text_unmet(outcome, true, out);
     text_claims(asked, outcome, TEXT_UNDECIDED, out);
     text_missed_assertions(outcome, out);
-    out = add_list(screen, "NOT TESTED", RANK_REASON);
-    text_untested(outcome, TEXT_UNTESTED_DECISIVE, out);
-    text_claims(asked, outcome, TEXT_IDLE, out);
-    text_untested(outcome, TEXT_UNTESTED_ACCEPTED, out);
 }
 
 static bool add_warnings(struct screen *screen, struct results *results, const struct asked *asked,
@@ -101,7 +104,7 @@ static bool add_warnings(struct screen *screen, struct results *results, const s
                                                            .rank = RANK_WARNING,
                                                            .entries_wanted = LIST_MAX,
                                                            .entries_max = ROWS_MAX});
-    text_warnings(outcome, true, out);
+    text_warnings(outcome, out);
     text_reach_warning(outcome, out);
     text_software(outcome, true, out);
     text_unmatched(outcome, out);
@@ -140,7 +143,9 @@ static bool write_screen(struct results *results, const struct asked *asked,
                                                                             .rank = RANK_REASON,
                                                                             .entries_wanted = 2,
                                                                             .entries_max = 2}));
-    add_reasons(&screen, asked, outcome);
+    struct arena headings;
+    arena_init(&headings);
+    add_reasons(&screen, asked, outcome, &headings);
     text_tested(outcome,
                 screen_add(&screen, (struct screen_section){.rank = RANK_TESTED,
                                                             .entries_wanted = TESTED_LINES_MAX,
@@ -148,6 +153,7 @@ static bool write_screen(struct results *results, const struct asked *asked,
     is_fine = is_fine && add_warnings(&screen, results, asked, outcome, err);
     const uint32_t lines = outcome->status == EXIT_HELD ? PASS_LINES : FAILURE_LINES;
     screen_finish(&screen, lines + outage_lines - COMMAND_LINES - HINT_LINES, out);
+    arena_release(&headings);
     fprintf(out, "\n  Add --details for all sections.%s\n",
             can_shrink(outcome) ? " To minimize a failure, change `replay` to `shrink`." : "");
     return is_fine;

@@ -736,7 +736,6 @@ static bool print_sections(const struct page *page, struct results *results, str
     print_effects(page);
     print_faults(page);
     text_unmet(outcome, is_quiet, out);
-    text_untested(outcome, is_quiet ? TEXT_UNTESTED_DECISIVE : TEXT_UNTESTED_SECTION, out);
     if (!is_quiet) {
         text_tested(outcome, out);
     }
@@ -749,7 +748,7 @@ static bool print_sections(const struct page *page, struct results *results, str
     }
     print_expectations(page);
     print_determinism(page);
-    text_warnings(outcome, is_quiet, out);
+    text_warnings(outcome, out);
     return true;
 }
 

@@ -8,8 +8,8 @@
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/text.h"
-#include "sim/spec/interference.h"
 
+#include <ctype.h>
 #include <string.h>
 
 #define REFUSED_CALL "refused-call"
@@ -51,13 +51,11 @@ static void print_entry(const struct outcome *outcome, const struct outcome_clai
     text_release(&text);
 }
 
+/* The first sections are the families of doubts. */
 enum section {
-    SECTION_NONE,
-    SECTION_UNMET,
+    SECTION_UNMET = FAMILY_UNMET,
+    SECTION_NONE = FAMILY_COUNT,
     SECTION_HARMLESS,
-    SECTION_INTERFERENCE,
-    SECTION_UNTESTED,
-    SECTION_UNTESTED_ACCEPTED,
     SECTION_ERRORS,
     SECTION_HEALED,
     SECTION_WARNINGS
@@ -72,24 +70,12 @@ static bool is_harmless(const struct outcome *outcome, const struct outcome_clai
            strcmp(claim->name, REFUSED_CALL ": std::random_device") != 0;
 }
 
-/* Three kinds of interference were released before untested parts had their own kind of claim. */
-static bool is_untested(const struct outcome_claim *claim)
-{
-    return claim->kind == OUTCOME_UNTESTED ||
-           (claim->kind == OUTCOME_INTERFERENCE && !outcome_is_warning(claim) &&
-            (strcmp(claim->topic, "nothing-checked") == 0 ||
-             strcmp(claim->topic, "unfinished-workload") == 0 ||
-             strcmp(claim->topic, "untested-restart") == 0));
-}
-
 /* Faults normally cause the error responses of servers, so these have a section of their own. */
 static enum section section_of(const struct outcome *outcome, const struct outcome_claim *claim)
 {
-    if (is_untested(claim)) {
-        return claim->status == EXIT_HELD ? SECTION_UNTESTED_ACCEPTED : SECTION_UNTESTED;
-    }
-    if (claim->kind == OUTCOME_INTERFERENCE) {
-        return outcome_is_warning(claim) ? SECTION_WARNINGS : SECTION_INTERFERENCE;
+    if (claim->kind == OUTCOME_INTERFERENCE || claim->kind == OUTCOME_UNTESTED) {
+        const struct interference_row *row = interference_row_of(interference_find(claim->topic));
+        return outcome_is_warning(claim) ? SECTION_WARNINGS : (enum section)row->family;
     }
     if (claim->kind != OUTCOME_UNMET) {
         return SECTION_NONE;
@@ -125,16 +111,16 @@ static void print_warning(const struct outcome *outcome, const struct outcome_cl
     text_release(&text);
 }
 
-/* Returns the heading, or "" if it was used. */
-static const char *print_section(const struct outcome *outcome, enum section section, bool is_quiet,
-                                 const char *heading, FILE *out)
+static void print_section(const struct outcome *outcome, enum section section,
+                          enum text_doubts which, const char *heading, FILE *out)
 {
     struct map counts; /* by key_of: cells; 0 once the entry is printed */
     map_init(&counts);
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
         const struct outcome_claim *claim = &outcome->claims[i];
         if (section_of(outcome, claim) == section &&
-            (claim->status != EXIT_HELD || !is_quiet || section == SECTION_WARNINGS)) {
+            (which == TEXT_DOUBTS_ALL ||
+             (which == TEXT_DOUBTS_DECISIVE) == (claim->status != EXIT_HELD))) {
             const uint64_t *count = map_find(&counts, key_of(claim));
             map_put(&counts, key_of(claim), count == NULL ? 1 : *count + 1);
         }
@@ -144,7 +130,7 @@ static const char *print_section(const struct outcome *outcome, enum section sec
         const uint64_t *count =
             section_of(outcome, claim) == section ? map_find(&counts, key_of(claim)) : NULL;
         if (count != NULL && *count > 0) {
-            fputs(is_quiet ? "" : heading, out);
+            fputs(heading, out);
             heading = "";
             (section == SECTION_WARNINGS ? print_warning : print_entry)(outcome, claim, *count,
                                                                         out);
@@ -152,7 +138,6 @@ static const char *print_section(const struct outcome *outcome, enum section sec
         }
     }
     map_release(&counts);
-    return heading;
 }
 
 /* Names the refused calls of a section that do not affect the exit status, in one line. */
@@ -238,27 +223,38 @@ void text_service_notes(const struct outcome *outcome, FILE *out)
     print_notes(outcome, NOTE_HEALED_EXIT_WORD, "Exited and restarted", "", out);
 }
 
-void text_unmet(const struct outcome *outcome, bool is_quiet, FILE *out)
+const char *text_family_heading(enum interference_family family, struct arena *arena)
 {
-    print_section(outcome, SECTION_UNMET, is_quiet, "\n  REQUESTED BUT NOT DONE\n", out);
-    print_section(outcome, SECTION_INTERFERENCE, is_quiet, "\n  INTERFERENCE BY SQUALL\n", out);
-    print_section(outcome, SECTION_ERRORS, is_quiet,
-                  "\n  ERROR RESPONSES (N stands for a number)\n", out);
-    print_section(outcome, SECTION_HEALED, is_quiet, "\n  EXITS THAT A RESTART POLICY COVERED\n",
-                  out);
-    if (!is_quiet) {
-        print_refusals(outcome, SECTION_HARMLESS, out);
+    char *heading = arena_strdup(arena, interference_family_title(family));
+    for (char *at = heading; *at != '\0'; at++) {
+        *at = (char)toupper((unsigned char)*at);
     }
+    return heading;
 }
 
-void text_untested(const struct outcome *outcome, enum text_untested which, FILE *out)
+void text_family(const struct outcome *outcome, enum interference_family family,
+                 enum text_doubts which, FILE *out)
 {
-    const char *heading = which == TEXT_UNTESTED_SECTION ? "\n  NOT TESTED\n" : "";
-    if (which != TEXT_UNTESTED_ACCEPTED) {
-        heading = print_section(outcome, SECTION_UNTESTED, false, heading, out);
+    print_section(outcome, (enum section)family, which, "", out);
+}
+
+void text_unmet(const struct outcome *outcome, bool is_quiet, FILE *out)
+{
+    struct arena arena;
+    arena_init(&arena);
+    for (enum interference_family family = 0; family < FAMILY_COUNT; family++) {
+        print_section(
+            outcome, (enum section)family, is_quiet ? TEXT_DOUBTS_DECISIVE : TEXT_DOUBTS_ALL,
+            is_quiet ? "" : arena_printf(&arena, "\n  %s\n", text_family_heading(family, &arena)),
+            out);
     }
-    if (which != TEXT_UNTESTED_DECISIVE) {
-        print_section(outcome, SECTION_UNTESTED_ACCEPTED, false, heading, out);
+    arena_release(&arena);
+    if (!is_quiet) {
+        print_section(outcome, SECTION_ERRORS, TEXT_DOUBTS_ALL,
+                      "\n  ERROR RESPONSES (N stands for a number)\n", out);
+        print_section(outcome, SECTION_HEALED, TEXT_DOUBTS_ALL,
+                      "\n  EXITS THAT A RESTART POLICY COVERED\n", out);
+        print_refusals(outcome, SECTION_HARMLESS, out);
     }
 }
 
@@ -267,7 +263,7 @@ void text_refusals(const struct outcome *outcome, FILE *out)
     print_refusals(outcome, SECTION_UNMET, out);
 }
 
-void text_warnings(const struct outcome *outcome, bool is_quiet, FILE *out)
+void text_warnings(const struct outcome *outcome, FILE *out)
 {
-    print_section(outcome, SECTION_WARNINGS, is_quiet, "", out);
+    print_section(outcome, SECTION_WARNINGS, TEXT_DOUBTS_ALL, "", out);
 }

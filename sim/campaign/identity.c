@@ -40,6 +40,7 @@
 #include "sim/core/engine.h"
 #include "sim/input/shell_scripts.h"
 #include "sim/spec/cluster.h"
+#include "sim/spec/interference.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
 #include "sim/worker/catalog.h"
@@ -87,10 +88,9 @@ static bool accepts_voiding_cause(const char *line)
     while (end != NULL && (end[1] == ' ' || end[1] == '-')) {
         end = strchr(end + 1, '\n');
     }
-    static const char *const words[] = {"api-server", "shared-ipc", "unshared-network",
-                                        "ignored-socket-option"};
-    for (uint32_t i = 0; i < ARRAY_COUNT(words); i++) {
-        const char *found = strstr(line, words[i]);
+    for (enum interference_kind kind = 0; kind < INTERFERENCE_KIND_COUNT; kind++) {
+        const struct interference_row *row = interference_row_of(kind);
+        const char *found = row->reach == REACH_VOID ? strstr(line, row->word) : NULL;
         if (found != NULL && (end == NULL || found < end)) {
             return true;
         }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall's own interference with a test (interference.def). A run records it as a note. The outcome
- * decides whether it could have changed a verdict (analysis/outcome/interference.h). */
+ * The kinds of doubt (doubt.def). A run records a doubt as a note. The outcome decides whether it
+ * could have changed a verdict (analysis/outcome/interference.h). */
 #ifndef SQUALL_SPEC_INTERFERENCE_H
 #define SQUALL_SPEC_INTERFERENCE_H
 
@@ -10,52 +10,62 @@
 #include <string.h>
 
 enum interference_kind {
-#define INTERFERENCE(kind, ...) INTERFERENCE_##kind,
-#include "sim/spec/interference.def"
+#define DOUBT(kind, ...) INTERFERENCE_##kind,
+#include "sim/spec/doubt.def"
     INTERFERENCE_KIND_COUNT
 };
 
-/* Which passing verdicts a kind could have changed. */
-enum interference_rule {
-    RULE_NEVER,
-    RULE_ALWAYS,
-    RULE_CHECKS,   /* those of `always` checks */
-    RULE_RECOVERY, /* `stable` in the recovery test */
-    RULE_ESTIMATE, /* thresholds on an availability estimate */
-    /* For requests that count as failed: `stable`, thresholds on latency, and in a test of overload
-     * all other verdicts about requests. */
-    RULE_REJECTED,
-    /* For requests that are not counted: all verdicts about requests and recovery. */
-    RULE_UNSENT,
-    RULE_NAMED, /* the one that the code which finds the interference names */
+enum interference_family {
+#define FAMILY(family, ...) FAMILY_##family,
+#include "sim/spec/doubt.def"
+    FAMILY_COUNT
 };
 
+enum interference_scope {
+    SCOPE_RUN,      /* one run can show it, so a replay reports it too */
+    SCOPE_CAMPAIGN, /* it depends on other seeds, configurations or repetitions */
+};
+
+/* The verdicts that a kind puts in doubt, in ascending order. */
+enum interference_reach {
+    REACH_NONE,     /* it is only a warning */
+    REACH_CHECKS,   /* passes of `always` checks */
+    REACH_RECOVERY, /* `stable` in the recovery test */
+    REACH_ESTIMATE, /* passed thresholds on an availability estimate */
+    /* For requests that count as failed: `stable`, thresholds on latency, and in a test of overload
+     * all other passes that concern requests. */
+    REACH_REJECTED,
+    REACH_UNSENT,  /* for uncounted requests: all passes that concern requests or recovery */
+    REACH_PASSES,  /* every pass */
+    REACH_TIMING,  /* also the failed timing verdicts that its finder withdraws */
+    REACH_SERVICE, /* also crossed thresholds and failed recovery: squall took a server away */
+    /* The others leave a run without a verdict. */
+    REACH_CUT,  /* the run ends early, and a check that has failed by then stands */
+    REACH_VOID, /* all results of the run are discarded, unless the scenario accepts the kind */
+    REACH_LOST, /* they are discarded even then */
+};
+
+/* A text that does not apply is "". */
 struct interference_row {
     const char *word;
+    enum interference_family family;
+    enum interference_scope scope;
+    enum interference_reach reach;
+    const char *subject;
     const char *key;
-    enum interference_rule rule;
+    const char *page;
+    const char *description;
     const char *remedy;
 };
 
 /* kind < INTERFERENCE_KIND_COUNT */
-static inline const struct interference_row *interference_row_of(enum interference_kind kind)
-{
-    static const struct interference_row rows[] = {
-#define INTERFERENCE(kind, word, key, rule, remedy, description) {word, key, rule, remedy},
-#include "sim/spec/interference.def"
-    };
-    return &rows[kind];
-}
-
+const struct interference_row *interference_row_of(enum interference_kind kind);
 /* INTERFERENCE_KIND_COUNT: no kind has this word. */
-static inline enum interference_kind interference_find(const char *word)
-{
-    enum interference_kind kind = 0;
-    while (kind < INTERFERENCE_KIND_COUNT && strcmp(interference_row_of(kind)->word, word) != 0) {
-        kind++;
-    }
-    return kind;
-}
+enum interference_kind interference_find(const char *word);
+/* REACH_NONE also if no kind has this word. */
+enum interference_reach interference_reach_of(const char *word);
+/* "Limits reached" */
+const char *interference_family_title(enum interference_family family);
 
 /* The kind of note that records it. These kinds follow those of enum sq_note. */
 static inline uint32_t interference_note(enum interference_kind kind)

@@ -12,8 +12,8 @@ static const struct {
     const char *noun;
     enum interference_kind interference;
 } rows[] = {
-#define PART(kind, noun, ...) {#noun, INTERFERENCE_##kind},
-#include "sim/spec/part.def"
+#define PART(noun, kind, ...) {#noun, INTERFERENCE_##kind},
+#include "sim/spec/doubt.def"
 };
 
 static const char *const operations[] = {
@@ -47,10 +47,16 @@ void part_metric(enum part_kind kind, const char *name, char metric[PART_METRIC_
 
 bool part_knows_key(const char *key)
 {
-    static const char keys[] = ""
-#define PART_KEYS(list) list
-#include "sim/spec/part.def"
-        ;
+    static const char keys[] =
+        /* Sources of parts */
+        " system load client faults swarm faultMix outages testTemplates checks thresholds "
+        /* Questions that have a verdict only with the evidence of their own runs */
+        " metastability availability expect baseline "
+        /* Conditions that hold throughout every run */
+        " time regions network dns services disk "
+        /* Keys that select and describe runs */
+        " squall name formerName summary description labels extends presets seeds seedsPerBoot "
+        " sweep zip accept knownDefects ";
     char word[PART_NAME_SIZE];
     (void)snprintf(word, sizeof(word), " %s ", key);
     return strstr(keys, word) != NULL;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The parts of a scenario (part.def), and how a run records what it saw of them.
+ * The parts of a scenario (doubt.def), and how a run records what it saw of them.
  *
  * An observation is a metric of the run, named by part_metric. A run that sees why a part stays
  * untested also adds a note of the kind part_interference(kind). Neither enters the digest. */
@@ -12,8 +12,8 @@
 #include "sim/spec/run.h"
 
 enum part_kind {
-#define PART(kind, ...) PART_##kind,
-#include "sim/spec/part.def"
+#define PART(noun, kind, ...) PART_##kind,
+#include "sim/spec/doubt.def"
     PART_KIND_COUNT
 };
 
@@ -47,7 +47,7 @@ enum interference_kind part_interference(enum part_kind kind);
 /* The inverse; PART_KIND_COUNT: this kind of interference is no part. */
 enum part_kind part_of_interference(enum interference_kind kind);
 void part_metric(enum part_kind kind, const char *name, char metric[PART_METRIC_SIZE]);
-/* True if part.def accounts for this top-level key. */
+/* True if parts are derived from this top-level key, or if it needs no observation. */
 bool part_knows_key(const char *key);
 
 /* True if a group runs programs or a plugin. Only runs of such code record observations. */

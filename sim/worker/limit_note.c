@@ -141,70 +141,58 @@ uint32_t limit_note_kind_of(const struct world *world, const struct notes_item *
     return note->kind;
 }
 
+static enum interference_reach reach_of(uint32_t note_kind)
+{
+    return interference_reach_of(note_kind_name(note_kind));
+}
+
 bool limit_note_has_lost_program(const struct world *world)
 {
     for (uint32_t i = 0; i < world->notes.items.count; i++) {
         const struct notes_item *note = vec_at(&world->notes.items, i);
-        if (note->kind == interference_note(INTERFERENCE_FATAL_REFUSAL) ||
-            limit_note_kind_of(world, note) == interference_note(INTERFERENCE_REJECTED_LOGIN)) {
+        if (reach_of(limit_note_kind_of(world, note)) == REACH_SERVICE) {
             return true;
         }
     }
     return false;
 }
 
-static const char *find_text(const struct run_result *result, enum interference_kind kind)
+const char *limit_note_lacking(const struct run_result *result)
 {
     for (uint32_t i = 0; i < result->notes.count; i++) {
         const struct result_note *note = vec_at(&result->notes, i);
-        if (note->kind == interference_note(kind)) {
+        if (note->kind == interference_note(INTERFERENCE_INCOMPLETE_BUNDLE)) {
             return note->text;
         }
     }
     return NULL;
 }
 
-const char *limit_note_lacking(const struct run_result *result)
+/* A run that `io-limit` has stopped is incomplete, whatever the scenario accepts. */
+static bool voids_run(const struct world *world, const struct result_note *note)
 {
-    return find_text(result, INTERFERENCE_INCOMPLETE_BUNDLE);
+    const enum interference_reach reach = reach_of(note->kind);
+    return reach == REACH_LOST ||
+           (reach == REACH_VOID &&
+            !spec_accepts(world->spec, note_kind_name(note->kind), note->subject)) ||
+           (world->stop_asked && note->kind == interference_note(INTERFERENCE_IO_LIMIT));
 }
 
-static bool is_unaccepted(const struct run_spec *spec, const struct run_result *result,
-                          enum interference_kind kind)
-{
-    for (uint32_t i = 0; i < result->notes.count; i++) {
-        const struct result_note *note = vec_at(&result->notes, i);
-        if (note->kind == interference_note(kind) &&
-            !spec_accepts(spec, interference_row_of(kind)->word, note->subject)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* A program that cannot reach its peer may fail in any way. A run that `io-limit` has stopped is
- * incomplete, whatever the scenario accepts. */
 void limit_note_discard(const struct world *world, struct run_result *result)
 {
-    const struct run_spec *spec = world->spec;
-    if (limit_note_lacking(result) != NULL) {
-        limit_note_void(result, INTERFERENCE_INCOMPLETE_BUNDLE);
-    } else if (world->stop_asked ? find_text(result, INTERFERENCE_IO_LIMIT) != NULL
-                                 : is_unaccepted(spec, result, INTERFERENCE_IO_LIMIT)) {
-        limit_note_void(result, INTERFERENCE_IO_LIMIT);
-    } else if (is_unaccepted(spec, result, INTERFERENCE_API_SERVER)) {
-        limit_note_void(result, INTERFERENCE_API_SERVER);
-    } else if (is_unaccepted(spec, result, INTERFERENCE_SHARED_IPC)) {
-        limit_note_void(result, INTERFERENCE_SHARED_IPC);
-    } else if (is_unaccepted(spec, result, INTERFERENCE_UNSHARED_NETWORK)) {
-        limit_note_void(result, INTERFERENCE_UNSHARED_NETWORK);
-    } else if (is_unaccepted(spec, result, INTERFERENCE_IGNORED_OPTION)) {
-        limit_note_void(result, INTERFERENCE_IGNORED_OPTION);
+    uint32_t first = NOTE_KIND_COUNT;
+    for (uint32_t i = 0; i < result->notes.count; i++) {
+        const struct result_note *note = vec_at(&result->notes, i);
+        first = note->kind < first && voids_run(world, note) ? note->kind : first;
+    }
+    if (first < NOTE_KIND_COUNT) {
+        limit_note_void(result, interference_find(note_kind_name(first)));
     }
 }
 
 void limit_note_void(struct run_result *result, enum interference_kind cause)
 {
+    ASSERT(interference_row_of(cause)->reach >= REACH_VOID);
     struct run_result whole = *result;
     result_init(result);
     result_set_error(result, whole.seed, interference_row_of(cause)->word);
@@ -216,13 +204,6 @@ void limit_note_void(struct run_result *result, enum interference_kind cause)
     result->cpu_ns = whole.cpu_ns;
     result->programs_cpu_ns = whole.programs_cpu_ns;
     limit_note_adopt(&whole, result);
-    const bool is_adopted = find_text(result, cause) != NULL;
-    for (uint32_t i = 0; !is_adopted && i < whole.notes.count; i++) {
-        const struct result_note *note = vec_at(&whole.notes, i);
-        if (note->kind == interference_note(cause)) {
-            result_add_note(result, note);
-        }
-    }
     result_release(&whole);
 }
 
@@ -230,11 +211,7 @@ void limit_note_adopt(const struct run_result *from, struct run_result *result)
 {
     for (uint32_t i = 0; from != result && i < from->notes.count; i++) {
         const struct result_note *note = vec_at(&from->notes, i);
-        if (note->kind == interference_note(INTERFERENCE_CPU_LIMIT) ||
-            note->kind == interference_note(INTERFERENCE_INCOMPLETE_BUNDLE) ||
-            note->kind == interference_note(INTERFERENCE_IO_LIMIT) ||
-            note->kind == interference_note(INTERFERENCE_RECORDING_LIMIT) ||
-            note->kind == interference_note(INTERFERENCE_EVENT_LIMIT)) {
+        if (reach_of(note->kind) >= REACH_CUT) {
             result_add_note(result, note);
         }
     }

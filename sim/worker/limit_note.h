@@ -17,11 +17,10 @@ void limit_note_collect_stack(struct world *world);
 void limit_note_add(const struct world *world, struct run_result *result);
 /* The text that names a file that the run's bundle lacks, or NULL. */
 const char *limit_note_lacking(const struct run_result *result);
-/* Voids the result of such a run, and of one with the interference `io-limit`, `api-server`,
- * `shared-ipc`, `unshared-network` or `ignored-socket-option`. */
+/* Voids the result if the reach of one of its notes demands that. */
 void limit_note_discard(const struct world *world, struct run_result *result);
 /* Makes a run UNKNOWN that says nothing about the program. It keeps only its digest, its length,
- * its costs and the notes on limits. */
+ * its costs and the notes whose reach is at least REACH_CUT. */
 void limit_note_void(struct run_result *result, enum interference_kind cause);
 /* Copies such notes from another run of the same seed. */
 void limit_note_adopt(const struct run_result *from, struct run_result *result);

@@ -76,7 +76,7 @@ expect_outcome 1 'claim("antithesis").status == 1' -- asserts false
 # survives FAULT EXPECTED [OPTIONS]: what the second start finds of the first one's changes.
 survives()
 {
-    scenario "command: [sh, /app/test.sh, survive], $mounts${3:+, $3}" 'accept: [nothing-checked]' 'load: {idle: {rate: 1/s, duration: 3s}}' \
+    scenario "command: [sh, /app/test.sh, survive], $mounts${3:+, $3}" 'accept: [nothing-checked, untested-load]' 'load: {idle: {rate: 1/s, duration: 3s}}' \
         "faults: [{name: f, kind: NodeChaos, mode: all, at: 1s, $1}]"
     expect 0 "^ *[12]\.[0-9]* .* found $2\$" -- replay
 }

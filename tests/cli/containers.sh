@@ -35,6 +35,7 @@ name: node
 time: {warmup: 0s, limit: 3s}
 system: {model: process, nodes: 1, options: {image: $1, imagePath: [./oci], protocol: none, $2}}
 load: {app: {rate: 1/s}}
+accept: [untested-load]  # the load only keeps the run going
 checks: [{always: process.runs}]
 seeds: 1
 ${3:-}

@@ -120,6 +120,7 @@ END
 unknown='claims("interference") | select(.topic == "unknown-cpus")'
 unlimited=(squall run unlimited.yaml --allow-processes -j1 --recheck 0%)
 expect_outcome 3 "$unknown | .status == 3" -- "${unlimited[@]}"
+replays_doubt unknown-cpus
 expect 3 unknown-cpus -- squall gate out/unlimited
 expect_outcome 99 "$unknown | .expected" -- "${unlimited[@]}" --set 'accept=[speed-dependent, late-interrupt, unknown-cpus]'
 expect_outcome 99 "none($unknown)" -- "${unlimited[@]}" --set system.groups.app.options.cpus=1

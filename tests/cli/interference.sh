@@ -1,5 +1,5 @@
 #!/bin/bash
-# squall's own interference: every kind of sim/spec/interference.def, and the verdicts that it may change.
+# squall's own interference: every kind of sim/spec/doubt.def, and the verdicts that it may change.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
@@ -27,9 +27,12 @@ warns()
 nothing='none(claims("interference"))'
 
 # ---------------------------------------------------------------------------------------------- every kind
-kinds=$(${CC:-cc} -E -P -xc '-DINTERFERENCE(kind, word, key, rule, ...)=word key rule' "$root/sim/spec/interference.def" | xargs -n 3)
+kinds=$(${CC:-cc} -E -P -xc '-DDOUBT(kind, word, family, scope, reach, subject, key, ...)=word family scope reach key' \
+    "$root/sim/spec/doubt.def" | xargs -n 5)
 holds 'the table has no kinds' [ -n "$kinds" ]
-while read -r word key rule <&3; do
+while read -r word family scope reach key <&3; do
+    expect 0 "^doubt $word\$" "scope +${scope,,}" -- squall explain "$word"
+    [ "$family" != UNMET ] || continue # ignored.sh and programs_evidence.sh test them
     [ "$word" != incomplete-bundle ] || continue # programs_bundle_runs.sh tests it
     [ "$word" != visible-breakpoints ] || continue # pauses.sh tests it
     [[ $word != late-interrupt && $word != early-result ]] || continue # measured_order.sh tests them
@@ -42,18 +45,33 @@ while read -r word key rule <&3; do
     [ "$word" != recording-limit ] || continue # recordings.sh tests it
     [[ $word != noisy-host && $word != other-machine ]] || continue # cpu_speed.sh tests them
     [ ! -e "$root/tests/cli/tested/$word.yaml" ] || continue # tested.sh tests it
-    if [ "$rule" = RULE_NEVER ]; then
+    if [ "$reach" = NONE ]; then
         expect_outcome 0 "$(warns "$word")" "$(found "$word") | .message | contains(\"$key\")" -- run "$word"
         shows "^  warning: .*$key"
     else
         expect_outcome 3 ".claims[.answer.claim] | is({topic: \"$word\", status: 3})" \
             ".answer.text | split(\". \")[0] | contains(\"$key\")" -- run "$word"
     fi
+    if [ "$scope" = RUN ]; then
+        seed=$(jq -r --arg word "$word" '.outcomes[0].claims[] | select(.topic == $word).replay' "$json" | grep -om1 '0x[0-9a-f]*')
+        replay=(squall replay "$word.yaml" --allow-processes --seed "${seed:-1}")
+        if [ "$reach" = NONE ]; then
+            expect_replay 0 -- "${replay[@]}"
+        else
+            expect_replay 3 ".reason == \"$word\"" -- "${replay[@]}"
+            [[ $reach = CUT || $word = io-limit ]] ||
+                expect_replay 0 -- "${replay[@]}" --set "accept=[$word, untested-load, untested-request]"
+        fi
+    fi
     [ "$word" != io-limit ] || continue # its only run has no verdict, even if the cause is accepted
     # Some of these limits make all requests of a kind fail.
     expect_outcome 0 "$(found "$word") | is({status: 0, expected: true})" -- \
         run "$word" --set "accept=[$word, untested-load, untested-request]"
 done 3<<<"$kinds"
+
+# The summary names the family.
+expect 3 '^  LIMITS REACHED$' '!^  ASSUMPTIONS$' -- command squall gate out/io-limit
+expect 3 '^  ASSUMPTIONS$' '!^  LIMITS REACHED$' -- run never-fails
 
 # A limit that the scenario chooses belongs to the tested system.
 expect_outcome 0 "$nothing" -- run file-limit --set system.options.openFiles=6000 --out raised

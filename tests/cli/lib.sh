@@ -363,6 +363,14 @@ expect_replay()
     run_for_json file . "$@"
 }
 
+# replays_doubt WORD: the replay command of this doubt in the last outcome must give UNKNOWN for the same reason.
+replays_doubt()
+{
+    local line
+    line=$(jq -r --arg word "$1" 'first(.outcomes[0].claims[] | select(.topic == $word)).replay' "$json")
+    expect_replay 3 ".reason == \"$1\"" -- eval "$line"
+}
+
 # typed LINE [ARGUMENT...]: runs a command that squall has printed, with further arguments.
 typed()
 {

@@ -101,7 +101,7 @@ given "{$join, at: 1s}, {name: again, kind: NodeChaos, action: join, at: 2s}"
 expect_outcome 3 'fault("again").changed == 0' -- run
 given "{$join, at: 1s}, {$leave, selector: {node: n1}, command: refuse, at: 2s}" '' "always: {command: 'echo with \${{nodes}}'}"
 expect_outcome 3 'claim("failed-command: remove").result == "UNKNOWN"' -- run
-expect 0 ' n1 .*with n1,n2,n3,n4$' -- replay
+expect 3 ' n1 .*with n1,n2,n3,n4$' -- replay
 
 # --------------------------------------------------------------------------------------------- selectors
 # kills COUNT FAULT: the fault kills this many processes.

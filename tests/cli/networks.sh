@@ -53,7 +53,7 @@ expect 0 'fd00::ac8:7 +all.corp' 'fd00::ac8:7 +db.corp' -- squall replay pair.ya
 # shellcheck disable=SC2016 # the variable is the program's
 first='sh, -c, "for name in corp db.corp other.corp; do getent ahostsv4 $name.; done; sleep 9"' \
     pair '' '' 'dns: {domain: corp, names: [{name: primary.db, selector: {group: b}}]}'
-expect 0 'DNS A corp: NOERROR, answers: 0' 'DNS A db.corp: NOERROR, answers: 0' 'DNS A other.corp: NXDOMAIN' -- \
+expect 3 'DNS A corp: NOERROR, answers: 0' 'DNS A db.corp: NOERROR, answers: 0' 'DNS A other.corp: NXDOMAIN' -- \
     squall replay pair.yaml --allow-processes --seed 1 --log node=a-1 --no-syscalls
 
 # Only one node can publish a port of the host.

@@ -100,6 +100,7 @@ container db "mounts: {/c: 'shared-claim:c'}, exclusiveClaims: [c], controller: 
 facts start end start
 facts start start end -- --set "$options.exclusiveClaims=[]"
 expect_outcome 3 '.claims[.answer.claim].topic == "exclusive-claim"' -- run --set faults.f.action=rollout
+replays_doubt exclusive-claim
 facts start end start -- --set faults.f.action=rollout --set "$options.controller={kind: Deployment, maxUnavailable: 1}"
 
 # ---------------------------------------------------------------------------------------------- users and capabilities
@@ -165,7 +166,8 @@ facts good
 system
 container db "memoryLimit: 32MiB, mounts: {/s: 'pod:s'}" 'say $(cat /sys/fs/cgroup/memory.max /sys/fs/cgroup/cpu.max) $(ls /s)
     [ -e /s/again ] || { touch /s/again; sleep 1; dd if=/dev/zero of=/dev/null bs=64M count=1; say survived; }; idle'
-facts '33554432 max 100000' survived
+facts '33554432 max 100000' survived -- --set 'accept=[nothing-checked, exceeded-memory]'
+expect_replay 3 '.reason == "exceeded-memory"' -- replay
 facts '33554432 max 100000' '33554432 max 100000 again' -- --set "$options.memoryLimitKills=true"
 
 # ---------------------------------------------------------------------------------------------- sockets

@@ -118,6 +118,7 @@ loaded()
 }
 loaded 60s 6
 expect_outcome 3 '.claims[.answer.claim].topic == "cut-restart-loop"' 'signatures == []' -- run
+replays_doubt cut-restart-loop
 # A loop that goes on is only a violation.
 loaded 60s ''
 expect_outcome 1 'all(.claims[]; .topic != "cut-restart-loop")' -- run

@@ -10,6 +10,7 @@ name: ticking
 time: {warmup: 1s, limit: 3s}
 system: {model: process, nodes: 2, options: {command: [./ticking$$], protocol: none}}
 load: {all: {rate: 1/s}}
+accept: [untested-load]  # the load only keeps the run going
 checks: [{always: {invariant: process.runs}}]
 END
 expect 2 @processes-not-allowed --allow-processes -- squall run ticking.yaml --out ticking
@@ -157,7 +158,7 @@ own=$(hostname -I 2>/dev/null | tr ' ' '\n' | grep -v '^10\.' | grep -m 1 '^[0-9
 expect 0 '127.0.0.1: Connection refused' -- squall replay ticking.yaml --seed 1 --allow-processes --log node=n1 \
     --set "system.options.command=[./asking, \"$port\", 127.0.0.1]"
 if [ -n "$own" ]; then
-    expect 0 "$own: Network is unreachable" "$own:$port" -- squall replay ticking.yaml --seed 1 \
+    expect 3 "$own: Network is unreachable" "$own:$port" -- squall replay ticking.yaml --seed 1 \
         --allow-processes --log node=n1 --set "system.options.command=[./asking, \"$port\", $own]"
 fi
 holds 'nothing leaves the simulation' [ "$(wc -l <heard)" -eq 1 ]

@@ -117,6 +117,7 @@ lookup="net.getaddrinfo(b'primary', 1)"
 expect 3 'refused-lookup: primary' "n1: .*primary.*\(1 " -- node "$lookup"
 snapshot refused-lookup grep -A2 '? refused-lookup: '
 expect 3 'refused-lookup: primary' -- squall gate out/node
+expect_replay 3 '.reason == "refused-lookup"' -- squall replay out/node --allow-processes
 expect 3 'refused-lookup: primary' -- node "$lookup" --set 'accept=[refused-lookup: other]'
 expect_outcome 0 'claim("refused-lookup: primary").expected' -- node "$lookup" --set 'accept=[refused-lookup: primary, untested-load]'
 expect 0 '!refused-lookup' -- node "net.getaddrinfo(b'primary', 1, flags=net.AI_NUMERICHOST)"

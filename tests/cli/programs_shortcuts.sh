@@ -15,6 +15,7 @@ name: patched
 time: {warmup: 0s, limit: 600ms}
 system: {model: process, nodes: 1, options: {command: [./patched, stay], protocol: none}}
 load: {app: {rate: 1/s}}
+accept: [untested-load]  # the load only keeps the run going
 faults: [{name: pause, kind: NodeChaos, action: pause, mode: all, at: 450ms, duration: 50ms}]
 checks: [{always: process.runs}]
 seeds: 1..2

@@ -106,11 +106,13 @@ system:
   options: {command: [./greets], protocol: none}
 load: {all: {rate: 1/s}}
 END
-expect 0 'n1 +hello \(again\)$' 'n1 +write\(1, ' -- squall replay greets.yaml --allow-processes --log all
-expect 0 'n1 +hello \(again\)$' '!\) = ' -- squall replay greets.yaml --allow-processes --log all --no-syscalls
+expect 0 'n1 +hello \(again\)$' 'n1 +write\(1, ' -- squall replay greets.yaml --set 'accept=[untested-load]' --allow-processes --log all
+expect 0 'n1 +hello \(again\)$' '!\) = ' -- squall replay greets.yaml --set 'accept=[untested-load]' --allow-processes --log all --no-syscalls
 expect 2 @invalid-value "--log.*'n1'" -- squall replay prints.yaml --log n1
 expect 0 '!puts|printf|unended' -- squall run prints.yaml
-expect 0 @default-configuration "'rate=40/s'" ': pass' 'CROSSED latency' -- squall replay thresholds.yaml
+expect 0 @default-configuration "'rate=40/s'" '!: pass' 'CROSSED latency' -- squall replay thresholds.yaml
+expect 1 -- squall replay thresholds.yaml --bisect
+expect 0 ': pass' -- squall replay thresholds.yaml --bisect --set 'thresholds={latency: ["p(50) < 400ms"]}'
 expect 0 '"identical":true' -- squall replay --format json thresholds.yaml --cell rate=60/s
 expect 4 'CROSSED latency' '!RECUR' -- squall replay thresholds.yaml --seed 1 --cell rate=40/s --expect-hash 0123456789abcdef
 expect 2 @unknown-configuration "'rate=1/s'" 'rate=40/s' -- squall replay thresholds.yaml --cell rate=1/s

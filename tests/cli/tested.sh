@@ -1,5 +1,5 @@
 #!/bin/bash
-# Untested parts: every kind of sim/spec/part.def, and the observations that clear them.
+# Untested parts: every kind of sim/spec/doubt.def, and the observations that clear them.
 # shellcheck disable=SC2016 # the programs expand their variables on the nodes
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -24,9 +24,15 @@ all_tested='all(.parts[]; .tested)'
 
 # ---------------------------------------------------------------------------------------------- every kind
 # The scenario of each kind names the one setting that clears its part.
-kinds=$(${CC:-cc} -E -P -xc '-DPART(kind, noun, word, ...)=noun word' "$root/sim/spec/part.def" | xargs -n 2)
+kinds=$(${CC:-cc} -E -P -xc '-DPART(noun, kind, word, family, scope, ...)=noun word scope' "$root/sim/spec/doubt.def" | xargs -n 3)
 holds 'the table has no kinds' [ -n "$kinds" ]
-while read -r noun word <&3; do
+while read -r noun word scope <&3; do
+    if [ "$scope" = RUN ]; then
+        expect_replay 3 ".reason == \"$word\"" -- squall replay "$word.yaml" --allow-processes
+        expect_replay 0 -- squall replay "$word.yaml" --allow-processes --set "accept=[$word]"
+    else
+        expect_replay 0 -- squall replay "$word.yaml" --allow-processes
+    fi
     expect_outcome 3 "$(untested "$noun")" -- run "$word"
     expect_outcome 0 "$(untested "$noun")" -- run "$word" --set "accept=[$word]"
     expect_outcome 0 "$(untested "$noun") | not" -- run "$word" --set "$(sed -n 's/^# control: //p' "$word.yaml")" --out control --restart

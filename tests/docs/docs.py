@@ -190,15 +190,10 @@ def check_bugs(page: Path) -> Iterator[Result]:
 
 
 def check_accept_kinds(page: Path) -> Iterator[Result]:
-    """The table of `accept` has exactly the kinds of the source, each with its key to change."""
-    if page == ROOT / "docs" / "reference" / "unknown.md":
-        source = read(ROOT / "sim/spec/unmet.def") + read(ROOT / "sim/spec/interference.def")
-    elif page == ROOT / "docs" / "reference" / "tested.md":
-        source = re.sub(r"^PART\((\w+), \w+,", r"INTERFERENCE(\1,", read(ROOT / "sim/spec/part.def"), flags=re.M)
-    else:
+    """The table of parts has exactly the kinds of the source, each with its key to change."""
+    if page != ROOT / "docs" / "reference" / "tested.md":
         return
-    kinds = re.findall(r'^UNMET\(\w+,\s+"(.*?)"|^INTERFERENCE\(\w+,\s+"(.*?)",\s+"(.*?)"', source, re.M)
-    wanted = {(unmet or word, key) for unmet, word, key in kinds}
+    wanted = set(re.findall(r'^PART\([^"]*"(.*?)"[^"]*".*?",\s+"(.*?)"', read(ROOT / "sim/spec/doubt.def"), re.M))
     rows = set(re.findall(r"^\| `([\w-]+)` \|[^|\n]*\|[^|\n]*\| (?:`(.*?)`|–) \|", read(page), re.M))
     yield bool(rows) and rows == wanted, f"lacks the kinds {wanted - rows}, and should not have {rows - wanted}"
 

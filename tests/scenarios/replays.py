@@ -46,10 +46,14 @@ def replay_cells(squall: str, results: Path) -> None:
     with closing(sqlite3.connect(results / "results.sqlite")) as database:
         runs = database.execute(RUNS).fetchall()
         exact = database.execute("SELECT run_id, service, unavailability FROM estimate").fetchall()
+    listed = subprocess.run([squall, "list", "doubts"], capture_output=True, text=True, check=True).stdout
+    doubts = re.findall(r"^\S+", listed, re.MULTILINE)
     for run_id, label, seed, digest, verdict, has_episodes in runs:
         replay, output = call(squall, "replay", str(results), "--allow-processes", "--seed", seed, "--cell", label)
         # A replay leaves out the episodes of a decomposition, which count toward the stored verdict.
-        is_same = replay.get("digest") == digest and (has_episodes or replay["verdict"] == verdict)
+        # The stored verdict leaves out the doubts, which the shortened campaign may have.
+        is_doubted = verdict == "pass" and replay.get("reason") in doubts
+        is_same = replay.get("digest") == digest and (has_episodes or is_doubted or replay["verdict"] == verdict)
         if digest == NO_DIGEST:
             values = [rf"{re.escape(row[1])}: \D*{re.escape(f'{row[2]:.6g}')}," for row in exact if row[0] == run_id]
             is_same = is_same and bool(values) and all(re.search(value, output) for value in values)

@@ -10,6 +10,7 @@
 #include "sim/base/base.h"
 #include "sim/campaign/open.h"
 #include "sim/campaign/stored.h"
+#include "sim/cli/help/doubts.h"
 #include "sim/cli/help/reference.h"
 #include "sim/cli/help/search.h"
 #include "sim/cli/terminal.h"
@@ -32,6 +33,7 @@ static const char doc[] =
     "  squall explain split brain     everything about a term\n"
     "  squall explain hello-raft      the description of a scenario\n"
     "  squall explain model.raft      a model's options and signals\n"
+    "  squall explain file-limit      a cause of UNKNOWN\n"
     "  squall explain preset          the values of client.retry.preset\n"
     "  squall explain preset.envoy    one preset's settings and source\n"
     "  squall explain filesystem      what each file system keeps in a crash\n"
@@ -188,7 +190,8 @@ static bool is_also_a_name(const struct index *index, const char *name)
 /* A path is explained. Other words name a scenario or are searched. */
 static bool explain_words(const char *words, bool is_whole, struct err *err)
 {
-    if ((is_whole ? schema_explain : schema_brief)(words, catalog_get(), stdout, err)) {
+    if (doubts_explain(words) ||
+        (is_whole ? schema_explain : schema_brief)(words, catalog_get(), stdout, err)) {
         return true;
     }
     struct index index;

@@ -16,7 +16,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define KINDS        "models|checks|probes|metrics|gauges|counters|errors|formats|commands|pages"
+#define KINDS "models|checks|probes|metrics|gauges|counters|errors|doubts|formats|commands|pages"
 #define NAME_COLUMNS 28 /* at most, for scenarios */
 
 static const char doc[] =
@@ -30,6 +30,7 @@ static const char doc[] =
     "  gauges      names for the metric gauge{name:...}\n"
     "  counters    names for the metric counter{name:...}\n"
     "  errors      the ways in which an operation can fail\n"
+    "  doubts      values of accept, which are the causes of UNKNOWN\n"
     "  formats     values of --format\n"
     "  commands    the commands of squall\n"
     "  pages       values of `squall explain --page`\n\n"
@@ -207,6 +208,7 @@ static const struct {
     {"gauges", .kind = INDEX_GAUGE},     {"counters", .kind = INDEX_COUNTER},
     {"errors", .list = list_errors},     {"formats", .list = list_formats},
     {"commands", .kind = INDEX_COMMAND}, {"pages", .list = list_pages},
+    {"doubts", .kind = INDEX_DOUBT},
 };
 
 static int list_names(const char *what)

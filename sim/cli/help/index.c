@@ -15,6 +15,7 @@
 #include "sim/input/option.h"
 #include "sim/input/preset.h"
 #include "sim/input/schema.h"
+#include "sim/spec/interference.h"
 #include "sim/spec/model.h"
 
 #include <string.h>
@@ -243,6 +244,10 @@ void index_init(struct index *index)
     for (uint32_t i = 0; preset_at(i) != NULL; i++) {
         const struct preset *preset = preset_at(i);
         add(index, INDEX_PRESET, preset->name, preset->rule)->keywords = preset->source;
+    }
+    for (enum interference_kind kind = 0; kind < INTERFERENCE_KIND_COUNT; kind++) {
+        const struct interference_row *row = interference_row_of(kind);
+        add(index, INDEX_DOUBT, row->word, row->description);
     }
     for (const struct command *command = commands; command->name != NULL; command++) {
         add(index, INDEX_COMMAND, command->name, command->summary);

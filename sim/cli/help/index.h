@@ -22,6 +22,7 @@ enum index_kind {
     INDEX_PROBE,
     INDEX_GAUGE,
     INDEX_COUNTER,
+    INDEX_DOUBT,
     INDEX_COMMAND,
     INDEX_TEMPLATE,
     INDEX_SCENARIO,

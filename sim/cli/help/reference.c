@@ -7,6 +7,7 @@
 
 #include "models/models.h"
 #include "sim/base/text.h"
+#include "sim/cli/help/doubts.h"
 #include "sim/cli/help/examples.h"
 #include "sim/cli/help/index.h"
 #include "sim/input/compose/system.h"
@@ -441,6 +442,7 @@ static const struct reference_page pages[] = {
     {"compose-keys", "Compose keys", print_compose_keys},
     {"kubernetes-keys", "Kubernetes kinds and fields", print_kubernetes_keys},
     {"kernel-settings", "Kernel settings", print_kernel_settings},
+    {"doubts", "Kinds of doubt", doubts_print_page},
     {"errors", "Error identifiers", print_errors},
     {"system-calls", "System calls", print_system_calls},
 };

@@ -50,6 +50,7 @@ static const struct {
     [INDEX_PROBE] = {"probe", "Coverage probes (squall explain checks.sometimes)"},
     [INDEX_GAUGE] = {"gauge", "Gauges (squall list gauges)"},
     [INDEX_COUNTER] = {"counter", "Counters (squall list counters)"},
+    [INDEX_DOUBT] = {"doubt", "Doubts (values of accept; squall explain KIND)"},
     [INDEX_COMMAND] = {"command", "Commands (squall COMMAND --help)"},
     [INDEX_TEMPLATE] = {"template", "Templates (squall new NAME)"},
     [INDEX_SCENARIO] = {"scenario", "Example scenarios (squall explain NAME, squall run NAME)"},

@@ -20,6 +20,7 @@
 
 #include "analysis/recovery/metastability.h"
 #include "analysis/outcome/asked.h"
+#include "analysis/outcome/single_run.h"
 #include "analysis/results/results.h"
 #include "reports/story/write_story.h"
 #include "sim/base/base.h"
@@ -33,7 +34,6 @@
 #include "sim/debug/replay_path.h"
 #include "sim/debug/trace_text.h"
 #include "sim/fault/fault.h"
-#include "sim/spec/interference.h"
 #include "sim/spec/mix.h"
 #include "sim/worker/arms.h"
 #include "sim/worker/breakpoint_control.h"
@@ -86,28 +86,10 @@ static void tell_episode(const struct failure_trace *run, const struct episode *
     }
 }
 
-/* The note that makes `squall run` doubt a pass, because the run has not tested what it should; or
- * NULL. */
-static const char *find_untested(const struct run_spec *spec, const struct run_result *result)
+static void print_and_release(struct text *text)
 {
-    static const enum interference_kind kinds[] = {
-        INTERFERENCE_FATAL_REFUSAL, INTERFERENCE_REJECTED_LOGIN,
-        INTERFERENCE_NOTHING_CHECKED, INTERFERENCE_UNFINISHED_WORKLOAD, INTERFERENCE_SHARED_IPC,
-        INTERFERENCE_SHARED_DURABILITY, INTERFERENCE_UNTESTED_SERVICE, INTERFERENCE_UNTESTED_LOAD,
-        INTERFERENCE_UNSHARED_NETWORK, INTERFERENCE_UNTESTED_POLICY,
-        INTERFERENCE_POSSIBLE_DEADLOCK, INTERFERENCE_EXCLUSIVE_CLAIM,
-        INTERFERENCE_CUT_RESTART_LOOP};
-    for (uint32_t i = 0; result->verdict == VERDICT_PASS && i < result->notes.count; i++) {
-        const struct result_note *note = vec_at(&result->notes, i);
-        for (uint32_t k = 0; k < ARRAY_COUNT(kinds); k++) {
-            const char *word = interference_row_of(kinds[k])->word;
-            if (note->kind == interference_note(kinds[k]) &&
-                !spec_accepts(spec, word, note->subject)) {
-                return word;
-            }
-        }
-    }
-    return NULL;
+    fputs(text_of(text), stdout);
+    text_release(text);
 }
 
 /* The caller sets the result and the extent of `replayed`. */
@@ -120,18 +102,28 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
     char until[32];
     snprintf(hex, sizeof(hex), "%016llx", (unsigned long long)result->digest);
     bool is_arm = arguments->has_arm;
-    const char *verdict = is_whole ? verdict_name(result->verdict) : "stopped";
-    const char *untested = find_untested(&opened->plan.cells[arguments->cell].spec, result);
-    const char *reason = untested != NULL ? untested : result->reason;
+    struct single_run judged = {0};
+    struct err err = {0};
+    struct text doubts;
+    text_init(&doubts);
+    if (is_whole && !single_run_judge(&opened->plan.cells[arguments->cell].spec, result, &judged,
+                                      &doubts, &err)) {
+        text_release(&doubts);
+        return fail(&err);
+    }
+    const enum verdict decided = judged.doubt[0] != '\0' ? VERDICT_UNKNOWN : result->verdict;
+    const char *verdict = is_whole ? verdict_name(decided) : "stopped";
+    const char *reason = judged.doubt[0] != '\0' ? judged.doubt : result->reason;
     const bool has_reason = reason[0] != '\0' && strcmp(reason, verdict) != 0;
-    printf("%s seed 0x%016llx%s%s: %s%s%s%s\n", opened->plan.name,
+    const bool is_crossed =
+        arguments->crossed.length > 0 && (decided == VERDICT_PASS || judged.has_crossing);
+    printf("%s seed 0x%016llx%s%s: %s%s%s\n", opened->plan.name,
            (unsigned long long)arguments->seed, is_arm ? ", arm " : "",
            is_arm ? arm_name(arguments->arm) : "",
-           untested != NULL ? verdict_name(VERDICT_UNKNOWN) : verdict, has_reason ? ", " : "",
-           has_reason ? reason : "",
-           arguments->crossed.length > 0 && result->verdict == VERDICT_PASS && untested == NULL
-               ? " (a crossed threshold does not change the exit status of a replay)"
-               : "");
+           is_crossed && decided == VERDICT_PASS
+               ? "thresholds crossed (only --bisect counts that in the exit status)"
+               : verdict,
+           has_reason ? ", " : "", has_reason ? reason : "");
     printf("  digest %s, %llu events", hex, (unsigned long long)result->events);
     if (result->estimates.count == 0) {
         printf(", ended at %s of simulated time, %llu request%s, of which %llu succeeded",
@@ -146,18 +138,18 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
     }
     print_violations(&result->violations);
     fputs(text_of(&arguments->crossed), stdout);
+    print_and_release(&doubts);
     if (limit_note_lacking(result) != NULL) {
         diagnostics_warn(MISTAKE_INCOMPLETE_BUNDLE, "%s", limit_note_lacking(result));
     }
     replayed.rerun = arguments->is_debugged ? (struct mismatch_rerun){0} : rerun;
-    replayed.verdict = untested != NULL ? verdict_name(VERDICT_UNKNOWN) : verdict;
+    replayed.verdict = verdict;
     replayed.reason = reason;
     replayed.digest = result->digest;
-    replayed.status = untested != NULL                               ? EXIT_UNKNOWN
-                      : !is_whole || result->verdict == VERDICT_PASS ? EXIT_HELD
-                      : result->verdict == VERDICT_UNKNOWN           ? EXIT_UNKNOWN
-                                                                     : EXIT_CHECK_FAILED;
-    return exit_worse(compared, replay_compare(arguments, &opened->plan, &replayed));
+    replayed.status = !is_whole || decided == VERDICT_PASS ? EXIT_HELD
+                      : decided == VERDICT_UNKNOWN ? EXIT_UNKNOWN : EXIT_CHECK_FAILED;
+    const int status = exit_worse(compared, replay_compare(arguments, &opened->plan, &replayed));
+    return is_crossed && arguments->is_bisecting ? exit_worse(status, EXIT_CHECK_FAILED) : status;
 }
 
 struct crash_context {
@@ -502,12 +494,6 @@ static void print_mix(const struct run_spec *spec, uint64_t seed, FILE *out)
     fflush(out);
 }
 
-static void print_and_release(struct text *text)
-{
-    fputs(text_of(text), stdout);
-    text_release(text);
-}
-
 /* Initializes `stacks` with the stack traces of the run. */
 static void finish_run(struct runner *runner, struct replay_arguments *arguments,
                        struct readers *readers, struct run_result *result, struct text *stacks)
@@ -740,6 +726,7 @@ static int replay_seed(int argc, char **argv, bool is_bisecting)
     struct replay_arguments arguments;
     struct opened opened;
     replay_parse(argc, argv, &arguments);
+    arguments.is_bisecting = is_bisecting;
     if (is_bisecting && arguments.expected != NULL) {
         diagnostics_warn(MISTAKE_NO_EFFECT,
                          "--bisect ignores --expect-hash, because other code has other digests");

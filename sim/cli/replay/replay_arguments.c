@@ -113,7 +113,9 @@ static const struct argp_option options[] = {
      0},
     {"out", 'o', "DIR", 0, "the directory of results.sqlite (default out/NAME)", 0},
     {"bisect", KEY_BISECT, NULL, 0,
-     "use the exit statuses of `git bisect run`: 0 pass, 1 fail, 125 otherwise", 0},
+     "use the exit statuses of `git bisect run`: 0 pass, 1 fail or crossed threshold, 125 "
+     "otherwise",
+     0},
     {"pack", KEY_PACK, "FILE", 0,
      "write a bundle: one file with the scenario and all files that the run uses. Another machine "
      "replays it with `squall replay FILE`",

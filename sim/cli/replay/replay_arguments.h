@@ -35,6 +35,7 @@ struct replay_arguments {
     const char *check; /* stop before its violation; NULL: before the first violation */
     const char *node;  /* the node to inspect; NULL: none was named */
     struct replay_inspection inspection;
+    bool is_bisecting;
     bool is_debugged;
     struct replay_gdb gdb;
     uint64_t halt; /* record at which gdb waits for this process; 0: there is none */

@@ -209,10 +209,12 @@ static void print_comparison(const struct comparison *comparison)
         printf("  The stored run failed with %s in an episode. To replay it, add --episode %s\n",
                comparison->original.reason, comparison->episode.label);
     } else if (has_recurred(comparison) == ANSWER_NO) {
+        const char *passed =
+            comparison->arguments->crossed.length > 0 ? "only crossed a threshold" : "passed";
         printf("  THE STORED FAILURE DID NOT RECUR: the stored run failed with %s, and this replay "
                "%s%s\n",
                comparison->original.reason,
-               replayed->status == EXIT_HELD      ? "passed"
+               replayed->status == EXIT_HELD      ? passed
                : replayed->status == EXIT_UNKNOWN ? "is undecided"
                                                   : "failed with ",
                replayed->status == EXIT_CHECK_FAILED ? replayed->reason : "");

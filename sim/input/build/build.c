@@ -269,13 +269,8 @@ static const struct schema_key root_keys[] = {
          "normally 'unknown' instead of pass. A problem "
          "listed under 'accept' is still reported, but does not change the result. Each entry of "
          "'accept' names a kind of problem. To tolerate only some cases, add a colon and a filter, "
-         "as in 'refused-lookup: *.example.com'. In a filter, '*' matches any text"
-#define UNMET(kind, word, description) ".\n      The kind '" word "' means that " description
-#include "sim/spec/unmet.def"
-#define INTERFERENCE(kind, word, key, rule, remedy, description)                                   \
-    ".\n      The kind '" word "' means that " description
-#include "sim/spec/interference.def"
-     ,
+         "as in 'refused-lookup: *.example.com'. In a filter, '*' matches any text. "
+         "`squall list doubts` lists the kinds, and `squall explain KIND` describes one",
      .example = "[refused-lookup, \"past-end: load.replay\"]"},
     {.name = "metastability",
      .form = SCHEMA_OBJECT,

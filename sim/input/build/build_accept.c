@@ -1,18 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Reads `accept`: each entry is a kind of unmet request or of interference, optionally followed by
- * ": SUBJECT". */
+ * Reads `accept`: each entry is a kind of doubt, optionally followed by ": SUBJECT". */
 #include "sim/input/build/build.h"
 
 #include "sim/base/base.h"
+#include "sim/spec/interference.h"
 
 #include <string.h>
 
 static const char *const words[] = {
-#define UNMET(kind, word, description) word,
-#include "sim/spec/unmet.def"
-#define INTERFERENCE(kind, word, ...) word,
-#include "sim/spec/interference.def"
+#define DOUBT(kind, word, ...) word,
+#include "sim/spec/doubt.def"
 };
 
 /* A DNS query does not show whether the program wrote its name with a final dot. */
@@ -32,7 +30,7 @@ static bool read_entry(struct build *build, const struct yaml_node *node, struct
     subject += strspn(subject, " ");
     for (uint32_t kind = 0; kind < ARRAY_COUNT(words); kind++) {
         if (text_is_same_word(word, words[kind])) {
-            *entry = (struct spec_accept){words[kind], kind == SPEC_UNMET_REFUSED_LOOKUP
+            *entry = (struct spec_accept){words[kind], kind == INTERFERENCE_REFUSED_LOOKUP
                                                            ? relative_name(build, subject)
                                                            : subject};
             return *subject != '\0' ||

@@ -94,30 +94,26 @@ static bool find_parts(const struct run_spec *spec, enum part_kind kind, struct 
 /* Returns false if the scenario does not determine the subjects of this kind. */
 static bool find_subjects(const struct run_spec *spec, const char *word, struct vec *subjects)
 {
-    if (interference_find(word) < INTERFERENCE_KIND_COUNT) {
-        return find_parts(spec, part_of_interference(interference_find(word)), subjects);
-    }
-    enum spec_unmet_kind kind = 0;
-    while (strcmp(spec_unmet_word(kind), word) != 0) {
-        kind++;
-        ASSERT(kind < SPEC_UNMET_KIND_COUNT);
+    const enum interference_kind kind = interference_find(word);
+    if (interference_row_of(kind)->family != FAMILY_UNMET) {
+        return find_parts(spec, part_of_interference(kind), subjects);
     }
     for (uint32_t i = 0; i < spec->unmet_count; i++) {
         if (spec->unmet[i].kind == kind) {
             add(subjects, spec->unmet[i].subject);
         }
     }
-    if (kind == SPEC_UNMET_FAILED_COMMAND && spec->templates != NULL) {
+    if (kind == INTERFERENCE_FAILED_COMMAND && spec->templates != NULL) {
         return false; /* the images name the test commands */
     }
-    if (kind == SPEC_UNMET_FAILED_COMMAND) {
+    if (kind == INTERFERENCE_FAILED_COMMAND) {
         add_commands(spec, subjects);
-    } else if (kind == SPEC_UNMET_REJECTED_TELL) {
+    } else if (kind == INTERFERENCE_REJECTED_TELL) {
         add_faults(spec, false, subjects);
     }
-    return kind == SPEC_UNMET_FAILED_COMMAND || kind == SPEC_UNMET_REJECTED_TELL ||
-           kind == SPEC_UNMET_UNKNOWN_NODE || kind == SPEC_UNMET_PAST_END ||
-           kind == SPEC_UNMET_IGNORED_KEY;
+    return kind == INTERFERENCE_FAILED_COMMAND || kind == INTERFERENCE_REJECTED_TELL ||
+           kind == INTERFERENCE_UNKNOWN_NODE || kind == INTERFERENCE_PAST_END ||
+           kind == INTERFERENCE_IGNORED_KEY;
 }
 
 static void check_entry(struct build *build, const struct spec_accept *entry,

@@ -12,6 +12,7 @@
 #include "sim/input/option.h"
 #include "sim/input/preset.h"
 #include "sim/input/version.h"
+#include "sim/spec/interference.h"
 #include "sim/spec/pod.h"
 #include "sim/spec/boot.h"
 #include "sim/spec/fault_ports.h"
@@ -369,7 +370,7 @@ static bool is_unmet(const struct run_spec *spec, const char *path)
 {
     for (uint32_t i = 0; i < spec->unmet_count; i++) {
         const struct spec_unmet *unmet = &spec->unmet[i];
-        if (unmet->kind == SPEC_UNMET_IGNORED_KEY && is_within(path, unmet->subject)) {
+        if (unmet->kind == INTERFERENCE_IGNORED_KEY && is_within(path, unmet->subject)) {
             return true;
         }
     }
@@ -501,13 +502,13 @@ static const void *visit(void *context, const struct walk_step *step)
 }
 
 /* The other kinds of unmet requests arise only during a run. */
-static struct err_kind mistake_of(enum spec_unmet_kind kind)
+static struct err_kind mistake_of(enum interference_kind kind)
 {
-    if (kind == SPEC_UNMET_PAST_END) {
+    if (kind == INTERFERENCE_PAST_END) {
         return MISTAKE_PAST_END;
     }
-    ASSERT(kind == SPEC_UNMET_UNKNOWN_NODE || kind == SPEC_UNMET_IGNORED_KEY);
-    return kind == SPEC_UNMET_UNKNOWN_NODE ? MISTAKE_UNKNOWN_NODE : MISTAKE_IGNORED_KEY;
+    ASSERT(kind == INTERFERENCE_UNKNOWN_NODE || kind == INTERFERENCE_IGNORED_KEY);
+    return kind == INTERFERENCE_UNKNOWN_NODE ? MISTAKE_UNKNOWN_NODE : MISTAKE_IGNORED_KEY;
 }
 
 void effect_check(const struct effect_cell *cell, struct diag *diag)
@@ -525,11 +526,13 @@ void effect_check(const struct effect_cell *cell, struct diag *diag)
     for (uint32_t i = 0; i < spec->unmet_count; i++) {
         const struct spec_unmet *unmet = &spec->unmet[i];
         const bool is_quiet =
-            unmet->text == NULL || spec_accepts(spec, spec_unmet_word(unmet->kind), unmet->subject);
+            unmet->text == NULL ||
+            spec_accepts(spec, interference_row_of(unmet->kind)->word, unmet->subject);
         diag_effect(diag, unmet->place, 1, mistake_of(unmet->kind), unmet->subject,
                     is_quiet ? NULL
-                             : arena_printf(&lint.arena, "%s: %s: %s", spec_unmet_word(unmet->kind),
-                                            unmet->subject, unmet->text));
+                             : arena_printf(&lint.arena, "%s: %s: %s",
+                                            interference_row_of(unmet->kind)->word, unmet->subject,
+                                            unmet->text));
     }
     map_release(&lint.written);
     arena_release(&lint.arena);

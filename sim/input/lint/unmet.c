@@ -30,7 +30,7 @@ static const char *duration_text(const struct search *search, int64_t ns)
 }
 
 /* `text` NULL: the request is met in this cell. */
-static void add(struct search *search, enum spec_unmet_kind kind, const char *subject,
+static void add(struct search *search, enum interference_kind kind, const char *subject,
                 const struct yaml_node *node, const char *text)
 {
     const struct spec_unmet unmet = {kind, subject, text, node->place};
@@ -113,11 +113,11 @@ static void check_load(struct search *search, struct view view, const struct spe
     /* The longer arms of a metastability test run beyond time.limit. */
     const bool may_outlast = search->build->spec->metastability.is_asked;
     if (load->executor == SPEC_REPLAY) {
-        add(search, SPEC_UNMET_PAST_END, subject, view_node(view, "replay"),
+        add(search, INTERFERENCE_PAST_END, subject, view_node(view, "replay"),
             late_requests(search, load));
     } else if (load->stage_count > 0) {
         const char *text = late_stage(search, load);
-        add(search, SPEC_UNMET_PAST_END, subject, view_node(view, "stages"), text);
+        add(search, INTERFERENCE_PAST_END, subject, view_node(view, "stages"), text);
         warn_if_cut(search, view_node(view, "stages"), ends,
                     text == NULL && !may_outlast ? load->start_ns + load->duration_ns : 0);
     } else if (view_has(view, "duration") && load->duration_ns != INT64_MAX && !may_outlast) {
@@ -152,7 +152,7 @@ static void check_fault(struct search *search, struct view view, const struct sp
         const int64_t at_ns = last_batch_ns(spec, fault);
         const char *what = arena_printf(arena, "the last batch of the rolling fault starts at %s",
                                         duration_text(search, at_ns));
-        add(search, SPEC_UNMET_PAST_END, subject, view.node,
+        add(search, INTERFERENCE_PAST_END, subject, view.node,
             at_ns < spec->limit_ns ? NULL : past_end(search, what, at_ns));
     } else if (fault->has_at && !fault->has_no_end && fault->duration.kind == DIST_CONSTANT) {
         warn_if_cut(search, view_node(view, view_has(view, "duration") ? "duration" : "between"),
@@ -179,7 +179,7 @@ static void check_schedule(struct search *search)
         const int64_t at_ns = view_item_number(swarm, "between", 0);
         const char *what = arena_printf(build->arena, "the faults of 'swarm' begin at %s",
                                         duration_text(search, at_ns));
-        add(search, SPEC_UNMET_PAST_END, "swarm.between", view_node(swarm, "between"),
+        add(search, INTERFERENCE_PAST_END, "swarm.between", view_node(swarm, "between"),
             at_ns < spec->limit_ns ? NULL : past_end(search, what, at_ns));
     }
     for (uint32_t i = 0; i < view_count(build->root, "checks"); i++) {
@@ -208,7 +208,7 @@ static void check_node(struct search *search, const struct build_entry *entry,
         build->arena,
         "'arguments' names the unknown node '%s', so its arguments are not used. Write %s%s%s",
         name->text, names[0], count > 1 ? " to " : "", count > 1 ? names[count - 1] : "");
-    add(search, SPEC_UNMET_UNKNOWN_NODE, name->text[0] == '\0' ? "-" : name->text, name,
+    add(search, INTERFERENCE_UNKNOWN_NODE, name->text[0] == '\0' ? "-" : name->text, name,
         index < count ? NULL : text);
 }
 
@@ -271,7 +271,7 @@ static void check_estimate(struct search *search, bool runs_code)
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
         if (rows[i].is_there) {
-            add(search, SPEC_UNMET_IGNORED_KEY, rows[i].key, view_node(build->root, rows[i].key),
+            add(search, INTERFERENCE_IGNORED_KEY, rows[i].key, view_node(build->root, rows[i].key),
                 rows[i].text);
         }
     }
@@ -285,7 +285,7 @@ static void check_estimate(struct search *search, bool runs_code)
     }
     const struct view first = build_entry_view(build, 0);
     if (spec->groups[0].nodes_per_host > 1 && !spec->fleet.placement.is_asked) {
-        add(search, SPEC_UNMET_IGNORED_KEY,
+        add(search, INTERFERENCE_IGNORED_KEY,
             view_has(system, "groups") ? "system.groups.nodesPerHost" : "system.nodesPerHost",
             view_node(first, "nodesPerHost"),
             "the estimate treats every node as a machine that fails independently. Describe "
@@ -294,7 +294,7 @@ static void check_estimate(struct search *search, bool runs_code)
     const uint32_t nodes = spec->groups[0].count - spec->groups[0].spare_count;
     if (nodes > spec->fleet.machines && !spec->fleet.placement.is_asked &&
         !view_has(view_at(build->root, "availability"), "machines")) {
-        add(search, SPEC_UNMET_IGNORED_KEY, "system.nodes", view_node(first, "nodes"),
+        add(search, INTERFERENCE_IGNORED_KEY, "system.nodes", view_node(first, "nodes"),
             arena_printf(build->arena,
                          "the estimate covers only %" PRIu32 " of the %" PRIu32
                          " nodes, which is the largest possible fleet. Use fewer nodes",
@@ -302,13 +302,13 @@ static void check_estimate(struct search *search, bool runs_code)
     }
 }
 
-/* A new top-level key gives UNKNOWN until part.def says what shows that it was tested. */
+/* A new top-level key gives UNKNOWN until part.c says what shows that it was tested. */
 static void check_parts(struct search *search)
 {
     const struct yaml_node *root = search->build->root.node;
     for (uint32_t i = 0; i < root->count; i++) {
         if (!part_knows_key(root->keys[i]->text)) {
-            add(search, SPEC_UNMET_IGNORED_KEY, root->keys[i]->text, root->keys[i],
+            add(search, INTERFERENCE_IGNORED_KEY, root->keys[i]->text, root->keys[i],
                 "squall has no observation that shows that this key was tested");
         }
     }
