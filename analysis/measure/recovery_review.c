@@ -233,7 +233,7 @@ struct recovery_finding recovery_of_load(const struct recovery_terms *terms, uin
         finding = compare_kinds(terms, flow, question, kind_count);
     }
     if (signs.has_waited && finding.answer.state == RECOVERY_IN_TIME && !terms->is_measurement &&
-        !is_changed(spec, false) && !part_limits_latency(spec)) {
+        !is_changed(spec, false)) {
         question.is_about_latency = true;
         question.relapse_ns = max_i64(question.relapse_ns, VERDICT_LONG_GRACE_NS);
         keep_worse(&finding, compare_kinds(terms, flow, question, kind_count));

@@ -9,9 +9,7 @@
 /* Faults that squall chose can make fewer requests of one kind fail at random. */
 #define REQUEST_FAILURES_MIN 5
 
-#define OUTAGE_REMEDY                                                                              \
-    "see why with --program-log. If the system needs longer, raise time.limit. To tolerate an "    \
-    "outage, add a threshold on 'success' or 'outage'"
+#define OUTAGE_REMEDY "replay the run to see why. If the system needs longer, raise time.limit"
 
 /* --------------------------------------------------------------------------------------- loads */
 
@@ -63,8 +61,9 @@ static struct calls calls_of(struct judging *judging, const struct part *part,
 }
 
 static int64_t longest_of(struct testing *testing, const struct part *part,
-                          const struct spec_load *load, const char *suffix)
+                          const struct spec_load *load, enum part_outage outage)
 {
+    const char *suffix = part_outage_suffix(outage);
     const struct observation *seen = testing_observation(
         testing, &(struct part){.kind = PART_UNTESTED_LOAD,
                                 .cell = part->cell,
@@ -72,13 +71,28 @@ static int64_t longest_of(struct testing *testing, const struct part *part,
     return seen != NULL ? seen->max : 0;
 }
 
-/* True if a passing run ended in an outage of these requests that no other run excuses. */
+/* True if a passing run ended in an outage of these requests that no threshold measures, and that
+ * no other run excuses. */
 static bool has_stopped(struct testing *testing, struct part *part, const struct spec_load *load)
 {
     const struct part_note *note = testing_explain(testing, part);
-    return note != NULL && note->passes > 0 &&
-           part_outlasts(longest_of(testing, part, load, PART_LOAD_STOPPED),
-                         longest_of(testing, part, load, PART_LOAD_ENDED));
+    const struct run_spec *spec = testing->judging->asked->cells[part->cell].spec;
+    const bool is_measured[PART_OUTAGE_ENDED] = {
+        [PART_OUTAGE_HIDDEN] = part_measures_failures(spec, load, true),
+        [PART_OUTAGE_VISIBLE] = part_measures_failures(spec, load, false),
+        [PART_OUTAGE_SLOW] = part_limits_latency(spec)};
+    for (enum part_outage i = 0; note != NULL && note->passes > 0 && i < PART_OUTAGE_ENDED; i++) {
+        if (!is_measured[i] && part_outlasts(longest_of(testing, part, load, i),
+                                             longest_of(testing, part, load, PART_OUTAGE_ENDED))) {
+            part->remedy = i == PART_OUTAGE_VISIBLE ? OUTAGE_REMEDY
+                               ", or add a threshold on 'success' or 'outage'"
+                           : i == PART_OUTAGE_SLOW ? OUTAGE_REMEDY
+                               ", or add a threshold on 'latency'"
+                                                   : OUTAGE_REMEDY;
+            return true;
+        }
+    }
+    return false;
 }
 
 /* True for a spike on top of another load, which is meant to overload their target. */
@@ -153,7 +167,6 @@ void observe_load(struct testing *testing, struct part *part, const struct run_s
         testing_adopt(part, silent, false);
     } else if (calls.succeeded > 0 || (calls.sent == 0 && seen != NULL && seen->sum > 0)) {
         part->state = has_stopped(testing, part, load) ? PART_UNTESTED : PART_CLEARED;
-        part->remedy = OUTAGE_REMEDY;
     } else if ((calls.sent == 0 && seen == NULL) || is_spike(spec, part->index) ||
                may_be_unlucky(cell, spec, calls.sent) ||
                part_measures_failures(spec, load, cell->ok > 0)) {
@@ -199,12 +212,12 @@ void observe_request(struct testing *testing, struct part *part, const struct ru
     const bool is_down = has_stopped(testing, part, load);
     if (seen->max > 0) {
         part->state = is_down ? PART_UNTESTED : PART_CLEARED;
-        part->remedy = OUTAGE_REMEDY;
     } else if (whole == NULL || whole->sum == 0 || part_measures_failures(spec, load, true) ||
                (!is_down && -seen->sum < (cell->struck > 0 ? REQUEST_FAILURES_MIN : 1))) {
         part->state = PART_EXCUSED; /* without any success, the load itself is untested */
     } else {
         part->gap = arena_printf(testing->arena, "the request '%s' never succeeded", part->name);
+        part->remedy = NULL;
         add_response(testing->judging, part);
     }
 }

@@ -43,6 +43,7 @@
 #include "sim/spec/interference.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
+#include "sim/spec/part.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/software/code_hash.h"
 #include "sim/worker/machine.h"
@@ -320,10 +321,25 @@ static int64_t analysis_version_of(const struct run_spec *spec)
     return (int64_t)(judge & INT64_MAX);
 }
 
+/* A check of recovery leaves out what `accept` lists (analysis/measure/recovery_review.h). */
+static uint64_t with_exemptions(const struct run_spec *spec, uint64_t hash)
+{
+    for (uint32_t i = 0; i < spec->accepted_count && part_checks_recovery(spec); i++) {
+        const enum interference_kind kind = interference_find(spec->accepted[i].word);
+        if (kind == INTERFERENCE_UNTESTED_LOAD || kind == INTERFERENCE_UNTESTED_REQUEST ||
+            kind == INTERFERENCE_UNTESTED_SERVICE) {
+            hash = hash_mix(hash_mix(hash, hash_text(spec->accepted[i].word)),
+                            hash_text(spec->accepted[i].subject));
+        }
+    }
+    return hash;
+}
+
 static void identify(const struct run_spec *spec, struct codes *codes, struct arena *arena,
                      struct results_identity *identity)
 {
-    const uint32_t verdicts = spec->metastability.is_asked ? spec->verdicts_expected : 0;
+    const uint64_t verdicts =
+        with_exemptions(spec, spec->metastability.is_asked ? spec->verdicts_expected : 0);
     const uint64_t code = code_of_groups(spec, codes);
     struct text asks;
     text_init(&asks);

@@ -2,6 +2,7 @@
 #include "sim/spec/part.h"
 
 #include "sim/base/base.h"
+#include "sim/spec/judging.h"
 #include "sim/spec/model.h"
 #include "sim/spec/program.h"
 #include "sim/spec/threshold.h"
@@ -164,6 +165,15 @@ bool part_measures_failures(const struct run_spec *spec, const struct spec_load 
         }
     }
     return false;
+}
+
+bool part_checks_recovery(const struct run_spec *spec)
+{
+    bool has_check = spec->metastability.is_asked;
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        has_check = has_check || spec->checks[i].word == SPEC_EVENTUALLY;
+    }
+    return has_check;
 }
 
 bool part_limits_latency(const struct run_spec *spec)

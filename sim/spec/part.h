@@ -21,12 +21,24 @@ enum part_kind {
 #define PART_METRIC_SIZE   192
 #define PART_NAME_SIZE     128
 
-/* Suffixes for further observations of a load, in nanoseconds without a fault: the outage with
- * which the run ended, and the longest one that a success has ended. */
-#define PART_LOAD_STOPPED " stopped"
-#define PART_LOAD_ENDED   " ended"
-/* The first of these for a partial outage, which no other one excuses. */
+/* Further observations of a load, in nanoseconds without a fault. All but the last are outages with
+ * which a run ended. Thresholds can be edited without a new run, so the run does not apply them. */
+enum part_outage {
+    PART_OUTAGE_HIDDEN,  /* other requests hide it from a threshold on all requests */
+    PART_OUTAGE_VISIBLE, /* such a threshold measures it */
+    PART_OUTAGE_SLOW,    /* a threshold on latency does */
+    PART_OUTAGE_RETRIED, /* retries hide it from every threshold */
+    PART_OUTAGE_ENDED,   /* the longest one that a success has ended */
+};
+/* The length of a partial outage, which no other one excuses. */
 #define PART_LOAD_DEGRADED (INT64_C(1) << 62)
+
+/* It follows the load's name. */
+static inline const char *part_outage_suffix(enum part_outage outage)
+{
+    static const char *const suffixes[] = {" stopped", " failing", " slow", " retried", " ended"};
+    return suffixes[outage];
+}
 
 /* An outage proves nothing if it is hardly longer than one from which the system has recovered. */
 static inline bool part_outlasts(int64_t stopped_ns, int64_t ended_ns)
@@ -71,6 +83,8 @@ void part_request_name(const struct spec_load *load, uint32_t index, char name[P
  * threshold on all requests counts only if it demands failures. */
 bool part_measures_failures(const struct run_spec *spec, const struct spec_load *load,
                             bool is_hidden);
+/* True if the scenario has an `eventually` check, a recovery test or an outage test. */
+bool part_checks_recovery(const struct run_spec *spec);
 /* True if a threshold states how slow responses may be. */
 bool part_limits_latency(const struct run_spec *spec);
 

@@ -40,6 +40,9 @@
 /* A load hardly works if three quarters of its last requests fail. A third of this number is enough
  * to tell that from a usual error rate. */
 #define VERDICT_ENDING_REQUESTS 60
+/* A correct system keeps serving if it loses one in this many packets, or this part of its timeout.
+ */
+#define VERDICT_MILD_ONE_IN 10
 
 /* ------------------------------------------------------------------------ time for observation */
 

@@ -2,26 +2,22 @@
 #include "sim/worker/calm.h"
 
 #include "sim/base/order.h"
-#include "sim/base/units.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
-
-#define SERVED_NS_MIN       NS_PER_S
-#define MILD_SLOWDOWN_MILLI 2000
-#define MILD_ONE_IN         10 /* of the packets, or of the timeout */
+#include "sim/spec/verdict.h"
 
 /* False for a mild fault, under which a correct system keeps serving. */
 static bool can_block(const struct spec_fault *fault, int64_t timeout_ns)
 {
     const enum spec_fault_action action = fault->action;
     if (action == SPEC_ACTION_DELAY || action == SPEC_ACTION_IO_LATENCY) {
-        return dist_mean(&fault->delay) > timeout_ns / MILD_ONE_IN;
+        return dist_mean(&fault->delay) > timeout_ns / VERDICT_MILD_ONE_IN;
     }
     if (action == SPEC_ACTION_LOSS || action == SPEC_ACTION_CORRUPT) {
-        return fault->probability > RNG_ALWAYS / MILD_ONE_IN || fault->bursts.loss_bad > 0;
+        return fault->probability > RNG_ALWAYS / VERDICT_MILD_ONE_IN || fault->bursts.loss_bad > 0;
     }
     if (action == SPEC_ACTION_CPU) {
-        return fault->slowdown_milli > MILD_SLOWDOWN_MILLI;
+        return fault->slowdown_milli > 1000 * VERDICT_UNUSUAL_FACTOR;
     }
     return action != SPEC_ACTION_CLOCK && action != SPEC_ACTION_DUPLICATE &&
            action != SPEC_ACTION_SHORT_IO;
@@ -99,7 +95,7 @@ static bool is_blocking(const struct calm *calm, const struct result_fault *inje
                         int64_t success_ns)
 {
     const struct spec_fault *fault = fault_of(calm, injection);
-    const bool was_served = success_ns - injection->start_ns >= SERVED_NS_MIN;
+    const bool was_served = success_ns - injection->start_ns >= VERDICT_RELAPSE_NS;
     return fault == NULL ||
            (can_block(fault, calm->timeout_ns) && !is_elsewhere(fault, &calm->reach) &&
             !(was_served && is_steady(fault)));

@@ -29,11 +29,19 @@ struct review {
     const struct request_flow *flow;
     struct calm calm;
     int64_t load_success_ns;
-    int64_t stopped_ns; /* as PART_LOAD_STOPPED */
-    int64_t ended_ns;   /* as PART_LOAD_ENDED */
+    int64_t ended_ns;  /* as PART_OUTAGE_ENDED */
+    uint32_t observed; /* bits 1 << enum part_outage */
 };
 
 static const struct flow_filter whole = {FLOW_WHOLE, 0};
+
+static void observe(struct review *review, enum part_outage outage, int64_t length_ns)
+{
+    const char *name =
+        arena_printf(&review->world->arena, "%s%s", review->load->name, part_outage_suffix(outage));
+    observations_set(review->result, PART_UNTESTED_LOAD, name, length_ns);
+    review->observed |= 1U << outage;
+}
 
 static void note(const struct review *review, const struct recovery_finding *finding,
                  struct text *text)
@@ -108,7 +116,7 @@ static bool is_checked(const struct review *review, struct flow_filter filter,
                         (audit_is_wanted(spec) && (reads || have_all_stopped)));
 }
 
-/* Notes the requests if they have stopped, and the scenario has no criterion for that. Other
+/* Notes the requests if they have stopped, and the scenario has no check for that. Other
  * requests that succeed can hide them from a criterion on all requests. True: they have stopped. */
 static bool review_stop(struct review *review, struct flow_filter filter)
 {
@@ -119,9 +127,9 @@ static bool review_stop(struct review *review, struct flow_filter filter)
     const bool have_all_stopped = review->load_success_ns - success_ns < VERDICT_GRACE_NS;
     const bool has_criterion = (review->has_check && !is_hidden) ||
                                (spec->outage != NULL && have_all_stopped) ||
-                               is_checked(review, filter, have_all_stopped) ||
-                               part_measures_failures(spec, review->load, is_hidden);
-    if (gap_ns >= review->grace_ns && !has_criterion && review->stopped_ns == 0 &&
+                               is_checked(review, filter, have_all_stopped);
+    const enum part_outage outage = is_hidden ? PART_OUTAGE_HIDDEN : PART_OUTAGE_VISIBLE;
+    if (gap_ns >= review->grace_ns && !has_criterion && (review->observed & 1U << outage) == 0 &&
         part_outlasts(gap_ns, review->ended_ns)) {
         const struct recovery_finding finding = {.flow = review->flow, .filter = filter};
         char since[UNITS_BYTES];
@@ -133,7 +141,7 @@ static bool review_stop(struct review *review, struct flow_filter filter)
                     units_format_instant(max_i64(success_ns, review->load->start_ns), since,
                                          sizeof(since)));
         note(review, &finding, &text);
-        review->stopped_ns = gap_ns;
+        observe(review, outage, gap_ns);
     }
     return gap_ns >= review->grace_ns;
 }
@@ -235,7 +243,7 @@ static void review_ending(struct review *review, const struct recovery_terms *te
             "%lld of the last %lld requests of the load '%s' failed while no fault was active",
             (long long)(count.judged - count.good), (long long)count.judged, review->load->name);
         note(review, &(struct recovery_finding){.flow = review->flow, .filter = whole}, &text);
-        review->stopped_ns = PART_LOAD_DEGRADED;
+        observe(review, PART_OUTAGE_VISIBLE, PART_LOAD_DEGRADED);
     }
 }
 
@@ -248,29 +256,18 @@ static void review_recovery(struct review *review, uint32_t index)
     }
     const struct recovery_finding finding =
         terms.end_ns > 0 ? recovery_of_load(&terms, index) : (struct recovery_finding){0};
-    const bool is_measured = part_measures_failures(spec, review->load, false);
-    if (finding.answer.state == RECOVERY_IN_TIME) {
-        if (terms.end_ns > 0 && !is_measured) {
-            recovery_add_unseen(&terms, index, review->result);
-        }
-        if (!is_measured && part_has_user_code(spec)) {
-            review_ending(review, &terms);
-        }
+    if (finding.answer.state != RECOVERY_IN_TIME) {
+        const bool is_slow = finding.answer.slow_ns > 0;
+        review->is_explained |= !is_slow;
+        note_finding(review, &finding);
+        observe(review, is_slow ? PART_OUTAGE_SLOW : PART_OUTAGE_VISIBLE, PART_LOAD_DEGRADED);
         return;
     }
-    review->is_explained = true;
-    if (!is_measured || finding.answer.slow_ns > 0) {
-        note_finding(review, &finding);
-        review->stopped_ns = PART_LOAD_DEGRADED;
+    if (terms.end_ns > 0) {
+        recovery_add_unseen(&terms, index, review->result);
     }
-}
-
-static void observe(const struct review *review, const char *suffix, int64_t value)
-{
-    if (value > 0) {
-        observations_set(review->result, PART_UNTESTED_LOAD,
-                         arena_printf(&review->world->arena, "%s%s", review->load->name, suffix),
-                         value);
+    if (part_has_user_code(spec)) {
+        review_ending(review, &terms);
     }
 }
 
@@ -281,15 +278,16 @@ static void review_load(struct review *review, uint32_t index)
     review->flow = flows_at(&review->world->flows, index);
     review->calm = calm_of(spec, review->result, review->load);
     review->load_success_ns = flows_success_ns(review->flow, whole);
-    review->stopped_ns = 0;
+    review->observed = 0;
     review->ended_ns = 0;
     if (review_stops(review)) {
         review->is_explained = true;
     } else {
         review_recovery(review, index);
     }
-    observe(review, PART_LOAD_STOPPED, review->stopped_ns);
-    observe(review, PART_LOAD_ENDED, review->ended_ns);
+    if (review->ended_ns > 0) {
+        observe(review, PART_OUTAGE_ENDED, review->ended_ns);
+    }
 }
 
 static void review_nodes(struct review *review)
@@ -309,7 +307,7 @@ static void review_nodes(struct review *review)
         note_finding(review, &finding);
         if (flow->role == FLOW_ATTEMPTS) {
             review->load = &world->spec->loads[flow->caller];
-            observe(review, PART_LOAD_STOPPED, PART_LOAD_DEGRADED);
+            observe(review, PART_OUTAGE_RETRIED, PART_LOAD_DEGRADED);
         }
     }
 }
@@ -318,10 +316,7 @@ void final_outage_observe(struct world *world, struct run_result *result)
 {
     const struct run_spec *spec = world->spec;
     struct review review = {world, result, VERDICT_GRACE_NS,
-                            .has_check = spec->metastability.is_asked};
-    for (uint32_t i = 0; i < spec->check_count; i++) {
-        review.has_check = review.has_check || spec->checks[i].word == SPEC_EVENTUALLY;
-    }
+                            .has_check = part_checks_recovery(spec)};
     if (world->flows.count == 0 || spec->fleet.is_asked) {
         return;
     }
