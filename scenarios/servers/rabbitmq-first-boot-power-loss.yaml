@@ -17,6 +17,7 @@ sweep:
     - [{name: crash, kind: NodeChaos, action: kill, at: 2s, duration: 500ms}]
 thresholds:
   success: ["rate > 30%"]
+accept: [ignored-cpu]  # a start computes for about as long as the run lasts, but the question is about the disk
 expect: {violated: [process.runs], cells: [fault=blackout]}
 seeds: 1..1
 seedsPerBoot: 1
