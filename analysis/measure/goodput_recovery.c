@@ -549,9 +549,6 @@ void goodput_recovery_explain(const struct goodput_recovery *recovery,
         recovery->state != GOODPUT_RECOVERY_SHORT) {
         text_add(text, "total goodput recovered after the last fault, but ");
         recovery_explain(spec, &recovery->finding, text);
-        text_add(text, recovery->state == GOODPUT_RECOVERY_UNCLEAR
-                           ? "; these are too few to decide, so send more of them"
-                           : "");
         return;
     }
     switch (recovery->state) {

@@ -71,6 +71,18 @@ static bool is_accepted(const struct recovery_terms *terms, const struct recover
     return terms->is_check && spec_accepts(terms->spec, word, subject.name);
 }
 
+/* The scenario sets no deadline for latency and silence. A cold cache or a backoff may explain them
+ * until squall's own has passed. */
+static struct recovery_finding with_patience(const struct recovery_terms *terms,
+                                             struct recovery_finding finding)
+{
+    if (terms->is_check && finding.answer.state == RECOVERY_NEVER &&
+        terms->flows->until_ns - terms->end_ns < VERDICT_WITHIN_NS) {
+        finding.answer.state = RECOVERY_UNDECIDED;
+    }
+    return finding;
+}
+
 static void keep_worse(struct recovery_finding *worst, struct recovery_finding other)
 {
     if (other.answer.state != worst->answer.state
@@ -211,7 +223,10 @@ static struct recovery_finding compare_kinds(const struct recovery_terms *terms,
     }
     const bool is_later =
         all.answer.state != RECOVERY_NEVER && worst.answer.until_ns > all.answer.until_ns;
-    return is_later || (has_recovered_kind && all.answer.state != RECOVERY_IN_TIME) ? worst : all;
+    return is_later || (has_recovered_kind && all.answer.state != RECOVERY_IN_TIME &&
+                        recovery_is_mostly_bad(worst.answer.outage))
+               ? worst
+               : all;
 }
 
 struct recovery_finding recovery_of_load(const struct recovery_terms *terms, uint32_t load)
@@ -236,7 +251,8 @@ struct recovery_finding recovery_of_load(const struct recovery_terms *terms, uin
         !is_changed(spec, false)) {
         question.is_about_latency = true;
         question.relapse_ns = max_i64(question.relapse_ns, VERDICT_LONG_GRACE_NS);
-        keep_worse(&finding, compare_kinds(terms, flow, question, kind_count));
+        keep_worse(&finding,
+                   with_patience(terms, compare_kinds(terms, flow, question, kind_count)));
     }
     return finding;
 }
@@ -259,7 +275,9 @@ void recovery_add_unseen(const struct recovery_terms *terms, uint32_t load,
             before.judged++;
             before.good += request->error == 0 ? 1 : 0;
         }
-        after += request->start_ns >= terms->end_ns ? 1 : 0;
+        after += request->start_ns >= terms->end_ns && request->start_ns < terms->flows->until_ns
+                     ? 1
+                     : 0;
     }
     const int64_t all = requests->count;
     const struct recovery_count reference = {
@@ -453,7 +471,7 @@ struct recovery_finding recovery_of_nodes(const struct recovery_terms *terms,
             keep_hidden(terms, &worst, review_node(terms, own, group->first + k));
         }
         if (own->role == FLOW_HOP) {
-            keep_hidden(terms, &worst, review_silence(terms, own));
+            keep_hidden(terms, &worst, with_patience(terms, review_silence(terms, own)));
         }
     }
     return worst;

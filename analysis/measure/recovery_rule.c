@@ -33,6 +33,9 @@ struct stretch {
     int64_t excess_millionths; /* its bad requests beyond those that the floor allows */
     int64_t later;             /* requests that followed it, until they had made up for it */
     bool is_made_up;
+    uint32_t number;   /* of an outage: the first is 1 */
+    uint32_t origin;   /* `first`, or that of a partial outage which this one may continue */
+    uint32_t distance; /* in indexes, from the outage before it */
 };
 
 /* ---------------------------------------------------------------------------------- statistics */
@@ -223,17 +226,22 @@ static struct stretch last_outage(const struct search *search, struct stretch kn
     const struct recovery_question *question = search->question;
     const struct recovery_span *span = &question->after;
     const uint32_t good = first_good(search, span);
-    const uint32_t odds = good == span->requests->count ? VERDICT_ODDS_DEAD : VERDICT_ODDS_OUTAGE;
     const int64_t unusual = VERDICT_UNUSUAL_FACTOR * usual_excess(search);
     struct stretch stretch;
     for (uint32_t index = known.count.judged > 0 ? known.last + 1 : 0;
          next_stretch(search, span, &index, &stretch);) {
+        const uint32_t odds = stretch.last < good ? VERDICT_ODDS_DEAD : VERDICT_ODDS_OUTAGE;
         const int64_t length_ns =
             request_at(span, stretch.last)->start_ns - request_at(span, stretch.first)->start_ns;
         if (stretch.count.judged - stretch.count.good >= VERDICT_FAILURES_MIN &&
             stretch.excess_millionths > unusual &&
             (stretch.first < good || length_ns >= question->relapse_ns) &&
             (question->is_screening || recovery_is_worse(stretch.count, search->required, odds))) {
+            stretch.number = known.number + 1;
+            stretch.distance = stretch.first - known.last;
+            stretch.origin = known.number > 0 && !recovery_is_mostly_bad(known.count)
+                                 ? known.origin
+                                 : stretch.first;
             known = stretch;
         }
     }
@@ -246,12 +254,23 @@ static bool has_ended(const struct search *search, const struct stretch *outage)
     const struct recovery_span *span = &search->question->after;
     const struct flow_request *last = request_at(span, outage->last);
     const int64_t waited_ns = min_i64(last->end_ns, span->until_ns) - last->start_ns;
+    if (outage->number >= VERDICT_FAILURES_MIN &&
+        (span->requests->count - outage->last) / VERDICT_UNUSUAL_FACTOR < outage->distance) {
+        return false; /* outages recur, and the next one may still come */
+    }
     struct recovery_count rest = {0};
     for (uint32_t i = outage->last + 1; i < span->requests->count; i++) {
         const struct flow_request *request = request_at(span, i);
         if (span->until_ns - request->start_ns > min_i64(waited_ns, search->slow_ns)) {
             add(&rest, grade_of(search, span, request));
         }
+    }
+    /* The search ends a partial outage where chance made it lighter, so the rest must prove more.
+     */
+    if (!recovery_is_mostly_bad(outage->count) && rest.judged - rest.good >= VERDICT_FAILURES_MIN &&
+        millionths_of(rest) < search->floor_millionths &&
+        recovery_is_worse(rest, search->required, VERDICT_ODDS_ENDED)) {
+        return false;
     }
     return recovery_is_worse(outage->count, rest, VERDICT_ODDS_ENDED) &&
            2 * millionths_of(rest) > millionths_of(outage->count) + millionths_of(search->required);
@@ -262,7 +281,7 @@ static void describe(const struct search *search, struct stretch outage,
 {
     const struct recovery_span *span = &search->question->after;
     const bool is_over = has_ended(search, &outage);
-    outage = is_over ? outage : rest_of(search, span, outage.first);
+    outage = is_over ? outage : rest_of(search, span, outage.origin);
     const struct flow_request *last = request_at(span, outage.last);
     const bool hangs = !is_over && last->end_ns >= span->until_ns;
     answer->outage = outage.count;
@@ -270,7 +289,7 @@ static void describe(const struct search *search, struct stretch outage,
     answer->until_ns = hangs ? span->until_ns : last->start_ns;
     answer->error = hangs ? SQ_E_TIMEOUT : last->error;
     answer->is_outright =
-        outage.first < first_good(search, span) && 2 * outage.count.good < outage.count.judged;
+        outage.first < first_good(search, span) && recovery_is_mostly_bad(outage.count);
     if (answer->until_ns >= search->question->due_ns) {
         answer->state = is_over ? RECOVERY_LATE : RECOVERY_NEVER;
     } else {
@@ -296,7 +315,7 @@ struct recovery_answer recovery_rule(const struct recovery_question *question)
     if (outage.count.judged > 0) {
         describe(&search, outage, &answer);
     } else if (answer.after.judged > 0 && answer.after.good == 0 &&
-               2 * answer.reference.good >= answer.reference.judged) {
+               !recovery_is_mostly_bad(answer.reference)) {
         answer.state = RECOVERY_UNDECIDED;
         answer.outage = answer.after;
     }

@@ -34,6 +34,11 @@ struct recovery_count {
     int64_t good;
 };
 
+static inline bool recovery_is_mostly_bad(struct recovery_count count)
+{
+    return 2 * count.good < count.judged;
+}
+
 struct recovery_question {
     struct recovery_span reference; /* its failures before the first success do not count */
     struct recovery_span after;     /* from the end of the faults */

@@ -81,8 +81,8 @@ static const char *rounded(int64_t ns, int64_t step_ns, char out[UNITS_BYTES])
     return units_format_duration((ns + (step_ns / 2)) / step_ns * step_ns, out, UNITS_BYTES);
 }
 
-void recovery_explain(const struct run_spec *spec, const struct recovery_finding *finding,
-                      struct text *text)
+static void add_figures(const struct run_spec *spec, const struct recovery_finding *finding,
+                        struct text *text)
 {
     const struct recovery_answer *answer = &finding->answer;
     const char *reference = finding->is_without_fault ? "without faults" : "before the first fault";
@@ -111,6 +111,17 @@ void recovery_explain(const struct run_spec *spec, const struct recovery_finding
     text_printf(text, ", against %" PRId64 " of %" PRId64 " %s",
                 answer->reference.judged - answer->reference.good, answer->reference.judged,
                 reference);
+}
+
+void recovery_explain(const struct run_spec *spec, const struct recovery_finding *finding,
+                      struct text *text)
+{
+    add_figures(spec, finding, text);
+    if (finding->answer.state == RECOVERY_UNDECIDED) {
+        text_add(text, finding->answer.until_ns > 0
+                           ? ". Raise time.limit to see whether that lasts"
+                           : ". These are too few to decide, so send more of them");
+    }
 }
 
 void recovery_describe_lag(const struct run_spec *spec, const struct recovery_finding *finding,

@@ -638,7 +638,6 @@ static void add_doubt(struct text *out, const struct run_spec *spec,
 {
     if (result->lag.state == RECOVERY_UNDECIDED && outcome_of(result, ARM_DOUBLED) == ARM_CUT) {
         text_add(out, result->lag.text);
-        text_add(out, ". These are too few to decide: send more of them, or raise time.limit");
     } else if (is_unlabelled(result)) {
         text_add(out, "the system did not recover, but the expected verdict is not confirmed. ");
         mitigation_text_add(out, spec, result);

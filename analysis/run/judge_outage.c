@@ -54,7 +54,8 @@ static void violate(struct judge *judge, const struct verdict_on_load *load)
     text_release(&message);
 }
 
-static void explain_doubt(const struct verdict_on_load *load, struct text *why)
+static void explain_doubt(const struct run_spec *spec, const struct verdict_on_load *load,
+                          struct text *why)
 {
     const struct load_outage *outage = &load->outage;
     if (outage->has_changed_page) {
@@ -66,6 +67,9 @@ static void explain_doubt(const struct verdict_on_load *load, struct text *why)
         text_printf(
             why, "the load '%s' kept getting HTTP 429, which may be a rate limit. Lower its rate",
             load->name);
+    } else if (outage->recovery == RECOVERY_UNDECIDED &&
+               load->finding.answer.state == RECOVERY_UNDECIDED) {
+        recovery_explain(spec, &load->finding, why);
     } else if (outage->recovery == RECOVERY_UNDECIDED) {
         text_printf(why,
                     "too few requests of the load '%s' preceded or followed the faults to show a "
@@ -124,6 +128,7 @@ bool judge_outage(struct judge *judge, const struct judge_end *end, struct run_r
         if (!outage_view_load(&judge->measures, i, &times, &load.outage)) {
             continue;
         }
+        load.finding = recovery_of_load(&terms, i);
         const enum recovery_state recovery = load.outage.recovery;
         is_hurried = is_hurried && recovery <= RECOVERY_UNDECIDED;
         if (recovery == RECOVERY_IN_TIME) {
@@ -142,10 +147,9 @@ bool judge_outage(struct judge *judge, const struct judge_end *end, struct run_r
         } else if (recovery >= RECOVERY_LATE) {
             row->comparisons++;
             is_violated = true;
-            load.finding = recovery_of_load(&terms, i);
             violate(judge, &load);
         } else if (why.length == 0) {
-            explain_doubt(&load, &why);
+            explain_doubt(spec, &load, &why);
         }
     }
     if (!is_violated && why.length == 0 && !end->has_lost_program && judge->violations.count == 0) {

@@ -22,8 +22,8 @@
 /* Fewer failures can come from a single event, such as a closed connection. */
 #define VERDICT_FAILURES_MIN 3
 /* Levels of significance, as reciprocals. The first is for an outage anywhere in a run, and allows
- * for thousands of comparisons in a campaign. The second is for requests that all failed since the
- * faults, where it only chooses between FAIL and UNKNOWN. The third is for the end of an outage. */
+ * for thousands of comparisons in a campaign. The second is for a total outage that begins with the
+ * faults, and needs no search. The third is for the end of an outage. */
 #define VERDICT_ODDS_OUTAGE 1000000
 #define VERDICT_ODDS_DEAD   1000
 #define VERDICT_ODDS_ENDED  100

@@ -126,23 +126,33 @@ int64_t calm_ns(const struct calm *calm, struct calm_span gap, int64_t success_n
     return sum_ns + (is_complete ? max_i64(gap.until_ns - gap.from_ns, 0) : 0);
 }
 
-/* A fault that lasts for the whole run is a part of the reference, and so is a mild one that lasts
- * from the warm-up on. */
-struct calm_span calm_faults(const struct calm *calm)
+/* A lasting fault is a part of the system if the reference has it too, or if it is a mild delay. */
+static bool is_background(const struct calm *calm, const struct spec_fault *fault)
+{
+    const bool is_delay =
+        fault->action == SPEC_ACTION_DELAY || fault->action == SPEC_ACTION_IO_LATENCY;
+    const bool is_mild = !can_block(fault, calm->timeout_ns);
+    return spec_fault_is_permanent(fault, is_mild ? calm->spec->warmup_ns : 0) ||
+           (fault->has_no_end && is_delay && is_mild);
+}
+
+struct calm_faults calm_faults_of(const struct calm *calm)
 {
     const struct vec *list = &calm->result->faults;
-    struct calm_span span = {INT64_MAX, calm->result->fault_total > list->count ? INT64_MAX : 0};
+    struct calm_faults faults = {.start_ns = INT64_MAX};
     for (uint32_t i = 0; i < list->count; i++) {
         const struct result_fault *injection = vec_at(list, i);
         const struct spec_fault *fault = fault_of(calm, injection);
-        const bool is_background =
-            fault != NULL && spec_fault_is_permanent(fault, calm->spec->warmup_ns) &&
-            (injection->start_ns == 0 || !can_block(fault, calm->timeout_ns));
-        if (fault == NULL || (!is_background && !is_elsewhere(fault, &calm->reach))) {
-            span.from_ns = min_i64(span.from_ns, injection->start_ns);
-            span.until_ns = max_i64(span.until_ns, end_of(calm, injection));
+        if (fault != NULL && (is_background(calm, fault) || is_elsewhere(fault, &calm->reach))) {
+            continue;
         }
+        if (faults.end_ns > 0 && injection->start_ns - faults.end_ns > VERDICT_LONG_GRACE_NS) {
+            faults.pause = (struct calm_span){faults.end_ns, injection->start_ns};
+        }
+        faults.start_ns = min_i64(faults.start_ns, injection->start_ns);
+        faults.end_ns = max_i64(faults.end_ns, end_of(calm, injection));
     }
-    span.from_ns = min_i64(span.from_ns, span.until_ns);
-    return span;
+    faults.start_ns = min_i64(faults.start_ns, faults.end_ns);
+    faults.end_ns = calm->result->fault_total > list->count ? INT64_MAX : faults.end_ns;
+    return faults;
 }

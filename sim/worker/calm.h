@@ -25,8 +25,12 @@ struct calm calm_of(const struct run_spec *spec, const struct run_result *result
 /* The part of the gap in which no fault could have blocked all requests. They last succeeded at
  * `success_ns`, under the faults that were active then. */
 int64_t calm_ns(const struct calm *calm, struct calm_span gap, int64_t success_ns);
-/* From the start of the first fault that could make any request fail, to the end of the last. Both
- * are 0 if there is none, and the end is INT64_MAX if one lasted. */
-struct calm_span calm_faults(const struct calm *calm);
+/* The faults that could make any request fail. */
+struct calm_faults {
+    int64_t start_ns;       /* of the first; 0: there is none */
+    int64_t end_ns;         /* of the last; INT64_MAX: one lasted */
+    struct calm_span pause; /* the last one between them that allows a recovery; else empty */
+};
+struct calm_faults calm_faults_of(const struct calm *calm);
 
 #endif

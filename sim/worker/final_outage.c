@@ -24,12 +24,14 @@ struct review {
     int64_t success_ns; /* the latest of any load */
     bool has_check;     /* of recovery */
     bool is_explained;  /* a load has not recovered, which explains failures behind it */
+    struct flows flows; /* the world's, up to the end of the time that the rule judges */
     /* Of the current load: */
     const struct spec_load *load;
     const struct request_flow *flow;
     struct calm calm;
     int64_t load_success_ns;
     int64_t ended_ns;  /* as PART_OUTAGE_ENDED */
+    bool is_pausing;   /* its requests fail at the end, if only for as long as they have before */
     uint32_t observed; /* bits 1 << enum part_outage */
 };
 
@@ -129,8 +131,8 @@ static bool review_stop(struct review *review, struct flow_filter filter)
                                (spec->outage != NULL && have_all_stopped) ||
                                is_checked(review, filter, have_all_stopped);
     const enum part_outage outage = is_hidden ? PART_OUTAGE_HIDDEN : PART_OUTAGE_VISIBLE;
-    if (gap_ns >= review->grace_ns && !has_criterion && (review->observed & 1U << outage) == 0 &&
-        part_outlasts(gap_ns, review->ended_ns)) {
+    const bool has_stopped = gap_ns >= review->grace_ns && part_outlasts(gap_ns, review->ended_ns);
+    if (has_stopped && !has_criterion && (review->observed & 1U << outage) == 0) {
         const struct recovery_finding finding = {.flow = review->flow, .filter = filter};
         char since[UNITS_BYTES];
         struct text text;
@@ -143,7 +145,8 @@ static bool review_stop(struct review *review, struct flow_filter filter)
         note(review, &finding, &text);
         observe(review, outage, gap_ns);
     }
-    return gap_ns >= review->grace_ns;
+    review->is_pausing |= gap_ns >= review->grace_ns;
+    return has_stopped;
 }
 
 /* The nodes of an HTTP target are interchangeable, so each must serve. */
@@ -193,21 +196,25 @@ static int64_t spikes_end_ns(const struct world *world)
     return end_ns;
 }
 
-/* False: the run has no time after its faults, or a check or a violation speaks for it. */
-static bool find_terms(const struct review *review, struct recovery_terms *terms)
+/* If the last fault leaves no time, the last pause before it is evaluated. False: there is none, or
+ * a check or a violation speaks for the run. */
+static bool find_terms(struct review *review, struct recovery_terms *terms)
 {
-    struct calm_span faults = calm_faults(&review->calm);
-    faults.until_ns = max_i64(faults.until_ns, spikes_end_ns(review->world));
-    const struct flows *flows = &review->world->flows;
-    if (review->has_check || review->result->violations.count > 0 ||
-        faults.until_ns >= flows->until_ns - review->grace_ns || lacks_node(review)) {
+    const struct calm_faults faults = calm_faults_of(&review->calm);
+    struct calm_span span = {max_i64(faults.end_ns, spikes_end_ns(review->world)),
+                             review->world->flows.until_ns};
+    span = span.from_ns < span.until_ns - review->grace_ns ? span : faults.pause;
+    if (review->has_check || review->result->violations.count > 0 || span.until_ns == 0 ||
+        lacks_node(review)) {
         return false;
     }
+    review->flows = review->world->flows;
+    review->flows.until_ns = span.until_ns;
     *terms = (struct recovery_terms){.spec = review->world->spec,
-                                     .flows = flows,
-                                     .start_ns = faults.from_ns,
-                                     .end_ns = faults.until_ns,
-                                     .due_ns = faults.until_ns + review->grace_ns,
+                                     .flows = &review->flows,
+                                     .start_ns = faults.start_ns,
+                                     .end_ns = span.from_ns,
+                                     .due_ns = span.from_ns + review->grace_ns,
                                      .relapse_ns = review->grace_ns,
                                      .ratio_millionths = UNITS_RATIO_ONE,
                                      .may_be_late = true};
@@ -229,7 +236,7 @@ static void review_ending(struct review *review, const struct recovery_terms *te
     struct recovery_count count = {0};
     for (uint32_t i = requests->count; i > 0 && count.judged < VERDICT_ENDING_REQUESTS; i--) {
         const struct flow_request *request = vec_at(requests, i - 1);
-        if (request->start_ns >= terms->due_ns && request->end_ns != FLOW_NEVER) {
+        if (request->start_ns >= terms->due_ns && request->end_ns < terms->flows->until_ns) {
             count.judged++;
             count.good += request->error == 0 ? 1 : 0;
         }
@@ -257,6 +264,11 @@ static void review_recovery(struct review *review, uint32_t index)
     const struct recovery_finding finding =
         terms.end_ns > 0 ? recovery_of_load(&terms, index) : (struct recovery_finding){0};
     if (finding.answer.state != RECOVERY_IN_TIME) {
+        terms.flows = &review->world->flows; /* it may have recovered after that pause */
+        if (review->flows.until_ns < terms.flows->until_ns &&
+            recovery_of_load(&terms, index).answer.state == RECOVERY_IN_TIME) {
+            return;
+        }
         const bool is_slow = finding.answer.slow_ns > 0;
         review->is_explained |= !is_slow;
         note_finding(review, &finding);
@@ -279,10 +291,11 @@ static void review_load(struct review *review, uint32_t index)
     review->calm = calm_of(spec, review->result, review->load);
     review->load_success_ns = flows_success_ns(review->flow, whole);
     review->observed = 0;
+    review->is_pausing = false;
     review->ended_ns = 0;
     if (review_stops(review)) {
         review->is_explained = true;
-    } else {
+    } else if (!review->is_pausing) {
         review_recovery(review, index);
     }
     if (review->ended_ns > 0) {
@@ -298,10 +311,13 @@ static void review_nodes(struct review *review)
     if (review->is_explained || !find_terms(review, &terms) || terms.end_ns == 0) {
         return;
     }
+    struct recovery_terms to_the_end = terms;
+    to_the_end.flows = &world->flows;
     for (uint32_t i = world->spec->load_count; i < world->flows.count; i++) {
         const struct request_flow *flow = flows_at(&world->flows, i);
         const struct recovery_finding finding = recovery_of_nodes(&terms, flow);
-        if (finding.answer.state == RECOVERY_IN_TIME) {
+        if (finding.answer.state == RECOVERY_IN_TIME ||
+            recovery_of_nodes(&to_the_end, flow).answer.state == RECOVERY_IN_TIME) {
             continue;
         }
         note_finding(review, &finding);

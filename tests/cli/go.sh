@@ -12,6 +12,7 @@ system:
   nodes: 2
   options: {command: [./runtime], arguments: {n2: serve}, environment: {PEER: n2}, protocol: none}
 load: {all: {rate: 1/s}}
+accept: [untested-load]
 checks: [{always: {invariant: process.runs}}]
 END
 

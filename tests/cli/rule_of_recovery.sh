@@ -22,6 +22,12 @@ expect_outcome 0 "$unseen | not" -- flaky --set 'thresholds={success: ["rate > 5
 expect_outcome 3 '[claims("untested").name] == ["untested-load: users"]' -- flaky
 expect 3 -- flaky --set 'thresholds={latency: ["p(50) < 100ms"]}'
 expect_outcome 0 "$unseen" -- flaky --set system.options.later=0
+# Neither a last fault that leaves no time nor a mild one that lasts hides the failures.
+crash='{name: crash, kind: NodeChaos, action: kill, at: 10s, duration: 1s}'
+again="faults=[$crash, {name: again, kind: NodeChaos, action: kill, at: 38s, duration: 1s}]"
+expect 3 -- flaky --set "$again"
+expect 0 -- flaky --set "$again" --set system.options.later=0
+expect 3 -- flaky --set "faults=[$crash, {name: lag, kind: NetworkChaos, action: delay, delay: {latency: 1ms}, clients: true, at: 12s, duration: forever}]"
 
 # Retries hide a dead replica from every threshold. Only `accept` tolerates it, and it needs a new run under a check.
 hidden=(--set system.nodes=2 --set system.options.later=1000
@@ -36,7 +42,12 @@ expect 3 -- flaky "${hidden[@]}" --set time.limit=20s
 
 # A load that grows beyond the capacity is not the fault's doing. A retry storm is, although its few successes are fast.
 server=(--set system.model=server --set 'system.options={serviceTime: 10ms}' --set faults.crash.action=pause)
-expect 0 -- flaky "${server[@]}" --set system.options.queueLimit=10 --set 'load.more={rate: 100/s, startTime: 11s}'
+expect 0 -- flaky "${server[@]}" --set system.options.queueLimit=10 --set 'load={users: {rate: 30/s}, more: {rate: 100/s, startTime: 11s}}'
 expect 3 -- flaky "${server[@]}" --set load.users.rate=80/s --set faults.crash.duration=5s \
     --set 'client={timeout: 1s, deadline: none, retry: {maxAttempts: 4}}'
+# A backlog keeps responses slow for 45 s. A run that ends earlier cannot tell that from a lasting failure.
+backlog=("${server[@]}" "${check[@]}" --set system.options.serviceLaw=deterministic --set load.users.rate=90/s
+    --set faults.crash.duration=5s --set 'client={timeout: 10s, deadline: none}')
+expect 3 -- flaky "${backlog[@]}"
+expect 0 -- flaky "${backlog[@]}" --set time.limit=100s
 finish

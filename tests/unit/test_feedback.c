@@ -250,8 +250,9 @@ TEST(feedback, thresholds_apply_to_their_hop)
         {"'failures{from:users,to:api}': ['rate < 80%']", 0.72, EXIT_HELD},
         {"'abandoned{from:api,to:db}': ['count < 10']", 6080, EXIT_THRESHOLD},
         {"'in-flight{from:api,to:db}': ['max < 100']", 160, EXIT_THRESHOLD},
-        {"'latency{from:api,to:db}': ['avg < 3ms']", 2e6, EXIT_HELD},
-        {"'latency{from:api,to:db}': ['med < 3ms']", 1e6, EXIT_HELD},
+        /* Most requests of this hop were abandoned, so its responses cannot meet a limit. */
+        {"'latency{from:api,to:db}': ['avg < 3ms']", 2e6, EXIT_UNKNOWN},
+        {"'latency{from:api,to:db}': ['med < 3ms']", 1e6, EXIT_UNKNOWN},
         {"'latency{from:api,to:db}': ['p(99) < 3ms']", 9e6, EXIT_THRESHOLD},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {

@@ -215,7 +215,7 @@ TEST(measure, what_is_not_asked_for_is_not_active)
     measures_init(&measures);
     kv_history_init(&history);
     measures_begin(&measures, &spec, nodes, &history);
-    CHECK_EQUAL(measures.active_count, 4);
+    CHECK_EQUAL(measures.active_count, 5);
     CHECK(!measures.needs_history);
     kv_history_release(&history);
     measures_release(&measures);

@@ -121,6 +121,14 @@ TEST(recovery_rule, a_relapse_must_last)
     CHECK(!recovery_rule(&question).is_outright);
 }
 
+TEST(recovery_rule, outages_that_recur_have_not_ended)
+{
+    start();
+    fail((struct range){1500, 1550, 1});
+    CHECK_EQUAL(fail((struct range){1650, 1700, 1}), RECOVERY_LATE);
+    CHECK_EQUAL(fail((struct range){1800, 1850, 1}), RECOVERY_NEVER);
+}
+
 TEST(recovery_rule, few_successes_do_not_end_a_partial_outage)
 {
     start();
