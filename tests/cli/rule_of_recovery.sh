@@ -42,7 +42,8 @@ expect 3 -- flaky "${hidden[@]}" --set time.limit=20s
 
 # A load that grows beyond the capacity is not the fault's doing. A retry storm is, although its few successes are fast.
 server=(--set system.model=server --set 'system.options={serviceTime: 10ms}' --set faults.crash.action=pause)
-expect 0 -- flaky "${server[@]}" --set system.options.queueLimit=10 --set 'load={users: {rate: 30/s}, more: {rate: 100/s, startTime: 11s}}'
+expect 0 -- flaky "${server[@]}" --set system.options.queueLimit=10 --set system.options.uses=time \
+    --set 'load={users: {rate: 30/s}, more: {rate: 100/s, startTime: 11s}}'
 expect 3 -- flaky "${server[@]}" --set load.users.rate=80/s --set faults.crash.duration=5s \
     --set 'client={timeout: 1s, deadline: none, retry: {maxAttempts: 4}}'
 # A backlog keeps responses slow for 45 s. A run that ends earlier cannot tell that from a lasting failure.
