@@ -86,7 +86,9 @@ class Plan:
         if earlier and earlier.key == key and not earlier.failures:
             return dataclasses.replace(earlier, is_resumed=True)
         self.records.save(items.Result(item.name, key, failures=['interrupted']))
-        timeout_s = self.option.timeout or (12 * 3600 if item.tier == 'soak' else 600 + 10 * item.seconds)
+        # The recorded time of the lints holds only with their stamps.
+        is_open_ended = item.tier == 'soak' or item.name == 'tidy/lints'
+        timeout_s = self.option.timeout or (12 * 3600 if is_open_ended else 600 + 10 * item.seconds)
         with open(self.records.directory / 'lock', 'w') as lock:
             fcntl.flock(lock, fcntl.LOCK_EX if item.is_alone else fcntl.LOCK_SH)
             result = items.run(item, self.records.path(item.name, '.log'), timeout_s)
