@@ -84,7 +84,7 @@ uint32_t recovery_unseen_percent(int64_t judged, struct recovery_count reference
                                  int64_t ratio_millionths)
 {
     const struct recovery_count required = scaled(reference, ratio_millionths);
-    uint32_t low = VERDICT_MARGIN_MILLIONTHS * 100 / MILLION;
+    uint32_t low = VERDICT_MARGIN_MILLIONTHS / (MILLION / 100);
     uint32_t high = 100;
     while (low < high) {
         const uint32_t percent = (low + high) / 2;

@@ -35,7 +35,7 @@ static struct settings {
     int64_t members;      /* the number of their addresses */
     const char *route;    /* round-robin, first, or evict: a member that failed becomes a standby */
     int64_t pool;         /* connections to each member, which are used in turn */
-    int64_t stuck;        /* so many of them are never opened again after a failure */
+    int64_t stuck;        /* the number that is never opened again after a failure */
     const char *symptom;  /* error, slow, hang, redirect, crash or unhealthy */
     const char *trigger;  /* of the symptom: start, restart (after a kill) or reconnect */
     int64_t onset_ms;     /* from the trigger to the symptom */
