@@ -111,6 +111,9 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
         text_release(&doubts);
         return fail(&err);
     }
+    if (result->verdict == VERDICT_PASS && judged.has_crossing && arguments->crossed.length > 0) {
+        judged.doubt[0] = '\0'; /* as in `run`, a crossed threshold outranks a doubt */
+    }
     const enum verdict decided = judged.doubt[0] != '\0' ? VERDICT_UNKNOWN : result->verdict;
     const char *verdict = is_whole ? verdict_name(decided) : "stopped";
     const char *reason = judged.doubt[0] != '\0' ? judged.doubt : result->reason;
