@@ -157,6 +157,17 @@ static struct recovery_finding compare(const struct recovery_terms *terms,
         question.reference.until_ns = other->until_ns;
         finding.answer = ask(terms, question);
         finding.is_without_fault = true;
+        question.is_screening = true;
+        const struct recovery_answer hint = ask(terms, question);
+        /* Failures that the run without faults lacks entirely are no pass, even if they are few. */
+        if (answer->state == RECOVERY_IN_TIME && hint.state == RECOVERY_NEVER &&
+            !terms->may_be_late && hint.slow_ns == 0 &&
+            terms->ratio_millionths == UNITS_RATIO_ONE &&
+            hint.reference.good == hint.reference.judged &&
+            recovery_is_worse(hint.outage, hint.reference, VERDICT_ODDS_ENDED)) {
+            finding.answer = hint;
+            finding.answer.state = RECOVERY_UNDECIDED;
+        }
     }
     return finding;
 }
