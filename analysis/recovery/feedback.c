@@ -195,23 +195,6 @@ static void add_utilization(struct run_result *result, uint32_t index, struct pe
     }
 }
 
-/* A backlog that approaches a new steady level shrinks ever more slowly. */
-bool feedback_is_draining(const struct run_result *run, int64_t since_ns)
-{
-    const int64_t quarter_ns = (run->sim_ns - since_ns) / 4;
-    double backlog[3] = {0};
-    for (uint32_t i = 0; i < run->hops.count; i++) {
-        for (int64_t k = 0; k < 3; k++) {
-            const int64_t from_ns = since_ns + ((k + 1) * quarter_ns);
-            backlog[k] +=
-                fmax(sums_of(run, i, (struct period){from_ns, from_ns + quarter_ns}).in_flight, 0);
-        }
-    }
-    return backlog[2] > 1 && backlog[1] > (GROWTH * backlog[2]) + 1 &&
-           backlog[0] > (GROWTH * backlog[1]) + 1 &&
-           backlog[0] * backlog[2] < backlog[1] * backlog[1];
-}
-
 void feedback_measure(const struct run_spec *spec, struct run_result *result)
 {
     const struct result_arm *arm = result_arm_find(result, ARM_DOUBLED);

@@ -30,8 +30,5 @@
 
 /* `result` has its arms and time series. It gets no metrics if it recovered or has no hops. */
 void feedback_measure(const struct run_spec *spec, struct run_result *result);
-/* True if the requests that programs still work on decrease steadily, from `since_ns` to the end.
- */
-bool feedback_is_draining(const struct run_result *run, int64_t since_ns);
 
 #endif

@@ -17,7 +17,6 @@
 
 #include "analysis/measure/metrics.h"
 #include "analysis/measure/recovery_rule.h"
-#include "analysis/recovery/feedback.h"
 #include "analysis/recovery/mitigation_text.h"
 #include "analysis/recovery/trigger.h"
 #include "sim/base/base.h"
@@ -390,9 +389,6 @@ void metastability_add_arm(const struct run_spec *spec, enum run_arm arm,
     }
     if (arm == ARM_DOUBLED) {
         result->lag = run->lag;
-        if (made->outcome == ARM_STUCK && feedback_is_draining(run, made->since_ns)) {
-            result->lag.state = RECOVERY_LATE;
-        }
     }
 }
 
@@ -440,9 +436,6 @@ bool metastability_has_probe(const struct run_spec *spec, const struct run_resul
     const struct result_arm *stuck = result_arm_find(result, ARM_DOUBLED);
     const enum spec_probe probe = spec->metastability.probe;
     ASSERT(stuck != NULL);
-    if (result->lag.state == RECOVERY_LATE) {
-        return false; /* a mitigation would get the credit for a backlog that drains by itself */
-    }
     if (probe == SPEC_PROBE_RETRIES_OFF && has_programs(spec)) {
         return stuck->attempts > stuck->offered;
     }
