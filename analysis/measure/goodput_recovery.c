@@ -14,14 +14,13 @@
 #include "sim/base/units.h"
 #include "sim/spec/judging.h"
 #include "sim/base/order.h"
+#include "sim/spec/verdict.h"
 
 #include <inttypes.h>
 #include <string.h>
 
 #define MILLION           1000000
 #define PER_1000S         INT64_C(1000000000000) /* ns */
-#define EVIDENCE_MIN      10 /* operations that a span needs to show a drop in goodput */
-#define EVIDENCE_IDLE     3  /* failures among them that are tolerated */
 #define DEVIATIONS2       16 /* square of the standard deviations that count as noise */
 #define NOISE_DEVIATIONS2 9
 
@@ -179,11 +178,11 @@ static bool is_lost(struct search *search, int64_t at, int64_t *since)
 {
     struct span *span = &search->lost;
     roll(search->metrics, span, at, max_i64(span->until, at + search->length));
-    while (span->sum.judged < EVIDENCE_MIN && span->until < search->last) {
+    while (span->sum.judged < VERDICT_REQUESTS_MIN && span->until < search->last) {
         roll(search->metrics, span, at, span->until + 1);
     }
-    if (span->sum.judged < EVIDENCE_MIN ||
-        (is_in_time(search, span->sum.good + EVIDENCE_IDLE, span->sum.judged) &&
+    if (span->sum.judged < VERDICT_REQUESTS_MIN ||
+        (is_in_time(search, span->sum.good + VERDICT_FAILURES_MIN, span->sum.judged) &&
          !is_short(search, span))) {
         return false;
     }
@@ -456,12 +455,19 @@ struct goodput_recovery goodput_recovery_judge(const struct metrics *metrics,
     struct goodput_recovery recovery = judge_against(metrics, question, spec->warmup_ns, quiet_ns);
     if (lacks_baseline(&recovery) && is_random(spec, faults.first_name, false)) {
         const int64_t safe_ns = quiet_ns - longest_timeout_ns(spec);
-        const bool is_scant = safe_ns <= spec->warmup_ns || recovery.before.asked < EVIDENCE_MIN;
+        const bool is_scant =
+            safe_ns <= spec->warmup_ns || recovery.before.asked < VERDICT_REQUESTS_MIN;
         const struct goodput_recovery wider =
             judge_against(metrics, question, spec->warmup_ns / 2,
                           max_i64(safe_ns, min_i64(spec->warmup_ns, quiet_ns)));
         recovery.is_early_by_chance = is_scant;
         recovery = lacks_baseline(&wider) ? recovery : wider;
+    }
+    if (recovery.state == GOODPUT_RECOVERY_ILL) { /* slow requests may have met the fault */
+        const struct goodput_recovery earlier =
+            judge_against(metrics, question, spec->warmup_ns, quiet_ns - VERDICT_GRACE_NS);
+        const bool is_usable = !lacks_baseline(&earlier) && quiet_ns > 2 * VERDICT_GRACE_NS;
+        recovery = is_usable ? earlier : recovery;
     }
     if (recovery.state == GOODPUT_RECOVERY_REACHED ||
         (recovery.state == GOODPUT_RECOVERY_LATE && question->within_ns == 0)) {

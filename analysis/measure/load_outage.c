@@ -6,12 +6,10 @@
 #include "sim/spec/status.h"
 #include "sim/spec/verdict.h"
 
-#define BASELINE_MIN        10 /* requests */
-#define SERIES_GAP_MIN      2  /* successes between two failures of a series */
+#define SERIES_GAP_MIN      2 /* successes between two failures of a series */
 #define SERIES_GAP_MAX      50
 #define SERIES_SIGNIFICANCE 10000 /* as a reciprocal; a run has many series */
 #define TAIL_MIN            3     /* successes that show the end of a series */
-#define KIND_DOWN_MIN       5     /* requests that show the outage of one kind */
 
 /* The requests of one kind, or all of them. */
 struct stream {
@@ -75,7 +73,7 @@ static int64_t baseline_start(const struct stream *stream)
     }
     const uint32_t lowest = first_success < stream->count ? first_success : 0;
     int64_t from_ns = stream->times->start_ns / 2;
-    for (uint32_t i = stream->count, seen = 0; i > lowest && seen < BASELINE_MIN; i--) {
+    for (uint32_t i = stream->count, seen = 0; i > lowest && seen < VERDICT_REQUESTS_MIN; i--) {
         if (is_before(stream, &stream->requests[i - 1])) {
             from_ns = min_i64(from_ns, stream->requests[i - 1].start_ns);
             seen++;
@@ -114,8 +112,9 @@ static struct stream stream_of_kind(const struct stream *all, uint32_t kind)
 static bool has_baseline(const struct stream *stream)
 {
     const struct recovery_count baseline = stream->baseline;
-    return stream->times->may_be_early ? baseline.good > 0 && baseline.judged >= BASELINE_MIN
-                                       : baseline.judged > 0;
+    return stream->times->may_be_early
+               ? baseline.good > 0 && baseline.judged >= VERDICT_REQUESTS_MIN
+               : baseline.judged > 0;
 }
 
 static int64_t usual_failures(const struct stream *stream)
@@ -279,7 +278,7 @@ static bool is_down(const struct stream *all)
         struct load_outage counted = {0};
         stream.kind = kind;
         count_away(&stream, &counted);
-        if (counted.away >= (kind == all->kind_count ? 1 : KIND_DOWN_MIN) &&
+        if (counted.away >= (kind == all->kind_count ? 1 : VERDICT_KIND_FAILURES_MIN) &&
             10 * counted.away_failed >= 9 * counted.away) {
             return true;
         }

@@ -99,10 +99,12 @@ static bool review_load(const struct measure *measure, uint32_t load,
     const bool has_changed_page =
         finding.answer.state >= RECOVERY_LATE && finding.answer.error == SPEC_HTTP_CHANGED_CONTENT;
     const int64_t patience_ns = min_i64(own->client.timeout_ns, times->due_ns - times->end_ns);
+    const struct request_flow *flow =
+        finding.flow != NULL ? recovery_twin(terms.flows, finding.flow) : NULL;
     struct vec requests;
     vec_init(&requests, sizeof(struct flow_request), UINT32_MAX);
-    for (uint32_t i = 0; finding.flow != NULL && i < finding.flow->requests.count; i++) {
-        struct flow_request request = *(struct flow_request *)vec_at(&finding.flow->requests, i);
+    for (uint32_t i = 0; flow != NULL && i < flow->requests.count; i++) {
+        struct flow_request request = *(struct flow_request *)vec_at(&flow->requests, i);
         const bool is_open = request.end_ns >= terms.flows->until_ns;
         if (is_open) {
             request.end_ns = times->limit_ns;

@@ -49,9 +49,7 @@ static bool has_varying_load(const struct run_spec *spec)
     return false;
 }
 
-/* The flow with the same ends in another run. It is empty if that run lacks it. */
-static const struct request_flow *twin_in(const struct flows *flows,
-                                          const struct request_flow *flow)
+const struct request_flow *recovery_twin(const struct flows *flows, const struct request_flow *flow)
 {
     static const struct request_flow none;
     for (uint32_t i = 0; i < flows->count; i++) {
@@ -71,24 +69,103 @@ static bool is_accepted(const struct recovery_terms *terms, const struct recover
     return terms->is_check && spec_accepts(terms->spec, word, subject.name);
 }
 
-/* The scenario sets no deadline for latency and silence. A cold cache or a backoff may explain them
- * until squall's own has passed. */
-static struct recovery_finding with_patience(const struct recovery_terms *terms,
-                                             struct recovery_finding finding)
-{
-    if (terms->is_check && finding.answer.state == RECOVERY_NEVER &&
-        terms->flows->until_ns - terms->end_ns < VERDICT_WITHIN_NS) {
-        finding.answer.state = RECOVERY_UNDECIDED;
-    }
-    return finding;
-}
-
 static void keep_worse(struct recovery_finding *worst, struct recovery_finding other)
 {
     if (other.answer.state != worst->answer.state
             ? other.answer.state > worst->answer.state
             : other.answer.until_ns > worst->answer.until_ns) {
         *worst = other;
+    }
+}
+
+/* ------------------------------------------------------------------------------------ patience */
+
+int64_t recovery_loads_end_ns(const struct recovery_terms *terms)
+{
+    int64_t end_ns = 0;
+    for (uint32_t i = 0; i < terms->spec->load_count; i++) {
+        end_ns = max_i64(end_ns, spec_load_end(&terms->spec->loads[i]));
+    }
+    return min_i64(end_ns > terms->end_ns ? end_ns : INT64_MAX, terms->flows->until_ns);
+}
+
+/* The milliseconds that all requests together have waited in a period, in programs or clients. */
+static int64_t waited_ms(const struct recovery_terms *terms, struct recovery_span span)
+{
+    const struct vec *backlog = &terms->flows->backlog;
+    int64_t sum_ms = 0;
+    for (int64_t at = span.from_ns / NS_PER_S; at < span.until_ns / NS_PER_S && at < backlog->count;
+         at++) {
+        sum_ms += INT64_C(1000) * *(uint32_t *)vec_at(backlog, (uint32_t)at);
+    }
+    for (uint32_t i = 0; i < terms->spec->load_count && i < terms->flows->count; i++) {
+        const struct request_flow *flow = vec_at(&terms->flows->items, i);
+        for (uint32_t k = 0; k < flow->requests.count; k++) {
+            const struct flow_request *request = vec_at(&flow->requests, k);
+            sum_ms += max_i64(min_i64(request->end_ns, span.until_ns) -
+                                  max_i64(request->start_ns, span.from_ns),
+                              0) /
+                      NS_PER_MS;
+        }
+    }
+    return sum_ms;
+}
+
+/* The last three quarters of the time count. A backlog that approaches a new steady level shrinks
+ * ever more slowly. */
+bool recovery_is_draining(const struct recovery_terms *terms)
+{
+    const int64_t quarter_s = (recovery_loads_end_ns(terms) - terms->end_ns) / 4 / NS_PER_S;
+    int64_t sums_ms[3];
+    for (int64_t i = 0; i < 3; i++) {
+        const int64_t from_ns = terms->end_ns + ((i + 1) * quarter_s * NS_PER_S);
+        sums_ms[i] =
+            waited_ms(terms, (struct recovery_span){.from_ns = from_ns,
+                                                    .until_ns = from_ns + (quarter_s * NS_PER_S)});
+    }
+    const int64_t earlier_ms = sums_ms[0] - sums_ms[1];
+    const int64_t later_ms = sums_ms[1] - sums_ms[2];
+    return min_i64(earlier_ms, later_ms) >
+               max_i64(sums_ms[2] / VERDICT_MILD_ONE_IN, 1000 * quarter_s) &&
+           VERDICT_UNUSUAL_FACTOR * later_ms > earlier_ms;
+}
+
+typedef struct recovery_finding review_fn(const struct recovery_terms *terms,
+                                          const struct request_flow *flow);
+
+/* The scenario sets a deadline only for the failures of a load, and only if it checks the recovery.
+ * A cold cache, a backoff or a backlog may explain any other finding until squall's own has passed.
+ * Longer runs decide what is still open, as long as there is traffic to observe. */
+static struct recovery_finding observe(struct recovery_terms terms, const struct request_flow *flow,
+                                       review_fn *review)
+{
+    const bool is_load = flow->role == FLOW_LOAD;
+    for (;;) {
+        struct recovery_finding finding = review(&terms, recovery_twin(terms.flows, flow));
+        struct recovery_answer *answer = &finding.answer;
+        const struct flows *flows = terms.flows;
+        const int64_t until_ns =
+            finding.is_silent ? answer->until_ns + NS_PER_S
+            : is_load ? min_i64(spec_load_end(&terms.spec->loads[flow->caller]), flows->until_ns)
+                      : recovery_loads_end_ns(&terms);
+        const int64_t observed_ns = until_ns - terms.end_ns;
+        const bool has_deadline = is_load && !terms.may_be_late && answer->slow_ns == 0;
+        if (answer->state == RECOVERY_NEVER && !has_deadline &&
+            (observed_ns < VERDICT_WITHIN_NS || until_ns < terms.due_ns ||
+             recovery_is_draining(&terms))) {
+            answer->state = RECOVERY_UNDECIDED;
+        }
+        if (answer->state != RECOVERY_UNDECIDED || terms.is_measurement || flows->longer == NULL ||
+            until_ns < flows->until_ns || (has_deadline && until_ns < terms.due_ns)) {
+            return finding;
+        }
+        terms.flows = flows->longer(flows->context,
+                                    terms.end_ns + (observed_ns < VERDICT_WITHIN_NS
+                                                        ? VERDICT_WITHIN_NS + VERDICT_STABLE_NS
+                                                        : VERDICT_LONGER_FACTOR * observed_ns));
+        if (terms.flows == NULL) {
+            return finding;
+        }
     }
 }
 
@@ -150,7 +227,7 @@ static struct recovery_finding compare(const struct recovery_terms *terms,
                                            : answer->is_outright && !is_varying);
     const struct flows *other = is_clear ? NULL : terms->flows->reference(terms->flows->context);
     if (other != NULL) {
-        question.reference.requests = &twin_in(other, flow)->requests;
+        question.reference.requests = &recovery_twin(other, flow)->requests;
         if (is_varying) {
             question.reference.from_ns = max_i64(terms->end_ns, ask(terms, screening).from_ns);
         }
@@ -159,9 +236,10 @@ static struct recovery_finding compare(const struct recovery_terms *terms,
         finding.is_without_fault = true;
         question.is_screening = true;
         const struct recovery_answer hint = ask(terms, question);
-        /* Failures that the run without faults lacks entirely are no pass, even if they are few. */
+        /* Failures that the run without faults lacks entirely need a longer look if they are few.
+         */
         if (answer->state == RECOVERY_IN_TIME && hint.state == RECOVERY_NEVER &&
-            !terms->may_be_late && hint.slow_ns == 0 &&
+
             terms->ratio_millionths == UNITS_RATIO_ONE &&
             hint.reference.good == hint.reference.judged &&
             recovery_is_worse(hint.outage, hint.reference, VERDICT_ODDS_ENDED)) {
@@ -240,18 +318,15 @@ static struct recovery_finding compare_kinds(const struct recovery_terms *terms,
                : all;
 }
 
-struct recovery_finding recovery_of_load(const struct recovery_terms *terms, uint32_t load)
+static struct recovery_finding review_load(const struct recovery_terms *terms,
+                                           const struct request_flow *flow)
 {
     const struct run_spec *spec = terms->spec;
-    struct recovery_finding finding = {.filter = whole};
-    if (terms->flows == NULL || load >= terms->flows->count || !recovery_judges_load(spec, load)) {
-        return finding;
-    }
-    const struct request_flow *flow = vec_at(&terms->flows->items, load);
+    struct recovery_finding finding = {.flow = flow, .filter = whole};
     const struct signs signs = signs_of(terms, flow);
-    const uint32_t kind_count = signs.has_kinds ? recovery_kind_count(&spec->loads[load]) : 0;
+    const uint32_t kind_count =
+        signs.has_kinds ? recovery_kind_count(&spec->loads[flow->caller]) : 0;
     struct recovery_question question = question_of(terms, flow, whole);
-    finding.flow = flow;
     if (is_accepted(terms, &finding)) {
         return finding;
     }
@@ -262,10 +337,17 @@ struct recovery_finding recovery_of_load(const struct recovery_terms *terms, uin
         !is_changed(spec, false)) {
         question.is_about_latency = true;
         question.relapse_ns = max_i64(question.relapse_ns, VERDICT_LONG_GRACE_NS);
-        keep_worse(&finding,
-                   with_patience(terms, compare_kinds(terms, flow, question, kind_count)));
+        keep_worse(&finding, compare_kinds(terms, flow, question, kind_count));
     }
     return finding;
+}
+
+struct recovery_finding recovery_of_load(const struct recovery_terms *terms, uint32_t load)
+{
+    return terms->flows != NULL && load < terms->flows->count &&
+                   recovery_judges_load(terms->spec, load)
+               ? observe(*terms, vec_at(&terms->flows->items, load), review_load)
+               : (struct recovery_finding){.filter = whole};
 }
 
 /* A suspicion would lead to the run without faults, which has as many requests as this one. */
@@ -344,111 +426,9 @@ static struct recovery_finding review_node(const struct recovery_terms *terms,
     own.may_be_late = true;
     const struct recovery_finding finding =
         compare(&own, flow, question_of(&own, flow, (struct flow_filter){FLOW_NODE, node}));
-    return finding.answer.state == RECOVERY_NEVER && !has_successor(terms, flow)
+    return finding.answer.state != RECOVERY_IN_TIME && !has_successor(terms, flow)
                ? finding
                : (struct recovery_finding){0};
-}
-
-/* ---------------------------------------------------------------------------------------- hops */
-
-struct seconds {
-    int64_t from;
-    int64_t until;
-};
-
-struct pulse {
-    int64_t messages;
-    int64_t longest_pause_s;
-    int64_t last_pause_s;
-};
-
-static struct pulse pulse_of(const struct request_flow *flow, struct seconds span)
-{
-    struct pulse pulse = {0};
-    for (int64_t at = span.from; at < span.until; at++) {
-        const uint32_t count =
-            at < flow->messages.count ? *(uint32_t *)vec_at(&flow->messages, (uint32_t)at) : 0;
-        pulse.messages += count;
-        pulse.last_pause_s = count > 0 ? 0 : pulse.last_pause_s + 1;
-        pulse.longest_pause_s = max_i64(pulse.longest_pause_s, pulse.last_pause_s);
-    }
-    return pulse;
-}
-
-static bool is_unusual(struct seconds silence, struct pulse usual)
-{
-    return usual.messages > 0 &&
-           silence.until - silence.from >= VERDICT_SILENCE_FACTOR * (usual.longest_pause_s + 1);
-}
-
-/* True if hops to the same port that share an end with this one took over most of its traffic. The
- * gain of a much busier hop can be noise. */
-static bool has_moved(const struct flows *flows, const struct flows *usual,
-                      const struct request_flow *flow, struct seconds silence)
-{
-    int64_t gain = 0;
-    for (uint32_t i = 0; i < flows->count; i++) {
-        const struct request_flow *other = vec_at(&flows->items, i);
-        if (other->role == FLOW_HOP && other->port == flow->port &&
-            (other->caller == flow->caller || other->callee == flow->callee ||
-             other->callee == flow->caller)) {
-            const int64_t before = pulse_of(twin_in(usual, other), silence).messages;
-            const int64_t after = pulse_of(other, silence).messages;
-            gain += VERDICT_HEALTHY_PERCENT * after > 100 * before ? after - before : 0;
-        }
-    }
-    return 2 * gain >= pulse_of(twin_in(usual, flow), silence).messages;
-}
-
-/* The instant since which a node of the group has been running. */
-static int64_t group_up_ns(const struct recovery_terms *terms, uint32_t index)
-{
-    const struct spec_group *group = &terms->spec->groups[index];
-    int64_t up_ns = FLOW_NEVER;
-    for (uint32_t i = 0; i < group->count; i++) {
-        up_ns = min_i64(up_ns, terms->flows->up_since_ns[group->first + i]);
-    }
-    return up_ns;
-}
-
-/* A hop may carry nothing but the work of the loads. */
-static int64_t loads_end_ns(const struct recovery_terms *terms)
-{
-    int64_t end_ns = 0;
-    for (uint32_t i = 0; i < terms->spec->load_count; i++) {
-        end_ns = max_i64(end_ns, spec_load_end(&terms->spec->loads[i]));
-    }
-    return end_ns > terms->end_ns ? min_i64(end_ns, terms->flows->until_ns)
-                                  : terms->flows->until_ns;
-}
-
-/* Only the run without faults tells a hop that they broke from one that fell silent by itself. */
-static struct recovery_finding review_silence(const struct recovery_terms *terms,
-                                              const struct request_flow *flow)
-{
-    const int64_t up_ns =
-        max_i64(group_up_ns(terms, flow->caller), group_up_ns(terms, flow->callee));
-    const struct seconds run = {0, loads_end_ns(terms) / NS_PER_S};
-    const int64_t since_s = run.until - pulse_of(flow, run).last_pause_s;
-    const struct seconds silence = {max_i64(since_s, max_i64(terms->end_ns, up_ns) / NS_PER_S),
-                                    run.until};
-    const struct pulse before = pulse_of(flow, (struct seconds){0, terms->start_ns / NS_PER_S + 1});
-    if (silence.until - silence.from < VERDICT_LONG_GRACE_NS / NS_PER_S ||
-        !is_unusual(silence, before)) {
-        return (struct recovery_finding){0};
-    }
-    const struct flows *usual = terms->flows->reference(terms->flows->context);
-    if (usual != NULL && (!is_unusual(silence, pulse_of(twin_in(usual, flow), run)) ||
-                          has_moved(terms->flows, usual, flow, silence))) {
-        return (struct recovery_finding){0};
-    }
-    return (struct recovery_finding){{.state = usual != NULL ? RECOVERY_NEVER : RECOVERY_UNDECIDED,
-                                      .from_ns = since_s * NS_PER_S,
-                                      .until_ns = run.until * NS_PER_S},
-                                     flow,
-                                     whole,
-                                     .is_silent = true,
-                                     .is_without_fault = usual != NULL};
 }
 
 /* ------------------------------------------------------------------------------------ the run */
@@ -457,10 +437,29 @@ static void keep_hidden(const struct recovery_terms *terms, struct recovery_find
                         struct recovery_finding finding)
 {
     if (finding.answer.state != RECOVERY_IN_TIME && !is_accepted(terms, &finding)) {
-        const bool had_time = terms->flows->until_ns >= terms->due_ns;
-        finding.answer.state = had_time ? finding.answer.state : RECOVERY_UNDECIDED;
         keep_worse(worst, finding);
     }
+}
+
+static struct recovery_finding review_ends(const struct recovery_terms *terms,
+                                           const struct request_flow *flow)
+{
+    const struct spec_group *callee = &terms->spec->groups[flow->callee];
+    const bool has_failed = signs_of(terms, flow).has_failed;
+    struct recovery_finding worst = {0};
+    for (uint32_t i = 0; i < callee->count && has_failed; i++) {
+        keep_hidden(terms, &worst, review_node(terms, flow, callee->first + i));
+    }
+    if (flow->role == FLOW_HOP) {
+        const struct spec_group *caller = &terms->spec->groups[flow->caller];
+        keep_hidden(terms, &worst, recovery_of_silence(terms, flow, whole));
+        for (uint32_t i = 0; i < caller->count && caller->count > 1; i++) {
+            keep_hidden(terms, &worst,
+                        recovery_of_silence(terms, flow,
+                                            (struct flow_filter){FLOW_NODE, caller->first + i}));
+        }
+    }
+    return worst;
 }
 
 struct recovery_finding recovery_of_nodes(const struct recovery_terms *terms,
@@ -472,17 +471,9 @@ struct recovery_finding recovery_of_nodes(const struct recovery_terms *terms,
     }
     for (uint32_t i = terms->spec->load_count; i < terms->flows->count; i++) {
         const struct request_flow *own = vec_at(&terms->flows->items, i);
-        const struct spec_group *group = &terms->spec->groups[own->callee];
-        if ((flow != NULL && own != flow) ||
-            (own->role != FLOW_HOP && !recovery_judges_load(terms->spec, own->caller))) {
-            continue;
-        }
-        const bool has_failed = signs_of(terms, own).has_failed;
-        for (uint32_t k = 0; k < group->count && has_failed; k++) {
-            keep_hidden(terms, &worst, review_node(terms, own, group->first + k));
-        }
-        if (own->role == FLOW_HOP) {
-            keep_hidden(terms, &worst, with_patience(terms, review_silence(terms, own)));
+        if ((flow == NULL || own == flow) &&
+            (own->role == FLOW_HOP || recovery_judges_load(terms->spec, own->caller))) {
+            keep_worse(&worst, observe(*terms, own, review_ends));
         }
     }
     return worst;

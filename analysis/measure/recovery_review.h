@@ -4,7 +4,8 @@
  * to each node, and to each steady hop. Every mode calls these functions with its own terms.
  *
  * The reference is the time before the first fault. If that leaves a suspicion, the whole run of
- * the same seed without faults replaces it. */
+ * the same seed without faults replaces it. If the run ends before the answer is clear, a longer
+ * run with the same course decides. */
 #ifndef SQUALL_ANALYSIS_RECOVERY_REVIEW_H
 #define SQUALL_ANALYSIS_RECOVERY_REVIEW_H
 
@@ -35,6 +36,7 @@ struct recovery_finding {
     const struct request_flow *flow;
     struct flow_filter filter;
     bool is_silent;        /* the hop has had no traffic since answer.from_ns */
+    bool has_keep_alives;  /* apart from those */
     bool is_without_fault; /* the reference is the run without faults */
 };
 
@@ -54,6 +56,21 @@ struct recovery_finding recovery_of_run(const struct recovery_terms *terms, uint
 /* Raises RECOVERY_METRIC_UNSEEN to the figure of this load. */
 void recovery_add_unseen(const struct recovery_terms *terms, uint32_t load,
                          struct run_result *result);
+
+/* True if the waiting requests decrease steadily, from the end of the faults to that of the run. */
+bool recovery_is_draining(const struct recovery_terms *terms);
+/* The flow with the same ends in another run. It is empty if that run lacks it. */
+const struct request_flow *recovery_twin(const struct flows *flows,
+                                         const struct request_flow *flow);
+/* The end of the loads, or of the run if none follows the faults. */
+int64_t recovery_loads_end_ns(const struct recovery_terms *terms);
+
+/* recovery_silence.c */
+
+/* Whether the traffic of a hop has resumed, from one calling node or from any. */
+struct recovery_finding recovery_of_silence(const struct recovery_terms *terms,
+                                            const struct request_flow *flow,
+                                            struct flow_filter caller);
 
 /* recovery_text.c */
 

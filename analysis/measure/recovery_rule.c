@@ -288,6 +288,7 @@ static void describe(const struct search *search, struct stretch outage,
     answer->from_ns = request_at(span, outage.first)->start_ns;
     answer->until_ns = hangs ? span->until_ns : last->start_ns;
     answer->error = hangs ? SQ_E_TIMEOUT : last->error;
+    answer->waited_ns = min_i64(last->end_ns, span->until_ns) - last->start_ns;
     answer->is_outright =
         outage.first < first_good(search, span) && recovery_is_mostly_bad(outage.count);
     if (answer->until_ns >= search->question->due_ns) {

@@ -57,9 +57,10 @@ struct recovery_answer {
     /* The last outage. All members are 0 if there is none. */
     struct recovery_count outage;
     int64_t from_ns;
-    int64_t until_ns; /* the start of its last bad request */
-    uint16_t error;   /* of that request */
-    bool is_outright; /* it began with the faults, and most of its requests were bad */
+    int64_t until_ns;  /* the start of its last bad request */
+    uint16_t error;    /* of that request */
+    int64_t waited_ns; /* likewise */
+    bool is_outright;  /* it began with the faults, and most of its requests were bad */
 };
 
 struct recovery_answer recovery_rule(const struct recovery_question *question);

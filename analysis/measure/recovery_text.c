@@ -30,7 +30,10 @@ struct recovery_subject recovery_subject_of(const struct run_spec *spec,
     const struct request_flow *flow = finding->flow;
     struct recovery_subject subject = {.kind = PART_UNTESTED_LOAD};
     if (flow->role == FLOW_HOP) {
-        const struct spec_group *caller = spec_part(&spec->groups[flow->caller], 0);
+        const struct spec_group *group = &spec->groups[flow->caller];
+        const bool has_caller = finding->is_silent && finding->filter.label == FLOW_NODE;
+        const struct spec_group *caller =
+            spec_part_of(group, has_caller ? finding->filter.value : group->first);
         const struct spec_group *callee = &spec->groups[flow->callee];
         const struct spec_group *service =
             finding->is_silent && spec_is_service_part(spec, caller)
@@ -52,9 +55,12 @@ void recovery_name(const struct run_spec *spec, const struct recovery_finding *f
 {
     const struct request_flow *flow = finding->flow;
     const struct flow_filter filter = finding->filter;
+    char node[SPEC_NODE_NAME_SIZE];
     if (flow->role == FLOW_HOP) {
         text_printf(text, "%s from %s", finding->is_silent ? "the traffic" : "requests",
-                    spec->groups[flow->caller].name);
+                    finding->is_silent && filter.label == FLOW_NODE
+                        ? spec_node_name(spec, &spec->groups[flow->caller], filter.value, node)
+                        : spec->groups[flow->caller].name);
     } else if (filter.label == FLOW_PART ||
                (filter.label == FLOW_KIND && spec->loads[flow->caller].requests != NULL)) {
         char name[PART_NAME_SIZE];
@@ -67,10 +73,9 @@ void recovery_name(const struct run_spec *spec, const struct recovery_finding *f
                                                   : "requests",
                     spec->loads[flow->caller].name);
     }
-    if (filter.label == FLOW_NODE) {
-        char name[SPEC_NODE_NAME_SIZE];
+    if (filter.label == FLOW_NODE && !finding->is_silent) {
         text_printf(text, " to %s",
-                    spec_node_name(spec, &spec->groups[flow->callee], filter.value, name));
+                    spec_node_name(spec, &spec->groups[flow->callee], filter.value, node));
     } else if (flow->role == FLOW_HOP) {
         text_printf(text, " to %s:%" PRIu32, spec->groups[flow->callee].name, flow->port);
     }
@@ -93,8 +98,9 @@ static void add_figures(const struct run_spec *spec, const struct recovery_findi
     rounded(answer->until_ns, NS_PER_S / 10, until);
     if (finding->is_silent) {
         recovery_name(spec, finding, text);
-        text_printf(text, " stopped at %s and had not resumed at %s, although it was steady %s",
-                    from, until, reference);
+        text_printf(text, "%s stopped at %s and had not resumed at %s, although it was steady %s",
+                    finding->has_keep_alives ? ", apart from keep-alives," : "", from, until,
+                    reference);
         return;
     }
     text_printf(text, "%" PRId64 " of %" PRId64 " ", answer->outage.judged - answer->outage.good,
@@ -106,7 +112,9 @@ static void add_figures(const struct run_spec *spec, const struct recovery_findi
         text_add(text, "after the last fault");
     } else {
         text_printf(text, "from %s to %s", from,
-                    answer->state == RECOVERY_LATE ? until : "the end");
+                    answer->state == RECOVERY_LATE || answer->until_ns > spec->limit_ns
+                        ? until
+                        : "the end");
     }
     text_printf(text, ", against %" PRId64 " of %" PRId64 " %s",
                 answer->reference.judged - answer->reference.good, answer->reference.judged,
@@ -117,6 +125,7 @@ void recovery_explain(const struct run_spec *spec, const struct recovery_finding
                       struct text *text)
 {
     add_figures(spec, finding, text);
+    text_add(text, finding->answer.until_ns > spec->limit_ns ? " (squall extended the run)" : "");
     if (finding->answer.state == RECOVERY_UNDECIDED) {
         text_add(text, finding->answer.until_ns > 0
                            ? ". Raise time.limit to see whether that lasts"

@@ -4,10 +4,9 @@
  * policies. The claims for those that sent or received nothing come from calls.c. */
 #include "analysis/outcome/tested_part.h"
 
-#include <string.h>
+#include "sim/spec/verdict.h"
 
-/* Faults that squall chose can make fewer requests of one kind fail at random. */
-#define REQUEST_FAILURES_MIN 5
+#include <string.h>
 
 #define OUTAGE_REMEDY "replay the run to see why. If the system needs longer, raise time.limit"
 
@@ -77,18 +76,18 @@ static bool has_stopped(struct testing *testing, struct part *part, const struct
 {
     const struct part_note *note = testing_explain(testing, part);
     const struct run_spec *spec = testing->judging->asked->cells[part->cell].spec;
-    const bool is_measured[PART_OUTAGE_ENDED] = {
-        [PART_OUTAGE_HIDDEN] = part_measures_failures(spec, load, true),
-        [PART_OUTAGE_VISIBLE] = part_measures_failures(spec, load, false),
-        [PART_OUTAGE_SLOW] = part_limits_latency(spec)};
-    for (enum part_outage i = 0; note != NULL && note->passes > 0 && i < PART_OUTAGE_ENDED; i++) {
-        if (!is_measured[i] && part_outlasts(longest_of(testing, part, load, i),
-                                             longest_of(testing, part, load, PART_OUTAGE_ENDED))) {
-            part->remedy = i == PART_OUTAGE_VISIBLE ? OUTAGE_REMEDY
-                               ", or add a threshold on 'success' or 'outage'"
-                           : i == PART_OUTAGE_SLOW ? OUTAGE_REMEDY
-                               ", or add a threshold on 'latency'"
-                                                   : OUTAGE_REMEDY;
+    for (enum part_outage i = 0; note != NULL && note->passes > 0 && i <= PART_OUTAGE_LASTING;
+         i++) {
+        const int64_t value = longest_of(testing, part, load, i);
+        const bool is_measured =
+            i <= PART_OUTAGE_VISIBLE && part_measures_failures(spec, load, i == PART_OUTAGE_HIDDEN);
+        if (i > PART_OUTAGE_ENDED
+                ? value > 0 && !part_tolerates(spec, load, i, value)
+                : !is_measured &&
+                      part_outlasts(value, longest_of(testing, part, load, PART_OUTAGE_ENDED))) {
+            part->remedy = i == PART_OUTAGE_VISIBLE || i > PART_OUTAGE_ENDED ? OUTAGE_REMEDY
+                               ", or add a threshold that allows this"
+                                                                             : OUTAGE_REMEDY;
             return true;
         }
     }
@@ -114,7 +113,7 @@ static bool may_be_unlucky(const struct outcome_cell *cell, const struct run_spe
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         is_drawn = is_drawn || !spec->faults[i].has_at;
     }
-    return is_drawn && cell->struck == cell->runs && requests < REQUEST_FAILURES_MIN;
+    return is_drawn && cell->struck == cell->runs && requests < VERDICT_KIND_FAILURES_MIN;
 }
 
 /* node, status, text */
@@ -213,7 +212,7 @@ void observe_request(struct testing *testing, struct part *part, const struct ru
     if (seen->max > 0) {
         part->state = is_down ? PART_UNTESTED : PART_CLEARED;
     } else if (whole == NULL || whole->sum == 0 || part_measures_failures(spec, load, true) ||
-               (!is_down && -seen->sum < (cell->struck > 0 ? REQUEST_FAILURES_MIN : 1))) {
+               (!is_down && -seen->sum < (cell->struck > 0 ? VERDICT_KIND_FAILURES_MIN : 1))) {
         part->state = PART_EXCUSED; /* without any success, the load itself is untested */
     } else {
         part->gap = arena_printf(testing->arena, "the request '%s' never succeeded", part->name);

@@ -436,6 +436,9 @@ bool metastability_has_probe(const struct run_spec *spec, const struct run_resul
     const struct result_arm *stuck = result_arm_find(result, ARM_DOUBLED);
     const enum spec_probe probe = spec->metastability.probe;
     ASSERT(stuck != NULL);
+    if (result->lag.state == RECOVERY_LATE) {
+        return false; /* a mitigation would get the credit for a backlog that drains by itself */
+    }
     if (probe == SPEC_PROBE_RETRIES_OFF && has_programs(spec)) {
         return stuck->attempts > stuck->offered;
     }

@@ -3,6 +3,7 @@
  * Sentences about the mitigation of a recovery test. */
 #include "analysis/recovery/mitigation_text.h"
 
+#include "analysis/measure/recovery_rule.h"
 #include "analysis/recovery/metastability.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
@@ -32,6 +33,11 @@ void mitigation_text_add(struct text *out, const struct run_spec *spec,
 {
     const struct result_arm *probe = result_arm_find(result, ARM_PROBE);
     char after[32];
+    if (result->lag.state == RECOVERY_LATE) {
+        text_add(out, "A backlog was draining by itself, so the recovery is late. Raise time.limit "
+                      "to see when it ends");
+        return;
+    }
     if (probe == NULL) {
         text_add(out, spec->metastability.probe == SPEC_PROBE_NONE
                           ? "Set metastability.probe to tell metastable from permanent"

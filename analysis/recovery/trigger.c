@@ -93,7 +93,9 @@ void trigger_review(const struct metrics *metrics, const struct flows *flows,
         .is_check = true,
         .has_no_deadline = true};
     const struct recovery_finding finding = recovery_of_run(&terms, 0);
-    run->lag.state = finding.answer.state;
+    const bool is_draining = terms.is_measurement && finding.answer.state == RECOVERY_NEVER &&
+                             recovery_is_draining(&terms);
+    run->lag.state = is_draining ? RECOVERY_LATE : finding.answer.state;
     run->lag.until_ns = finding.answer.is_outright ? finding.answer.until_ns : 0;
     for (uint32_t i = 0; i < spec->load_count && !terms.is_measurement; i++) {
         recovery_add_unseen(&terms, i, run);

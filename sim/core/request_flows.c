@@ -8,6 +8,7 @@ void flows_init(struct flows *flows)
 {
     *flows = (struct flows){0};
     vec_init(&flows->items, sizeof(struct request_flow), UINT32_MAX);
+    vec_init(&flows->backlog, sizeof(uint32_t), UINT32_MAX);
 }
 
 void flows_release(struct flows *flows)
@@ -18,6 +19,7 @@ void flows_release(struct flows *flows)
         vec_release(&flow->messages);
     }
     vec_release(&flows->items);
+    vec_release(&flows->backlog);
 }
 
 uint32_t flows_add(struct flows *flows, const struct request_flow *ends)
@@ -25,7 +27,7 @@ uint32_t flows_add(struct flows *flows, const struct request_flow *ends)
     if (flows->count == flows->items.count) {
         struct request_flow *added = vec_push(&flows->items);
         vec_init(&added->requests, sizeof(struct flow_request), UINT32_MAX);
-        vec_init(&added->messages, sizeof(uint32_t), UINT32_MAX);
+        vec_init(&added->messages, sizeof(struct flow_message), UINT32_MAX);
     }
     struct request_flow *flow = vec_at(&flows->items, flows->count);
     *flow = (struct request_flow){ends->role, ends->caller,   ends->callee,
@@ -47,7 +49,9 @@ static void add_loads(struct flows *flows, const struct run_spec *spec, enum flo
 void flows_begin(struct flows *flows, const struct run_spec *spec)
 {
     const bool may_be_disturbed = spec->fault_count > 0 || spec->load_count > 1;
-    *flows = (struct flows){.items = flows->items, .is_wanted = flows->is_wanted};
+    *flows = (struct flows){
+        .items = flows->items, .backlog = flows->backlog, .is_wanted = flows->is_wanted};
+    vec_clear(&flows->backlog);
     if (flows->is_wanted || part_has_user_code(spec) ||
         (may_be_disturbed && !spec->fleet.is_asked)) {
         add_loads(flows, spec, FLOW_LOAD);
@@ -57,13 +61,29 @@ void flows_begin(struct flows *flows, const struct run_spec *spec)
     }
 }
 
-void flows_count_message(struct request_flow *flow, int64_t now_ns)
+static uint64_t digest_until(const struct flows *flows, int64_t until_ns)
 {
-    const uint32_t second = (uint32_t)(now_ns / NS_PER_S);
-    while (flow->messages.count <= second) {
-        vec_push(&flow->messages);
+    uint64_t digest = 0;
+    for (uint32_t i = 0; i < flows->count; i++) {
+        const struct request_flow *flow = flows_at(flows, i);
+        for (uint32_t k = 0; k < flow->requests.count; k++) {
+            const struct flow_request *request = vec_at(&flow->requests, k);
+            digest += flow_is_success(request) && request->end_ns < until_ns
+                          ? (uint64_t)request->end_ns
+                          : 0;
+        }
+        for (uint32_t k = 0; k < flow->messages.count; k++) {
+            const struct flow_message *message = vec_at(&flow->messages, k);
+            digest += message->second < until_ns / NS_PER_S ? message->size : 0;
+        }
     }
-    ++*(uint32_t *)vec_at(&flow->messages, second);
+    return digest;
+}
+
+bool flows_continue(const struct flows *later, const struct flows *flows)
+{
+    return later->until_ns > flows->until_ns &&
+           digest_until(later, flows->until_ns) == digest_until(flows, flows->until_ns);
 }
 
 int64_t flows_success_ns(const struct request_flow *flow, struct flow_filter filter)

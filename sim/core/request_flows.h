@@ -15,7 +15,8 @@ void flows_release(struct flows *flows);
 void flows_begin(struct flows *flows, const struct run_spec *spec);
 /* Adds an empty flow with the same ends, and returns its index. */
 uint32_t flows_add(struct flows *flows, const struct request_flow *ends);
-void flows_count_message(struct request_flow *flow, int64_t now_ns);
+/* True if `later` ends later, and has the same requests and messages until then. */
+bool flows_continue(const struct flows *later, const struct flows *flows);
 /* The end of the latest success; 0: there is none. */
 int64_t flows_success_ns(const struct request_flow *flow, struct flow_filter filter);
 

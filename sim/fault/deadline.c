@@ -10,6 +10,7 @@
 #include "sim/host/node.h"
 #include "sim/host/program/services.h"
 #include "sim/host/program/startup.h"
+#include "sim/host/traffic/traffic.h"
 #include "sim/host/usage.h"
 #include "sim/spec/verdict.h"
 
@@ -28,6 +29,9 @@ struct watch {
     struct world *world;
     uint64_t fault_changes; /* starts and ends */
     int64_t busy_ns;        /* when a fault was last active, or a node was waiting */
+    int64_t faulty_ns;      /* likewise, without the waits for a backlog */
+    uint32_t usual_backlog; /* the largest before the faults */
+    uint32_t backlog;       /* the smallest since the faults have built it up */
     int64_t limit_ns_max;
     struct watched_node *nodes;
 };
@@ -66,7 +70,7 @@ static void note_progress(struct watch *watch)
     for (sq_node i = 0; i < watch->world->node_count; i++) {
         watch->nodes[i].incarnation = watch->world->nodes[i].env.incarnation;
     }
-    watch->busy_ns = world_now(watch->world);
+    watch->busy_ns = watch->faulty_ns = world_now(watch->world);
 }
 
 /* True if a fault is active. One that the scenario never ends is over once it is injected. */
@@ -109,12 +113,28 @@ static bool follow_node(struct watch *watch, struct node *node)
     return node->env.incarnation - own->incarnation + upcoming <= VERDICT_STARTS_MAX;
 }
 
+/* True if a backlog has reached a new low. One that grows again therefore gains no time. */
+static bool follow_backlog(struct watch *watch)
+{
+    const uint32_t backlog = traffic_backlog(watch->world);
+    const bool is_lower = backlog < watch->backlog;
+    if (watch->fault_changes == 0 && backlog > watch->usual_backlog) {
+        watch->usual_backlog = backlog;
+    }
+    if (is_lower || world_now(watch->world) - watch->faulty_ns <= VERDICT_STABLE_NS) {
+        watch->backlog = backlog;
+    }
+    return is_lower &&
+           backlog >= (VERDICT_UNUSUAL_FACTOR * watch->usual_backlog) + VERDICT_FAILURES_MIN;
+}
+
 static void follow(struct watch *watch)
 {
     struct world *world = watch->world;
     struct spec_outage *outage = &watch->deadline->outage;
     const int64_t now_ns = world_now(world);
     const bool has_fault = follow_faults(watch);
+    const bool is_draining = follow_backlog(watch) && !has_fault;
     if (!has_fault && (watch->fault_changes == 0 || now_ns - watch->busy_ns > VERDICT_STABLE_NS)) {
         return;
     }
@@ -122,10 +142,12 @@ static void follow(struct watch *watch)
     for (sq_node i = 0; i < world->node_count; i++) {
         is_waiting |= follow_node(watch, &world->nodes[i]);
     }
-    if (is_waiting) {
+    watch->faulty_ns = is_waiting ? now_ns : watch->faulty_ns;
+    if (is_waiting || is_draining) {
         /* A rollout or drain ends only with its last wait, and the whole time counts from then. */
-        const int64_t allowed_ns =
-            world->faults->operations != NULL ? outage->within_ns : VERDICT_RECONNECT_NS;
+        const int64_t allowed_ns = is_waiting && world->faults->operations != NULL
+                                       ? outage->within_ns
+                                       : VERDICT_RECONNECT_NS;
         watch->busy_ns = now_ns;
         prolong(watch, now_ns + allowed_ns + OUTAGES_CALM_NS);
         outage->due_ns = min_i64(now_ns + VERDICT_RECONNECT_NS, world->limit_ns - OUTAGES_CALM_NS);

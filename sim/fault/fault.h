@@ -61,6 +61,8 @@ void fault_stop_until(struct fault_set *set, int64_t until_ns);
 /* Ends what is active, starts every node that is down for whatever reason, and strikes no more:
  * before the audit. */
 void fault_heal(struct fault_set *set);
+/* Starts no further fault. Active ones end as planned. */
+void fault_cease(struct fault_set *set);
 
 /* False for a fault that repeats. */
 bool fault_is_once(const struct spec_fault *fault);

@@ -42,6 +42,17 @@ static void note_unfinished_rollout(const struct fault_process *process)
     }
 }
 
+void fault_cease(struct fault_set *set)
+{
+    set->is_healed = true;
+    for (uint32_t i = 0; i < set->count; i++) {
+        if (!set->processes[i].is_active && set->processes[i].event != 0) {
+            sched_cancel(&set->world->sched, set->processes[i].event);
+            set->processes[i].event = 0;
+        }
+    }
+}
+
 void fault_heal(struct fault_set *set)
 {
     set->is_healed = true;

@@ -2,6 +2,7 @@
 #include "sim/spec/part.h"
 
 #include "sim/base/base.h"
+#include "sim/base/units.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
 #include "sim/spec/program.h"
@@ -120,18 +121,21 @@ void part_request_name(const struct spec_load *load, uint32_t index, char name[P
     }
 }
 
+static bool is_lower_limit(const struct threshold *limit)
+{
+    return limit->comparison == THRESHOLD_GREATER || limit->comparison == THRESHOLD_GREATER_EQUAL;
+}
+
 /* True for a threshold that holds only if requests fail. */
 static bool demands_failures(const struct threshold *limit)
 {
     const bool is_upper_limit =
         limit->comparison == THRESHOLD_LESS || limit->comparison == THRESHOLD_LESS_EQUAL;
-    const bool is_lower_limit =
-        limit->comparison == THRESHOLD_GREATER || limit->comparison == THRESHOLD_GREATER_EQUAL;
     const bool rises_with_failures =
         limit->metric == THRESHOLD_FAILURES || limit->metric == THRESHOLD_OUTAGE ||
         limit->metric == THRESHOLD_SHARDS_OUT || limit->metric == THRESHOLD_GRAY;
     return limit->metric != THRESHOLD_RECOVERY &&
-           (rises_with_failures ? is_lower_limit : is_upper_limit);
+           (rises_with_failures ? is_lower_limit(limit) : is_upper_limit);
 }
 
 /* True if failed requests of the load can change the value that the threshold limits. */
@@ -176,11 +180,34 @@ bool part_checks_recovery(const struct run_spec *spec)
     return has_check;
 }
 
-bool part_limits_latency(const struct run_spec *spec)
+/* Those on goodput and on the recovery itself are about the lasting state by their nature. */
+static bool tolerates_failures(const struct spec_threshold *threshold, double share)
 {
-    uint32_t i = 0;
-    while (i < spec->threshold_count && spec->thresholds[i].limit.metric != THRESHOLD_LATENCY) {
-        i++;
+    const struct threshold *limit = &threshold->limit;
+    if (limit->is_difference || demands_failures(limit) || limit->metric == THRESHOLD_GOODPUT ||
+        limit->metric == THRESHOLD_RECOVERY) {
+        return true;
     }
-    return i < spec->threshold_count;
+    if (limit->metric == THRESHOLD_FAILURES) {
+        return threshold->status == NULL && limit->aggregation == THRESHOLD_RATE &&
+               share <= limit->value;
+    }
+    return is_lower_limit(limit) && 1 - share >= limit->value;
+}
+
+bool part_tolerates(const struct run_spec *spec, const struct spec_load *load,
+                    enum part_outage state, int64_t value)
+{
+    bool tolerates = false;
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        const struct spec_threshold *threshold = &spec->thresholds[i];
+        const struct threshold *limit = &threshold->limit;
+        tolerates |= state == PART_OUTAGE_SLOW
+                         ? limit->metric == THRESHOLD_LATENCY &&
+                               (limit->is_difference || is_lower_limit(limit) ||
+                                (double)value <= limit->value)
+                         : counts_failures(spec, threshold, load) &&
+                               tolerates_failures(threshold, (double)value / UNITS_RATIO_ONE);
+    }
+    return tolerates;
 }

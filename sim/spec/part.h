@@ -21,14 +21,16 @@ enum part_kind {
 #define PART_METRIC_SIZE   192
 #define PART_NAME_SIZE     128
 
-/* Further observations of a load, in nanoseconds without a fault. All but the last are outages with
+/* Further observations of a load, in nanoseconds without a fault. The first three are outages with
  * which a run ended. Thresholds can be edited without a new run, so the run does not apply them. */
 enum part_outage {
     PART_OUTAGE_HIDDEN,  /* other requests hide it from a threshold on all requests */
     PART_OUTAGE_VISIBLE, /* such a threshold measures it */
-    PART_OUTAGE_SLOW,    /* a threshold on latency does */
     PART_OUTAGE_RETRIED, /* retries hide it from every threshold */
     PART_OUTAGE_ENDED,   /* the longest one that a success has ended */
+    /* States that lasted, which a threshold must tolerate: */
+    PART_OUTAGE_SLOW,    /* the latency of the slow requests */
+    PART_OUTAGE_LASTING, /* the millionths of the requests that failed */
 };
 /* The length of a partial outage, which no other one excuses. */
 #define PART_LOAD_DEGRADED (INT64_C(1) << 62)
@@ -36,7 +38,8 @@ enum part_outage {
 /* It follows the load's name. */
 static inline const char *part_outage_suffix(enum part_outage outage)
 {
-    static const char *const suffixes[] = {" stopped", " failing", " slow", " retried", " ended"};
+    static const char *const suffixes[] = {" stopped", " failing", " retried",
+                                           " ended",   " slow",    " lasting"};
     return suffixes[outage];
 }
 
@@ -85,7 +88,8 @@ bool part_measures_failures(const struct run_spec *spec, const struct spec_load 
                             bool is_hidden);
 /* True if the scenario has an `eventually` check, a recovery test or an outage test. */
 bool part_checks_recovery(const struct run_spec *spec);
-/* True if a threshold states how slow responses may be. */
-bool part_limits_latency(const struct run_spec *spec);
+/* True if a threshold on the load would still hold if that state lasted forever. */
+bool part_tolerates(const struct run_spec *spec, const struct spec_load *load,
+                    enum part_outage state, int64_t value);
 
 #endif

@@ -39,25 +39,34 @@ enum flow_role {
     FLOW_HOP,      /* likewise, from one group of programs to a port of another */
 };
 
+struct flow_message {
+    uint32_t second;
+    uint16_t caller; /* the node that opened the connection */
+    uint16_t size;   /* at most UINT16_MAX. A response has the size of its request. */
+};
+
 struct request_flow {
     enum flow_role role;
     uint32_t caller; /* the index of a load, or of a hop's group */
     uint32_t callee; /* the index of a group */
     uint32_t port;
     struct vec requests; /* struct flow_request. A hop has none if its protocol is unknown. */
-    struct vec messages; /* of a hop: a uint32_t for each second, up to that of the latest one */
+    struct vec messages; /* of a hop: struct flow_message */
 };
 
 struct flows {
     struct vec items; /* struct request_flow. The first are FLOW_LOAD, in the order of the spec. */
     uint32_t count;   /* further items only keep their memory */
-    bool is_wanted;   /* also in runs without faults; it outlives the run */
+    struct vec backlog; /* a uint32_t for each second: the requests that programs still work on */
+    bool is_wanted;     /* also in runs without faults; it outlives the run */
     /* The rest is set when the run has ended. */
     int64_t until_ns;           /* the time limit, after which squall heals all faults */
     const int64_t *up_since_ns; /* by node; FLOW_NEVER: it was not running at the time limit */
     /* Returns the flows of the same seed without faults, which the first call simulates. NULL: that
      * run could not be completed. */
     const struct flows *(*reference)(void *context);
+    /* Likewise for the same run, which the first call continues until that instant. */
+    const struct flows *(*longer)(void *context, int64_t until_ns);
     void *context;
 };
 

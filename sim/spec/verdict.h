@@ -35,11 +35,17 @@
 /* A hop has stopped after this multiple of its longest pause. Random traffic with N messages pauses
  * for that long with a probability of about 6 / N^3. */
 #define VERDICT_SILENCE_FACTOR 3
+/* The pings of Redis, AMQP, NATS, MQTT, HTTP/2 and SQL drivers are no larger, even with TLS. */
+#define VERDICT_KEEP_ALIVE_BYTES 64
 /* Traffic with a lower success rate before the faults cannot show a recovery. */
 #define VERDICT_HEALTHY_PERCENT 90
 /* A load hardly works if three quarters of its last requests fail. A third of this number is enough
  * to tell that from a usual error rate. */
 #define VERDICT_ENDING_REQUESTS 60
+/* Fewer requests are no baseline, and show no drop in goodput. */
+#define VERDICT_REQUESTS_MIN 10
+/* Fewer failures of one kind of request can all have met a fault by chance. */
+#define VERDICT_KIND_FAILURES_MIN 5
 /* A correct system keeps serving if it loses one in this many packets, or this part of its timeout.
  */
 #define VERDICT_MILD_ONE_IN 10
@@ -48,6 +54,9 @@
 
 /* The least time for recovery with `outages.within: auto`. Docker backs off for up to 60 s. */
 #define VERDICT_WITHIN_NS (75 * NS_PER_S)
+/* A longer run multiplies the time since the faults by this. A dead connection in a pool of 20 is
+ * then significant at 2 requests per second. */
+#define VERDICT_LONGER_FACTOR 4
 /* The time for recovery after the last node has started. Usual clients retry within 30 s. */
 #define VERDICT_RECONNECT_NS (40 * NS_PER_S)
 /* Docker regards a start as successful after this time. */

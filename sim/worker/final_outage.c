@@ -37,11 +37,11 @@ struct review {
 
 static const struct flow_filter whole = {FLOW_WHOLE, 0};
 
-static void observe(struct review *review, enum part_outage outage, int64_t length_ns)
+static void observe(struct review *review, enum part_outage outage, int64_t value)
 {
     const char *name =
         arena_printf(&review->world->arena, "%s%s", review->load->name, part_outage_suffix(outage));
-    observations_set(review->result, PART_UNTESTED_LOAD, name, length_ns);
+    observations_set(review->result, PART_UNTESTED_LOAD, name, value);
     review->observed |= 1U << outage;
 }
 
@@ -209,6 +209,7 @@ static bool find_terms(struct review *review, struct recovery_terms *terms)
         return false;
     }
     review->flows = review->world->flows;
+    review->flows.longer = span.until_ns == review->flows.until_ns ? review->flows.longer : NULL;
     review->flows.until_ns = span.until_ns;
     *terms = (struct recovery_terms){.spec = review->world->spec,
                                      .flows = &review->flows,
@@ -227,6 +228,34 @@ static void note_finding(const struct review *review, const struct recovery_find
     text_init(&text);
     recovery_explain(review->world->spec, finding, &text);
     note(review, finding, &text);
+}
+
+static void observe_finding(struct review *review, const struct recovery_finding *finding)
+{
+    const struct recovery_answer *answer = &finding->answer;
+    const struct recovery_count outage = answer->outage;
+    review->is_explained |= answer->slow_ns == 0;
+    note_finding(review, finding);
+    if (answer->slow_ns > 0) {
+        observe(review, PART_OUTAGE_SLOW, answer->waited_ns);
+    } else if (answer->state == RECOVERY_NEVER) {
+        observe(review, PART_OUTAGE_LASTING,
+                (outage.judged - outage.good) * UNITS_RATIO_ONE / outage.judged);
+    } else {
+        observe(review, PART_OUTAGE_VISIBLE, PART_LOAD_DEGRADED);
+    }
+}
+
+/* A threshold that measures a stop may hold only because the run ended. Built-in models are exempt,
+ * because their scenarios count how often they collapse. */
+static void review_lasting_stop(struct review *review, uint32_t index)
+{
+    struct recovery_terms terms;
+    if ((review->observed & 1U << PART_OUTAGE_VISIBLE) != 0 &&
+        part_has_user_code(review->world->spec) && find_terms(review, &terms) && terms.end_ns > 0 &&
+        recovery_of_load(&terms, index).answer.state == RECOVERY_NEVER) {
+        observe(review, PART_OUTAGE_LASTING, UNITS_RATIO_ONE);
+    }
 }
 
 /* A few successes must not hide that a load hardly works, even if it never did. */
@@ -269,10 +298,7 @@ static void review_recovery(struct review *review, uint32_t index)
             recovery_of_load(&terms, index).answer.state == RECOVERY_IN_TIME) {
             return;
         }
-        const bool is_slow = finding.answer.slow_ns > 0;
-        review->is_explained |= !is_slow;
-        note_finding(review, &finding);
-        observe(review, is_slow ? PART_OUTAGE_SLOW : PART_OUTAGE_VISIBLE, PART_LOAD_DEGRADED);
+        observe_finding(review, &finding);
         return;
     }
     if (terms.end_ns > 0) {
@@ -295,6 +321,7 @@ static void review_load(struct review *review, uint32_t index)
     review->ended_ns = 0;
     if (review_stops(review)) {
         review->is_explained = true;
+        review_lasting_stop(review, index);
     } else if (!review->is_pausing) {
         review_recovery(review, index);
     }

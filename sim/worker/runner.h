@@ -13,7 +13,16 @@
  * so there is nothing to compare. */
 #define RUNNER_NO_DIGEST UINT64_C(0)
 
+#define RUNNER_REFERENCES 4
+
+/* A run without faults that several runs of one seed share (reference_run.h). */
+struct runner_reference {
+    uint64_t key;
+    struct flows flows;
+};
+
 struct runner {
+    struct runner_reference references[RUNNER_REFERENCES];
     struct world *world;
     struct world *other; /* for a variant of the same run; NULL: not needed yet */
     struct judge *judge;

@@ -20,6 +20,8 @@ unseen='[.tested[].topic] | index("recovery") != null'
 # After the restart, a fifth of the requests fail. The thresholds are applied to the same stored run.
 expect_outcome 0 "$unseen | not" -- flaky --set 'thresholds={success: ["rate > 50%"]}'
 expect_outcome 3 '[claims("untested").name] == ["untested-load: users"]' -- flaky
+# This one holds only because of the time before the fault.
+expect 3 -- flaky --set 'thresholds={success: ["rate > 85%"]}' --set time.limit=30s --set faults.crash.at=20s
 expect 3 -- flaky --set 'thresholds={latency: ["p(50) < 100ms"]}'
 expect_outcome 0 "$unseen" -- flaky --set system.options.later=0
 # Neither a last fault that leaves no time nor a mild one that lasts hides the failures.
@@ -46,9 +48,10 @@ expect 0 -- flaky "${server[@]}" --set system.options.queueLimit=10 --set system
     --set 'load={users: {rate: 30/s}, more: {rate: 100/s, startTime: 11s}}'
 expect 3 -- flaky "${server[@]}" --set load.users.rate=80/s --set faults.crash.duration=5s \
     --set 'client={timeout: 1s, deadline: none, retry: {maxAttempts: 4}}'
-# A backlog keeps responses slow for 45 s. A run that ends earlier cannot tell that from a lasting failure.
+# A backlog keeps responses slow for 45 s, or for 160 s. Both outlast the run.
 backlog=("${server[@]}" "${check[@]}" --set system.options.serviceLaw=deterministic --set load.users.rate=90/s
     --set faults.crash.duration=5s --set 'client={timeout: 10s, deadline: none}')
-expect 3 -- flaky "${backlog[@]}"
-expect 0 -- flaky "${backlog[@]}" --set time.limit=100s
+expect 0 -- flaky "${backlog[@]}"
+expect 0 -- flaky "${backlog[@]}" --set load.users.rate=97/s
+expect 1 -- flaky "${backlog[@]}" --set load.users.rate=100/s
 finish

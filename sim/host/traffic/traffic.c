@@ -6,6 +6,8 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/histogram.h"
+#include "sim/base/order.h"
+#include "sim/base/units.h"
 #include "sim/core/request_flows.h"
 #include "sim/host/traffic/listener.h"
 #include "sim/host/node.h"
@@ -45,9 +47,11 @@ struct traffic_tap {
     bool has_callee;
     bool is_listed; /* in a bucket, where the callee finds it */
     bool is_established;
-    bool is_ended; /* by the callee */
-    bool is_named; /* the hop knows the protocol of this connection */
-    int64_t held;  /* abandoned requests that the callee may still work on */
+    bool is_ended;     /* by the callee */
+    bool is_named;     /* the hop knows the protocol of this connection */
+    int64_t held;      /* abandoned requests that the callee may still work on */
+    size_t asked_size; /* of the caller's latest request, which may take several writes */
+    bool is_answered;
     struct dialogue dialogue;
 };
 
@@ -185,6 +189,23 @@ static void record_request(const struct traffic_tap *tap, const struct dialogue_
     }
 }
 
+uint32_t traffic_backlog(const struct world *world)
+{
+    const struct traffic *traffic = world->usage->traffic;
+    int64_t sum = 0;
+    for (uint32_t i = 0; traffic != NULL && i < traffic->hop_count; i++) {
+        sum += traffic->hops[i]->open.in_flight;
+    }
+    return (uint32_t)sum;
+}
+
+static void record_backlog(struct world *world)
+{
+    while (world->startup == NULL && world->flows.backlog.count <= world_now(world) / NS_PER_S) {
+        *(uint32_t *)vec_push(&world->flows.backlog) = traffic_backlog(world);
+    }
+}
+
 static void on_event(struct dialogue *dialogue, enum dialogue_event event,
                      const struct dialogue_origin *origin)
 {
@@ -198,6 +219,7 @@ static void on_event(struct dialogue *dialogue, enum dialogue_event event,
         return;
     }
     struct traffic_counts *counts = &hop->open;
+    record_backlog(tap->traffic->world);
     if (event == DIALOGUE_REQUEST) {
         counts->requests++;
         counts->in_flight++;
@@ -366,6 +388,10 @@ static void feed(struct traffic_tap *tap, enum dialogue_side side, const void *d
     if (!tap->has_caller || size == 0) {
         return;
     }
+    if (side == DIALOGUE_CALLER) {
+        tap->asked_size = (tap->is_answered ? 0 : tap->asked_size) + size;
+    }
+    tap->is_answered = side == DIALOGUE_CALLEE;
     tap->dialogue.origin.sent_ns = now_of(tap->traffic);
     tell(tap,
          (struct traffic_note){.kind = side == DIALOGUE_CALLER ? TRAFFIC_SENT : TRAFFIC_RECEIVED,
@@ -443,7 +469,12 @@ void traffic_receive(struct traffic_end end, const void *data, size_t size)
     struct request_flow *flow = tap_of(end) != NULL ? flow_of(end.tap) : NULL;
     /* Where requests have responses, only these show that the hop works. */
     if (flow != NULL && (!end.is_callee || end.tap->dialogue.mode != DIALOGUE_PARSING)) {
-        flows_count_message(flow, world_now(end.tap->traffic->world));
+        const size_t counted =
+            end.tap->dialogue.mode == DIALOGUE_PARSING ? end.tap->asked_size : size;
+        vec_append(&flow->messages,
+                   &(struct flow_message){(uint32_t)(world_now(end.tap->traffic->world) / NS_PER_S),
+                                          (uint16_t)end.tap->sender,
+                                          (uint16_t)min_u64(counted, UINT16_MAX)});
     }
     if (tap_of(end) != NULL && !end.is_callee) {
         feed(end.tap, DIALOGUE_CALLEE, data, size);

@@ -64,5 +64,7 @@ void traffic_sample(struct world *world, uint32_t boundary, bool is_measured);
  * order of caller, callee and port. Returns their number. */
 uint32_t traffic_finish(const struct world *world,
                         const struct traffic_hop *hops[TRAFFIC_HOPS_MAX]);
+/* The requests that programs still work on, including those whose caller has given up. */
+uint32_t traffic_backlog(const struct world *world);
 
 #endif
