@@ -280,6 +280,33 @@ def plugin_steady_errors(system):
     system.goodput = 0.9
 
 
+@quirk('reconnect')
+def replicated_worker(system):
+    polling_worker(system)
+    system.services['worker'].replicas = system.between(2, 3)
+    system.hit('worker', 'partition')
+
+
+@quirk('reconnect')
+def pinging_worker(system):
+    add_worker(system, period_ms=system.between(200, 1500), pool=system.between(2, 3), pings=1)
+
+
+@quirk('stuck')
+def worker_back_off(system):
+    """A written scenario ends before the worker's next attempt."""
+    add_worker(system, period_ms=1000, stuck=1, back_off_ms=system.between(45000, 60000))
+    system.within_s, system.after_s = 10, system.between(15, 30)
+
+
+@quirk('slow')
+def cold_restart(system):
+    """A written scenario ends before the responses are fast again."""
+    system.web.set(trigger='restart', symptom='slow', slow_ms=400, lasts_ms=system.between(35000, 60000))
+    system.hit('web', 'kill')
+    system.within_s, system.after_s = 10, system.between(15, 30)
+
+
 # Defects. Each affects at least 10% of the requests of one kind, node or hop.
 
 @defect('stuck')
@@ -424,3 +451,30 @@ def plugin_partly_dead(system):
 def plugin_hidden_replica(system):
     use_plugin(system, system.between(2, 4), later=1000)
     system.client.update(RETRIES)
+
+
+@defect('stuck')
+def one_stuck_worker(system):
+    replicated_worker(system)
+    system.services['worker'].set(stuck=1)
+
+
+@defect('stuck')
+def stuck_but_pinging(system):
+    pinging_worker(system)
+    system.services['worker'].set(stuck=1)
+
+
+@defect('stuck')
+def stuck_periodic_job(system):
+    """It keeps its connection, so its next turn meets the failure."""
+    add_worker(system, period_ms=system.between(20000, 40000), stuck=1)
+    system.hit('store', 'kill')
+
+
+@defect('stuck', ('plain',))
+def unsuited_threshold(system):
+    """Each holds only because of its statistic, or because of the time before the fault."""
+    half_dead_pool(system)
+    system.at_s, system.away_s, system.after_s = system.between(60, 80), 3, system.between(10, 20)
+    system.thresholds = system.pick({'outage': ['max < 10s']}, {'success': ['rate > 80%']})

@@ -36,6 +36,8 @@ static struct settings {
     const char *route;    /* round-robin, first, or evict: a member that failed becomes a standby */
     int64_t pool;         /* connections to each member, which are used in turn */
     int64_t stuck;        /* the number that is never opened again after a failure */
+    int64_t back_off_ms;  /* ... or only after this time */
+    int64_t pings;        /* the first connection fetches jobs, and the others send keep-alives */
     const char *symptom;  /* error, slow, hang, redirect, crash or unhealthy */
     const char *trigger;  /* of the symptom: start, restart (after a kill) or reconnect */
     int64_t onset_ms;     /* from the trigger to the symptom */
@@ -57,7 +59,7 @@ static struct settings {
 struct member {
     struct sockaddr_in address;
     int pool[POOL_MAX]; /* idle connections, or 0 */
-    int64_t calls;
+    int64_t calls, lost_ms;
     bool has_answered, is_down, was_lost;
 };
 
@@ -111,6 +113,8 @@ static void read_settings(void)
         .route = text("ROUTE"),
         .pool = number("POOL", 1),
         .stuck = number("STUCK", 0),
+        .back_off_ms = number("BACK_OFF_MS", NEVER),
+        .pings = number("PINGS", 0),
         .symptom = text("SYMPTOM"),
         .trigger = text("TRIGGER"),
         .onset_ms = number("ONSET_MS", 0),
@@ -263,15 +267,18 @@ static void call_break(struct session *session)
     for (int slot = 0; slot < POOL_MAX; slot++) {
         hang_up(&member->pool[slot]);
     }
+    member->lost_ms = now_ms;
     member->is_down = member->was_lost = member->has_answered;
     call_fail(session);
 }
 
 static void call_send(struct session *session)
 {
-    static const char request[] = "GET / HTTP/1.1\r\nHost: upstream\r\n\r\n";
+    const char *request = settings.pings && session->slot == 0
+                              ? "GET /queues/mail/jobs?limit=1 HTTP/1.1\r\nHost: upstream\r\n\r\n"
+                              : "GET / HTTP/1.1\r\nHost: upstream\r\n\r\n";
     session->phase = PHASE_CALLING;
-    if (send(session->call, request, sizeof(request) - 1, MSG_NOSIGNAL) < 0) {
+    if (send(session->call, request, strlen(request), MSG_NOSIGNAL) < 0) {
         call_break(session);
     }
 }
@@ -282,7 +289,8 @@ static void call_start(struct session *session)
     session->attempts++;
     session->slot = member->calls++ % settings.pool;
     session->due_ms = now_ms + CALL_TIMEOUT_MS;
-    if (member->was_lost && session->slot < settings.stuck) {
+    if (member->was_lost && session->slot < settings.stuck &&
+        now_ms - member->lost_ms < settings.back_off_ms) {
         event("stuck");
         call_fail(session);
     } else if (member->pool[session->slot]) {
@@ -338,7 +346,8 @@ static void call_finish(struct session *session)
     member->pool[session->slot] = session->call;
     session->call = 0;
     /* An occasional caller keeps no connection, which could be stale at its next use. */
-    if (settings.cache_keys || (!session->client && settings.period_ms >= 10000)) {
+    if (settings.cache_keys ||
+        (!session->client && !settings.stuck && settings.period_ms >= 10000)) {
         hang_up(&member->pool[session->slot]);
         event("closed");
     }
