@@ -9,7 +9,7 @@
 #include "reports/text/recovery_summary.h"
 #include "reports/text/text.h"
 
-#include "analysis/outcome/tested.h"
+#include "analysis/doubt/tested.h"
 #include "analysis/outcome/findings.h"
 #include "analysis/outcome/outages.h"
 #include "analysis/story/moments.h"

@@ -6,8 +6,8 @@
 #ifndef SQUALL_ANALYSIS_BASELINE_H
 #define SQUALL_ANALYSIS_BASELINE_H
 
+#include "analysis/doubt/host_speed.h"
 #include "analysis/outcome/asked.h"
-#include "analysis/outcome/host_speed.h"
 #include "analysis/results/results.h"
 #include "sim/base/arena.h"
 #include "sim/base/vec.h"

@@ -14,8 +14,8 @@
 
 #include "analysis/check/evidence.h"
 #include "analysis/check/names.h"
+#include "analysis/doubt/late_faults.h"
 #include "analysis/measure/freshness.h"
-#include "analysis/outcome/late_faults.h"
 #include "analysis/outcome/outage_review.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"

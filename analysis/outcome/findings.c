@@ -8,8 +8,8 @@
 #include "analysis/outcome/findings.h"
 
 #include "analysis/check/signature.h"
+#include "analysis/doubt/late_faults.h"
 #include "analysis/outcome/judging.h"
-#include "analysis/outcome/late_faults.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/spec/judging.h"

@@ -2,11 +2,11 @@
  *
  * Evaluates a campaign from the results file alone, so a resumed campaign is evaluated in full.
  * Each query covers all cells together, because a sweep may have ten thousand. */
-#include "analysis/outcome/interference.h"
+#include "analysis/doubt/interference.h"
 #include "analysis/outcome/judging.h"
 
+#include "analysis/doubt/late_faults.h"
 #include "analysis/outcome/determinism.h"
-#include "analysis/outcome/late_faults.h"
 #include "analysis/story/story.h"
 #include "sim/base/base.h"
 #include "sim/spec/mix.h"

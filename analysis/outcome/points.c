@@ -4,7 +4,7 @@
  * as one of size 0, is therefore excused if it has an effect at another. */
 #include "analysis/outcome/points.h"
 
-#include "analysis/outcome/interference.h"
+#include "analysis/doubt/interference.h"
 #include "analysis/outcome/judging.h"
 #include "sim/base/base.h"
 

@@ -4,7 +4,7 @@
  * claims that did not pass. A claim that fails in several cells takes one line. */
 #include "reports/html/page.h"
 
-#include "analysis/outcome/tested.h"
+#include "analysis/doubt/tested.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"

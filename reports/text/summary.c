@@ -3,8 +3,8 @@
  * Chooses the sections of the default summary, their order, and their shares of the screen. */
 #include "reports/text/summary.h"
 
+#include "analysis/doubt/tested.h"
 #include "analysis/outcome/outages.h"
-#include "analysis/outcome/tested.h"
 #include "reports/text/decompose.h"
 #include "reports/text/downtime.h"
 #include "reports/text/estimate.h"

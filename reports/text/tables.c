@@ -3,8 +3,8 @@
  * A row has its own name, followed by that of its cell, or only the cell's name. */
 #include "reports/text/tables.h"
 
+#include "analysis/doubt/tested.h"
 #include "analysis/outcome/outages.h"
-#include "analysis/outcome/tested.h"
 #include "reports/text/recovery_summary.h"
 #include "reports/text/layout.h"
 #include "reports/text/percent.h"

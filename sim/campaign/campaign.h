@@ -5,8 +5,8 @@
 #ifndef SQUALL_CLI_CAMPAIGN_H
 #define SQUALL_CLI_CAMPAIGN_H
 
+#include "analysis/doubt/speed_question.h"
 #include "analysis/run/judge.h"
-#include "analysis/outcome/speed_question.h"
 #include "analysis/results/results.h"
 #include "sim/campaign/boot_cost.h"
 #include "sim/campaign/shard.h"

@@ -27,10 +27,10 @@
  * verifies the reuse by repeating some of the runs. */
 #include "sim/campaign/identity.h"
 
+#include "analysis/doubt/speed_question.h"
 #include "analysis/run/judge.h"
 #include "analysis/measure/threshold.h"
 #include "analysis/outcome/asked.h"
-#include "analysis/outcome/speed_question.h"
 #include "models/models.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"

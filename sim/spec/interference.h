@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The kinds of doubt (doubt.def). A run records a doubt as a note. The outcome decides whether it
- * could have changed a verdict (analysis/outcome/interference.h). */
+ * could have changed a verdict (analysis/doubt/interference.h). */
 #ifndef SQUALL_SPEC_INTERFERENCE_H
 #define SQUALL_SPEC_INTERFERENCE_H
 

@@ -10,8 +10,8 @@
  * fewest users that reached the best goodput. */
 #include "sim/worker/capacity.h"
 
+#include "analysis/doubt/interference.h"
 #include "analysis/outcome/asked.h"
-#include "analysis/outcome/interference.h"
 #include "sim/base/base.h"
 #include "sim/base/map.h"
 #include "sim/base/units.h"

@@ -5,7 +5,7 @@
 #ifndef SQUALL_CLI_POOL_H
 #define SQUALL_CLI_POOL_H
 
-#include "analysis/outcome/speed_question.h"
+#include "analysis/doubt/speed_question.h"
 #include "analysis/run/judge.h"
 #include "sim/input/plan.h"
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Repeats some runs with measured CPU time at half or double speed or with preemption, and adds the
- * answers to the questions of analysis/outcome/speed_question.h to their results. A variant is not
+ * answers to the questions of analysis/doubt/speed_question.h to their results. A variant is not
  * stored, and cannot be replayed. */
 #ifndef SQUALL_WORKER_SPEED_VARIANTS_H
 #define SQUALL_WORKER_SPEED_VARIANTS_H
 
-#include "analysis/outcome/speed_question.h"
+#include "analysis/doubt/speed_question.h"
 #include "analysis/run/result.h"
 #include "sim/base/arena.h"
 #include "sim/base/map.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "analysis/outcome/timing_claims.h"
+#include "analysis/doubt/timing_claims.h"
 
 #include "analysis/recovery/metastability.h"
 

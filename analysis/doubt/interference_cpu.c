@@ -5,7 +5,7 @@
  * to the observed value of each threshold. Any request may pass through every group, so the delays
  * of the groups add up. Locks that squall cannot see, and results that threads see too early, are
  * evaluated in the same way. */
-#include "analysis/outcome/interference.h"
+#include "analysis/doubt/interference.h"
 
 #include "analysis/outcome/threshold_data.h"
 #include "sim/base/units.h"

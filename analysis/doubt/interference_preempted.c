@@ -5,10 +5,10 @@
  * with preemption (speed_question.h). A timing verdict that changes there is unknown, even if it
  * was a failure. A pass and a crossed threshold need such a repetition. Other failures stand until
  * one contradicts them. */
-#include "analysis/outcome/interference.h"
+#include "analysis/doubt/interference.h"
 
+#include "analysis/doubt/timing_claims.h"
 #include "analysis/outcome/threshold_data.h"
-#include "analysis/outcome/timing_claims.h"
 #include "sim/spec/program.h"
 
 #define REMEDY                                                                                     \

@@ -2,8 +2,8 @@
  *
  * Reports what an availability estimate leaves out: groups without failure rates, and episodes that
  * measured nothing. */
+#include "analysis/doubt/interference.h"
 #include "analysis/outcome/downtime.h"
-#include "analysis/outcome/interference.h"
 #include "analysis/outcome/threshold_data.h"
 
 /* Would a passed threshold be crossed if each discarded episode had the longest outage? A threshold

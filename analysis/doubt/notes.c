@@ -3,7 +3,7 @@
  * Claims for the notes of runs (sq_trace_ops.note), one per cell, kind and subject. A refused
  * connection, a refused lookup and a rejected signal are unmet requests. The other kinds are only
  * listed, because programs probe for features that they can do without. */
-#include "analysis/outcome/interference.h"
+#include "analysis/doubt/interference.h"
 
 #include "sim/spec/mix.h"
 

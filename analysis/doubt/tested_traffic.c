@@ -2,7 +2,7 @@
  *
  * The parts that send or receive requests: loads, their kinds of request, called groups and client
  * policies. The claims for those that sent or received nothing come from calls.c. */
-#include "analysis/outcome/tested_part.h"
+#include "analysis/doubt/tested_part.h"
 
 #include "sim/spec/verdict.h"
 

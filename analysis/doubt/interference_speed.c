@@ -3,11 +3,11 @@
  * Decides whether a timing verdict changes at half or double CPU speed (speed_question.h). Such a
  * verdict is unknown, even if it was a failure. A pass also needs a run at half speed, whereas a
  * failure stands until runs at double speed contradict it. */
-#include "analysis/outcome/interference.h"
+#include "analysis/doubt/interference.h"
 
-#include "analysis/outcome/speed_question.h"
+#include "analysis/doubt/speed_question.h"
+#include "analysis/doubt/timing_claims.h"
 #include "analysis/outcome/threshold_data.h"
-#include "analysis/outcome/timing_claims.h"
 #include "sim/spec/program.h"
 
 #include <math.h>

@@ -2,8 +2,8 @@
  *
  * Reports the availability estimates whose episodes contradict the assumed quorum, or that have a
  * load without any success. Such an estimate is withheld, unless the scenario accepts the cause. */
+#include "analysis/doubt/interference.h"
 #include "analysis/fleet/episode.h"
-#include "analysis/outcome/interference.h"
 #include "sim/base/base.h"
 
 #include <stdlib.h>

@@ -2,7 +2,7 @@
  *
  * The parts `fault` and `restart`. faults.c decides whether a fault changed anything. A fault must
  * also occur at a time at which something judges the system. */
-#include "analysis/outcome/tested_part.h"
+#include "analysis/doubt/tested_part.h"
 
 #include "sim/base/order.h"
 #include "sim/base/units.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Claims for unmet requests (sim/spec/unmet.h). */
-#include "analysis/outcome/interference.h"
+#include "analysis/doubt/interference.h"
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"

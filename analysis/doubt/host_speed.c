@@ -2,10 +2,10 @@
  *
  * Shows the CPU time that measured runs were charged, with the speed of their hosts. Warns if that
  * speed varied. */
-#include "analysis/outcome/host_speed.h"
+#include "analysis/doubt/host_speed.h"
 
+#include "analysis/doubt/interference.h"
 #include "analysis/outcome/baseline.h"
-#include "analysis/outcome/interference.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/spec/computation.h"

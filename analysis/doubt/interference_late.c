@@ -3,10 +3,10 @@
  * A measured computation runs to its end before it can be interrupted. A failed timing verdict is
  * unknown if that delay may have caused it. So is a passed one, if a deadline may have
  * cancelled enough requests. */
-#include "analysis/outcome/interference.h"
+#include "analysis/doubt/interference.h"
 
+#include "analysis/doubt/timing_claims.h"
 #include "analysis/outcome/threshold_data.h"
-#include "analysis/outcome/timing_claims.h"
 #include "sim/base/units.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"

@@ -2,7 +2,7 @@
  *
  * Collects the doubts, and decides them in one pass. That pass doubts only passing verdicts, so a
  * failure stays a failure, and so does a failure that the scenario expects. */
-#include "analysis/outcome/interference.h"
+#include "analysis/doubt/interference.h"
 
 #include "analysis/measure/freshness.h"
 #include "sim/base/base.h"

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The lines under "Tested". Each states what the runs were seen to do, summed over all cells. */
-#include "analysis/outcome/tested_part.h"
+#include "analysis/doubt/tested_part.h"
 
 #include "analysis/check/evidence.h"
+#include "analysis/doubt/tested.h"
 #include "analysis/measure/recovery_review.h"
 #include "analysis/outcome/answer.h"
-#include "analysis/outcome/tested.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/base/text.h"

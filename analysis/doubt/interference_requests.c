@@ -6,7 +6,7 @@
  * A rejected request already counts as a failure, which is the worst case for the request itself.
  * In a test of overload it also relieved the system, by an amount that nothing bounds. An unsent
  * request was dropped by the scenario's own client, so only its missing count matters. */
-#include "analysis/outcome/interference.h"
+#include "analysis/doubt/interference.h"
 
 #include "analysis/outcome/threshold_data.h"
 #include "sim/base/base.h"

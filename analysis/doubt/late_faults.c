@@ -3,7 +3,7 @@
  * A random fault may end too late for a run to show a recovery. Such runs do not count if another
  * run of the cell had the whole time that `eventually` allows. That run would fail if the system
  * did not recover. */
-#include "analysis/outcome/late_faults.h"
+#include "analysis/doubt/late_faults.h"
 
 #include "analysis/measure/goodput_recovery.h"
 #include "sim/spec/judging.h"

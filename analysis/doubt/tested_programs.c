@@ -2,7 +2,7 @@
  *
  * The parts that are programs: services, workloads and the commands of test templates. Each passing
  * run must have seen its services and workloads. One run is enough for a command. */
-#include "analysis/outcome/tested_part.h"
+#include "analysis/doubt/tested_part.h"
 
 #include "analysis/outcome/reach.h"
 #include "sim/spec/boot.h"

@@ -2,10 +2,10 @@
  *
  * Lists the parts of each cell, lets each kind look for its observation, and reports the parts that
  * stay untested (tested_part.h). */
-#include "analysis/outcome/tested.h"
+#include "analysis/doubt/tested.h"
 
-#include "analysis/outcome/interference.h"
-#include "analysis/outcome/tested_part.h"
+#include "analysis/doubt/interference.h"
+#include "analysis/doubt/tested_part.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Finds interference in the stored runs: in their notes, their counts, and their scenario. */
-#include "analysis/outcome/interference.h"
+#include "analysis/doubt/interference.h"
 
 #include "analysis/run/usage_names.h"
 #include "sim/base/units.h"

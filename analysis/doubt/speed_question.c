@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "analysis/outcome/speed_question.h"
+#include "analysis/doubt/speed_question.h"
 
 #include "analysis/outcome/crossing.h"
 #include "analysis/recovery/metastability.h"

@@ -2,7 +2,7 @@
  *
  * The parts that judge a run: checks, thresholds and announced assertions. Also the scenario as a
  * whole, which must have something that judges it. */
-#include "analysis/outcome/tested_part.h"
+#include "analysis/doubt/tested_part.h"
 
 #include "analysis/outcome/reach.h"
 #include "sim/base/order.h"

@@ -3,11 +3,11 @@
  * A container can use all CPUs of its machine, even with a quota. squall does not know their
  * number, and assumes as few as the quota needs, or one. A failed timing verdict is unknown if that
  * CPU was busy, or if a request that computes in parallel could have met its latency threshold. */
-#include "analysis/outcome/interference.h"
+#include "analysis/doubt/interference.h"
 
+#include "analysis/doubt/timing_claims.h"
 #include "analysis/outcome/feedback_table.h"
 #include "analysis/outcome/threshold_data.h"
-#include "analysis/outcome/timing_claims.h"
 #include "analysis/run/usage_names.h"
 #include "sim/base/units.h"
 #include "sim/spec/cluster.h"

@@ -5,8 +5,8 @@
 #ifndef SQUALL_ANALYSIS_TIMING_CLAIMS_H
 #define SQUALL_ANALYSIS_TIMING_CLAIMS_H
 
+#include "analysis/doubt/speed_question.h"
 #include "analysis/outcome/judging.h"
-#include "analysis/outcome/speed_question.h"
 
 /* The name of the question's metric at that speed, as an SQL literal. */
 const char *timing_claims_metric(struct judging *judging, const struct speed_question *question,
