@@ -27,7 +27,7 @@
 #include "sim/core/net.h"
 #include "sim/core/world.h"
 #include "sim/host/node.h"
-#include "sim/host/program/endpoints.h"
+#include "sim/host/pod/endpoints.h"
 #include "sim/spec/http_aws.h"
 #include "sim/spec/interference.h"
 

@@ -26,7 +26,7 @@
 #include "sim/client/watchers.h"
 #include "sim/core/world.h"
 #include "sim/host/node.h"
-#include "sim/host/program/pod.h"
+#include "sim/host/pod/pod.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/threshold.h"
 #include "sim/spec/verdict.h"

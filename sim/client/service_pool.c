@@ -4,10 +4,10 @@
 #include "sim/base/base.h"
 #include "sim/client/attempt.h"
 #include "sim/host/node.h"
-#include "sim/host/program/endpoints.h"
+#include "sim/host/pod/endpoints.h"
+#include "sim/host/pod/pod.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/program/operator.h"
-#include "sim/host/program/pod.h"
 #include "sim/host/program/program_load.h"
 
 struct idle {

@@ -15,12 +15,12 @@
 #include "sim/fault/reset.h"
 #include "sim/fault/start_order.h"
 #include "sim/host/fs/fs_shared.h"
+#include "sim/host/pod/pod.h"
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/program/operator.h"
-#include "sim/host/program/pod.h"
 #include "sim/spec/model.h"
 #include "sim/spec/program.h"
 

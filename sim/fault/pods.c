@@ -5,8 +5,8 @@
 #include "sim/base/time.h"
 #include "sim/fault/process.h"
 #include "sim/host/node.h"
-#include "sim/host/program/controller.h"
-#include "sim/host/program/pod.h"
+#include "sim/host/pod/controller.h"
+#include "sim/host/pod/pod.h"
 #include "sim/spec/lifecycle.h"
 
 #define EVICTION_RETRY_NS (5 * NS_PER_S)   /* as in `kubectl drain` */

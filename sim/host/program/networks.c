@@ -5,12 +5,12 @@
 
 #include "sim/base/dns_name.h"
 #include "sim/host/node.h"
+#include "sim/host/pod/controller.h"
+#include "sim/host/pod/endpoints.h"
+#include "sim/host/pod/pod.h"
 #include "sim/host/program/arp.h"
-#include "sim/host/program/controller.h"
 #include "sim/host/program/dns_zone.h"
-#include "sim/host/program/endpoints.h"
 #include "sim/host/program/leases.h"
-#include "sim/host/program/pod.h"
 #include "sim/spec/dns.h"
 
 #include <string.h>

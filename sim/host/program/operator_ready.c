@@ -6,9 +6,9 @@
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/fault/fault.h"
+#include "sim/host/pod/pod.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
-#include "sim/host/program/pod.h"
 #include "sim/spec/program.h"
 
 #define POLL_NS        (50 * NS_PER_MS)

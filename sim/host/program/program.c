@@ -4,7 +4,7 @@
 #include "sim/base/base.h"
 #include "sim/host/disk/disk_state.h"
 #include "sim/host/node.h"
-#include "sim/host/program/pod.h"
+#include "sim/host/pod/pod.h"
 #include "sim/host/usage.h"
 
 #include <string.h>

@@ -4,10 +4,10 @@
 #include "sim/host/program/program_options.h"
 
 #include "sim/base/placeholder.h"
-#include "sim/host/program/controller.h"
+#include "sim/host/pod/controller.h"
+#include "sim/host/pod/pod.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/node.h"
-#include "sim/host/program/pod.h"
 #include "sim/spec/client_group.h"
 #include "sim/spec/node_names.h"
 #include "sim/spec/pod.h"

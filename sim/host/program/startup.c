@@ -12,11 +12,11 @@
 #include "sim/core/rewind.h"
 #include "sim/host/disk/disk_state.h"
 #include "sim/host/fs/fs_shared.h"
+#include "sim/host/pod/pod.h"
+#include "sim/host/pod/pod_watch.h"
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
-#include "sim/host/program/pod.h"
-#include "sim/host/program/pod_watch.h"
 #include "sim/host/program/program.h"
 #include "sim/spec/program.h"
 

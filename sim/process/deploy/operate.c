@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/host/pod/pod_action.h"
 #include "sim/process/deploy/operate.h"
-#include "sim/host/program/pod_action.h"
 #include "sim/host/program/program_load.h"
 #include "sim/process/deploy/hooks.h"
 #include "sim/process/deploy/log.h"

@@ -2,7 +2,7 @@
  *
  * Client connections and their queues of pending commands, for every protocol over TCP. Sessions
  * share as many connections as the option `connections` allows. One more carries signals. */
-#include "sim/host/program/endpoints.h"
+#include "sim/host/pod/endpoints.h"
 #include "sim/process/protocol/protocol.h"
 
 #include "sim/host/program/program.h"

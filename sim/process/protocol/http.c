@@ -4,7 +4,7 @@
  * after the parser has returned, because their handlers may reuse the connection. */
 #include "sim/process/protocol/http.h"
 
-#include "sim/host/program/endpoints.h"
+#include "sim/host/pod/endpoints.h"
 #include "sim/process/host/net/tcp.h"
 #include "sim/process/protocol/http_errors.h"
 

@@ -3,7 +3,7 @@
  * Requests have the headers of Kubernetes' pkg/probe/http/request.go, and a connection each. */
 #include "sim/process/protocol/kubelet.h"
 
-#include "sim/host/program/pod_action.h"
+#include "sim/host/pod/pod_action.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
 #include "sim/process/deploy/ready.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Performs the probes and hooks of a pod's container (sim/host/program/pod_action.h). */
+ * Performs the probes and hooks of a pod's container (sim/host/pod/pod_action.h). */
 #ifndef SQUALL_PROCESS_PROTOCOL_KUBELET_H
 #define SQUALL_PROCESS_PROTOCOL_KUBELET_H
 

@@ -4,7 +4,7 @@
  * when a request finds no idle one, and carries one transaction at a time. */
 #include "sim/process/protocol/postgres.h"
 
-#include "sim/host/program/endpoints.h"
+#include "sim/host/pod/endpoints.h"
 #include "sim/process/deploy/roles.h"
 #include "sim/process/host/net/tcp.h"
 

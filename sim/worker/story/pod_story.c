@@ -3,8 +3,8 @@
 
 #include "sim/base/base.h"
 #include "sim/host/node.h"
-#include "sim/host/program/pod.h"
-#include "sim/host/program/pod_log.h"
+#include "sim/host/pod/pod.h"
+#include "sim/host/pod/pod_log.h"
 
 #define FAILURES_SHOWN 3
 #define LATEST_SHOWN   4

@@ -3,8 +3,8 @@
  * Finds the node that a connection request reaches. An address can pass to another container
  * between two requests, and a published port leads to another port. A virtual address can move at
  * any time. A Service picks its endpoint once for each connection. */
+#include "sim/host/pod/endpoints.h"
 #include "sim/host/program/arp.h"
-#include "sim/host/program/endpoints.h"
 #include "sim/host/program/neighbors.h"
 #include "sim/host/program/networks.h"
 #include "sim/process/host/net/siblings.h"

@@ -2,7 +2,7 @@
  *
  * UDP, raw IP and ARP between nodes. Datagrams arrive also while the process is paused. A broadcast
  * or multicast is one datagram to each other node, so every link applies its own faults. */
-#include "sim/host/program/endpoints.h"
+#include "sim/host/pod/endpoints.h"
 #include "sim/host/program/kernel.h"
 #include "sim/process/host/net/dns.h"
 #include "sim/process/host/net/siblings.h"

@@ -2,11 +2,11 @@
  *
  * Evictions under disruption budgets. The rules are those of Kubernetes'
  * pkg/registry/core/pod/storage/eviction.go and pkg/controller/disruption/disruption.go. */
-#include "sim/host/program/controller_state.h"
+#include "sim/host/pod/controller_state.h"
 
 #include "sim/base/order.h"
 #include "sim/host/node.h"
-#include "sim/host/program/pod.h"
+#include "sim/host/pod/pod.h"
 
 struct budget_status {
     int64_t healthy;

@@ -4,14 +4,14 @@
  *
  *     [_PORT._PROTOCOL. | ENDPOINT.]SERVICE.NAMESPACE.svc
  *     A-B-C-D.NAMESPACE.pod */
-#include "sim/host/program/service_names.h"
+#include "sim/host/pod/service_names.h"
 
 #include "sim/base/dns_name.h"
 #include "sim/base/order.h"
 #include "sim/host/node.h"
-#include "sim/host/program/endpoints.h"
+#include "sim/host/pod/endpoints.h"
+#include "sim/host/pod/pod.h"
 #include "sim/host/program/networks.h"
-#include "sim/host/program/pod.h"
 #include "sim/host/program/program_options.h"
 #include "sim/spec/controller.h"
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/host/program/pod_events.h"
+#include "sim/host/pod/pod_events.h"
 
 #include "sim/host/node.h"
-#include "sim/host/program/controller.h"
-#include "sim/host/program/endpoints.h"
+#include "sim/host/pod/controller.h"
+#include "sim/host/pod/endpoints.h"
+#include "sim/host/pod/pod.h"
 #include "sim/host/program/networks.h"
-#include "sim/host/program/pod.h"
 
 void pod_events_on_due(struct node *main)
 {

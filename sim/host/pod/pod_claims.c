@@ -3,9 +3,9 @@
  * The option `exclusiveClaims`. A new pod waits until a pod that is ending has released the claim.
  * If the other pod stays, the result in Kubernetes depends on the scheduler: on the same machine
  * both pods run, and on another one the new pod never starts. squall runs both, and reports it. */
-#include "sim/host/program/pod_state.h"
+#include "sim/host/pod/pod_state.h"
 
-#include "sim/host/program/pod_watch.h"
+#include "sim/host/pod/pod_watch.h"
 #include "sim/host/program/program_load.h"
 #include "sim/spec/program_pod.h"
 

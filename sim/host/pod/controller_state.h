@@ -7,7 +7,7 @@
 #define SQUALL_SIM_CONTROLLER_STATE_H
 
 #include "sim/core/sched.h"
-#include "sim/host/program/controller.h"
+#include "sim/host/pod/controller.h"
 
 /* A pod template. Two equal templates are the same revision, so a rollback keeps older pods. */
 struct revision {

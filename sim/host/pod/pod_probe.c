@@ -2,12 +2,12 @@
  *
  * The ticks and thresholds of probes, after the kubelet's prober/worker.go. A probe ticks at a
  * fixed rate from the creation of its pod. A tick that comes during a run waits for its end. */
-#include "sim/host/program/pod_state.h"
+#include "sim/host/pod/pod_state.h"
 
 #include "sim/base/order.h"
 #include "sim/base/time.h"
+#include "sim/host/pod/pod_log.h"
 #include "sim/host/program/backlog.h"
-#include "sim/host/program/pod_log.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
 

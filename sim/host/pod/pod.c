@@ -3,15 +3,15 @@
  * Each pod has at most one pending event, in which sync_pod does whatever has become due. Anything
  * else only changes the state and wakes the pod. The order follows the kubelet's
  * computePodActions. */
-#include "sim/host/program/pod_state.h"
+#include "sim/host/pod/pod_state.h"
 
 #include "sim/base/order.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/fault/fault.h"
 #include "sim/host/fs/fs_shared.h"
+#include "sim/host/pod/pod_events.h"
 #include "sim/host/program/operator.h"
-#include "sim/host/program/pod_events.h"
 #include "sim/host/program/startup.h"
 
 #define RELIST_NS NS_PER_S

@@ -2,12 +2,12 @@
  *
  * One pass of each kind of controller. Each section names the source in Kubernetes' pkg/controller
  * whose rules it follows. A pass that changes a pod causes another pass. */
-#include "sim/host/program/controller_state.h"
+#include "sim/host/pod/controller_state.h"
 
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/host/node.h"
-#include "sim/host/program/pod.h"
+#include "sim/host/pod/pod.h"
 #include "sim/spec/interference.h"
 
 #define JOB_BACKOFF_NS     (10 * NS_PER_S)

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Starts and stops one container, after the kubelet's kuberuntime_container.go. */
-#include "sim/host/program/pod_state.h"
+#include "sim/host/pod/pod_state.h"
 
 #include "sim/base/order.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/fault/process.h"
+#include "sim/host/pod/pod_events.h"
+#include "sim/host/pod/pod_log.h"
 #include "sim/host/program/operator.h"
-#include "sim/host/program/pod_events.h"
-#include "sim/host/program/pod_log.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/startup.h"

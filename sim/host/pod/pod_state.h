@@ -5,8 +5,8 @@
 #define SQUALL_SIM_POD_STATE_H
 
 #include "sim/host/node.h"
-#include "sim/host/program/pod.h"
-#include "sim/host/program/pod_action.h"
+#include "sim/host/pod/pod.h"
+#include "sim/host/pod/pod_action.h"
 
 struct pod_probe {
     struct pod_action action;

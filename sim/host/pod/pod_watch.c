@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/host/program/pod_watch.h"
+#include "sim/host/pod/pod_watch.h"
 
 #include "sim/base/order.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/fault/reset.h"
-#include "sim/host/program/controller.h"
+#include "sim/host/pod/controller.h"
+#include "sim/host/pod/pod_events.h"
+#include "sim/host/pod/pod_state.h"
 #include "sim/host/program/healing.h"
-#include "sim/host/program/pod_events.h"
-#include "sim/host/program/pod_state.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/services.h"

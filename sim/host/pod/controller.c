@@ -2,7 +2,7 @@
  *
  * The rules for lost machines are those of Kubernetes' nodelifecycle and tainteviction controllers.
  * The log lines "pod NAME (revision N) is STATE" are what tests/controllers compares with them. */
-#include "sim/host/program/controller_state.h"
+#include "sim/host/pod/controller_state.h"
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
@@ -11,9 +11,9 @@
 #include "sim/fault/membership.h"
 #include "sim/fault/pods.h"
 #include "sim/host/node.h"
+#include "sim/host/pod/pod.h"
+#include "sim/host/pod/pod_events.h"
 #include "sim/host/program/operator.h"
-#include "sim/host/program/pod.h"
-#include "sim/host/program/pod_events.h"
 
 #include <stdio.h>
 

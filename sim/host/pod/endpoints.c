@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The rules are those of Kubernetes' pkg/proxy/topology.go and pkg/proxy/iptables/proxier.go. */
-#include "sim/host/program/endpoints.h"
+#include "sim/host/pod/endpoints.h"
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
-#include "sim/host/program/controller.h"
+#include "sim/host/pod/controller.h"
+#include "sim/host/pod/pod.h"
 #include "sim/host/program/dns_zone.h"
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/networks.h"
-#include "sim/host/program/pod.h"
 #include "sim/host/program/program_load.h"
 
 #define BUCKETS       1024

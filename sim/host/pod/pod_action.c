@@ -2,13 +2,13 @@
  *
  * A connection goes from the pod's own machine to the pod's address. It therefore crosses no link,
  * and reaches any container of the pod that listens on its IPv4 address. */
-#include "sim/host/program/pod_action.h"
+#include "sim/host/pod/pod_action.h"
 
 #include "sim/base/order.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
+#include "sim/host/pod/pod_state.h"
 #include "sim/host/program/operator.h"
-#include "sim/host/program/pod_state.h"
 
 #include <stdio.h>
 
