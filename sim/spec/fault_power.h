@@ -12,7 +12,8 @@
 /* Prefixes of the metrics that store the counts. The index of the fault follows. */
 #define POWER_METRIC_UNSYNCED  "power_loss.unsynced."
 #define POWER_METRIC_DISCARDED "power_loss.discarded."
-/* 1 if the run passed again with power losses that keep nothing, or 0 (sim/worker/power_retest.h).
+/* 1 if the run passed again with power losses that keep nothing, or 0
+ * (sim/worker/control/power_retest.h).
  */
 #define POWER_METRIC_RETEST "power_loss.retest"
 

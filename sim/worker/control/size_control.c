@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/size_control.h"
+#include "sim/worker/control/size_control.h"
 
 #include "sim/base/cpu_recording.h"
 #include "sim/base/order.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Measured CPU time of these runs stays in the recording, because the verdict depends on it. */
-#include "sim/worker/reference_run.h"
+#include "sim/worker/control/reference_run.h"
 
 #include "analysis/recovery/trigger.h"
 #include "sim/base/hash.h"

@@ -2,7 +2,7 @@
  *
  * Two runs that differ only in their breakpoints are equal unless a program reads its code. A run
  * without pauses differs in more, so it is compared with one whose breakpoints never pause. */
-#include "sim/worker/breakpoint_control.h"
+#include "sim/worker/control/breakpoint_control.h"
 
 #include "sim/base/units.h"
 #include "sim/host/program/pauses.h"
