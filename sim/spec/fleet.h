@@ -28,6 +28,7 @@ struct spec_service {
     uint32_t needed;     /* 1 .. machines */
     int64_t failover_ns; /* mean time until the next leader is known, exponential; 0: no leader */
     struct spec_place place;
+    bool is_observed; /* `needed` is only the default, which episodes replace */
 };
 
 #define SPEC_EPISODES_MAX 10000 /* per seed */
@@ -46,6 +47,10 @@ struct spec_episodes {
     int64_t validate_repair_ns;       /* ... and MTTR; all distributions are scaled equally */
     struct spec_place place;          /* of `episodes`; line 0: not given */
     struct spec_place validate_place; /* of `validate`, the same */
+    bool is_settle_automatic;         /* the key is absent, so an episode may take longer */
+    bool is_window_automatic;
+    /* Only in the spec of an episode: all nodes are up at its end, and must work as before. */
+    bool checks_return;
 };
 
 /* Replica placement and the number of nodes lost simultaneously (copysets.h). It is an alternative
@@ -96,6 +101,7 @@ struct spec_node_group {
     uint32_t needed; /* by every service; 0 .. nodes */
     int64_t mttf_ns;
     int64_t mttr_ns;
+    bool is_observed; /* as in struct spec_service */
 };
 
 struct spec_fleet {
@@ -124,6 +130,7 @@ struct spec_fleet {
     int64_t drain_every_ns;                    /* of each machine */
     const struct spec_node_group *node_groups; /* only with the estimators exact and decompose */
     uint32_t node_group_count;
+    const char *pinned_to; /* the machine that all pods of the first group share; NULL: none */
     struct spec_service *services;
     uint32_t service_count; /* >= 1 */
     enum spec_estimator estimator;
