@@ -13,6 +13,7 @@
 #ifndef SQUALL_SIM_POD_H
 #define SQUALL_SIM_POD_H
 
+#include "sim/include/squall_check.h"
 #include "sim/spec/pod.h"
 
 struct node;
