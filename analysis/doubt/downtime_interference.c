@@ -1,24 +1,25 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Reports what an availability estimate leaves out: groups without failure rates, and episodes that
- * measured nothing. */
+ * Reports what an availability estimate leaves out: groups without failure rates, episodes that
+ * measured nothing, and uncharged CPU time. */
 #include "analysis/doubt/interference.h"
+#include "analysis/fleet/episode.h"
 #include "analysis/outcome/downtime.h"
 #include "analysis/outcome/threshold_data.h"
 
-/* Would a passed threshold be crossed if each discarded episode had the longest outage? A threshold
- * with a confidence level allows for that already. */
-static bool could_cross(struct judging *judging, const struct outcome_decomposition *part)
+/* Would a passed threshold be crossed with that much more unavailability? */
+static bool could_cross(struct judging *judging, const struct outcome_decomposition *part,
+                        double more, bool is_in_interval)
 {
     const struct run_spec *spec = judging->asked->cells[part->cell].spec;
     const double value = part->report->estimate.unavailability;
-    const double factor = (value + precision_discarded(part->report)) / value;
+    const double factor = (value + more) / value;
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
         const struct spec_threshold *threshold = &spec->thresholds[i];
         const struct outcome_claim *claim =
             interference_passed_threshold(judging, part->cell, threshold);
         if (claim != NULL && threshold->estimate.service != NULL &&
-            threshold->limit.confidence == 0 &&
+            !(is_in_interval && threshold->limit.confidence != 0) &&
             !threshold_holds(&threshold->limit, claim->value * factor)) {
             return true;
         }
@@ -39,10 +40,32 @@ static void report_discarded(struct judging *judging, const struct outcome_decom
         "squall discarded %llu of %llu episodes, because the service was already down or no node "
         "could be stopped",
         (unsigned long long)discarded, (unsigned long long)all);
-    judging_interference(judging, part->cell,
-                         &(struct interference){.kind = INTERFERENCE_DISCARDED_EPISODES,
-                                                .text = text,
-                                                .is_harmless = !could_cross(judging, part)});
+    judging_interference(
+        judging, part->cell,
+        &(struct interference){.kind = INTERFERENCE_DISCARDED_EPISODES,
+                               .text = text,
+                               .is_harmless =
+                                   !could_cross(judging, part, precision_discarded(report), true)});
+}
+
+/* group, seconds per year, seed. An overload matters if it could double the estimate. */
+static void take_overload(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const struct outcome_decomposition *part = judging->context;
+    const double more = row->values[1].real / downtime_s_per_year(1);
+    struct arena *arena = &judging->outcome->arena;
+    if (more > part->report->estimate.unavailability || could_cross(judging, part, more, false)) {
+        const char *text = arena_printf(
+            arena,
+            "the CPU time of the group '%s' would overload its running nodes for about %s per year",
+            row->values[0].text, downtime_words(arena, row->values[1].real));
+        judging_interference(judging, cell,
+                             &(struct interference){.kind = INTERFERENCE_IGNORED_CPU,
+                                                    .subject = row->values[0].text,
+                                                    .text = text,
+                                                    .seed = row->values[2].text,
+                                                    .doubted = ""});
+    }
 }
 
 static void report_spared(struct judging *judging, uint32_t cell)
@@ -64,7 +87,16 @@ static void report_spared(struct judging *judging, uint32_t cell)
 void judge_downtime_interference(struct judging *judging)
 {
     for (uint32_t i = 0; i < judging->decompositions.count; i++) {
-        report_discarded(judging, vec_at(&judging->decompositions, i));
+        struct outcome_decomposition *part = vec_at(&judging->decompositions, i);
+        report_discarded(judging, part);
+        judging->context = part;
+        judging_ask_cell(
+            judging,
+            "SELECT c.group_name, avg(c.value), min(r.seed) FROM run r CROSS JOIN computation c "
+            "USING(run_id) WHERE r.cell_id=?1 AND c.value>0 AND c.figure='" EPISODE_FIGURE_OVERLOAD
+            "' GROUP BY 1",
+            part->cell, take_overload);
+        judging->context = NULL;
     }
     for (uint32_t cell = 0; cell < judging->asked->cell_count; cell++) {
         const struct spec_fleet *fleet = &judging->asked->cells[cell].spec->fleet;

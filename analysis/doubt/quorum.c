@@ -3,7 +3,7 @@
  * Reports the availability estimates whose episodes contradict the assumed quorum, or that have a
  * load without any success. Such an estimate is withheld, unless the scenario accepts the cause. */
 #include "analysis/doubt/interference.h"
-#include "analysis/fleet/episode.h"
+#include "analysis/fleet/fleet_quorum.h"
 #include "sim/base/base.h"
 
 #include <stdlib.h>
@@ -48,8 +48,7 @@ static const char *describe(struct arena *arena, const struct run_spec *spec,
 static void take_quorum(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     const struct run_spec *spec = judging->asked->cells[cell].spec;
-    const unsigned long slot =
-        strtoul(row->values[1].text + strlen(EPISODE_METRIC_NEEDED), NULL, 10);
+    const unsigned long slot = strtoul(row->values[1].text + strlen(FLEET_METRIC_NEEDED), NULL, 10);
     if (slot > spec->fleet.node_group_count) {
         return;
     }
@@ -99,7 +98,7 @@ void judge_quorums(struct judging *judging)
                     take_failing_load);
         judging_ask(judging,
                     "SELECT r.cell_id, m.name, max(m.value) FROM run r CROSS JOIN metric m "
-                    "USING(run_id) WHERE m.name GLOB '" EPISODE_METRIC_NEEDED "*' GROUP BY 1, 2",
+                    "USING(run_id) WHERE m.name GLOB '" FLEET_METRIC_NEEDED "*' GROUP BY 1, 2",
                     take_quorum);
     }
 }

@@ -90,12 +90,15 @@ bool decompose_class_parse(const char *name, struct decompose_class *class_)
 
 bool decompose_was_up(const struct decompose_class *class_, uint32_t needed)
 {
-    return class_->group > 0 ? class_->kind != DECOMPOSE_QUORUM_BACK : class_->before >= needed;
+    return class_->kind == DECOMPOSE_SHOCK && class_->after > 0
+               ? class_->before >= needed
+               : class_->kind != DECOMPOSE_QUORUM_BACK;
 }
 
 bool decompose_is_up(const struct decompose_class *class_, uint32_t needed)
 {
-    return class_->group > 0 ? class_->kind != DECOMPOSE_QUORUM_LOST : class_->after >= needed;
+    return class_->kind == DECOMPOSE_SHOCK ? class_->after >= needed
+                                           : class_->kind != DECOMPOSE_QUORUM_LOST;
 }
 
 static uint32_t most_up(const struct decompose_class *class_)

@@ -104,7 +104,9 @@ static bool on_row(void *context, const struct results_row *row)
         .is_settled = is_settled,
         .is_recovered = is_recovered,
     };
-    decompose_add(sums, &episode);
+    struct decompose_episode counted = episode;
+    counted.recovery_h = is_lasting ? 0 : episode.recovery_h; /* the next transition ends it */
+    decompose_add(sums, &counted);
     if (is_lasting) {
         report->lasting++;
         loader->classes[index].lasting_h += episode.outage_h;
@@ -177,6 +179,11 @@ static bool load_episodes(struct results *results, int64_t cell_id, const struct
             .samples =
                 arena_memdup(arena, samples->items, samples->count * sizeof(struct stratum_sample)),
             .count = samples->count};
+        for (uint32_t k = 0; k < samples->count; k++) { /* an automatic window may have grown */
+            struct stratum *stratum = &report->strata[i];
+            stratum->min = fmin(stratum->min, stratum->samples[k].value);
+            stratum->max = fmax(stratum->max, stratum->samples[k].value);
+        }
         vec_release(samples);
     }
     return is_fine;

@@ -12,13 +12,18 @@
  * `settle`, so what it has missed is less. */
 #include "analysis/fleet/episode.h"
 
+#include "analysis/measure/recovery_rule.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/base/map.h"
+#include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/fault/fleet.h"
 #include "sim/spec/controller.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/part.h"
 #include "sim/spec/readiness.h"
+#include "sim/spec/verdict.h"
 
 #include <string.h>
 
@@ -37,8 +42,8 @@ static int64_t grace_of(const struct run_spec *spec)
 
 int64_t episode_window_ns(const struct run_spec *spec, const struct decompose_class *class_)
 {
-    const bool is_failover =
-        class_->after < class_->before && decompose_is_up(class_, spec->fleet.services[0].needed);
+    const bool is_failover = class_->after < class_->before &&
+                             (class_->after > 0 || decompose_is_up(class_, 1));
     return spec->fleet.episodes.window_ns + (is_failover ? grace_of(spec) : 0);
 }
 
@@ -130,6 +135,27 @@ static uint64_t take_turn(uint64_t class_key, uint32_t number, uint64_t mask)
     return one;
 }
 
+uint64_t episode_key(const struct episode_id *id)
+{
+    char name[DECOMPOSE_NAME_SIZE];
+    decompose_class_name(&id->class_, name);
+    return hash_mix(hash_mix(hash_mix(id->seed, id->stage), hash_text(name)), id->number);
+}
+
+/* With an automatic window, the first episodes of a class take the whole wait. They show a slow
+ * failover without a quorum, rare failures, and relapses. */
+static bool is_long(const struct run_spec *spec, const struct decompose_class *class_,
+                    uint32_t number)
+{
+    const bool is_first_loss =
+        class_->before == machines_of(&spec->fleet, class_) && class_->after < class_->before;
+    const uint32_t count = class_->kind == DECOMPOSE_QUORUM_LOST ? EPISODE_PROBES
+                           : is_first_loss                       ? decompose_round_size(class_)
+                                                                 : 1;
+    return spec->fleet.episodes.is_window_automatic && part_has_user_code(spec) &&
+           (class_->after > 0 || class_->group > 0) && number < count;
+}
+
 void episode_plan(const struct run_spec *spec, enum episode_stage stage, uint64_t seed,
                   const struct decompose_class *class_, uint32_t number, struct episode *episode)
 {
@@ -152,6 +178,8 @@ void episode_plan(const struct run_spec *spec, enum episode_stage stage, uint64_
         is_about_group(fleet, class_) ? choose_group(fleet, &who, moving, others) : 0;
     const uint64_t chosen = group != 0 ? choose(&who, group, moving) : 0;
     *episode = (struct episode){.class_ = *class_, .number = number, .seed = key};
+    episode->window_ns = max_i64(episode_window_ns(spec, class_),
+                                 is_long(spec, class_, number) ? fleet->episodes.wait_ns : 0);
     const int64_t phase_ns = fleet->episodes.phase_ns;
     episode->at_ns = spec->warmup_ns + fleet->episodes.settle_ns +
                      (phase_ns > 0 ? (int64_t)rng_below(&when, (uint64_t)phase_ns) : 0);
@@ -331,19 +359,29 @@ static void add_planned(struct run_spec *derived, const struct episode *episode)
     };
 }
 
+/* The repair must not rescue the last requests of the window. */
+static int64_t until_repair(const struct run_spec *spec, const struct episode *episode,
+                            int64_t from_ns)
+{
+    return episode->is_repaired ? episode->at_ns + episode->window_ns + patience(spec) - from_ns
+                                : INT64_MAX;
+}
+
 int64_t episode_end_ns(const struct run_spec *spec, const struct episode *episode)
 {
     const struct spec_episodes *asked = &spec->fleet.episodes;
-    if (episode->repair_ns == 0) {
-        return episode->at_ns + episode_window_ns(spec, &episode->class_);
+    if (!episode->is_repaired) {
+        return episode->at_ns + episode->window_ns;
     }
-    return episode->repair_ns + asked->settle_ns + asked->window_ns +
-           (episode->repair_ns - episode->at_ns) / 2;
+    return until_repair(spec, episode, 0) + episode->start_ns + asked->settle_ns +
+           asked->window_ns + episode->window_ns / 2;
 }
 
-static int64_t until_repair(const struct episode *episode, int64_t from_ns)
+/* One round gives each node its turn. */
+bool episode_checks_return(const struct run_spec *spec, const struct episode *episode)
 {
-    return episode->repair_ns > 0 ? episode->repair_ns - from_ns : INT64_MAX;
+    return (episode->down | episode->lost) == 0 && part_has_user_code(spec) &&
+           episode->number < max_i64(decompose_round_size(&episode->class_), EPISODE_PROBES);
 }
 
 void episode_derive(const struct run_spec *spec, const struct episode *episode, struct arena *arena,
@@ -352,15 +390,16 @@ void episode_derive(const struct run_spec *spec, const struct episode *episode, 
     const struct spec_group *group = &spec->groups[episode->class_.group];
     derive(spec, episode_end_ns(spec, episode) + patience(spec), arena, derived);
     keep_checks(spec, arena, derived);
+    derived->fleet.episodes.checks_return = episode_checks_return(spec, episode);
     if (decompose_is_planned(episode->class_.kind)) {
         add_planned(derived, episode);
     }
     add_loss(derived, "episode.down", nodes_of(group, episode->down), spec->warmup_ns,
-             until_repair(episode, spec->warmup_ns));
+             until_repair(spec, episode, spec->warmup_ns));
     add_loss(derived, TRANSITION_BACK, nodes_of(group, episode->back), spec->warmup_ns,
              episode->at_ns - spec->warmup_ns);
     add_loss(derived, TRANSITION_LOST, nodes_of(group, episode->lost), episode->at_ns,
-             until_repair(episode, episode->at_ns));
+             until_repair(spec, episode, episode->at_ns));
     if (episode->lost == 0) {
         return;
     }
@@ -399,7 +438,7 @@ static bool find_transition(const struct run_result *run, int64_t *at_ns)
     return false;
 }
 
-static bool is_planned_outage_active(const struct run_result *run, int64_t at_ns)
+bool episode_is_planned_active(const struct run_result *run, int64_t at_ns)
 {
     bool is_active = false;
     for (uint32_t i = 0; i < run->faults.count; i++) {
@@ -409,22 +448,50 @@ static bool is_planned_outage_active(const struct run_result *run, int64_t at_ns
     return is_active;
 }
 
-bool episode_is_served(const struct run_spec *spec, const struct client_view *view, int64_t from_ns,
-                       int64_t until_ns)
+/* `share_min` is out of 2^32. The test takes it for the share of a very large sample. */
+static enum episode_service service_by(uint64_t good, uint64_t all, uint64_t share_min)
+{
+    const struct recovery_count count = {(int64_t)all, (int64_t)good};
+    const struct recovery_count allowed = {1 << 20, (int64_t)(share_min >> 12)};
+    if ((unsigned __int128)good << 32 >= (unsigned __int128)share_min * all) {
+        return EPISODE_UP;
+    }
+    return 2 * good <= all || (all - good >= VERDICT_FAILURES_MIN &&
+                               recovery_is_worse(count, allowed, VERDICT_ODDS_DEAD))
+               ? EPISODE_DOWN
+               : EPISODE_UNCLEAR;
+}
+
+enum episode_service episode_service_of(const struct run_spec *spec, struct client_span span)
+{
+    const uint64_t answered = span.ok + span.slow;
+    return (enum episode_service)max_i64(
+        service_by(answered, span.asked, spec->availability.success_min),
+        service_by(span.ok, answered, RNG_ALWAYS / 100 * 99));
+}
+
+enum episode_service episode_service_in(const struct run_spec *spec, const struct client_view *view,
+                                        int64_t from_ns, int64_t until_ns)
 {
     const struct client_span last = client_view_span(view, from_ns, until_ns);
-    if (last.asked == 0) {
-        const int64_t recent_ns = from_ns - (3 * (until_ns - from_ns));
-        return last.down_ns == 0 && client_view_span(view, recent_ns, from_ns).ok > 0;
+    const int64_t recent_ns = from_ns - (3 * (until_ns - from_ns));
+    if (last.asked == 0 &&
+        (last.down_ns > 0 || client_view_span(view, recent_ns, from_ns).ok == 0)) {
+        return EPISODE_DOWN;
     }
-    return (unsigned __int128)last.ok << 32 >=
-           (unsigned __int128)spec->availability.success_min * last.asked;
+    return episode_service_of(spec, last);
+}
+
+static bool is_served(const struct run_spec *spec, const struct client_view *view, int64_t from_ns,
+                      int64_t until_ns)
+{
+    return episode_service_in(spec, view, from_ns, until_ns) != EPISODE_DOWN;
 }
 
 int64_t episode_evidence_from_ns(const struct run_spec *spec, const struct episode *episode,
                                  const struct client_view *view)
 {
-    const int64_t end_ns = episode_end_ns(spec, episode);
+    const int64_t end_ns = episode->at_ns + episode->window_ns;
     const int64_t late_ns = end_ns - spec->fleet.episodes.window_ns / 2;
     const struct client_span late = client_view_span(view, late_ns, end_ns);
     return late.ok < late.asked ? late_ns : episode->at_ns - (episode->back ? 0 : lead_of(spec));
@@ -463,27 +530,47 @@ void episode_judge(const struct run_spec *spec, const struct episode *episode,
     }
     const int64_t before_ns = lead_of(spec);
     const int64_t from_ns = row->at_ns - before_ns;
-    const int64_t end_ns = episode->at_ns + episode_window_ns(spec, &episode->class_);
+    const int64_t end_ns = episode->at_ns + episode->window_ns;
     const int64_t until_ns = end_ns > row->at_ns ? end_ns : row->at_ns;
     const struct client_span span = client_view_span(view, from_ns, until_ns);
     row->up_ns = (was_up ? before_ns : 0) + (is_up ? until_ns - row->at_ns : 0);
     row->outage_ns = span.down_ns - (until_ns - from_ns - row->up_ns);
+    const struct client_span late = client_view_span(view, (row->at_ns + until_ns) / 2, until_ns);
+    if (!is_up && late.outages > 1 && episode_service_of(spec, late) == EPISODE_DOWN) {
+        row->outage_ns = 0; /* a state that is down gets no credit for its successes */
+    }
     const bool was_whole = episode->class_.before == machines_of(&spec->fleet, &episode->class_);
     /* Requests to a lost machine keep failing until Kubernetes has noticed it. */
     const int64_t settling_ns = from_ns - spec->warmup_ns - (was_whole ? 0 : grace_of(spec));
-    row->is_settled = !was_up || episode_is_served(spec, view, from_ns - settling_ns / 4, from_ns);
+    row->is_settled = !was_up || is_served(spec, view, from_ns - settling_ns / 4, from_ns);
     row->is_recovered =
         !run->is_cut &&
-        (!is_up || episode_is_served(spec, view, until_ns - asked->window_ns / 4, until_ns));
+        (!is_up || is_served(spec, view, until_ns - asked->window_ns / 4, until_ns));
     /* Requests that fail during a slow rollout say nothing about its recovery. */
     row->has_struck =
-        row->is_recovered || !is_planned_outage_active(run, until_ns - asked->window_ns / 4);
+        row->is_recovered || !episode_is_planned_active(run, until_ns - asked->window_ns / 4);
     if (is_up && row->is_settled && row->is_recovered) {
         row->recovery_ns = span.last_down_ns > row->at_ns ? span.last_down_ns - row->at_ns : 0;
     }
     if (was_up && was_whole) {
         row->steady_ns = from_ns - spec->warmup_ns; /* nothing was wrong up to here */
         row->steady_down_ns = client_view_span(view, spec->warmup_ns, from_ns).down_ns;
+    }
+}
+
+void episode_add(struct decompose_sums *sums, const struct result_episode *row)
+{
+    if (row->has_struck) {
+        const struct decompose_episode episode = {
+            .outage_h = (double)row->outage_ns / 3.6e12,
+            .up_h = (double)row->up_ns / 3.6e12,
+            .recovery_h = row->recovery_ns > 0 ? (double)row->recovery_ns / 3.6e12 : 0,
+            .is_settled = row->is_settled,
+            .is_recovered = row->is_recovered || episode_is_lasting(row),
+        };
+        decompose_add(sums, &episode);
+    } else {
+        sums->idle++;
     }
 }
 
@@ -543,6 +630,52 @@ void episode_validation_derive(const struct run_spec *spec, uint64_t seed, struc
     derive(spec, spec->warmup_ns + end_ns + patience(spec), arena, derived);
     derived->fleet = *fast;
     derived->injected = fast;
+}
+
+/* The requests that one set of running machines got, long after its transitions. */
+static struct client_span *tally_of(struct map *indexes, struct vec *tallies, uint64_t machines)
+{
+    if (map_find(indexes, machines) == NULL) {
+        map_put(indexes, machines, tallies->count);
+        vec_push(tallies);
+    }
+    return vec_at(tallies, (uint32_t)*map_find(indexes, machines));
+}
+
+void episode_validation_mark(const struct run_spec *derived, uint64_t seed, const struct vec *rows,
+                             struct client_view *view)
+{
+    int64_t effect_ns = derived->fleet.episodes.window_ns + grace_of(derived);
+    for (uint32_t i = 0; i < rows->count; i++) {
+        const struct result_episode *row = vec_at(rows, i);
+        effect_ns = max_i64(effect_ns, row->is_recovered ? 2 * row->recovery_ns : 0);
+    }
+    struct map indexes;
+    struct vec tallies;
+    map_init(&indexes);
+    vec_init(&tallies, sizeof(struct client_span), UINT32_MAX);
+    for (uint32_t pass = 0; pass < 2; pass++) {
+        struct fleet fleet;
+        fleet_begin(&fleet, derived->injected, seed);
+        for (uint32_t i = 0; i < view->moments.count; i++) {
+            struct client_moment *moment = vec_at(&view->moments, i);
+            const int64_t at_ns = moment->intended_ns - derived->warmup_ns;
+            while (fleet_next(&fleet) <= at_ns) {
+                fleet_step(&fleet);
+            }
+            struct client_span *tally = tally_of(&indexes, &tallies, fleet_available(&fleet));
+            if (pass == 0 && at_ns - fleet.now_ns > effect_ns && !fleet_is_whole(&fleet) &&
+                at_ns + patience(derived) < fleet_next(&fleet)) {
+                tally->asked++;
+                tally->ok += moment->is_ok;
+                tally->slow += moment->is_slow;
+            } else if (pass == 1 && tally->ok > 0 && moment->is_ok) {
+                moment->is_ok = episode_service_of(derived, *tally) != EPISODE_DOWN;
+            }
+        }
+    }
+    vec_release(&tallies);
+    map_release(&indexes);
 }
 
 void episode_validation_judge(const struct run_spec *derived, uint64_t seed, double down,

@@ -9,8 +9,8 @@
  *
  * The outage is the time that clients saw the service down (client_view.h), from as long
  * before the transition as an operation may wait to the end of the window, minus what of that the
- * missing quorum explains. Recovered: at least success_min of what is asked in the last quarter of
- * the window is answered. Where it was not answered shortly before the transition either, the
+ * missing quorum explains. Recovered: the last quarter of the window is not shown to violate
+ * `availability.up`. Where it was not answered shortly before the transition either, the
  * system had not settled, and the episode tells nothing of the transition.
  *
  * The faults of the scenario are a test of their own and no part of an episode, which would meet
@@ -27,11 +27,14 @@
 
 /* Check that an episode violates that did not recover. */
 #define EPISODE_CHECK "metastable-candidate"
-/* The check that it violates instead if a repair ends its outage (sim/worker/episode_review.h). */
+/* The check that it violates instead if a repair ends its outage (sim/worker/episode_run.h). */
 #define EPISODE_CHECK_LASTING "outage-until-repair"
-/* The quorum that a seed's episodes support, if it differs from the assumed one. The name ends with
- * 0 for the first group, or with the position in `nodeGroups`. */
-#define EPISODE_METRIC_NEEDED "episodes.needed."
+/* A figure of uncharged CPU time: the seconds per year in which it would overload a group. */
+#define EPISODE_FIGURE_OVERLOAD "overload_s"
+/* This many episodes of a class test a quorum or a role. */
+#define EPISODE_PROBES 2
+/* Up to this many machines, programs have episodes for each number of running ones. */
+#define EPISODE_SMALL_FLEET 5
 /* The names of the faults that an episode adds. */
 #define EPISODE_FAULT_PREFIX "episode."
 #define EPISODE_FAULT_PLANNED EPISODE_FAULT_PREFIX "planned"
@@ -39,6 +42,14 @@
 
 /* Stages have different episodes: those of the pilot decide how many of the others there are. */
 enum episode_stage { EPISODE_PILOT, EPISODE_MAIN };
+
+struct episode_id {
+    enum episode_stage stage;
+    uint64_t seed; /* of the campaign */
+    struct decompose_class class_;
+    uint32_t number;
+};
+uint64_t episode_key(const struct episode_id *id);
 
 struct episode {
     struct decompose_class class_;
@@ -52,13 +63,22 @@ struct episode {
     uint64_t lost;
     uint32_t lost_count;
     uint64_t preferred; /* the one to lose, unless it lacks the role; 0: any */
-    int64_t repair_ns;  /* all machines that are down come back at this time; 0: never */
+    int64_t window_ns;
+    bool is_repaired; /* all machines that are down come back after the window, ... */
+    int64_t start_ns; /* ... and need this long to start */
 };
 
 /* True for an outage that lasts until a repair. Its `recovery_ns` is the mean time until then. */
 static inline bool episode_is_lasting(const struct result_episode *row)
 {
     return !row->is_recovered && row->recovery_ns >= 0;
+}
+
+/* The time within which an episode must recover, apart from starts and grace periods. */
+static inline int64_t episode_patience_ns(const struct spec_fleet *fleet)
+{
+    const struct spec_episodes *asked = &fleet->episodes;
+    return asked->is_window_automatic ? asked->wait_ns : asked->window_ns;
 }
 
 /* Seed of the worlds of the pilot is the same for all seeds of the campaign. The class must be
@@ -81,10 +101,17 @@ int64_t episode_window_ns(const struct run_spec *spec, const struct decompose_cl
 /* The end of the window. A repair is followed by `settle`, a window, and half of the time that
  * the repair took. */
 int64_t episode_end_ns(const struct run_spec *spec, const struct episode *episode);
-/* True if enough requests of a span succeed for a window to count as up. If a light load starts
- * none in it, the previous request decides, unless that is older than three such spans. */
-bool episode_is_served(const struct run_spec *spec, const struct client_view *view, int64_t from_ns,
-                       int64_t until_ns);
+/* True if the rules for recovery and for services apply to the end of the episode. */
+bool episode_checks_return(const struct run_spec *spec, const struct episode *episode);
+bool episode_is_planned_active(const struct run_result *run, int64_t at_ns);
+
+/* Whether requests meet `availability.up`. It is unclear if chance can explain that they do not. */
+enum episode_service { EPISODE_UP, EPISODE_UNCLEAR, EPISODE_DOWN };
+enum episode_service episode_service_of(const struct run_spec *spec, struct client_span span);
+/* If a light load starts no request in that time, the previous request decides, unless that is
+ * older than three such spans. */
+enum episode_service episode_service_in(const struct run_spec *spec, const struct client_view *view,
+                                        int64_t from_ns, int64_t until_ns);
 /* The start of the requests that show the outage best. That is the second half of the window if
  * requests still fail there, and else the time from which the transition can affect a request. */
 int64_t episode_evidence_from_ns(const struct run_spec *spec, const struct episode *episode,
@@ -100,6 +127,7 @@ struct episode_limits episode_limits_of(const struct run_spec *spec,
 void episode_judge(const struct run_spec *spec, const struct episode *episode,
                    const struct run_result *run, const struct client_view *view,
                    struct result_episode *row);
+void episode_add(struct decompose_sums *sums, const struct result_episode *row);
 
 /* The run that checks a decomposition: machines fail and come back by accelerated clocks. It ends
  * with the first cycle of the fleet, from all machines up to all machines up, that is over after
@@ -112,6 +140,10 @@ void episode_judge(const struct run_spec *spec, const struct episode *episode,
 uint64_t episode_validation_seed(uint64_t seed);
 void episode_validation_derive(const struct run_spec *spec, uint64_t seed, struct arena *arena,
                                struct run_spec *derived);
+/* A set of running machines that lastingly violates `availability.up` is down as a whole, so all
+ * requests to it become failures. `rows` tell how long the effects of a transition take. */
+void episode_validation_mark(const struct run_spec *derived, uint64_t seed, const struct vec *rows,
+                             struct client_view *view);
 /* What the clients saw of it, a cycle being one observation: fills `crude`. The first cycle is left
  * out, for it begins with a boot and not with a machine that comes back. When the run ends is
  * decided by the cycles so far alone, so the sums over cycles of time down and of time are right in

@@ -6,6 +6,7 @@
 #include "analysis/fleet/fleet_store.h"
 
 #include "analysis/fleet/estimators.h"
+#include "analysis/fleet/fleet_quorum.h"
 #include "sim/base/base.h"
 
 #include <math.h>
@@ -62,7 +63,7 @@ static void add_theory(const struct spec_fleet *fleet, uint32_t service,
     }
 }
 
-bool fleet_store_add(struct results *results, int64_t cell_id, const struct spec_fleet *fleet,
+static bool add_rows(struct results *results, int64_t cell_id, const struct spec_fleet *fleet,
                      struct err *err)
 {
     ASSERT(fleet->is_asked);
@@ -96,6 +97,18 @@ bool fleet_store_add(struct results *results, int64_t cell_id, const struct spec
     const bool is_sequential = fleet->is_sequential && fleet->estimator != SPEC_ESTIMATOR_DECOMPOSE;
     return results_add_fleet_estimator(results, cell_id, estimate_estimator_name(fleet->estimator),
                                        why, is_sequential, err);
+}
+
+bool fleet_store_add(struct results *results, int64_t cell_id, const struct spec_fleet *fleet,
+                     struct err *err)
+{
+    struct spec_fleet observed = *fleet;
+    struct arena arena;
+    arena_init(&arena);
+    const bool is_fine = fleet_load_quorums(results, cell_id, &observed, &arena, err) &&
+                         add_rows(results, cell_id, &observed, err);
+    arena_release(&arena);
+    return is_fine;
 }
 
 struct loader {

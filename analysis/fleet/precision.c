@@ -140,7 +140,10 @@ struct precision_advice precision_advise(const struct decompose_report *report,
     const double value = estimate->unavailability;
     struct precision_advice advice = {.longest_s = report->longest_h * 3600};
     const int64_t window_ns = (int64_t)fmax(1, ceil(2 * advice.longest_s)) * NS_PER_S;
-    advice.window_ns = window_ns <= fleet->episodes.window_ns / 2 ? window_ns : 0;
+    advice.window_ns =
+        !fleet->episodes.is_window_automatic && window_ns <= fleet->episodes.window_ns / 2
+            ? window_ns
+            : 0;
     if (!(value > 0)) {
         return advice;
     }

@@ -52,8 +52,11 @@ void client_view_read(struct client_view *view, const struct run_spec *spec,
         const bool was_open = one->outcome == SQ_OUTCOME_INFO && one->completed == sim_ns;
         if (one->load < spec->load_count &&
             !(was_open && cut_off_has(&cut_off, one->load, one->intended))) {
-            *(struct client_moment *)vec_push(&view->moments) =
-                (struct client_moment){one->intended, one->id, sq_is_answered(one)};
+            const int64_t limit_ns = spec->availability.p99_max_ns;
+            const bool is_slow =
+                sq_is_answered(one) && limit_ns > 0 && one->completed - one->intended > limit_ns;
+            *(struct client_moment *)vec_push(&view->moments) = (struct client_moment){
+                one->intended, one->id, sq_is_answered(one) && !is_slow, is_slow};
         }
     }
     cut_off_release(&cut_off);
@@ -88,6 +91,7 @@ struct client_span client_view_span(const struct client_view *view, int64_t from
             next != NULL && next->intended_ns < until_ns ? next->intended_ns : until_ns;
         span.asked += moment->intended_ns >= from_ns ? 1 : 0;
         span.ok += moment->intended_ns >= from_ns && moment->is_ok ? 1 : 0;
+        span.slow += moment->intended_ns >= from_ns && moment->is_slow ? 1 : 0;
         if (!moment->is_ok && end_ns > begin_ns) {
             span.down_ns += end_ns - begin_ns;
             span.last_down_ns = end_ns;

@@ -23,6 +23,7 @@ struct client_moment {
     int64_t intended_ns;
     uint64_t id;
     bool is_ok;
+    bool is_slow; /* it was answered, but too late for `availability.up`, so it is not OK */
 };
 
 struct client_span {
@@ -31,6 +32,7 @@ struct client_span {
     uint64_t outages;     /* stretches of time down */
     uint64_t asked;       /* operations intended in it */
     uint64_t ok;          /* of them */
+    uint64_t slow;
 };
 
 void client_view_init(struct client_view *view);

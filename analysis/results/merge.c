@@ -9,6 +9,7 @@
  * Whether there are enough runs is decided elsewhere. */
 #include "analysis/results/merge.h"
 
+#include "analysis/results/episode_rows.h"
 #include "analysis/results/input_rows.h"
 #include "analysis/results/software_rows.h"
 #include "analysis/results/store.h"
@@ -283,7 +284,7 @@ static bool copy(struct results *results, struct merge *merge, struct err *err)
         !store_integer(results, "SELECT total(NOT is_new) FROM temp.id", &there, err) ||
         !copy_runs(results, err) || !store_execute(results, shards_sql, "write", err) ||
         !software_rows_merge(results, err) || !store_execute(results, names_sql, "write", err) ||
-        !recount_add(results, &taken, &vague, err)) {
+        !episode_rows_merge(results, err) || !recount_add(results, &taken, &vague, err)) {
         return false;
     }
     merge->added = (uint64_t)added;

@@ -116,7 +116,7 @@ static bool has_all_tables(struct results *results)
         "fault_effect", "doubt",           "unanswered",    "region",        "story",
         "note",         "input",           "run_input",     "input_package", "cell_program",
         "shard_host",   "cell_image",      "hop",           "hop_window",    "run_boot",
-        "computation",  "run_recording",
+        "computation",  "run_recording",   "episode_record",
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(later); i++) {
         if (!store_has_table(results, later[i])) {

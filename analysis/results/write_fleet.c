@@ -97,8 +97,7 @@ bool results_add_fleet_service(struct results *results, int64_t cell_id,
                                       as_real(service->decade)};
     return store_put(
         results,
-        "INSERT INTO fleet_service VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11,?12,?13,?14,?15) ON "
-        "CONFLICT DO NOTHING",
+        "REPLACE INTO fleet_service VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11,?12,?13,?14,?15)",
         row, ARRAY_COUNT(row), err);
 }
 

@@ -4,6 +4,7 @@
 #include "reports/text/decompose.h"
 
 #include "analysis/fleet/decompose_store.h"
+#include "analysis/fleet/episode.h"
 #include "analysis/fleet/estimate_store.h"
 #include "analysis/fleet/fleet_exact.h"
 #include "sim/base/base.h"
@@ -78,7 +79,7 @@ static void print_findings(const struct printer *printer, const struct asked_cel
                            const struct decompose_report *report)
 {
     char window[32];
-    units_format_duration(cell->spec->fleet.episodes.window_ns, window, sizeof(window));
+    units_format_duration(episode_patience_ns(&cell->spec->fleet), window, sizeof(window));
     if (report->estimate.stuck > 0) {
         fprintf(printer->out,
                 "      ! %llu of %llu episodes did not recover within %s, so the downtime has no "

@@ -14,6 +14,7 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/hash.h"
 #include "sim/base/mistakes.h"
+#include "sim/campaign/episode_work.h"
 #include "sim/campaign/identity.h"
 #include "sim/campaign/progress.h"
 #include "sim/campaign/question.h"
@@ -21,6 +22,7 @@
 #include "sim/campaign/reuse_check.h"
 #include "sim/campaign/software.h"
 #include "sim/campaign/stopping.h"
+#include "sim/worker/episodes.h"
 #include "sim/worker/software/inputs.h"
 #include "sim/worker/interrupt.h"
 #include "sim/worker/machine.h"
@@ -61,6 +63,9 @@ struct campaign {
     struct results_found *found;               /* those that the file had */
     bool *has_asks;   /* of each cell: the file knows which metrics its runs have */
     bool is_unproven; /* ended before it was known whether other builds have stored the same */
+    struct order held; /* it waits for the episodes of its seed, if `is_held` */
+    bool is_held;
+    uint64_t prepared_index; /* of the seed whose episodes ran last, plus 1 */
     uint64_t total;
     int64_t shard_id;
     int64_t commit_at_ns;
@@ -273,6 +278,18 @@ static bool is_cancelled(void *context)
            has_failures_enough(campaign);
 }
 
+static bool is_divided(const struct campaign *campaign, uint32_t cell)
+{
+    return episode_work_is_divided(campaign->plan, cell, &campaign->options->shard);
+}
+
+static bool is_in_shard(const struct campaign *campaign, uint32_t cell, uint64_t seed_index)
+{
+    return is_divided(campaign, cell) ||
+           shard_has(&campaign->options->shard, &campaign->identities[cell],
+                     &campaign->plan->cells[cell].spec, plan_seed(campaign->plan, seed_index));
+}
+
 /* The next of all seeds of all cells that are still wanted, or what the source says. */
 static bool next_run(struct campaign *campaign, uint32_t *cell, uint64_t *seed_index)
 {
@@ -280,12 +297,16 @@ static bool next_run(struct campaign *campaign, uint32_t *cell, uint64_t *seed_i
     if (source != NULL) {
         return source->next(source->context, cell, seed_index);
     }
+    if (campaign->is_held) {
+        campaign->is_held = false;
+        *cell = campaign->held.cell;
+        *seed_index = campaign->held.seed_index;
+        return true;
+    }
     bool is_there;
     do { /* those of other shards */
         is_there = stopping_next(&campaign->stopping, cell, seed_index);
-    } while (is_there && !shard_has(&campaign->options->shard, &campaign->identities[*cell],
-                                    &campaign->plan->cells[*cell].spec,
-                                    plan_seed(campaign->plan, *seed_index)));
+    } while (is_there && !is_in_shard(campaign, *cell, *seed_index));
     return is_there;
 }
 
@@ -365,7 +386,17 @@ static bool next_order(void *context, struct order *order)
             .is_recheck = is_rechecked(campaign, cell, seed),
             .keep_windows = seed_index < KEEP_WINDOWS_SEEDS && !campaign->options->has_no_windows,
         };
-        return true;
+        if (campaign->options->source == NULL && campaign->prepared_index != seed_index + 1 &&
+            episodes_are_stored(&campaign->plan->cells[cell].spec)) {
+            campaign->held = *order;
+            campaign->held.is_recheck = false;
+            campaign->is_held = true;
+            return false;
+        }
+        if (!is_divided(campaign, cell)) {
+            return true;
+        }
+        campaign->total--; /* this shard's part is done */
     }
     return false;
 }
@@ -413,6 +444,9 @@ static void on_delivery(void *context, const struct delivery *delivery)
     }
     if (is_fine && result->recording.count > 0) {
         is_fine = add_recording(campaign, spec, cell_id, result);
+    }
+    if (is_fine && episodes_are_asked(spec)) { /* the run may have observed another quorum */
+        is_fine = fleet_store_add(campaign->results, cell_id, &spec->fleet, campaign->err);
     }
     boot_cost_add(&campaign->outcome->boot_cost, spec, result);
     if (is_fine && delivery->order.is_recheck && result->verdict != VERDICT_ERROR) {
@@ -471,10 +505,7 @@ static void take_shard(struct campaign *campaign)
     campaign->total = 0;
     for (uint32_t i = 0; i < plan->cell_count; i++) {
         for (uint64_t seed = 0; seed < campaign->stopping.cells[i].end; seed++) {
-            campaign->total += shard_has(&options->shard, &campaign->identities[i],
-                                         &plan->cells[i].spec, plan_seed(plan, seed))
-                                   ? 1
-                                   : 0;
+            campaign->total += is_in_shard(campaign, i, seed) ? 1 : 0;
         }
     }
     campaign->progress.total = campaign->total;
@@ -539,6 +570,26 @@ static bool are_all_estimates(const struct plan *plan)
     return are_all;
 }
 
+/* Alternates between the runs and the episodes that the next ones need. */
+static bool run_all(struct campaign *campaign, struct pool_options *pool, struct err *err)
+{
+    const struct episode_work work = {.results = campaign->results,
+                                      .pool = pool,
+                                      .identities = campaign->identities,
+                                      .cell_ids = campaign->outcome->cell_ids,
+                                      .shard = campaign->options->shard,
+                                      .progress = &campaign->progress};
+    pool->episode_caches = arena_alloc_array(&campaign->plan->arena, campaign->plan->cell_count,
+                                             sizeof(struct episode_cache *));
+    bool is_fine = pool_run(pool, err);
+    while (is_fine && campaign->is_held && !is_cancelled(campaign)) {
+        campaign->prepared_index = campaign->held.seed_index + 1;
+        is_fine = episode_work_run(&work, campaign->held, err) && pool_run(pool, err);
+    }
+    episode_work_release(&work);
+    return is_fine;
+}
+
 bool campaign_run(struct results *results, struct plan *plan,
                   const struct campaign_options *options, struct campaign_outcome *outcome,
                   struct err *err)
@@ -581,7 +632,7 @@ bool campaign_run(struct results *results, struct plan *plan,
     };
     struct timespec began;
     clock_gettime(CLOCK_REALTIME, &began);
-    bool is_fine = register_cells(&campaign, &pool, err) && pool_run(&pool, err) &&
+    bool is_fine = register_cells(&campaign, &pool, err) && run_all(&campaign, &pool, err) &&
                    !campaign.is_failed &&
                    software_record_programs(results, plan, outcome->cell_ids, &began, err);
     progress_end(&campaign.progress);

@@ -45,6 +45,7 @@
 #include "sim/spec/model.h"
 #include "sim/spec/part.h"
 #include "sim/worker/catalog.h"
+#include "sim/worker/episodes.h"
 #include "sim/worker/software/code_hash.h"
 #include "sim/worker/machine.h"
 
@@ -324,15 +325,47 @@ static int64_t analysis_version_of(const struct run_spec *spec)
 /* A check of recovery leaves out what `accept` lists (analysis/measure/recovery_review.h). */
 static uint64_t with_exemptions(const struct run_spec *spec, uint64_t hash)
 {
-    for (uint32_t i = 0; i < spec->accepted_count && part_checks_recovery(spec); i++) {
+    const bool is_checked = part_checks_recovery(spec) || episodes_are_asked(spec);
+    for (uint32_t i = 0; i < spec->accepted_count && is_checked; i++) {
         const enum interference_kind kind = interference_find(spec->accepted[i].word);
         if (kind == INTERFERENCE_UNTESTED_LOAD || kind == INTERFERENCE_UNTESTED_REQUEST ||
-            kind == INTERFERENCE_UNTESTED_SERVICE) {
+            kind == INTERFERENCE_UNTESTED_SERVICE || kind == INTERFERENCE_WRONG_QUORUM) {
             hash = hash_mix(hash_mix(hash, hash_text(spec->accepted[i].word)),
                             hash_text(spec->accepted[i].subject));
         }
     }
     return hash;
+}
+
+/* True for a key below `availability` that only weighs or counts episodes. The times in
+ * `episodes` are hashed by value, because the key may be absent. */
+static bool is_weight(const char *line)
+{
+    static const char *const keys[] = {"mttf",  "mttr",     "life",  "repair",   "each",
+                                       "every", "episodes", "crews", "validate", "maintenance"};
+    bool is_found = false;
+    for (uint32_t i = 0; i < ARRAY_COUNT(keys); i++) {
+        is_found |= is_key(line, keys[i]);
+    }
+    return is_found;
+}
+
+uint64_t identity_of_episodes(const struct run_spec *spec, const struct results_identity *identity)
+{
+    const struct spec_episodes *asked = &spec->fleet.episodes;
+    const int64_t times[] = {asked->is_settle_automatic ? 0 : asked->settle_ns, asked->phase_ns,
+                             asked->is_window_automatic ? 0 : asked->window_ns, asked->wait_ns,
+                             identity->judge};
+    uint64_t hash = hash_mix(hash_text(identity->code), hash_text(build_version()));
+    size_t left_out = SIZE_MAX;
+    for (struct deciding at = {.next = spec->canonical}; next_relevant_line(&at);) {
+        if (at.depth <= left_out) {
+            left_out = is_key(at.top, "availability") && is_weight(at.line + at.depth) ? at.depth
+                                                                                       : SIZE_MAX;
+            hash = left_out == SIZE_MAX ? hash_mix(hash, hash_bytes(at.line, at.length)) : hash;
+        }
+    }
+    return with_exemptions(spec, hash_mix(hash, hash_bytes(times, sizeof(times))));
 }
 
 static void identify(const struct run_spec *spec, struct codes *codes, struct arena *arena,

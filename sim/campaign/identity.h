@@ -17,6 +17,8 @@ const struct results_identity *identity_of_plan(struct plan *plan);
 void identity_code(const struct run_spec *spec, char hex[IDENTITY_HASH_SIZE]);
 /* The hash of all in the scenario that decides its runs. */
 uint64_t identity_scenario(const struct run_spec *spec);
+/* The hash of all that decides the records of the cell's episodes, which includes this build. */
+uint64_t identity_of_episodes(const struct run_spec *spec, const struct results_identity *identity);
 /* True if both specs give the same runs, ignoring evaluation and names. Their code may differ. */
 bool identity_has_same_runs(const struct run_spec *left, const struct run_spec *right);
 

@@ -4,6 +4,7 @@
  * needs. This file repeats those decisions on the stored runs, without running anything. */
 #include "sim/campaign/question.h"
 
+#include "analysis/fleet/fleet_quorum.h"
 #include "analysis/outcome/status.h"
 #include "sim/base/base.h"
 #include "sim/base/host_view.h"
@@ -90,6 +91,13 @@ bool question_of_plan(struct plan *plan, const struct question_options *options,
             .replay = replay_command(&plan->arena, cell, options->sets, options->set_count,
                                      options->folder),
         };
+        if (cell->spec.fleet.is_asked) {
+            struct run_spec *spec = arena_memdup(&plan->arena, &cell->spec, sizeof(*spec));
+            asked->cells[i].spec = spec;
+            if (!fleet_load_quorums(results, asked->cells[i].id, &spec->fleet, &plan->arena, err)) {
+                return false;
+            }
+        }
     }
     return count_unneeded_seeds(plan, options, results, asked, err);
 }

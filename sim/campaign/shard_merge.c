@@ -11,6 +11,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/mistakes.h"
+#include "sim/campaign/episode_work.h"
 #include "sim/campaign/freshness.h"
 #include "sim/campaign/mount_changes.h"
 #include "sim/campaign/question.h"
@@ -69,6 +70,10 @@ bool shard_merge_tell_absent(struct results *results, const struct plan *plan,
                                &count, err) ||
         count <= 1 || count > SHARDS_MAX) {
         return count <= 1 || count > SHARDS_MAX;
+    }
+    if (episode_work_is_divided(plan, 0, &(struct shard){.of = (uint32_t)count})) {
+        text_printf(text, "  each run needs the episodes of all %u shards\n", (unsigned)count);
+        return true;
     }
     struct counting counting = {
         .results = results, .plan = plan, .count = (uint32_t)count, .err = err};
@@ -265,6 +270,8 @@ bool shard_merge_run(struct shard_merge *joining, struct results *results, const
             mount_changes_explain(&stored.plan, first, merge.path, err);
         }
     }
+    is_fine =
+        is_fine && episode_work_join(results, &stored.plan, &stored.asked, &joining->added, err);
     stored_close(&stored);
     return is_fine && conclude(joining, results, err);
 }

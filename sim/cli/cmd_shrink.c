@@ -188,12 +188,13 @@ static bool plan_episode(const struct failure *failure, const char *label, struc
     const struct run_spec *spec = &failure->cell->spec;
     struct decompose_class class_;
     uint32_t number = 0;
-    if (!spec->fleet.is_asked || spec->fleet.estimator != SPEC_ESTIMATOR_DECOMPOSE ||
-        !episodes_parse(label, &class_, &number) || !episode_is_possible(spec, &class_)) {
+    if (!episodes_are_asked(spec) || !episodes_parse(label, &class_, &number) ||
+        !episode_is_possible(spec, &class_)) {
         diagnostics_error(MISTAKE_NO_MATCH, "'%s' has no episode '%s'", spec->name, label);
         return false;
     }
-    episode_plan(spec, EPISODE_MAIN, failure->seed, &class_, number, episode);
+    *episode = episode_find(failure->cell,
+                            &(struct episode_id){EPISODE_MAIN, failure->seed, class_, number});
     return true;
 }
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/worker/computation_export.h"
 
+#include "analysis/fleet/episode.h"
+#include "sim/base/order.h"
 #include "sim/core/world.h"
 #include "sim/host/node.h"
 #include "sim/host/program/backlog.h"
@@ -107,4 +109,42 @@ void computation_adopt(const struct run_result *arm, struct run_result *result)
     adopt_figure(arm, COMPUTATION_PEAK, result);
     adopt_figure(arm, COMPUTATION_FIRST_PROBE, result);
     adopt_figure(arm, COMPUTATION_PROBE, result);
+}
+
+const char *computation_find_overload(const struct run_spec *spec, const struct run_result *result,
+                                      int64_t length_ns)
+{
+    int64_t timeout_ns = INT64_MAX;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        const int64_t own_ns =
+            min_i64(spec->loads[i].client.timeout_ns, spec->availability.p99_max_ns);
+        timeout_ns =
+            spec_load_is_closed(&spec->loads[i]) ? timeout_ns : min_i64(timeout_ns, own_ns);
+    }
+    uint32_t level = 0;
+    while (level < COMPUTATION_LEVELS && computation_level_ns(level + 1) <= timeout_ns) {
+        level++;
+    }
+    char prefix[RESULT_METRIC_SIZE];
+    (void)snprintf(prefix, sizeof(prefix), COMPUTATION_METRIC "%s %u ",
+                   computation_figure_name(COMPUTATION_LATE), level);
+    for (uint32_t i = 0; i < result->metrics.count; i++) {
+        const struct result_metric *metric = vec_at(&result->metrics, i);
+        if (strncmp(metric->name, prefix, strlen(prefix)) == 0 &&
+            metric->value > (double)length_ns) {
+            return metric->name + strlen(prefix);
+        }
+    }
+    return NULL;
+}
+
+void computation_add_overload(struct run_result *result, const char *group, double seconds)
+{
+    char name[RESULT_METRIC_SIZE];
+    (void)snprintf(name, sizeof(name), COMPUTATION_METRIC EPISODE_FIGURE_OVERLOAD " 0 %s", group);
+    result_add_metric(result, name, 0);
+    for (uint32_t i = 0; i < result->metrics.count; i++) {
+        struct result_metric *metric = vec_at(&result->metrics, i);
+        metric->value += strcmp(metric->name, name) == 0 ? seconds : 0;
+    }
 }

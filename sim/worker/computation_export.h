@@ -7,6 +7,7 @@
 #include "analysis/run/result.h"
 #include "sim/worker/cpu_reference.h"
 
+struct run_spec;
 struct world;
 
 void computation_export(const struct world *world, struct run_result *result);
@@ -15,5 +16,10 @@ void computation_adopt(const struct run_result *arm, struct run_result *result);
 /* Adds the reference benchmarks from before and after a run with measured CPU time. */
 void computation_add_references(const struct cpu_reference references[2],
                                 struct run_result *result);
+/* The group whose queue would have exceeded the timeout of an open load for that long, or NULL. */
+const char *computation_find_overload(const struct run_spec *spec, const struct run_result *result,
+                                      int64_t length_ns);
+/* Adds to the group's figure EPISODE_FIGURE_OVERLOAD. */
+void computation_add_overload(struct run_result *result, const char *group, double seconds);
 
 #endif

@@ -1,44 +1,67 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The pilot is run once for each cell in each worker and kept: it is a function of the cell alone,
- * so it does not matter who runs it, nor how often. It also finds out whether somebody leads and
- * somebody follows: when the machine of one of them is to be lost and nobody is struck, losses are
- * not told apart by it.
- *
  * The run as the scenario has it, with its checks, comes first and is not touched. */
 #include "sim/worker/episodes.h"
 
 #include "analysis/check/signature.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/fault/fleet.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/judging.h"
-#include "sim/worker/episode_review.h"
+#include "sim/spec/program.h"
+#include "sim/worker/computation_export.h"
 #include "sim/worker/machine.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#define SERVICE       0
-#define LEADER_TRIES  2
-#define VALIDATED_MIN 2 /* episodes of each class, if there is a validation but no pilot */
+#define SERVICE 0
 
+/* What the episodes of one seed have shown, apart from their rows. */
 struct session {
     struct episodes *episodes;
-    const struct cell *cell;
-    episodes_run_fn *run;
-    void *context;
-    struct episode_review *review; /* of the seed in progress */
+    struct client_span steady; /* with all nodes up */
+    /* By slot and number of running nodes: an outage has lasted until a repair. */
+    bool is_lasting[SPEC_NODE_GROUPS_MAX + 1][FLEET_MACHINES + 1];
+    /* The first finding about a node that has returned, and the index of its row. */
+    struct result_check returned;
+    uint32_t returned_row;
 };
 
-void episodes_init(struct episodes *episodes, struct runner *runner)
+bool episodes_are_asked(const struct run_spec *spec)
 {
-    memset(episodes, 0, sizeof(*episodes));
-    arena_init(&episodes->arena);
-    result_init(&episodes->result);
-    client_view_init(&episodes->view);
+    return spec->fleet.is_asked && spec->fleet.estimator == SPEC_ESTIMATOR_DECOMPOSE;
+}
+
+bool episodes_are_stored(const struct run_spec *spec)
+{
+    bool has_programs = false;
+    for (uint32_t i = 0; episodes_are_asked(spec) && i < spec->group_count; i++) {
+        has_programs |= spec_runs_programs(&spec->groups[i]);
+    }
+    return has_programs && !spec_measures_cpu(spec);
+}
+
+struct episodes *episodes_new(struct episode_runner *runner)
+{
+    struct episodes *episodes = calloc(1, sizeof(*episodes));
+    ASSERT(episodes != NULL);
     episodes->runner = runner;
+    arena_init(&episodes->arena);
+    result_init(&episodes->record);
+    vec_init(&episodes->missing, sizeof(struct episode_id), UINT32_MAX);
+    return episodes;
+}
+
+void episodes_free(struct episodes *episodes)
+{
+    arena_release(&episodes->arena);
+    result_release(&episodes->record);
+    vec_release(&episodes->missing);
+    free(episodes);
 }
 
 void episodes_label(const struct decompose_class *class_, uint32_t number,
@@ -68,155 +91,37 @@ bool episodes_parse(const char *label, struct decompose_class *class_, uint32_t 
     return decompose_class_parse(name, class_);
 }
 
-/* ------------------------------------------------------------------------------------ one of them
- */
-
-/* Runs a derived spec; the clients' view of it is in episodes->view then. */
-static void run_derived(struct session *session, const struct run_spec *derived, uint64_t seed)
+const struct run_result *episodes_fetch(struct episodes *episodes, const struct episode_id *id)
 {
-    struct episodes *episodes = session->episodes;
-    session->run(session->context, derived, seed, &episodes->result);
-    const struct vec *operations = &episodes->runner->world->history.operations;
-    client_view_read(&episodes->view, derived, operations->items, operations->count,
-                     episodes->result.sim_ns);
-}
-
-static void run_one(struct session *session, const struct episode *episode, uint64_t seed,
-                    struct result_episode *row)
-{
-    struct episodes *episodes = session->episodes;
-    const struct run_spec *spec = &session->cell->spec;
-    char label[EPISODE_LABEL_SIZE];
-    episodes_label(&episode->class_, episode->number, label);
-    episodes->runner->episode = label;
-    episodes->runner->episode_of = seed;
-    arena_reset(&episodes->arena);
-    struct run_spec *derived = arena_alloc(&episodes->arena, sizeof(*derived));
-    episode_derive(spec, episode, &episodes->arena, derived);
-    run_derived(session, derived, episode->seed);
-    episode_judge(spec, episode, &episodes->result, &episodes->view, row);
-    episodes->runner->episode = NULL;
-}
-
-static const struct client_view *run_for_review(void *context, const struct episode *episode)
-{
-    struct session *session = context;
-    struct result_episode row;
-    run_one(session, episode, session->review->seed, &row);
-    return row.has_struck && !session->episodes->result.is_cut ? &session->episodes->view : NULL;
-}
-
-static void add(struct decompose_sums *sums, const struct result_episode *row)
-{
-    if (row->has_struck) {
-        const struct decompose_episode episode = {
-            .outage_h = (double)row->outage_ns / 3.6e12,
-            .up_h = (double)row->up_ns / 3.6e12,
-            .recovery_h = row->recovery_ns > 0 ? (double)row->recovery_ns / 3.6e12 : 0,
-            .is_settled = row->is_settled,
-            .is_recovered = row->is_recovered || episode_is_lasting(row),
-        };
-        decompose_add(sums, &episode);
-    } else {
-        sums->idle++;
+    struct run_result *record = &episodes->record;
+    const bool is_cached = episodes->cache != NULL && !(episodes->is_recheck && id->number == 0) &&
+                           episode_cache_read(episodes->cache, episode_key(id), record);
+    if (!is_cached && episodes->runner != NULL) {
+        episode_observe(episodes->runner, episodes->stated, id, record);
+        record->cpu_ns = 0; /* the caller's clock has it */
+    } else if (!is_cached) {
+        vec_append(&episodes->missing, id);
+        result_clear(record);
     }
-}
-
-/* ------------------------------------------------------------------------------------- the pilot
- */
-
-/* Does a transition of this kind strike anybody? True where there is none. */
-static bool strikes(struct session *session, enum decompose_kind kind)
-{
-    const struct decompose_fleet *fleet = &session->episodes->fleet;
-    const struct decompose_class *most = NULL;
-    for (uint32_t i = 0; i < fleet->class_count; i++) {
-        const struct decompose_class *one = &fleet->classes[i];
-        if (one->kind == kind && (most == NULL || one->rate > most->rate)) {
-            most = one;
-        }
+    if (record->episodes.count == 0) { /* such as after the death of its worker */
+        result_copy_text(episodes->error, sizeof(episodes->error), record->reason);
+        episodes->is_incomplete = true;
+        return NULL;
     }
-    for (uint32_t number = 0; most != NULL && number < LEADER_TRIES; number++) {
-        struct episode episode;
-        struct result_episode row;
-        episode_plan(&session->cell->spec, EPISODE_PILOT, 0, most, number, &episode);
-        run_one(session, &episode, 0, &row);
-        if (row.has_struck) {
-            return true;
-        }
-    }
-    return most == NULL;
-}
-
-/* Do some lead and others follow? */
-static bool has_leader(struct session *session)
-{
-    return strikes(session, DECOMPOSE_LEADER_LOST) && strikes(session, DECOMPOSE_FOLLOWER_LOST);
-}
-
-static void run_pilot(struct session *session)
-{
-    struct episodes *episodes = session->episodes;
-    const struct run_spec *spec = &session->cell->spec;
-    const struct decompose_fleet *fleet = &episodes->fleet;
-    const uint32_t pilot = spec->fleet.episodes.pilot;
-    memset(episodes->sums, 0, sizeof(episodes->sums));
-    for (uint32_t i = 0; i < fleet->class_count; i++) {
-        const uint32_t count = decompose_matters(fleet, i) ? pilot : 0;
-        for (uint32_t number = 0; number < count; number++) {
-            struct episode episode;
-            struct result_episode row;
-            episode_plan(spec, EPISODE_PILOT, 0, &fleet->classes[i], number, &episode);
-            run_one(session, &episode, 0, &row);
-            add(&episodes->sums[i], &row);
-        }
-    }
-    decompose_allocate(fleet, pilot > 0 ? episodes->sums : NULL, spec->fleet.episodes.count,
-                       episodes->allocation);
-    /* What is rare in the fleet may be common in the one that checks it. */
-    for (uint32_t i = 0; i < fleet->class_count && spec->fleet.episodes.validate_ns > 0; i++) {
-        const uint32_t least = pilot > 0 ? pilot : VALIDATED_MIN;
-        episodes->allocation[i] = episodes->allocation[i] < least ? least : episodes->allocation[i];
-    }
-}
-
-static bool prepare(struct session *session, struct err *err)
-{
-    struct episodes *episodes = session->episodes;
-    const struct spec_fleet *spec = &session->cell->spec.fleet;
-    if (episodes->cell == session->cell) {
-        return true;
-    }
-    episodes->cell = NULL;
-    if (!decompose_fleet(spec, SERVICE, true, 0, &episodes->fleet, err)) {
-        return false;
-    }
-    const bool is_led = has_leader(session);
-    episodes->is_led = is_led;
-    if (!is_led && !decompose_fleet(spec, SERVICE, false, 0, &episodes->fleet, err)) {
-        return false;
-    }
-    if (spec->episodes.validate_ns > 0) {
-        const struct spec_fleet fast = decompose_accelerated(spec);
-        if (!decompose_fleet(&fast, SERVICE, is_led, 0, &episodes->fast, err)) {
-            return false;
-        }
-    }
-    run_pilot(session);
-    episodes->cell = session->cell;
-    return true;
+    return record;
 }
 
 /* --------------------------------------------------------------------------------- what comes out
  */
 
-static void violate(const struct result_episode *row, const struct spec_fleet *fleet,
-                    struct run_result *result)
+static void violate(const struct session *session, uint32_t index, struct run_result *result)
 {
+    const struct result_episode *row = vec_at(&result->episodes, index);
+    const struct spec_fleet *fleet = &session->episodes->spec.fleet;
     const bool is_lasting = episode_is_lasting(row);
     const char *check = is_lasting ? EPISODE_CHECK_LASTING : EPISODE_CHECK;
     char window[32];
-    units_format_duration(fleet->episodes.window_ns, window, sizeof(window));
+    units_format_duration(episode_patience_ns(fleet), window, sizeof(window));
     if (result->violations.count < RESULT_VIOLATIONS_MAX) {
         struct result_violation *violation = vec_push(&result->violations);
         *violation = (struct result_violation){
@@ -224,9 +129,16 @@ static void violate(const struct result_episode *row, const struct spec_fleet *f
         result_copy_text(violation->check, sizeof(violation->check), check);
         if (is_lasting) {
             snprintf(violation->message, sizeof(violation->message),
-                     "requests kept failing until a node was repaired; replay it with --episode "
+                     "requests kept failing%s until a node was repaired; replay it with --episode "
                      "%s#%u",
+                     session->episodes->spec.availability.p99_max_ns < INT64_MAX
+                         ? " or stayed too slow for availability.up"
+                         : "",
                      row->class_, (unsigned)row->number);
+        } else if (session->returned.why[0] != '\0' && index == session->returned_row) {
+            snprintf(violation->message, sizeof(violation->message),
+                     "all nodes were back, but %.380s; replay it with --episode %s#%u",
+                     session->returned.why, row->class_, (unsigned)row->number);
         } else {
             snprintf(
                 violation->message, sizeof(violation->message),
@@ -318,20 +230,22 @@ static void doubt_missed(const struct episodes *episodes, struct run_result *res
     }
 }
 
-/* An outage that shows the assumed quorum to be too small is no fault of the system. */
-static void judge_lasting(const struct episode_review *review, struct run_result *result)
+/* An outage that shows the assumed quorum to be too small is no fault of the system. Neither is one
+ * in a state that practically never occurs. */
+static void judge_lasting(const struct session *session, struct run_result *result)
 {
+    const struct episodes *episodes = session->episodes;
     bool is_violated = false;
-    if (has_failing_load(review->spec, result)) {
-        return;
-    }
-    for (uint32_t i = 0; i < result->episodes.count; i++) {
-        const struct result_episode *row = vec_at(&result->episodes, i);
-        struct decompose_class class_;
-        if (episode_is_lasting(row) && decompose_class_parse(row->class_, &class_) &&
-            !episode_review_lacks_quorum(review, &class_)) {
-            violate(row, &review->spec->fleet, result);
-            is_violated = true;
+    for (uint32_t i = 0, index = 0; i < episodes->fleet.class_count; i++) {
+        const struct decompose_class *class_ = &episodes->fleet.classes[i];
+        const uint32_t slot = fleet_slot_of(&episodes->spec.fleet, class_->group);
+        for (uint32_t k = 0; k < episodes->allocation[i]; k++, index++) {
+            if (episode_is_lasting(vec_at(&result->episodes, index)) &&
+                class_->after >= episodes->supported[slot] &&
+                decompose_matters(&episodes->fleet, i)) {
+                violate(session, index, result);
+                is_violated = true;
+            }
         }
     }
     if (is_violated && result->checks.count < RESULT_CHECKS_MAX) {
@@ -341,11 +255,13 @@ static void judge_lasting(const struct episode_review *review, struct run_result
     }
 }
 
-static void judge_all(const struct episodes *episodes, const struct run_spec *spec,
-                      struct run_result *result)
+static void judge_all(const struct session *session, struct run_result *result)
 {
+    const struct episodes *episodes = session->episodes;
+    const struct run_spec *spec = &episodes->spec;
     const struct spec_fleet *fleet = &spec->fleet;
-    const bool can_tell = is_sound(fleet, result) && !has_failing_load(spec, result);
+    const bool can_tell = is_sound(fleet, result) && !has_failing_load(spec, result) &&
+                          episode_service_of(spec, session->steady) != EPISODE_DOWN;
     uint32_t stuck = 0;
     uint32_t unsettled = 0;
     for (uint32_t i = 0; i < result->episodes.count; i++) {
@@ -354,7 +270,7 @@ static void judge_all(const struct episodes *episodes, const struct run_spec *sp
         unsettled += is_lost && !row->is_settled ? 1 : 0;
         if (is_lost && row->is_settled && can_tell) {
             stuck++;
-            violate(row, fleet, result);
+            violate(session, i, result);
         }
     }
     if (result->checks.count < RESULT_CHECKS_MAX) {
@@ -364,9 +280,15 @@ static void judge_all(const struct episodes *episodes, const struct run_spec *sp
         row->is_violated = stuck > 0;
         if (!can_tell || (unsettled > 0 && stuck == 0)) {
             doubt(fleet, can_tell ? unsettled : 0, result, row);
+        } else if (stuck == 0 && session->returned.is_unknown) {
+            set_unknown(result, row);
+            result_copy_text(row->why, sizeof(row->why), session->returned.why);
         } else if (stuck == 0) {
             doubt_missed(episodes, result, row);
         }
+    }
+    if (can_tell) {
+        judge_lasting(session, result);
     }
 }
 
@@ -380,62 +302,61 @@ static struct estimate_sums *add_estimate(struct run_result *result, const char 
     return sums;
 }
 
-/* The fleet of `spec` as this seed has it: `known`, unless it has to be simulated. */
-static const struct decompose_fleet *fleet_of(struct session *session, uint64_t seed,
-                                              const struct spec_fleet *spec,
-                                              const struct decompose_fleet *known, struct err *err)
+/* What the episodes of this seed come to in a fleet, as an estimate. An outage that only a repair
+ * ends lasts as long as its state. NULL: `err` is set. */
+static struct estimate_sums *sum_up(struct episodes *episodes, const struct spec_fleet *spec,
+                                    const char *suffix, struct run_result *result, struct err *err)
 {
-    struct episodes *episodes = session->episodes;
-    if (!decompose_is_simulated(spec)) {
-        return known;
+    struct decompose_steady steady = {0};
+    if (!decompose_fleet(spec, SERVICE, episodes->is_led, result->seed, &episodes->own, err)) {
+        return NULL;
     }
-    const bool is_fine =
-        decompose_fleet(spec, SERVICE, episodes->is_led, seed, &episodes->own, err);
-    return is_fine ? &episodes->own : NULL;
-}
-
-/* What the episodes of this seed come to in a fleet, as an estimate. */
-static struct estimate_sums *sum_up(struct session *session, const struct decompose_fleet *fleet,
-                                    const struct decompose_steady *steady, const char *suffix,
-                                    struct run_result *result)
-{
-    struct episodes *episodes = session->episodes;
-    const struct spec_fleet *spec = &session->cell->spec.fleet;
+    memset(episodes->sums, 0, sizeof(episodes->sums));
+    struct result_episode *row = result->episodes.items;
+    for (uint32_t i = 0; i < episodes->fleet.class_count; i++) {
+        const struct decompose_class *class_ = &episodes->fleet.classes[i];
+        int64_t stay_ns = 0;
+        for (uint32_t k = 0; k < episodes->allocation[i]; k++, row++) {
+            if (episode_is_lasting(row)) {
+                stay_ns = stay_ns > 0 ? stay_ns : fleet_stay_ns(spec, &episodes->own, class_);
+                row->outage_ns = row->recovery_ns = stay_ns;
+            }
+            episode_add(&episodes->sums[i], row);
+            decompose_add_steady(&steady, (double)row->steady_ns / 3.6e12,
+                                 (double)row->steady_down_ns / 3.6e12);
+        }
+    }
     struct estimate_sums *sums =
         add_estimate(result, spec->services[SERVICE].name, suffix, ESTIMATE_DECOMPOSE);
-    decompose_translate(&episodes->fleet, episodes->sums, fleet, episodes->own_sums);
-    decompose_combine(fleet, episodes->own_sums, steady, (double)spec->episodes.window_ns / 3.6e12,
-                      &episodes->estimate);
+    decompose_translate(&episodes->fleet, episodes->sums, &episodes->own, episodes->own_sums);
+    decompose_combine(&episodes->own, episodes->own_sums, &steady,
+                      (double)spec->episodes.window_ns / 3.6e12, &episodes->estimate);
     decompose_deliver(&episodes->estimate, sums);
     return sums;
 }
 
-static bool validate(struct session *session, uint64_t seed, const struct decompose_steady *steady,
-                     struct run_result *result, struct err *err)
+static bool validate(struct episodes *episodes, struct run_result *result, struct err *err)
 {
-    struct episodes *episodes = session->episodes;
-    const struct run_spec *spec = &session->cell->spec;
-    const char *service = spec->fleet.services[SERVICE].name;
-    const uint64_t world_seed = episode_validation_seed(seed);
-    arena_reset(&episodes->arena);
-    struct run_spec *derived = arena_alloc(&episodes->arena, sizeof(*derived));
-    episode_validation_derive(spec, world_seed, &episodes->arena, derived);
-    const struct decompose_fleet *fast =
-        fleet_of(session, seed, derived->injected, &episodes->fast, err);
-    if (fast == NULL) {
+    struct episode_runner *runner = episodes->runner;
+    const char *service = episodes->spec.fleet.services[SERVICE].name;
+    const uint64_t world_seed = episode_validation_seed(result->seed);
+    struct run_spec *derived = arena_alloc(&runner->arena, sizeof(*derived));
+    episode_validation_derive(&episodes->spec, world_seed, &runner->arena, derived);
+    if (sum_up(episodes, derived->injected, DECOMPOSE_VALIDATION, result, err) == NULL) {
         return false;
     }
-    run_derived(session, derived, world_seed);
+    episode_runner_run(runner, derived, world_seed);
+    episode_validation_mark(derived, world_seed, &result->episodes, &runner->view);
     struct estimate_sums *crude =
         add_estimate(result, service, DECOMPOSE_VALIDATION, ESTIMATE_CRUDE);
     struct estimate_sums controlled = *crude;
     estimate_begin(&controlled, "", ESTIMATE_CRUDE);
-    episode_validation_judge(derived, world_seed, fast->down, &episodes->view, crude, &controlled);
-    crude->events = episodes->result.events;
+    episode_validation_judge(derived, world_seed, episodes->own.down, &runner->view, crude,
+                             &controlled);
+    crude->events = runner->result.events;
     snprintf(controlled.service, sizeof(controlled.service), "%.40s%s", service,
              DECOMPOSE_CONTROLLED);
     vec_append(&result->estimates, &controlled);
-    sum_up(session, fast, steady, DECOMPOSE_VALIDATION, result);
     return true;
 }
 
@@ -523,77 +444,141 @@ static void doubt_checks(const struct run_spec *spec, const bool *is_decided,
     }
 }
 
-/* All episodes of a seed. */
-static void run_main(struct session *session, uint64_t seed, struct decompose_steady *steady,
-                     struct run_result *result)
+static void adopt_facts(struct session *session, const struct decompose_class *class_,
+                        const struct run_result *record, struct run_result *result)
+{
+    bool *is_lasting =
+        session->is_lasting[fleet_slot_of(&session->episodes->spec.fleet, class_->group)];
+    struct result_episode row = *episodes_row(record);
+    if (episode_fact(record, EPISODE_IS_LASTING)) {
+        is_lasting[class_->after] = true;
+        row.is_settled = true;
+        row.is_recovered = false;
+        row.recovery_ns = 0;
+    }
+    /* A lasting outage before the transition is not a sign that `settle` is too short. */
+    row.is_settled |= row.is_recovered && is_lasting[class_->before];
+    session->steady.asked += episode_fact(record, EPISODE_STEADY_ASKED);
+    session->steady.ok += episode_fact(record, EPISODE_STEADY_OK);
+    session->steady.slow += episode_fact(record, EPISODE_STEADY_SLOW);
+    session->steady.outages += episode_fact(record, EPISODE_STEADY_OUTAGES);
+    for (uint32_t i = 0; i < record->checks.count; i++) {
+        const struct result_check *check = vec_at(&record->checks, i);
+        if (strcmp(check->name, EPISODE_CHECK) == 0 &&
+            (session->returned.why[0] == '\0' || session->returned.is_unknown)) {
+            session->returned = *check;
+            session->returned_row = result->episodes.count;
+        }
+    }
+    result->cpu_ns += record->cpu_ns;
+    vec_append(&result->episodes, &row);
+}
+
+/* If uncharged CPU time would have overloaded a node, the whole state may be downtime. */
+static void adopt_computation(const struct episodes *episodes, uint32_t index,
+                              const struct run_result *record, struct run_result *result)
+{
+    const struct decompose_class *class_ = &episodes->fleet.classes[index];
+    const char *group =
+        computation_find_overload(&episodes->spec, record, episodes_row(record)->up_ns / 2);
+    if (group != NULL && decompose_is_up(class_, episodes->fleet.needed) &&
+        !episode_fact(record, EPISODE_IS_LASTING)) {
+        const double stay_ns =
+            (double)fleet_stay_ns(&episodes->spec.fleet, &episodes->fleet, class_);
+        computation_add_overload(
+            result, group,
+            downtime_s_per_year(class_->rate * stay_ns / 3.6e12 / episodes->allocation[index]));
+    }
+    if (episodes_are_stored(&episodes->spec)) {
+        computation_adopt(record, result);
+    }
+}
+
+/* All episodes of a seed. False: one is missing. */
+static bool run_main(struct session *session, struct run_result *result)
 {
     struct episodes *episodes = session->episodes;
-    const struct run_spec *spec = &session->cell->spec;
+    const struct run_spec *spec = &episodes->spec;
     bool *is_decided = calloc(spec->check_count + 1, sizeof(*is_decided));
     ASSERT(is_decided != NULL);
-    memset(episodes->sums, 0, sizeof(episodes->sums));
     for (uint32_t i = 0; i < episodes->fleet.class_count; i++) {
-        for (uint32_t number = 0; number < episodes->allocation[i]; number++) {
-            struct episode episode;
-            struct result_episode row;
-            episode_plan(spec, EPISODE_MAIN, seed, &episodes->fleet.classes[i], number, &episode);
-            run_one(session, &episode, seed, &row);
-            adopt_violations(&episodes->result, &row, result);
-            adopt_notes(&episodes->result, result);
-            adopt_checks(spec, &episodes->result, result, is_decided);
-            episode_review_add(session->review, &episode, &episodes->view, &row);
-            add(&episodes->sums[i], &row);
-            decompose_add_steady(steady, (double)row.steady_ns / 3.6e12,
-                                 (double)row.steady_down_ns / 3.6e12);
-            vec_append(&result->episodes, &row);
+        struct episode_id id = {EPISODE_MAIN, result->seed, episodes->fleet.classes[i], 0};
+        for (; id.number < episodes->allocation[i]; id.number++) {
+            const struct run_result *record = episodes_fetch(episodes, &id);
+            if (record != NULL) {
+                adopt_violations(record, episodes_row(record), result);
+                adopt_notes(record, result);
+                adopt_checks(spec, record, result, is_decided);
+                adopt_computation(episodes, i, record, result);
+                adopt_facts(session, &id.class_, record, result);
+            }
         }
     }
     doubt_checks(spec, is_decided, result);
     free(is_decided);
+    return !episodes->is_incomplete;
+}
+
+/* Scattered errors that `availability.up` allows are no downtime, unlike short outages. */
+static void tolerate_errors(const struct session *session, struct run_result *result)
+{
+    const struct client_span steady = session->steady;
+    const uint64_t errors = steady.asked - steady.ok;
+    if (episode_service_of(&session->episodes->spec, steady) == EPISODE_DOWN ||
+        2 * steady.outages < errors || steady.asked == 0) {
+        return;
+    }
+    for (uint32_t i = 0; i < result->episodes.count; i++) {
+        struct result_episode *row = vec_at(&result->episodes, i);
+        const int64_t usual_ns = row->up_ns / (int64_t)steady.asked * (int64_t)errors;
+        row->outage_ns -= min_i64(max_i64(row->outage_ns, 0), usual_ns);
+        row->steady_down_ns = 0;
+    }
+}
+
+static void add_quorums(const struct episodes *episodes, struct run_result *result)
+{
+    for (uint32_t slot = 0; slot <= episodes->spec.fleet.node_group_count; slot++) {
+        const struct fleet_quorum quorum = fleet_quorum_of(&episodes->spec, slot);
+        char name[RESULT_METRIC_SIZE];
+        if (quorum.is_observed) {
+            snprintf(name, sizeof(name), FLEET_METRIC_QUORUM "%u", (unsigned)slot);
+            result_add_metric(result, name, quorum.needed);
+        }
+        if (episodes->supported[slot] != quorum.needed) {
+            snprintf(name, sizeof(name), FLEET_METRIC_NEEDED "%u", (unsigned)slot);
+            result_add_metric(result, name, episodes->supported[slot]);
+        }
+    }
 }
 
 void episodes_run(struct episodes *episodes, const struct cell *cell, uint64_t seed,
-                  struct run_result *result, episodes_run_fn *run, void *context)
+                  struct run_result *result)
 {
-    const struct run_spec *spec = &cell->spec;
-    if (!spec->fleet.is_asked || spec->fleet.estimator != SPEC_ESTIMATOR_DECOMPOSE ||
-        result->verdict == VERDICT_ERROR) {
+    if (!episodes_are_asked(&cell->spec) || result->verdict == VERDICT_ERROR) {
         return;
     }
-    struct session session = {episodes, cell, run, context, NULL};
-    struct episode_review review = {.spec = spec,
-                                    .fleet = &episodes->fleet,
-                                    .seed = seed,
-                                    .run = run_for_review,
-                                    .context = &session};
-    session.review = &review;
-    struct decompose_steady steady = {0};
+    struct session session = {.episodes = episodes};
+    struct estimate_sums *sums = NULL;
     struct err err = {0};
     const int64_t started_ns = real_cpu_ns();
-    if (!prepare(&session, &err)) {
-        result_set_error(result, seed, err.text);
+    ASSERT(result->seed == seed);
+    if (episodes_design(episodes, cell, &err) && run_main(&session, result) &&
+        (cell->spec.fleet.episodes.validate_ns == 0 || validate(episodes, result, &err))) {
+        tolerate_errors(&session, result);
+        sums = sum_up(episodes, &episodes->spec.fleet, "", result, &err);
+    }
+    if (sums == NULL) {
+        result_set_error(result, seed, episodes->is_incomplete ? episodes->error : err.text);
         return;
     }
-    const struct decompose_fleet *fleet =
-        fleet_of(&session, seed, &spec->fleet, &episodes->fleet, &err);
-    if (fleet == NULL) {
-        result_set_error(result, seed, err.text);
-        return;
-    }
-    run_main(&session, seed, &steady, result);
-    episode_review_finish(&review, result);
-    struct estimate_sums *sums = sum_up(&session, fleet, &steady, "", result);
     for (uint32_t i = 0; i < result->episodes.count; i++) {
         const struct result_episode *row = vec_at(&result->episodes, i);
         sums->events += row->events;
         sums->simulated_h += (double)row->sim_ns / 3.6e12;
     }
-    if (spec->fleet.episodes.validate_ns > 0 && !validate(&session, seed, &steady, result, &err)) {
-        result_set_error(result, seed, err.text);
-        return;
-    }
-    judge_all(episodes, spec, result);
-    judge_lasting(&review, result);
+    add_quorums(episodes, result);
+    judge_all(&session, result);
     result->cpu_ns += real_cpu_ns() - started_ns;
 }
 

@@ -1,31 +1,35 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Episodes: the further runs that the estimator decompose needs, in the same worker right after the
- * run itself. A seed is a replication by itself: how many episodes each class of transition gets
+ * Episodes: the further runs that the estimator decompose needs, and what they add up to.
+ * A seed is a replication by itself: how many episodes each class of transition gets
  * has been decided by a pilot that is the same for all seeds, so neither the number of workers nor
  * an interruption changes anything, and no episode of the estimate has had a say in it. */
 #ifndef SQUALL_CLI_EPISODES_H
 #define SQUALL_CLI_EPISODES_H
 
-#include "analysis/fleet/episode.h"
-#include "sim/worker/runner.h"
+#include "analysis/fleet/fleet_quorum.h"
+#include "sim/worker/episode_cache.h"
+#include "sim/worker/episode_run.h"
 
 #define EPISODE_LABEL_SIZE (DECOMPOSE_NAME_SIZE + 16)
 
-/* Runs a derived spec through the worker's own means. */
-typedef void episodes_run_fn(void *context, const struct run_spec *spec, uint64_t seed,
-                             struct run_result *result);
-
 struct episodes {
-    struct arena arena;       /* of the derived spec of one episode */
-    struct run_result result; /* of the episode in progress */
-    struct client_view view;
-    struct runner *runner;
-    /* What the pilot of this cell has found; NULL: none yet. */
+    /* The sources of records. Without a runner, `missing` lists what the cache lacks. */
+    struct episode_runner *runner;
+    const struct episode_cache *cache; /* may be NULL */
+    bool is_recheck;                   /* the first episode of each class runs again */
+    struct vec missing;                /* struct episode_id */
+    bool is_incomplete;                /* a record is missing, or has an error */
+    char error[RESULT_NAME_SIZE];
+    struct run_result record; /* the latest */
+    /* The design of this cell; NULL: there is none yet. */
     const struct cell *cell;
+    const struct run_spec *stated;
+    struct run_spec spec; /* with the observed quorums */
+    struct arena arena;
+    uint32_t supported[SPEC_NODE_GROUPS_MAX + 1]; /* the quorums that the probes support, by slot */
     bool is_led;
     struct decompose_fleet fleet; /* its classes are those that have episodes */
-    struct decompose_fleet fast;  /* accelerated, when it is to be checked */
     /* Of the seed in progress, where the fleet is simulated. */
     struct decompose_fleet own;
     uint32_t allocation[DECOMPOSE_CLASSES_MAX];
@@ -34,13 +38,25 @@ struct episodes {
     struct decompose_estimate estimate;
 };
 
-/* For the life of the process, which `runner` must outlive. */
-void episodes_init(struct episodes *episodes, struct runner *runner);
+bool episodes_are_asked(const struct run_spec *spec);
+/* True for programs, unless their episodes share a recording of CPU time. */
+bool episodes_are_stored(const struct run_spec *spec);
+
+struct episodes *episodes_new(struct episode_runner *runner);
+void episodes_free(struct episodes *episodes);
+/* The record is valid until the next call. NULL sets `is_incomplete`. */
+const struct run_result *episodes_fetch(struct episodes *episodes, const struct episode_id *id);
+static inline const struct result_episode *episodes_row(const struct run_result *record)
+{
+    return vec_at(&record->episodes, 0);
+}
+/* episode_design.c. False: `is_incomplete` or `err` is set. */
+bool episodes_design(struct episodes *episodes, const struct cell *cell, struct err *err);
 /* `result` is that of the run as the scenario has it. Runs the episodes of this seed, and the run
  * that checks them, and puts all rows and estimates into `result`; nothing when the scenario does
  * not ask. An episode that does not recover violates EPISODE_CHECK. */
 void episodes_run(struct episodes *episodes, const struct cell *cell, uint64_t seed,
-                  struct run_result *result, episodes_run_fn *run, void *context);
+                  struct run_result *result);
 /* Of all episodes of the result: the determinism witness. */
 uint64_t episodes_digest(const struct run_result *result);
 /* "leader-lost:5-4#2", or without the number, which is 0 then. False: it is none. */

@@ -355,11 +355,35 @@ static void review_nodes(struct review *review)
     }
 }
 
+/* An episode in which all nodes have returned gets the margin of `availability.up`. */
+static void review_episode(struct review *review)
+{
+    const struct run_spec *spec = review->world->spec;
+    const int64_t ratio_millionths =
+        (int64_t)((spec->availability.success_min * UNITS_RATIO_ONE) >> 32);
+    struct recovery_terms terms;
+    review->calm = calm_of(spec, review->result, NULL);
+    if (find_terms(review, &terms) && terms.end_ns > 0) {
+        terms.is_check = true;
+        if (ratio_millionths < UNITS_RATIO_ONE - VERDICT_MARGIN_MILLIONTHS) {
+            terms.ratio_millionths = ratio_millionths;
+        }
+        const struct recovery_finding finding = recovery_of_run(&terms, 0);
+        review->result->lag.state = finding.answer.state;
+        if (finding.answer.state != RECOVERY_IN_TIME) {
+            recovery_describe_lag(spec, &finding, &review->result->lag);
+        }
+    }
+}
+
 void final_outage_observe(struct world *world, struct run_result *result)
 {
     const struct run_spec *spec = world->spec;
     struct review review = {world, result, VERDICT_GRACE_NS,
                             .has_check = part_checks_recovery(spec)};
+    if (spec->fleet.episodes.checks_return) {
+        review_episode(&review);
+    }
     if (world->flows.count == 0 || spec->fleet.is_asked) {
         return;
     }

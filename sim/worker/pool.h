@@ -6,11 +6,14 @@
 #define SQUALL_CLI_POOL_H
 
 #include "analysis/doubt/speed_question.h"
+#include "analysis/fleet/episode.h"
 #include "analysis/run/judge.h"
 #include "sim/input/plan.h"
 
 /* Worker processes at most. */
 #define JOBS_MAX 256
+
+enum order_part { ORDER_WHOLE, ORDER_WITHOUT_EPISODES, ORDER_EPISODE };
 
 struct order {
     uint64_t number; /* from 0, in the order in which they were given; the pool counts */
@@ -23,6 +26,8 @@ struct order {
     uint16_t is_told;      /* say what led to its first violation (result->moments) */
     uint16_t told_threshold; /* else to the crossing of this threshold: its index + 1; 0: none */
     uint64_t recording_size; /* the bytes that follow the order; the pool knows */
+    enum order_part part;
+    struct episode_id episode; /* of ORDER_EPISODE, whose result is its record */
 };
 
 struct delivery {
@@ -31,6 +36,7 @@ struct delivery {
     uint64_t digest_again; /* with order.is_recheck and a result that is no VERDICT_ERROR */
 };
 
+struct episode_cache;
 struct pool;
 struct pool_options;
 
@@ -49,6 +55,7 @@ struct pool_options {
     bool trusts_forks; /* no unforked run confirms the failure of a forked run */
     bool confirms_speed; /* see speed_variants.h */
     enum point_figure point_figure; /* POINT_NONE: the cells are not those of an experiment */
+    struct episode_cache **episode_caches; /* by cell; it and its items may be NULL */
     uint32_t ahead;    /* orders at a worker, at most; 1 .. 8; 0: 8 */
     /* False: no more orders for now. It is asked again after each delivery; the pool ends when all
      * are delivered. */

@@ -74,6 +74,9 @@ static void tell_episode(const struct failure_trace *run, const struct episode *
                 !row.is_settled    ? "but the service was already down before it"
                 : row.is_recovered ? "recovered"
                                    : "NOT RECOVERED");
+    if (result->lag.text[0] != '\0') {
+        text_printf(out, "  NOT AS BEFORE: %s\n", result->lag.text);
+    }
     if (row.outage_ns < 0) {
         text_add(out, "  The outage is negative, because it omits the time without a quorum.\n");
     }
@@ -426,16 +429,16 @@ static bool derive(const struct replay_arguments *arguments, struct opened *open
         return false;
     }
     if (arguments->has_episode) {
-        const bool is_asked =
-            spec->fleet.is_asked && spec->fleet.estimator == SPEC_ESTIMATOR_DECOMPOSE;
+        const bool is_asked = episodes_are_asked(spec);
         if (!is_asked || !episode_is_possible(spec, &arguments->episode)) {
             diagnostics_error(MISTAKE_NO_MATCH, "'%s' has no such episode: %s", arguments->scenario,
                               is_asked ? "it has too few nodes"
                                        : "'availability.estimator' is not decompose");
             return false;
         }
-        episode_plan(spec, EPISODE_MAIN, arguments->seed, &arguments->episode,
-                     arguments->episode_number, episode);
+        const struct episode_id id = {EPISODE_MAIN, arguments->seed, arguments->episode,
+                                      arguments->episode_number};
+        *episode = episode_find(&opened->plan.cells[arguments->cell], &id);
         episode_derive(spec, episode, &opened->plan.arena, derived);
         *seed = episode->seed;
     } else if (spec->metastability.is_asked) {

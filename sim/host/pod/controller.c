@@ -204,6 +204,9 @@ static void watch_machine(struct pod_slot *slot)
         set_ready(slot, false, "its machine does not respond");
         pod_events_on_change(slot->node);
     }
+    if (slot->node->world->spec->injected != NULL) {
+        return; /* in the validation of an estimate, the repair stands for the replacement */
+    }
     if (workload_now(workload) < evicted_ns) {
         workload_sync_at(workload, evicted_ns);
     } else if (!slot->is_terminating && pod_phase(slot->node) != POD_SUCCEEDED) {

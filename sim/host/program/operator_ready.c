@@ -9,6 +9,7 @@
 #include "sim/host/pod/pod.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
+#include "sim/host/program/services.h"
 #include "sim/spec/program.h"
 
 #define POLL_NS        (50 * NS_PER_MS)
@@ -124,14 +125,14 @@ void ready_watch_begin(struct ready_watch *watch, struct node *node, const struc
     schedule(watch);
 }
 
-/* The episodes of an availability estimate have no checks, and end by restarting their nodes. */
+/* Most episodes of an availability estimate have no checks, and end by restarting their nodes. */
 bool ready_watch_prolongs_run(const struct ready_watch *watch)
 {
     if (!ready_watch_is_active(watch)) {
         return false;
     }
     const struct run_spec *spec = watch->node->world->spec;
-    return (!spec->fleet.is_asked || spec->check_count > 0) &&
+    return (services_can_wait(watch->node->world) || spec->check_count > 0) &&
            !is_satisfied(watch, watch->ops->readiness(&watch->node->env));
 }
 

@@ -44,6 +44,7 @@ struct services {
     bool has_violation; /* which no entry of `knownDefects` can cover */
     bool is_recorded;
     bool is_waiting;
+    bool were_waiting;
     bool *was_open; /* by published port, at the first fault; NULL: none has begun */
     struct service nodes[];
 };
@@ -188,6 +189,8 @@ void services_on_time_limit(const struct world *world)
 {
     for (uint32_t i = 0; world->services != NULL && i < world->node_count; i++) {
         const struct node *node = &world->nodes[i];
+        world->services->were_waiting |=
+            world->spec->fleet.is_asked && services_wait_of(&world->nodes[i]) != SERVICES_NO_WAIT;
         service_of(node)->was_abandoned =
             is_service(node) && has_exited(node) && node->state == NODE_DOWN &&
             !lifecycle_has_completed(node) &&
@@ -414,9 +417,14 @@ bool services_has_violation(const struct world *world)
     return world->services->has_violation;
 }
 
+bool services_were_waiting(const struct world *world)
+{
+    return world->services != NULL && world->services->were_waiting;
+}
+
 bool services_can_wait(const struct world *world)
 {
-    return !world->spec->fleet.is_asked;
+    return !world->spec->fleet.is_asked || world->spec->fleet.episodes.checks_return;
 }
 
 static const char *find_running_defect(struct node *node)

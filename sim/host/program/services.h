@@ -50,7 +50,9 @@ enum services_wait services_wait_of(struct node *node);
 /* True if the running node is unhealthy, and has never been healthy. */
 bool services_was_never_healthy(const struct node *node);
 
-/* False for an availability estimate, whose episodes have a fixed length. */
+/* True if any node was in such a wait at the time limit. */
+bool services_were_waiting(const struct world *world);
+/* False for most runs of an availability estimate, which end by restarting their nodes. */
 bool services_can_wait(const struct world *world);
 /* True after a violation that no entry of `knownDefects` can cover. */
 bool services_has_violation(const struct world *world);

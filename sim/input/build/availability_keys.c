@@ -210,9 +210,9 @@ static const struct schema_key node_group_keys[] = {
      .example = "4h"},
     {.name = "needed",
      .type = SCHEMA_TEXT,
-     .initial = "majority",
      .description = "Number of the group's nodes that every service needs: an integer, any, "
-                    "majority or all. Write 0 if the services work without the group",
+                    "majority or all. Write 0 if the services work without the group. Default: "
+                    "what the episodes of 'decompose' show, and majority for the other estimators",
      .example = "any"},
 };
 static const struct schema_object node_group_object = OBJECT("nodeGroups", node_group_keys);
@@ -269,8 +269,9 @@ static const struct schema_key service_keys[] = {
      .example = "writes"},
     {.name = "needed",
      .type = SCHEMA_TEXT,
-     .initial = "majority",
-     .description = "Number of machines that must be available: an integer, any, majority or all",
+     .description =
+         "Number of machines that must be available: an integer, any, majority or all. Default: "
+         "what the episodes of 'decompose' show, and majority for the other estimators",
      .example = "majority"},
     {.name = "failover",
      .type = SCHEMA_DURATION,
@@ -310,13 +311,13 @@ static const struct schema_object precision_object =
 static const struct schema_key episode_keys[] = {
     {.name = "settle",
      .type = SCHEMA_DURATION,
-     .initial = "10s",
      .min = 1,
      .max = DAY,
      .description = "Time that the system gets to reach a steady state after the warm-up. squall "
                     "then fails or repairs a machine and measures the downtime. Some measurements "
                     "need machines that are already down, such as that of a second failure. squall "
-                    "stops those machines at the start of the settling time",
+                    "stops those machines at the start of the settling time. Default: 10s, plus "
+                    "'wait' if requests still fail then",
      .example = "10s"},
     {.name = "phase",
      .type = SCHEMA_DURATION,
@@ -328,14 +329,14 @@ static const struct schema_key episode_keys[] = {
      .example = "1s"},
     {.name = "window",
      .type = SCHEMA_DURATION,
-     .initial = "20s",
      .min = 1,
      .max = DAY,
      .description = "Time for which clients are observed after the measured failure or repair. A "
                     "system that has not recovered by the end of the observation window fails the "
                     "check named 'metastable-candidate', or 'outage-until-repair' if a repair "
                     "ends the outage. The confidence interval allows for rare "
-                    "outages as long as this window, so a shorter window narrows it",
+                    "outages as long as this window, so a shorter window narrows it. Default: 20s, "
+                    "and longer while a failover, start or rollout is in progress",
      .example = "20s"},
     {.name = "wait",
      .type = SCHEMA_DURATION,
@@ -348,7 +349,6 @@ static const struct schema_key episode_keys[] = {
      .example = "5m"},
     {.name = "pilot",
      .type = SCHEMA_COUNT,
-     .initial = "4",
      .min = 0,
      .max = 1000,
      .description =
@@ -356,7 +356,7 @@ static const struct schema_key episode_keys[] = {
          "the leader while 3 machines are up. squall then spends more runs on the kinds whose "
          "outages were longest. All seeds share the same trial runs. The value 0 skips the trial "
          "runs, which saves CPU time with real servers. Without trial runs, frequent kinds of "
-         "failure or repair get more runs than rare ones",
+         "failure or repair get more runs than rare ones. Default: 0 for programs, otherwise 4",
      .example = "4"},
     {.name = "count",
      .type = SCHEMA_COUNT,
@@ -588,7 +588,7 @@ static const struct schema_key availability_keys[] = {
      .form = SCHEMA_LIST,
      .object = &service_object,
      .description = "Services whose downtime is estimated. Default: one service, named majority, "
-                    "that needs a majority of the machines",
+                    "with the default of 'needed'",
      .example = "[{name: any-copy, needed: any}, {name: writes, needed: majority, failover: 10s}]"},
     {.name = "estimator",
      .type = SCHEMA_CHOICE,

@@ -255,7 +255,7 @@ static uint32_t read_needed(struct build *build, struct view service, uint32_t m
 {
     static const char *const words[] = {"any", "majority", "all"};
     const uint32_t meant[] = {1, machines / 2 + 1, machines};
-    const char *text = view_has(service, "needed") ? view_text(service, "needed") : "";
+    const char *text = view_has(service, "needed") ? view_text(service, "needed") : "majority";
     for (uint32_t i = 0; i < ARRAY_COUNT(words); i++) {
         if (text_is_same_word(text, words[i])) {
             return meant[i];
@@ -292,6 +292,7 @@ static void read_services(struct build *build, struct view view, struct spec_fle
             .needed = read_needed(build, service, fleet->machines, false),
             .failover_ns = view_number(service, "failover", 0),
             .place = service.node->place,
+            .is_observed = !view_has(service, "needed"),
         };
     }
     build_check_unique(build, view, "services", names, count);
@@ -300,8 +301,8 @@ static void read_services(struct build *build, struct view view, struct spec_fle
                        "there are %u services, but at most %d are supported", count, SERVICES_MAX);
     }
     if (count == 0) {
-        fleet->services[0] =
-            (struct spec_service){.name = "majority", .needed = fleet->machines / 2 + 1};
+        fleet->services[0] = (struct spec_service){
+            .name = "majority", .needed = fleet->machines / 2 + 1, .is_observed = true};
         fleet->service_count = 1;
     }
 }
@@ -374,6 +375,7 @@ static void read_node_group(struct build *build, struct view item, struct spec_n
     }
     into->nodes = spec_replicas(group);
     into->needed = read_needed(build, item, into->nodes, true);
+    into->is_observed = !view_has(item, "needed");
     into->mttf_ns = view_number(item, "mttf", 1);
     struct dist repair = {.kind = DIST_EXPONENTIAL, .a = view_number(item, "mttr", 1)};
     limit_repair(build->spec, group, &repair);
@@ -417,12 +419,16 @@ static void read_episodes(struct build *build, struct view view, struct spec_fle
 {
     struct view episodes = view_at(view, "episodes");
     struct view validate = view_at(view, "validate");
+    const bool has_programs =
+        build->spec->group_count > 0 && spec_runs_programs(&build->spec->groups[0]);
     fleet->episodes = (struct spec_episodes){
+        .is_settle_automatic = !view_has(episodes, "settle"),
+        .is_window_automatic = !view_has(episodes, "window"),
         .settle_ns = view_number(episodes, "settle", SETTLE_NS),
         .phase_ns = view_number(episodes, "phase", PHASE_NS),
         .window_ns = view_number(episodes, "window", WATCH_NS),
         .wait_ns = view_number(episodes, "wait", WAIT_NS),
-        .pilot = (uint32_t)view_number(episodes, "pilot", PILOT),
+        .pilot = (uint32_t)view_number(episodes, "pilot", has_programs ? 0 : PILOT),
         .count = (uint32_t)view_number(episodes, "count", EPISODES),
         .validate_ns = view_number(validate, "duration", 0),
         .validate_life_ns = view_number(validate, spelling(validate, "mttf", "life"), 1),
@@ -518,9 +524,8 @@ static void read_workload(struct build *build, struct view view, struct spec_fle
     } else if (view_has(view, key) && fleet->estimator != SPEC_ESTIMATOR_DECOMPOSE) {
         build_complain(build, view, "estimator", MISTAKE_UNSUPPORTED_ESTIMATOR,
                        "'%s' works only with the estimator decompose, which runs the pods", key);
-    } else if (replacement_ns(build->spec, group) != INT64_MAX &&
-               (view_has(view, "validate") || view_has(view, "each"))) {
-        key = view_has(view, "each") ? "each" : "validate";
+    } else if (replacement_ns(build->spec, group) != INT64_MAX && view_has(view, "each")) {
+        key = "each";
         build_complain(build, view, key, MISTAKE_CONFLICTING_KEYS,
                        "'%s' needs replicas that stay on their machines, but a Deployment moves "
                        "its pods: remove it",

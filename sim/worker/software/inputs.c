@@ -352,6 +352,20 @@ struct comparison {
     struct text other_cpu;
 };
 
+static void comparison_init(struct comparison *comparison)
+{
+    map_init(&comparison->hashes);
+    text_init(&comparison->changed);
+    text_init(&comparison->other_cpu);
+}
+
+static void comparison_release(struct comparison *comparison)
+{
+    text_release(&comparison->changed);
+    text_release(&comparison->other_cpu);
+    map_release(&comparison->hashes);
+}
+
 /* `context` is a text, which gets the first difference. */
 static bool has_other_cpu(void *context, const struct result_input *input)
 {
@@ -385,9 +399,7 @@ bool inputs_drop_stale(struct results *results, const struct plan *plan,
     struct comparison comparison;
     uint64_t total = 0;
     bool is_fine = true;
-    map_init(&comparison.hashes);
-    text_init(&comparison.changed);
-    text_init(&comparison.other_cpu);
+    comparison_init(&comparison);
     const struct input_test test = {has_changed, &comparison};
     for (uint32_t i = 0; i < plan->cell_count && is_fine; i++) {
         uint64_t dropped = 0;
@@ -408,24 +420,31 @@ bool inputs_drop_stale(struct results *results, const struct plan *plan,
             MISTAKE_CHANGED_INPUT, "'%s' has changed; rerunning %" PRIu64 " stored %s of '%s'",
             text_of(&comparison.changed), total, total == 1 ? "run" : "runs", plan->name);
     }
-    text_release(&comparison.changed);
-    text_release(&comparison.other_cpu);
-    map_release(&comparison.hashes);
+    comparison_release(&comparison);
     return is_fine;
+}
+
+bool inputs_are_stale(const struct run_spec *spec, const struct run_result *result)
+{
+    struct comparison comparison = {.paths = spec_paths_of(spec)};
+    struct result_input input;
+    bool is_stale = false;
+    comparison_init(&comparison);
+    for (uint32_t at = 0; !is_stale && result_next_input(result, &at, &input);) {
+        is_stale = has_changed(&comparison, &input);
+    }
+    comparison_release(&comparison);
+    return is_stale;
 }
 
 bool inputs_have_changed(struct results *results, const struct run_spec *spec, int64_t run_id,
                          bool *have_changed, struct err *err)
 {
     struct comparison comparison = {.paths = spec_paths_of(spec)};
-    map_init(&comparison.hashes);
-    text_init(&comparison.changed);
-    text_init(&comparison.other_cpu);
+    comparison_init(&comparison);
     const bool is_fine = input_rows_test(
         results, run_id, &(struct input_test){has_changed, &comparison}, have_changed, err);
-    text_release(&comparison.changed);
-    text_release(&comparison.other_cpu);
-    map_release(&comparison.hashes);
+    comparison_release(&comparison);
     return is_fine;
 }
 

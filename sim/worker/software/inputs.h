@@ -57,6 +57,7 @@ void inputs_add_cpu_features(const struct run_spec *spec, struct run_result *res
  * `found` has the plan's cells in the results file. */
 bool inputs_drop_stale(struct results *results, const struct plan *plan,
                        const struct results_found *found, struct err *err);
+bool inputs_are_stale(const struct run_spec *spec, const struct run_result *result);
 /* Has an input of this stored run changed? */
 bool inputs_have_changed(struct results *results, const struct run_spec *spec, int64_t run_id,
                          bool *have_changed, struct err *err);

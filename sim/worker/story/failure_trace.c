@@ -5,6 +5,7 @@
  * few runs that a report shows first, and not for slow ones. */
 #include "sim/worker/story/failure_trace.h"
 
+#include "analysis/fleet/episode_choice.h"
 #include "analysis/outcome/crossing.h"
 #include "analysis/results/recording_rows.h"
 #include "sim/base/diagnostics.h"
@@ -13,6 +14,7 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
+#include "sim/worker/episodes.h"
 #include "sim/worker/software/cpu_file.h"
 #include "sim/worker/story/disk_cause_text.h"
 #include "sim/worker/story/pause_story.h"
@@ -212,6 +214,12 @@ static void choose(struct teller *teller)
     for (uint32_t i = 0; i < teller->outcome->failure_count && teller->count < TOLD_MAX; i++) {
         const struct outcome_failure *failure = &teller->outcome->failures[i];
         struct order order = {.seed = failure->seed, .is_told = true};
+        const char *label = episode_label_in(failure->replay);
+        order.episode = (struct episode_id){EPISODE_MAIN, .seed = failure->seed};
+        order.part =
+            label != NULL && episodes_parse(label, &order.episode.class_, &order.episode.number)
+                ? ORDER_EPISODE
+                : ORDER_WITHOUT_EPISODES;
         const bool is_wanted = strcmp(failure->verdict, "fail") == 0 &&
                                is_worth(teller, failure->events) && is_new(teller, i);
         if (is_wanted && find_cell(teller, failure->cell, &order.cell) &&

@@ -1,0 +1,316 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The longer run of an episode has the same seed, so it is identical until the window ends. */
+#include "sim/worker/episode_run.h"
+
+#include "analysis/measure/recovery_rule.h"
+#include "sim/base/order.h"
+#include "sim/host/program/services.h"
+#include "sim/host/program/startup.h"
+#include "sim/spec/computation.h"
+#include "sim/spec/interference.h"
+#include "sim/spec/verdict.h"
+#include "sim/worker/catalog.h"
+#include "sim/worker/crash/crash.h"
+#include "sim/worker/episodes.h"
+#include "sim/worker/machine.h"
+
+#include <string.h>
+
+static const char *const fact_names[] = {"served", "lasting", "total",  "asked",
+                                         "ok",     "slow",    "outages"};
+
+struct observing {
+    struct episode_runner *runner;
+    const struct run_spec *spec;
+    struct episode episode;
+    struct result_episode row; /* of the latest run */
+    struct run_result *record;
+};
+
+void episode_runner_init(struct episode_runner *runner)
+{
+    arena_init(&runner->arena);
+    result_init(&runner->result);
+    client_view_init(&runner->view);
+}
+
+void episode_runner_run(struct episode_runner *runner, const struct run_spec *derived,
+                        uint64_t seed)
+{
+    runner->run(runner->context, derived, seed, &runner->result);
+    const struct vec *operations = &runner->runner->world->history.operations;
+    client_view_read(&runner->view, derived, operations->items, operations->count,
+                     runner->result.sim_ns);
+}
+
+static void run(struct observing *observing, const struct episode *episode)
+{
+    struct episode_runner *runner = observing->runner;
+    world_stop(runner->runner->world); /* it refers to the previous spec */
+    arena_reset(&runner->arena);
+    struct run_spec *derived = arena_alloc(&runner->arena, sizeof(*derived));
+    episode_derive(observing->spec, episode, &runner->arena, derived);
+    episode_runner_run(runner, derived, episode->seed);
+    episode_judge(observing->spec, episode, &runner->result, &runner->view, &observing->row);
+}
+
+/* The service in the last part of the window. */
+static enum episode_service service_at_end(const struct observing *observing, int64_t length_ns)
+{
+    const int64_t end_ns = observing->episode.at_ns + observing->episode.window_ns;
+    return episode_service_in(observing->spec, &observing->runner->view, end_ns - length_ns,
+                              end_ns);
+}
+
+/* ------------------------------------------------------------------------------------- records */
+
+uint64_t episode_fact(const struct run_result *record, enum episode_fact fact)
+{
+    for (uint32_t i = 0; i < record->metrics.count; i++) {
+        const struct result_metric *metric = vec_at(&record->metrics, i);
+        if (strcmp(metric->name, fact_names[fact]) == 0) {
+            return (uint64_t)metric->value;
+        }
+    }
+    return 0;
+}
+
+static void set_fact(struct run_result *record, enum episode_fact fact, uint64_t value)
+{
+    result_set_metric(record, fact_names[fact], (double)value);
+}
+
+/* A node that does not return costs no downtime in its episode, but each failure removes one. */
+static void record_return(const struct observing *observing, struct result_episode *row)
+{
+    const struct run_result *result = &observing->runner->result;
+    const char *word = interference_row_of(INTERFERENCE_UNTESTED_SERVICE)->word;
+    const char *text = result->lag.state != RECOVERY_IN_TIME ? result->lag.text : NULL;
+    bool is_certain = result->lag.state == RECOVERY_NEVER;
+    for (uint32_t i = 0; i < result->notes.count && !is_certain; i++) {
+        const struct result_note *note = vec_at(&result->notes, i);
+        is_certain = note->kind == interference_note(INTERFERENCE_UNTESTED_SERVICE) &&
+                     !spec_accepts(observing->spec, word, note->subject);
+        text = is_certain ? note->text : text;
+    }
+    if (text != NULL && row->is_recovered) {
+        struct result_check *check = result_check_row(observing->record, EPISODE_CHECK);
+        result_copy_text(check->why, sizeof(check->why), text);
+        check->is_unknown = !is_certain;
+    }
+    if (is_certain || result_find_violation(result, "process.runs") != NULL) {
+        row->is_settled |= row->is_recovered;
+        row->is_recovered = false;
+        row->recovery_ns = RESULT_RECOVERY_NEVER;
+    }
+}
+
+static void record_run(const struct observing *observing)
+{
+    const struct run_result *result = &observing->runner->result;
+    struct run_result *record = observing->record;
+    struct result_episode row = observing->row;
+    result_clear(record);
+    vec_append_all(&record->violations, result->violations.items, result->violations.count);
+    vec_append_all(&record->notes, result->notes.items, result->notes.count);
+    vec_append_all(&record->checks, result->checks.items, result->checks.count);
+    if (episode_checks_return(observing->spec, &observing->episode)) {
+        record_return(observing, &row);
+    }
+    vec_append(&record->episodes, &row);
+    const int64_t from_ns = observing->spec->warmup_ns;
+    const struct client_span steady = client_view_span(
+        &observing->runner->view, from_ns + (row.steady_ns / 2), from_ns + row.steady_ns);
+    set_fact(record, EPISODE_STEADY_ASKED, steady.asked);
+    set_fact(record, EPISODE_STEADY_OK, steady.ok);
+    set_fact(record, EPISODE_STEADY_SLOW, steady.slow);
+    set_fact(record, EPISODE_STEADY_OUTAGES, steady.outages);
+    set_fact(record, EPISODE_IS_SERVED,
+             row.has_struck && !result->is_cut &&
+                 service_at_end(observing, observing->spec->fleet.episodes.window_ns / 4) ==
+                     EPISODE_UP);
+    for (uint32_t i = 0; i < result->metrics.count; i++) {
+        const struct result_metric *metric = vec_at(&result->metrics, i);
+        if (computation_is_metric(metric->name)) {
+            result_add_metric(record, metric->name, metric->value);
+        }
+    }
+}
+
+/* ----------------------------------------------------------------------------- automatic times */
+
+static bool awaits_repair(const struct observing *observing)
+{
+    const struct episode *episode = &observing->episode;
+    return (episode->down | episode->lost) != 0 &&
+           decompose_is_up(&episode->class_, observing->spec->fleet.services[0].needed);
+}
+
+/* The window after a repair or a planned outage covers a whole start, and the operation itself. */
+static int64_t needed_window_ns(const struct observing *observing)
+{
+    const struct spec_episodes *asked = &observing->spec->fleet.episodes;
+    const struct episode *episode = &observing->episode;
+    const struct world *world = observing->runner->runner->world;
+    const int64_t quarter_ns = asked->window_ns / 4;
+    if (episode->window_ns < VERDICT_PATIENCE_NS &&
+        (services_were_waiting(world) ||
+         episode_is_planned_active(&observing->runner->result,
+                                   episode->at_ns + episode->window_ns - quarter_ns))) {
+        return min_i64(VERDICT_LONGER_FACTOR * episode->window_ns, VERDICT_PATIENCE_NS);
+    }
+    const bool is_slow =
+        !awaits_repair(observing) && service_at_end(observing, quarter_ns) != EPISODE_UP;
+    const int64_t needed_ns =
+        startup_duration_ns(world) + (is_slow ? asked->wait_ns : asked->window_ns);
+    return needed_ns > episode->window_ns + (2 * quarter_ns) ? needed_ns : episode->window_ns;
+}
+
+static void run_until_settled(struct observing *observing)
+{
+    const struct spec_episodes *asked = &observing->spec->fleet.episodes;
+    const struct run_result *result = &observing->runner->result;
+    struct episode *episode = &observing->episode;
+    run(observing, episode);
+    if (asked->is_settle_automatic && observing->row.has_struck && !observing->row.is_settled) {
+        episode->at_ns += asked->wait_ns;
+        run(observing, episode);
+    }
+    while (asked->is_window_automatic && episode->lost == 0 && !result->is_cut &&
+           result_first_violation(result) == NULL &&
+           needed_window_ns(observing) > episode->window_ns) {
+        episode->window_ns = needed_window_ns(observing);
+        run(observing, episode);
+    }
+}
+
+/* ----------------------------------------------------------------------------- lasting outages */
+
+/* A partial outage can leave enough successes for the episode to count as recovered. Unlike a slow
+ * failover, it has several stretches of failures. */
+static bool may_last(const struct observing *observing)
+{
+    const struct episode *episode = &observing->episode;
+    const int64_t quarter_ns = observing->spec->fleet.episodes.window_ns / 4;
+    const int64_t usual_ns = episode_window_ns(observing->spec, &episode->class_);
+    const int64_t late_ns = (2 * quarter_ns) + ((episode->window_ns - usual_ns) / 2);
+    const struct client_span all = client_view_span(&observing->runner->view, episode->at_ns,
+                                                    episode->at_ns + episode->window_ns);
+    return service_at_end(observing, quarter_ns) != EPISODE_UP ||
+           (all.outages > 1 && service_at_end(observing, late_ns) != EPISODE_UP);
+}
+
+static struct recovery_count count_of(struct client_span span)
+{
+    return (struct recovery_count){(int64_t)span.asked, (int64_t)span.ok};
+}
+
+/* Repairs all nodes after that time. False: the requests until then are too few to decide. */
+static bool run_until_repair(struct observing *observing, int64_t wait_ns)
+{
+    const struct run_spec *spec = observing->spec;
+    const struct client_view *view = &observing->runner->view;
+    const struct result_episode *first = vec_at(&observing->record->episodes, 0);
+    struct episode longer = observing->episode;
+    longer.window_ns = wait_ns;
+    longer.is_repaired = true;
+    longer.start_ns = startup_duration_ns(observing->runner->runner->world);
+    run(observing, &longer);
+    if (!observing->row.has_struck || observing->runner->result.is_cut) {
+        return true;
+    }
+    const int64_t until_ns = longer.at_ns + wait_ns;
+    const int64_t end_ns = episode_end_ns(spec, &longer);
+    const struct client_span before = client_view_span(view, until_ns - (wait_ns / 2), until_ns);
+    const struct client_span last = client_view_span(view, until_ns - (wait_ns / 8), until_ns);
+    const struct client_span after = client_view_span(view, end_ns - (wait_ns / 2), end_ns);
+    const enum episode_service service = episode_service_of(spec, before);
+    if (service == EPISODE_DOWN && episode_service_of(spec, after) != EPISODE_DOWN &&
+        recovery_is_worse(count_of(before), count_of(after), VERDICT_ODDS_ENDED) &&
+        !recovery_is_worse(count_of(before), count_of(last), VERDICT_ODDS_DEAD) &&
+        (before.outages > 1 || last.ok == 0)) {
+        set_fact(observing->record, EPISODE_IS_LASTING, true);
+        set_fact(observing->record, EPISODE_IS_TOTAL, before.ok + before.slow == 0);
+        return true;
+    }
+    if (spec->fleet.episodes.is_window_automatic && observing->row.is_recovered &&
+        (!first->is_recovered || observing->row.outage_ns > first->outage_ns)) {
+        observing->episode = longer;
+        record_run(observing);
+    }
+    return service == EPISODE_UP || before.outages < 2;
+}
+
+struct episode episode_observe(struct episode_runner *runner, const struct run_spec *spec,
+                               const struct episode_id *id, struct run_result *record)
+{
+    const struct spec_episodes *asked = &spec->fleet.episodes;
+    struct observing observing = {runner, spec, .record = record};
+    const int64_t started_ns = real_cpu_ns();
+    char label[EPISODE_LABEL_SIZE];
+    episodes_label(&id->class_, id->number, label);
+    runner->runner->episode = label;
+    runner->runner->episode_of = id->seed;
+    episode_plan(spec, id->stage, id->seed, &id->class_, id->number, &observing.episode);
+    run_until_settled(&observing);
+    record_run(&observing);
+    if (id->stage == EPISODE_MAIN && observing.row.has_struck && awaits_repair(&observing) &&
+        may_last(&observing)) {
+        const int64_t windows_ns = VERDICT_LONGER_FACTOR * asked->window_ns;
+        const int64_t wait_ns =
+            max_i64(max_i64(windows_ns, asked->wait_ns),
+                    max_i64(observing.episode.window_ns, 2 * episode_window_ns(spec, &id->class_)));
+        if (!run_until_repair(&observing, wait_ns) &&
+            VERDICT_LONGER_FACTOR * windows_ns > wait_ns) {
+            run_until_repair(&observing, VERDICT_LONGER_FACTOR * windows_ns);
+        }
+    }
+    runner->runner->episode = NULL;
+    record->cpu_ns = real_cpu_ns() - started_ns;
+    return observing.episode;
+}
+
+/* ------------------------------------------------------------------------------ other commands */
+
+struct finding {
+    struct runner runner;
+    const struct cell *cell;
+};
+
+static void run_watched(void *context, const struct run_spec *spec, uint64_t seed,
+                        struct run_result *result)
+{
+    struct finding *finding = context;
+    crash_watch(&finding->runner, spec->cpu_limit_ns);
+    runner_begin_spec(&finding->runner, finding->cell, spec, seed);
+    if (spec->check_count == 0 && !catalog_runs_programs(spec)) {
+        judge_series_only(finding->runner.judge);
+    }
+    world_run(finding->runner.world, INT64_MAX, UINT64_MAX);
+    runner_finish(&finding->runner, 0, result);
+    crash_unwatch();
+}
+
+struct episode episode_find(const struct cell *cell, const struct episode_id *id)
+{
+    const struct spec_episodes *asked = &cell->spec.fleet.episodes;
+    struct episode episode;
+    episode_plan(&cell->spec, id->stage, id->seed, &id->class_, id->number, &episode);
+    if (asked->is_settle_automatic || asked->is_window_automatic) {
+        struct finding finding = {.cell = cell};
+        struct episode_runner runner = {&finding.runner, run_watched, .context = &finding};
+        struct run_result record;
+        result_init(&record);
+        runner_init(&finding.runner, NULL, 0);
+        finding.runner.world->cpu_clock_ns = NULL;
+        episode_runner_init(&runner);
+        episode = episode_observe(&runner, &cell->spec, id, &record);
+        runner_release(&finding.runner);
+        client_view_release(&runner.view);
+        result_release(&runner.result);
+        arena_release(&runner.arena);
+        result_release(&record);
+    }
+    return episode;
+}
