@@ -12,6 +12,7 @@
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/spec/mix.h"
+#include "sim/spec/verdict.h"
 
 #include <string.h>
 
@@ -248,11 +249,12 @@ static void describe_recovery(struct testing *testing)
                 take_unseen);
     judging->context = NULL;
     if (percent > 0) {
-        judging_observation(
-            judging, "recovery",
-            arena_printf(testing->arena,
-                         "a lasting failure of up to %lld%% of a load could have gone unseen",
-                         (long long)percent));
+        judging_observation(judging, "recovery",
+                            arena_printf(testing->arena,
+                                         "a lasting failure of up to %lld%% of a load, or a "
+                                         "slowdown by %lld ms, could have gone unseen",
+                                         (long long)percent,
+                                         (long long)(VERDICT_SLOW_NS / NS_PER_MS)));
     }
 }
 

@@ -19,16 +19,18 @@ uint32_t recovery_kind_count(const struct spec_load *load)
 }
 
 /* True if the scenario leaves the system in another state than it began in. With `allows_removal`,
- * stopped nodes do not count. */
+ * stopped nodes and slight delays do not count. */
 static bool is_changed(const struct run_spec *spec, bool allows_removal)
 {
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
-        const bool is_removal =
-            fault->action == SPEC_ACTION_KILL || fault->action == SPEC_ACTION_POWER_LOSS;
+        const bool is_allowed = fault->action == SPEC_ACTION_KILL ||
+                                fault->action == SPEC_ACTION_POWER_LOSS ||
+                                (fault->action == SPEC_ACTION_DELAY &&
+                                 dist_mean(&fault->delay) <= VERDICT_SLOW_NS / VERDICT_MILD_ONE_IN);
         const bool continues = spec->metastability.is_asked && !fault->is_trigger;
         if (!spec_fault_is_permanent(fault, spec->warmup_ns) &&
-            (continues || (fault->has_no_end && !(allows_removal && is_removal)))) {
+            (continues || (fault->has_no_end && !(allows_removal && is_allowed)))) {
             return true;
         }
     }

@@ -248,14 +248,31 @@ static struct stretch last_outage(const struct search *search, struct stretch kn
     return known;
 }
 
+/* The usual distance between the bursts of an outage, in indexes. It takes three bursts. */
+static int64_t pause_of(const struct search *search, const struct stretch *outage)
+{
+    const struct recovery_span *span = &search->question->after;
+    int64_t longest = 0;
+    int64_t second = 0;
+    for (uint32_t i = outage->first, good = 0, bad = i; i <= outage->last; i++) {
+        const enum grade grade = grade_of(search, span, request_at(span, i));
+        const int64_t pause = grade == BAD && good > bad ? i - bad : 0;
+        second = max_i64(second, min_i64(longest, pause));
+        longest = max_i64(longest, pause);
+        good = grade == GOOD ? i : good;
+        bad = grade == BAD ? i : bad;
+    }
+    return max_i64(second, outage->number >= VERDICT_FAILURES_MIN ? outage->distance : 0);
+}
+
 /* The latest requests are left out if a bad one among them would still be in flight. */
 static bool has_ended(const struct search *search, const struct stretch *outage)
 {
     const struct recovery_span *span = &search->question->after;
     const struct flow_request *last = request_at(span, outage->last);
     const int64_t waited_ns = min_i64(last->end_ns, span->until_ns) - last->start_ns;
-    if (outage->number >= VERDICT_FAILURES_MIN &&
-        (span->requests->count - outage->last) / VERDICT_UNUSUAL_FACTOR < outage->distance) {
+    if ((span->requests->count - outage->last) / VERDICT_UNUSUAL_FACTOR <
+        pause_of(search, outage)) {
         return false; /* outages recur, and the next one may still come */
     }
     struct recovery_count rest = {0};

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The rule for recovery on a hop: steady traffic must resume (recovery_review.h). It applies to the
- * whole hop and to each calling node. Keep-alives do not stand in for larger messages. */
+ * whole hop and to each calling node. Keep-alives do not stand in for larger messages,
+ * and neither does a part of the traffic for the whole. */
 #include "analysis/measure/recovery_review.h"
 
 #include "sim/base/order.h"
@@ -58,7 +59,8 @@ static bool is_unusual(struct selection silence, struct pulse usual)
 static bool has_moved(const struct flows *flows, const struct flows *usual,
                       const struct request_flow *flow, struct selection silence)
 {
-    const int64_t lost = pulse_of(recovery_twin(usual, flow), silence).messages;
+    const int64_t lost =
+        pulse_of(recovery_twin(usual, flow), silence).messages - pulse_of(flow, silence).messages;
     int64_t gain = 0;
     silence.caller.label = FLOW_WHOLE;
     for (uint32_t i = 0; i < flows->count; i++) {
@@ -116,6 +118,65 @@ static struct recovery_finding review(const struct recovery_terms *terms,
                : (struct recovery_finding){0};
 }
 
+/* True if a quarter of the messages are missing, by this many standard deviations of a count. */
+static bool is_reduced(const struct recovery_terms *terms, struct recovery_count count,
+                       int64_t deviations)
+{
+    const int64_t missing = count.judged - count.good;
+    return 4 * count.good * UNITS_RATIO_ONE < 3 * count.judged * terms->ratio_millionths &&
+           missing * missing > deviations * deviations * count.judged;
+}
+
+/* Only open loads fix the rate of the work, and a fault that lasts may change it. */
+static bool has_fixed_rate(const struct run_spec *spec)
+{
+    bool is_fixed = spec->load_count > 0;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        is_fixed &= !spec_load_is_closed(&spec->loads[i]);
+    }
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        is_fixed &= !spec->faults[i].has_no_end ||
+                    spec_fault_is_permanent(&spec->faults[i], spec->warmup_ns);
+    }
+    return is_fixed;
+}
+
+/* Heartbeats or other threads can keep a hop busy although its worker is stuck. */
+static struct recovery_finding review_rate(const struct recovery_terms *terms,
+                                           const struct request_flow *flow, struct selection late)
+{
+    const int64_t start_s = terms->start_ns / NS_PER_S;
+    const int64_t length_s = late.until_s - late.from_s;
+    if (start_s < 2 || length_s < VERDICT_LONG_GRACE_NS / NS_PER_S ||
+        !has_fixed_rate(terms->spec)) {
+        return (struct recovery_finding){0};
+    }
+    struct recovery_count count = {
+        pulse_of(flow, during(late, start_s - (start_s / 2), start_s)).messages * length_s /
+            (start_s / 2),
+        pulse_of(flow, late).messages};
+    const struct flows *other = is_reduced(terms, count, VERDICT_DEVIATIONS)
+                                    ? terms->flows->reference(terms->flows->context)
+                                    : NULL;
+    count.judged = other != NULL ? pulse_of(recovery_twin(other, flow), late).messages : 0;
+    if (other == NULL || !is_reduced(terms, count, VERDICT_DEVIATIONS) ||
+        has_moved(terms->flows, other, flow, late)) {
+        return (struct recovery_finding){0};
+    }
+    /* A caller that has resumed within this time is no finding, so only a longer run is certain. */
+    const bool is_certain = length_s >= VERDICT_WITHIN_NS / NS_PER_S &&
+                            is_reduced(terms, count, INT64_C(2) * VERDICT_DEVIATIONS);
+    return (struct recovery_finding){{.state = is_certain ? RECOVERY_NEVER : RECOVERY_UNDECIDED,
+                                      .outage = count,
+                                      .from_ns = late.from_s * NS_PER_S,
+                                      .until_ns = late.until_s * NS_PER_S},
+                                     flow,
+                                     late.caller,
+                                     .is_silent = true,
+                                     .is_reduced = true,
+                                     .is_without_fault = true};
+}
+
 /* The instant since which one of these nodes of the group has been running. */
 static int64_t up_ns_of(const struct recovery_terms *terms, uint32_t index,
                         struct flow_filter nodes)
@@ -130,7 +191,8 @@ static int64_t up_ns_of(const struct recovery_terms *terms, uint32_t index,
     return up_ns;
 }
 
-/* A hop may carry nothing but the work of the loads, so their end limits the first two reviews. */
+/* A hop may carry nothing but the work of the loads, so their end limits the first three reviews.
+ */
 struct recovery_finding recovery_of_silence(const struct recovery_terms *terms,
                                             const struct request_flow *flow,
                                             struct flow_filter caller)
@@ -142,12 +204,13 @@ struct recovery_finding recovery_of_silence(const struct recovery_terms *terms,
                                   terms->flows->until_ns / NS_PER_S, caller, 0};
     struct selection loaded = during(all, all.from_s, recovery_loads_end_ns(terms) / NS_PER_S);
     struct recovery_finding finding = review(terms, flow, loaded);
-    const uint32_t size =
-        pulse_of(flow, during(all, (all.from_s + loaded.until_s) / 2, loaded.until_s)).size_max;
+    const struct selection late = during(all, (all.from_s + loaded.until_s) / 2, loaded.until_s);
+    const uint32_t size = pulse_of(flow, late).size_max;
     if (!finding.is_silent && size > 0 && size <= VERDICT_KEEP_ALIVE_BYTES) {
         loaded.size_min = size + (size / 4) + 3; /* more than a longer number would add */
         finding = review(terms, flow, loaded);
     }
+    finding = finding.is_silent || size == 0 ? finding : review_rate(terms, flow, late);
     return !finding.is_silent && loaded.until_s < all.until_s && pulse_of(flow, all).messages == 0
                ? review(terms, flow, all)
                : finding;

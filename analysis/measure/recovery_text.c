@@ -96,6 +96,12 @@ static void add_figures(const struct run_spec *spec, const struct recovery_findi
     char slow[UNITS_BYTES];
     rounded(answer->from_ns, NS_PER_S / 10, from);
     rounded(answer->until_ns, NS_PER_S / 10, until);
+    if (finding->is_reduced) {
+        recovery_name(spec, finding, text);
+        text_printf(text, " had only %" PRId64 " messages from %s to %s, against %" PRId64 " %s",
+                    answer->outage.good, from, until, answer->outage.judged, reference);
+        return;
+    }
     if (finding->is_silent) {
         recovery_name(spec, finding, text);
         text_printf(text, "%s stopped at %s and had not resumed at %s, although it was steady %s",

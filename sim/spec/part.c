@@ -180,34 +180,46 @@ bool part_checks_recovery(const struct run_spec *spec)
     return has_check;
 }
 
-/* Those on goodput and on the recovery itself are about the lasting state by their nature. */
-static bool tolerates_failures(const struct spec_threshold *threshold, double share)
+/* The value of a threshold's metric in a lasting state. Below 0: the metric does not show it. */
+static double lasting_value(const struct run_spec *spec, const struct spec_threshold *threshold,
+                            double failed)
 {
     const struct threshold *limit = &threshold->limit;
-    if (limit->is_difference || demands_failures(limit) || limit->metric == THRESHOLD_GOODPUT ||
-        limit->metric == THRESHOLD_RECOVERY) {
-        return true;
+    const struct spec_load *load = &spec->loads[0];
+    if (limit->metric == THRESHOLD_GOODPUT) { /* only a single constant rate is known here */
+        return spec->load_count == 1 && load->executor == SPEC_CONSTANT_ARRIVAL_RATE
+                   ? (1 - failed) * (double)load->rate_per_1000s / 1000
+                   : limit->value;
     }
     if (limit->metric == THRESHOLD_FAILURES) {
-        return threshold->status == NULL && limit->aggregation == THRESHOLD_RATE &&
-               share <= limit->value;
+        return threshold->status == NULL && limit->aggregation == THRESHOLD_RATE ? failed : -1;
     }
-    return is_lower_limit(limit) && 1 - share >= limit->value;
+    return is_lower_limit(limit) ? 1 - failed : -1;
 }
 
 bool part_tolerates(const struct run_spec *spec, const struct spec_load *load,
                     enum part_outage state, int64_t value)
 {
-    bool tolerates = false;
+    const bool is_slow = state != PART_OUTAGE_LASTING;
+    bool is_met = false;
+    bool is_crossed = false;
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
         const struct spec_threshold *threshold = &spec->thresholds[i];
         const struct threshold *limit = &threshold->limit;
-        tolerates |= state == PART_OUTAGE_SLOW
-                         ? limit->metric == THRESHOLD_LATENCY &&
-                               (limit->is_difference || is_lower_limit(limit) ||
-                                (double)value <= limit->value)
-                         : counts_failures(spec, threshold, load) &&
-                               tolerates_failures(threshold, (double)value / UNITS_RATIO_ONE);
+        if (is_slow ? limit->metric != THRESHOLD_LATENCY || threshold->is_elsewhere
+                    : !counts_failures(spec, threshold, load)) {
+            continue;
+        }
+        if (limit->is_difference || limit->metric == THRESHOLD_RECOVERY ||
+            (is_slow ? is_lower_limit(limit) : demands_failures(limit))) {
+            return true; /* the scenario is about such a state */
+        }
+        const double own = is_slow
+                               ? (double)value
+                               : lasting_value(spec, threshold, (double)value / UNITS_RATIO_ONE);
+        const bool holds = is_lower_limit(limit) ? own >= limit->value : own <= limit->value;
+        is_met |= own >= 0 && holds;
+        is_crossed |= own >= 0 && !holds && state != PART_OUTAGE_SLOW;
     }
-    return tolerates;
+    return is_met && !is_crossed;
 }

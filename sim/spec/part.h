@@ -29,8 +29,9 @@ enum part_outage {
     PART_OUTAGE_RETRIED, /* retries hide it from every threshold */
     PART_OUTAGE_ENDED,   /* the longest one that a success has ended */
     /* States that lasted, which a threshold must tolerate: */
-    PART_OUTAGE_SLOW,    /* the latency of the slow requests */
-    PART_OUTAGE_LASTING, /* the millionths of the requests that failed */
+    PART_OUTAGE_SLOW,        /* the latency of the slow requests */
+    PART_OUTAGE_MOSTLY_SLOW, /* the same, if they are the majority */
+    PART_OUTAGE_LASTING,     /* the millionths of the requests that failed */
 };
 /* The length of a partial outage, which no other one excuses. */
 #define PART_LOAD_DEGRADED (INT64_C(1) << 62)
@@ -38,8 +39,8 @@ enum part_outage {
 /* It follows the load's name. */
 static inline const char *part_outage_suffix(enum part_outage outage)
 {
-    static const char *const suffixes[] = {" stopped", " failing", " retried",
-                                           " ended",   " slow",    " lasting"};
+    static const char *const suffixes[] = {" stopped", " failing",     " retried", " ended",
+                                           " slow",    " mostly slow", " lasting"};
     return suffixes[outage];
 }
 
@@ -88,7 +89,7 @@ bool part_measures_failures(const struct run_spec *spec, const struct spec_load 
                             bool is_hidden);
 /* True if the scenario has an `eventually` check, a recovery test or an outage test. */
 bool part_checks_recovery(const struct run_spec *spec);
-/* True if a threshold on the load would still hold if that state lasted forever. */
+/* True if thresholds measure that state of the load, and would still hold if it lasted forever. */
 bool part_tolerates(const struct run_spec *spec, const struct spec_load *load,
                     enum part_outage state, int64_t value);
 

@@ -35,6 +35,8 @@
 /* A hop has stopped after this multiple of its longest pause. Random traffic with N messages pauses
  * for that long with a probability of about 6 / N^3. */
 #define VERDICT_SILENCE_FACTOR 3
+/* A count that lacks fewer standard deviations is no cause for a longer look. */
+#define VERDICT_DEVIATIONS 3
 /* The pings of Redis, AMQP, NATS, MQTT, HTTP/2 and SQL drivers are no larger, even with TLS. */
 #define VERDICT_KEEP_ALIVE_BYTES 64
 /* Traffic with a lower success rate before the faults cannot show a recovery. */

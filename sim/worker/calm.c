@@ -104,7 +104,8 @@ static bool is_blocking(const struct calm *calm, const struct result_fault *inje
 struct calm calm_of(const struct run_spec *spec, const struct run_result *result,
                     const struct spec_load *load)
 {
-    struct calm calm = {spec, result, load != NULL ? load->client.timeout_ns : 0, node_set_all()};
+    struct calm calm = {spec, result, load != NULL ? load->client.timeout_ns : 0, node_set_all(),
+                        false};
     calm.reach = load != NULL ? reach_of(&calm, load) : calm.reach;
     return calm;
 }
@@ -150,7 +151,12 @@ struct calm_faults calm_faults_of(const struct calm *calm)
             faults.pause = (struct calm_span){faults.end_ns, injection->start_ns};
         }
         faults.start_ns = min_i64(faults.start_ns, injection->start_ns);
-        faults.end_ns = max_i64(faults.end_ns, end_of(calm, injection));
+        const bool is_removal =
+            calm->ends_removals && fault != NULL && fault->has_no_end &&
+            (fault->action == SPEC_ACTION_KILL || fault->action == SPEC_ACTION_POWER_LOSS);
+        faults.has_removal |= is_removal;
+        faults.end_ns =
+            max_i64(faults.end_ns, is_removal ? injection->start_ns : end_of(calm, injection));
     }
     faults.start_ns = min_i64(faults.start_ns, faults.end_ns);
     faults.end_ns = calm->result->fault_total > list->count ? INT64_MAX : faults.end_ns;

@@ -12,6 +12,7 @@ struct calm {
     const struct run_result *result; /* with its faults and hops */
     int64_t timeout_ns;              /* of the requests */
     struct node_set reach; /* their target, and all nodes that have exchanged traffic with it */
+    bool ends_removals;    /* a kill without an end is over once it is injected */
 };
 
 struct calm_span {
@@ -29,6 +30,7 @@ int64_t calm_ns(const struct calm *calm, struct calm_span gap, int64_t success_n
 struct calm_faults {
     int64_t start_ns;       /* of the first; 0: there is none */
     int64_t end_ns;         /* of the last; INT64_MAX: one lasted */
+    bool has_removal;       /* with `ends_removals` */
     struct calm_span pause; /* the last one between them that allows a recovery; else empty */
 };
 struct calm_faults calm_faults_of(const struct calm *calm);

@@ -205,7 +205,7 @@ static bool find_terms(struct review *review, struct recovery_terms *terms)
                              review->world->flows.until_ns};
     span = span.from_ns < span.until_ns - review->grace_ns ? span : faults.pause;
     if (review->has_check || review->result->violations.count > 0 || span.until_ns == 0 ||
-        lacks_node(review)) {
+        (lacks_node(review) && !faults.has_removal)) {
         return false;
     }
     review->flows = review->world->flows;
@@ -237,7 +237,8 @@ static void observe_finding(struct review *review, const struct recovery_finding
     review->is_explained |= answer->slow_ns == 0;
     note_finding(review, finding);
     if (answer->slow_ns > 0) {
-        observe(review, PART_OUTAGE_SLOW, answer->waited_ns);
+        observe(review, recovery_is_mostly_bad(outage) ? PART_OUTAGE_MOSTLY_SLOW : PART_OUTAGE_SLOW,
+                answer->waited_ns);
     } else if (answer->state == RECOVERY_NEVER) {
         observe(review, PART_OUTAGE_LASTING,
                 (outage.judged - outage.good) * UNITS_RATIO_ONE / outage.judged);
@@ -309,6 +310,22 @@ static void review_recovery(struct review *review, uint32_t index)
     }
 }
 
+/* After the scenario has removed a node, a total outage may be its purpose, and so may any outage
+ * under a check of safety. Otherwise the other nodes must take over. */
+static void review_removal(struct review *review, uint32_t index)
+{
+    const struct run_spec *spec = review->world->spec;
+    struct recovery_terms terms;
+    review->calm.ends_removals = spec->check_count == 0 && part_has_user_code(spec);
+    if (review->observed == 0 && calm_faults_of(&review->calm).has_removal &&
+        find_terms(review, &terms) && review->load_success_ns > terms.due_ns) {
+        const struct recovery_finding finding = recovery_of_load(&terms, index);
+        if (finding.answer.state == RECOVERY_NEVER) {
+            observe_finding(review, &finding);
+        }
+    }
+}
+
 static void review_load(struct review *review, uint32_t index)
 {
     const struct run_spec *spec = review->world->spec;
@@ -324,6 +341,7 @@ static void review_load(struct review *review, uint32_t index)
         review_lasting_stop(review, index);
     } else if (!review->is_pausing) {
         review_recovery(review, index);
+        review_removal(review, index);
     }
     if (review->ended_ns > 0) {
         observe(review, PART_OUTAGE_ENDED, review->ended_ns);

@@ -14,28 +14,37 @@ struct story {
     uint16_t ping_size; /* of its keep-alives; 0: it sends none */
     bool is_replaced;   /* by the second worker */
     bool can_continue;
+    uint32_t threads; /* further ones of the first worker, which never stop */
 };
 
 static struct story story;
 static struct flows own, usual;
 static struct spec_group groups[] = {{.name = "worker", .count = 2},
                                      {.name = "store", .first = 2, .count = 1}};
-static const struct run_spec spec = {.groups = groups, .group_count = 2};
-static const struct recovery_terms terms = {
-    .spec = &spec, .flows = &own, .start_ns = 20 * NS_PER_S, .end_ns = 30 * NS_PER_S};
+static struct spec_load load = {.executor = SPEC_CONSTANT_ARRIVAL_RATE, .duration_ns = INT64_MAX};
+static struct run_spec spec = {.loads = &load, .groups = groups, .group_count = 2};
+static const struct recovery_terms terms = {.spec = &spec,
+                                            .flows = &own,
+                                            .start_ns = 20 * NS_PER_S,
+                                            .end_ns = 30 * NS_PER_S,
+                                            .ratio_millionths = UNITS_RATIO_ONE};
 
 static void record(struct flows *flows)
 {
     flows->count = 0;
     flows->until_ns = story.until_s * NS_PER_S;
+    flows_add(flows, &(struct request_flow){.role = FLOW_LOAD});
     flows_add(flows, &(struct request_flow){FLOW_HOP, .callee = 1});
-    struct vec *messages = &flows_at(flows, 0)->messages;
+    struct vec *messages = &flows_at(flows, 1)->messages;
     for (uint32_t at = 0; at < story.until_s; at += story.period_s) {
         const bool is_stuck =
             flows == &own && at >= 20 && (story.resumes_s == 0 || at < story.resumes_s);
         vec_append(messages, &(struct flow_message){at, 1, 200});
         if (!is_stuck || story.is_replaced) {
             vec_append(messages, &(struct flow_message){at, is_stuck ? 1 : 0, 200});
+        }
+        for (uint32_t i = 0; i < story.threads; i++) {
+            vec_append(messages, &(struct flow_message){at, 0, 200});
         }
         if (story.ping_size > 0) {
             vec_append(messages, &(struct flow_message){at, 0, story.ping_size});
@@ -62,6 +71,7 @@ static enum recovery_state state_of(struct story told)
 {
     static const int64_t up_since_ns[3];
     story = told;
+    spec.load_count = story.threads > 0 ? 1 : 0;
     flows_init(&own);
     flows_init(&usual);
     own.up_since_ns = up_since_ns;
@@ -102,6 +112,14 @@ TEST(recovery_review, keep_alives_are_small)
     CHECK_EQUAL(state_of((struct story){120, 1, .ping_size = 64}), RECOVERY_NEVER);
     CHECK_EQUAL(state_of((struct story){120, 1, .ping_size = 65}), RECOVERY_IN_TIME);
     CHECK_EQUAL(state_of((struct story){120, 1, 40, .ping_size = 64}), RECOVERY_IN_TIME);
+}
+
+TEST(recovery_review, a_busy_hop_must_keep_three_quarters_of_its_rate)
+{
+    CHECK_EQUAL(state_of((struct story){84, 1, .threads = 2}), RECOVERY_IN_TIME);
+    CHECK_EQUAL(state_of((struct story){86, 1, .threads = 2}), RECOVERY_UNDECIDED);
+    CHECK_EQUAL(state_of((struct story){400, 1, .threads = 2}), RECOVERY_NEVER);
+    CHECK_EQUAL(state_of((struct story){400, 1, .threads = 3}), RECOVERY_IN_TIME);
 }
 
 TEST(recovery_review, work_may_move_to_another_member)

@@ -64,6 +64,7 @@ class System:
         self.goodput = self.pick(0.9, 0.95)
         self.client = {'timeout': self.pick('500ms', '1s', '2s'), 'retry': {'maxAttempts': 1}}
         self.thresholds = {}
+        self.removed = None  # the group that loses a node permanently, after the fault
         self.behavior.build(self)
 
     def between(self, low, high):
@@ -477,4 +478,26 @@ def unsuited_threshold(system):
     """Each holds only because of its statistic, or because of the time before the fault."""
     half_dead_pool(system)
     system.at_s, system.away_s, system.after_s = system.between(60, 80), 3, system.between(10, 20)
-    system.thresholds = system.pick({'outage': ['max < 10s']}, {'success': ['rate > 80%']})
+    system.thresholds = system.pick({'outage': ['max < 10s']}, {'success': ['rate > 80%']},
+                                    {'goodput': [f'rate > {0.7 * system.rate:.1f}/s']})
+
+
+@defect('stuck')
+def one_stuck_thread(system):
+    """The other thread of the worker keeps the hop busy with equal messages."""
+    add_worker(system, period_ms=system.between(100, 400), pool=2, stuck=1)
+
+
+@defect('error')
+def recurring_outages(system):
+    system.web.set(trigger='reconnect', symptom='error', lasts_ms=2500, recurs_ms=system.between(12000, 16000))
+
+
+@defect('error', ('plain', 'eventually'))
+def failing_survivor(system):
+    """One replica never returns, and the other has a defect since an earlier fault."""
+    retried_replicas(system)
+    system.web.replicas, system.client['retry'] = 2, {**RETRIES['retry'], 'maxAttempts': 2}
+    system.web.set(trigger='reconnect', symptom='error', permille=system.between(300, 600))
+    system.hit('store', 'kill')
+    system.removed = 'web'

@@ -97,6 +97,9 @@ def written_scenario(system):
                 'load': {'users': {**target, 'rate': f'{system.rate}/s', **system.load}}, 'client': system.client}
     if system.fault:
         scenario['faults'] = [fault(system)]
+    if system.removed:
+        scenario['faults'].append({**fault(system), 'name': 'removal', 'selector': {'group': system.removed},
+                                   'at': f'{system.at_s + system.away_s + 2}s', 'duration': 'forever'})
     if system.thresholds:
         scenario['thresholds'] = system.thresholds
     within = f'{system.within_s}s'

@@ -42,6 +42,7 @@ static struct settings {
     const char *trigger;  /* of the symptom: start, restart (after a kill) or reconnect */
     int64_t onset_ms;     /* from the trigger to the symptom */
     int64_t lasts_ms;
+    int64_t recurs_ms;
     int64_t permille;   /* of the requests that show the symptom */
     const char *prefix; /* of the paths that show it */
     int64_t slow_ms;
@@ -119,6 +120,7 @@ static void read_settings(void)
         .trigger = text("TRIGGER"),
         .onset_ms = number("ONSET_MS", 0),
         .lasts_ms = number("LASTS_MS", NEVER),
+        .recurs_ms = number("RECURS_MS", NEVER),
         .permille = number("PERMILLE", 1000),
         .prefix = text("PREFIX"),
         .slow_ms = number("SLOW_MS", 0),
@@ -179,8 +181,8 @@ static void trigger(const char *name)
 static bool shows(const char *symptom)
 {
     int64_t age_ms = now_ms - triggered_ms - settings.onset_ms;
-    if (!is(settings.symptom, symptom) || age_ms < 0 || age_ms >= settings.lasts_ms ||
-        random() % 1000 >= settings.permille) {
+    if (!is(settings.symptom, symptom) || age_ms < 0 ||
+        age_ms % settings.recurs_ms >= settings.lasts_ms || random() % 1000 >= settings.permille) {
         return false;
     }
     event(symptom);

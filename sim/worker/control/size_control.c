@@ -119,7 +119,9 @@ static void run_control(struct runner *runner, struct run_result *result)
 static bool differs(const struct run_result *own, const struct run_result *control)
 {
     const uint64_t gap = own->ok > control->ok ? own->ok - control->ok : control->ok - own->ok;
-    const bool has_verdict = control->verdict == VERDICT_PASS || control->verdict == VERDICT_FAIL;
+    /* The control can make no further runs, so its recovery may stay undecided. */
+    const bool has_verdict = control->verdict == VERDICT_PASS || control->verdict == VERDICT_FAIL ||
+                             (control->offered > 0 && !control->is_cut);
     return !has_verdict || has_failed_node(own) != has_failed_node(control) ||
            rejects_differently(own, control) || gap > 1 + (own->offered / SHARE_DIVISOR);
 }
