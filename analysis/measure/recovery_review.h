@@ -36,7 +36,7 @@ struct recovery_finding {
     const struct request_flow *flow;
     struct flow_filter filter;
     bool is_silent;        /* the hop has had no traffic since answer.from_ns */
-    bool has_keep_alives;  /* apart from those */
+    bool is_partial;       /* apart from keep-alives or other commands */
     bool is_reduced;       /* or far less: answer.outage counts its usual and its own messages */
     bool is_without_fault; /* the reference is the run without faults */
 };

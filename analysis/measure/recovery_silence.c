@@ -8,12 +8,15 @@
 #include "sim/base/order.h"
 #include "sim/spec/verdict.h"
 
+#define VERBS_MAX 16 /* of a hop */
+
 /* Some messages of a hop, in whole seconds. */
 struct selection {
     int64_t from_s;
     int64_t until_s;
     struct flow_filter caller;
     uint32_t size_min;
+    uint32_t verb; /* 0: any */
 };
 
 struct pulse {
@@ -25,7 +28,8 @@ struct pulse {
 
 static struct selection during(struct selection selection, int64_t from_s, int64_t until_s)
 {
-    return (struct selection){from_s, until_s, selection.caller, selection.size_min};
+    return (struct selection){from_s, until_s, selection.caller, selection.size_min,
+                              selection.verb};
 }
 
 static struct pulse pulse_of(const struct request_flow *flow, struct selection selection)
@@ -36,6 +40,7 @@ static struct pulse pulse_of(const struct request_flow *flow, struct selection s
     for (uint32_t i = 0; i < flow->messages.count && messages[i].second < selection.until_s; i++) {
         const struct flow_message *message = &messages[i];
         if (message->second >= selection.from_s && message->size >= selection.size_min &&
+            (selection.verb == 0 || message->verb == selection.verb) &&
             (selection.caller.label == FLOW_WHOLE || message->caller == selection.caller.value)) {
             pulse.messages++;
             pulse.size_max = (uint32_t)max_i64(pulse.size_max, message->size);
@@ -89,7 +94,7 @@ static struct recovery_finding review(const struct recovery_terms *terms,
     const struct selection silence = during(after, max_i64(since_s, after.from_s), after.until_s);
     const int64_t length_s = silence.until_s - silence.from_s;
     /* A rare caller may have had its only turn before the scenario's time began. */
-    const bool is_mute = since_s <= after.from_s && after.size_min == 0 &&
+    const bool is_mute = since_s <= after.from_s && after.size_min == 0 && after.verb == 0 &&
                          (own.messages > 0 || after.caller.label == FLOW_WHOLE);
     if (length_s < VERDICT_LONG_GRACE_NS / NS_PER_S ||
         !(is_mute ||
@@ -102,7 +107,7 @@ static struct recovery_finding review(const struct recovery_terms *terms,
                                        flow,
                                        after.caller,
                                        .is_silent = true,
-                                       .has_keep_alives = after.size_min > 0};
+                                       .is_partial = after.size_min > 0 || after.verb != 0};
     const struct flows *other = terms->flows->reference(terms->flows->context);
     if (other == NULL) {
         return finding;
@@ -116,6 +121,28 @@ static struct recovery_finding review(const struct recovery_terms *terms,
                    !has_moved(terms->flows, other, flow, silence)
                ? finding
                : (struct recovery_finding){0};
+}
+
+/* Each command that the hop carried in the last half of the time before the faults must resume. */
+static struct recovery_finding review_verbs(const struct recovery_terms *terms,
+                                            const struct request_flow *flow, struct selection after)
+{
+    const struct flow_message *messages = flow->messages.items;
+    const int64_t start_s = terms->start_ns / NS_PER_S;
+    struct recovery_finding finding = {0};
+    uint32_t verbs[VERBS_MAX] = {0};
+    for (uint32_t i = 0;
+         i < flow->messages.count && messages[i].second < start_s && !finding.is_silent; i++) {
+        uint32_t at = 0;
+        while (at + 1 < VERBS_MAX && verbs[at] != 0 && verbs[at] != messages[i].verb) {
+            at++;
+        }
+        if (verbs[at] == 0 && messages[i].verb != 0 && messages[i].second >= start_s / 2) {
+            after.verb = verbs[at] = messages[i].verb;
+            finding = review(terms, flow, after);
+        }
+    }
+    return finding;
 }
 
 /* True if a quarter of the messages are missing, by this many standard deviations of a count. */
@@ -191,7 +218,7 @@ static int64_t up_ns_of(const struct recovery_terms *terms, uint32_t index,
     return up_ns;
 }
 
-/* A hop may carry nothing but the work of the loads, so their end limits the first three reviews.
+/* A hop may carry nothing but the work of the loads, so their end limits most reviews.
  */
 struct recovery_finding recovery_of_silence(const struct recovery_terms *terms,
                                             const struct request_flow *flow,
@@ -201,9 +228,10 @@ struct recovery_finding recovery_of_silence(const struct recovery_terms *terms,
         max_i64(up_ns_of(terms, flow->caller, caller),
                 up_ns_of(terms, flow->callee, (struct flow_filter){FLOW_WHOLE, 0}));
     const struct selection all = {max_i64(terms->end_ns, up_ns) / NS_PER_S,
-                                  terms->flows->until_ns / NS_PER_S, caller, 0};
+                                  terms->flows->until_ns / NS_PER_S, caller, 0, 0};
     struct selection loaded = during(all, all.from_s, recovery_loads_end_ns(terms) / NS_PER_S);
     struct recovery_finding finding = review(terms, flow, loaded);
+    finding = finding.is_silent ? finding : review_verbs(terms, flow, loaded);
     const struct selection late = during(all, (all.from_s + loaded.until_s) / 2, loaded.until_s);
     const uint32_t size = pulse_of(flow, late).size_max;
     if (!finding.is_silent && size > 0 && size <= VERDICT_KEEP_ALIVE_BYTES) {

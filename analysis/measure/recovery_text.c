@@ -105,8 +105,8 @@ static void add_figures(const struct run_spec *spec, const struct recovery_findi
     if (finding->is_silent) {
         recovery_name(spec, finding, text);
         text_printf(text, "%s stopped at %s and had not resumed at %s, although it was steady %s",
-                    finding->has_keep_alives ? ", apart from keep-alives," : "", from, until,
-                    reference);
+                    finding->is_partial ? ", apart from keep-alives or other commands," : "", from,
+                    until, reference);
         return;
     }
     text_printf(text, "%" PRId64 " of %" PRId64 " ", answer->outage.judged - answer->outage.good,

@@ -43,6 +43,7 @@ struct flow_message {
     uint32_t second;
     uint16_t caller; /* the node that opened the connection */
     uint16_t size;   /* at most UINT16_MAX. A response has the size of its request. */
+    uint32_t verb;   /* the last four letters of that request's command or method; 0: unknown */
 };
 
 struct request_flow {

@@ -14,7 +14,8 @@ struct story {
     uint16_t ping_size; /* of its keep-alives; 0: it sends none */
     bool is_replaced;   /* by the second worker */
     bool can_continue;
-    uint32_t threads; /* further ones of the first worker, which never stop */
+    bool has_other_verb; /* in those threads: */
+    uint32_t threads;    /* further ones of the first worker, which never stop */
 };
 
 static struct story story;
@@ -39,15 +40,15 @@ static void record(struct flows *flows)
     for (uint32_t at = 0; at < story.until_s; at += story.period_s) {
         const bool is_stuck =
             flows == &own && at >= 20 && (story.resumes_s == 0 || at < story.resumes_s);
-        vec_append(messages, &(struct flow_message){at, 1, 200});
+        vec_append(messages, &(struct flow_message){at, 1, 200, 1});
         if (!is_stuck || story.is_replaced) {
-            vec_append(messages, &(struct flow_message){at, is_stuck ? 1 : 0, 200});
+            vec_append(messages, &(struct flow_message){at, is_stuck ? 1 : 0, 200, 1});
         }
         for (uint32_t i = 0; i < story.threads; i++) {
-            vec_append(messages, &(struct flow_message){at, 0, 200});
+            vec_append(messages, &(struct flow_message){at, 0, 200, story.has_other_verb ? 2 : 1});
         }
         if (story.ping_size > 0) {
-            vec_append(messages, &(struct flow_message){at, 0, story.ping_size});
+            vec_append(messages, &(struct flow_message){at, 0, story.ping_size, 1});
         }
     }
 }
@@ -120,6 +121,8 @@ TEST(recovery_review, a_busy_hop_must_keep_three_quarters_of_its_rate)
     CHECK_EQUAL(state_of((struct story){86, 1, .threads = 2}), RECOVERY_UNDECIDED);
     CHECK_EQUAL(state_of((struct story){400, 1, .threads = 2}), RECOVERY_NEVER);
     CHECK_EQUAL(state_of((struct story){400, 1, .threads = 3}), RECOVERY_IN_TIME);
+    CHECK_EQUAL(state_of((struct story){120, 1, .threads = 30, .has_other_verb = true}),
+                RECOVERY_NEVER);
 }
 
 TEST(recovery_review, work_may_move_to_another_member)

@@ -16,9 +16,10 @@
 
 #include <string.h>
 
-#define BUCKETS   4096
-#define NO_SENDER UINT32_MAX
-#define NEVER     INT64_MAX
+#define BUCKETS        4096
+#define VERB_BYTES_MAX 24
+#define NO_SENDER      UINT32_MAX
+#define NEVER          INT64_MAX
 
 struct hop {
     struct traffic_hop out;
@@ -51,6 +52,7 @@ struct traffic_tap {
     bool is_named;     /* the hop knows the protocol of this connection */
     int64_t held;      /* abandoned requests that the callee may still work on */
     size_t asked_size; /* of the caller's latest request, which may take several writes */
+    uint32_t verb;
     bool is_answered;
     struct dialogue dialogue;
 };
@@ -382,6 +384,21 @@ static void detach_callee(struct traffic_tap *tap)
     free_if_unused(tap);
 }
 
+/* The first word of three letters or more, as struct flow_message has it. Its first letter may be
+ * a length in a binary header. */
+static uint32_t verb_of(const unsigned char *data, size_t size)
+{
+    uint32_t verb = 0;
+    for (size_t i = 0; i < size && i < VERB_BYTES_MAX; i++) {
+        const bool is_letter = (data[i] | ' ') >= 'a' && (data[i] | ' ') <= 'z';
+        if (!is_letter && verb > UINT16_MAX) {
+            return verb;
+        }
+        verb = is_letter ? verb << 8 | data[i] : 0;
+    }
+    return 0;
+}
+
 static void feed(struct traffic_tap *tap, enum dialogue_side side, const void *data, size_t size)
 {
     struct hop *hop = tap->hop;
@@ -389,6 +406,7 @@ static void feed(struct traffic_tap *tap, enum dialogue_side side, const void *d
         return;
     }
     if (side == DIALOGUE_CALLER) {
+        tap->verb = tap->is_answered || tap->asked_size == 0 ? verb_of(data, size) : tap->verb;
         tap->asked_size = (tap->is_answered ? 0 : tap->asked_size) + size;
     }
     tap->is_answered = side == DIALOGUE_CALLEE;
@@ -469,12 +487,13 @@ void traffic_receive(struct traffic_end end, const void *data, size_t size)
     struct request_flow *flow = tap_of(end) != NULL ? flow_of(end.tap) : NULL;
     /* Where requests have responses, only these show that the hop works. */
     if (flow != NULL && (!end.is_callee || end.tap->dialogue.mode != DIALOGUE_PARSING)) {
-        const size_t counted =
-            end.tap->dialogue.mode == DIALOGUE_PARSING ? end.tap->asked_size : size;
+        const bool is_parsed = end.tap->dialogue.mode == DIALOGUE_PARSING;
+        const size_t counted = is_parsed ? end.tap->asked_size : size;
         vec_append(&flow->messages,
                    &(struct flow_message){(uint32_t)(world_now(end.tap->traffic->world) / NS_PER_S),
                                           (uint16_t)end.tap->sender,
-                                          (uint16_t)min_u64(counted, UINT16_MAX)});
+                                          (uint16_t)min_u64(counted, UINT16_MAX),
+                                          is_parsed ? end.tap->verb : 0});
     }
     if (tap_of(end) != NULL && !end.is_callee) {
         feed(end.tap, DIALOGUE_CALLEE, data, size);
