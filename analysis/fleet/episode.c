@@ -536,7 +536,7 @@ void episode_judge(const struct run_spec *spec, const struct episode *episode,
     row->up_ns = (was_up ? before_ns : 0) + (is_up ? until_ns - row->at_ns : 0);
     row->outage_ns = span.down_ns - (until_ns - from_ns - row->up_ns);
     const struct client_span late = client_view_span(view, (row->at_ns + until_ns) / 2, until_ns);
-    if (!is_up && late.outages > 1 && episode_service_of(spec, late) == EPISODE_DOWN) {
+    if (!is_up && late.series > 1 && episode_service_of(spec, late) == EPISODE_DOWN) {
         row->outage_ns = 0; /* a state that is down gets no credit for its successes */
     }
     const bool was_whole = episode->class_.before == machines_of(&spec->fleet, &episode->class_);

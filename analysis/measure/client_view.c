@@ -92,6 +92,7 @@ struct client_span client_view_span(const struct client_view *view, int64_t from
         span.asked += moment->intended_ns >= from_ns ? 1 : 0;
         span.ok += moment->intended_ns >= from_ns && moment->is_ok ? 1 : 0;
         span.slow += moment->intended_ns >= from_ns && moment->is_slow ? 1 : 0;
+        span.series += i >= first && !moment->is_ok && (i == first || moment[-1].is_ok) ? 1 : 0;
         if (!moment->is_ok && end_ns > begin_ns) {
             span.down_ns += end_ns - begin_ns;
             span.last_down_ns = end_ns;

@@ -33,6 +33,7 @@ struct client_span {
     uint64_t asked;       /* operations intended in it */
     uint64_t ok;          /* of them */
     uint64_t slow;
+    uint64_t series; /* of operations that are not OK, even if another starts at the same instant */
 };
 
 void client_view_init(struct client_view *view);

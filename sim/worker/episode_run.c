@@ -17,8 +17,8 @@
 
 #include <string.h>
 
-static const char *const fact_names[] = {"served", "lasting", "total",  "asked",
-                                         "ok",     "slow",    "outages"};
+static const char *const fact_names[] = {"served", "lasting", "total", "asked",
+                                         "ok",     "slow",    "series"};
 
 struct observing {
     struct episode_runner *runner;
@@ -125,7 +125,7 @@ static void record_run(const struct observing *observing)
     set_fact(record, EPISODE_STEADY_ASKED, steady.asked);
     set_fact(record, EPISODE_STEADY_OK, steady.ok);
     set_fact(record, EPISODE_STEADY_SLOW, steady.slow);
-    set_fact(record, EPISODE_STEADY_OUTAGES, steady.outages);
+    set_fact(record, EPISODE_STEADY_SERIES, steady.series);
     set_fact(record, EPISODE_IS_SERVED,
              row.has_struck && !result->is_cut &&
                  service_at_end(observing, observing->spec->fleet.episodes.window_ns / 4) ==
@@ -198,7 +198,7 @@ static bool may_last(const struct observing *observing)
     const struct client_span all = client_view_span(&observing->runner->view, episode->at_ns,
                                                     episode->at_ns + episode->window_ns);
     return service_at_end(observing, quarter_ns) != EPISODE_UP ||
-           (all.outages > 1 && service_at_end(observing, late_ns) != EPISODE_UP);
+           (all.series > 1 && service_at_end(observing, late_ns) != EPISODE_UP);
 }
 
 static struct recovery_count count_of(struct client_span span)
@@ -229,7 +229,7 @@ static bool run_until_repair(struct observing *observing, int64_t wait_ns)
     if (service == EPISODE_DOWN && episode_service_of(spec, after) != EPISODE_DOWN &&
         recovery_is_worse(count_of(before), count_of(after), VERDICT_ODDS_ENDED) &&
         !recovery_is_worse(count_of(before), count_of(last), VERDICT_ODDS_DEAD) &&
-        (before.outages > 1 || last.ok == 0)) {
+        (before.series > 1 || last.ok == 0)) {
         set_fact(observing->record, EPISODE_IS_LASTING, true);
         set_fact(observing->record, EPISODE_IS_TOTAL, before.ok + before.slow == 0);
         return true;
@@ -239,7 +239,7 @@ static bool run_until_repair(struct observing *observing, int64_t wait_ns)
         observing->episode = longer;
         record_run(observing);
     }
-    return service == EPISODE_UP || before.outages < 2;
+    return service == EPISODE_UP || before.series < 2;
 }
 
 struct episode episode_observe(struct episode_runner *runner, const struct run_spec *spec,

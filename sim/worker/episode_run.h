@@ -34,7 +34,7 @@ enum episode_fact {
     EPISODE_STEADY_ASKED,
     EPISODE_STEADY_OK,
     EPISODE_STEADY_SLOW,
-    EPISODE_STEADY_OUTAGES,
+    EPISODE_STEADY_SERIES,
 };
 
 /* The caller has set the first three members. */

@@ -461,7 +461,7 @@ static void adopt_facts(struct session *session, const struct decompose_class *c
     session->steady.asked += episode_fact(record, EPISODE_STEADY_ASKED);
     session->steady.ok += episode_fact(record, EPISODE_STEADY_OK);
     session->steady.slow += episode_fact(record, EPISODE_STEADY_SLOW);
-    session->steady.outages += episode_fact(record, EPISODE_STEADY_OUTAGES);
+    session->steady.series += episode_fact(record, EPISODE_STEADY_SERIES);
     for (uint32_t i = 0; i < record->checks.count; i++) {
         const struct result_check *check = vec_at(&record->checks, i);
         if (strcmp(check->name, EPISODE_CHECK) == 0 &&
@@ -474,7 +474,8 @@ static void adopt_facts(struct session *session, const struct decompose_class *c
     vec_append(&result->episodes, &row);
 }
 
-/* If uncharged CPU time would have overloaded a node, the whole state may be downtime. */
+/* If uncharged CPU time would have overloaded a node, the whole state may be downtime. After a
+ * node's return to others, the queue is still that of the earlier state. */
 static void adopt_computation(const struct episodes *episodes, uint32_t index,
                               const struct run_result *record, struct run_result *result)
 {
@@ -482,7 +483,7 @@ static void adopt_computation(const struct episodes *episodes, uint32_t index,
     const char *group =
         computation_find_overload(&episodes->spec, record, episodes_row(record)->up_ns / 2);
     if (group != NULL && decompose_is_up(class_, episodes->fleet.needed) &&
-        !episode_fact(record, EPISODE_IS_LASTING)) {
+        class_->kind != DECOMPOSE_MACHINE_BACK && !episode_fact(record, EPISODE_IS_LASTING)) {
         const double stay_ns =
             (double)fleet_stay_ns(&episodes->spec.fleet, &episodes->fleet, class_);
         computation_add_overload(
@@ -525,7 +526,7 @@ static void tolerate_errors(const struct session *session, struct run_result *re
     const struct client_span steady = session->steady;
     const uint64_t errors = steady.asked - steady.ok;
     if (episode_service_of(&session->episodes->spec, steady) == EPISODE_DOWN ||
-        2 * steady.outages < errors || steady.asked == 0) {
+        2 * steady.series < errors || steady.asked == 0) {
         return;
     }
     for (uint32_t i = 0; i < result->episodes.count; i++) {
