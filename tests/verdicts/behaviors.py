@@ -7,7 +7,9 @@ import random
 
 WRITTEN = ('plain', 'eventually', 'recovery')  # the user writes the scenario
 IMPORTED = ('compose', 'kubernetes')  # `squall import` writes an outage test
-MODES = WRITTEN + IMPORTED
+RUNS = WRITTEN + IMPORTED
+ESTIMATE = 'availability'  # the machines of the fault's victim fail
+MODES = (*RUNS, ESTIMATE)
 TIMED = MODES[1:]  # these check the recovery, and have a limit for it
 REPLACEMENTS = ('delete', 'rollout', 'drain', 'node-loss')  # only Kubernetes has these faults
 GLOBAL_CASES = ('random', 'fresh-power-loss')  # only outage tests have these
@@ -64,6 +66,7 @@ class System:
         self.goodput = self.pick(0.9, 0.95)
         self.client = {'timeout': self.pick('500ms', '1s', '2s'), 'retry': {'maxAttempts': 1}}
         self.thresholds = {}
+        self.up = 'success_rate >= 99%'
         self.removed = None  # the group that loses a node permanently, after the fault
         self.behavior.build(self)
 
@@ -77,6 +80,7 @@ class System:
     def hit(self, victim, *faults):
         """Draws one of those faults that the mode has."""
         absent = {'kubernetes': (), 'compose': REPLACEMENTS}.get(self.mode, REPLACEMENTS + GLOBAL_CASES)
+        faults = ('kill',) if self.mode == ESTIMATE else faults
         self.fault = self.pick(*(fault for fault in faults if fault not in absent))
         self.victim = None if self.fault in GLOBAL_CASES else victim
 
@@ -137,6 +141,7 @@ def healthy(system):
 @quirk('error')
 def steady_errors(system):
     system.web.set(trigger='start', symptom='error', permille=system.between(10, 30))
+    system.up = 'success_rate >= 90%'
     system.goodput = 0.9
 
 
@@ -175,7 +180,7 @@ def periodic_job(system):
     add_worker(system, period_ms=system.between(10000, 90000))
 
 
-@quirk('closed')
+@quirk('closed', RUNS)
 def connection_used_once(system):
     """With a cache of one key, only the first request needs the store."""
     system.web.set(cache_keys=1)
@@ -218,7 +223,7 @@ def idle_standby(system):
     system.store.has_health_check = True
 
 
-@quirk('warm')
+@quirk('warm', RUNS)
 def warming_cache(system):
     """The last miss can come before or after the fault."""
     system.load['rate'] = f'{system.rate}/s'
@@ -226,7 +231,7 @@ def warming_cache(system):
     system.hit('store', 'kill')
 
 
-@quirk('restart', WRITTEN)
+@quirk('restart', (*WRITTEN, ESTIMATE))
 def retried_replicas(system):
     system.web.replicas = system.between(2, 4)
     system.client.update(RETRIES)
@@ -237,7 +242,7 @@ def retried_replicas(system):
 def proxied_replicas(system):
     """The replicas are one service, or two numbered ones."""
     add_proxy(system, 'round-robin')
-    if system.pick(False, True):
+    if system.pick(False, True) and system.mode != ESTIMATE:
         system.store.replicas = 1
         system.services.update(store1=system.services.pop('store'), store2=system.store)
         system.services['proxy'].set(upstream='store1 store2')
@@ -274,14 +279,15 @@ def model_backlog(system):
     system.allow(2 * system.away_s + 10)
 
 
-@quirk(modes=WRITTEN)
+@quirk(modes=(*WRITTEN, ESTIMATE))
 def plugin_steady_errors(system):
     permille = system.between(5, 30)
     use_plugin(system, 1, first=permille, later=permille)
+    system.up = 'success_rate >= 90%'
     system.goodput = 0.9
 
 
-@quirk('reconnect')
+@quirk('reconnect', RUNS)
 def replicated_worker(system):
     polling_worker(system)
     system.services['worker'].replicas = system.between(2, 3)
@@ -329,7 +335,7 @@ def tenth_dead_pool(system):
     system.goodput = 0.95  # 0.9 would accept this defect
 
 
-@defect('error', WRITTEN)
+@defect('error', (*WRITTEN, ESTIMATE))
 def retries_hide_replica(system):
     retried_replicas(system)
     system.web.set(trigger='restart', symptom='error')
@@ -443,18 +449,18 @@ def model_late_backlog(system):
     system.away_s, system.after_s = system.between(9, 12), system.between(140, 160)
 
 
-@defect(modes=WRITTEN)
+@defect(modes=(*WRITTEN, ESTIMATE))
 def plugin_partly_dead(system):
     use_plugin(system, 1, later=system.between(200, 600))
 
 
-@defect(modes=WRITTEN)
+@defect(modes=(*WRITTEN, ESTIMATE))
 def plugin_hidden_replica(system):
     use_plugin(system, system.between(2, 4), later=1000)
     system.client.update(RETRIES)
 
 
-@defect('stuck')
+@defect('stuck', RUNS)
 def one_stuck_worker(system):
     replicated_worker(system)
     system.services['worker'].set(stuck=1)

@@ -113,6 +113,20 @@ def written_scenario(system):
     return scenario
 
 
+def estimate(system):
+    """The machines that fail are those of the first group."""
+    scenario = {**written_scenario(system), 'time': {'warmup': '5s', 'limit': '10s'}, 'faults': [],
+                'thresholds': {'downtime{service:majority}': ['value < 300d']}, 'accept': ['never-fails'],
+                'availability': {'mttf': '90d', 'mttr': '4h', 'up': system.up, 'episodes': {'count': 2, 'pilot': 0}}}
+    if system.model:
+        scenario['availability']['estimator'] = 'decompose'
+    if system.required_s:
+        scenario['availability']['episodes']['window'] = f'{system.required_s}s'
+    if system.victim:
+        system.services = {system.victim: system.services[system.victim], **system.services}
+    return scenario
+
+
 def outage_test(system, imported):
     """Selects the case in what `import` wrote, and makes the user's changes."""
     imported['outages']['case'] = f'{system.fault}-{system.victim}' if system.victim else system.fault

@@ -27,13 +27,14 @@
 #define NEVER (INT64_MAX / 2)
 #define LOCK  "/tmp/lock"
 
-enum { SESSIONS_MAX = 256, MEMBERS_MAX = 4, POOL_MAX = 20, KEYS_MAX = 1024, CALL_TIMEOUT_MS = 200 };
+enum { SESSIONS_MAX = 256, MEMBERS_MAX = 5, POOL_MAX = 20, KEYS_MAX = 1024, CALL_TIMEOUT_MS = 200 };
 
 /* Each is read from the variable with its name in capitals. */
 static struct settings {
     const char *upstream; /* host names, separated by spaces */
     int64_t members;      /* the number of their addresses */
     const char *route;    /* round-robin, first, or evict: a member that failed becomes a standby */
+    int64_t detect_ms;    /* a proxy tries no other member until one has failed for this long */
     int64_t pool;         /* connections to each member, which are used in turn */
     int64_t stuck;        /* the number that is never opened again after a failure */
     int64_t back_off_ms;  /* ... or only after this time */
@@ -60,7 +61,7 @@ static struct settings {
 struct member {
     struct sockaddr_in address;
     int pool[POOL_MAX]; /* idle connections, or 0 */
-    int64_t calls, lost_ms;
+    int64_t calls, lost_ms, failing_ms;
     bool has_answered, is_down, was_lost;
 };
 
@@ -112,6 +113,7 @@ static void read_settings(void)
         .upstream = text("UPSTREAM"),
         .members = number("MEMBERS", 1),
         .route = text("ROUTE"),
+        .detect_ms = number("DETECT_MS", 0),
         .pool = number("POOL", 1),
         .stuck = number("STUCK", 0),
         .back_off_ms = number("BACK_OFF_MS", NEVER),
@@ -318,7 +320,10 @@ static void call_retry(struct session *session)
         event("gave-up");
         exit(1);
     }
-    if (is(role, "proxy") && session->attempts < settings.members) {
+    int64_t *failing_ms = &members[session->member].failing_ms;
+    *failing_ms = *failing_ms ? *failing_ms : now_ms;
+    if (is(role, "proxy") && now_ms - *failing_ms >= settings.detect_ms &&
+        session->attempts < settings.members) {
         session->member = (session->member + 1) % settings.members;
         call_start(session);
     } else {
@@ -361,7 +366,7 @@ static void call_finish(struct session *session)
         trigger("reconnect");
         enqueue(backlog);
     }
-    backlog = 0;
+    backlog = member->failing_ms = 0;
     member->is_down = false;
     member->has_answered = true;
     if (settings.cache_keys && !is_cached[session->key]) {
@@ -517,6 +522,7 @@ static void start(void)
         trigger("restart");
         compute(settings.restart_rounds);
     }
+    sync(); /* the lock must survive a power loss */
 }
 
 int main(int count, char **arguments)

@@ -69,6 +69,13 @@ def parse_arguments():
     return parser.parse_args()
 
 
+def has_programs(squall):
+    has_them = '\nprocess ' in '\n' + subprocess.check_output([squall, 'list', 'models'], text=True)
+    if not has_them:
+        report.skip('the verdict matrix', 'the build omits the model process')
+    return has_them
+
+
 def build(work):
     """Builds the image and the plugin, which all systems share."""
     compiler = ['cc', '-std=c17', '-D_GNU_SOURCE', '-Isim/include', '-O1', '-s']
@@ -80,12 +87,12 @@ def build(work):
             sys.exit(done.stderr)
 
 
-def examine(system, directory, arguments):
-    def write(name, document):
-        # JSON separates the objects that are used twice, which would get YAML anchors.
-        text = yaml.safe_dump(json.loads(json.dumps(document)), sort_keys=False, default_flow_style=None)
-        (directory / name).write_text(text)
+def write(path, document):
+    """JSON separates the objects that are used twice, which would get YAML anchors."""
+    path.write_text(yaml.safe_dump(json.loads(json.dumps(document)), sort_keys=False, default_flow_style=None))
 
+
+def examine(system, directory, arguments):
     def squall(*words):
         command = [arguments.squall, *words, '--allow-processes']
         done = subprocess.run(command, cwd=directory, stdin=subprocess.DEVNULL, capture_output=True, text=True,
@@ -99,19 +106,22 @@ def examine(system, directory, arguments):
 
     shutil.rmtree(directory, ignore_errors=True)
     directory.mkdir()
+    is_estimate = system.mode == behaviors.ESTIMATE
+    scenario = documents.estimate(system) if is_estimate else None
     if not system.model:
         deployment = documents.manifests if system.mode == 'kubernetes' else documents.compose_file
-        write('deployment.yaml', deployment(system))
+        write(directory / 'deployment.yaml', deployment(system))
     if system.mode in behaviors.IMPORTED:
         imported = squall('import', system.mode, 'deployment.yaml', '--image-path=../images')
         if imported.returncode:
             return Result(system, ERROR)
         scenario = documents.outage_test(system, yaml.safe_load(imported.stdout))
-    else:
+    elif not is_estimate:
         scenario = documents.written_scenario(system)
-    write('scenario.yaml', {**scenario, 'seeds': f'{system.number}..{system.number}'})
+    write(directory / 'scenario.yaml', {**scenario, 'seeds': f'{system.number}..{system.number}'})
     status = squall('run', 'scenario.yaml', '--jobs=1', '--recheck=0%').returncode
-    if arguments.no_replay or status not in VERDICTS:
+    # A replay has one episode, which cannot show the verdict of all.
+    if arguments.no_replay or is_estimate or status not in VERDICTS:
         return Result(system, status)
     event = system.behavior.event
     replay = squall('replay', 'scenario.yaml', *(['--program-log'] if event else []))
@@ -121,21 +131,21 @@ def examine(system, directory, arguments):
 def describe(system):
     fault = ' '.join(filter(None, (system.fault, system.victim))) if system.fault else 'no fault'
     kind = 'defect' if system.behavior.is_defect else 'correct'
-    return f'{system.number:4} {kind:7} {system.behavior.name:22} {system.mode:10} {fault:22}'
+    return f'{system.number:4} {kind:7} {system.behavior.name:22} {system.mode:12} {fault:22}'
 
 
 def print_matrix(results):
     columns = (*VERDICTS, 'other')
     heading = ''.join(f'{column:>6}' for column in columns)
-    print(f'\n{"":10}{"status of defects":>30} |{"status of correct systems":>30} | replays')
-    print(f'{"mode":10}{heading} |{heading} | that differ')
+    print(f'\n{"":12}{"status of defects":>30} |{"status of correct systems":>30} | replays')
+    print(f'{"mode":12}{heading} |{heading} | that differ')
     for mode in (*behaviors.MODES, 'all'):
         own = [result for result in results if mode in (result.system.mode, 'all')]
         counts = collections.Counter((result.system.behavior.is_defect,
                                       result.status if result.status in VERDICTS else 'other') for result in own)
         halves = [''.join(f'{counts[is_defect, column]:6}' for column in columns) for is_defect in (True, False)]
         differing = sum('replay-differs' in result.mistakes() for result in own)
-        print(f'{mode:10}{" |".join(halves)} | {differing} of {sum(result.replay is not None for result in own)}')
+        print(f'{mode:12}{" |".join(halves)} | {differing} of {sum(result.replay is not None for result in own)}')
     print()
 
 
@@ -171,8 +181,7 @@ def main():
     if arguments.list:
         print('\n'.join(map(describe, systems)))
         return 0
-    if '\nprocess ' not in '\n' + subprocess.check_output([arguments.squall, 'list', 'models'], text=True):
-        report.skip('the verdict matrix', 'the build omits the model process')
+    if not has_programs(arguments.squall):
         return report.finish()
     results = []
     with tempfile.TemporaryDirectory() as temporary:

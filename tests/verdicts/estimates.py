@@ -1,0 +1,150 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compares availability estimates with a direct simulation of frequent failures (`availability.validate`).
+
+    estimates.py SQUALL [CONFIGURATION...]
+
+Each has one seed, and the default episodes and quorum."""
+import contextlib
+import math
+import os
+import sqlite3
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
+import behaviors  # noqa: E402
+import documents  # noqa: E402
+import report  # noqa: E402
+import verdicts  # noqa: E402
+
+CLOSE_PERCENT_MIN = 90
+
+
+def proxied(system, replicas, route='round-robin', detect_s=0):
+    behaviors.add_proxy(system, route)
+    system.store.replicas = replicas
+    system.services['proxy'].set(members=replicas, detect_ms=1000 * detect_s)
+
+
+def balanced(system, replicas):
+    """The proxy notices a failure only after 12 s."""
+    proxied(system, replicas, detect_s=12)
+
+
+def standby(system, replicas):
+    """The failover takes longer than a window."""
+    proxied(system, replicas, 'first', detect_s=25)
+
+
+def direct(system, replicas):
+    """The clients do not fail over."""
+    system.services, system.front, system.store.replicas = {'store': system.store}, 'store', replicas
+    system.client['route'] = 'round-robin'
+
+
+def slow_start(system, replicas):
+    direct(system, replicas)
+    system.store.set(start_ms=30000)
+
+
+def deployment(system, replicas):
+    direct(system, replicas)
+    system.client.pop('route')
+    system.load['requests'] = [{'path': '/', 'headers': {'Connection': 'close'}}]
+    system.mode = 'kubernetes'
+
+
+def raft(system, replicas):
+    system.model, system.victim, system.rate = {'model': 'raft', 'nodes': replicas}, None, 5
+    system.client = {'timeout': '100ms', 'deadline': '300ms', 'route': 'leader'}
+
+
+def overloaded(system, replicas):
+    """One replica can serve two thirds of the load."""
+    system.model = {'model': 'server', 'nodes': replicas,
+                    'options': {'serviceTime': '150ms', 'serviceLaw': 'deterministic', 'queueLimit': 3}}
+    system.victim, system.rate = None, 10
+    system.client.update(behaviors.RETRIES, timeout='1s', deadline='3s')
+
+
+# The system, its replicas, and the MTTF, MTTR and length of the simulation in seconds
+CONFIGURATIONS = [
+    (proxied, 1, 200, 40, 40000), (proxied, 2, 150, 50, 40000), (proxied, 3, 80, 50, 40000),
+    (balanced, 2, 2000, 80, 100000), (balanced, 3, 1500, 100, 50000), (balanced, 5, 1500, 100, 30000),
+    (standby, 2, 2500, 120, 250000), (standby, 3, 1500, 150, 120000),
+    (direct, 2, 400, 60, 40000), (direct, 4, 800, 60, 40000), (slow_start, 1, 600, 20, 50000),
+    (deployment, 1, 300, 100, 60000), (deployment, 2, 3000, 200, 130000), (deployment, 3, 2500, 250, 70000),
+    (deployment, 5, 2500, 250, 50000),
+    (raft, 1, 100, 20, 20000), (raft, 3, 150, 40, 30000), (raft, 5, 600, 15, 50000),
+    (overloaded, 2, 400, 60, 40000), (overloaded, 3, 240, 80, 40000)]
+
+
+def write_files(directory, build, replicas, *times_s):
+    system = behaviors.System(2)
+    system.mode, system.victim, system.fault, system.rate = behaviors.ESTIMATE, 'store', 'kill', 0.5
+    system.client['timeout'] = '2s'
+    build(system, replicas)
+    scenario = {**documents.estimate(system), 'seeds': 1}
+    del scenario['availability']['episodes']
+    scenario['availability']['validate'] = {key: f'{s}s' for key, s in zip(('mttf', 'mttr', 'duration'), times_s)}
+    if system.mode == 'kubernetes':
+        manifests = documents.manifests(system)
+        manifests['items'][0]['spec']['template']['spec']['containers'][0]['readinessProbe']['periodSeconds'] = 30
+        verdicts.write(directory / 'deployment.yaml', manifests)
+        scenario['system']['kubernetes'] = scenario['system'].pop('compose')
+        del scenario['system']['groups']['store']['options']['ready']
+    elif not system.model:
+        verdicts.write(directory / 'deployment.yaml', documents.compose_file(system))
+    verdicts.write(directory / 'scenario.yaml', scenario)
+
+
+def read_figures(path):
+    """The quorum, the estimate, and the direct figure with the half-width of its 95% interval. Cycles are samples."""
+    with contextlib.closing(sqlite3.connect(path)) as results:
+        results.row_factory = sqlite3.Row
+        rows = {row['method']: row for row in results.execute("SELECT * FROM estimate WHERE service='majority@fast'")}
+        needed, = results.execute('SELECT needed FROM fleet_service').fetchone()
+    run = rows['crude']
+    share = run['down'] / run['hours']
+    squares = run['down2'] - 2 * share * run['cross_sum'] + share**2 * run['hours2']
+    return needed, rows['decompose']['down'], share, 1.96 * math.sqrt(squares) / run['hours']
+
+
+def compare(squall, directory, configuration):
+    """Returns whether the estimate is close to the direct figure."""
+    _, replicas, mttf, mttr, _ = configuration
+    directory.mkdir(exist_ok=True)
+    write_files(directory, *configuration)
+    done = subprocess.run([squall, 'run', 'scenario.yaml', '--allow-processes', '-j1', '--recheck=0%', '--out=out'],
+                          cwd=directory, capture_output=True, text=True,
+                          env={**os.environ, 'XDG_CACHE_HOME': str(directory.parent / 'cache')})
+    if done.returncode not in verdicts.VERDICTS:
+        sys.exit(done.stdout + done.stderr)
+    needed, estimate, share, half = read_figures(directory / 'out/results.sqlite')
+    up = mttf / (mttf + mttr)
+    ideal = sum(math.comb(replicas, count) * up**count * (1 - up)**(replicas - count) for count in range(needed))
+    report.measured(done.returncode != 0 or share / 2 < estimate < 2 * share,
+                    f'{directory.name:13} status {done.returncode:2}, quorum {needed}, estimate {estimate:7.3%}, direct '
+                    f'{share:7.3%} +/-{half / share:3.0%}, with a quorum {max(1 - ideal / share, 0):4.0%}')
+    return abs(estimate - share) <= max(share / 4, half)
+
+
+def main():
+    squall, names = os.path.abspath(sys.argv[1]), sys.argv[2:]
+    named = {f'{row[0].__name__.replace("_", "-")}-{row[1]}': row for row in CONFIGURATIONS}
+    if not verdicts.has_programs(squall):
+        return report.finish()
+    with tempfile.TemporaryDirectory() as temporary:
+        work = Path(temporary)
+        verdicts.build(work)
+        close = [compare(squall, work / name, named[name]) for name in names or named]
+    report.measured(100 * sum(close) >= CLOSE_PERCENT_MIN * len(close),
+                    f'{sum(close)} of {len(close)} estimates are within 25% of the direct figure, or in its interval')
+    return report.finish()
+
+
+if __name__ == '__main__':
+    sys.exit(main())
