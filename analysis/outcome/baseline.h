@@ -68,6 +68,8 @@ void baseline_runs_release(struct baseline_runs *runs);
 /* NULL: the cell has no such run. */
 struct baseline_run *baseline_find(const struct baseline_cell *cell, uint64_t seed);
 
+struct outcome_downtime;
+
 struct baseline {
     const char *name; /* as the user calls it */
     struct baseline_runs runs;
@@ -77,6 +79,9 @@ struct baseline {
     struct host_speed *hosts; /* per cell */
     const char *alone; /* labels of cells that only the baseline has, "nodes=7, nodes=9"; "" */
     bool is_chosen;    /* the user selected the seeds, so the baseline may have others */
+    /* Its availability estimates. Only `cell`, `service` and `seconds` are set. */
+    struct outcome_downtime *downtimes;
+    uint32_t downtime_count;
 };
 
 #endif

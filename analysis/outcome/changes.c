@@ -13,15 +13,20 @@
  * often (permutation_test.h).
  *
  * Cells share a seed's randomness, so seeds are counted, and not runs. Seeds that share a boot
- * count as one. */
+ * count as one.
+ *
+ * An availability estimate has its own confidence interval, so one seed is enough to compare it. */
 #include "analysis/outcome/pairs.h"
 
 #include "analysis/measure/threshold.h"
+#include "analysis/outcome/downtime.h"
 #include "analysis/statistics/permutation_test.h"
 #include "sim/base/base.h"
+#include "sim/spec/verdict.h"
 
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define RISK_CHECKS     (1.0 / 32)
 #define RISK_MEASURED   (BASELINE_RISK - RISK_CHECKS)
@@ -324,6 +329,101 @@ static void claim_checks(const struct changes *changes)
         });
 }
 
+/* ------------------------------------------------------------------------------------- downtime */
+
+static bool estimates_downtime(const struct run_spec *spec)
+{
+    return spec->fleet.is_asked && !spec->fleet.placement.is_asked;
+}
+
+/* Are the seeds too few to compare single runs, in a campaign whose subject is downtime? */
+static bool compares_only_downtime(const struct changes *changes)
+{
+    const struct asked *asked = changes->judging->asked;
+    bool is_so = changes->pairs.seeds.count + changes->pairs.alike < SEEDS_MIN;
+    for (uint32_t i = 0; i < asked->cell_count; i++) {
+        is_so &= estimates_downtime(asked->cells[i].spec);
+    }
+    return is_so;
+}
+
+static const struct outcome_downtime *find_before(const struct baseline *baseline,
+                                                  const struct outcome_downtime *now)
+{
+    for (uint32_t i = 0; i < baseline->downtime_count; i++) {
+        const struct outcome_downtime *row = &baseline->downtimes[i];
+        if (row->cell == now->cell && strcmp(row->service, now->service) == 0) {
+            return row;
+        }
+    }
+    return NULL;
+}
+
+/* An estimate without an observed outage counts as 0, with its bound as the interval. */
+static struct outcome_range rise_of(struct outcome_range now, struct outcome_range before)
+{
+    const struct outcome_downtime from = {
+        .seconds = now.is_bound ? (struct outcome_range){.high = now.high} : now};
+    const struct outcome_downtime to = {
+        .seconds = before.is_bound ? (struct outcome_range){.high = before.high} : before};
+    return downtime_difference(&from, &to);
+}
+
+/* Do both campaigns have an estimate with an interval for each service of the cell? */
+static bool has_downtimes(const struct judging *judging, uint32_t cell)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < judging->outcome->downtime_count; i++) {
+        const struct outcome_downtime *now = &judging->outcome->downtimes[i];
+        const struct outcome_downtime *before =
+            now->cell == cell ? find_before(judging->asked->baseline, now) : NULL;
+        if (before != NULL) {
+            const struct outcome_range rise = rise_of(now->seconds, before->seconds);
+            count += rise.value <= 0 || !isnan(rise.low);
+        }
+    }
+    return count >= judging->asked->cells[cell].spec->fleet.service_count;
+}
+
+static void claim_downtime(struct judging *judging, const struct outcome_downtime *now)
+{
+    const struct outcome_downtime *before = find_before(judging->asked->baseline, now);
+    if (before == NULL) {
+        return;
+    }
+    struct arena *arena = &judging->outcome->arena;
+    const struct outcome_range rise = rise_of(now->seconds, before->seconds);
+    const double rounding_s = fmax(before->seconds.value, 0) / VERDICT_DOWNTIME_RESOLUTION;
+    const double year_s = downtime_s_per_year(1);
+    const enum word word = rise.low > rounding_s     ? WORD_WORSE
+                           : rise.high < -rounding_s ? WORD_BETTER
+                           : rise.value > rounding_s ? WORD_UNCLEAR
+                                                     : WORD_SAME;
+    const int64_t allowed =
+        judging->asked->cells[now->cell].spec->baseline_allows[SPEC_BASELINE_AVAILABILITY];
+    const bool is_allowed = rise.value / year_s <= (double)allowed / 1e6;
+    const char *observed = arena_printf(
+        arena, "%s%s per year, %s%s before%s", now->seconds.is_bound ? "at most " : "",
+        downtime_words(arena, now->seconds.value), before->seconds.is_bound ? "at most " : "",
+        downtime_words(arena, before->seconds.value),
+        word == WORD_SAME ? ""
+                          : arena_printf(arena, " (%s%s)", downtime_change_text(arena, -rise.value),
+                                         word == WORD_UNCLEAR ? ", not significant" : ""));
+    judging_claim(judging,
+                  (struct outcome_claim){
+                      .kind = OUTCOME_BASELINE,
+                      .cell = now->cell,
+                      .topic = words[word],
+                      .name = arena_printf(arena, "downtime of %s", now->service),
+                      .observed = observed,
+                      .value = rise.value / year_s,
+                      .interval = {rise.low / year_s, rise.high / year_s},
+                      .status = word == WORD_WORSE && !is_allowed ? EXIT_THRESHOLD : EXIT_HELD,
+                      .is_expected = word == WORD_WORSE && is_allowed,
+                      .is_open = word == WORD_UNCLEAR,
+                  });
+}
+
 /* ------------------------------------------------------------------------- what can be compared */
 
 /* Why a cell cannot be compared, or not all of it; "": it can. */
@@ -342,7 +442,11 @@ static const char *obstacle_of(const struct changes *changes, uint32_t cell)
     if (counts->pairs == 0) {
         return "no seed in common";
     }
-    if (asked_is_estimate(asked->cells[cell].spec) && counts->same < counts->pairs) {
+    const struct run_spec *spec = asked->cells[cell].spec;
+    if (estimates_downtime(spec) && !has_downtimes(changes->judging, cell)) {
+        return "one of the campaigns has no downtime estimate with a confidence interval";
+    }
+    if (spec->fleet.placement.is_asked && counts->same < counts->pairs) {
         return "the estimates differ, and they depend on the version of squall, not on your code";
     }
     return is_enough || only_before + counts->only_now == 0
@@ -384,11 +488,12 @@ static void claim_pairs(const struct changes *changes)
     const uint64_t seeds = pairs->seeds.count + pairs->alike;
     const char *obstacles = list_obstacles(changes);
     changes->judging->obstacles = obstacles[0] != '\0' ? obstacles + strlen(SEPARATOR) : NULL;
-    const bool is_few = pairs->seeds.count > 0 && seeds < SEEDS_MIN;
+    const bool tests_runs = pairs->seeds.count > 0 && !compares_only_downtime(changes);
+    const bool is_few = tests_runs && seeds < SEEDS_MIN;
     const char *power =
         is_few ? arena_printf(arena, "a comparison needs at least %d %s", SEEDS_MIN,
                               pairs->block > 1 ? "boots" : "seeds")
-        : pairs->seeds.count == 0
+        : !tests_runs
             ? ""
             : arena_printf(
                   arena,
@@ -438,7 +543,11 @@ void judge_baseline(struct judging *judging)
     }
     claim_pairs(&changes);
     claim_checks(&changes);
-    for (uint32_t i = 0; i < count && changes.pairs.sum.pairs > 0; i++) {
+    for (uint32_t i = 0; i < judging->outcome->downtime_count; i++) {
+        claim_downtime(judging, &judging->outcome->downtimes[i]);
+    }
+    const uint32_t claimed = compares_only_downtime(&changes) ? changes.pairs.check_count : count;
+    for (uint32_t i = 0; i < claimed && changes.pairs.sum.pairs > 0; i++) {
         if (((struct compared *)vec_at(&changes.pairs.compared, i))->pairs > 0) {
             claim(&changes, i);
         }

@@ -4,6 +4,7 @@
  * The system may differ, because that is the subject of the comparison. */
 #include "sim/campaign/baseline_load.h"
 
+#include "analysis/outcome/downtime.h"
 #include "analysis/results/freeze.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
@@ -77,6 +78,42 @@ static void match_cells(struct matching *matching)
     map_release(&labels);
 }
 
+static bool read_downtimes(const struct matching *matching, struct results *results,
+                           struct err *err)
+{
+    struct baseline *baseline = matching->baseline;
+    struct plan *plan = matching->plan;
+    const struct asked *asked = &matching->stored->asked;
+    struct outcome outcome;
+    bool has_fleet = false;
+    for (uint32_t i = 0; i < plan->cell_count; i++) {
+        has_fleet |= matching->ids[i] != 0 && plan->cells[i].spec.fleet.is_asked;
+    }
+    if (!has_fleet) {
+        return true;
+    }
+    if (!outcome_judge(results, asked, &outcome, err)) {
+        return false;
+    }
+    baseline->downtimes =
+        arena_alloc_array(&plan->arena, outcome.downtime_count + 1, sizeof(*baseline->downtimes));
+    for (uint32_t i = 0; i < outcome.downtime_count; i++) {
+        const struct outcome_downtime *row = &outcome.downtimes[i];
+        uint32_t cell = 0;
+        while (cell < plan->cell_count && matching->ids[cell] != asked->cells[row->cell].id) {
+            cell++;
+        }
+        if (cell < plan->cell_count && !row->is_loss) {
+            baseline->downtimes[baseline->downtime_count++] =
+                (struct outcome_downtime){.cell = cell,
+                                          .service = arena_strdup(&plan->arena, row->service),
+                                          .seconds = row->seconds};
+        }
+    }
+    outcome_release(&outcome);
+    return true;
+}
+
 static bool read(struct matching *matching, struct results *results, struct err *err)
 {
     struct baseline *baseline = matching->baseline;
@@ -87,7 +124,7 @@ static bool read(struct matching *matching, struct results *results, struct err 
     }
     matching->stored = &stored;
     match_cells(matching);
-    bool is_fine = results_choose_all(results, err);
+    bool is_fine = read_downtimes(matching, results, err) && results_choose_all(results, err);
     for (uint32_t i = 0; i < count && is_fine; i++) {
         is_fine = !spec_measures_cpu(&matching->plan->cells[i].spec) ||
                   host_speed_load(results, matching->ids[i], &baseline->hosts[i], err);

@@ -84,6 +84,10 @@
 #define VERDICT_CPU_HEADROOM               2
 #define VERDICT_CPU_HEADROOM_RECOVERY_TEST 5
 
+/* Two downtimes are equal if they differ by less than one part in this many. Exact estimates have
+ * no interval, and their rounding errors depend on the build. */
+#define VERDICT_DOWNTIME_RESOLUTION 1000000
+
 /* From this delay under a lock on, a process has needed more than one CPU for a lasting time. */
 #define VERDICT_SATURATED_LOCK_NS (100 * NS_PER_MS)
 
