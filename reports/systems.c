@@ -77,6 +77,10 @@ static const char *failures_text(struct arena *arena, const struct spec_fleet *f
         more = arena_printf(arena, "%s All nodes are drained in turn every %s.", more,
                             duration_text(arena, fleet->drain_every_ns));
     }
+    if (fleet->pinned_to != NULL && fleet->machines > 1) {
+        return arena_printf(arena, "All replicas share the machine '%s'.%s", fleet->pinned_to,
+                            more);
+    }
     return arena_printf(arena, "Nodes lose power%s (%s).%s", *more == '\0' ? " independently" : "",
                         fleet->each != NULL ? "each with its own MTTF and MTTR"
                                             : rates_text(arena, &fleet->life, &fleet->repair),

@@ -236,6 +236,9 @@ static void say_baseline(struct answering *answering)
     if (worse != NULL) {
         answer_say(answering, "%s%s got worse than in the baseline '%s', within the allowed limit",
                    answer_with(answering, worse->cell), worse->name, name);
+    } else if (unclear != NULL && unclear->needed == 0) {
+        answer_say(answering, "%s%s may differ from the baseline '%s': %s",
+                   answer_with(answering, unclear->cell), unclear->name, name, unclear->observed);
     } else if (unclear != NULL) {
         answer_say(
             answering, "%s%s may differ from the baseline '%s': about %s would tell",
@@ -326,6 +329,7 @@ void judge_answer(struct judging *judging)
         .answer = {.cell = OUTCOME_WHOLE,
                    .remark = is_reproduced ? "expected failure reproduced" : ""}};
     text_init(&answering.text);
+    answer_unrun_programs(&answering);
     say_all(&answering);
     ASSERT(answering.text.length > 0);
     outcome->answer = answering.answer;

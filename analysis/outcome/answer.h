@@ -75,6 +75,8 @@ bool answer_recovery(struct answering *answering);
 bool answer_failed_checks(struct answering *answering);
 bool answer_known_bug(struct answering *answering);
 bool answer_passed_checks(struct answering *answering);
+/* answer_availability.c: says so if an estimate has not run the scenario's programs. */
+void answer_unrun_programs(struct answering *answering);
 /* answer_feedback.c: why real programs did not recover in this cell, if they have hops. */
 void answer_feedback(struct answering *answering, uint32_t cell);
 /* answer_saturation.c: names the busiest resource if the answer so far is a timing failure. */

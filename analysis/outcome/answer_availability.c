@@ -7,11 +7,12 @@
 
 #include "analysis/fleet/decompose.h"
 #include "analysis/outcome/downtime.h"
+#include "sim/spec/controller.h"
 
 #include <math.h>
 #include <string.h>
 
-#define COUNTS_SAID  4 /* replica counts; of more, only the largest and the smallest are said */
+#define COUNTS_SAID  5 /* replica counts; of more, only the largest and the smallest are said */
 #define LIKENESS_MAX 3
 
 static double value_of(const struct outcome_downtime *row)
@@ -90,18 +91,27 @@ static const char *clause_of(struct arena *arena, const struct outcome_downtime 
                         downtime_words(arena, row->seconds.value));
 }
 
-static void say_smaller_counts(struct answering *answering, const struct outcome_downtime *largest)
+/* The largest cause, and those that have the same rounded percentage. */
+struct main_causes {
+    const char *text; /* "failover (93%)", "app failures and db failures (50% each)" */
+    uint32_t count;
+};
+
+static struct main_causes main_causes_of(struct answering *answering,
+                                         const struct outcome_downtime *row)
 {
+    const long percent = lrint(100 * downtime_largest_cause(row)->share);
+    const char **titles = arena_alloc_array(answering->arena, row->cause_count, sizeof(*titles));
     uint32_t count = 0;
-    for (const struct outcome_downtime *row = largest; row != NULL; row = row->fewer) {
-        count++;
-    }
-    for (const struct outcome_downtime *row = largest->fewer; row != NULL; row = row->fewer) {
-        if (count <= COUNTS_SAID || row->fewer == NULL) {
-            answer_say(answering, "With %u replica%s, %s", row->replicas,
-                       row->replicas == 1 ? "" : "s", clause_of(answering->arena, row));
+    for (uint32_t i = 0; i < row->cause_count; i++) {
+        if (lrint(100 * row->causes[i].share) == percent) {
+            titles[count++] = row->causes[i].title;
         }
     }
+    return (struct main_causes){arena_printf(answering->arena, "%s (%ld%%%s)",
+                                             answer_list(answering, titles, count), percent,
+                                             count > 1 ? " each" : ""),
+                                count};
 }
 
 /* Two rows of different configurations. */
@@ -165,26 +175,139 @@ static void say_difference(struct answering *answering, bool has_services)
                is_certain ? "" : ", but its confidence interval includes 0");
 }
 
+/* `rows` has the largest replica count first. */
+static void say_steps(struct answering *answering, const struct outcome_downtime *const *rows,
+                      uint32_t count, bool has_services)
+{
+    struct arena *arena = answering->arena;
+    const char *open[COUNTS_SAID];
+    uint32_t open_count = 0;
+    const char *previous = "";
+    for (uint32_t i = count; i-- > 0;) {
+        const struct outcome_downtime *row = rows[i];
+        const char *cause = row->cause_count > 1 ? arena_printf(arena, ", mainly from %s",
+                                                                main_causes_of(answering, row).text)
+                                                 : "";
+        const bool is_repeated = *cause != '\0' && strcmp(cause, previous) == 0;
+        previous = cause;
+        cause = is_repeated ? ", for the same reason" : cause;
+        const bool has_gain = row->fewer != NULL && is_measured(row) && is_measured(row->fewer);
+        if (has_gain) {
+            answer_say(answering, "Going to %u %s %s and leaves %s%s", row->replicas,
+                       row->gain.value < 0 ? "adds" : "saves",
+                       downtime_words(arena, fabs(row->gain.value)),
+                       downtime_words(arena, row->seconds.value), cause);
+        } else {
+            answer_say(answering, "With %s, %s%s", subject_of(arena, row, has_services),
+                       clause_of(arena, row), cause);
+        }
+        if (row->fewer != NULL && !(row->gain.low >= 0 || row->gain.high <= 0) &&
+            !(row->seconds.high < row->fewer->seconds.low)) {
+            open[open_count++] =
+                arena_printf(arena, "%u versus %u", row->fewer->replicas, row->replicas);
+        }
+    }
+    if (open_count > 0) {
+        answer_say(answering, "The confidence intervals leave the order open for %s replicas",
+                   answer_list(answering, open, open_count));
+    }
+}
+
+static void say_curve(struct answering *answering, const struct outcome_downtime *largest,
+                      bool has_services)
+{
+    struct arena *arena = answering->arena;
+    const struct outcome_downtime *rows[FLEET_MACHINES] = {largest};
+    uint32_t count = 1;
+    for (const struct outcome_downtime *row = largest->fewer; row != NULL; row = row->fewer) {
+        ASSERT(count < FLEET_MACHINES);
+        rows[count++] = row;
+    }
+    /* say_difference has stated the only step between two counts. */
+    if (count > 2 && count <= COUNTS_SAID) {
+        say_steps(answering, rows, count, has_services);
+        return;
+    }
+    answer_say(answering, "With %s, %s", subject_of(arena, largest, has_services),
+               clause_of(arena, largest));
+    if (count > 1) {
+        const struct outcome_downtime *row = rows[count - 1];
+        answer_say(answering, "With %u replica%s, %s", row->replicas, row->replicas == 1 ? "" : "s",
+                   clause_of(arena, row));
+    }
+    if (largest->cause_count > 1) {
+        const struct main_causes causes = main_causes_of(answering, largest);
+        answer_say(answering, "The largest cause%s%s %s %s", causes.count > 1 ? "s" : "",
+                   count > 1 ? arena_printf(arena, " with %u replicas", largest->replicas) : "",
+                   causes.count > 1 ? "are" : "is", causes.text);
+    }
+}
+
 static void say_downtime(struct answering *answering, const struct extremes *extremes)
 {
     struct arena *arena = answering->arena;
     const struct outcome_downtime *row = extremes->worst;
-    const struct downtime_cause *cause = downtime_largest_cause(row);
-    answer_say(answering, "With %s, %s", subject_of(arena, row, extremes->has_services),
-               clause_of(arena, row));
-    say_smaller_counts(answering, row);
-    if (row->cause_count > 1 && row->fewer != NULL) {
-        answer_say(answering, "The largest cause with %u replicas is %s (%.0f%%)", row->replicas,
-                   cause->title, 100 * cause->share);
-    } else if (row->cause_count > 1) {
-        answer_say(answering, "The largest cause is %s (%.0f%%)", cause->title, 100 * cause->share);
-    }
+    say_curve(answering, row, extremes->has_services);
     /* A loose upper bound does not show that its row is better. */
     if (extremes->best != row && extremes->best->seconds.value < row->seconds.value &&
         !decompose_is_lower_bound(extremes->best->sums)) {
         answer_say(answering, "The best case is %s, where %s",
                    subject_of(arena, extremes->best, extremes->has_services),
                    clause_of(arena, extremes->best));
+    }
+}
+
+static bool has_programs(const struct run_spec *spec)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        is_found |= spec_runs_programs(&spec->groups[i]);
+    }
+    return is_found;
+}
+
+void answer_unrun_programs(struct answering *answering)
+{
+    const struct asked *asked = answering->judging->asked;
+    bool *is_unrun = arena_alloc_array(answering->arena, asked->cell_count, sizeof(bool));
+    uint32_t count = 0;
+    bool is_stated = false;
+    for (uint32_t i = 0; i < asked->cell_count; i++) {
+        const struct run_spec *spec = asked->cells[i].spec;
+        is_unrun[i] =
+            asked_is_estimate(spec) && !spec->fleet.placement.is_asked && has_programs(spec);
+        count += is_unrun[i];
+        for (uint32_t k = 0; is_unrun[i] && k < spec->fleet.service_count; k++) {
+            is_stated |= spec->fleet.services[k].failover_ns > 0;
+        }
+    }
+    if (count > 0) {
+        answer_say(answering, "%sno program ran, and failover was assumed to %s",
+                   count < asked->cell_count ? answer_with_all(answering, is_unrun) : "",
+                   is_stated ? "take the stated time" : "be perfect");
+    }
+}
+
+static void say_placement(struct answering *answering, const struct run_spec *spec)
+{
+    const struct spec_fleet *fleet = &spec->fleet;
+    if (fleet->pinned_to != NULL) {
+        answer_say(answering, "The pods of '%s' are pinned to the machine '%s', and fail with it",
+                   spec->groups[0].name, fleet->pinned_to);
+        if (fleet->machines > 1 && (fleet->maintenance_every_ns > 0 || fleet->drain_every_ns > 0)) {
+            answer_say(answering, "Maintenance and drains were assumed to stop one pod at a time");
+        }
+    } else if (has_programs(spec) && fleet->machines + fleet->node_group_count > 1) {
+        answer_say(answering, "Each replica was assumed to have its own machine");
+    }
+    for (uint32_t i = fleet->pinned_to != NULL; i < spec->group_count; i++) {
+        const struct spec_group *group = &spec->groups[i];
+        if (spec_is_pod(group) && !downtime_is_spared(spec, i) &&
+            spec_controller_of(group).pinned_to != NULL) {
+            answer_say(answering,
+                       "The pods of '%s' are pinned, but were assumed to fail independently",
+                       group->name);
+        }
     }
 }
 
@@ -221,6 +344,7 @@ bool answer_availability(struct answering *answering)
             answering->arena, answering->judging->asked->cells[extremes.worst->cell].spec);
         say_difference(answering, extremes.has_services);
         say_downtime(answering, &extremes);
+        say_placement(answering, answering->judging->asked->cells[extremes.worst->cell].spec);
         if (*spared != '\0') {
             answer_say(answering, "The nodes of %s were assumed never to fail", spared);
         }

@@ -249,6 +249,9 @@ static void add_causes(struct judging *judging, uint32_t service, struct outcome
         row->causes[i] =
             (struct downtime_cause){cause->kind, cause->group, cause_title(cause, arena),
                                     cause->share, cause->share * row->seconds.value};
+        if (cause->kind == CAUSE_NODES && spec->fleet.node_group_count > 0) {
+            row->causes[i].title = arena_printf(arena, "%s failures", spec->groups[0].name);
+        }
         if (cause->kind == CAUSE_REJOIN && cause->share >= REJOIN_SHARE &&
             lacks_pre_vote(&spec->groups[0])) {
             row->advice = arena_printf(

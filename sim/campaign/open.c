@@ -5,6 +5,7 @@
 
 #include "analysis/check/statement.h"
 #include "analysis/fleet/estimate.h"
+#include "analysis/outcome/asked.h"
 #include "models/models.h"
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
@@ -14,6 +15,7 @@
 #include "sim/base/outfile.h"
 #include "sim/base/vec.h"
 #include "sim/host/plugin/plugin.h"
+#include "sim/input/estimator.h"
 #include "sim/input/scenario_overrides.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
@@ -26,6 +28,13 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+static bool allows_calculations;
+
+void open_allow_calculations(void)
+{
+    allows_calculations = true;
+}
 
 int fail(const struct err *err)
 {
@@ -238,7 +247,12 @@ static void check_statement(const struct run_spec *spec, const struct spec_sql *
 static bool prepare_plan(struct plan *plan, struct diag *diag)
 {
     for (uint32_t i = 0; i < plan->cell_count; i++) {
-        if (!catalog_check_nodes(&plan->cells[i].spec, diag)) {
+        const struct run_spec *spec = &plan->cells[i].spec;
+        /* The arms of a recovery test and the variants of measured CPU time do start nodes. */
+        const bool skips_programs = allows_calculations && !spec->metastability.is_asked &&
+                                    !spec_measures_cpu(spec) && asked_is_estimate(spec) &&
+                                    catalog_runs_programs(spec) && !catalog_allows_programs();
+        if (!skips_programs && !catalog_check_nodes(spec, diag)) {
             return false;
         }
     }
@@ -339,6 +353,10 @@ int open_plan(struct opened *opened, const char *path, const struct plan_options
     struct diag diag;
     diag_init(&diag);
     opened->scenario = load(path, options, &diag);
+    if (opened->scenario != NULL) {
+        estimator_choose(opened->scenario, options,
+                         catalog_allows_programs() || !allows_calculations, &diag);
+    }
     return open_scenario(opened, options, &diag);
 }
 

@@ -22,7 +22,10 @@ struct opened {
 const char *find_scenario(const char *name, char *room, size_t size);
 /* Opens the file that find_scenario finds. Returns EXIT_HELD, EXIT_USAGE or EXIT_INTERNAL. */
 int open_plan(struct opened *opened, const char *path, const struct plan_options *options);
-/* The same with the text that a results file has kept of the scenario `path`. */
+/* From now on, a plan that only calculates availability needs no permission for its programs. Only
+ * commands that start no node of such a plan may call this. */
+void open_allow_calculations(void);
+/* As open_plan, with the text that a results file has kept of the scenario `path`. */
 int open_stored_plan(struct opened *opened, const char *path, const char *yaml,
                      const struct plan_options *options);
 /* For a scenario that squall wrote itself, with paths from the working directory. It prints

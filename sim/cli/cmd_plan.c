@@ -262,6 +262,7 @@ int cmd_plan(int argc, char **argv)
                                      scenario_options, NULL,  NULL};
     struct arguments arguments = {.shards = SHARDS_USUAL};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
+    open_allow_calculations();
     struct arena arena;
     struct vec names; /* const char * */
     struct vec files; /* const char * */

@@ -836,6 +836,7 @@ int cmd_run(int argc, char **argv)
     };
     text_init(&arguments.engine);
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
+    open_allow_calculations();
     if (arguments.engine.length > 0) {
         fprintf(stderr, "squall: shard %u/%u, by %s\n", arguments.shard.index, arguments.shard.of,
                 text_of(&arguments.engine));

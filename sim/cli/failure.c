@@ -292,8 +292,14 @@ static void prefer_unchanged_file(struct opened *opened)
     struct opened unchanged;
     if (now != NULL && then != NULL && strcmp(now, then) == 0 &&
         open_plan(&unchanged, path, &cells_only) == EXIT_HELD) {
-        close_plan(opened);
-        *opened = unchanged;
+        /* Opening the file can choose another estimator than the stored run had. */
+        if (unchanged.plan.cells[0].spec.fleet.estimator ==
+            opened->plan.cells[0].spec.fleet.estimator) {
+            close_plan(opened);
+            *opened = unchanged;
+        } else {
+            close_plan(&unchanged);
+        }
     }
     scenario_free(file);
     diag_release(&diag);

@@ -9,7 +9,9 @@
 #include "sim/input/build/build.h"
 #include "sim/input/compose/system.h"
 #include "sim/input/system_files.h"
+#include "sim/input/convert.h"
 #include "sim/input/cpu_costs.h"
+#include "sim/input/estimator.h"
 #include "sim/input/expand.h"
 #include "sim/input/lint/discard.h"
 #include "sim/input/lint/effect.h"
@@ -120,6 +122,28 @@ const struct yaml_node *scenario_with_written_system(const struct scenario *scen
     return key == NULL ? tree : yaml_with(arena, tree, key, scenario->system);
 }
 
+/* Moves the group that `availability.firstGroup` names, or the first of that cluster, to the front.
+ */
+static const struct yaml_node *with_first_group(const struct yaml_node *tree, struct arena *arena)
+{
+    const char *name = convert_text(tree, "availability.firstGroup");
+    const struct yaml_node *groups = convert_at(tree, "system.groups");
+    const bool is_asked = *name != '\0' && groups != NULL && groups->kind == YAML_SEQUENCE;
+    for (uint32_t i = 0; is_asked && i < groups->count; i++) {
+        const struct yaml_node *group = groups->items[i];
+        if (strcmp(convert_text(group, "name"), name) == 0 ||
+            strcmp(convert_text(group, "cluster"), name) == 0) {
+            for (uint32_t k = i; k > 0; k--) {
+                groups = yaml_with_item(arena, groups, k, groups->items[k - 1]);
+            }
+            groups = yaml_with_item(arena, groups, 0, group);
+            return convert_with(arena, tree, "system",
+                                convert_with(arena, yaml_find(tree, "system"), "groups", groups));
+        }
+    }
+    return tree;
+}
+
 /* A setting below `system.compose` reads the Compose files again, so it comes before the others. */
 static const struct yaml_node *apply(const struct scenario *scenario, const struct yaml_node *tree,
                                      const struct scenario_setting *settings, uint32_t count,
@@ -135,6 +159,7 @@ static const struct yaml_node *apply(const struct scenario *scenario, const stru
     tree = tree == NULL ? NULL : apply_some(scenario, tree, settings, count, false, arena, diag);
     tree = system_files_expand(tree, folder_for(scenario, tree, arena), arena, diag);
     tree = system_files_mark_unknown_cpus(tree, yaml_find(changed, "system"), arena);
+    tree = estimator_apply(scenario, with_first_group(tree, arena), arena);
     return compose_share_among_replicas(tree, arena, diag);
 }
 

@@ -28,6 +28,7 @@ struct scenario {
     struct spec_place seeds_place;
     struct scenario_axis axes[AXES_MAX];
     uint32_t axis_count;
+    bool is_measured;         /* an automatic estimator is written as decompose */
     bool tolerates_cpu_costs; /* problems of that file are not reported */
 };
 

@@ -30,7 +30,8 @@ struct spec_controller spec_controller_of(const struct spec_group *part)
     const uint32_t surge = spec_pod_count(numbers[SPEC_CONTROLLER_SURGE], replicas, true);
     const uint32_t unavailable =
         spec_pod_count(numbers[SPEC_CONTROLLER_UNAVAILABLE], replicas, false);
-    const int64_t toleration = numbers[SPEC_CONTROLLER_TOLERATION];
+    const char *pinned_to = spec_find_entry(entries, "nodeName");
+    const int64_t toleration = pinned_to != NULL ? INT64_MAX : numbers[SPEC_CONTROLLER_TOLERATION];
     return (struct spec_controller){
         .kind = (enum spec_controller_kind)numbers[SPEC_CONTROLLER_KIND],
         .name = name != NULL ? name : part->name,
@@ -50,6 +51,7 @@ struct spec_controller spec_controller_of(const struct spec_group *part)
         .backoff_limit = (uint32_t)numbers[SPEC_CONTROLLER_BACKOFF_LIMIT],
         .parallelism = (uint32_t)numbers[SPEC_CONTROLLER_PARALLELISM],
         .toleration_ns = toleration == INT64_MAX ? INT64_MAX : toleration * NS_PER_S,
+        .pinned_to = pinned_to,
     };
 }
 

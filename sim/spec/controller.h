@@ -20,6 +20,7 @@ enum spec_controller_key {
     SPEC_CONTROLLER_BACKOFF_LIMIT,
     SPEC_CONTROLLER_PARALLELISM,
     SPEC_CONTROLLER_TOLERATION,
+    SPEC_CONTROLLER_NODE_NAME,
     SPEC_CONTROLLER_KEY_COUNT,
 };
 
@@ -47,6 +48,7 @@ struct spec_controller {
     uint32_t backoff_limit;
     uint32_t parallelism;
     int64_t toleration_ns; /* INT64_MAX: a lost machine keeps its pod */
+    const char *pinned_to; /* the only machine that can run the pods; NULL: any can */
 };
 
 static inline bool spec_can_roll_out(const struct spec_controller *controller)

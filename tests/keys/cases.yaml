@@ -981,6 +981,9 @@ exceptions:
   - keys: "availability.{rollouts,drains}*"
     kinds: anywhere
     reason: They need pods, which tests/cli/planned_outages.sh has.
+  - keys: "availability.firstGroup"
+    kinds: anywhere
+    reason: It needs groups with different sizes, which tests/cli/curves.sh has.
   - keys: "model.process.{droppedCapabilities,runAsNonRoot}"
     kinds: anywhere
     reason: They need an image, which tests/cli/pod_files.sh has.

@@ -732,6 +732,7 @@ static int replay_seed(int argc, char **argv, bool is_bisecting)
     struct replay_arguments arguments;
     struct opened opened;
     replay_parse(argc, argv, &arguments);
+    open_allow_calculations();
     arguments.is_bisecting = is_bisecting;
     if (is_bisecting && arguments.expected != NULL) {
         diagnostics_warn(MISTAKE_NO_EFFECT,

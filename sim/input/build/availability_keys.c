@@ -600,10 +600,16 @@ static const struct schema_key availability_keys[] = {
          "sampling).\n      With 'restart', squall clones the simulation as more machines fail, so "
          "that rare outages are sampled more often (RESTART splitting).\n      With 'decompose', "
          "squall runs the system's code in short simulations (episodes) around each failure and "
-         "repair.\n      With 'auto' (the default), squall uses the estimator 'is' if the Markov "
-         "chain is too large to solve. Otherwise it uses 'exact' if a Markov chain or a formula "
-         "applies, and 'restart' if neither does",
+         "repair.\n      With 'auto' (the default), squall uses 'decompose' for programs with a "
+         "load, given --allow-processes and one service without 'failover' or 'correlation'. "
+         "Otherwise it uses 'exact' if a Markov chain or a formula applies, 'is' if the chain is "
+         "too large to solve, and 'restart' in all other cases",
      .example = "exact"},
+    {.name = "firstGroup",
+     .type = SCHEMA_TEXT,
+     .description = "Group or cluster that squall moves to the front of 'system.groups'. The "
+                    "estimate counts its replicas, and 'mttf' and 'mttr' apply to them",
+     .example = "web"},
     {.name = "precision",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,

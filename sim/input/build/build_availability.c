@@ -18,6 +18,7 @@
 #define SERVICES_MAX   8  /* FLEET_SERVICES */
 #define GROUPS_MAX     16 /* FLEET_GROUPS */
 #define EACH_MAX       16 /* FLEET_PRODUCT_PARTS */
+#define POD_LIFE_NS    (INT64_C(100) * 365 * 86400 * NS_PER_S)
 #define MILLION        1000000
 #define FAILURES_USUAL 3
 #define SETTLE_NS      (10 * NS_PER_S)
@@ -33,7 +34,7 @@ static const char *const fleet_keys[] = {"machines", "mttr",        "repair",   
                                          "crews",    "groups",      "shocks",    "correlation",
                                          "services", "maintenance", "estimator", "precision",
                                          "episodes", "validate",    "nodeGroups", "rollouts",
-                                         "drains"};
+                                         "drains",   "firstGroup"};
 
 static int64_t millionths(int64_t share)
 {
@@ -535,6 +536,57 @@ static void read_workload(struct build *build, struct view view, struct spec_fle
     }
 }
 
+static int64_t rescaled(int64_t time_ns, const struct dist *to, const struct dist *from)
+{
+    const __int128 scaled = (__int128)time_ns * dist_mean(to) / dist_mean(from);
+    return scaled > POD_LIFE_NS ? POD_LIFE_NS : max_i64((int64_t)scaled, 1);
+}
+
+/* The machine of pinned pods is a failure domain of all replicas, and lies in one zone or rack. The
+ * estimators also need rates for single replicas, so these add 10 ms per replica and year. */
+static void share_machine(const struct spec_group *group, struct spec_fleet *fleet)
+{
+    if (!spec_is_pod(group) || group->part_count > 1 || fleet->each != NULL ||
+        fleet->machines != spec_replicas(group) || fleet->groups[SPEC_GROUP_KINDS - 1].count > 0) {
+        return;
+    }
+    fleet->pinned_to = spec_controller_of(group).pinned_to;
+    if (fleet->pinned_to == NULL || fleet->machines == 1) {
+        return;
+    }
+    uint32_t kinds = 0;
+    for (uint32_t k = 0; fleet->groups[k].count > 0; k++) {
+        const struct spec_fleet_groups kind = fleet->groups[k];
+        fleet->groups[k].count = 0;
+        if (is_positive(&kind.life)) {
+            fleet->groups[kinds++] =
+                (struct spec_fleet_groups){kind.name, 1, kind.life, kind.repair, 0};
+        }
+    }
+    const struct spec_fleet_groups machine = {"machine", 1, fleet->life, fleet->repair, 0};
+    struct spec_episodes *episodes = &fleet->episodes;
+    fleet->groups[kinds] = machine;
+    fleet->life = (struct dist){.kind = DIST_EXPONENTIAL, .a = POD_LIFE_NS};
+    fleet->repair = (struct dist){.kind = DIST_EXPONENTIAL, .a = NS_PER_S};
+    fleet->crews = 0;
+    fleet->shock_share = 0;
+    fleet->correlation = 0;
+    episodes->validate_life_ns = rescaled(episodes->validate_life_ns, &fleet->life, &machine.life);
+    episodes->validate_repair_ns =
+        rescaled(episodes->validate_repair_ns, &fleet->repair, &machine.repair);
+}
+
+/* Call it when the rest of the fleet has been read without an error. */
+static void read_first_group(struct build *build, struct view view)
+{
+    const char *name = view_text(view, "firstGroup");
+    if (name != NULL && spec_find_part(build->spec, name) == NULL) {
+        build_complain(build, view, "firstGroup", MISTAKE_UNKNOWN_GROUP,
+                       "there is no group '%s' in 'system.groups'", name);
+    }
+    share_machine(&build->spec->groups[0], &build->spec->fleet);
+}
+
 static void read_precision(struct build *build, struct view view, struct spec_fleet *fleet)
 {
     struct view precision = view_at(view, "precision");
@@ -741,4 +793,9 @@ void build_availability(struct build *build)
         read_detector(build, view_at(view, "detector"));
     }
     read_fleet(build, view);
+    const struct spec_fleet *fleet = &build->spec->fleet;
+    if (fleet->is_asked && !fleet->placement.is_asked && build->spec->group_count > 0 &&
+        build->diag->count == 0) {
+        read_first_group(build, view);
+    }
 }

@@ -84,6 +84,12 @@ static const struct schema_key controller_keys[] = {
                                     .description = "Seconds for which a pod stays on a machine "
                                                    "that is unreachable, or 'forever'",
                                     .example = "30"},
+    [SPEC_CONTROLLER_NODE_NAME] =
+        {.name = "nodeName",
+         .type = SCHEMA_TEXT,
+         .description = "Machine to which the pods are pinned. A lost pod is not replaced, and an "
+                        "availability estimate lets the first group's pods fail together",
+         .example = "worker-1"},
 };
 static_assert(ARRAY_COUNT(controller_keys) == SPEC_CONTROLLER_KEY_COUNT, "a row for each key");
 
@@ -121,6 +127,9 @@ const char *build_controller_entry(const struct schema_key *key, struct spec_ent
         return length > 0 && length <= NAME_LENGTH_MAX && entry->text[length] == '\0'
                    ? NULL
                    : "write 1 to 63 lowercase letters, digits, hyphens and dots";
+    }
+    if (entry->kind == SPEC_CONTROLLER_NODE_NAME) {
+        return entry->text[0] != '\0' ? NULL : "write the name of a machine";
     }
     if (entry->kind == SPEC_CONTROLLER_TOLERATION) {
         entry->number = INT64_MAX;
@@ -187,6 +196,7 @@ static const char *refuse_entry(const struct spec_controller *controller,
     case SPEC_CONTROLLER_KIND:
     case SPEC_CONTROLLER_NAME:
     case SPEC_CONTROLLER_TOLERATION:
+    case SPEC_CONTROLLER_NODE_NAME:
     case SPEC_CONTROLLER_KEY_COUNT:
         break;
     }

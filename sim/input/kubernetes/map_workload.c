@@ -10,6 +10,7 @@
 #include <string.h>
 
 #define UNREACHABLE_TAINT "node.kubernetes.io/unreachable"
+#define HOSTNAME_LABEL    "kubernetes.io/hostname"
 
 bool kubernetes_has(const struct yaml_node *node, const char *path, const char *text)
 {
@@ -119,6 +120,43 @@ static const struct yaml_node *toleration_of(struct arena *arena, const struct y
     return NULL;
 }
 
+/* The only value that a list of requirements allows for the key; "": there is none. */
+static const char *required_value(const struct yaml_node *list, const char *key)
+{
+    for (uint32_t i = 0; i < kubernetes_count(list); i++) {
+        const struct yaml_node *values = yaml_find(list->items[i], "values");
+        if (kubernetes_has(list->items[i], "key", key) &&
+            kubernetes_has(list->items[i], "operator", "In") && kubernetes_count(values) == 1) {
+            return convert_text(values->items[0], "");
+        }
+    }
+    return "";
+}
+
+/* The only machine that can run the pod; "": several can. */
+static const char *machine_of(const struct yaml_node *pod)
+{
+    const char *name = convert_text(pod, "nodeName");
+    if (*name == '\0') {
+        name = convert_text(yaml_find(yaml_find(pod, "nodeSelector"), HOSTNAME_LABEL), "");
+    }
+    if (*name != '\0') {
+        return name;
+    }
+    const struct yaml_node *terms = convert_at(
+        pod,
+        "affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms");
+    for (uint32_t i = 0; i < kubernetes_count(terms); i++) { /* they are alternatives */
+        const char *own =
+            required_value(yaml_find(terms->items[i], "matchExpressions"), HOSTNAME_LABEL);
+        if (*own == '\0') {
+            own = required_value(yaml_find(terms->items[i], "matchFields"), "metadata.name");
+        }
+        name = i == 0 || strcmp(own, name) == 0 ? own : "";
+    }
+    return name;
+}
+
 static const struct yaml_node *controller_of(struct arena *arena,
                                              const struct kubernetes_workload *workload)
 {
@@ -149,6 +187,11 @@ static const struct yaml_node *controller_of(struct arena *arena,
     }
     if (!kubernetes_has(object, "metadata.name", workload->containers[0].group->text)) {
         controller = convert_with(arena, controller, "name", convert_at(object, "metadata.name"));
+    }
+    const char *machine = machine_of(workload->pod);
+    if (*machine != '\0') {
+        controller = convert_with(arena, controller, "nodeName",
+                                  convert_scalar(arena, workload->pod, machine));
     }
     return convert_literal(arena, convert_with(arena, controller, "tolerationSeconds",
                                                toleration_of(arena, workload->pod)));

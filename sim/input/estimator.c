@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A trial plan shows whether decompose applies, so its requirements are not repeated here. */
+#include "sim/input/estimator.h"
+
+#include "sim/input/convert.h"
+#include "sim/input/scenario_private.h"
+#include "sim/spec/program.h"
+#include "sim/spec/threshold.h"
+
+#include <string.h>
+
+const struct yaml_node *estimator_apply(const struct scenario *scenario,
+                                        const struct yaml_node *tree, struct arena *arena)
+{
+    const struct yaml_node *keys = convert_at(tree, "availability");
+    const bool is_automatic = convert_at(keys, "estimator") == NULL ||
+                              text_is_same_word(convert_text(keys, "estimator"), "auto");
+    /* Planned outages imply decompose, also in stored results. */
+    if (!scenario->is_measured || keys == NULL || keys->kind != YAML_MAPPING || !is_automatic ||
+        convert_at(keys, "rollouts") != NULL || convert_at(keys, "drains") != NULL) {
+        return tree;
+    }
+    keys = convert_with(arena, keys, "estimator", yaml_scalar_new(arena, keys->place, "decompose"));
+    return yaml_with(arena, tree, yaml_find_key(tree, "availability"), keys);
+}
+
+static bool is_measurable(const struct run_spec *spec, bool may_run_programs)
+{
+    const struct spec_fleet *fleet = &spec->fleet;
+    bool has_programs = false;
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        has_programs |= spec_runs_programs(&spec->groups[i]);
+    }
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        const char *method = spec->thresholds[i].estimate.method;
+        if (method != NULL && strcmp(method, "decompose") != 0) {
+            return false;
+        }
+    }
+    /* No calculation reads these keys, so the user must be told to allow the programs. */
+    const bool needs_episodes =
+        fleet->episodes.place.line > 0 || fleet->episodes.validate_place.line > 0;
+    return has_programs && (may_run_programs || needs_episodes) && fleet->is_asked &&
+           fleet->correlation == 0 && fleet->services[0].failover_ns == 0;
+}
+
+void estimator_choose(struct scenario *scenario, const struct plan_options *options,
+                      bool may_run_programs, struct diag *diag)
+{
+    bool is_asked = yaml_find(scenario->tree, "availability") != NULL;
+    for (uint32_t i = 0; i < options->set_count; i++) {
+        is_asked |= text_glob("availability*", options->sets[i]);
+    }
+    for (uint32_t i = 0; i < scenario->axis_count; i++) {
+        const char *path = scenario->axes[i].path;
+        if (strcmp(path, "availability") == 0 || strcmp(path, "availability.estimator") == 0) {
+            return; /* the axis would replace the choice in the stored text */
+        }
+        is_asked |= text_glob("availability*", path);
+    }
+    struct plan_options cells_only = *options;
+    struct plan plan;
+    struct diag unread; /* the real plan reports the errors that remain */
+    diag_init(&unread);
+    unread.ignores_demands = true;
+    cells_only.skips_text = true;
+    scenario->is_measured = true;
+    if (is_asked && plan_build(&plan, scenario, &cells_only, &unread)) {
+        for (uint32_t i = 0; i < plan.cell_count; i++) {
+            scenario->is_measured &= is_measurable(&plan.cells[i].spec, may_run_programs);
+        }
+        plan_release(&plan);
+    } else {
+        scenario->is_measured = false;
+    }
+    if (scenario->is_measured && scenario->axis_count > 0) {
+        scenario_check_cells(scenario, &unread); /* also those that an override leaves out */
+        scenario->is_measured = unread.count == 0;
+    }
+    /* Loading a sweep has noted the keys that a calculation would ignore. */
+    if (scenario->is_measured && scenario->axis_count > 0) {
+        map_clear(&diag->things);
+        scenario_check_cells(scenario, diag);
+    }
+    diag_release(&unread);
+}
