@@ -26,7 +26,7 @@ static const char doc[] =
 
 #define REPEATS_MAX 256
 
-enum { KEY_HTTP = 256, KEY_IMAGE_PATH, KEY_VARIABLE, KEY_ALLOW_PROCESSES };
+enum { KEY_HTTP = 256, KEY_IMAGE_PATH, KEY_VARIABLE, KEY_CURVE, KEY_ALLOW_PROCESSES };
 
 static const struct argp_option options[] = {
     {"part", 'p', NULL, 0, "print only the converted keys, for pasting into your own scenario", 0},
@@ -38,6 +38,10 @@ static const struct argp_option options[] = {
      "look for a deployment's images in this archive or OCI layout; may be repeated", 0},
     {"variable", KEY_VARIABLE, "NAME=VALUE", 0, "set a variable of a Compose file; may be repeated",
      0},
+    {"curve", KEY_CURVE, "SERVICE", 0,
+     "estimate the downtime with 1 to 5 replicas of a deployment's service, instead of testing "
+     "outages",
+     0},
     {"allow-processes", KEY_ALLOW_PROCESSES, NULL, 0,
      "run a deployment without faults, to find its ports, pages and jobs", 0},
     {0},
@@ -46,6 +50,7 @@ static const struct argp_option options[] = {
 struct arguments {
     const char *kind;
     const char *file;
+    const char *curve;
     bool is_part;
     bool is_http;
     const char *image_paths[REPEATS_MAX];
@@ -84,6 +89,15 @@ static error_t parse(int key, char *argument, struct argp_state *state)
                         argument);
         }
         add_value(state, arguments->variables, &arguments->variable_count, argument);
+        return 0;
+    case KEY_CURVE:
+        arguments->curve = argument;
+        return 0;
+    case ARGP_KEY_END:
+        if (arguments->curve != NULL && arguments->is_part) {
+            usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
+                        "--curve writes a whole scenario: remove --part");
+        }
         return 0;
     case KEY_ALLOW_PROCESSES:
         catalog_allow_programs();
@@ -139,6 +153,7 @@ int cmd_import(int argc, char **argv)
                                            .catalog = catalog_get(),
                                            .is_part = arguments.is_part,
                                            .is_http = arguments.is_http,
+                                           .curve = arguments.curve,
                                            .image_paths = arguments.image_paths,
                                            .image_path_count = arguments.image_path_count,
                                            .variables = arguments.variables,

@@ -113,5 +113,5 @@ bool compose_write(struct import *import, const struct import_options *options, 
         publish_ports(&deployment, whole, import->diag);
         project_write_test(import, &project, &deployment, out);
     }
-    return tree != NULL;
+    return tree != NULL && import->diag->count == 0;
 }

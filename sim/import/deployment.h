@@ -92,6 +92,10 @@ void deployment_write_survey(const struct deployment *deployment, struct outline
 /* A survey that is as long as a case, with a load for each check of a page. False: there is none.
  */
 bool deployment_write_page_survey(const struct deployment *deployment, struct outline *scenario);
+/* The options of the groups, the loads and their client, without checks. */
+void deployment_write_traffic(const struct deployment *deployment, struct outline *scenario);
+/* The CPU limit, and the causes of UNKNOWN that the survey has shown to be harmless. */
+void deployment_write_limits(const struct deployment *deployment, struct outline *scenario);
 void deployment_write_test(const struct deployment *deployment, struct outline *scenario);
 /* Appends comments on the services that get no load or no durability check. */
 void deployment_write_gaps(const struct deployment *deployment, struct text *out);

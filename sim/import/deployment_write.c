@@ -456,6 +456,20 @@ static void put_lookups(const struct deployment *deployment, struct outline *sce
     }
 }
 
+void deployment_write_traffic(const struct deployment *deployment, struct outline *scenario)
+{
+    put_system(deployment, scenario);
+    put_idle_stores(deployment, scenario);
+    (void)put_loads(deployment, scenario);
+    put_client(scenario);
+}
+
+void deployment_write_limits(const struct deployment *deployment, struct outline *scenario)
+{
+    put_lookups(deployment, scenario);
+    put_time(deployment, scenario);
+}
+
 void deployment_write_test(const struct deployment *deployment, struct outline *scenario)
 {
     put_system(deployment, scenario);
@@ -466,8 +480,7 @@ void deployment_write_test(const struct deployment *deployment, struct outline *
     }
     put_client(scenario);
     put_outages(deployment, scenario);
-    put_lookups(deployment, scenario);
-    put_time(deployment, scenario);
+    deployment_write_limits(deployment, scenario);
     outline_put(scenario, "seeds", "1..2", "more seeds try other times and random faults");
 }
 

@@ -277,11 +277,11 @@ static bool convert(struct import *import, const struct import_options *options,
         return kind->write(import, options, out, missed);
     }
     if (kind != NULL && (options->image_path_count > 0 || options->variable_count > 0 ||
-                         options->run_survey != NULL)) {
-        return diag_error(
-            import->diag, whole_file(import), 1, MISTAKE_UNSUPPORTED_FORMAT,
-            "--image-path, --variable and --allow-processes need a Compose file or Kubernetes "
-            "manifests. For workloads beside other settings, run `squall import kubernetes FILE`");
+                         options->run_survey != NULL || options->curve != NULL)) {
+        return diag_error(import->diag, whole_file(import), 1, MISTAKE_UNSUPPORTED_FORMAT,
+                          "--image-path, --variable, --curve and --allow-processes need a Compose "
+                          "file or Kubernetes manifests. For workloads beside other settings, run "
+                          "`squall import kubernetes FILE`");
     }
     if (kind == NULL || (options->catalog != NULL && !draft_validate(import, options->catalog))) {
         return false;

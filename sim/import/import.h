@@ -65,6 +65,7 @@ struct import_options {
     uint32_t image_path_count;
     const char *const *variables; /* NAME=VALUE */
     uint32_t variable_count;
+    const char *curve; /* the service whose replicas are swept; NULL: write an outage test */
     survey_runner *run_survey; /* NULL: nothing may run */
 };
 

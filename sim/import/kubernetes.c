@@ -201,5 +201,5 @@ bool kubernetes_write(struct import *import, const struct import_options *option
     } else if (tree != NULL) {
         write_test(import, &project, convert_at(tree, "system.groups"), out);
     }
-    return tree != NULL;
+    return tree != NULL && import->diag->count == 0;
 }

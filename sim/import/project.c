@@ -3,6 +3,7 @@
  * Writes the project's key, runs the surveys, and warns of the gaps in the test. */
 #include "sim/import/project.h"
 
+#include "sim/import/curve.h"
 #include "sim/input/system_files.h"
 
 #include <libgen.h>
@@ -190,7 +191,11 @@ void project_write_test(struct import *import, const struct project *project,
                             "without faults shows.");
     }
     struct outline *scenario = scenario_of(import, project, false);
-    deployment_write_test(deployment, scenario);
+    if (project->options->curve == NULL) {
+        deployment_write_test(deployment, scenario);
+    } else if (!curve_write(import, project->options, deployment, scenario)) {
+        return;
+    }
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         const struct service *service = &deployment->services[i];
         if (service->closed_port != 0) {
@@ -227,5 +232,7 @@ void project_write_test(struct import *import, const struct project *project,
     }
     text_add(out, text_of(&import->notes));
     outline_write(scenario, out);
-    deployment_write_gaps(deployment, out);
+    if (project->options->curve == NULL) {
+        deployment_write_gaps(deployment, out);
+    }
 }

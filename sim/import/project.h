@@ -25,7 +25,8 @@ const char *project_part(struct import *import, const struct project *project);
 const struct yaml_node *project_expand(struct import *import, const struct project *project,
                                        uint32_t *missed);
 void project_write_part(struct import *import, const struct project *project, struct text *out);
-/* Surveys the deployment if the options allow it, and writes the whole scenario. */
+/* Surveys the deployment if the options allow it, and writes the whole scenario. A curve that is
+ * impossible is an error in the import's diag. */
 void project_write_test(struct import *import, const struct project *project,
                         struct deployment *deployment, struct text *out);
 
