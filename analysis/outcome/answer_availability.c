@@ -257,15 +257,6 @@ static void say_downtime(struct answering *answering, const struct extremes *ext
     }
 }
 
-static bool has_programs(const struct run_spec *spec)
-{
-    bool is_found = false;
-    for (uint32_t i = 0; i < spec->group_count; i++) {
-        is_found |= spec_runs_programs(&spec->groups[i]);
-    }
-    return is_found;
-}
-
 void answer_unrun_programs(struct answering *answering)
 {
     const struct asked *asked = answering->judging->asked;
@@ -275,7 +266,7 @@ void answer_unrun_programs(struct answering *answering)
     for (uint32_t i = 0; i < asked->cell_count; i++) {
         const struct run_spec *spec = asked->cells[i].spec;
         is_unrun[i] =
-            asked_is_estimate(spec) && !spec->fleet.placement.is_asked && has_programs(spec);
+            asked_is_estimate(spec) && !spec->fleet.placement.is_asked && spec_has_programs(spec);
         count += is_unrun[i];
         for (uint32_t k = 0; is_unrun[i] && k < spec->fleet.service_count; k++) {
             is_stated |= spec->fleet.services[k].failover_ns > 0;
@@ -297,7 +288,7 @@ static void say_placement(struct answering *answering, const struct run_spec *sp
         if (fleet->machines > 1 && (fleet->maintenance_every_ns > 0 || fleet->drain_every_ns > 0)) {
             answer_say(answering, "Maintenance and drains were assumed to stop one pod at a time");
         }
-    } else if (has_programs(spec) && fleet->machines + fleet->node_group_count > 1) {
+    } else if (spec_has_programs(spec) && fleet->machines + fleet->node_group_count > 1) {
         answer_say(answering, "Each replica was assumed to have its own machine");
     }
     for (uint32_t i = fleet->pinned_to != NULL; i < spec->group_count; i++) {

@@ -378,7 +378,7 @@ static bool has_downtimes(const struct judging *judging, uint32_t cell)
         const struct outcome_downtime *before =
             now->cell == cell ? find_before(judging->asked->baseline, now) : NULL;
         if (before != NULL) {
-            const struct outcome_range rise = rise_of(now->seconds, before->seconds);
+            const struct outcome_range rise = rise_of(downtime_sampled(now), before->seconds);
             count += rise.value <= 0 || !isnan(rise.low);
         }
     }
@@ -392,7 +392,7 @@ static void claim_downtime(struct judging *judging, const struct outcome_downtim
         return;
     }
     struct arena *arena = &judging->outcome->arena;
-    const struct outcome_range rise = rise_of(now->seconds, before->seconds);
+    const struct outcome_range rise = rise_of(downtime_sampled(now), before->seconds);
     const double rounding_s = fmax(before->seconds.value, 0) / VERDICT_DOWNTIME_RESOLUTION;
     const double year_s = downtime_s_per_year(1);
     const enum word word = rise.low > rounding_s     ? WORD_WORSE

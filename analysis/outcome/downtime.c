@@ -351,6 +351,12 @@ static struct outcome_range seconds_of(const struct estimate *estimate)
                                   downtime_s_per_year(high < 0 ? 0 : high), estimate->is_bound};
 }
 
+struct outcome_range downtime_sampled(const struct outcome_downtime *row)
+{
+    const struct estimate sampled = estimate_of(row->sums, row->confidence);
+    return row->sums->method == ESTIMATE_DECOMPOSE ? seconds_of(&sampled) : row->seconds;
+}
+
 static void add_precision(struct judging *judging, const struct decompose_report *report,
                           struct outcome_downtime *row)
 {

@@ -82,5 +82,8 @@ const char *downtime_change_text(struct arena *arena, double gain_s);
 const char *downtime_gain_interval(struct arena *arena, const struct outcome_downtime *row);
 /* "99.99852%", or "20.0 nines" where a percentage would be too long. */
 const char *downtime_availability_text(struct arena *arena, double unavailability);
+/* `seconds`, with an interval for the observed variation alone. Outages that no episode has shown
+ * would otherwise hide every difference between two campaigns. */
+struct outcome_range downtime_sampled(const struct outcome_downtime *row);
 
 #endif

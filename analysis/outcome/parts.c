@@ -7,6 +7,7 @@
 #include "analysis/fleet/decompose_store.h"
 #include "analysis/fleet/episode.h"
 #include "analysis/fleet/estimate_store.h"
+#include "analysis/fleet/fleet_quorum.h"
 #include "sim/spec/judging.h"
 
 #include <string.h>
@@ -112,6 +113,32 @@ static void observe_episodes(struct judging *judging)
     }
 }
 
+/* Each distinct quorum appears once. */
+static void observe_quorums(struct judging *judging)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const char *text = "";
+    for (uint32_t i = 0; i < judging->decompositions.count; i++) {
+        const struct outcome_decomposition *part = vec_at(&judging->decompositions, i);
+        const struct run_spec *spec = judging->asked->cells[part->cell].spec;
+        for (uint32_t slot = 0; slot <= spec->fleet.node_group_count; slot++) {
+            const struct fleet_quorum quorum = fleet_quorum_of(spec, slot);
+            const char *own =
+                arena_printf(arena, " %u of %u%s%s,", quorum.needed, quorum.nodes,
+                             spec->group_count > 1 ? " " : "",
+                             spec->group_count > 1 ? spec->groups[quorum.group].name : "");
+            text = quorum.is_observed && strstr(text, own) == NULL
+                       ? arena_printf(arena, "%s%s", text, own)
+                       : text;
+        }
+    }
+    if (text[0] != '\0') {
+        judging_observation(
+            judging, "quorum",
+            arena_printf(arena, "the load needed%.*s replicas", (int)strlen(text) - 1, text));
+    }
+}
+
 void judge_decompositions(struct judging *judging)
 {
     const struct asked *asked = judging->asked;
@@ -127,4 +154,5 @@ void judge_decompositions(struct judging *judging)
         }
     }
     observe_episodes(judging);
+    observe_quorums(judging);
 }

@@ -422,15 +422,6 @@ bool metastability_next(const struct run_result *result, enum run_arm *arm)
     return is_open;
 }
 
-static bool has_programs(const struct run_spec *spec)
-{
-    bool has_any = false;
-    for (uint32_t i = 0; i < spec->group_count; i++) {
-        has_any |= spec_runs_programs(&spec->groups[i]);
-    }
-    return has_any;
-}
-
 bool metastability_has_probe(const struct run_spec *spec, const struct run_result *result)
 {
     const struct result_arm *stuck = result_arm_find(result, ARM_DOUBLED);
@@ -439,7 +430,7 @@ bool metastability_has_probe(const struct run_spec *spec, const struct run_resul
     if (result->lag.state == RECOVERY_LATE) {
         return false; /* a mitigation would get the credit for a backlog that drains by itself */
     }
-    if (probe == SPEC_PROBE_RETRIES_OFF && has_programs(spec)) {
+    if (probe == SPEC_PROBE_RETRIES_OFF && spec_has_programs(spec)) {
         return stuck->attempts > stuck->offered;
     }
     return probe != SPEC_PROBE_NONE;
@@ -452,7 +443,7 @@ void metastability_extend_probe(const struct run_spec *spec, struct run_spec *cu
     const enum arm_outcome probe = outcome_of(result, ARM_PROBE);
     /* A backlog between programs, such as abandoned connections, produces no late responses. */
     const bool is_inconclusive = probe == ARM_DRAINING || probe == ARM_DEGRADED ||
-                                 (probe == ARM_STUCK && has_programs(spec));
+                                 (probe == ARM_STUCK && spec_has_programs(spec));
     if (!is_inconclusive || asked->probe == SPEC_PROBE_RESTART ||
         asked->probe_ns >= spec->metastability.probe_ns * METASTABILITY_PROBE_FACTOR_MAX) {
         return;

@@ -107,7 +107,7 @@ static bool read_downtimes(const struct matching *matching, struct results *resu
             baseline->downtimes[baseline->downtime_count++] =
                 (struct outcome_downtime){.cell = cell,
                                           .service = arena_strdup(&plan->arena, row->service),
-                                          .seconds = row->seconds};
+                                          .seconds = downtime_sampled(row)};
         }
     }
     outcome_release(&outcome);

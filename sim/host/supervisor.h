@@ -28,7 +28,7 @@ void supervisor_started(struct node *node);
 bool supervisor_will_restart(const struct node *node);
 /* Applies the restart policy to a process that exited by itself and is down. */
 void supervisor_ended(struct node *node);
-/* The kubelet restarts the containers of pods itself (program/pod.h). Call this when one has ended.
+/* The kubelet restarts the containers of pods itself (pod/pod.h). Call this when one has ended.
  * Returns the time until its restart, and doubles the next one. */
 int64_t supervisor_back_off(struct node *node);
 

@@ -28,10 +28,6 @@ const struct yaml_node *estimator_apply(const struct scenario *scenario,
 static bool is_measurable(const struct run_spec *spec, bool may_run_programs)
 {
     const struct spec_fleet *fleet = &spec->fleet;
-    bool has_programs = false;
-    for (uint32_t i = 0; i < spec->group_count; i++) {
-        has_programs |= spec_runs_programs(&spec->groups[i]);
-    }
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
         const char *method = spec->thresholds[i].estimate.method;
         if (method != NULL && strcmp(method, "decompose") != 0) {
@@ -41,8 +37,9 @@ static bool is_measurable(const struct run_spec *spec, bool may_run_programs)
     /* No calculation reads these keys, so the user must be told to allow the programs. */
     const bool needs_episodes =
         fleet->episodes.place.line > 0 || fleet->episodes.validate_place.line > 0;
-    return has_programs && (may_run_programs || needs_episodes) && fleet->is_asked &&
-           fleet->correlation == 0 && fleet->services[0].failover_ns == 0;
+    return spec_has_programs(spec) && fleet->estimator == SPEC_ESTIMATOR_DECOMPOSE &&
+           (may_run_programs || needs_episodes) && fleet->is_asked && fleet->correlation == 0 &&
+           fleet->services[0].failover_ns == 0;
 }
 
 void estimator_choose(struct scenario *scenario, const struct plan_options *options,
@@ -82,6 +79,11 @@ void estimator_choose(struct scenario *scenario, const struct plan_options *opti
     if (scenario->is_measured && scenario->axis_count > 0) {
         map_clear(&diag->things);
         scenario_check_cells(scenario, diag);
+    }
+    /* One seed has all episodes that an estimate needs, and each takes real CPU time. */
+    if (yaml_find(scenario->tree, "seeds") == NULL &&
+        estimator_apply(scenario, scenario->tree, &scenario->arena) != scenario->tree) {
+        scenario->seeds = "1";
     }
     diag_release(&unread);
 }

@@ -177,6 +177,15 @@ static inline bool spec_runs_programs(const struct spec_group *group)
     return group->model != NULL && spec_is_process_model(group->model_name);
 }
 
+static inline bool spec_has_programs(const struct run_spec *spec)
+{
+    uint32_t i = 0;
+    while (i < spec->group_count && !spec_runs_programs(&spec->groups[i])) {
+        i++;
+    }
+    return i < spec->group_count;
+}
+
 /* True if no code under test runs inside squall's own process. */
 static inline bool spec_runs_only_programs(const struct run_spec *spec)
 {

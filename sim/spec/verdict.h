@@ -46,7 +46,7 @@
 #define VERDICT_ENDING_REQUESTS 60
 /* Fewer requests are no baseline, and show no drop in goodput. */
 #define VERDICT_REQUESTS_MIN 10
-/* Fewer failures of one kind of request can all have met a fault by chance. */
+/* Fewer failures of one kind of request can all have met a fault at random. */
 #define VERDICT_KIND_FAILURES_MIN 5
 /* A correct system keeps serving if it loses one in this many packets, or this part of its timeout.
  */

@@ -38,11 +38,7 @@ bool episodes_are_asked(const struct run_spec *spec)
 
 bool episodes_are_stored(const struct run_spec *spec)
 {
-    bool has_programs = false;
-    for (uint32_t i = 0; episodes_are_asked(spec) && i < spec->group_count; i++) {
-        has_programs |= spec_runs_programs(&spec->groups[i]);
-    }
-    return has_programs && !spec_measures_cpu(spec);
+    return episodes_are_asked(spec) && spec_has_programs(spec) && !spec_measures_cpu(spec);
 }
 
 struct episodes *episodes_new(struct episode_runner *runner)

@@ -35,6 +35,13 @@ expect_outcome 3 '[.downtime[].replicas] == [1]' -- squall run swept.yaml
 expect 0 -- squall report wrong-quorum
 expect_outcome 3 "$(supports 'needed: majority')" '.downtime == []' -- run --set system.model=raft --set system.nodes=3 \
     --set "$(needs any)" --set availability.episodes.settle=10s --set availability.episodes.window=15s --set client=null --set time=null
+# A quorum that the scenario does not state is observed, and stored results keep it.
+expect_outcome 0 "$downtime.value | between(55; 70)" -- run --set availability.services=null --out observed
+expect_outcome 0 "$downtime.value | between(55; 70)" -- squall gate observed
+stored observed 'SELECT needed FROM fleet_service' 1
+# With one node away, half of the requests need a retry, which is too slow.
+expect_outcome 0 "$downtime.value / 3600 | between(24; 24.6)" -- run --set availability.services=null --set client.route=random \
+    --set 'availability.up=success_rate >= 99% and p(99) <= 90ms' --set 'system.options={serviceTime: 1ms}'
 # No request succeeds.
 expect_outcome 3 -- run --set "$(needs any)" --set 'system.options={serviceTime: 2s}'
 
@@ -45,7 +52,7 @@ expect_outcome 0 -- run --set "$(needs any)" --set 'load={light: {rate: 3/s, arr
 # ---------------------------------------------------------------------------------------------- lasting outages
 # Without retries, half of the requests go to the failed node. One of the two is down for 24.3 h per year.
 set -- --set "$(needs any)" --set "$limit" --set client.retry.maxAttempts=1 --set client.route=random
-expect_outcome 1 "$downtime | (.value / 3600 | between(11; 13.3)) and .high / 3600 < 30" \
+expect_outcome 1 "$downtime | (.value / 3600 | between(24; 24.6)) and .high / 3600 < 30" \
     '[claims("check") | select(.status == 1).name] == ["outage-until-repair"]' 'claims("threshold").status == 99' \
     '.downtime[0].causes | max_by(.share) | .cause == "outage-until-repair"' '.cells[0].success.value < 0.999' -- \
     run "$@" --out half --recheck 100%
@@ -67,8 +74,8 @@ expect 2 @no-match -- squall shrink half --episode machine-lost:3-2
 expect 0 -- squall shrink half --max-runs 30 -o small.yaml
 expect_outcome 99 '[claims("fault").name] == ["lost"]' -- squall run small.yaml
 expect_outcome 0 -- squall run small.yaml --set faults=null
-# A third of the requests fail for 36.4 h per year, or for 4 times as long with a slower repair.
-expect_outcome 1 "$downtime.value / 3600 | between(42; 55)" -- run "$@" --set system.nodes=3 --set availability.mttr=4h
+# One of three nodes is down for 36.4 h per year, or for 4 times as long with a slower repair.
+expect_outcome 1 "$downtime.value / 3600 | between(142; 147)" -- run "$@" --set system.nodes=3 --set availability.mttr=4h
 expect_outcome 0 -- run "$@" --set 'expect={violated: [outage-until-repair]}'
 
 # A threshold that no failing episode explains names the episode with the largest cost.

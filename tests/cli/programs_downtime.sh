@@ -56,6 +56,36 @@ shows ' 31\.56 s +63\.12 ' 'leader .* 8\.757 h +3\.153e\+04 +1\.000 s' 'follower
 expect 0 '"identical":true' ' 1\.000000 s, recovered' -- \
     squall replay takeover.yaml --allow-processes --episode leader-lost:2-1#1 --format json
 
+# Workers and shards divide the episodes. Other counts and rates reuse the stored ones, which keep their rows.
+stores() { squall run takeover.yaml --allow-processes --recheck 0% "$@"; }
+latest='SELECT max(rowid) FROM episode_record'
+expect 0 -- stores --out kept -j1
+digest=$(digest_of "$log")
+count=$(rows kept/results.sqlite "$latest")
+expect 0 "$digest" -- stores --out parallel -j2
+for shard in 1 2; do
+    expect 0 -- stores --shard $shard/2 --record-only --out part$shard
+    stored part$shard "SELECT count(*) < $count FROM episode_record"
+done
+expect 0 "$digest" -- squall merge --out joined part1 part2
+expect 0 -- squall gate joined
+expect_outcome 0 '.downtime[0].seconds_per_year.value / 3600 | between(9.4; 9.5)' -- stores --out kept --set availability.mttr=10s
+stored kept "$latest" "$count"
+expect 0 -- stores --out kept --set availability.episodes.count=13
+stored kept "$latest" $((count + 3))
+# A file that only a restarted node reads is an input of the stored episodes.
+echo true >restart.sh
+restart=(--out read --set "system.groups.db.options.files={start.sh: 'test -f started && . $work/restart.sh; echo >started; sync'}")
+expect 0 -- stores "${restart[@]}"
+echo 'exit 7' >restart.sh
+expect 1 -- stores "${restart[@]}"
+
+# Without a window, a failover of 30 s is observed to its end, and its replay finds the same times.
+sed 's/ 950 / 29950 /; s/settle: 2s, window: 2s, //; s/rate: 10/rate: 1/' takeover.yaml >slow.yaml
+expect 0 -- squall run slow.yaml --allow-processes --recheck 0% --out slow
+stored slow "SELECT min(outage_ns) BETWEEN 29e9 AND 31e9 FROM episode WHERE class='leader-lost:2-1'"
+expect_replay 0 .identical -- squall replay slow.yaml --allow-processes --out slow --episode leader-lost:2-1#1
+
 # Without roles, the episodes pick any node.
 sed '/roles:/d' takeover.yaml >plain.yaml
 expect 0 ' [0-9.]+ h +6\.305e\+04' '! 3\.153e\+04' -- \

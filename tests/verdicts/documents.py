@@ -114,7 +114,6 @@ def written_scenario(system):
 
 
 def estimate(system):
-    """The machines that fail are those of the first group."""
     scenario = {**written_scenario(system), 'time': {'warmup': '5s', 'limit': '10s'}, 'faults': [],
                 'thresholds': {'downtime{service:majority}': ['value < 300d']}, 'accept': ['never-fails'],
                 'availability': {'mttf': '90d', 'mttr': '4h', 'up': system.up, 'episodes': {'count': 2, 'pilot': 0}}}
@@ -123,7 +122,7 @@ def estimate(system):
     if system.required_s:
         scenario['availability']['episodes']['window'] = f'{system.required_s}s'
     if system.victim:
-        system.services = {system.victim: system.services[system.victim], **system.services}
+        scenario['availability']['firstGroup'] = system.victim
     return scenario
 
 

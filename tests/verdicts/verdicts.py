@@ -107,7 +107,6 @@ def examine(system, directory, arguments):
     shutil.rmtree(directory, ignore_errors=True)
     directory.mkdir()
     is_estimate = system.mode == behaviors.ESTIMATE
-    scenario = documents.estimate(system) if is_estimate else None
     if not system.model:
         deployment = documents.manifests if system.mode == 'kubernetes' else documents.compose_file
         write(directory / 'deployment.yaml', deployment(system))
@@ -116,8 +115,8 @@ def examine(system, directory, arguments):
         if imported.returncode:
             return Result(system, ERROR)
         scenario = documents.outage_test(system, yaml.safe_load(imported.stdout))
-    elif not is_estimate:
-        scenario = documents.written_scenario(system)
+    else:
+        scenario = documents.estimate(system) if is_estimate else documents.written_scenario(system)
     write(directory / 'scenario.yaml', {**scenario, 'seeds': f'{system.number}..{system.number}'})
     status = squall('run', 'scenario.yaml', '--jobs=1', '--recheck=0%').returncode
     # A replay has one episode, which cannot show the verdict of all.

@@ -420,8 +420,6 @@ static void read_episodes(struct build *build, struct view view, struct spec_fle
 {
     struct view episodes = view_at(view, "episodes");
     struct view validate = view_at(view, "validate");
-    const bool has_programs =
-        build->spec->group_count > 0 && spec_runs_programs(&build->spec->groups[0]);
     fleet->episodes = (struct spec_episodes){
         .is_settle_automatic = !view_has(episodes, "settle"),
         .is_window_automatic = !view_has(episodes, "window"),
@@ -429,7 +427,8 @@ static void read_episodes(struct build *build, struct view view, struct spec_fle
         .phase_ns = view_number(episodes, "phase", PHASE_NS),
         .window_ns = view_number(episodes, "window", WATCH_NS),
         .wait_ns = view_number(episodes, "wait", WAIT_NS),
-        .pilot = (uint32_t)view_number(episodes, "pilot", has_programs ? 0 : PILOT),
+        .pilot =
+            (uint32_t)view_number(episodes, "pilot", spec_has_programs(build->spec) ? 0 : PILOT),
         .count = (uint32_t)view_number(episodes, "count", EPISODES),
         .validate_ns = view_number(validate, "duration", 0),
         .validate_life_ns = view_number(validate, spelling(validate, "mttf", "life"), 1),
