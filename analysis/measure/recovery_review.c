@@ -151,7 +151,11 @@ static struct recovery_finding observe(struct recovery_terms terms, const struct
             : is_load ? min_i64(spec_load_end(&terms.spec->loads[flow->caller]), flows->until_ns)
                       : recovery_loads_end_ns(&terms);
         const int64_t observed_ns = until_ns - terms.end_ns;
-        const bool has_deadline = is_load && !terms.may_be_late && answer->slow_ns == 0;
+        /* Requests that are still in flight may only be slow. */
+        const bool has_deadline = is_load && !terms.may_be_late && answer->slow_ns == 0 &&
+                                  (answer->until_ns < flows->until_ns ||
+                                   answer->until_ns - answer->from_ns >
+                                       terms.spec->loads[flow->caller].client.timeout_ns);
         if (answer->state == RECOVERY_NEVER && !has_deadline &&
             (observed_ns < VERDICT_WITHIN_NS || until_ns < terms.due_ns ||
              recovery_is_draining(&terms))) {

@@ -533,6 +533,21 @@ static void tolerate_errors(const struct session *session, struct run_result *re
     }
 }
 
+/* A quorum that is too large changes no figure if it is practically never lost. But if no failure
+ * has had any effect, the load may not depend on the first group at all. */
+static bool is_wrong(const struct episodes *episodes, uint32_t slot, struct fleet_quorum quorum)
+{
+    const uint32_t supported = episodes->supported[slot];
+    bool matters = supported > quorum.needed ||
+                   (slot == 0 && supported == 0 && episodes->estimate.hits == 0);
+    for (uint32_t i = 0; i < episodes->fleet.class_count; i++) {
+        const struct decompose_class *class_ = &episodes->fleet.classes[i];
+        matters |= class_->group == quorum.group && class_->after < quorum.needed &&
+                   decompose_matters(&episodes->fleet, i);
+    }
+    return matters && supported != quorum.needed;
+}
+
 static void add_quorums(const struct episodes *episodes, struct run_result *result)
 {
     for (uint32_t slot = 0; slot <= episodes->spec.fleet.node_group_count; slot++) {
@@ -542,7 +557,7 @@ static void add_quorums(const struct episodes *episodes, struct run_result *resu
             snprintf(name, sizeof(name), FLEET_METRIC_QUORUM "%u", (unsigned)slot);
             result_add_metric(result, name, quorum.needed);
         }
-        if (episodes->supported[slot] != quorum.needed) {
+        if (is_wrong(episodes, slot, quorum)) {
             snprintf(name, sizeof(name), FLEET_METRIC_NEEDED "%u", (unsigned)slot);
             result_add_metric(result, name, episodes->supported[slot]);
         }

@@ -64,11 +64,11 @@ digest=$(digest_of "$log")
 count=$(rows kept/results.sqlite "$latest")
 expect 0 "$digest" -- stores --out parallel -j2
 for shard in 1 2; do
-    expect 0 -- stores --shard $shard/2 --record-only --out part$shard
-    stored part$shard "SELECT count(*) < $count FROM episode_record"
+    expect 0 -- stores --shard $shard/2 --record-only --out parts
+    stored parts/shard-$shard-of-2 "SELECT count(*) < $count FROM episode_record"
 done
-expect 0 "$digest" -- squall merge --out joined part1 part2
-expect 0 -- squall gate joined
+expect 0 "$digest" -- squall merge parts
+expect 0 -- squall gate parts
 expect_outcome 0 '.downtime[0].seconds_per_year.value / 3600 | between(9.4; 9.5)' -- stores --out kept --set availability.mttr=10s
 stored kept "$latest" "$count"
 expect 0 -- stores --out kept --set availability.episodes.count=13

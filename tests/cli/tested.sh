@@ -69,7 +69,9 @@ restarted()
 forgets='system.options.command=[sh, -c, "echo up >index.html; mkdir once || rm index.html; exec busybox httpd -f"]'
 expect_outcome 0 "$all_tested" '[.tested[].topic] | index("faults") != null' -- restarted
 expect_outcome 3 "$(doubts '"untested-load: users"')" -- restarted --set "$forgets"
-expect_outcome 0 "$(doubts '')" -- restarted --set "$forgets" --set 'thresholds={success: ["rate > 1%"]}'
+# A threshold excuses the outage only if it would hold in a longer run too.
+expect_outcome 0 "$(doubts '')" -- restarted --set "$forgets" --set 'thresholds={success: ["rate < 50%"]}'
+expect_outcome 3 "$(doubts '"untested-load: users"')" -- restarted --set "$forgets" --set 'thresholds={success: ["rate > 1%"]}'
 # Neither a mild fault that lasts nor repeated faults hide the outage.
 kill='{name: crash, kind: NodeChaos, action: kill, at: 500ms, duration: 500ms}'
 expect_outcome 3 "$(doubts '"untested-load: users"')" -- restarted --set "$forgets" \

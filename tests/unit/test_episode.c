@@ -392,6 +392,7 @@ TEST(episode, who_was_not_served_before_the_transition_tells_nothing_of_it)
     CHECK(!row.is_settled);
     CHECK(!row.is_recovered);
     spec->fleet.episodes.window_ns = 80 * NS_PER_S; /* room for an election */
+    episode = plan_one(&planned, "machine-back:2-3", 3, 0);
     row = act(&planned, &episode);
     CHECK(!row.is_settled);
     CHECK(row.is_recovered);
