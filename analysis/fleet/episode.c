@@ -497,6 +497,16 @@ int64_t episode_evidence_from_ns(const struct run_spec *spec, const struct episo
     return late.ok < late.asked ? late_ns : episode->at_ns - (episode->back ? 0 : lead_of(spec));
 }
 
+bool episode_was_calm(const struct run_spec *spec, const struct episode *episode,
+                      const struct client_view *view)
+{
+    const int64_t from_ns = episode->at_ns - spec->fleet.episodes.settle_ns * 2 / 3;
+    const int64_t until_ns = episode->at_ns - (episode->back != 0 ? 0 : lead_of(spec));
+    return (episode->down | episode->back) == 0 ||
+           episode->class_.kind == DECOMPOSE_QUORUM_BACK ||
+           episode_service_of(spec, client_view_span(view, from_ns, until_ns)) == EPISODE_UP;
+}
+
 struct episode_limits episode_limits_of(const struct run_spec *spec,
                                         const struct decompose_class *class_)
 {
@@ -535,9 +545,12 @@ void episode_judge(const struct run_spec *spec, const struct episode *episode,
     const struct client_span span = client_view_span(view, from_ns, until_ns);
     row->up_ns = (was_up ? before_ns : 0) + (is_up ? until_ns - row->at_ns : 0);
     row->outage_ns = span.down_ns - (until_ns - from_ns - row->up_ns);
-    const struct client_span late = client_view_span(view, (row->at_ns + until_ns) / 2, until_ns);
-    if (!is_up && late.series > 1 && episode_service_of(spec, late) == EPISODE_DOWN) {
-        row->outage_ns = 0; /* a state that is down gets no credit for its successes */
+    /* A state that is down although it keeps serving some requests gets no credit for them. */
+    if (!is_up && client_view_span(view, (row->at_ns + until_ns) / 2, until_ns).ok > 0) {
+        row->outage_ns = max_i64(row->outage_ns, 0);
+    } else if (!was_up && client_view_span(view, spec->warmup_ns, from_ns).ok > 0 &&
+               before_ns == patience(spec)) {
+        row->outage_ns = client_view_span(view, row->at_ns, until_ns).down_ns;
     }
     const bool was_whole = episode->class_.before == machines_of(&spec->fleet, &episode->class_);
     /* Requests to a lost machine keep failing until Kubernetes has noticed it. */

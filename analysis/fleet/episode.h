@@ -116,6 +116,9 @@ enum episode_service episode_service_in(const struct run_spec *spec, const struc
  * requests still fail there, and else the time from which the transition can affect a request. */
 int64_t episode_evidence_from_ns(const struct run_spec *spec, const struct episode *episode,
                                  const struct client_view *view);
+/* False if the failover for the nodes that were down may have lasted until the transition. */
+bool episode_was_calm(const struct run_spec *spec, const struct episode *episode,
+                      const struct client_view *view);
 /* The range of `outage_ns` in the episodes of a class. */
 struct episode_limits {
     int64_t outage_ns_min;

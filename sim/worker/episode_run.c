@@ -173,6 +173,11 @@ static void run_until_settled(struct observing *observing)
     const struct run_result *result = &observing->runner->result;
     struct episode *episode = &observing->episode;
     run(observing, episode);
+    if (asked->is_settle_automatic &&
+        !episode_was_calm(observing->spec, episode, &observing->runner->view)) {
+        episode->at_ns += VERDICT_LONGER_FACTOR * asked->settle_ns;
+        run(observing, episode);
+    }
     if (asked->is_settle_automatic && observing->row.has_struck && !observing->row.is_settled) {
         episode->at_ns += asked->wait_ns;
         run(observing, episode);
@@ -188,7 +193,7 @@ static void run_until_settled(struct observing *observing)
 /* ----------------------------------------------------------------------------- lasting outages */
 
 /* A partial outage can leave enough successes for the episode to count as recovered. Unlike a slow
- * failover, it has several stretches of failures. */
+ * failover, it has several stretches of failures. A few successes do not show the end of either. */
 static bool may_last(const struct observing *observing)
 {
     const struct episode *episode = &observing->episode;
@@ -197,7 +202,12 @@ static bool may_last(const struct observing *observing)
     const int64_t late_ns = (2 * quarter_ns) + ((episode->window_ns - usual_ns) / 2);
     const struct client_span all = client_view_span(&observing->runner->view, episode->at_ns,
                                                     episode->at_ns + episode->window_ns);
-    return service_at_end(observing, quarter_ns) != EPISODE_UP ||
+    const struct client_span rest =
+        client_view_span(&observing->runner->view, max_i64(all.last_down_ns, episode->at_ns),
+                         episode->at_ns + episode->window_ns);
+    return (observing->spec->fleet.episodes.is_window_automatic &&
+            2 * rest.asked < VERDICT_ENDING_REQUESTS) ||
+           service_at_end(observing, quarter_ns) != EPISODE_UP ||
            (all.series > 1 && service_at_end(observing, late_ns) != EPISODE_UP);
 }
 

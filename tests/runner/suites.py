@@ -173,7 +173,7 @@ def extra_items(build, squall, extra):
                  targets=('all', 'matrix-programs'))
     yield script('verdicts/sample', 'tests/verdicts/verdicts.py', squall, '1..100')
     yield script('verdicts/all', 'tests/verdicts/verdicts.py', squall, '1..300', source='')
-    yield script('verdicts/estimates', 'tests/verdicts/estimates.py', squall, 'standby-2', 'overloaded-2', 'raft-3')
+    yield script('verdicts/estimates', 'tests/verdicts/estimates.py', squall, 'balanced-3', 'overloaded-3', 'raft-5')
     yield script('verdicts/all-estimates', 'tests/verdicts/estimates.py', squall, source='')
     yield script('machines', 'tests/platform/machines.sh', squall)
     yield script('guests', 'tests/platform/guests.sh', squall, f'{build}/mine.so')

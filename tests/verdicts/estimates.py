@@ -65,7 +65,8 @@ def raft(system, replicas):
 def overloaded(system, replicas):
     """One replica can serve two thirds of the load."""
     system.model = {'model': 'server', 'nodes': replicas,
-                    'options': {'serviceTime': '150ms', 'serviceLaw': 'deterministic', 'queueLimit': 3}}
+                    'options': {'serviceTime': '150ms', 'serviceLaw': 'deterministic', 'queueLimit': 3,
+                                'uses': 'time'}}
     system.victim, system.rate = None, 10
     system.client.update(behaviors.RETRIES, timeout='1s', deadline='3s')
 

@@ -316,8 +316,8 @@ static const struct schema_key episode_keys[] = {
      .description = "Time that the system gets to reach a steady state after the warm-up. squall "
                     "then fails or repairs a machine and measures the downtime. Some measurements "
                     "need machines that are already down, such as that of a second failure. squall "
-                    "stops those machines at the start of the settling time. Default: 10s, plus "
-                    "'wait' if requests still fail then",
+                    "stops those machines at the start of the settling time. Default: 10s, and "
+                    "longer if requests still fail then",
      .example = "10s"},
     {.name = "phase",
      .type = SCHEMA_DURATION,
