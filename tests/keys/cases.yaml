@@ -576,6 +576,8 @@ contexts:
   - keys: "availability.{mttf,mttr}*"
     with: {availability.life: null, availability.repair: null, availability.mttf: 9h, availability.mttr: 1h}
     values: [5h]
+  # With two services, the estimate of programs is a quick calculation.
+  - {keys: "availability.{mttf,mttr,life.,each}*", kinds: programs, with: {availability.services: [{name: a}, {name: b}]}}
   - keys: "availability.mttf.{distribution,shape}"
     with: {availability.mttf: {distribution: weibull, mean: 9h, shape: 2}}
     values: [gamma, 0.7]
