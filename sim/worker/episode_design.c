@@ -3,7 +3,7 @@
  * Decides which episodes a cell needs (episodes.h): it finds the quorums, whether a node leads, and
  * the number of episodes for each class. All of that depends on the cell alone. Its probes are
  * episodes of seed 1, which most campaigns need anyway. A probe that is still missing is assumed to
- * confirm the expectation, so that the next ones can run beside it. */
+ * confirm the expectation, so that the next ones need not wait. */
 #include "sim/worker/episodes.h"
 
 #include "sim/base/order.h"

@@ -17,6 +17,7 @@ dns:
   domain: cluster.local
   names: [{name: _db._tcp.db, selector: {group: db}, port: 5432}]
 checks: [always: process.runs]
+accept: [refused-lookup: outside.example]
 END
 
 # resolves PATTERN COMMAND: the program prints an address, a reverse lookup and possibly SRV records. It also looks up an

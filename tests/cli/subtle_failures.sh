@@ -78,7 +78,7 @@ snapshot read-only about 'writes'
 stored out/stall "SELECT count(*) = 3 FROM metric WHERE name = 'metastability.not_recovered.writes'"
 expect_outcome 0 '.cells[0].arms | .stable == 3 and .recovery_s == 0' -- squall run stall.yaml -j1 --set system.options.outage=0s
 expect_outcome 1 '.cells[0].arms | .stable == 3 and .recovery_s > 7' -- squall run stall.yaml -j1 --set system.options.outage=12s
-expect_outcome 3 '.cells[0].arms.undecided == 1' -- squall run stall.yaml --seed 1 --set load.shop.workload.updateProportion=0.2%
+expect_outcome 1 '.cells[0].arms.degraded == 1' -- squall run stall.yaml --seed 1 --set load.shop.workload.updateProportion=0.2%
 sed 's/^metastability: .*/checks: [{eventually: {predicate: goodput >= 0.9 * baseline, within: 4s}}]/' stall.yaml >deadline.yaml
 for each in 0s:0 9s:1 1h:1; do
     expect "${each#*:}" -- squall run deadline.yaml -j1 --set load.shop.rate=100/s --set "system.options.outage=${each%:*}"
