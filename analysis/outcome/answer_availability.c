@@ -192,7 +192,12 @@ static void say_steps(struct answering *answering, const struct outcome_downtime
         previous = cause;
         cause = is_repeated ? ", for the same reason" : cause;
         const bool has_gain = row->fewer != NULL && is_measured(row) && is_measured(row->fewer);
-        if (has_gain) {
+        const bool is_open = row->fewer != NULL && !(row->gain.low >= 0 || row->gain.high <= 0) &&
+                             !(row->seconds.high < row->fewer->seconds.low);
+        if (has_gain && is_open) {
+            answer_say(answering, "With %u, it is %s%s", row->replicas,
+                       downtime_words(arena, row->seconds.value), is_repeated ? "" : cause);
+        } else if (has_gain) {
             answer_say(answering, "Going to %u %s %s and leaves %s%s", row->replicas,
                        row->gain.value < 0 ? "adds" : "saves",
                        downtime_words(arena, fabs(row->gain.value)),
@@ -201,8 +206,7 @@ static void say_steps(struct answering *answering, const struct outcome_downtime
             answer_say(answering, "With %s, %s%s", subject_of(arena, row, has_services),
                        clause_of(arena, row), cause);
         }
-        if (row->fewer != NULL && !(row->gain.low >= 0 || row->gain.high <= 0) &&
-            !(row->seconds.high < row->fewer->seconds.low)) {
+        if (is_open) {
             open[open_count++] =
                 arena_printf(arena, "%u versus %u", row->fewer->replicas, row->replicas);
         }
@@ -333,7 +337,13 @@ bool answer_availability(struct answering *answering)
     if (!extremes.worst->is_loss) {
         const char *spared = downtime_spared_groups(
             answering->arena, answering->judging->asked->cells[extremes.worst->cell].spec);
-        say_difference(answering, extremes.has_services);
+        uint32_t steps = 0;
+        for (const struct outcome_downtime *row = extremes.worst; row != NULL; row = row->fewer) {
+            steps++;
+        }
+        if (steps <= 2 || steps > COUNTS_SAID || steps < answering->outcome->downtime_count) {
+            say_difference(answering, extremes.has_services); /* else say_steps has them all */
+        }
         say_downtime(answering, &extremes);
         say_placement(answering, answering->judging->asked->cells[extremes.worst->cell].spec);
         if (*spared != '\0') {

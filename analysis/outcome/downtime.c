@@ -375,10 +375,13 @@ static void add_precision(struct judging *judging, const struct decompose_report
                            advice->seeds == 1 ? ""
                                               : arena_printf(arena, " and run %llu seeds",
                                                              (unsigned long long)advice->seeds));
+    const int64_t grace_ns =
+        spec_has_pods(judging->asked->cells[row->cell].spec) ? SPEC_MACHINE_GRACE_NS : 0;
     char window[32];
-    const char *longest = report->lasting > 0 ? "the time to repair"
-                                              : units_format_duration(fleet->episodes.window_ns,
-                                                                      window, sizeof(window));
+    const char *longest =
+        report->lasting > 0
+            ? "the time to repair"
+            : units_format_duration(fleet->episodes.window_ns + grace_ns, window, sizeof(window));
     row->precision_note =
         arena_printf(arena, "The CI allows for rare outages of up to %s. %s +/-%g%%.", longest,
                      step, 100 * target);

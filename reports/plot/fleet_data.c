@@ -160,7 +160,10 @@ static void add_theory(struct curves *curves, struct curve *line, struct text *c
             const double numbers[] = {found->x, found->theory.unavailability, downtime};
             add_numbers(csv, numbers, ARRAY_COUNT(numbers));
             text_printf(csv, ",%s,%u\n", found->theory.theory, found->theory.machines);
-            curve_widen(&curves->lowest_s, &curves->highest_s, downtime);
+            /* Perfect failover can be far better, which would make the measured curve look flat. */
+            const double measured =
+                curve_asks_code(found) ? downtime_s_per_year(found->estimate.unavailability) : 0;
+            curve_widen(&curves->lowest_s, &curves->highest_s, fmax(downtime, measured / 100));
             line->theories++;
         }
     }

@@ -19,6 +19,7 @@ struct printer {
     FILE *out;
     struct arena arena;
     int width; /* of the names */
+    bool has_details;
 };
 
 const char *text_downtime_name(const struct outcome *outcome, const struct outcome_downtime *row,
@@ -81,7 +82,12 @@ static void print_total(struct printer *printer, const struct outcome_downtime *
             is_known ? time_text(printer, seconds->value) : "none observed", interval,
             is_known ? downtime_availability_text(arena, row->estimate.unavailability) : "-",
             is_known && !isnan(events) ? arena_printf(arena, "%.4g", events) : "-");
-    if (doubt(row) != NULL) {
+    /* Advice under every row of a curve would push most rows out of the summary. */
+    const struct outcome *outcome = printer->outcome;
+    const bool is_repeated = !printer->has_details && row->precision_note[0] != '\0' &&
+                             row + 1 < outcome->downtimes + outcome->downtime_count &&
+                             row[1].precision_note[0] != '\0';
+    if (doubt(row) != NULL && !is_repeated) {
         fprintf(printer->out, "      ! %s\n", doubt(row));
     }
 }
@@ -156,7 +162,8 @@ static void print_causes(struct printer *printer)
 
 static void print_tables(const struct outcome *outcome, bool has_details, FILE *out)
 {
-    struct printer printer = {.outcome = outcome, .out = out, .width = NAME_WIDTH_MIN};
+    struct printer printer = {
+        .outcome = outcome, .out = out, .width = NAME_WIDTH_MIN, .has_details = has_details};
     const struct outcome_downtime *first = NULL;
     arena_init(&printer.arena);
     for (uint32_t i = 0; i < outcome->downtime_count; i++) {
