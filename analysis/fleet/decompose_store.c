@@ -22,7 +22,6 @@
 #define LOSSES_MIN   20 /* of the quorum: with fewer, plain sums of what clients saw say nothing */
 #define SEEDS_MAX    64 /* whose fleets are simulated again, where they are */
 #define ALONE_CYCLES 20000 /* of the fleet by itself */
-#define RESOLUTION   0.005 /* relative; a smaller difference changes no printed downtime */
 #define ERRORS_MAX   4
 #define FREEDOM_MANY 1e6 /* of a variance that is known */
 
@@ -314,8 +313,7 @@ static bool agree(const struct estimate *seen, double half, const struct estimat
                   const struct allowance *allowance)
 {
     const double difference = seen->unavailability - said->unavailability;
-    const double noise = fmax(hypot(half, half_of(said)), RESOLUTION * said->unavailability);
-    return fabs(difference) <= noise + allowance->coincidence +
+    return fabs(difference) <= hypot(half, half_of(said)) + allowance->coincidence +
                                    (difference > 0 ? allowance->more : 0);
 }
 
