@@ -74,10 +74,10 @@ def overloaded(system, replicas):
 # The system, its replicas, and the MTTF, MTTR and length of the simulation in seconds
 CONFIGURATIONS = [
     (proxied, 1, 200, 40, 40000), (proxied, 2, 150, 50, 40000), (proxied, 3, 80, 50, 40000),
-    (balanced, 2, 2000, 80, 100000), (balanced, 3, 1500, 100, 50000), (balanced, 5, 1500, 100, 30000),
+    (balanced, 2, 2000, 80, 300000), (balanced, 3, 1500, 100, 50000), (balanced, 5, 1500, 100, 30000),
     (standby, 2, 2500, 120, 250000), (standby, 3, 1500, 150, 120000),
     (direct, 2, 400, 60, 40000), (direct, 4, 800, 60, 40000), (slow_start, 1, 600, 20, 50000),
-    (deployment, 1, 300, 100, 60000), (deployment, 2, 3000, 200, 130000), (deployment, 3, 2500, 250, 70000),
+    (deployment, 1, 300, 100, 60000), (deployment, 2, 3000, 200, 220000), (deployment, 3, 2500, 250, 70000),
     (deployment, 5, 2500, 250, 50000),
     (raft, 1, 100, 20, 20000), (raft, 3, 150, 40, 30000), (raft, 5, 600, 15, 50000),
     (overloaded, 2, 400, 60, 40000), (overloaded, 3, 240, 80, 40000)]
