@@ -128,8 +128,8 @@ def compare(squall, directory, configuration):
     up = mttf / (mttf + mttr)
     ideal = sum(math.comb(replicas, count) * up**count * (1 - up)**(replicas - count) for count in range(needed))
     report.measured(done.returncode != 0 or share / 2 < estimate < 2 * share,
-                    f'{directory.name:13} status {done.returncode:2}, quorum {needed}, estimate {estimate:7.3%}, direct '
-                    f'{share:7.3%} +/-{half / share:3.0%}, with a quorum {max(1 - ideal / share, 0):4.0%}')
+                    f'{directory.name:13} status {done.returncode:2}, quorum {needed}, estimate {estimate:7.3%}, '
+                    f'direct {share:7.3%} +/-{half / share:3.0%}, with a quorum {max(1 - ideal / share, 0):4.0%}')
     return abs(estimate - share) <= max(share / 4, half)
 
 
