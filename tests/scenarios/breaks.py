@@ -186,6 +186,9 @@ class Lab:
         text = self.call('check', '--normalise', f'{name}.yaml')
         text.check_returncode()
         scenario = yaml.load(text.stdout, Loader)
+        # A scenario may skip the first seeds, because they find a bug of the real server.
+        first = re.search(r'^seeds: (\d+)\.\.', (self.directory / f'{name}.yaml').read_text(), re.M)
+        self.seed = int(first[1]) if first else 1
         return one_configuration(scenario)
 
     def run(self, scenario):
@@ -230,7 +233,7 @@ def run_control(lab, name, scenario):
     is_long = bool(servers_of(scenario)) and 'estimator' in scenario.get('availability', {})
     if is_long:  # the episodes of an estimate take minutes, so a broken form gives the facts
         listens_on_another_port(control, None)
-    for lab.seed in range(1, MIX_SEEDS + 1):
+    for lab.seed in range(lab.seed, lab.seed + MIX_SEEDS):
         result = lab.run(control)
         if program := lab.missing_program():
             report.skip(name, f'{program} is not installed')
