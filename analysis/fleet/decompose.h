@@ -28,7 +28,7 @@
 #define DECOMPOSE_CLASSES_MAX 512
 #define DECOMPOSE_NAME_SIZE   32
 /* End the names of the services that a check of a decomposition adds to the estimates
- * (analysis/fleet/episode.h). */
+ * (analysis/fleet/episode_validation.h). */
 #define DECOMPOSE_VALIDATION "@fast"
 #define DECOMPOSE_CONTROLLED "@fast-cv"
 

@@ -8,10 +8,12 @@
  * lost quorums against that of the decomposition, so the share without a quorum cancels out. */
 #include "analysis/fleet/decompose_store.h"
 
-#include "analysis/fleet/episode.h"
+#include "analysis/fleet/episode_judge.h"
+#include "analysis/fleet/episode_validation.h"
 #include "analysis/fleet/estimators.h"
 #include "sim/base/base.h"
 #include "sim/base/vec.h"
+#include "sim/spec/verdict.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -313,8 +315,10 @@ static bool agree(const struct estimate *seen, double half, const struct estimat
                   const struct allowance *allowance)
 {
     const double difference = seen->unavailability - said->unavailability;
-    return fabs(difference) <= hypot(half, half_of(said)) + allowance->coincidence +
-                                   (difference > 0 ? allowance->more : 0);
+    const double explained = hypot(half, half_of(said)) + allowance->coincidence +
+                             (difference > 0 ? allowance->more : 0);
+    return fabs(difference) <=
+           fmax(explained, said->unavailability / VERDICT_VALIDATION_RESOLUTION);
 }
 
 /* Half of the interval of what clients saw, with the luck of long repairs as it is in the fleet. */

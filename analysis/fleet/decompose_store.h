@@ -51,7 +51,7 @@ struct decompose_report {
 bool decompose_load(struct results *results, int64_t cell_id, const struct run_spec *spec,
                     struct arena *arena, struct decompose_report *report, struct err *err);
 
-/* What runs with accelerated faults say to the decomposition (episode.h), in three tests.
+/* What runs with accelerated faults say to the decomposition, in three tests.
  *
  * 1. What clients saw, with the time without a quorum replaced by its expectation, against what the
  *    sum of the episodes says at the same rates. The two are of different seeds, so the variance of
@@ -60,7 +60,8 @@ bool decompose_load(struct results *results, int64_t cell_id, const struct run_s
  *      - `coincidence`, what the sum is known to be wrong by at rates like these, derived from how
  *        often transitions come together (decompose_coincidence), not from the difference;
  *      - where clients saw more: what classes without a finished episode may cost.
- *    An outage that clients saw and no episode has shown is a disagreement.
+ *    An outage that clients saw and no episode has shown is a disagreement, unless it is below
+ *    VERDICT_VALIDATION_RESOLUTION.
  * 2. What clients saw, as it is, likewise. Whether the few long repairs of a run were many or few
  *    makes nearly all of its variance, and a run with few of them has a small variance of its own;
  *    so that part is that of the fleet by itself, over many cycles, and not that of the sample

@@ -7,12 +7,6 @@
  * run_spec like any other, with a seed and streams of its own, so it has a digest and can be had
  * again by (class, number, seed).
  *
- * The outage is the time that clients saw the service down (client_view.h), from as long
- * before the transition as an operation may wait to the end of the window, minus what of that the
- * missing quorum explains. Recovered: the last quarter of the window is not shown to violate
- * `availability.up`. Where it was not answered shortly before the transition either, the
- * system had not settled, and the episode tells nothing of the transition.
- *
  * The faults of the scenario are a test of their own and no part of an episode, which would meet
  * them in the middle; but for those that are there from the warm-up on and never end: these are the
  * world that the fleet lives in. */
@@ -20,7 +14,6 @@
 #define SQUALL_ANALYSIS_EPISODE_H
 
 #include "analysis/fleet/decompose.h"
-#include "analysis/measure/client_view.h"
 #include "analysis/run/result.h"
 #include "sim/base/arena.h"
 #include "sim/spec/run.h"
@@ -31,13 +24,10 @@
 #define EPISODE_CHECK_LASTING "outage-until-repair"
 /* A figure of uncharged CPU time: the seconds per year in which it would overload a group. */
 #define EPISODE_FIGURE_OVERLOAD "overload_s"
-/* This many episodes of a class test a quorum or a role. */
-#define EPISODE_PROBES 2
-/* Up to this many machines, programs have episodes for each number of running ones. */
-#define EPISODE_SMALL_FLEET 5
 /* The names of the faults that an episode adds. */
 #define EPISODE_FAULT_PREFIX "episode."
 #define EPISODE_FAULT_PLANNED EPISODE_FAULT_PREFIX "planned"
+#define EPISODE_FAULT_LOST EPISODE_FAULT_PREFIX "lost"
 #define EPISODE_FAULT_BACK   EPISODE_FAULT_PREFIX "back"
 
 /* Stages have different episodes: those of the pilot decide how many of the others there are. */
@@ -103,69 +93,15 @@ int64_t episode_window_ns(const struct run_spec *spec, const struct decompose_cl
 int64_t episode_end_ns(const struct run_spec *spec, const struct episode *episode);
 /* True if the rules for recovery and for services apply to the end of the episode. */
 bool episode_checks_return(const struct run_spec *spec, const struct episode *episode);
-bool episode_is_planned_active(const struct run_result *run, int64_t at_ns);
 
-/* Whether requests meet `availability.up`. It is unclear if chance can explain that they do not. */
-enum episode_service { EPISODE_UP, EPISODE_UNCLEAR, EPISODE_DOWN };
-enum episode_service episode_service_of(const struct run_spec *spec, struct client_span span);
-/* If a light load starts no request in that time, the previous request decides, unless that is
- * older than three such spans. */
-enum episode_service episode_service_in(const struct run_spec *spec, const struct client_view *view,
-                                        int64_t from_ns, int64_t until_ns);
-/* The start of the requests that show the outage best. That is the second half of the window if
- * requests still fail there, and else the time from which the transition can affect a request. */
-int64_t episode_evidence_from_ns(const struct run_spec *spec, const struct episode *episode,
-                                 const struct client_view *view);
-/* False if the failover for the nodes that were down may have lasted until the transition. */
-bool episode_was_calm(const struct run_spec *spec, const struct episode *episode,
-                      const struct client_view *view);
-/* The range of `outage_ns` in the episodes of a class. */
-struct episode_limits {
-    int64_t outage_ns_min;
-    int64_t outage_ns_max;
-};
-struct episode_limits episode_limits_of(const struct run_spec *spec,
-                                        const struct decompose_class *class_);
-/* From the result of its run and the operations of the world. */
-void episode_judge(const struct run_spec *spec, const struct episode *episode,
-                   const struct run_result *run, const struct client_view *view,
-                   struct result_episode *row);
-void episode_add(struct decompose_sums *sums, const struct result_episode *row);
-
-/* The run that checks a decomposition: machines fail and come back by accelerated clocks. It ends
- * with the first cycle of the fleet, from all machines up to all machines up, that is over after
- * the `duration` that is asked for. (A run that ends at an instant fixed beforehand leaves the
- * cycle in progress out, which is longer than others, and so finds too few or too many outages
- * however many seeds there are: for one machine, and ten cycles in a run, 6 % too many.) If that is
- * not before EPISODE_VALIDATION_MAX times the duration, it ends with the last cycle before all the
- * same. `seed` of the world is episode_validation_seed. */
-#define EPISODE_VALIDATION_MAX 4
-uint64_t episode_validation_seed(uint64_t seed);
-void episode_validation_derive(const struct run_spec *spec, uint64_t seed, struct arena *arena,
-                               struct run_spec *derived);
-/* A set of running machines that lastingly violates `availability.up` is down as a whole, so all
- * requests to it become failures. `rows` tell how long the effects of a transition take. */
-void episode_validation_mark(const struct run_spec *derived, uint64_t seed, const struct vec *rows,
-                             struct client_view *view);
-/* What the clients saw of it, a cycle being one observation: fills `crude`. The first cycle is left
- * out, for it begins with a boot and not with a machine that comes back. When the run ends is
- * decided by the cycles so far alone, so the sums over cycles of time down and of time are right in
- * expectation (Wald's equation; exactly so where cycles are independent, that is with exponential
- * laws), and their ratio over many seeds is.
- *
- * `controlled` gets the same with the time without a quorum, which is known of every cycle,
- * replaced by its expectation, the share `down` of the cycle: a control variate whose mean is known
- * and whose coefficient is 1 and not fitted, so it adds no error of its own as long as `down` is
- * right. The luck of few long repairs is gone from it, what the code made of them is not. For the
- * same reason it says nothing about `down`, which the decomposition has as well: that is for the
- * plain one. */
-void episode_validation_judge(const struct run_spec *derived, uint64_t seed, double down,
-                              const struct client_view *view, struct estimate_sums *crude,
-                              struct estimate_sums *controlled);
-/* The same fleet by itself, without the code: adds (time without a quorum, time) of so many cycles,
- * or of those in EPISODE_VALIDATION_EVENTS events. */
-#define EPISODE_VALIDATION_EVENTS 1000000
-void episode_validation_fleet(const struct spec_fleet *fast, uint64_t seed, uint32_t cycles,
-                              struct estimate_sums *sums);
+/* The machines of the class's group; 0: that group never fails. */
+uint32_t episode_machines_of(const struct spec_fleet *fleet, const struct decompose_class *class_);
+/* For how long Kubernetes keeps sending requests to a lost machine; 0 without pods. */
+int64_t episode_grace_ns(const struct run_spec *spec);
+/* The longest time that a request of a load may wait. */
+int64_t episode_deadline_ns(const struct run_spec *spec);
+/* A run of this length, without checks, thresholds and temporary faults. */
+void episode_derive_base(const struct run_spec *spec, int64_t limit_ns, struct arena *arena,
+                         struct run_spec *derived);
 
 #endif

@@ -11,20 +11,23 @@ uint32_t fleet_slot_of(const struct spec_fleet *fleet, uint32_t group)
     return group == 0 ? 0 : (uint32_t)(spec_find_node_group(fleet, group) - fleet->node_groups) + 1;
 }
 
+static struct fleet_quorum stated_quorum(const struct spec_fleet *fleet, uint32_t slot)
+{
+    if (slot == 0) {
+        const struct spec_service *service = &fleet->services[0];
+        return (struct fleet_quorum){0, fleet->machines, service->needed, service->is_observed};
+    }
+    const struct spec_node_group *group = &fleet->node_groups[slot - 1];
+    return (struct fleet_quorum){group->group, group->nodes, group->needed, group->is_observed};
+}
+
 /* A scenario that accepts a wrong quorum insists on the default. The episode of a partial shock
  * depends on the quorum, which a replay would not know. */
 struct fleet_quorum fleet_quorum_of(const struct run_spec *spec, uint32_t slot)
 {
-    const struct spec_fleet *fleet = &spec->fleet;
-    struct fleet_quorum quorum = {0, fleet->machines, fleet->services[0].needed,
-                                  fleet->services[0].is_observed};
-    for (uint32_t i = 0; fleet->groups[i].count > 0; i++) {
-        quorum.is_observed &= fleet->groups[i].shock_share == 0;
-    }
-    if (slot > 0) {
-        const struct spec_node_group *group = &fleet->node_groups[slot - 1];
-        quorum =
-            (struct fleet_quorum){group->group, group->nodes, group->needed, group->is_observed};
+    struct fleet_quorum quorum = stated_quorum(&spec->fleet, slot);
+    for (uint32_t i = 0; slot == 0 && spec->fleet.groups[i].count > 0; i++) {
+        quorum.is_observed &= spec->fleet.groups[i].shock_share == 0;
     }
     quorum.is_observed &= !spec_accepts(spec, interference_row_of(INTERFERENCE_WRONG_QUORUM)->word,
                                         spec->groups[quorum.group].name);
@@ -46,11 +49,6 @@ void fleet_set_quorum(struct spec_fleet *fleet, uint32_t slot, struct arena *are
     fleet->node_groups = groups;
 }
 
-static uint32_t nodes_in(const struct spec_fleet *fleet, uint32_t slot)
-{
-    return slot == 0 ? fleet->machines : fleet->node_groups[slot - 1].nodes;
-}
-
 struct loading {
     struct spec_fleet *fleet;
     struct arena *arena;
@@ -63,7 +61,7 @@ static bool take_quorum(void *context, const struct results_row *row)
         (uint32_t)strtoul(row->values[0].text + strlen(FLEET_METRIC_QUORUM), NULL, 10);
     const double needed = row->values[1].real;
     if (slot <= loading->fleet->node_group_count && needed >= (slot == 0 ? 1 : 0) &&
-        needed <= nodes_in(loading->fleet, slot)) {
+        needed <= stated_quorum(loading->fleet, slot).nodes) {
         fleet_set_quorum(loading->fleet, slot, loading->arena, (uint32_t)needed);
     }
     return true;
@@ -89,7 +87,7 @@ static double down_with(struct spec_fleet fleet, const struct decompose_class *c
     const uint32_t slot = fleet_slot_of(&fleet, class_->group);
     struct arena arena;
     struct err ignored = {0};
-    if (needed > nodes_in(&fleet, slot)) {
+    if (needed > stated_quorum(&fleet, slot).nodes) {
         return 1;
     }
     arena_init(&arena);

@@ -6,7 +6,7 @@
 #ifndef SQUALL_SEARCH_EPISODE_SCENARIO_H
 #define SQUALL_SEARCH_EPISODE_SCENARIO_H
 
-#include "analysis/fleet/episode.h"
+#include "analysis/fleet/episode_judge.h"
 #include "sim/search/trials.h"
 
 struct episode_scenario {

@@ -91,4 +91,21 @@
 /* From this delay under a lock on, a process has needed more than one CPU for a lasting time. */
 #define VERDICT_SATURATED_LOCK_NS (100 * NS_PER_MS)
 
+/* ---------------------------------------------------------------------- availability estimates */
+
+/* This many episodes of a class test a quorum or a role, because one can meet an election. */
+#define VERDICT_EPISODE_PROBES 2
+/* Up to this many machines, programs have episodes for each number of running ones, however rare.
+ * It is the largest size in an imported curve. */
+#define VERDICT_SMALL_FLEET 5
+/* A success rate this low violates `availability.up` without a test of significance, which the few
+ * requests of a light load could not pass. */
+#define VERDICT_DOWN_PERCENT 50
+/* An episode starts later unless this last part of `episodes.settle` meets `availability.up`. The
+ * rest is for the failover of the nodes that are already down. */
+#define VERDICT_CALM_THIRDS 2
+/* A validation agrees with an estimate that is within one part in this many. That is the rounding
+ * error of the answer's two digits, and a system without randomness has narrower intervals. */
+#define VERDICT_VALIDATION_RESOLUTION 200
+
 #endif

@@ -4,6 +4,7 @@
  * the number of episodes for each class. All of that depends on the cell alone. Its probes are
  * episodes of seed 1, which most campaigns need anyway. A probe that is still missing is assumed to
  * confirm the expectation, so that the next ones need not wait. */
+#include "sim/spec/verdict.h"
 #include "sim/worker/episodes.h"
 
 #include "sim/base/order.h"
@@ -26,7 +27,7 @@ static bool is_served_by(struct episodes *episodes, struct fleet_quorum quorum, 
     const struct decompose_class class_ = {DECOMPOSE_QUORUM_LOST, nodes + 1, nodes,
                                            .group = quorum.group};
     bool is_served = false;
-    for (uint32_t number = 0; number < EPISODE_PROBES && !is_served; number++) {
+    for (uint32_t number = 0; number < VERDICT_EPISODE_PROBES && !is_served; number++) {
         const struct run_result *record = probe(episodes, &class_, number);
         is_served = record != NULL && episode_fact(record, EPISODE_IS_SERVED);
     }
@@ -97,7 +98,7 @@ static bool finds_node(struct episodes *episodes, enum decompose_kind kind)
         index++;
     }
     bool is_found = index == episodes->fleet.class_count;
-    for (uint32_t number = 0; number < EPISODE_PROBES && !is_found; number++) {
+    for (uint32_t number = 0; number < VERDICT_EPISODE_PROBES && !is_found; number++) {
         const struct run_result *record = probe(episodes, &episodes->fleet.classes[index], number);
         is_found = record == NULL || episodes_row(record)->has_struck;
     }
@@ -143,14 +144,14 @@ static uint32_t least_episodes(const struct episodes *episodes, uint32_t index)
     const struct spec_episodes *asked = &episodes->spec.fleet.episodes;
     const struct decompose_class *class_ = &episodes->fleet.classes[index];
     const bool is_small =
-        episodes->fleet.machines <= EPISODE_SMALL_FLEET && class_->group == 0 &&
+        episodes->fleet.machines <= VERDICT_SMALL_FLEET && class_->group == 0 &&
         (class_->before + 1 == class_->after || class_->after + 1 == class_->before);
     if (asked->validate_ns > 0) {
-        return asked->pilot > 0 ? asked->pilot : EPISODE_PROBES;
+        return asked->pilot > 0 ? asked->pilot : VERDICT_EPISODE_PROBES;
     }
     return decompose_matters(&episodes->fleet, index) ||
                    (is_small && episodes_are_stored(&episodes->spec))
-               ? EPISODE_PROBES
+               ? VERDICT_EPISODE_PROBES
                : 0;
 }
 

@@ -8,7 +8,7 @@
 #ifndef SQUALL_WORKER_EPISODE_RUN_H
 #define SQUALL_WORKER_EPISODE_RUN_H
 
-#include "analysis/fleet/episode.h"
+#include "analysis/fleet/episode_judge.h"
 #include "sim/worker/runner.h"
 
 /* Runs a derived spec with the runner, by the caller's own means. */

@@ -4,6 +4,7 @@
 #include "sim/worker/episodes.h"
 
 #include "analysis/check/signature.h"
+#include "analysis/fleet/episode_validation.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/order.h"

@@ -3,7 +3,7 @@
  * The verdict of a validation, on sums that are made up: three machines whose fail-overs take 2 s
  * or 3 s, and clients who see so much more or less than the sum of the episodes says. */
 #include "analysis/fleet/decompose_store.h"
-#include "analysis/fleet/episode.h"
+#include "analysis/fleet/episode_validation.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "tests/unit/harness.h"
@@ -118,6 +118,17 @@ TEST(decompose_store, no_more_is_allowed_than_chance_and_coincidence)
     CHECK(!judge(fixture, value, value - 1.02 * most, 3000).agrees);
     /* A fail-over that takes half as long again is far outside. */
     CHECK(1.25 / 3600 * fixture->fast.classes[0].rate > most);
+    free(fixture);
+}
+
+TEST(decompose_store, a_difference_below_the_resolution_agrees_despite_narrow_intervals)
+{
+    struct verdict_fixture *fixture = open_fixture();
+    const double value = fixture->said.down = .5;
+    CHECK(judge(fixture, value, 1.004 * value, 3000).agrees);
+    CHECK(judge(fixture, value, .996 * value, 3000).agrees);
+    CHECK(!judge(fixture, value, 1.006 * value, 3000).agrees);
+    CHECK(!judge(fixture, value, .994 * value, 3000).agrees);
     free(fixture);
 }
 

@@ -2,7 +2,8 @@
  *
  * Episodes: what is derived from a scenario and a class of transitions, and what comes out of them
  * with a SQLite that dies and, where it is there, with libraft. */
-#include "analysis/fleet/episode.h"
+#include "analysis/fleet/episode_judge.h"
+#include "analysis/fleet/episode_validation.h"
 #include "analysis/run/judge.h"
 #include "sim/base/units.h"
 #include "sim/run.h"
@@ -295,6 +296,29 @@ TEST(episode, faults_that_come_and_go_are_no_part_of_it)
 }
 
 /* -------------------------------------------------------------------------------------- running */
+
+TEST(episode, few_requests_show_an_outage_only_if_half_of_them_fail)
+{
+    const struct run_spec spec = {.availability.success_min = RNG_ALWAYS / 100 * 99};
+    CHECK_EQUAL(episode_service_of(&spec, (struct client_span){.asked = 4, .ok = 2}), EPISODE_DOWN);
+    CHECK_EQUAL(episode_service_of(&spec, (struct client_span){.asked = 5, .ok = 3}),
+                EPISODE_UNCLEAR);
+}
+
+TEST(episode, an_earlier_failover_may_take_a_third_of_the_settling_time)
+{
+    const struct run_spec spec = {.availability.success_min = RNG_ALWAYS,
+                                  .fleet.episodes.settle_ns = 9 * NS_PER_S};
+    const struct episode episode = {.at_ns = 9 * NS_PER_S, .down = 1};
+    struct client_view view;
+    client_view_init(&view);
+    struct client_moment *failure = vec_push(&view.moments);
+    failure->intended_ns = 3 * NS_PER_S - 1;
+    CHECK(episode_was_calm(&spec, &episode, &view));
+    failure->intended_ns++;
+    CHECK(!episode_was_calm(&spec, &episode, &view));
+    client_view_release(&view);
+}
 
 TEST(episode, the_same_one_has_the_same_digest_and_outage)
 {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/worker/story/episode_story.h"
 
+#include "analysis/fleet/episode_judge.h"
 #include "sim/worker/story/request_story.h"
 
 void episode_story_make(const struct failure_trace *run, const struct episode *episode,
