@@ -6,6 +6,7 @@
 #include "sim/base/base.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
+#include "sim/spec/lookup.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -33,10 +34,7 @@ static bool has_duplicates(const struct run_spec *spec)
     for (uint32_t i = 0; i < spec->link_rule_count; i++) {
         has = has || spec->link_rules[i].link.duplicate > 0;
     }
-    for (uint32_t i = 0; i < spec->fault_count; i++) {
-        has = has || spec->faults[i].action == SPEC_ACTION_DUPLICATE;
-    }
-    return has;
+    return has || spec_has_action(spec, SPEC_ACTION_DUPLICATE);
 }
 
 void coordination_release(struct check *check)

@@ -3,10 +3,11 @@
 
 #include "sim/core/world.h"
 #include "sim/fault/fault.h"
-#include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
+#include "sim/host/program/lifecycle.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/lookup.h"
 #include "sim/spec/readiness.h"
 
 /* Has the scenario itself injected faults on nodes, and were they all meant to end? */
@@ -28,14 +29,9 @@ static bool are_node_faults_temporary(const struct world *world)
 /* A run continues until such a node is ready, or has run its command checks. */
 static bool is_awaited(const struct node *node)
 {
-    const struct run_spec *spec = node->world->spec;
-    bool has_command = false;
-    for (uint32_t i = 0; i < spec->check_count; i++) {
-        has_command = has_command || spec->checks[i].command != NULL;
-    }
     const struct spec_program *program = spec_program_of(node->group);
     /* The image is known to have a health check only if the scenario relies on it. */
-    return has_command || spec_is_job(program) ||
+    return spec_has_command_check(node->world->spec) || spec_is_job(program) ||
            spec_readiness_of(program, SPEC_START_RESTART, program->healthcheck.is_declared, false)
                .is_awaited;
 }

@@ -2,6 +2,7 @@
 #include "sim/import/script.h"
 
 #include "sim/import/token.h"
+#include "sim/input/convert.h"
 
 #include <string.h>
 
@@ -298,19 +299,6 @@ static const struct yaml_node *literal(const struct script *script, const struct
     return node;
 }
 
-static const struct yaml_node *with_item(struct arena *arena, const struct yaml_node *list,
-                                         const struct yaml_node *item)
-{
-    const uint32_t count = list == NULL ? 0 : list->count;
-    const struct yaml_node **items =
-        arena_alloc_array(arena, count + 1, sizeof(struct yaml_node *));
-    for (uint32_t i = 0; i < count; i++) {
-        items[i] = list->items[i];
-    }
-    items[count] = item;
-    return yaml_sequence_new(arena, items[0]->place, items, count + 1);
-}
-
 static const struct yaml_node *value_of(struct script *script, struct range range, uint32_t depth);
 
 static const struct yaml_node *with_member(struct script *script, const struct yaml_node *object,
@@ -352,7 +340,7 @@ static const struct yaml_node *collection_of(struct script *script, const struct
         if (part.end > at && node->kind == YAML_MAPPING) {
             node = with_member(script, node, part, depth + 1);
         } else if (part.end > at) {
-            node = with_item(script->arena, node, value_of(script, part, depth + 1));
+            node = convert_append(script->arena, node, value_of(script, part, depth + 1));
         }
         at = part.end;
     }
@@ -406,7 +394,7 @@ static const struct yaml_node *value_of(struct script *script, struct range rang
 static const struct yaml_node *with_entry(struct script *script, const struct yaml_node *mapping,
                                           const char *key, const struct yaml_node *item)
 {
-    const struct yaml_node *list = with_item(script->arena, yaml_find(mapping, key), item);
+    const struct yaml_node *list = convert_append(script->arena, yaml_find(mapping, key), item);
     script->steps += list->count;
     return yaml_with(script->arena, mapping, yaml_scalar_new(script->arena, item->place, key),
                      list);

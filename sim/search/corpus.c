@@ -360,14 +360,11 @@ bool corpus_is_about(const struct corpus_seed *seed, const char *file)
 
 static bool has_check(const struct run_spec *spec, const char *name)
 {
-    bool is_missing = false;
+    bool is_built_in = false;
     for (uint32_t i = 0; checks_names[i] != NULL; i++) {
-        is_missing = is_missing || strcmp(checks_names[i], name) == 0;
+        is_built_in = is_built_in || strcmp(checks_names[i], name) == 0;
     }
-    for (uint32_t i = 0; is_missing && i < spec->check_count; i++) {
-        is_missing = strcmp(spec->checks[i].name, name) != 0;
-    }
-    return !is_missing;
+    return !is_built_in || spec_has_check(spec, name);
 }
 
 enum corpus_lack corpus_find(const struct plan *plan, const struct corpus_seed *seed,

@@ -3,10 +3,11 @@
  * The run of the episode shows which nodes had a role, so the faults can name them. */
 #include "sim/search/episode_scenario.h"
 
-#include "sim/spec/judging.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/search/tree_edit.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/lookup.h"
 #include "sim/worker/crash/crash.h"
 #include "sim/worker/runner.h"
 
@@ -48,15 +49,6 @@ static const struct yaml_node *planned_item(const struct run_spec *derived,
     return tree_edit_with(arena, item, "at", duration_text(arena, fault->start_ns));
 }
 
-static bool has_fault(const struct run_spec *spec, const char *name)
-{
-    uint32_t i = 0;
-    while (name != NULL && i < spec->fault_count && strcmp(spec->faults[i].name, name) != 0) {
-        i++;
-    }
-    return name != NULL && i < spec->fault_count;
-}
-
 static const struct yaml_node *list_faults(const struct yaml_node *tree,
                                            const struct run_spec *derived,
                                            const struct run_result *result, struct arena *arena)
@@ -67,7 +59,7 @@ static const struct yaml_node *list_faults(const struct yaml_node *tree,
         arena, own_count + result->faults.count + 1, sizeof(const struct yaml_node *));
     uint32_t count = 0;
     for (uint32_t i = 0; i < own_count; i++) {
-        if (has_fault(derived, tree_edit_text(own->items[i], "name"))) {
+        if (spec_find_fault(derived, tree_edit_text(own->items[i], "name")) != NULL) {
             items[count++] = own->items[i];
         }
     }

@@ -15,11 +15,12 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/fault/fault.h"
-#include "sim/host/program/assertions.h"
 #include "sim/host/node.h"
+#include "sim/host/program/assertions.h"
 #include "sim/host/program/program_load.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/lookup.h"
 #include "sim/spec/program.h"
 #include "sim/worker/computation_export.h"
 #include "sim/worker/limit_note.h"
@@ -153,10 +154,8 @@ static bool is_well(const struct run_spec *spec, const struct judge *judge)
 static bool has_diverged(struct world *world)
 {
     const struct run_spec *spec = world->spec;
-    bool differs = world->limit_ns != spec->limit_ns || world->load_count == 0;
-    for (uint32_t i = 0; i < spec->check_count; i++) {
-        differs = differs || spec->checks[i].command != NULL;
-    }
+    bool differs =
+        world->limit_ns != spec->limit_ns || world->load_count == 0 || spec_has_command_check(spec);
     for (uint32_t i = 0; i < world->node_count; i++) {
         struct sq_env *env = &world->nodes[i].env;
         differs = differs || (spec_runs_programs(world->nodes[i].group) &&

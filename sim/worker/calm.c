@@ -3,6 +3,7 @@
 
 #include "sim/base/order.h"
 #include "sim/spec/cluster.h"
+#include "sim/spec/lookup.h"
 #include "sim/spec/program.h"
 #include "sim/spec/verdict.h"
 
@@ -73,18 +74,6 @@ static bool is_elsewhere(const struct spec_fault *fault, const struct node_set *
     return is_local && !node_set_meets(&fault->selector.nodes, reach);
 }
 
-/* NULL: a load spike. */
-static const struct spec_fault *fault_of(const struct calm *calm,
-                                         const struct result_fault *injection)
-{
-    for (uint32_t i = 0; i < calm->spec->fault_count; i++) {
-        if (strcmp(calm->spec->faults[i].name, injection->name) == 0) {
-            return &calm->spec->faults[i];
-        }
-    }
-    return NULL;
-}
-
 /* Virtual time stops at the last event, so a fault may end before the time limit. */
 static int64_t end_of(const struct calm *calm, const struct result_fault *injection)
 {
@@ -94,7 +83,7 @@ static int64_t end_of(const struct calm *calm, const struct result_fault *inject
 static bool is_blocking(const struct calm *calm, const struct result_fault *injection,
                         int64_t success_ns)
 {
-    const struct spec_fault *fault = fault_of(calm, injection);
+    const struct spec_fault *fault = spec_find_fault(calm->spec, injection->name);
     const bool was_served = success_ns - injection->start_ns >= VERDICT_RELAPSE_NS;
     return fault == NULL ||
            (can_block(fault, calm->timeout_ns) && !is_elsewhere(fault, &calm->reach) &&
@@ -143,7 +132,7 @@ struct calm_faults calm_faults_of(const struct calm *calm)
     struct calm_faults faults = {.start_ns = INT64_MAX};
     for (uint32_t i = 0; i < list->count; i++) {
         const struct result_fault *injection = vec_at(list, i);
-        const struct spec_fault *fault = fault_of(calm, injection);
+        const struct spec_fault *fault = spec_find_fault(calm->spec, injection->name);
         if (fault != NULL && (is_background(calm, fault) || is_elsewhere(fault, &calm->reach))) {
             continue;
         }

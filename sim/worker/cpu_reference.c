@@ -63,13 +63,6 @@ static int64_t identify_machine(void)
     return is_found ? (int64_t)(hash_text(line) & UINT32_MAX) : 0;
 }
 
-static int compare_times(const void *left, const void *right)
-{
-    const int64_t a = *(const int64_t *)left;
-    const int64_t b = *(const int64_t *)right;
-    return (a > b) - (a < b);
-}
-
 struct cpu_reference cpu_reference_measure(uint32_t repetitions)
 {
     int64_t times_ns[CPU_REFERENCE_REPETITIONS_MAX];
@@ -77,7 +70,7 @@ struct cpu_reference cpu_reference_measure(uint32_t repetitions)
     for (uint32_t i = 0; i < repetitions; i++) {
         times_ns[i] = time_once_ns();
     }
-    sort_stable(times_ns, repetitions, sizeof(*times_ns), compare_times);
+    sort_stable(times_ns, repetitions, sizeof(*times_ns), compare_i64);
     const int64_t low_ns = times_ns[repetitions / 4];
     const int64_t high_ns = times_ns[repetitions * 3 / 4];
     return (struct cpu_reference){.median_ns = times_ns[repetitions / 2],

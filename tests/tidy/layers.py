@@ -21,6 +21,7 @@ LAYERS = {
              'sim/spec/http.h', 'sim/spec/http_aws.h', 'sim/spec/request_flow.h', 'sim/spec/operation_kind.h',
              'sim/spec/status.h', 'sim/spec/verdict.h',
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
+             'sim/spec/lookup.h',
              'sim/spec/cluster.h', 'sim/spec/node_names.h', 'sim/spec/lifecycle.h', 'sim/spec/traffic.h',
              'sim/spec/readiness.h', 'sim/spec/part.h', 'sim/spec/computation.h', 'sim/spec/outage.h',
              'sim/spec/cpu_quota.h', 'sim/spec/pod.h', 'sim/spec/controller.h', 'sim/spec/program_pod.h',
