@@ -48,23 +48,31 @@ static void report_discarded(struct judging *judging, const struct outcome_decom
                                    !could_cross(judging, part, precision_discarded(report), true)});
 }
 
-/* group, seconds per year, seed. An overload matters if it could double the estimate. */
-static void take_overload(struct judging *judging, uint32_t cell, const struct results_row *row)
+/* An overload matters if it could double the estimate. */
+static void report_overload(struct judging *judging, const struct outcome_decomposition *part)
 {
-    const struct outcome_decomposition *part = judging->context;
-    const double more = row->values[1].real / downtime_s_per_year(1);
-    struct arena *arena = &judging->outcome->arena;
-    if (more > part->report->estimate.unavailability || could_cross(judging, part, more, false)) {
-        const char *text = arena_printf(
-            arena,
-            "the CPU time of the group '%s' would overload its running nodes for about %s per year",
-            row->values[0].text, downtime_words(arena, row->values[1].real));
-        judging_interference(judging, cell,
-                             &(struct interference){.kind = INTERFERENCE_IGNORED_CPU,
-                                                    .subject = row->values[0].text,
-                                                    .text = text,
-                                                    .seed = row->values[2].text,
-                                                    .doubted = ""});
+    struct judging_rows row = judging_select(
+        judging, part->cell,
+        "SELECT c.group_name, avg(c.value), min(r.seed) FROM run r CROSS JOIN computation c "
+        "USING(run_id) WHERE r.cell_id=?1 AND c.value>0 AND c.figure='" EPISODE_FIGURE_OVERLOAD
+        "' GROUP BY 1");
+    while (judging_next(&row)) {
+        const double more = row.values[1].real / downtime_s_per_year(1);
+        struct arena *arena = &judging->outcome->arena;
+        if (more > part->report->estimate.unavailability ||
+            could_cross(judging, part, more, false)) {
+            const char *text =
+                arena_printf(arena,
+                             "the CPU time of the group '%s' would overload its running nodes for "
+                             "about %s per year",
+                             row.values[0].text, downtime_words(arena, row.values[1].real));
+            judging_interference(judging, row.cell,
+                                 &(struct interference){.kind = INTERFERENCE_IGNORED_CPU,
+                                                        .subject = row.values[0].text,
+                                                        .text = text,
+                                                        .seed = row.values[2].text,
+                                                        .doubted = ""});
+        }
     }
 }
 
@@ -89,14 +97,7 @@ void judge_downtime_interference(struct judging *judging)
     for (uint32_t i = 0; i < judging->decompositions.count; i++) {
         struct outcome_decomposition *part = vec_at(&judging->decompositions, i);
         report_discarded(judging, part);
-        judging->context = part;
-        judging_ask_cell(
-            judging,
-            "SELECT c.group_name, avg(c.value), min(r.seed) FROM run r CROSS JOIN computation c "
-            "USING(run_id) WHERE r.cell_id=?1 AND c.value>0 AND c.figure='" EPISODE_FIGURE_OVERLOAD
-            "' GROUP BY 1",
-            part->cell, take_overload);
-        judging->context = NULL;
+        report_overload(judging, part);
     }
     for (uint32_t cell = 0; cell < judging->asked->cell_count; cell++) {
         const struct spec_fleet *fleet = &judging->asked->cells[cell].spec->fleet;

@@ -19,15 +19,6 @@
 #define OF_CELL                                                                                    \
     " FROM run r CROSS JOIN computation c USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER)"
 
-static bool take_speed(void *context, const struct results_row *row)
-{
-    const struct results_value *values = row->values;
-    *(struct host_speed *)context =
-        (struct host_speed){values[0].integer, values[1].integer, values[2].real,
-                            values[3].real,    values[4].real,    values[5].real};
-    return false;
-}
-
 bool host_speed_load(struct results *results, int64_t cell_id, struct host_speed *speed,
                      struct err *err)
 {
@@ -36,7 +27,13 @@ bool host_speed_load(struct results *results, int64_t cell_id, struct host_speed
         "avg(spread)/1000 FROM (SELECT " FIGURE(COMPUTATION_MACHINE) " machine, " //
         FIGURE(COMPUTATION_REFERENCE) " ns, " FIGURE(COMPUTATION_SPREAD) " spread" OF_CELL ")";
     *speed = (struct host_speed){0};
-    return results_query_id(results, sql, cell_id, take_speed, speed, err);
+    struct results_cursor row = results_select(results, sql, cell_id, NULL, err);
+    while (results_next(&row)) {
+        const struct results_value *values = row.values;
+        *speed = (struct host_speed){values[0].integer, values[1].integer, values[2].real,
+                                     values[3].real,    values[4].real,    values[5].real};
+    }
+    return row.is_fine;
 }
 
 static struct host_speed speed_of(struct judging *judging, uint32_t cell)
@@ -61,30 +58,25 @@ static const struct table_column columns[] = {
     {COLUMN_RATIO, "reference_ms_max", "slowest", "slowest (ms)", 2},
 };
 
-/* group, CPU time */
-static void take_group(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    const struct host_speed *speed = judging->context;
-    const union table_value values[] = {
-        {.text = judging_text(judging, row->values[0].text)},
-        {.number = row->values[1].real / NS_PER_S},
-        {.number = speed->mean_ns / NS_PER_MS},
-        {.number = speed->min_ns / NS_PER_MS},
-        {.number = speed->max_ns / NS_PER_MS},
-    };
-    outcome_table_add(judging->table, &judging->outcome->arena, cell, values, ARRAY_COUNT(values));
-}
-
 static void load_groups(struct judging *judging, uint32_t cell)
 {
     struct host_speed speed = speed_of(judging, cell);
     if (speed.machines > 0) {
-        judging->context = &speed;
-        judging_ask_cell(judging,
-                         "SELECT c.group_name, avg(c.value)" OF_CELL
-                         " AND c.figure='" COMPUTATION_CHARGED "' GROUP BY 1 ORDER BY 1",
-                         cell, take_group);
-        judging->context = NULL;
+        struct judging_rows row =
+            judging_select(judging, cell,
+                           "SELECT c.group_name, avg(c.value)" OF_CELL
+                           " AND c.figure='" COMPUTATION_CHARGED "' GROUP BY 1 ORDER BY 1");
+        while (judging_next(&row)) {
+            const union table_value values[] = {
+                {.text = judging_text(judging, row.values[0].text)},
+                {.number = row.values[1].real / NS_PER_S},
+                {.number = speed.mean_ns / NS_PER_MS},
+                {.number = speed.min_ns / NS_PER_MS},
+                {.number = speed.max_ns / NS_PER_MS},
+            };
+            outcome_table_add(judging->table, &judging->outcome->arena, row.cell, values,
+                              ARRAY_COUNT(values));
+        }
     }
 }
 

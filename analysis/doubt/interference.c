@@ -141,10 +141,10 @@ void judging_interference(struct judging *judging, uint32_t cell,
                            });
 }
 
-static bool is_accepted(const struct judging *judging, const struct judging_doubt *doubt)
+bool judging_accepts(const struct judging *judging, uint32_t cell, enum interference_kind kind,
+                     const char *subject)
 {
-    return spec_accepts(judging->asked->cells[doubt->cell].spec,
-                        interference_row_of(doubt->found.kind)->word, doubt->found.subject);
+    return spec_accepts(judging->asked->cells[cell].spec, interference_row_of(kind)->word, subject);
 }
 
 bool judging_is_doubted(struct judging *judging, uint32_t cell, enum interference_kind kind)
@@ -152,7 +152,8 @@ bool judging_is_doubted(struct judging *judging, uint32_t cell, enum interferenc
     for (uint32_t i = 0; i < judging->doubts.count; i++) {
         const struct judging_doubt *doubt = vec_at(&judging->doubts, i);
         if (doubt->cell == cell && (kind == INTERFERENCE_KIND_COUNT || kind == doubt->found.kind) &&
-            !is_accepted(judging, doubt) && doubted_verdict(judging, cell, &doubt->found) != NULL &&
+            !judging_accepts(judging, doubt->cell, doubt->found.kind, doubt->found.subject) &&
+            doubted_verdict(judging, cell, &doubt->found) != NULL &&
             !judging_has_effect(judging, interference_row_of(doubt->found.kind)->word,
                                 entry_of(judging, &doubt->found))) {
             return true;
@@ -207,7 +208,7 @@ static void decide(struct judging *judging, const struct judging_doubt *doubt)
     if (doubt->is_adopted && claim->status != EXIT_UNKNOWN) {
         return; /* it has failed, or the part of another cell has accepted it */
     }
-    if (is_accepted(judging, doubt)) {
+    if (judging_accepts(judging, doubt->cell, doubt->found.kind, doubt->found.subject)) {
         claim->status = EXIT_HELD;
         claim->is_expected = claim->kind != OUTCOME_CHECK; /* that would mean a violation */
         claim->is_open = true;

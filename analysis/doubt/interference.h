@@ -33,6 +33,8 @@ struct judging_doubt {
  * copied. */
 void judging_interference(struct judging *judging, uint32_t cell,
                           const struct interference *interference);
+bool judging_accepts(const struct judging *judging, uint32_t cell, enum interference_kind kind,
+                     const char *subject);
 /* Will a doubt that was reported so far make the cell unknown? INTERFERENCE_KIND_COUNT: any kind.
  */
 bool judging_is_doubted(struct judging *judging, uint32_t cell, enum interference_kind kind);
@@ -52,15 +54,17 @@ bool interference_is_reachable(const struct run_spec *spec, const struct spec_gr
 #define INTERFERENCE_SQL_IS_IN_HOP                                                                 \
     "EXISTS (SELECT 1 FROM hop h WHERE h.run_id=c.run_id AND c.group_name IN (h.caller, "          \
     "h.callee))"
+/* timing_claims.c: applies the next four functions to the cells without a safety violation. */
+void judge_timing(struct judging *judging);
 /* interference_speed.c: withdraws the verdicts that depend on the CPU's speed. It needs the claims
  * of checks, thresholds, expectations and findings. */
-void judge_speed(struct judging *judging);
+void judge_speed(struct judging *judging, uint32_t cell);
 /* interference_preempted.c: the same for the verdicts that change if threads are preempted. */
-void judge_preemption(struct judging *judging);
+void judge_preemption(struct judging *judging, uint32_t cell);
 /* interference_late.c: the same for the verdicts that a late interrupt could have changed. */
-void judge_late_interrupts(struct judging *judging);
+void judge_late_interrupts(struct judging *judging, uint32_t cell);
 /* interference_cpus.c: the same for failures that more CPUs could have prevented. */
-void judge_unknown_cpus(struct judging *judging);
+void judge_unknown_cpus(struct judging *judging, uint32_t cell);
 /* host_speed.c: adds the warnings and the observation on the hosts of measured runs. */
 void judge_host_speed(struct judging *judging);
 /* Names the recovery test if the cell has a wanted verdict `stable`; else NULL. */

@@ -13,6 +13,7 @@
 #include "sim/spec/computation.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/outage_test.h"
+#include "sim/spec/part.h"
 #include "sim/spec/verdict.h"
 
 #include <inttypes.h>
@@ -174,14 +175,13 @@ bool interference_is_reachable(const struct run_spec *spec, const struct spec_gr
 
 /* run, seed, offered, ok, attempts, measured_ns, recovery_ns, median latency, group, figure, level,
  * value, whether the group is in a hop */
-static void take_figure(struct judging *judging, uint32_t cell, const struct results_row *row)
+static void take_figure(struct judging *judging, struct harm *harm, const struct judging_rows *row)
 {
     const struct results_value *values = row->values;
-    const struct run_spec *spec = judging->asked->cells[cell].spec;
-    struct harm *harm = judging->context;
+    const struct run_spec *spec = judging->asked->cells[row->cell].spec;
     const struct spec_group *group = spec_find_part(spec, values[8].text);
     const bool is_accepted =
-        spec_accepts(spec, interference_row_of(INTERFERENCE_IGNORED_CPU)->word, values[8].text);
+        judging_accepts(judging, row->cell, INTERFERENCE_IGNORED_CPU, values[8].text);
     const double value = (double)values[11].integer;
     const uint64_t level = (uint64_t)values[10].integer;
     enum computation_figure figure = 0;
@@ -235,16 +235,17 @@ static void load_harm(struct judging *judging, uint32_t cell, struct harm *harm)
 {
     const struct run_spec *spec = judging->asked->cells[cell].spec;
     read_loads(spec, harm);
-    judging->context = harm;
-    judging_ask_cell(judging,
-                     "SELECT r.run_id, r.seed, r.offered, r.ok, r.attempts, r.measured_ns, "
-                     "r.recovery_ns, (SELECT CAST(total(value) AS INTEGER) FROM metric m WHERE "
-                     "m.run_id=r.run_id AND m.name='latency_p50_ns'), c.group_name, c.figure, "
-                     "c.level, c.value, " INTERFERENCE_SQL_IS_IN_HOP
-                     " FROM run r CROSS JOIN computation c USING(run_id) WHERE "
-                     "r.cell_id=?1 ORDER BY r.seed",
-                     cell, take_figure);
-    judging->context = NULL;
+    struct judging_rows row =
+        judging_select(judging, cell,
+                       "SELECT r.run_id, r.seed, r.offered, r.ok, r.attempts, r.measured_ns, "
+                       "r.recovery_ns, (SELECT CAST(total(value) AS INTEGER) FROM metric m WHERE "
+                       "m.run_id=r.run_id AND m.name='latency_p50_ns'), c.group_name, c.figure, "
+                       "c.level, c.value, " INTERFERENCE_SQL_IS_IN_HOP
+                       " FROM run r CROSS JOIN computation c USING(run_id) WHERE "
+                       "r.cell_id=?1 ORDER BY r.seed");
+    while (judging_next(&row)) {
+        take_figure(judging, harm, &row);
+    }
     if (harm->run.id != 0) {
         end_run(spec, harm);
     }
@@ -376,30 +377,6 @@ static bool claim_harm(struct judging *judging, uint32_t cell, bool has_accepted
     return true;
 }
 
-/* group, the largest figure, its seed. The context tells whether there is a claim. */
-static void take_probe(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    const char *group = row->values[0].text;
-    if (spec_accepts(judging->asked->cells[cell].spec,
-                     interference_row_of(INTERFERENCE_IGNORED_CPU)->word, group)) {
-        return;
-    }
-    *(bool *)judging->context = true;
-    const char *text = arena_printf(&judging->outcome->arena,
-                                    "the CPU limit of the group '%s' would delay it by %.1f times "
-                                    "what a probe or health check allows",
-                                    group, (double)row->values[1].integer / COMPUTATION_FULL);
-    judging_interference(
-        judging, cell,
-        &(struct interference){.kind = INTERFERENCE_IGNORED_CPU,
-                               .subject = group,
-                               .text = text,
-                               .seed = row->values[2].text,
-                               .doubted = "",
-                               .remedy = "raise the limit, give the probe more time, or set "
-                                         "'system.cpuTime: measured' to test the throttling"});
-}
-
 /* A failed probe can change any verdict. Closed loads would slow down instead of building a queue,
  * so with them only starts count. False: there is no claim. */
 static bool claim_probes(struct judging *judging, uint32_t cell)
@@ -407,18 +384,34 @@ static bool claim_probes(struct judging *judging, uint32_t cell)
     struct harm loads = {.users = 0};
     bool has_claim = false;
     read_loads(judging->asked->cells[cell].spec, &loads);
-    judging->context = &has_claim;
-    judging_ask_cell(
-        judging,
-        arena_printf(&judging->outcome->arena,
-                     "SELECT c.group_name, max(c.value), r.seed FROM run r CROSS JOIN computation "
-                     "c USING(run_id) WHERE r.cell_id=?1 AND c.figure IN ('%s', '%s') AND "
-                     "c.value>%d GROUP BY 1 ORDER BY 1",
-                     computation_figure_name(COMPUTATION_FIRST_PROBE),
-                     isfinite(loads.users) ? "" : computation_figure_name(COMPUTATION_PROBE),
-                     COMPUTATION_FULL),
-        cell, take_probe);
-    judging->context = NULL;
+    struct judging_rows row = judging_select(
+        judging, cell,
+        "SELECT c.group_name, max(c.value), r.seed FROM run r CROSS JOIN computation "
+        "c USING(run_id) WHERE r.cell_id=?1 AND c.figure IN ('%s', '%s') AND "
+        "c.value>%d GROUP BY 1 ORDER BY 1",
+        computation_figure_name(COMPUTATION_FIRST_PROBE),
+        isfinite(loads.users) ? "" : computation_figure_name(COMPUTATION_PROBE), COMPUTATION_FULL);
+    while (judging_next(&row)) {
+        const char *group = row.values[0].text;
+        if (judging_accepts(judging, row.cell, INTERFERENCE_IGNORED_CPU, group)) {
+            continue;
+        }
+        has_claim = true;
+        const char *text =
+            arena_printf(&judging->outcome->arena,
+                         "the CPU limit of the group '%s' would delay it by %.1f times "
+                         "what a probe or health check allows",
+                         group, (double)row.values[1].integer / COMPUTATION_FULL);
+        judging_interference(
+            judging, row.cell,
+            &(struct interference){.kind = INTERFERENCE_IGNORED_CPU,
+                                   .subject = group,
+                                   .text = text,
+                                   .seed = row.values[2].text,
+                                   .doubted = "",
+                                   .remedy = "raise the limit, give the probe more time, or set "
+                                             "'system.cpuTime: measured' to test the throttling"});
+    }
     return has_claim;
 }
 
@@ -453,12 +446,12 @@ const char *interference_doubted_by_loss(struct judging *judging, uint32_t cell,
 }
 
 /* cell, group, the longest delay, its seed, its mean delay, whether the group is in a hop, and the
- * requests that may have failed in all runs. The context is the kind of interference. */
-static void take_delay(struct judging *judging, uint32_t cell, const struct results_row *row)
+ * requests that may have failed in all runs. */
+static void take_delay(struct judging *judging, enum interference_kind kind,
+                       const struct judging_rows *row)
 {
-    const enum interference_kind kind = *(const enum interference_kind *)judging->context;
     const struct results_value *values = row->values;
-    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    const struct run_spec *spec = judging->asked->cells[row->cell].spec;
     const struct spec_group *group = spec_find_part(spec, values[1].text);
     struct harm harm = {.delay_ns = (double)values[2].integer};
     if (group == NULL || !interference_is_reachable(spec, group, values[5].integer != 0)) {
@@ -466,7 +459,7 @@ static void take_delay(struct judging *judging, uint32_t cell, const struct resu
     }
     read_loads(spec, &harm);
     add_delay_harm(&harm, values[4].real);
-    const char *doubted = doubted_by(judging, cell, &harm);
+    const char *doubted = doubted_by(judging, row->cell, &harm);
     const char *text = arena_printf(
         &judging->outcome->arena, "threads in the group '%s' %s up to %.1f ms", group->name,
         kind == INTERFERENCE_IGNORED_LOCKS ? "computed in parallel, and a lock would delay them by"
@@ -474,14 +467,14 @@ static void take_delay(struct judging *judging, uint32_t cell, const struct resu
         harm.delay_ns / NS_PER_MS);
     const int64_t requests = (int64_t)ceil(values[6].real);
     if (doubted == NULL && requests > 0) {
-        doubted = interference_doubted_by_loss(judging, cell, requests);
+        doubted = interference_doubted_by_loss(judging, row->cell, requests);
         text = arena_printf(&judging->outcome->arena,
                             "up to %" PRId64 " requests in the group '%s' could not see the state "
                             "of another thread's computation, such as a busy flag",
                             requests, group->name);
     }
     if (doubted != NULL) {
-        judging_interference(judging, cell,
+        judging_interference(judging, row->cell,
                              &(struct interference){.kind = kind,
                                                     .subject = group->name,
                                                     .text = text,
@@ -501,69 +494,45 @@ static void judge_delays(struct judging *judging, enum interference_kind kind)
     const bool is_lock = kind == INTERFERENCE_IGNORED_LOCKS;
     const char *longest =
         computation_figure_name(is_lock ? COMPUTATION_LOCK_MAX : COMPUTATION_EARLY_MAX);
-    judging->context = &kind;
-    judging_ask(
-        judging,
-        arena_printf(
-            &judging->outcome->arena,
-            "SELECT r.cell_id, c.group_name, max(c.value*(c.figure='%s')), r.seed, (SELECT "
-            "total(m.value) FROM computation m WHERE m.run_id=c.run_id AND "
-            "m.group_name=c.group_name AND m.figure='%s') / %s, " INTERFERENCE_SQL_IS_IN_HOP
-            ", total(" SQL_SKIPPED_REQUESTS ") FROM computation c CROSS JOIN run r USING(run_id) "
-            "WHERE c.figure IN ('%s'%s) GROUP BY 1, 2 ORDER BY 1, 2",
-            longest, computation_figure_name(is_lock ? COMPUTATION_LOCK_MEAN : COMPUTATION_EARLY),
-            is_lock ? "1" : "max(r.offered, 1)", longest,
-            is_lock ? "" : ", 'early_sends', 'skipped_ns'"),
-        take_delay);
-    judging->context = NULL;
-}
-
-static bool has_timing_verdict(const struct run_spec *spec)
-{
-    bool has = spec->threshold_count > 0 || spec->metastability.is_asked;
-    for (uint32_t i = 0; i < spec->check_count; i++) {
-        has = has || spec->checks[i].word == SPEC_EVENTUALLY;
+    struct judging_rows row = judging_select(
+        judging, OUTCOME_WHOLE,
+        "SELECT r.cell_id, c.group_name, max(c.value*(c.figure='%s')), r.seed, (SELECT "
+        "total(m.value) FROM computation m WHERE m.run_id=c.run_id AND "
+        "m.group_name=c.group_name AND m.figure='%s') / %s, " INTERFERENCE_SQL_IS_IN_HOP
+        ", total(" SQL_SKIPPED_REQUESTS ") FROM computation c CROSS JOIN run r USING(run_id) "
+        "WHERE c.figure IN ('%s'%s) GROUP BY 1, 2 ORDER BY 1, 2",
+        longest, computation_figure_name(is_lock ? COMPUTATION_LOCK_MEAN : COMPUTATION_EARLY),
+        is_lock ? "1" : "max(r.offered, 1)", longest,
+        is_lock ? "" : ", 'early_sends', 'skipped_ns'");
+    while (judging_next(&row)) {
+        take_delay(judging, kind, &row);
     }
-    return has;
-}
-
-struct totals {
-    double cpu_ns;
-    double runs;
-    bool *is_measured; /* by cell */
-};
-
-/* cell, CPU time, runs */
-static void take_total(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    struct totals *totals = judging->context;
-    totals->cpu_ns += row->values[1].real;
-    totals->runs += (double)row->values[2].integer;
-    totals->is_measured[cell] = true;
 }
 
 void judge_computation(struct judging *judging)
 {
     struct arena *arena = &judging->outcome->arena;
-    const uint32_t cells = judging->asked->cell_count;
-    struct totals totals = {.is_measured = arena_alloc_array(arena, cells + 1, sizeof(bool))};
-    judging->context = &totals;
-    judging_ask(judging,
-                "SELECT r.cell_id, total(c.value), count(DISTINCT run_id) FROM computation c CROSS "
-                "JOIN run r USING(run_id) WHERE c.figure='cpu_ns' GROUP BY 1",
-                take_total);
-    judging->context = NULL;
-    for (uint32_t i = 0; i < cells; i++) {
-        if (totals.is_measured[i] && !claim_probes(judging, i) &&
-            has_timing_verdict(judging->asked->cells[i].spec) && !claim_harm(judging, i, false)) {
-            claim_harm(judging, i, true);
+    double cpu_ns = 0;
+    double runs = 0;
+    struct judging_rows row = judging_select(
+        judging, OUTCOME_WHOLE,
+        "SELECT r.cell_id, total(c.value), count(DISTINCT run_id) FROM computation c CROSS "
+        "JOIN run r USING(run_id) WHERE c.figure='cpu_ns' GROUP BY 1");
+    while (judging_next(&row)) {
+        const struct run_spec *spec = judging->asked->cells[row.cell].spec;
+        cpu_ns += row.values[1].real;
+        runs += row.values[2].real;
+        if (!claim_probes(judging, row.cell) &&
+            (spec->threshold_count > 0 || part_checks_recovery(spec)) &&
+            !claim_harm(judging, row.cell, false)) {
+            claim_harm(judging, row.cell, true);
         }
     }
     judge_delays(judging, INTERFERENCE_IGNORED_LOCKS);
     judge_delays(judging, INTERFERENCE_EARLY_RESULT);
-    if (totals.runs > 0) {
+    if (runs > 0) {
         judging_observation(judging, "cpu",
                             arena_printf(arena, "%.2f s of CPU time per run took no virtual time",
-                                         totals.cpu_ns / totals.runs / NS_PER_S));
+                                         cpu_ns / runs / NS_PER_S));
     }
 }

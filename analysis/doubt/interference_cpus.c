@@ -56,50 +56,41 @@ static void take_peak(struct judging *judging, uint32_t cell, const struct resul
     const struct spec_program *program = spec_program_of(group);
     const double peak = fmin(values[1].real * group->host.cores, 1); /* it is their mean */
     struct timing_doubt doubt = {
-        .is_reachable = interference_is_reachable(spec, group, values[3].integer != 0),
-        .is_accepted =
-            spec_accepts(spec, interference_row_of(INTERFERENCE_UNKNOWN_CPUS)->word, name)};
+        .found = {INTERFERENCE_UNKNOWN_CPUS, name, .seed = values[2].text},
+        .is_reachable = interference_is_reachable(spec, group, values[3].integer != 0)};
     if (could_use_more(program) && peak >= FEEDBACK_BUSY) {
-        doubt.text = arena_printf(arena,
-                                  "the group '%s' may use all CPUs of its machine, but squall "
-                                  "assumed one, which was %.0f%% busy at its peak",
-                                  name, 100 * peak);
+        doubt.found.text =
+            arena_printf(arena,
+                         "the group '%s' may use all CPUs of its machine, but squall "
+                         "assumed one, which was %.0f%% busy at its peak",
+                         name, 100 * peak);
     } else if (could_use_more_briefly(program)) {
         const double request_ns = values[4].real * group->host.cores * group->count;
         doubt.may_explain = misses_by_cpu_time;
         doubt.delay_ns = (int64_t)request_ns;
-        doubt.text = arena_printf(arena,
-                                  "the group '%s' computes for %.1f ms per request, and more CPUs "
-                                  "than the assumed %u could shorten that",
-                                  name, request_ns / NS_PER_MS, (unsigned)spec_cpus(program));
+        doubt.found.text =
+            arena_printf(arena,
+                         "the group '%s' computes for %.1f ms per request, and more CPUs "
+                         "than the assumed %u could shorten that",
+                         name, request_ns / NS_PER_MS, (unsigned)spec_cpus(program));
     }
-    if (doubt.text != NULL && timing_claims_doubt_failures(judging, cell, &doubt)) {
-        judging_interference(judging, cell,
-                             &(struct interference){.kind = INTERFERENCE_UNKNOWN_CPUS,
-                                                    .subject = name,
-                                                    .text = doubt.text,
-                                                    .seed = values[2].text});
+    if (doubt.found.text != NULL && timing_claims_doubt_failures(judging, cell, &doubt)) {
+        judging_interference(judging, cell, &doubt.found);
     }
 }
 
-void judge_unknown_cpus(struct judging *judging)
+void judge_unknown_cpus(struct judging *judging, uint32_t cell)
 {
-    for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
-        if (interference_has_cpu_costs(judging->asked->cells[i].spec) &&
-            timing_claims_may_be_withdrawn(judging, i)) {
-            judging_ask_cell(
-                judging,
-                arena_printf(
-                    &judging->outcome->arena,
-                    "SELECT c.group_name, 1.0*max(c.value), c.seed, " INTERFERENCE_SQL_IS_IN_HOP
-                    ", 1.0*coalesce(c.request_ns*(SELECT value FROM metric WHERE run_id=c.run_id "
-                    "AND name='" USAGE_MEAN "'||c.group_name||' CPU'), 0) FROM (SELECT r.run_id, "
-                    "r.seed, m.value, (r.sim_ns-%lld)/r.offered AS request_ns, substr(m.name, "
-                    "length('" USAGE_PEAK "')+1, length(m.name)-length('" USAGE_PEAK " CPU')) AS "
-                    "group_name FROM run r CROSS JOIN metric m USING(run_id) WHERE r.cell_id=?1 "
-                    "AND m.name GLOB '" USAGE_PEAK "* CPU') c GROUP BY 1 ORDER BY 1",
-                    (long long)judging->asked->cells[i].spec->warmup_ns),
-                i, take_peak);
-        }
-    }
+    judging_ask_cell(
+        judging,
+        arena_printf(&judging->outcome->arena,
+                     "SELECT c.group_name, 1.0*max(c.value), c.seed, " INTERFERENCE_SQL_IS_IN_HOP
+                     ", 1.0*coalesce(c.request_ns*(SELECT value FROM metric WHERE run_id=c.run_id "
+                     "AND name='" USAGE_MEAN "'||c.group_name||' CPU'), 0) FROM (SELECT r.run_id, "
+                     "r.seed, m.value, (r.sim_ns-%lld)/r.offered AS request_ns, substr(m.name, "
+                     "length('" USAGE_PEAK "')+1, length(m.name)-length('" USAGE_PEAK " CPU')) AS "
+                     "group_name FROM run r CROSS JOIN metric m USING(run_id) WHERE r.cell_id=?1 "
+                     "AND m.name GLOB '" USAGE_PEAK "* CPU') c GROUP BY 1 ORDER BY 1",
+                     (long long)judging->asked->cells[cell].spec->warmup_ns),
+        cell, take_peak);
 }

@@ -3,6 +3,7 @@
  * Finds interference in the stored runs: in their notes, their counts, and their scenario. */
 #include "analysis/doubt/interference.h"
 
+#include "analysis/measure/goodput_recovery.h"
 #include "analysis/run/usage_names.h"
 #include "sim/base/units.h"
 #include "sim/spec/cluster.h"
@@ -19,43 +20,47 @@
 /* ---------------------------------------------------------------------------- runs that were cut
  */
 
-/* A cell needs a complete run, whatever it accepts. */
-static bool accepts_limit(const struct judging *judging, uint32_t cell, const char *reason)
-{
-    return judging->outcome->cells[cell].pass > 0 && interference_reach_of(reason) >= REACH_CUT &&
-           spec_accepts(judging->asked->cells[cell].spec, reason, "");
-}
+/* In SQL: did the only undecided checks of the run `r` lack time after a random fault, while
+ * another run had the whole time? That run would fail if the system did not recover. */
+#define IS_LATE                                                                                    \
+    "(EXISTS (SELECT 1 FROM metric WHERE run_id=r.run_id AND name='" GOODPUT_RECOVERY_METRIC_LATE  \
+    "' AND value>0 AND value=(SELECT count(*) FROM doubt WHERE run_id=r.run_id)) AND r.cell_id "   \
+    "IN (SELECT cell_id FROM run o WHERE verdict='pass' AND faults>0 AND NOT EXISTS (SELECT 1 "    \
+    "FROM metric WHERE run_id=o.run_id AND name='" GOODPUT_RECOVERY_METRIC_LATE "')))"
 
-/* cell, reason, runs */
-static void take_cut(struct judging *judging, uint32_t cell, const struct results_row *row)
+/* cell, reason, IS_LATE. A cell needs a complete run, whatever it accepts. */
+static bool is_excused(const struct judging *judging, const struct judging_rows *row)
 {
-    struct cell_sums *sums = &judging->sums[cell];
-    sums->cut +=
-        interference_reach_of(row->values[1].text) >= REACH_CUT ? row->values[2].integer : 0;
-    sums->cut_accepted +=
-        accepts_limit(judging, cell, row->values[1].text) ? row->values[2].integer : 0;
-}
-
-/* cell, reason, check, runs in which it is undecided */
-static void take_cut_check(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    struct check_row *check = judging_find_row(judging, cell, row->values[2].text);
-    if (check != NULL && accepts_limit(judging, cell, row->values[1].text)) {
-        check->runs -= row->values[3].integer;
-        check->unknown -= row->values[3].integer;
-    }
+    const char *reason = row->values[1].text;
+    return row->values[2].integer != 0 ||
+           (judging->outcome->cells[row->cell].pass > 0 &&
+            interference_reach_of(reason) >= REACH_CUT &&
+            spec_accepts(judging->asked->cells[row->cell].spec, reason, ""));
 }
 
 void judge_cut_runs(struct judging *judging)
 {
-    judging_ask(judging,
-                "SELECT r.cell_id, r.reason, count(*) FROM run r WHERE r.verdict<>'pass' AND "
-                "r.verdict='unknown' GROUP BY 1, 2",
-                take_cut);
-    judging_ask(judging,
-                "SELECT r.cell_id, r.reason, d.invariant, count(*) FROM doubt d CROSS JOIN run r "
-                "USING(run_id) WHERE r.verdict='unknown' GROUP BY 1, 2, 3",
-                take_cut_check);
+    struct judging_rows row =
+        judging_select(judging, OUTCOME_WHOLE,
+                       "SELECT r.cell_id, r.reason, " IS_LATE ", count(*) FROM run r WHERE "
+                       "r.verdict<>'pass' AND r.verdict='unknown' GROUP BY 1, 2, 3");
+    while (judging_next(&row)) {
+        struct cell_sums *sums = &judging->sums[row.cell];
+        const bool is_cut = interference_reach_of(row.values[1].text) >= REACH_CUT;
+        sums->cut += is_cut || is_excused(judging, &row) ? row.values[3].integer : 0;
+        sums->cut_accepted += is_excused(judging, &row) ? row.values[3].integer : 0;
+    }
+    row = judging_select(judging, OUTCOME_WHOLE,
+                         "SELECT r.cell_id, r.reason, " IS_LATE
+                         ", d.invariant, count(*) FROM doubt d CROSS JOIN "
+                         "run r USING(run_id) WHERE r.verdict='unknown' GROUP BY 1, 2, 3, 4");
+    while (judging_next(&row)) {
+        struct check_row *check = judging_find_row(judging, row.cell, row.values[3].text);
+        if (check != NULL && is_excused(judging, &row)) {
+            check->runs -= row.values[4].integer;
+            check->unknown -= row.values[4].integer;
+        }
+    }
 }
 
 /* ----------------------------------------------------------------------------------------- notes
@@ -253,17 +258,6 @@ static void take_zombies(struct judging *judging, uint32_t cell, const struct re
                                .remedy = "reap them, for example with an init process"});
 }
 
-/* the most nodes in a run */
-static void take_first_boots(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    const long long count = row->values[1].integer;
-    (void)cell;
-    judging_observation(judging, "first-boot",
-                        arena_printf(&judging->outcome->arena,
-                                     "%lld %s started from a cached first boot (cacheFirstBoot)",
-                                     count, count == 1 ? "node" : "nodes"));
-}
-
 /* The first unknown claim of a cell gives the answer, so causes come before their consequences. */
 void judge_interference(struct judging *judging)
 {
@@ -278,15 +272,21 @@ void judge_interference(struct judging *judging)
         find_uncounted(judging, i);
         find_free_programs(judging, i);
         find_lucky_power_losses(judging, i);
-        for (struct spec_parts at = {.spec = judging->asked->cells[i].spec}; spec_next_part(&at);) {
-            has_programs = has_programs || spec_runs_programs(at.part);
-        }
+        has_programs |= spec_has_programs(judging->asked->cells[i].spec);
     }
     if (has_programs) {
-        judging_ask(judging,
-                    "SELECT r.cell_id, CAST(m.value AS INTEGER) FROM run r CROSS JOIN metric m ON "
-                    "m.run_id=r.run_id AND m.name='" FIRST_BOOT_METRIC "' ORDER BY 2 DESC LIMIT 1",
-                    take_first_boots);
+        struct judging_rows row = judging_select(
+            judging, OUTCOME_WHOLE,
+            "SELECT r.cell_id, CAST(m.value AS INTEGER) FROM run r CROSS JOIN metric m ON "
+            "m.run_id=r.run_id AND m.name='" FIRST_BOOT_METRIC "' ORDER BY 2 DESC LIMIT 1");
+        while (judging_next(&row)) {
+            const long long count = row.values[1].integer;
+            judging_observation(
+                judging, "first-boot",
+                arena_printf(&judging->outcome->arena,
+                             "%lld %s started from a cached first boot (cacheFirstBoot)", count,
+                             count == 1 ? "node" : "nodes"));
+        }
         judging_ask(judging,
                     "SELECT r.cell_id, m.name, max(m.value), r.seed FROM run r CROSS JOIN metric m "
                     "ON m.run_id=r.run_id AND m.name GLOB '" USAGE_ZOMBIES "*' WHERE r.cell_id NOT "

@@ -41,42 +41,31 @@ static void take_interrupt(struct judging *judging, uint32_t cell, const struct 
     const struct results_value *values = row->values;
     const struct run_spec *spec = judging->asked->cells[cell].spec;
     const char *name = values[0].text;
+    const char *text =
+        arena_printf(&judging->outcome->arena,
+                     "a computation in the group '%s' delayed a signal, a timeout or a thread "
+                     "switch by %.0f ms, which Linux would not do",
+                     name, (double)values[1].integer / NS_PER_MS);
     const struct timing_doubt late = {
-        .text =
-            arena_printf(&judging->outcome->arena,
-                         "a computation in the group '%s' delayed a signal, a timeout or a thread "
-                         "switch by %.0f ms, which Linux would not do",
-                         name, (double)values[1].integer / NS_PER_MS),
+        .found = {INTERFERENCE_LATE_INTERRUPT, name, text, .seed = values[2].text},
         .may_explain = may_explain,
         .delay_ns = values[1].integer,
         .is_reachable =
-            interference_is_reachable(spec, spec_find_part(spec, name), values[3].integer != 0),
-        .is_accepted =
-            spec_accepts(spec, interference_row_of(INTERFERENCE_LATE_INTERRUPT)->word, name)};
+            interference_is_reachable(spec, spec_find_part(spec, name), values[3].integer != 0)};
     if (timing_claims_doubt_failures(judging, cell, &late) ||
         (late.is_reachable && values[4].integer > 0 &&
          interference_doubted_by_loss(judging, cell, values[4].integer) != NULL)) {
-        judging_interference(judging, cell,
-                             &(struct interference){.kind = INTERFERENCE_LATE_INTERRUPT,
-                                                    .subject = name,
-                                                    .text = late.text,
-                                                    .seed = values[2].text});
+        judging_interference(judging, cell, &late.found);
     }
 }
 
-void judge_late_interrupts(struct judging *judging)
+void judge_late_interrupts(struct judging *judging, uint32_t cell)
 {
-    for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
-        if (spec_measures_cpu(judging->asked->cells[i].spec) &&
-            timing_claims_may_be_withdrawn(judging, i)) {
-            judging_ask_cell(
-                judging,
-                "SELECT c.group_name, max(c.value), r.seed, " INTERFERENCE_SQL_IS_IN_HOP
-                ", CAST(total(d.value) AS INTEGER) FROM run r CROSS JOIN computation c "
-                "USING(run_id) LEFT JOIN computation d ON d.run_id=c.run_id AND "
-                "d.group_name=c.group_name AND d.figure='deadlines' WHERE r.cell_id=?1 AND "
-                "c.figure='interrupt_ns_max' GROUP BY 1 ORDER BY 1",
-                i, take_interrupt);
-        }
-    }
+    judging_ask_cell(judging,
+                     "SELECT c.group_name, max(c.value), r.seed, " INTERFERENCE_SQL_IS_IN_HOP
+                     ", CAST(total(d.value) AS INTEGER) FROM run r CROSS JOIN computation c "
+                     "USING(run_id) LEFT JOIN computation d ON d.run_id=c.run_id AND "
+                     "d.group_name=c.group_name AND d.figure='deadlines' WHERE r.cell_id=?1 AND "
+                     "c.figure='interrupt_ns_max' GROUP BY 1 ORDER BY 1",
+                     cell, take_interrupt);
 }

@@ -26,62 +26,28 @@ struct answers {
     double shift; /* the sum of the changes */
 };
 
-/* the run's value, that with preemption, and whether its threads have overlapped */
-static void take_values(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    struct answers *answers = judging->context;
-    const struct results_value *values = row->values;
-    const bool passes = speed_passes(answers->question, values[0].real);
-    (void)cell;
-    answers->failures += !passes;
-    answers->persisted += !passes && values[2].integer == 0;
-    if (values[1].type != RESULTS_NULL) {
-        const bool passes_preempted = speed_passes(answers->question, values[1].real);
-        answers->repeated++;
-        answers->shift += values[0].real < SPEED_NEVER ? values[1].real - values[0].real : 0;
-        answers->cured += !passes && passes_preempted;
-        answers->persisted += !passes && !passes_preempted;
-        answers->broken += passes && !passes_preempted;
-    }
-}
-
 static struct answers load(struct judging *judging, uint32_t cell,
                            const struct speed_question *question)
 {
     struct answers answers = {.question = question};
-    judging->context = &answers;
-    judging_ask_cell(
-        judging,
-        arena_printf(&judging->outcome->arena,
-                     "SELECT o.value, p.value, EXISTS (SELECT 1 FROM metric m WHERE "
-                     "m.run_id=r.run_id AND m.name='" SPEED_METRIC_OVERLAP "') FROM run r CROSS "
-                     "JOIN metric o ON o.run_id=r.run_id AND o.name=%s LEFT JOIN metric p ON "
-                     "p.run_id=r.run_id AND p.name=%s WHERE r.cell_id=?1 ORDER BY r.seed",
-                     timing_claims_metric(judging, question, SPEED_OWN),
-                     timing_claims_metric(judging, question, SPEED_PREEMPTED)),
-        cell, take_values);
-    judging->context = NULL;
+    struct judging_rows row = timing_claims_select(judging, cell, question);
+    while (judging_next(&row)) {
+        const struct results_value *values = row.values;
+        const bool passes = speed_passes(question, values[TIMING_OWN].real);
+        answers.failures += !passes;
+        answers.persisted += !passes && values[TIMING_HAS_OVERLAP].integer == 0;
+        if (values[TIMING_PREEMPTED].type != RESULTS_NULL) {
+            const bool passes_preempted = speed_passes(question, values[TIMING_PREEMPTED].real);
+            answers.repeated++;
+            answers.shift += values[TIMING_OWN].real < SPEED_NEVER
+                                 ? values[TIMING_PREEMPTED].real - values[TIMING_OWN].real
+                                 : 0;
+            answers.cured += !passes && passes_preempted;
+            answers.persisted += !passes && !passes_preempted;
+            answers.broken += passes && !passes_preempted;
+        }
+    }
     return answers;
-}
-
-/* Names the verdict if it has passed, and the scenario wants that; else NULL. */
-static const char *passed_verdict(struct judging *judging, uint32_t cell,
-                                  const struct speed_question *question)
-{
-    struct arena *arena = &judging->outcome->arena;
-    if (question->threshold != NULL) {
-        const struct outcome_claim *claim =
-            interference_passed_threshold(judging, cell, question->threshold);
-        return claim != NULL ? arena_printf(arena, "the threshold '%s'", claim->name) : NULL;
-    }
-    if (question->check == NULL) {
-        return interference_doubted_recovery_test(judging, cell);
-    }
-    const struct check_row *row = judging_find_row(judging, cell, question->check->name);
-    return !expects_violations(&judging->asked->cells[cell]) && row != NULL && row->violated == 0 &&
-                   !row->is_idle && row->unknown < row->runs
-               ? arena_printf(arena, "the check '%s'", question->check->name)
-               : NULL;
 }
 
 static bool is_broken(struct judging *judging, uint32_t cell, const struct answers *answers)
@@ -103,32 +69,15 @@ static bool is_unconfirmed(const struct answers *answers, bool has_passed)
                             (answers->failures > 0 || answers->repeated == 0);
 }
 
-/* False: the question has no failed claim. */
-static bool withdraw_failures(struct judging *judging, uint32_t cell,
-                              const struct speed_question *question, const char *text)
-{
-    bool is_found = false;
-    for (uint32_t i = 0; i < judging->claims.count; i++) {
-        struct outcome_claim *claim = vec_at(&judging->claims, i);
-        if (timing_claim_is_failed(claim) && timing_claim_answers(judging, claim, cell, question)) {
-            timing_claim_withdraw(judging, claim);
-            claim->message = text;
-            is_found = true;
-        }
-    }
-    if (is_found) {
-        timing_claims_withdraw_findings(judging, cell);
-    }
-    return is_found;
-}
-
 /* Fills `doubt` if the verdict is in doubt. Its `doubted` is "" for a failure. */
 static void judge_question(struct judging *judging, uint32_t cell,
                            const struct speed_question *question, struct interference *doubt)
 {
     struct arena *arena = &judging->outcome->arena;
     const struct answers answers = load(judging, cell, question);
-    const char *passed = passed_verdict(judging, cell, question);
+    const char *passed = timing_claims_have_passed(judging, cell, question)
+                             ? timing_claims_name(judging, question)
+                             : NULL;
     if (passed == NULL && answers.cured > 0 && answers.persisted == 0) {
         doubt->text = arena_printf(
             arena,
@@ -137,7 +86,7 @@ static void judge_question(struct judging *judging, uint32_t cell,
             judging->has_points ? "the result changes" : "a failing run passes", doubt->subject);
         doubt->remedy = REMEDY;
         doubt->doubted = "";
-        withdraw_failures(judging, cell, question, doubt->text);
+        timing_claims_withdraw(judging, cell, question, doubt->text);
     } else if (passed != NULL && answers.repeated > 0 && is_broken(judging, cell, &answers)) {
         doubt->text = arena_printf(arena,
                                    "%s if the threads of the group '%s' can see each other's "
@@ -151,7 +100,7 @@ static void judge_question(struct judging *judging, uint32_t cell,
                                         "computations in the group '%s' overlapped, and no run "
                                         "with preemption has confirmed the verdict",
                                         doubt->subject);
-        if ((passed != NULL || withdraw_failures(judging, cell, question, text)) &&
+        if ((passed != NULL || timing_claims_withdraw(judging, cell, question, text)) &&
             doubt->text == NULL) {
             doubt->text = text;
             doubt->remedy = RERUN;
@@ -173,19 +122,18 @@ static void doubt_episodes(struct judging *judging, uint32_t cell, struct interf
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
         const struct speed_question question = {.spec = spec, .threshold = &spec->thresholds[i]};
         if (question.threshold->estimate.service != NULL) {
-            withdraw_failures(judging, cell, &question, doubt->text);
+            timing_claims_withdraw(judging, cell, &question, doubt->text);
         }
     }
 }
 
 /* group, seed, whether its repetition is unsafe. The first group that is not accepted is kept. */
-static void take_group(struct judging *judging, uint32_t cell, const struct results_row *row)
+static void take_group(struct judging *judging, struct interference *doubt,
+                       const struct judging_rows *row)
 {
-    struct interference *doubt = judging->context;
     const struct results_value *values = row->values;
     if (doubt->subject != NULL ||
-        spec_accepts(judging->asked->cells[cell].spec,
-                     interference_row_of(INTERFERENCE_EARLY_RESULT)->word, values[0].text)) {
+        judging_accepts(judging, row->cell, INTERFERENCE_EARLY_RESULT, values[0].text)) {
         return;
     }
     doubt->subject = judging_text(judging, values[0].text);
@@ -200,18 +148,19 @@ static void take_group(struct judging *judging, uint32_t cell, const struct resu
     }
 }
 
-static void judge_cell(struct judging *judging, uint32_t cell)
+void judge_preemption(struct judging *judging, uint32_t cell)
 {
     struct interference doubt = {.kind = INTERFERENCE_EARLY_RESULT};
-    judging->context = &doubt;
-    judging_ask_cell(judging,
-                     "SELECT c.group_name, r.seed, EXISTS (SELECT 1 FROM metric u WHERE "
-                     "u.run_id=r.run_id AND u.name='" SPEED_METRIC_RACE "') FROM run r CROSS JOIN "
-                     "metric m ON m.run_id=r.run_id AND m.name='" SPEED_METRIC_OVERLAP "' CROSS "
-                     "JOIN computation c ON c.run_id=r.run_id AND c.figure='overlaps' WHERE "
-                     "r.cell_id=?1 ORDER BY 3 DESC, c.value DESC, 2, 1",
-                     cell, take_group);
-    judging->context = NULL;
+    struct judging_rows row = judging_select(
+        judging, cell,
+        "SELECT c.group_name, r.seed, EXISTS (SELECT 1 FROM metric u WHERE "
+        "u.run_id=r.run_id AND u.name='" SPEED_METRIC_RACE "') FROM run r CROSS JOIN "
+        "metric m ON m.run_id=r.run_id AND m.name='" SPEED_METRIC_OVERLAP "' CROSS "
+        "JOIN computation c ON c.run_id=r.run_id AND c.figure='overlaps' WHERE "
+        "r.cell_id=?1 ORDER BY 3 DESC, c.value DESC, 2, 1");
+    while (judging_next(&row)) {
+        take_group(judging, &doubt, &row);
+    }
     for (struct speed_question at = {.spec = judging->asked->cells[cell].spec};
          doubt.subject != NULL && speed_next_question(&at);) {
         judge_question(judging, cell, &at, &doubt);
@@ -221,15 +170,5 @@ static void judge_cell(struct judging *judging, uint32_t cell)
     }
     if (doubt.text != NULL && !judging_is_doubted(judging, cell, doubt.kind)) {
         judging_interference(judging, cell, &doubt);
-    }
-}
-
-void judge_preemption(struct judging *judging)
-{
-    for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
-        if (spec_measures_cpu(judging->asked->cells[i].spec) &&
-            timing_claims_may_be_withdrawn(judging, i)) {
-            judge_cell(judging, i);
-        }
     }
 }

@@ -8,6 +8,7 @@
  * request was dropped by the scenario's own client, so only its missing count matters. */
 #include "analysis/doubt/interference.h"
 
+#include "analysis/doubt/timing_claims.h"
 #include "analysis/outcome/threshold_data.h"
 #include "sim/base/base.h"
 #include "sim/spec/cluster.h"
@@ -40,16 +41,9 @@ const struct outcome_claim *interference_passed_threshold(const struct judging *
                                                           uint32_t cell,
                                                           const struct spec_threshold *threshold)
 {
-    const char *name =
-        arena_printf(&judging->outcome->arena, "%s: %s", threshold->text, threshold->expression);
-    for (uint32_t i = 0; i < judging->claims.count; i++) {
-        const struct outcome_claim *claim = vec_at(&judging->claims, i);
-        if (claim->kind == OUTCOME_THRESHOLD && claim->cell == cell &&
-            strcmp(claim->name, name) == 0) {
-            return claim->status == EXIT_HELD && !claim->is_expected ? claim : NULL;
-        }
-    }
-    return NULL;
+    const struct outcome_claim *claim =
+        timing_claims_next(judging, cell, &(struct speed_question){.threshold = threshold}, NULL);
+    return claim != NULL && claim->status == EXIT_HELD && !claim->is_expected ? claim : NULL;
 }
 
 /* No request succeeds after its deadline. */

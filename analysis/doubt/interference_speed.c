@@ -36,43 +36,28 @@ struct doubt {
     bool is_unconfirmed; /* the runs at another speed are missing */
 };
 
-/* the values at the scenario's speed, at half and at double */
-static void take_values(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    struct answers *answers = judging->context;
-    const struct results_value *values = row->values;
-    const bool passes = speed_passes(answers->question, values[0].real);
-    (void)cell;
-    answers->failures += !passes;
-    if (values[1].type != RESULTS_NULL && (passes || answers->question->threshold != NULL)) {
-        answers->slower++;
-        answers->shift += values[0].real < SPEED_NEVER ? values[1].real - values[0].real : 0;
-        answers->broken += passes && !speed_passes(answers->question, values[1].real);
-    }
-    if (values[2].type != RESULTS_NULL && !passes) {
-        answers->faster++;
-        answers->persisted += !speed_passes(answers->question, values[2].real);
-        answers->faster_value = values[2].real;
-    }
-}
-
 static struct answers load(struct judging *judging, uint32_t cell,
                            const struct speed_question *question)
 {
     struct answers answers = {.question = question, .cell = cell};
-    judging->context = &answers;
-    judging_ask_cell(
-        judging,
-        arena_printf(&judging->outcome->arena,
-                     "SELECT o.value, h.value, d.value FROM run r CROSS JOIN metric o ON "
-                     "o.run_id=r.run_id AND o.name=%s LEFT JOIN metric h ON h.run_id=r.run_id AND "
-                     "h.name=%s LEFT JOIN metric d ON d.run_id=r.run_id AND d.name=%s WHERE "
-                     "r.cell_id=?1 ORDER BY r.seed",
-                     timing_claims_metric(judging, question, SPEED_OWN),
-                     timing_claims_metric(judging, question, SPEED_HALF),
-                     timing_claims_metric(judging, question, SPEED_DOUBLE)),
-        cell, take_values);
-    judging->context = NULL;
+    struct judging_rows row = timing_claims_select(judging, cell, question);
+    while (judging_next(&row)) {
+        const struct results_value *values = row.values;
+        const bool passes = speed_passes(question, values[TIMING_OWN].real);
+        answers.failures += !passes;
+        if (values[TIMING_HALF].type != RESULTS_NULL && (passes || question->threshold != NULL)) {
+            answers.slower++;
+            answers.shift += values[TIMING_OWN].real < SPEED_NEVER
+                                 ? values[TIMING_HALF].real - values[TIMING_OWN].real
+                                 : 0;
+            answers.broken += passes && !speed_passes(question, values[TIMING_HALF].real);
+        }
+        if (values[TIMING_DOUBLE].type != RESULTS_NULL && !passes) {
+            answers.faster++;
+            answers.persisted += !speed_passes(question, values[TIMING_DOUBLE].real);
+            answers.faster_value = values[TIMING_DOUBLE].real;
+        }
+    }
     return answers;
 }
 
@@ -124,14 +109,9 @@ static struct doubt doubt_check(struct judging *judging, const struct answers *a
     const struct spec_check *check = answers->question->check;
     const struct asked_cell *asked = &judging->asked->cells[answers->cell];
     struct arena *arena = &judging->outcome->arena;
-    const struct check_row *row =
-        check != NULL ? judging_find_row(judging, answers->cell, check->name) : NULL;
-    const char *verdict =
-        check != NULL ? arena_printf(arena, "the check '%s'", check->name) : "the recovery test";
+    const char *verdict = timing_claims_name(judging, answers->question);
     const bool is_pass_wanted =
-        check != NULL ? !expects_violations(asked) && row != NULL && row->violated == 0 &&
-                            !row->is_idle && row->unknown < row->runs
-                      : interference_doubted_recovery_test(judging, answers->cell) != NULL;
+        timing_claims_have_passed(judging, answers->cell, answers->question);
     if (answers->failures > 0 && (has_failed || !is_pass_wanted)) {
         const bool is_changed = answers->faster > 0 && answers->persisted == 0;
         return (struct doubt){
@@ -156,12 +136,10 @@ static struct doubt judge_question(struct judging *judging, uint32_t cell,
     const struct answers answers = load(judging, cell, question);
     const struct outcome_claim *last = NULL;
     bool has_failed = false;
-    for (uint32_t i = 0; i < judging->claims.count; i++) {
-        const struct outcome_claim *claim = vec_at(&judging->claims, i);
-        if (timing_claim_answers(judging, claim, cell, question)) {
-            last = claim;
-            has_failed = has_failed || timing_claim_is_failed(claim);
-        }
+    struct outcome_claim *claim = NULL;
+    while ((claim = timing_claims_next(judging, cell, question, claim)) != NULL) {
+        last = claim;
+        has_failed = has_failed || timing_claim_is_failed(claim);
     }
     struct doubt doubt = {0};
     if (question->threshold == NULL) {
@@ -172,11 +150,8 @@ static struct doubt judge_question(struct judging *judging, uint32_t cell,
     if (!speed_is_confirmed(question->spec)) {
         return doubt.is_unconfirmed ? (struct doubt){0} : doubt;
     }
-    for (uint32_t i = 0; i < judging->claims.count && doubt.text != NULL; i++) {
-        struct outcome_claim *claim = vec_at(&judging->claims, i);
-        if (timing_claim_is_failed(claim) && timing_claim_answers(judging, claim, cell, question)) {
-            timing_claim_withdraw(judging, claim);
-        }
+    if (doubt.text != NULL) {
+        timing_claims_withdraw(judging, cell, question, NULL);
     }
     return doubt;
 }
@@ -187,59 +162,41 @@ static struct doubt judge_estimate(struct judging *judging, uint32_t cell,
 {
     const struct speed_question question = {.threshold = threshold};
     const struct threshold *limit = &threshold->limit;
-    struct doubt doubt = {0};
-    for (uint32_t i = 0; i < judging->claims.count; i++) {
-        struct outcome_claim *claim = vec_at(&judging->claims, i);
-        if (!timing_claim_answers(judging, claim, cell, &question) || claim->is_open ||
-            claim->is_expected ||
-            threshold_holds(limit, claim->value * 2) == threshold_holds(limit, claim->value / 2)) {
-            continue;
-        }
-        doubt = (struct doubt){
-            .text = arena_printf(&judging->outcome->arena,
-                                 "the estimate (%s) is within a factor of 2 of the threshold '%s', "
-                                 "and episodes are not repeated at other CPU speeds",
-                                 claim->observed, claim->name),
-            .remedy = "compare the estimates with half and double system.cpuSpeed"};
-        if (timing_claim_is_failed(claim)) {
-            timing_claim_withdraw(judging, claim);
-        }
+    const struct outcome_claim *claim = timing_claims_next(judging, cell, &question, NULL);
+    if (claim == NULL || claim->is_open || claim->is_expected ||
+        threshold_holds(limit, claim->value * 2) == threshold_holds(limit, claim->value / 2)) {
+        return (struct doubt){0};
     }
-    return doubt;
+    timing_claims_withdraw(judging, cell, &question, NULL);
+    return (struct doubt){
+        .text = arena_printf(&judging->outcome->arena,
+                             "the estimate (%s) is within a factor of 2 of the threshold '%s', "
+                             "and episodes are not repeated at other CPU speeds",
+                             claim->observed, claim->name),
+        .remedy = "compare the estimates with half and double system.cpuSpeed"};
 }
 
-static void take_unsafe(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    (void)cell;
-    *(struct doubt *)judging->context = (struct doubt){
-        .text = "a safety check fails at half CPU speed",
-        .remedy = arena_printf(&judging->outcome->arena,
-                               "to see the failure, run the seed %s with half of system.cpuSpeed",
-                               row->values[0].text)};
-}
-
-static bool is_decided_otherwise(const struct judging *judging, uint32_t cell)
-{
-    for (uint32_t i = 0; i < judging->claims.count; i++) {
-        const struct outcome_claim *claim = vec_at(&judging->claims, i);
-        if (claim->cell == cell && claim->status != EXIT_HELD) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static void judge_cell(struct judging *judging, uint32_t cell)
+void judge_speed(struct judging *judging, uint32_t cell)
 {
     const struct run_spec *spec = judging->asked->cells[cell].spec;
-    const bool could_pass = !is_decided_otherwise(judging, cell) &&
-                            !judging_is_doubted(judging, cell, INTERFERENCE_KIND_COUNT);
+    bool could_pass = !judging_is_doubted(judging, cell, INTERFERENCE_KIND_COUNT);
+    struct outcome_claim *claim = NULL;
+    while ((claim = judging_next_claim(judging, cell, claim)) != NULL) {
+        could_pass &= claim->status == EXIT_HELD;
+    }
     struct doubt first = {0};
-    judging->context = &first;
-    judging_ask_cell(judging,
-                     "SELECT r.seed FROM run r CROSS JOIN metric m ON m.run_id=r.run_id AND "
-                     "m.name='" SPEED_METRIC_UNSAFE "' WHERE r.cell_id=?1 ORDER BY r.seed LIMIT 1",
-                     cell, take_unsafe);
+    struct judging_rows row = judging_select(
+        judging, cell,
+        "SELECT r.seed FROM run r CROSS JOIN metric m ON m.run_id=r.run_id AND "
+        "m.name='" SPEED_METRIC_UNSAFE "' WHERE r.cell_id=?1 ORDER BY r.seed LIMIT 1");
+    while (judging_next(&row)) {
+        first =
+            (struct doubt){.text = "a safety check fails at half CPU speed",
+                           .remedy = arena_printf(
+                               &judging->outcome->arena,
+                               "to see the failure, run the seed %s with half of system.cpuSpeed",
+                               row.values[0].text)};
+    }
     for (struct speed_question at = {.spec = spec}; speed_next_question(&at);) {
         const struct doubt doubt = judge_question(judging, cell, &at);
         const bool is_needless = doubt.is_unconfirmed && !could_pass && at.threshold == NULL;
@@ -248,7 +205,6 @@ static void judge_cell(struct judging *judging, uint32_t cell)
             first = doubt;
         }
     }
-    judging->context = NULL;
     for (uint32_t i = 0;
          i < spec->threshold_count && speed_has_episodes(spec) && speed_is_confirmed(spec); i++) {
         const enum threshold_metric metric = spec->thresholds[i].limit.metric;
@@ -260,19 +216,8 @@ static void judge_cell(struct judging *judging, uint32_t cell)
     if (first.text == NULL) {
         return;
     }
-    timing_claims_withdraw_findings(judging, cell);
     judging_interference(judging, cell,
                          &(struct interference){.kind = INTERFERENCE_SPEED_DEPENDENT,
                                                 .text = first.text,
                                                 .remedy = first.remedy});
-}
-
-void judge_speed(struct judging *judging)
-{
-    for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
-        if (spec_measures_cpu(judging->asked->cells[i].spec) &&
-            timing_claims_may_be_withdrawn(judging, i)) {
-            judge_cell(judging, i);
-        }
-    }
 }

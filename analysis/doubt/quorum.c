@@ -69,8 +69,7 @@ static void take_failing_load(struct judging *judging, uint32_t cell, const stru
     const struct outcome_cell *runs = &judging->outcome->cells[cell];
     const char *name = row->values[1].text;
     if (!spec->fleet.is_asked || spec->fleet.estimator != SPEC_ESTIMATOR_DECOMPOSE ||
-        runs->pass > 0 ||
-        spec_accepts(spec, interference_row_of(INTERFERENCE_UNTESTED_LOAD)->word, name)) {
+        runs->pass > 0 || judging_accepts(judging, cell, INTERFERENCE_UNTESTED_LOAD, name)) {
         return;
     }
     const char *text =

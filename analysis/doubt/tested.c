@@ -12,7 +12,7 @@
 #include <string.h>
 
 static const struct {
-    void (*list)(struct testing *testing, uint32_t cell, const struct run_spec *spec);
+    void (*list)(struct testing *testing, const struct run_spec *spec);
     void (*observe)(struct testing *testing, struct part *part, const struct run_spec *spec);
 } kinds[] = {
 #define PART(noun, kind, ...) {list_##noun, observe_##noun},
@@ -43,9 +43,9 @@ static void *find(const struct testing *testing, const struct vec *list, struct 
 /* ----------------------------------------------------------------------------- the stored runs */
 
 /* cell, metric, sum, max, passing runs, their minimum */
-static void take_observation(struct judging *judging, uint32_t cell, const struct results_row *row)
+static void take_observation(struct judging *judging, struct testing *testing,
+                             const struct judging_rows *row)
 {
-    struct testing *testing = judging->context;
     const struct results_value *values = row->values;
     const char *noun = values[1].text + strlen(PART_METRIC_PREFIX);
     const size_t length = strcspn(noun, ":");
@@ -54,30 +54,30 @@ static void take_observation(struct judging *judging, uint32_t cell, const struc
             continue;
         }
         const struct observation observation = {judging_text(judging, noun + length + 1),
-                                                cell,
+                                                row->cell,
                                                 kind,
                                                 values[2].integer,
                                                 values[3].integer,
                                                 values[4].integer,
                                                 values[5].integer};
         map_put(&testing->index,
-                hash_of((struct key){LIST_OBSERVATIONS, kind, cell, observation.name}),
+                hash_of((struct key){LIST_OBSERVATIONS, kind, row->cell, observation.name}),
                 testing->observations.count);
         vec_append(&testing->observations, &observation);
     }
 }
 
 /* cell, kind, subject, runs, passing runs, seed, text */
-static void take_note(struct judging *judging, uint32_t cell, const struct results_row *row)
+static void take_note(struct judging *judging, struct testing *testing,
+                      const struct judging_rows *row)
 {
-    struct testing *testing = judging->context;
     const struct results_value *values = row->values;
     const enum part_kind kind = part_of_interference(interference_find(values[1].text));
     if (kind != PART_KIND_COUNT) {
         const struct part_note note = {values[3].integer, values[4].integer,
                                        judging_text(judging, values[6].text),
                                        judging_text(judging, values[5].text + 1)};
-        map_put(&testing->index, hash_of((struct key){LIST_NOTES, kind, cell, values[2].text}),
+        map_put(&testing->index, hash_of((struct key){LIST_NOTES, kind, row->cell, values[2].text}),
                 testing->notes.count);
         vec_append(&testing->notes, &note);
     }
@@ -95,24 +95,28 @@ static bool is_observed(const struct asked *asked)
 static void load(struct testing *testing)
 {
     struct judging *judging = testing->judging;
-    judging->context = testing;
     /* With min() as the only such aggregate, SQLite takes `text` from the row of that minimum. */
-    judging_ask(judging,
-                "SELECT r.cell_id, t.kind, t.subject, count(DISTINCT run_id), "
-                "count(DISTINCT iif(r.verdict='pass', run_id, NULL)), "
-                "min((r.verdict<>'pass')||r.seed), t.text FROM note t CROSS JOIN run r "
-                "USING(run_id) GROUP BY 1, 2, 3",
-                take_note);
-    if (is_observed(judging->asked) || testing->notes.count > 0) {
-        judging_ask(judging,
-                    "SELECT r.cell_id, m.name, CAST(total(m.value) AS INTEGER), "
-                    "CAST(max(m.value) AS INTEGER), sum(r.verdict='pass'), "
-                    "CAST(min(iif(r.verdict='pass', m.value, NULL)) AS INTEGER) FROM run r CROSS "
-                    "JOIN metric m ON m.run_id=r.run_id AND m.name GLOB '" PART_METRIC_PREFIX "*' "
-                    "GROUP BY 1, 2 ORDER BY 1, 2",
-                    take_observation);
+    struct judging_rows row =
+        judging_select(judging, OUTCOME_WHOLE,
+                       "SELECT r.cell_id, t.kind, t.subject, count(DISTINCT run_id), "
+                       "count(DISTINCT iif(r.verdict='pass', run_id, NULL)), "
+                       "min((r.verdict<>'pass')||r.seed), t.text FROM note t CROSS JOIN run r "
+                       "USING(run_id) GROUP BY 1, 2, 3");
+    while (judging_next(&row)) {
+        take_note(judging, testing, &row);
     }
-    judging->context = NULL;
+    if (is_observed(judging->asked) || testing->notes.count > 0) {
+        row = judging_select(
+            judging, OUTCOME_WHOLE,
+            "SELECT r.cell_id, m.name, CAST(total(m.value) AS INTEGER), "
+            "CAST(max(m.value) AS INTEGER), sum(r.verdict='pass'), "
+            "CAST(min(iif(r.verdict='pass', m.value, NULL)) AS INTEGER) FROM run r CROSS "
+            "JOIN metric m ON m.run_id=r.run_id AND m.name GLOB '" PART_METRIC_PREFIX "*' "
+            "GROUP BY 1, 2 ORDER BY 1, 2");
+        while (judging_next(&row)) {
+            take_observation(judging, testing, &row);
+        }
+    }
     for (uint32_t i = 0; i < judging->claims.count; i++) {
         const struct outcome_claim *claim = vec_at(&judging->claims, i);
         map_put(&testing->index,
@@ -303,10 +307,11 @@ static void observe_cell(struct testing *testing, uint32_t cell)
     if (asked_is_estimate(spec) || counts->runs == counts->error) {
         return;
     }
+    testing->cell = cell;
     for (enum part_kind kind = 0; kind < PART_KIND_COUNT; kind++) {
         const uint32_t first = testing->parts.count;
         if (!spec->fleet.is_asked || is_part_of_estimate(kind)) {
-            kinds[kind].list(testing, cell, spec);
+            kinds[kind].list(testing, spec);
         }
         for (uint32_t i = first; i < testing->parts.count; i++) {
             struct part *part = vec_at(&testing->parts, i);

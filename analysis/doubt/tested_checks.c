@@ -15,9 +15,8 @@
 
 /* -------------------------------------------------------------------------------------- checks */
 
-void list_check(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+void list_check(struct testing *testing, const struct run_spec *spec)
 {
-    (void)cell;
     for (uint32_t i = 0; i < spec->check_count; i++) {
         const struct spec_check *check = &spec->checks[i];
         testing_add(testing,
@@ -78,9 +77,8 @@ static struct outcome_claim *claim_of(struct testing *testing, uint32_t cell,
         arena_printf(testing->arena, "%s: %s", threshold->text, threshold->expression));
 }
 
-void list_threshold(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+void list_threshold(struct testing *testing, const struct run_spec *spec)
 {
-    (void)cell;
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
         const struct spec_threshold *threshold = &spec->thresholds[i];
         if (!threshold->is_elsewhere) {
@@ -103,12 +101,12 @@ void observe_threshold(struct testing *testing, struct part *part, const struct 
 /* ---------------------------------------------------------------------------------- assertions */
 
 /* The runs announce the assertions. One hit in any cell is enough, so the first cell has them. */
-void list_assertion(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+void list_assertion(struct testing *testing, const struct run_spec *spec)
 {
     const struct outcome_reach *reach = testing->judging->outcome->reach;
     const size_t length = strlen(SPEC_ANTITHESIS_PREFIX);
     (void)spec;
-    for (uint32_t i = 0; cell == 0 && reach != NULL && i < reach->probe_count; i++) {
+    for (uint32_t i = 0; testing->cell == 0 && reach != NULL && i < reach->probe_count; i++) {
         if (strncmp(reach->probes[i].name, SPEC_ANTITHESIS_PREFIX, length) == 0) {
             testing_add(testing, (struct part){.name = reach->probes[i].name + length, .index = i});
         }
@@ -127,9 +125,8 @@ void observe_assertion(struct testing *testing, struct part *part, const struct 
 
 /* -------------------------------------------------------------------------------- the scenario */
 
-void list_scenario(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+void list_scenario(struct testing *testing, const struct run_spec *spec)
 {
-    (void)cell;
     if (spec_has_services(spec)) {
         testing_add(testing, (struct part){.name = ""});
     }

@@ -9,6 +9,7 @@
 #include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/lifecycle.h"
+#include "sim/spec/lookup.h"
 #include "sim/spec/templates.h"
 #include "sim/spec/threshold.h"
 
@@ -17,9 +18,8 @@
 /* -------------------------------------------------------------------------------------- faults */
 
 /* The faults of the mix are one part, which has a claim only if none had an effect. */
-void list_fault(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+void list_fault(struct testing *testing, const struct run_spec *spec)
 {
-    (void)cell;
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
         if (fault->mixed == NULL) {
@@ -44,21 +44,12 @@ static bool judges_whole_run(const struct spec_check *check)
     return check->word != SPEC_SOMETIMES && strcmp(check->name, "process.runs") != 0;
 }
 
-static bool has_commands(const struct run_spec *spec)
-{
-    uint32_t i = 0;
-    while (i < spec->check_count && spec->checks[i].command == NULL) {
-        i++;
-    }
-    return i < spec->check_count;
-}
-
 /* True if something other than the measurement of requests judges the run from this time on. */
 static bool is_checked_after(const struct testing *testing, const struct part *part,
                              const struct run_spec *spec, int64_t start_ns)
 {
     bool is_checked =
-        spec->metastability.is_asked || (spec->load_count == 0 && !has_commands(spec));
+        spec->metastability.is_asked || (spec->load_count == 0 && !spec_has_command_check(spec));
     for (uint32_t i = 0; i < spec->check_count; i++) {
         const struct spec_check *check = &spec->checks[i];
         is_checked = is_checked || judges_whole_run(check) ||
@@ -90,22 +81,6 @@ struct timing {
     int64_t start_ns; /* the earliest */
 };
 
-/* injections, those in the measured time, the earliest start */
-static void take_timing(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    struct timing *timing = judging->context;
-    (void)cell;
-    timing->injections = row->values[0].integer;
-    timing->measured = row->values[1].integer;
-    timing->start_ns = row->values[2].integer;
-}
-
-static void take_count(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    (void)cell;
-    *(int64_t *)judging->context = row->values[0].integer;
-}
-
 /* The group of programs that has all of the fault's nodes, if only its own loads reach it. */
 static const struct spec_group *isolated_group(struct judging *judging, const struct part *part,
                                                const struct run_spec *spec)
@@ -120,15 +95,12 @@ static const struct spec_group *isolated_group(struct judging *judging, const st
     int64_t hops = 1;
     if (found != NULL && found->part_count == 0 && spec->load_count > 1 && fault->loads == NULL) {
         const char *name = judging_sql_text(judging, found->name);
-        judging->context = &hops;
-        judging_ask_cell(judging,
-                         arena_printf(&judging->outcome->arena,
-                                      "SELECT count(*) FROM run r CROSS JOIN hop h USING(run_id) "
-                                      "WHERE r.cell_id=CAST(?1 AS INTEGER) AND NOT h.is_load AND "
-                                      "(h.callee=%s)<>(h.caller=%s)",
-                                      name, name),
-                         part->cell, take_count);
-        judging->context = NULL;
+        hops =
+            judging_sum(judging_select(judging, part->cell,
+                                       "SELECT count(*) FROM run r CROSS JOIN hop h USING(run_id) "
+                                       "WHERE r.cell_id=CAST(?1 AS INTEGER) AND NOT h.is_load AND "
+                                       "(h.callee=%s)<>(h.caller=%s)",
+                                       name, name));
     }
     return hops == 0 ? found : NULL;
 }
@@ -149,19 +121,20 @@ static struct timing timing_of(struct judging *judging, const struct part *part,
         }
     }
     timing.from_ns = max_i64(timing.from_ns, spec->warmup_ns);
-    judging->context = &timing;
-    judging_ask_cell(
-        judging,
-        arena_printf(&judging->outcome->arena,
-                     "SELECT count(*), coalesce(sum(f.start_ns<b AND (f.start_ns>=a OR coalesce("
-                     "f.end_ns>=min(b, r.sim_ns) OR f.end_ns-a>=4*(a-f.start_ns), 1))), 0), "
-                     "coalesce(min(f.start_ns), 0) FROM (SELECT %lld AS a, %lld AS b) CROSS JOIN "
-                     "run r CROSS JOIN fault f USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) "
-                     "AND f.name=%s",
-                     (long long)timing.from_ns, (long long)timing.until_ns,
-                     judging_sql_text(judging, part->name)),
-        part->cell, take_timing);
-    judging->context = NULL;
+    struct judging_rows row =
+        judging_select(judging, part->cell,
+                       "SELECT count(*), coalesce(sum(f.start_ns<b AND (f.start_ns>=a OR coalesce("
+                       "f.end_ns>=min(b, r.sim_ns) OR f.end_ns-a>=4*(a-f.start_ns), 1))), 0), "
+                       "coalesce(min(f.start_ns), 0) FROM (SELECT %lld AS a, %lld AS b) CROSS JOIN "
+                       "run r CROSS JOIN fault f USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) "
+                       "AND f.name=%s",
+                       (long long)timing.from_ns, (long long)timing.until_ns,
+                       judging_sql_text(judging, part->name));
+    while (judging_next(&row)) {
+        timing.injections = row.values[0].integer;
+        timing.measured = row.values[1].integer;
+        timing.start_ns = row.values[2].integer;
+    }
     return timing;
 }
 
@@ -225,11 +198,11 @@ void observe_fault(struct testing *testing, struct part *part, const struct run_
 /* ------------------------------------------------------------------------------------ restarts */
 
 /* Only a run shows which groups a fault has left down (sim/fault/unfinished.h). */
-void list_restart(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+void list_restart(struct testing *testing, const struct run_spec *spec)
 {
     for (uint32_t i = 0; i < spec->group_count; i++) {
         struct part part = {
-            .kind = PART_UNTESTED_RESTART, .cell = cell, .name = spec->groups[i].name};
+            .kind = PART_UNTESTED_RESTART, .cell = testing->cell, .name = spec->groups[i].name};
         if (testing_explain(testing, &part) != NULL) {
             testing_add(testing, part);
         }

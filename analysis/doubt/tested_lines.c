@@ -11,6 +11,7 @@
 #include "sim/base/order.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
+#include "sim/spec/lookup.h"
 #include "sim/spec/mix.h"
 #include "sim/spec/verdict.h"
 
@@ -57,23 +58,14 @@ static const char *plural(int64_t count)
 
 /* ------------------------------------------------------------------------------------ requests */
 
-static void take_sum(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    (void)cell;
-    *(int64_t *)judging->context += row->values[1].integer;
-}
-
 static int64_t count_keys_read_back(struct judging *judging)
 {
     int64_t keys = 0;
     if (judging->rows.count > 0) {
-        judging->context = &keys;
-        judging_ask(
-            judging,
+        keys = judging_sum(judging_select(
+            judging, OUTCOME_WHOLE,
             "SELECT r.cell_id, CAST(total(m.value) AS INTEGER) FROM run r CROSS JOIN metric "
-            "m ON m.run_id=r.run_id AND m.name='" EVIDENCE_METRIC_READ_BACK "' GROUP BY 1",
-            take_sum);
-        judging->context = NULL;
+            "m ON m.run_id=r.run_id AND m.name='" EVIDENCE_METRIC_READ_BACK "' GROUP BY 1"));
     }
     return keys;
 }
@@ -143,22 +135,18 @@ struct actions {
 /* The repairs of the mix are no faults, and a fault without effect has tested nothing. */
 static bool has_tested(const struct judging *judging, const struct run_spec *spec, const char *name)
 {
-    for (uint32_t i = 0; i < spec->fault_count; i++) {
-        if (strcmp(spec->faults[i].name, name) == 0) {
-            return !spec_mix_is_repair(&spec->faults[i]) &&
-                   judging_has_effect(judging, "fault", name);
-        }
-    }
-    return true; /* a load spike */
+    const struct spec_fault *fault = spec_find_fault(spec, name);
+    return fault == NULL ||
+           (!spec_mix_is_repair(fault) && judging_has_effect(judging, "fault", name));
 }
 
 /* cell, name, action, injections, the longest, whether one had no end */
-static void take_action(struct judging *judging, uint32_t cell, const struct results_row *row)
+static void take_action(struct judging *judging, struct actions *actions,
+                        const struct judging_rows *row)
 {
-    struct actions *actions = judging->context;
     const struct results_value *values = row->values;
     uint32_t index = 0;
-    if (!has_tested(judging, judging->asked->cells[cell].spec, values[1].text)) {
+    if (!has_tested(judging, judging->asked->cells[row->cell].spec, values[1].text)) {
         return;
     }
     while (index < actions->count && strcmp(actions->items[index].name, values[2].text) != 0) {
@@ -207,13 +195,14 @@ static void describe_faults(struct testing *testing)
     struct judging *judging = testing->judging;
     struct actions actions = {.count = 0};
     struct listing listing = {.arena = testing->arena};
-    judging->context = &actions;
-    judging_ask(judging,
-                "SELECT r.cell_id, f.name, f.action, count(*), coalesce(max(f.end_ns-f.start_ns), "
-                "0), max(f.end_ns IS NULL) FROM fault f CROSS JOIN run r USING(run_id) "
-                "GROUP BY 1, 2, 3",
-                take_action);
-    judging->context = NULL;
+    struct judging_rows row = judging_select(
+        judging, OUTCOME_WHOLE,
+        "SELECT r.cell_id, f.name, f.action, count(*), coalesce(max(f.end_ns-f.start_ns), "
+        "0), max(f.end_ns IS NULL) FROM fault f CROSS JOIN run r USING(run_id) "
+        "GROUP BY 1, 2, 3");
+    while (judging_next(&row)) {
+        take_action(judging, &actions, &row);
+    }
     sort_stable(actions.items, actions.count, sizeof(*actions.items), compare_actions);
     for (uint32_t i = 0; i < actions.count; i++) {
         const struct action *action = &actions.items[i];
@@ -226,13 +215,6 @@ static void describe_faults(struct testing *testing)
     add_line(testing, "faults", &listing);
 }
 
-/* cell, percent */
-static void take_unseen(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    (void)cell;
-    *(int64_t *)judging->context = max_i64(*(int64_t *)judging->context, row->values[1].integer);
-}
-
 /* The figure is that of the best run of the worst configuration. */
 static void describe_recovery(struct testing *testing)
 {
@@ -241,13 +223,14 @@ static void describe_recovery(struct testing *testing)
     if (judging->outcome->failing > 0 || testing->notes.count > 0) {
         return;
     }
-    judging->context = &percent;
-    judging_ask(judging,
-                "SELECT r.cell_id, CAST(min(m.value) AS INTEGER) FROM run r CROSS JOIN metric m ON "
-                "m.run_id=r.run_id AND m.name='" RECOVERY_METRIC_UNSEEN
-                "' WHERE r.verdict='pass' GROUP BY 1",
-                take_unseen);
-    judging->context = NULL;
+    struct judging_rows row = judging_select(
+        judging, OUTCOME_WHOLE,
+        "SELECT r.cell_id, CAST(min(m.value) AS INTEGER) FROM run r CROSS JOIN metric m ON "
+        "m.run_id=r.run_id AND m.name='" RECOVERY_METRIC_UNSEEN
+        "' WHERE r.verdict='pass' GROUP BY 1");
+    while (judging_next(&row)) {
+        percent = max_i64(percent, row.values[1].integer);
+    }
     if (percent > 0) {
         judging_observation(judging, "recovery",
                             arena_printf(testing->arena,

@@ -56,6 +56,7 @@ struct part_note {
 struct testing {
     struct judging *judging;
     struct arena *arena;
+    uint32_t cell;           /* whose parts are being listed and observed */
     struct vec parts;        /* struct part, by cell and kind */
     struct vec observations; /* struct observation */
     struct vec notes;        /* struct part_note */
@@ -63,7 +64,7 @@ struct testing {
 };
 
 #define PART(noun, kind, ...)                                                                      \
-    void list_##noun(struct testing *testing, uint32_t cell, const struct run_spec *spec);         \
+    void list_##noun(struct testing *testing, const struct run_spec *spec);                        \
     void observe_##noun(struct testing *testing, struct part *part, const struct run_spec *spec);
 #include "sim/spec/doubt.def"
 

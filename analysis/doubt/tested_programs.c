@@ -21,10 +21,11 @@ static int64_t lowest_of(const struct testing *testing, const struct part *part)
 
 /* ------------------------------------------------------------------------------------ services */
 
-void list_service(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+void list_service(struct testing *testing, const struct run_spec *spec)
 {
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
-        if (spec_is_service_part(spec, at.part) && testing_has_observations(testing, cell)) {
+        if (spec_is_service_part(spec, at.part) &&
+            testing_has_observations(testing, testing->cell)) {
             testing_add(testing, (struct part){.name = at.part->name});
         }
     }
@@ -48,9 +49,8 @@ void observe_service(struct testing *testing, struct part *part, const struct ru
 
 /* ----------------------------------------------------------------------------------- workloads */
 
-void list_workload(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+void list_workload(struct testing *testing, const struct run_spec *spec)
 {
-    (void)cell;
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
         if (spec_is_workload(spec, at.part)) {
             testing_add(testing, (struct part){.name = at.part->name});
@@ -69,9 +69,8 @@ void observe_workload(struct testing *testing, struct part *part, const struct r
 
 /* --------------------------------------------------------------------------- measured CPU time */
 
-void list_measurement(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+void list_measurement(struct testing *testing, const struct run_spec *spec)
 {
-    (void)cell;
     if (spec_measures_cpu(spec)) {
         testing_add(testing, (struct part){.name = "", .is_shared = true});
     }
@@ -90,13 +89,13 @@ void observe_measurement(struct testing *testing, struct part *part, const struc
 /* ------------------------------------------------------------------------------- test commands */
 
 /* The runs find the commands in the images. */
-void list_command(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+void list_command(struct testing *testing, const struct run_spec *spec)
 {
     const struct outcome_reach *reach = testing->judging->outcome->reach;
     (void)spec;
     for (uint32_t i = 0; reach != NULL && i < reach->command_count; i++) {
         const struct part part = {.kind = PART_UNTESTED_COMMAND,
-                                  .cell = cell,
+                                  .cell = testing->cell,
                                   .name = reach->commands[i].name,
                                   .index = i,
                                   .is_shared = true};

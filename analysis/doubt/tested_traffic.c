@@ -4,6 +4,7 @@
  * policies. The claims for those that sent or received nothing come from calls.c. */
 #include "analysis/doubt/tested_part.h"
 
+#include "sim/spec/lookup.h"
 #include "sim/spec/verdict.h"
 
 #include <string.h>
@@ -12,9 +13,8 @@
 
 /* --------------------------------------------------------------------------------------- loads */
 
-void list_load(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+void list_load(struct testing *testing, const struct run_spec *spec)
 {
-    (void)cell;
     for (uint32_t i = 0; i < spec->load_count; i++) {
         if (!spec_is_detector(spec, i)) {
             testing_add(testing, (struct part){.name = spec->loads[i].name, .index = i});
@@ -23,39 +23,28 @@ void list_load(struct testing *testing, uint32_t cell, const struct run_spec *sp
 }
 
 struct calls {
-    const char *load;
     int64_t sent;
     int64_t succeeded;
 };
-
-/* caller, sent, succeeded */
-static void take_calls(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    struct calls *calls = judging->context;
-    (void)cell;
-    if (strcmp(row->values[0].text, calls->load) == 0) {
-        calls->sent += row->values[1].integer;
-        calls->succeeded += row->values[2].integer;
-    }
-}
 
 /* The attempts of a load after the warm-up. */
 static struct calls calls_of(struct judging *judging, const struct part *part,
                              const struct run_spec *spec)
 {
     const struct outcome_cell *cell = &judging->outcome->cells[part->cell];
-    struct calls calls = {.load = part->name};
+    struct calls calls = {0};
     if (spec->load_count == 1) {
-        return (struct calls){part->name, cell->offered + cell->cut_off, cell->ok};
+        return (struct calls){cell->offered + cell->cut_off, cell->ok};
     }
-    judging->context = &calls;
-    judging_ask_cell(judging,
-                     arena_printf(&judging->outcome->arena,
-                                  "SELECT caller, sent, ok FROM call_count WHERE "
-                                  "cell_id=CAST(?1 AS INTEGER) AND is_load=1 AND caller=%s",
-                                  judging_sql_text(judging, part->name)),
-                     part->cell, take_calls);
-    judging->context = NULL;
+    struct judging_rows row =
+        judging_select(judging, part->cell,
+                       "SELECT sent, ok FROM call_count WHERE "
+                       "cell_id=CAST(?1 AS INTEGER) AND is_load=1 AND caller=%s",
+                       judging_sql_text(judging, part->name));
+    while (judging_next(&row)) {
+        calls.sent += row.values[0].integer;
+        calls.succeeded += row.values[1].integer;
+    }
     return calls;
 }
 
@@ -117,14 +106,13 @@ static bool may_be_unlucky(const struct outcome_cell *cell, const struct run_spe
 }
 
 /* node, status, text */
-static void take_response(struct judging *judging, uint32_t cell, const struct results_row *row)
+static void take_response(struct judging *judging, struct part *part,
+                          const struct judging_rows *row)
 {
-    struct part *part = judging->context;
     struct arena *arena = &judging->outcome->arena;
     const char *node = row->values[0].text;
     const char *text = row->values[2].text;
     const char *ports = strstr(text, " listening=");
-    (void)cell;
     if (strcmp(row->values[1].text, "refused") == 0 && ports != NULL) {
         part->gap =
             arena_printf(arena, "%s; %s listens on port %s, and not on %.*s", part->gap, node,
@@ -140,19 +128,18 @@ static void take_response(struct judging *judging, uint32_t cell, const struct r
 static void add_response(struct judging *judging, struct part *part)
 {
     const char *name = judging_sql_text(judging, part->name);
-    judging->context = part;
-    judging_ask_cell(
-        judging,
-        arena_printf(&judging->outcome->arena,
-                     "SELECT node, status, text FROM (SELECT r.seed, t.*, substr(subject, 1, "
-                     "instr(subject, ' ')-1) AS status, substr(subject, instr(subject, ' ')+1) AS "
-                     "request FROM note t CROSS JOIN run r USING(run_id) WHERE r.cell_id=CAST(?1 "
-                     "AS INTEGER) AND t.kind='" NOTE_HTTP_RESPONSE_WORD "') WHERE request=%s OR "
-                     "(instr(%s, '/')=0 AND instr(request, %s||'/')=1) ORDER BY n DESC, seed, ord "
-                     "LIMIT 1",
-                     name, name, name),
-        part->cell, take_response);
-    judging->context = NULL;
+    struct judging_rows row = judging_select(
+        judging, part->cell,
+        "SELECT node, status, text FROM (SELECT r.seed, t.*, substr(subject, 1, "
+        "instr(subject, ' ')-1) AS status, substr(subject, instr(subject, ' ')+1) AS "
+        "request FROM note t CROSS JOIN run r USING(run_id) WHERE r.cell_id=CAST(?1 "
+        "AS INTEGER) AND t.kind='" NOTE_HTTP_RESPONSE_WORD "') WHERE request=%s OR "
+        "(instr(%s, '/')=0 AND instr(request, %s||'/')=1) ORDER BY n DESC, seed, ord "
+        "LIMIT 1",
+        name, name, name);
+    while (judging_next(&row)) {
+        take_response(judging, part, &row);
+    }
 }
 
 void observe_load(struct testing *testing, struct part *part, const struct run_spec *spec)
@@ -185,14 +172,15 @@ void observe_load(struct testing *testing, struct part *part, const struct run_s
 
 /* ------------------------------------------------------------------------------------ requests */
 
-void list_request(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+void list_request(struct testing *testing, const struct run_spec *spec)
 {
     for (uint32_t i = 0; i < spec->load_count && testing->observations.count > 0; i++) {
         for (uint32_t k = 0; k < part_request_count(&spec->loads[i]); k++) {
             char name[PART_NAME_SIZE];
             part_request_name(&spec->loads[i], k, name);
             const struct observation *seen = testing_observation(
-                testing, &(struct part){.kind = PART_UNTESTED_REQUEST, .cell = cell, .name = name});
+                testing,
+                &(struct part){.kind = PART_UNTESTED_REQUEST, .cell = testing->cell, .name = name});
             if (seen != NULL && !spec_is_detector(spec, i)) {
                 testing_add(testing, (struct part){.name = seen->name, .index = i});
             }
@@ -223,9 +211,8 @@ void observe_request(struct testing *testing, struct part *part, const struct ru
 
 /* ------------------------------------------------------------------------------- called groups */
 
-void list_group(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+void list_group(struct testing *testing, const struct run_spec *spec)
 {
-    (void)cell;
     for (uint32_t i = 0; i < spec->group_count; i++) {
         for (uint32_t k = 0; k < spec->groups[i].client_count; k++) {
             const struct spec_client *client = &spec->groups[i].clients[k];
@@ -256,13 +243,9 @@ static bool repeats_requests(const struct spec_client *client)
 }
 
 /* A fault can change any policy. Timeouts, limits and routing apply to every request. */
-void list_policy(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+void list_policy(struct testing *testing, const struct run_spec *spec)
 {
-    bool has_changes = false;
-    (void)cell;
-    for (uint32_t i = 0; i < spec->fault_count; i++) {
-        has_changes = has_changes || spec->faults[i].action == SPEC_ACTION_POLICY;
-    }
+    const bool has_changes = spec_has_action(spec, SPEC_ACTION_POLICY);
     for (uint32_t i = 0; i < spec->load_count; i++) {
         if (has_changes || repeats_requests(&spec->loads[i].client)) {
             testing_add(testing, (struct part){.name = spec->loads[i].name});

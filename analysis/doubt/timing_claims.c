@@ -1,16 +1,32 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/doubt/timing_claims.h"
 
+#include "analysis/outcome/crossing.h"
 #include "analysis/recovery/metastability.h"
+#include "sim/spec/program.h"
 
 #include <string.h>
 
-const char *timing_claims_metric(struct judging *judging, const struct speed_question *question,
-                                 enum speed speed)
+static const char *metric_of(struct judging *judging, const struct speed_question *question,
+                             enum speed speed)
 {
     char name[RESULT_METRIC_SIZE];
     speed_metric_name(question, speed, name);
     return judging_sql_text(judging, name);
+}
+
+struct judging_rows timing_claims_select(struct judging *judging, uint32_t cell,
+                                         const struct speed_question *question)
+{
+    return judging_select(
+        judging, cell,
+        "SELECT o.value, h.value, d.value, p.value, EXISTS (SELECT 1 FROM metric m WHERE "
+        "m.run_id=r.run_id AND m.name='" SPEED_METRIC_OVERLAP "') FROM run r CROSS JOIN metric o "
+        "ON o.run_id=r.run_id AND o.name=%s LEFT JOIN metric h ON h.run_id=r.run_id AND h.name=%s "
+        "LEFT JOIN metric d ON d.run_id=r.run_id AND d.name=%s LEFT JOIN metric p ON "
+        "p.run_id=r.run_id AND p.name=%s WHERE r.cell_id=?1 ORDER BY r.seed",
+        metric_of(judging, question, SPEED_OWN), metric_of(judging, question, SPEED_HALF),
+        metric_of(judging, question, SPEED_DOUBLE), metric_of(judging, question, SPEED_PREEMPTED));
 }
 
 static bool has_safety_violation(const struct judging *judging, uint32_t cell)
@@ -25,9 +41,21 @@ static bool has_safety_violation(const struct judging *judging, uint32_t cell)
     return judging->outcome->cells[cell].error > 0;
 }
 
-bool timing_claims_may_be_withdrawn(const struct judging *judging, uint32_t cell)
+void judge_timing(struct judging *judging)
 {
-    return judging->outcome->cells[cell].runs > 0 && !has_safety_violation(judging, cell);
+    for (uint32_t cell = 0; cell < judging->asked->cell_count; cell++) {
+        const struct run_spec *spec = judging->asked->cells[cell].spec;
+        if (!interference_has_cpu_costs(spec) || judging->outcome->cells[cell].runs == 0 ||
+            has_safety_violation(judging, cell)) {
+            continue;
+        }
+        judge_late_interrupts(judging, cell);
+        judge_unknown_cpus(judging, cell);
+        if (spec_measures_cpu(spec)) {
+            judge_speed(judging, cell);
+            judge_preemption(judging, cell);
+        }
+    }
 }
 
 bool timing_claim_is_failed(const struct outcome_claim *claim)
@@ -35,28 +63,11 @@ bool timing_claim_is_failed(const struct outcome_claim *claim)
     return claim->status == EXIT_CHECK_FAILED || claim->status == EXIT_THRESHOLD;
 }
 
-static bool has_failed_claim(const struct judging *judging, uint32_t cell, enum outcome_kind kind)
+static bool answers(const struct outcome_claim *claim, const struct speed_question *question)
 {
-    for (uint32_t i = 0; i < judging->claims.count; i++) {
-        const struct outcome_claim *claim = vec_at(&judging->claims, i);
-        if (claim->cell == cell && claim->kind == kind && timing_claim_is_failed(claim)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-bool timing_claim_answers(struct judging *judging, const struct outcome_claim *claim, uint32_t cell,
-                          const struct speed_question *question)
-{
-    if (claim->cell != cell) {
-        return false;
-    }
     if (question->threshold != NULL) {
         return claim->kind == OUTCOME_THRESHOLD &&
-               strcmp(claim->name,
-                      arena_printf(&judging->outcome->arena, "%s: %s", question->threshold->text,
-                                   question->threshold->expression)) == 0;
+               crossing_is_named(question->threshold, claim->name);
     }
     if (claim->kind == OUTCOME_EXPECTATION) {
         return strcmp(claim->topic, "violation") == 0 || question->check == NULL;
@@ -66,7 +77,43 @@ bool timing_claim_answers(struct judging *judging, const struct outcome_claim *c
                                     : metastability_description(claim->name) != NULL);
 }
 
-void timing_claim_withdraw(struct judging *judging, struct outcome_claim *claim)
+struct outcome_claim *timing_claims_next(const struct judging *judging, uint32_t cell,
+                                         const struct speed_question *question,
+                                         struct outcome_claim *claim)
+{
+    do {
+        claim = judging_next_claim(judging, cell, claim);
+    } while (claim != NULL && !answers(claim, question));
+    return claim;
+}
+
+bool timing_claims_have_passed(const struct judging *judging, uint32_t cell,
+                               const struct speed_question *question)
+{
+    if (question->threshold != NULL) {
+        return interference_passed_threshold(judging, cell, question->threshold) != NULL;
+    }
+    if (question->check == NULL) {
+        return interference_doubted_recovery_test(judging, cell) != NULL;
+    }
+    const struct check_row *row = judging_find_row(judging, cell, question->check->name);
+    return !expects_violations(&judging->asked->cells[cell]) && row != NULL && row->violated == 0 &&
+           !row->is_idle && row->unknown < row->runs;
+}
+
+const char *timing_claims_name(const struct judging *judging, const struct speed_question *question)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const struct spec_threshold *threshold = question->threshold;
+    if (threshold != NULL) {
+        return arena_printf(arena, "the threshold '%s: %s'", threshold->text,
+                            threshold->expression);
+    }
+    return question->check != NULL ? arena_printf(arena, "the check '%s'", question->check->name)
+                                   : "the recovery test";
+}
+
+static void withdraw(struct judging *judging, struct outcome_claim *claim)
 {
     claim->status = EXIT_UNKNOWN;
     claim->is_open = true;
@@ -80,16 +127,38 @@ void timing_claim_withdraw(struct judging *judging, struct outcome_claim *claim)
     }
 }
 
-void timing_claims_withdraw_findings(struct judging *judging, uint32_t cell)
+/* The findings of the cell stand as long as one of its checks fails. */
+static void withdraw_findings(struct judging *judging, uint32_t cell)
 {
-    const bool has_failed_check = has_failed_claim(judging, cell, OUTCOME_CHECK);
-    for (uint32_t i = 0; i < judging->claims.count && !has_failed_check; i++) {
-        struct outcome_claim *claim = vec_at(&judging->claims, i);
-        if (claim->cell == cell && claim->kind == OUTCOME_FINDING &&
-            timing_claim_is_failed(claim)) {
-            timing_claim_withdraw(judging, claim);
+    struct outcome_claim *claim = NULL;
+    while ((claim = judging_next_claim(judging, cell, claim)) != NULL) {
+        if (claim->kind == OUTCOME_CHECK && timing_claim_is_failed(claim)) {
+            return;
         }
     }
+    while ((claim = judging_next_claim(judging, cell, claim)) != NULL) {
+        if (claim->kind == OUTCOME_FINDING && timing_claim_is_failed(claim)) {
+            withdraw(judging, claim);
+        }
+    }
+}
+
+bool timing_claims_withdraw(struct judging *judging, uint32_t cell,
+                            const struct speed_question *question, const char *message)
+{
+    bool is_found = false;
+    struct outcome_claim *claim = NULL;
+    while ((claim = timing_claims_next(judging, cell, question, claim)) != NULL) {
+        if (timing_claim_is_failed(claim)) {
+            withdraw(judging, claim);
+            claim->message = message != NULL ? message : claim->message;
+            is_found = true;
+        }
+    }
+    if (is_found) {
+        withdraw_findings(judging, cell);
+    }
+    return is_found;
 }
 
 bool timing_claims_doubt_failures(struct judging *judging, uint32_t cell,
@@ -98,23 +167,16 @@ bool timing_claims_doubt_failures(struct judging *judging, uint32_t cell,
     bool is_doubted = false;
     for (struct speed_question at = {.spec = judging->asked->cells[cell].spec};
          speed_next_question(&at);) {
-        for (uint32_t i = 0; i < judging->claims.count && (doubt->is_reachable || at.check != NULL);
-             i++) {
-            struct outcome_claim *claim = vec_at(&judging->claims, i);
-            if (!timing_claim_is_failed(claim) ||
-                (doubt->may_explain != NULL && !doubt->may_explain(doubt, &at, claim)) ||
-                !timing_claim_answers(judging, claim, cell, &at)) {
-                continue;
-            }
-            is_doubted = true;
-            if (!doubt->is_accepted) {
-                timing_claim_withdraw(judging, claim);
-                claim->message = doubt->text;
+        struct outcome_claim *claim = NULL;
+        while ((claim = timing_claims_next(judging, cell, &at, claim)) != NULL) {
+            if (timing_claim_is_failed(claim) && (doubt->is_reachable || at.check != NULL) &&
+                (doubt->may_explain == NULL || doubt->may_explain(doubt, &at, claim))) {
+                is_doubted = true;
+                if (!judging_accepts(judging, cell, doubt->found.kind, doubt->found.subject)) {
+                    timing_claims_withdraw(judging, cell, &at, doubt->found.text);
+                }
             }
         }
-    }
-    if (is_doubted && !doubt->is_accepted) {
-        timing_claims_withdraw_findings(judging, cell);
     }
     return is_doubted;
 }

@@ -21,9 +21,7 @@ const char *judging_accept_entry(struct judging *judging, const char *word, cons
     } else {
         text_add_json(&entry, subject);
     }
-    const char *copy = judging_text(judging, text_of(&entry));
-    text_release(&entry);
-    return copy;
+    return text_finish(&entry, &judging->outcome->arena);
 }
 
 static void report(struct judging *judging, uint32_t cell, const struct spec_unmet *unmet)

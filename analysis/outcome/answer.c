@@ -333,6 +333,5 @@ void judge_answer(struct judging *judging)
     say_all(&answering);
     ASSERT(answering.text.length > 0);
     outcome->answer = answering.answer;
-    outcome->answer.text = judging_text(judging, text_of(&answering.text));
-    text_release(&answering.text);
+    outcome->answer.text = text_finish(&answering.text, &judging->outcome->arena);
 }

@@ -69,24 +69,22 @@ static const struct outcome_claim *main_failure(const struct answering *answerin
     return best;
 }
 
-static void take_lost(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    struct check_row *found = judging_find_row(judging, cell, LOST_WRITES);
-    if (found != NULL) {
-        found->lost_most = row->values[1].integer;
-    }
-}
-
 /* Runs of earlier releases have no count. A cell with such a run gets none, since its maximum is
  * not known. */
 static void load_lost(struct judging *judging)
 {
-    judging_ask(judging,
-                "SELECT r.cell_id, iif(count(m.value) = count(*), CAST(max(m.value) AS INTEGER), "
-                "0) FROM violation v CROSS JOIN run r USING(run_id) LEFT JOIN metric m ON "
-                "m.run_id=r.run_id AND m.name='" FRESHNESS_MISSED_METRIC "' WHERE v.known=0 AND "
-                "v.invariant='" LOST_WRITES "' GROUP BY r.cell_id",
-                take_lost);
+    struct judging_rows row = judging_select(
+        judging, OUTCOME_WHOLE,
+        "SELECT r.cell_id, iif(count(m.value) = count(*), CAST(max(m.value) AS INTEGER), "
+        "0) FROM violation v CROSS JOIN run r USING(run_id) LEFT JOIN metric m ON "
+        "m.run_id=r.run_id AND m.name='" FRESHNESS_MISSED_METRIC "' WHERE v.known=0 AND "
+        "v.invariant='" LOST_WRITES "' GROUP BY r.cell_id");
+    while (judging_next(&row)) {
+        struct check_row *found = judging_find_row(judging, row.cell, LOST_WRITES);
+        if (found != NULL) {
+            found->lost_most = row.values[1].integer;
+        }
+    }
 }
 
 /* One check's results in some of the cells. */

@@ -20,12 +20,6 @@ struct subset {
     int64_t matching; /* runs with the result */
 };
 
-struct lagging {
-    const struct subset *subset;
-    const char *kind; /* of operation */
-    int64_t runs;
-};
-
 static int64_t runs_with(const struct outcome_arms *arms, enum result result)
 {
     switch (result) {
@@ -100,54 +94,45 @@ static void cite(struct answering *answering, const struct subset *subset)
     answer_about(answering, OUTCOME_ASKS_RECOVERY, subset->first, NULL);
 }
 
-static void take_observed(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    judging->sums[cell].observed_s = row->values[1].real;
-}
-
-/* cell, the name of its metric for a kind of operation, runs with that metric */
-static void take_kind(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    struct lagging *lagging = judging->context;
-    const char *kind = row->values[1].text + strlen(METASTABILITY_METRIC_KIND);
-    if (!lagging->subset->is_member[cell]) {
-        return;
-    }
-    lagging->kind = lagging->kind != NULL ? lagging->kind : judging_text(judging, kind);
-    lagging->runs += strcmp(lagging->kind, kind) == 0 ? row->values[2].integer : 0;
-}
-
 /* Names the most frequent kind of operation that stayed behind. */
 static bool say_kind(struct answering *answering, const struct subset *subset)
 {
-    struct lagging lagging = {.subset = subset};
-    void *context = answering->judging->context;
-    answering->judging->context = &lagging;
-    judging_ask(answering->judging,
-                "SELECT r.cell_id, m.name, count(*) FROM run r CROSS JOIN metric m USING(run_id) "
-                "WHERE m.name GLOB '" METASTABILITY_METRIC_KIND "*' GROUP BY r.cell_id, m.name "
-                "ORDER BY 3 DESC, 2",
-                take_kind);
-    answering->judging->context = context;
-    if (lagging.kind != NULL) {
-        answer_say(answering, "in %lld of %s, other operations recovered but %s did not",
-                   (long long)lagging.runs, answer_total(answering, subset->runs), lagging.kind);
+    const char *kind = NULL; /* of operation */
+    long long runs = 0;
+    struct judging_rows row = judging_select(
+        answering->judging, OUTCOME_WHOLE,
+        "SELECT r.cell_id, m.name, count(*) FROM run r CROSS JOIN metric m USING(run_id) "
+        "WHERE m.name GLOB '" METASTABILITY_METRIC_KIND "*' GROUP BY r.cell_id, m.name "
+        "ORDER BY 3 DESC, 2");
+    while (judging_next(&row)) {
+        const char *own = row.values[1].text + strlen(METASTABILITY_METRIC_KIND);
+        if (subset->is_member[row.cell]) {
+            kind = kind != NULL ? kind : judging_text(answering->judging, own);
+            runs += strcmp(kind, own) == 0 ? row.values[2].integer : 0;
+        }
     }
-    return lagging.kind != NULL;
+    if (kind != NULL) {
+        answer_say(answering, "in %lld of %s, other operations recovered but %s did not", runs,
+                   answer_total(answering, subset->runs), kind);
+    }
+    return kind != NULL;
 }
 
 static void say_not_recovered(struct answering *answering, const struct subset *subset)
 {
     const struct outcome *outcome = answering->outcome;
-    double observed_s = INFINITY;
+    double observed_s = INFINITY; /* the shortest observation */
     int64_t degraded = 0;
-    judging_ask(answering->judging,
-                "SELECT r.cell_id, min(d.looked_ns)/1e9 FROM arm d CROSS JOIN run r USING(run_id) "
-                "WHERE d.arm='doubled' AND d.outcome IN ('stuck', 'degraded') GROUP BY r.cell_id",
-                take_observed);
+    struct judging_rows row = judging_select(
+        answering->judging, OUTCOME_WHOLE,
+        "SELECT r.cell_id, min(d.looked_ns)/1e9 FROM arm d CROSS JOIN run r USING(run_id) "
+        "WHERE d.arm='doubled' AND d.outcome IN ('stuck', 'degraded') GROUP BY r.cell_id");
+    while (judging_next(&row)) {
+        observed_s =
+            subset->is_member[row.cell] ? fmin(observed_s, row.values[1].real) : observed_s;
+    }
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         if (subset->is_member[i]) {
-            observed_s = fmin(observed_s, answering->judging->sums[i].observed_s);
             degraded += outcome->cells[i].arms.verdicts[OUTCOME_DEGRADED];
         }
     }
@@ -155,8 +140,9 @@ static void say_not_recovered(struct answering *answering, const struct subset *
     answer_say(answering, "%sthe system did not %srecover from the %s%s in %lld of %s",
                answer_with_all(answering, subset->is_member), degraded > 0 ? "fully " : "",
                trigger_of(answering),
-               observed_s >= 1 ? arena_printf(answering->arena, " within %.0f s", floor(observed_s))
-                               : "",
+               observed_s >= 1 && isfinite(observed_s)
+                   ? arena_printf(answering->arena, " within %.0f s", floor(observed_s))
+                   : "",
                (long long)subset->matching, answer_total(answering, subset->runs));
 }
 

@@ -42,11 +42,8 @@ static const union table_value *find_busiest(const struct answering *answering, 
             }
         }
     }
-    bool has_programs = false;
-    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
-        has_programs = has_programs || spec_runs_programs(at.part);
-    }
-    return has_programs && best != NULL && best[PEAK].number >= FEEDBACK_BUSY ? best : NULL;
+    return spec_has_programs(spec) && best != NULL && best[PEAK].number >= FEEDBACK_BUSY ? best
+                                                                                         : NULL;
 }
 
 static bool is_timing_failure(const struct answering *answering)

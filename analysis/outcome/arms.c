@@ -51,17 +51,6 @@ static void take_verdict(struct judging *judging, uint32_t cell, const struct re
     }
 }
 
-static void take_means(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    struct outcome_arms *arms = &judging->outcome->cells[cell].arms;
-    const struct results_value *values = row->values;
-    arms->goodput = values[1].real;
-    arms->attempts = values[2].real;
-    arms->useless = values[3].real;
-    arms->recovery_s = values[4].real;
-    arms->censored_s = values[5].real;
-}
-
 /* cell, the time at which the mitigation ended, runs; the longest probe comes last */
 static void take_probes(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
@@ -146,15 +135,24 @@ void judge_arms(struct judging *judging)
                 "metastability m JOIN run r USING(run_id) LEFT JOIN arm d ON d.run_id=r.run_id AND "
                 "d.arm='doubled' GROUP BY r.cell_id, m.verdict, d.outcome",
                 take_verdict);
-    judging_ask(judging,
-                "SELECT r.cell_id, avg(g.value), avg(a.value), avg(u.value), "
-                "avg(m.recovery_ns)/1e9, max(m.censored_ns)/1e9 FROM metastability m JOIN run r "
-                "USING(run_id) "
-                "LEFT JOIN metric g ON g.run_id=r.run_id AND g.name='metastability.goodput_ratio' "
-                "LEFT JOIN metric a ON a.run_id=r.run_id AND a.name='metastability.amplification' "
-                "LEFT JOIN metric u ON u.run_id=r.run_id AND u.name='metastability.useless_share' "
-                "GROUP BY r.cell_id",
-                take_means);
+    struct judging_rows row = judging_select(
+        judging, OUTCOME_WHOLE,
+        "SELECT r.cell_id, avg(g.value), avg(a.value), avg(u.value), "
+        "avg(m.recovery_ns)/1e9, max(m.censored_ns)/1e9 FROM metastability m JOIN run r "
+        "USING(run_id) "
+        "LEFT JOIN metric g ON g.run_id=r.run_id AND g.name='metastability.goodput_ratio' "
+        "LEFT JOIN metric a ON a.run_id=r.run_id AND a.name='metastability.amplification' "
+        "LEFT JOIN metric u ON u.run_id=r.run_id AND u.name='metastability.useless_share' "
+        "GROUP BY r.cell_id");
+    while (judging_next(&row)) {
+        struct outcome_arms *arms = &judging->outcome->cells[row.cell].arms;
+        const struct results_value *values = row.values;
+        arms->goodput = values[1].real;
+        arms->attempts = values[2].real;
+        arms->useless = values[3].real;
+        arms->recovery_s = values[4].real;
+        arms->censored_s = values[5].real;
+    }
     judging_ask(judging,
                 "SELECT r.cell_id, p.since_ns, count(*) FROM arm p JOIN run r USING(run_id) WHERE "
                 "p.arm='probe' GROUP BY 1, 2 ORDER BY 1, 2",

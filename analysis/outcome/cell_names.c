@@ -103,10 +103,8 @@ static const char *name_of(struct naming *naming, const struct asked_cell *cell)
             text_add(&name, text_of(&words));
         }
     }
-    const char *copy = judging_text(naming->judging, text_of(&name));
     text_release(&words);
-    text_release(&name);
-    return copy;
+    return text_finish(&name, &naming->judging->outcome->arena);
 }
 
 void judge_names(struct judging *judging)

@@ -14,7 +14,6 @@
 
 #include "analysis/check/evidence.h"
 #include "analysis/check/names.h"
-#include "analysis/doubt/late_faults.h"
 #include "analysis/measure/freshness.h"
 #include "analysis/outcome/outage_review.h"
 #include "sim/spec/cluster.h"
@@ -114,38 +113,35 @@ static void doubt_checks(struct judging *judging, uint32_t cell, const char *mes
     }
 }
 
-/* A cell in which no run read a key that had been updated. */
-static void take_unread_update(struct judging *judging, uint32_t cell,
-                               const struct results_row *row)
+/* Evidence that one run of a cell must have. Each run without it has the metric. */
+static void doubt_without_evidence(struct judging *judging)
 {
-    static const char message[] =
-        "no run read a key that had been updated; use fewer keys (recordCount), or add updates";
-    (void)row;
-    doubt_checks(judging, cell, message, EVIDENCE_READ_AFTER_UPDATE, "no-read-after-update");
+    static const struct {
+        const char *metric;
+        enum evidence_kind kind;
+        const char *gap;
+        const char *message;
+    } needs[] = {
+        {EVIDENCE_METRIC_UNREAD, EVIDENCE_READ_AFTER_UPDATE, "no-read-after-update",
+         "no run read a key that had been updated; use fewer keys (recordCount), or add updates"},
+        {EVIDENCE_METRIC_NO_HANDOVER, EVIDENCE_HANDOVER, "no-handover",
+         "no lock changed hands in any run; either the store never releases a lock, or the run is "
+         "too short for the workload's lock.holdTime"},
+        {EVIDENCE_METRIC_NO_EXPIRY, EVIDENCE_EXPIRY, "no-expiry",
+         "no lease was seen to expire in any run; lower the workload's lock.ttl or raise "
+         "time.limit, so that twice the granted TTL plus 1 s pass without a fault"},
+    };
+    for (uint32_t i = 0; i < ARRAY_COUNT(needs); i++) {
+        struct judging_rows row = judging_select(
+            judging, OUTCOME_WHOLE,
+            "SELECT r.cell_id FROM run r LEFT JOIN metric m ON m.run_id=r.run_id AND m.name='%s' "
+            "GROUP BY r.cell_id HAVING count(m.value) = count(*)",
+            needs[i].metric);
+        while (judging_next(&row)) {
+            doubt_checks(judging, row.cell, needs[i].message, needs[i].kind, needs[i].gap);
+        }
+    }
 }
-
-static void take_no_handover(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    static const char message[] =
-        "no lock changed hands in any run; either the store never releases a lock, or the run is "
-        "too short for the workload's lock.holdTime";
-    (void)row;
-    doubt_checks(judging, cell, message, EVIDENCE_HANDOVER, "no-handover");
-}
-
-static void take_no_expiry(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    static const char message[] =
-        "no lease was seen to expire in any run; lower the workload's lock.ttl or raise "
-        "time.limit, so that twice the granted TTL plus 1 s pass without a fault";
-    (void)row;
-    doubt_checks(judging, cell, message, EVIDENCE_EXPIRY, "no-expiry");
-}
-
-/* The cells in which every run has the metric. */
-#define CELLS_WITH(metric)                                                                         \
-    "SELECT r.cell_id FROM run r LEFT JOIN metric m ON m.run_id=r.run_id AND m.name='" metric      \
-    "' GROUP BY r.cell_id HAVING count(m.value) = count(*)"
 
 /* A cell in which no run read data from before a crash: cell, whether any run had such data. */
 static void take_unread_crash(struct judging *judging, uint32_t cell, const struct results_row *row)
@@ -212,9 +208,7 @@ static void add_pooled_rows(struct judging *judging)
             }
         }
     }
-    for (uint32_t i = 0; i < copies.count; i++) {
-        vec_append(&judging->rows, vec_at(&copies, i));
-    }
+    vec_append_all(&judging->rows, copies.items, copies.count);
     vec_release(&copies);
     vec_sort(&judging->rows, compare_rows);
 }
@@ -491,7 +485,6 @@ void judge_checks(struct judging *judging)
     add_pooled_rows(judging);
     count_log_checks(judging);
     judge_cut_runs(judging);
-    judge_late_faults(judging);
     judging_ask(judging,
                 "SELECT r.cell_id, d.invariant, r.seed, d.message, "
                 "min(printf('%020d%s', r.events, r.seed)) FROM doubt d CROSS JOIN run r "
@@ -518,9 +511,7 @@ void judge_checks(struct judging *judging)
                 "m.name GLOB '" EVIDENCE_METRIC_FAULT "*' GROUP BY r.cell_id, m.name "
                 "HAVING max(m.value) = 0",
                 take_unread_fault);
-    judging_ask(judging, CELLS_WITH(EVIDENCE_METRIC_UNREAD), take_unread_update);
-    judging_ask(judging, CELLS_WITH(EVIDENCE_METRIC_NO_HANDOVER), take_no_handover);
-    judging_ask(judging, CELLS_WITH(EVIDENCE_METRIC_NO_EXPIRY), take_no_expiry);
+    doubt_without_evidence(judging);
     sum_checks(judging);
     judging_ask(judging, "SELECT cell_id, name, hits FROM probe", take_probe);
     for (uint32_t i = 0; i < judging->asked->cell_count; i++) {

@@ -11,6 +11,7 @@
 #include "analysis/outcome/compare.h"
 
 #include "analysis/results/boot_rows.h"
+#include "analysis/results/cursor.h"
 #include "sim/base/arena.h"
 #include "sim/base/base.h"
 #include "sim/base/vec.h"
@@ -65,15 +66,6 @@ static bool on_param(void *context, const struct results_row *row)
     return true;
 }
 
-static bool on_about(void *context, const struct results_row *row)
-{
-    struct compared *cell = ((struct comparing *)context)->loading;
-    cell->machines = row->values[0].integer;
-    cell->has_estimate = row->values[1].integer > 0;
-    cell->has_runs = row->values[2].integer > 0 && row->values[3].integer == 0;
-    return true;
-}
-
 static bool load_cell(struct comparing *comparing, uint32_t index, bool has_fleets)
 {
     static const char params[] =
@@ -87,14 +79,16 @@ static bool load_cell(struct comparing *comparing, uint32_t index, bool has_flee
     static const char about[] =
         "SELECT coalesce(replicas, 0), 0, (SELECT count(*) FROM run r WHERE r.cell_id=c.cell_id "
         "AND measured_ns>0), 0 FROM cell c WHERE cell_id=CAST(?1 AS INTEGER)";
-    char id[24];
-    const char *parameters[] = {id};
-    comparing->loading = &comparing->cells[index];
-    snprintf(id, sizeof(id), "%lld", (long long)comparing->loading->cell_id);
-    return results_query(comparing->results, params, parameters, 1, on_param, comparing,
-                         comparing->err) &&
-           results_query(comparing->results, has_fleets ? about_fleet : about, parameters, 1,
-                         on_about, comparing, comparing->err);
+    struct compared *cell = comparing->loading = &comparing->cells[index];
+    struct results_cursor row = results_select(comparing->results, has_fleets ? about_fleet : about,
+                                               cell->cell_id, NULL, comparing->err);
+    while (results_next(&row)) {
+        cell->machines = row.values[0].integer;
+        cell->has_estimate = row.values[1].integer > 0;
+        cell->has_runs = row.values[2].integer > 0 && row.values[3].integer == 0;
+    }
+    return row.is_fine && results_query_id(comparing->results, params, cell->cell_id, on_param,
+                                           comparing, comparing->err);
 }
 
 static bool text_is_same(const char *left, const char *right)
@@ -237,41 +231,19 @@ static bool tell(struct comparing *comparing, struct compare_pair *pair)
     return true;
 }
 
-struct services {
-    struct compare_pair pairs[16];
-    uint32_t count;
-};
-
-static bool on_service(void *context, const struct results_row *row)
-{
-    struct services *services = context;
-    if (services->count < ARRAY_COUNT(services->pairs)) {
-        struct compare_pair *pair = &services->pairs[services->count++];
-        snprintf(pair->service, sizeof(pair->service), "%s", row->values[0].text);
-        pair->confidence = row->values[1].real;
-    }
-    return true;
-}
-
 static bool compare_estimates(struct comparing *comparing, uint32_t left, uint32_t right)
 {
     static const char list[] = "SELECT service, confidence FROM fleet_service WHERE "
                                "cell_id=CAST(?1 AS INTEGER) ORDER BY ord, service";
-    struct services services = {.count = 0};
-    bool is_fine = results_query_id(comparing->results, list, comparing->cells[left].cell_id,
-                                    on_service, &services, comparing->err);
-    for (uint32_t i = 0; i < services.count && is_fine; i++) {
-        services.pairs[i].left = left;
-        services.pairs[i].right = right;
-        is_fine = tell(comparing, &services.pairs[i]);
+    struct results_cursor row = results_select(
+        comparing->results, list, comparing->cells[left].cell_id, NULL, comparing->err);
+    bool is_fine = true;
+    while (results_next(&row)) {
+        struct compare_pair pair = {.left = left, .right = right, .confidence = row.values[1].real};
+        snprintf(pair.service, sizeof(pair.service), "%s", row.values[0].text);
+        is_fine = is_fine && tell(comparing, &pair);
     }
-    return is_fine;
-}
-
-static bool compare_runs(struct comparing *comparing, uint32_t left, uint32_t right)
-{
-    struct compare_pair pair = {.left = left, .right = right, .confidence = CONFIDENCE};
-    return tell(comparing, &pair);
+    return is_fine && row.is_fine;
 }
 
 static bool compare_all(struct comparing *comparing)
@@ -287,7 +259,8 @@ static bool compare_all(struct comparing *comparing)
             if (a->has_estimate && b->has_estimate) {
                 is_fine = compare_estimates(comparing, left, right);
             } else if (a->has_runs && b->has_runs) {
-                is_fine = compare_runs(comparing, left, right);
+                struct compare_pair pair = {.left = left, .right = right, .confidence = CONFIDENCE};
+                is_fine = tell(comparing, &pair);
             }
         }
     }

@@ -24,26 +24,21 @@
     "a CROSS JOIN run r USING(run_id) LEFT JOIN run_cost k USING(run_id) WHERE "                   \
     "a.trace_hash<>r.trace_hash)"
 
-/* The shortest run that gave another digest. */
-static void take_other(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    struct outcome *outcome = judging->outcome;
-    outcome->nondeterministic++;
-    if (outcome->nondeterministic == 1) {
-        outcome->nondeterministic_seed = judging_text(judging, row->values[1].text);
-        outcome->nondeterministic_cell = cell;
-    }
-}
-
 /* Runs that gave another digest when they were done again, in this campaign or an earlier one. */
 static void claim_determinism(struct judging *judging)
 {
     struct outcome *outcome = judging->outcome;
     int64_t repeated = 0;
-    judging_ask(judging,
-                "SELECT cell_id, seed FROM " DIFFERING_RUNS
-                " WHERE conditions IS NULL GROUP BY run_id ORDER BY events, seed",
-                take_other);
+    struct judging_rows row =
+        judging_select(judging, OUTCOME_WHOLE,
+                       "SELECT cell_id, seed FROM " DIFFERING_RUNS
+                       " WHERE conditions IS NULL GROUP BY run_id ORDER BY events, seed");
+    while (judging_next(&row)) {
+        if (outcome->nondeterministic++ == 0) { /* the shortest run */
+            outcome->nondeterministic_seed = judging_text(judging, row.values[1].text);
+            outcome->nondeterministic_cell = row.cell;
+        }
+    }
     judging->is_fine =
         judging->is_fine &&
         results_query_integer(judging->results,

@@ -111,6 +111,5 @@ void judge_explored(struct judging *judging)
         (long long)seen.once, 100.0 * (double)seen.once / (double)seen.runs,
         100 * bound_upper(0, (uint64_t)seen.least, .95),
         judging->asked->cell_count > 1 ? " of a configuration" : "");
-    judging->outcome->explored = judging_text(judging, text_of(&text));
-    text_release(&text);
+    judging->outcome->explored = text_finish(&text, &judging->outcome->arena);
 }

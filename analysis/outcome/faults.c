@@ -18,6 +18,7 @@
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/spec/fault_power.h"
+#include "sim/spec/lookup.h"
 #include "sim/spec/mix.h"
 #include "sim/spec/outage.h"
 
@@ -439,14 +440,11 @@ static void add_effect(struct judging *judging, const struct effect *effect, int
 /* Results store a rolling fault as one injection, so its batches have the configured duration. */
 static double total_of_batches_s(const struct run_spec *spec, const struct results_row *row)
 {
-    for (uint32_t i = 0; i < spec->fault_count; i++) {
-        const struct spec_fault *fault = &spec->faults[i];
-        if (fault->mode == SPEC_MODE_ROLLING && strcmp(fault->name, row->values[1].text) == 0) {
-            return fmin(row->values[2].real,
-                        (double)dist_mean(&fault->duration) / 1e9 * (double)row->values[4].integer);
-        }
-    }
-    return row->values[2].real;
+    const struct spec_fault *fault = spec_find_fault(spec, row->values[1].text);
+    return fault != NULL && fault->mode == SPEC_MODE_ROLLING
+               ? fmin(row->values[2].real,
+                      (double)dist_mean(&fault->duration) / 1e9 * (double)row->values[4].integer)
+               : row->values[2].real;
 }
 
 /* cell, name, total duration of the injections, action, their number */

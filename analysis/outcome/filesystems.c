@@ -43,15 +43,16 @@ struct repeats {
     int64_t count;
 };
 
-static void take_run(struct judging *judging, uint32_t cell, const struct results_row *row)
+static void take_run(struct judging *judging, struct repeats *repeats,
+                     const struct judging_rows *row)
 {
-    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    const struct run_spec *spec = judging->asked->cells[row->cell].spec;
     const uint64_t seed = strtoull(row->values[1].text, NULL, 16);
     const char *name = spec_varied_filesystem(spec, seed);
-    struct repeats *repeats = judging->context;
     if (row->values[2].integer != 0) {
-        repeats->count += repeats->cell == cell && repeats->boot_seed == spec_boot_seed(spec, seed);
-        repeats->cell = cell;
+        repeats->count +=
+            repeats->cell == row->cell && repeats->boot_seed == spec_boot_seed(spec, seed);
+        repeats->cell = row->cell;
         repeats->boot_seed = spec_boot_seed(spec, seed);
     }
     if (name != NULL) {
@@ -113,9 +114,7 @@ static const char *describe(struct judging *judging, bool is_varied)
         }
     }
     text_add(&text, all->count == 1 && !is_varied ? ". disk.varyFilesystem tests others." : ".");
-    const char *description = judging_text(judging, text_of(&text));
-    text_release(&text);
-    return description;
+    return text_finish(&text, &judging->outcome->arena);
 }
 
 void judge_filesystems(struct judging *judging)
@@ -133,11 +132,12 @@ void judge_filesystems(struct judging *judging)
     }
     if (is_varied) {
         struct repeats repeats = {.cell = OUTCOME_WHOLE};
-        judging->context = &repeats;
-        judging_ask(judging,
-                    "SELECT cell_id, seed, verdict IN ('fail', 'error') FROM run ORDER BY 1, 2",
-                    take_run);
-        judging->context = NULL;
+        struct judging_rows row = judging_select(
+            judging, OUTCOME_WHOLE,
+            "SELECT cell_id, seed, verdict IN ('fail', 'error') FROM run ORDER BY 1, 2");
+        while (judging_next(&row)) {
+            take_run(judging, &repeats, &row);
+        }
         find_needed(judging, repeats.count);
     }
     if (all->count > 0) {

@@ -8,7 +8,6 @@
 #include "analysis/outcome/findings.h"
 
 #include "analysis/check/signature.h"
-#include "analysis/doubt/late_faults.h"
 #include "analysis/outcome/judging.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
@@ -59,10 +58,9 @@ static bool is_expected(const struct judging *judging, uint32_t cell, const char
            (expects_violations(asked) && !is_death && row != NULL && row->is_late);
 }
 
-static struct outcome_finding *finding_for(struct judging *judging, const char *signature,
-                                           bool is_accepted, bool is_meant)
+static struct outcome_finding *finding_for(struct judging *judging, struct grouping *grouping,
+                                           const char *signature, bool is_accepted, bool is_meant)
 {
-    struct grouping *grouping = judging->context;
     const uint64_t key = hash_mix(hash_text(signature), (uint64_t)is_accepted << 1 | is_meant);
     const uint64_t *index = map_find(&grouping->index, key);
     if (index != NULL) {
@@ -83,7 +81,8 @@ static bool is_shorter(const struct outcome_failure *a, const struct outcome_fai
                                   : a->cell < b->cell;
 }
 
-static void take_violation(struct judging *judging, uint32_t cell, const struct results_row *row)
+static void take_violation(struct judging *judging, struct grouping *grouping,
+                           const struct judging_rows *row)
 {
     const struct results_value *values = row->values;
     const char *check = values[AT_CHECK].text;
@@ -97,14 +96,14 @@ static void take_violation(struct judging *judging, uint32_t cell, const struct 
         signature = recovered.text;
     }
     struct outcome_finding *finding =
-        finding_for(judging, signature, is_accepted,
-                    !is_accepted && is_expected(judging, cell, check, is_death));
-    struct outcome_failure run = {.cell = cell,
+        finding_for(judging, grouping, signature, is_accepted,
+                    !is_accepted && is_expected(judging, row->cell, check, is_death));
+    struct outcome_failure run = {.cell = row->cell,
                                   .seed = strtoull(values[AT_SEED].text, NULL, 16),
                                   .at_s = values[AT_TIME].real,
                                   .events = values[AT_EVENTS].integer,
                                   .is_expected = finding->example.is_expected};
-    const struct spec_outage *outage = judging->asked->cells[cell].spec->outage;
+    const struct spec_outage *outage = judging->asked->cells[row->cell].spec->outage;
     const bool has_one_outage = is_first && outage != NULL && outage->service != NULL;
     const bool is_better = finding->runs == 0 || (is_first != (finding->first_in > 0) ? is_first
                                                   : has_one_outage != finding->has_one_outage
@@ -116,7 +115,7 @@ static void take_violation(struct judging *judging, uint32_t cell, const struct 
         run.verdict = judging_text(judging, values[AT_VERDICT].text);
         run.reason = judging_text(judging, check);
         run.message = judging_text(judging, values[AT_MESSAGE].text);
-        run.replay = judging_replay(judging, cell, values[AT_SEED].text);
+        run.replay = judging_replay(judging, row->cell, values[AT_SEED].text);
         finding->example = run;
         finding->has_one_outage = has_one_outage;
         finding->stack = judging_text(judging, values[AT_STACK].text);
@@ -305,15 +304,16 @@ void judge_findings(struct judging *judging)
     struct grouping grouping;
     vec_init(&grouping.items, sizeof(struct outcome_finding), UINT32_MAX);
     map_init(&grouping.index);
-    judging->context = &grouping;
-    judging_ask(judging, violations_sql, take_violation);
+    struct judging_rows row = judging_select(judging, OUTCOME_WHOLE, "%s", violations_sql);
+    while (judging_next(&row)) {
+        take_violation(judging, &grouping, &row);
+    }
     vec_sort(&grouping.items, compare_findings);
     findings->count = grouping.items.count;
     findings->items =
         arena_memdup(arena, grouping.items.items, findings->count * sizeof(*findings->items));
     map_release(&grouping.index);
     vec_release(&grouping.items);
-    judging->context = NULL;
     uint32_t causes = 0;
     for (uint32_t i = 0; i < findings->count; i++) {
         struct outcome_finding *finding = &findings->items[i];

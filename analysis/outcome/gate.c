@@ -5,6 +5,7 @@
 #include "analysis/outcome/gate.h"
 
 #include "analysis/recovery/tally.h"
+#include "analysis/results/cursor.h"
 #include "sim/base/base.h"
 #include "sim/base/vec.h"
 
@@ -14,13 +15,8 @@
 #define SHARE_ONE 4294967296.0
 
 struct gate_run {
-    uint64_t index; /* of its seed */
+    uint64_t index; /* of its seed; first, for compare_u64 */
     enum tally_class class;
-};
-
-struct gate_loader {
-    const struct asked_seeds *seeds;
-    struct vec runs; /* struct gate_run */
 };
 
 bool gate_is_asked(const struct run_spec *spec)
@@ -41,28 +37,6 @@ struct sprt gate_test(const struct run_spec *spec)
                          .beta = (double)asked->gate_error / SHARE_ONE};
 }
 
-static int compare_runs(const void *left, const void *right)
-{
-    const uint64_t a = ((const struct gate_run *)left)->index;
-    const uint64_t b = ((const struct gate_run *)right)->index;
-    return (a > b) - (a < b);
-}
-
-static bool on_row(void *context, const struct results_row *row)
-{
-    struct gate_loader *loader = context;
-    const struct asked_seeds *seeds = loader->seeds;
-    struct gate_run run = {.class = tally_class(row->values[1].text, row->values[2].text)};
-    if (run.class == TALLY_STABLE && row->values[3].integer != 0) {
-        run.class = TALLY_STUCK; /* it recovered later than `within` */
-    }
-    if (seeds->find(seeds->context, strtoull(row->values[0].text, NULL, 16), &run.index) &&
-        run.index < seeds->count) {
-        vec_append(&loader->runs, &run);
-    }
-    return true;
-}
-
 static struct gate_outcome take(const struct sprt *test, const struct vec *runs)
 {
     struct gate_outcome outcome = {.decision = SPRT_OPEN};
@@ -81,18 +55,28 @@ bool gate_judge(struct results *results, const struct run_spec *spec, int64_t ce
                 const struct asked_seeds *seeds, struct gate_outcome *outcome, struct err *err)
 {
     ASSERT(!spec_shares_boots(spec)); /* each run must be an independent trial */
-    struct gate_loader loader = {.seeds = seeds};
-    vec_init(&loader.runs, sizeof(struct gate_run), UINT32_MAX);
-    const bool is_fine = results_query_id(results,
-                                          "SELECT r.seed, m.verdict, a.outcome, "
-                                          "r.reason='verdict' FROM run r JOIN "
-                                          "metastability m USING(run_id) LEFT JOIN arm a ON "
-                                          "a.run_id=r.run_id AND a.arm='doubled' WHERE "
-                                          "r.cell_id=CAST(?1 AS INTEGER)",
-                                          cell_id, on_row, &loader, err);
-    vec_sort(&loader.runs, compare_runs);
+    struct vec runs;
+    vec_init(&runs, sizeof(struct gate_run), UINT32_MAX);
+    struct results_cursor row = results_select(results,
+                                               "SELECT r.seed, m.verdict, a.outcome, "
+                                               "r.reason='verdict' FROM run r JOIN "
+                                               "metastability m USING(run_id) LEFT JOIN arm a ON "
+                                               "a.run_id=r.run_id AND a.arm='doubled' WHERE "
+                                               "r.cell_id=CAST(?1 AS INTEGER)",
+                                               cell_id, NULL, err);
+    while (results_next(&row)) {
+        struct gate_run run = {.class = tally_class(row.values[1].text, row.values[2].text)};
+        if (run.class == TALLY_STABLE && row.values[3].integer != 0) {
+            run.class = TALLY_STUCK; /* it recovered later than `within` */
+        }
+        if (seeds->find(seeds->context, strtoull(row.values[0].text, NULL, 16), &run.index) &&
+            run.index < seeds->count) {
+            vec_append(&runs, &run);
+        }
+    }
+    vec_sort(&runs, compare_u64);
     const struct sprt test = gate_test(spec);
-    *outcome = take(&test, &loader.runs);
-    vec_release(&loader.runs);
-    return is_fine;
+    *outcome = take(&test, &runs);
+    vec_release(&runs);
+    return row.is_fine;
 }

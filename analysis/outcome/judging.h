@@ -7,6 +7,7 @@
 
 #include "analysis/outcome/gate.h"
 #include "analysis/outcome/outcome.h"
+#include "analysis/results/cursor.h"
 #include "analysis/statistics/statistics.h"
 #include "sim/base/map.h"
 #include "sim/base/vec.h"
@@ -41,7 +42,7 @@ struct expectation {
 };
 
 struct cell_place {
-    int64_t id;
+    int64_t id; /* first, for compare_i64 */
     uint32_t index;
 };
 
@@ -53,7 +54,6 @@ struct cell_sums {
     int64_t recoveries;
     int64_t cut;          /* runs that time.cpuLimit or time.eventLimit left without a verdict */
     int64_t cut_accepted; /* of these: the scenario accepts that limit */
-    double observed_s;    /* the shortest observation of a run that failed the recovery test */
     struct vec digests;   /* uint64_t, of runs that ended by themselves */
     int64_t boots_ended;  /* the boots of those runs */
     bool is_estimate_withheld; /* its episodes contradict its quorum */
@@ -65,10 +65,8 @@ struct judging {
     struct outcome *outcome;
     struct err *err;
     bool is_fine;                     /* false: `err` is set, and no more queries run */
-    bool has_enough;                  /* skip the remaining rows of this query */
     struct outcome_table *table;      /* the one being loaded */
     struct outcome_reach *reach;      /* outcome->reach */
-    void *context;                    /* state of the part whose query is running */
     struct cell_place *places;        /* in the order of the ids */
     struct vec claims;                /* struct outcome_claim */
     struct vec doubts;                /* struct judging_doubt */
@@ -93,8 +91,26 @@ bool judging_evaluate(struct judging *judging);
     "EXISTS (SELECT 1 FROM violation d WHERE d.run_id=v.run_id AND d.ord<v.ord AND "               \
     "(d.invariant GLOB 'crash:*' OR d.invariant GLOB 'exit:*'))"
 
-/* Runs a SELECT whose first column is a cell. Calls on_row for each row of a requested cell, until
- * it sets judging->has_enough. */
+/* The rows of a query, for a loop that must run to its end:
+ *
+ *     struct judging_rows row = judging_select(judging, cell, "SELECT ...");
+ *     while (judging_next(&row)) { ... } */
+struct judging_rows {
+    struct judging *judging;
+    struct results_cursor cursor;
+    bool is_of_all;
+    uint32_t cell;
+    const struct results_value *values;
+};
+
+/* The cell is ?1. With OUTCOME_WHOLE, the first column must be a cell, and the rows of cells that
+ * were not requested are skipped. */
+struct judging_rows judging_select(struct judging *judging, uint32_t cell, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+bool judging_next(struct judging_rows *rows);
+/* The sum of the last column. */
+int64_t judging_sum(struct judging_rows rows);
+/* Calls on_row for each row of a query on all cells. */
 void judging_ask(struct judging *judging, const char *sql,
                  void (*on_row)(struct judging *judging, uint32_t cell,
                                 const struct results_row *row));
@@ -104,6 +120,9 @@ void judging_ask_cell(struct judging *judging, const char *sql, uint32_t cell,
                                      const struct results_row *row));
 /* Adds a claim; texts that are NULL become "". */
 void judging_claim(struct judging *judging, struct outcome_claim claim);
+/* Visits the claims of a cell, starting with NULL. No claim may be added meanwhile. */
+struct outcome_claim *judging_next_claim(const struct judging *judging, uint32_t cell,
+                                         struct outcome_claim *claim);
 /* Records that the fault, load or group had an effect in some cell. This excuses claims with the
  * same topic and name that are unknown for lack of an effect in other cells. For example, a sweep
  * over the node count may begin with one node, which no partition can isolate. */
@@ -122,6 +141,8 @@ const char *judging_replay_episode(struct judging *judging, uint32_t cell, uint6
 
 /* The faults that a failing run's seed chose, as in `outcome_failure.struck`. */
 const char *judging_drawn(struct judging *judging, uint32_t cell, uint64_t seed);
+/* `failure->struck`, and the fault mix's final reset if the failure closely follows that. */
+const char *judging_with_reset(struct judging *judging, const struct outcome_failure *failure);
 
 /* findings.c: failures grouped by signature. It needs the rows of the checks. */
 void judge_findings(struct judging *judging);
@@ -170,8 +191,8 @@ void judge_calls(struct judging *judging);
 void judge_unmet(struct judging *judging);
 /* The entry of `accept` for a kind and its subject, as YAML. */
 const char *judging_accept_entry(struct judging *judging, const char *word, const char *subject);
-/* interference_found.c: counts the runs that a limit has cut, and takes accepted ones out of the
- * rows of the checks. */
+/* interference_found.c: counts the runs that a limit or a late fault has left undecided, and takes
+ * the excused ones out of the rows of the checks. */
 void judge_cut_runs(struct judging *judging);
 /* interference_found.c: squall's own interference (interference.h). It needs the thresholds. */
 void judge_interference(struct judging *judging);

@@ -3,8 +3,8 @@
  * The sentences below the table of an outage test. They name the services of each role, and give
  * the results of the cases that concern the whole system. */
 #include "analysis/outcome/outage_review.h"
-#include "sim/spec/interference.h"
 #include "analysis/outcome/outages.h"
+#include "sim/spec/interference.h"
 #include "sim/spec/outage_test.h"
 #include "sim/spec/verdict.h"
 
@@ -180,65 +180,57 @@ static void add_pod_case(struct judging *judging, const struct outage_case *outa
 }
 
 /* A note that quotes the server may add advice for a wrong login. */
-static void take_error(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    const char *text = row->values[0].text;
-    const char *open = strchr(text, '`');
-    const char *close = strrchr(text, '`');
-    struct arena *arena = &judging->outcome->arena;
-    add_note(judging, "server-error",
-             arena_printf(arena, "Most frequent error of a server in %s: %s.",
-                          judging->asked->cells[cell].spec->outage->name,
-                          open != close ? arena_strndup(arena, open + 1, (size_t)(close - open) - 1)
-                                        : text));
-}
-
 static void add_server_error(struct judging *judging, uint32_t cell)
 {
-    judging_ask_cell(judging,
-                     "SELECT n.text FROM run r CROSS JOIN note n USING(run_id) WHERE "
-                     "r.cell_id=?1 AND r.verdict='fail' AND n.kind='server-error' "
-                     "ORDER BY n.n DESC, r.seed, n.ord LIMIT 1",
-                     cell, take_error);
-}
-
-/* request, text */
-static void take_page(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    add_note(judging, "changed-page",
-             arena_printf(&judging->outcome->arena, "Changed page in %s, for %s: %s",
-                          judging->asked->cells[cell].spec->outage->name, row->values[0].text,
-                          row->values[1].text));
+    struct judging_rows row =
+        judging_select(judging, cell,
+                       "SELECT n.text FROM run r CROSS JOIN note n USING(run_id) WHERE "
+                       "r.cell_id=?1 AND r.verdict='fail' AND n.kind='server-error' "
+                       "ORDER BY n.n DESC, r.seed, n.ord LIMIT 1");
+    while (judging_next(&row)) {
+        const char *text = row.values[0].text;
+        const char *open = strchr(text, '`');
+        const char *close = strrchr(text, '`');
+        struct arena *arena = &judging->outcome->arena;
+        add_note(judging, "server-error",
+                 arena_printf(arena, "Most frequent error of a server in %s: %s.",
+                              judging->asked->cells[row.cell].spec->outage->name,
+                              open != close
+                                  ? arena_strndup(arena, open + 1, (size_t)(close - open) - 1)
+                                  : text));
+    }
 }
 
 static void add_changed_page(struct judging *judging, uint32_t cell)
 {
-    judging_ask_cell(
-        judging,
+    struct judging_rows row = judging_select(
+        judging, cell,
         "SELECT substr(n.subject, instr(n.subject, ' ')+1), n.text FROM run r CROSS "
         "JOIN note n USING(run_id) WHERE r.cell_id=?1 AND n.kind='" NOTE_HTTP_RESPONSE_WORD
-        "' AND n.subject LIKE 'changed-content %' ORDER BY n.n DESC, r.seed, n.ord LIMIT 1",
-        cell, take_page);
-}
-
-static void take_backoff(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    struct arena *arena = &judging->outcome->arena;
-    add_note(
-        judging, "restart-backoff",
-        arena_printf(arena,
-                     "In the case %s, a restart backoff kept a node down for %s after the faults.",
-                     judging->asked->cells[cell].spec->outage->name,
-                     outage_seconds(arena, row->values[0].integer)));
+        "' AND n.subject GLOB 'changed-content *' ORDER BY n.n DESC, r.seed, n.ord LIMIT 1");
+    while (judging_next(&row)) {
+        add_note(judging, "changed-page",
+                 arena_printf(&judging->outcome->arena, "Changed page in %s, for %s: %s",
+                              judging->asked->cells[row.cell].spec->outage->name,
+                              row.values[0].text, row.values[1].text));
+    }
 }
 
 static void add_backoff(struct judging *judging, uint32_t cell)
 {
-    judging_ask_cell(judging,
-                     "SELECT CAST(m.value AS INTEGER) FROM run r CROSS JOIN metric m USING(run_id) "
-                     "WHERE r.cell_id=?1 AND m.name='" OUTAGE_BACKOFF_METRIC
-                     "' ORDER BY 1 DESC LIMIT 1",
-                     cell, take_backoff);
+    struct judging_rows row = judging_select(
+        judging, cell,
+        "SELECT CAST(m.value AS INTEGER) FROM run r CROSS JOIN metric m USING(run_id) "
+        "WHERE r.cell_id=?1 AND m.name='" OUTAGE_BACKOFF_METRIC "' ORDER BY 1 DESC LIMIT 1");
+    while (judging_next(&row)) {
+        struct arena *arena = &judging->outcome->arena;
+        add_note(judging, "restart-backoff",
+                 arena_printf(
+                     arena,
+                     "In the case %s, a restart backoff kept a node down for %s after the faults.",
+                     judging->asked->cells[row.cell].spec->outage->name,
+                     outage_seconds(arena, row.values[0].integer)));
+    }
 }
 
 static void load(struct judging *judging, uint32_t cell)

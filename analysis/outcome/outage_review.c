@@ -70,10 +70,9 @@ static void end_run(struct reading *reading)
 }
 
 /* cell, run, load, member, value */
-static void take_metric(struct judging *judging, uint32_t cell, const struct results_row *row)
+static void take_metric(struct reading *reading, const struct judging_rows *row)
 {
-    struct reading *reading = judging->context;
-    const struct outage_case *outage = &reading->cases[cell];
+    const struct outage_case *outage = &reading->cases[row->cell];
     struct outage_load *load = NULL;
     for (uint32_t i = 0; i < outage->spec->load_count; i++) {
         const bool is_named = strcmp(outage->spec->loads[i].name, row->values[2].text) == 0;
@@ -95,17 +94,18 @@ static void take_metric(struct judging *judging, uint32_t cell, const struct res
 static void load_metrics(struct judging *judging, struct outage_case *cases)
 {
     struct reading reading = {.cases = cases};
-    judging->context = &reading;
-    judging_ask(judging,
-                "SELECT r.cell_id, r.run_id, substr(m.name, instr(m.name, ':') + 1), "
-                "substr(m.name, 1, instr(m.name, ':') - 1), m.value FROM run r CROSS JOIN metric m "
-                "ON m.run_id=r.run_id AND m.name GLOB '" OUTAGE_METRIC_PREFIX "*:*' "
-                "WHERE NOT (r.verdict='unknown' AND EXISTS (SELECT 1 FROM metric l WHERE "
-                "l.run_id=r.run_id AND l.name='" GOODPUT_RECOVERY_METRIC_LATE "') AND EXISTS "
-                "(SELECT 1 FROM run o WHERE o.cell_id=r.cell_id AND o.verdict='pass')) "
-                "ORDER BY 1, r.seed, 3",
-                take_metric);
-    judging->context = NULL;
+    struct judging_rows row = judging_select(
+        judging, OUTCOME_WHOLE,
+        "SELECT r.cell_id, r.run_id, substr(m.name, instr(m.name, ':') + 1), "
+        "substr(m.name, 1, instr(m.name, ':') - 1), m.value FROM run r CROSS JOIN metric m "
+        "ON m.run_id=r.run_id AND m.name GLOB '" OUTAGE_METRIC_PREFIX "*:*' "
+        "WHERE NOT (r.verdict='unknown' AND EXISTS (SELECT 1 FROM metric l WHERE "
+        "l.run_id=r.run_id AND l.name='" GOODPUT_RECOVERY_METRIC_LATE "') AND EXISTS "
+        "(SELECT 1 FROM run o WHERE o.cell_id=r.cell_id AND o.verdict='pass')) "
+        "ORDER BY 1, r.seed, 3");
+    while (judging_next(&row)) {
+        take_metric(&reading, &row);
+    }
     end_run(&reading);
 }
 
@@ -142,9 +142,9 @@ enum outage_impact outage_impact_on(const struct outage_case *outage, uint32_t l
 /* ------------------------------------------------------------------------------------- traffic */
 
 /* cell, caller, callee */
-static void take_call(struct judging *judging, uint32_t cell, const struct results_row *row)
+static void take_call(struct outage_case *cases, const struct judging_rows *row)
 {
-    const struct outage_case *outage = &((struct outage_case *)judging->context)[cell];
+    const struct outage_case *outage = &cases[row->cell];
     const size_t count = outage->spec->group_count;
     const size_t caller = spec_group_of_service(outage->spec, row->values[1].text);
     const size_t callee = spec_group_of_service(outage->spec, row->values[2].text);
@@ -181,34 +181,21 @@ static void follow_loads(const struct outage_case *outage)
 
 /* --------------------------------------------------------------------------------------- cases */
 
-static void take_flag(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    (void)cell;
-    *(bool *)judging->context = row->values[0].integer != 0;
-}
-
 bool outage_is_of_job(struct judging *judging, uint32_t cell)
 {
     const struct run_spec *spec = judging->asked->cells[cell].spec;
     const struct spec_group *group = spec->outage != NULL && spec->outage->service != NULL
                                          ? spec_find_part(spec, spec->outage->service)
                                          : NULL;
-    void *context = judging->context;
-    bool is_job = false;
     if (group != NULL && !group->host.restart.is_always && judging->asked->cell_count > 1) {
-        judging->context = &is_job;
-        judging_ask_cell(
-            judging,
-            arena_printf(
-                &judging->outcome->arena,
-                "SELECT coalesce(min(e.reach=%d AND EXISTS (SELECT 1 FROM probe p WHERE "
-                "p.cell_id=r.cell_id AND p.name='process.completed' AND p.hits>0)), 0) FROM "
-                "run r CROSS JOIN fault_effect e USING(run_id) WHERE r.cell_id=?1",
-                FAULT_NO_NODE),
-            cell, take_flag);
-        judging->context = context;
+        return judging_sum(judging_select(
+                   judging, cell,
+                   "SELECT coalesce(min(e.reach=%d AND EXISTS (SELECT 1 FROM probe p WHERE "
+                   "p.cell_id=r.cell_id AND p.name='process.completed' AND p.hits>0)), 0) FROM "
+                   "run r CROSS JOIN fault_effect e USING(run_id) WHERE r.cell_id=?1",
+                   FAULT_NO_NODE)) > 0;
     }
-    return is_job;
+    return false;
 }
 
 static const char *setting_of(struct arena *arena, const char *name)
@@ -257,9 +244,10 @@ static void review_checks(struct judging *judging, uint32_t cell, struct outage_
 
 /* cell, group, the number of cells in which the group is broken. A service that is broken in every
  * case says nothing about the outages of others. */
-static void take_broken(struct judging *judging, uint32_t cell, const struct results_row *row)
+static void take_broken(struct judging *judging, struct outage_case *cases,
+                        const struct judging_rows *row)
 {
-    struct outage_case *outage = &((struct outage_case *)judging->context)[cell];
+    struct outage_case *outage = &cases[row->cell];
     const char *service = outage->spec->outage->service;
     outage->has_broken_service |= service == NULL || strcmp(service, row->values[1].text) == 0 ||
                                   judging->asked->cell_count == 1 ||
@@ -312,19 +300,22 @@ static struct outage_case *load_cases(struct judging *judging)
         }
     }
     load_metrics(judging, cases);
-    judging->context = cases;
-    judging_ask(judging,
-                "SELECT cell_id, caller, callee FROM call_count WHERE sent>0 AND NOT is_load UNION "
-                "SELECT r.cell_id, h.caller, h.callee FROM run r CROSS JOIN hop h USING(run_id) "
-                "WHERE h.bytes_sent>0 AND NOT h.is_load",
-                take_call);
-    judging_ask(
-        judging,
+    struct judging_rows row = judging_select(
+        judging, OUTCOME_WHOLE,
+        "SELECT cell_id, caller, callee FROM call_count WHERE sent>0 AND NOT is_load UNION "
+        "SELECT r.cell_id, h.caller, h.callee FROM run r CROSS JOIN hop h USING(run_id) "
+        "WHERE h.bytes_sent>0 AND NOT h.is_load");
+    while (judging_next(&row)) {
+        take_call(cases, &row);
+    }
+    row = judging_select(
+        judging, OUTCOME_WHOLE,
         "SELECT cell_id, subject, count(*) OVER (PARTITION BY subject) FROM (SELECT DISTINCT "
         "r.cell_id, n.subject FROM run r CROSS JOIN note n USING(run_id) "
-        "WHERE n.kind='untested-service')",
-        take_broken);
-    judging->context = NULL;
+        "WHERE n.kind='untested-service')");
+    while (judging_next(&row)) {
+        take_broken(judging, cases, &row);
+    }
     for (uint32_t cell = 0; cell < count; cell++) {
         follow_loads(&cases[cell]);
         review_checks(judging, cell, &cases[cell]);

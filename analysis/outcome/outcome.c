@@ -5,14 +5,15 @@
 #include "analysis/doubt/interference.h"
 #include "analysis/outcome/judging.h"
 
-#include "analysis/doubt/late_faults.h"
 #include "analysis/outcome/determinism.h"
 #include "analysis/story/story.h"
 #include "sim/base/base.h"
-#include "sim/spec/mix.h"
 #include "sim/base/hash.h"
+#include "sim/spec/lookup.h"
+#include "sim/spec/mix.h"
 
 #include <math.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -64,6 +65,19 @@ void judging_claim(struct judging *judging, struct outcome_claim claim)
     vec_append(&judging->claims, &claim);
 }
 
+struct outcome_claim *judging_next_claim(const struct judging *judging, uint32_t cell,
+                                         struct outcome_claim *claim)
+{
+    struct outcome_claim *claims = judging->claims.items;
+    for (size_t i = claim != NULL ? (size_t)(claim - claims) + 1 : 0; i < judging->claims.count;
+         i++) {
+        if (claims[i].cell == cell) {
+            return &claims[i];
+        }
+    }
+    return NULL;
+}
+
 static uint64_t key_of_thing(const char *topic, const char *name)
 {
     return hash_mix(hash_text(topic), hash_text(name));
@@ -90,66 +104,70 @@ const char *judging_sql_text(struct judging *judging, const char *text)
     return copy;
 }
 
-static int compare_places(const void *left, const void *right)
-{
-    const int64_t a = ((const struct cell_place *)left)->id;
-    const int64_t b = ((const struct cell_place *)right)->id;
-    return (a > b) - (a < b);
-}
-
 /* The number of the cell with this identity; OUTCOME_WHOLE: it is none of those asked for. */
 static uint32_t find_cell(const struct judging *judging, int64_t id)
 {
     const struct cell_place wanted = {.id = id};
-    const struct cell_place *found = bsearch(&wanted, judging->places, judging->asked->cell_count,
-                                             sizeof(wanted), compare_places);
+    const struct cell_place *found =
+        bsearch(&wanted, judging->places, judging->asked->cell_count, sizeof(wanted), compare_i64);
     return found == NULL ? OUTCOME_WHOLE : found->index;
 }
 
-struct question {
-    struct judging *judging;
-    uint32_t cell; /* OUTCOME_WHOLE: the first column says */
-    void (*on_row)(struct judging *judging, uint32_t cell, const struct results_row *row);
-};
-
-static bool on_any_row(void *context, const struct results_row *row)
+struct judging_rows judging_select(struct judging *judging, uint32_t cell, const char *format, ...)
 {
-    const struct question *question = context;
-    const uint32_t cell = question->cell != OUTCOME_WHOLE
-                              ? question->cell
-                              : find_cell(question->judging, row->values[0].integer);
-    if (cell != OUTCOME_WHOLE) {
-        question->on_row(question->judging, cell, row);
+    struct judging_rows rows = {judging, .is_of_all = cell == OUTCOME_WHOLE, .cell = cell};
+    char *sql = NULL;
+    va_list arguments;
+    va_start(arguments, format);
+    const int length = vasprintf(&sql, format, arguments);
+    va_end(arguments);
+    ASSERT(length > 0);
+    if (judging->is_fine) {
+        const int64_t id = rows.is_of_all ? 0 : judging->asked->cells[cell].id;
+        rows.cursor = results_select(judging->results, sql, id, NULL, judging->err);
     }
-    return !question->judging->has_enough;
+    free(sql);
+    return rows;
 }
 
-static void ask(struct judging *judging, const char *sql, const char *const *parameters,
-                uint32_t parameter_count, struct question *question)
+bool judging_next(struct judging_rows *rows)
 {
-    judging->has_enough = false;
-    judging->is_fine =
-        judging->is_fine && results_query_runs(judging->results, sql, parameters, parameter_count,
-                                               on_any_row, question, judging->err);
+    while (results_next(&rows->cursor)) {
+        rows->values = rows->cursor.values;
+        rows->cell =
+            rows->is_of_all ? find_cell(rows->judging, rows->values[0].integer) : rows->cell;
+        if (rows->cell != OUTCOME_WHOLE) {
+            return true;
+        }
+    }
+    rows->judging->is_fine &= rows->cursor.is_fine;
+    return false;
+}
+
+int64_t judging_sum(struct judging_rows rows)
+{
+    int64_t sum = 0;
+    while (judging_next(&rows)) {
+        sum += rows.values[rows.cursor.count - 1].integer;
+    }
+    return sum;
 }
 
 void judging_ask(struct judging *judging, const char *sql,
                  void (*on_row)(struct judging *judging, uint32_t cell,
                                 const struct results_row *row))
 {
-    struct question question = {judging, OUTCOME_WHOLE, on_row};
-    ask(judging, sql, NULL, 0, &question);
+    judging_ask_cell(judging, sql, OUTCOME_WHOLE, on_row);
 }
 
 void judging_ask_cell(struct judging *judging, const char *sql, uint32_t cell,
                       void (*on_row)(struct judging *judging, uint32_t cell,
                                      const struct results_row *row))
 {
-    struct question question = {judging, cell, on_row};
-    char id[24];
-    const char *const parameters[] = {id};
-    snprintf(id, sizeof(id), "%lld", (long long)judging->asked->cells[cell].id);
-    ask(judging, sql, parameters, 1, &question);
+    struct judging_rows row = judging_select(judging, cell, "%s", sql);
+    while (judging_next(&row)) {
+        on_row(judging, row.cell, &(struct results_row){row.cursor.count, NULL, row.values});
+    }
 }
 
 /* ---------------------------------------------------------------------------------------- cells */
@@ -196,23 +214,6 @@ static struct outcome_range rest_of(const struct share *missing)
                                   .low = 1 - interval.high,
                                   .high = 1 - interval.low,
                                   .is_bound = interval.is_bound};
-}
-
-static void take_unanswered(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    for (uint32_t i = 0; i < STATUS_FAILURE_COUNT; i++) {
-        if (strcmp(row->values[1].text, status_failure_name(i)) == 0) {
-            judging->outcome->cells[cell].unanswered[i] = row->values[2].integer;
-        }
-    }
-}
-
-static void take_uncounted(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    judging->outcome->cells[cell].cut_off = row->values[1].integer;
-    judging->outcome->cells[cell].dropped = row->values[2].integer;
-    judging->outcome->cells[cell].conflicts = row->values[3].integer;
-    judging->outcome->cells[cell].gone = row->values[4].integer;
 }
 
 /* All cells in a line, the most frequent error first. */
@@ -288,17 +289,30 @@ static const char *describe_gone(struct outcome *outcome)
 
 static void load_unanswered(struct judging *judging)
 {
-    judging_ask(judging,
-                "SELECT r.cell_id, u.status, sum(u.n) FROM unanswered u CROSS JOIN run r "
-                "USING(run_id) GROUP BY r.cell_id, u.status",
-                take_unanswered);
+    struct judging_rows row =
+        judging_select(judging, OUTCOME_WHOLE,
+                       "SELECT r.cell_id, u.status, sum(u.n) FROM unanswered u CROSS JOIN run r "
+                       "USING(run_id) GROUP BY r.cell_id, u.status");
+    while (judging_next(&row)) {
+        for (uint32_t i = 0; i < STATUS_FAILURE_COUNT; i++) {
+            if (strcmp(row.values[1].text, status_failure_name(i)) == 0) {
+                judging->outcome->cells[row.cell].unanswered[i] = row.values[2].integer;
+            }
+        }
+    }
     /* Their names lie side by side, so each run is asked once; of others there are few. */
-    judging_ask(judging,
-                "SELECT r.cell_id, sum(m.value*(m.name='cut_off')), "
-                "sum(m.value*(m.name='dropped')), sum(m.value*(m.name='conflicts')), "
-                "sum(m.value*(m.name='gone')) FROM run r JOIN metric m ON m.run_id=r.run_id AND "
-                "m.name BETWEEN 'conflicts' AND 'gone' GROUP BY r.cell_id",
-                take_uncounted);
+    row = judging_select(
+        judging, OUTCOME_WHOLE,
+        "SELECT r.cell_id, sum(m.value*(m.name='cut_off')), "
+        "sum(m.value*(m.name='dropped')), sum(m.value*(m.name='conflicts')), "
+        "sum(m.value*(m.name='gone')) FROM run r JOIN metric m ON m.run_id=r.run_id AND "
+        "m.name BETWEEN 'conflicts' AND 'gone' GROUP BY r.cell_id");
+    while (judging_next(&row)) {
+        judging->outcome->cells[row.cell].cut_off = row.values[1].integer;
+        judging->outcome->cells[row.cell].dropped = row.values[2].integer;
+        judging->outcome->cells[row.cell].conflicts = row.values[3].integer;
+        judging->outcome->cells[row.cell].gone = row.values[4].integer;
+    }
     judging->outcome->unanswered = describe_unanswered(judging->outcome);
     judging->outcome->conflicts = describe_conflicts(judging->outcome);
     judging->outcome->gone = describe_gone(judging->outcome);
@@ -407,50 +421,53 @@ static void claim_current(struct judging *judging)
 
 /* ------------------------------------------------------------------------------------- failures */
 
-static bool has_swarm(const struct run_spec *spec)
-{
-    uint32_t i = 0;
-    while (i < spec->fault_count && !spec->faults[i].is_swarm) {
-        i++;
-    }
-    return i < spec->fault_count;
-}
-
 /* The faults that the seed drew, or else those that were `injected` if the seed chose them. */
 static const char *drawn_text(struct judging *judging, const struct run_spec *spec, uint64_t seed,
                               const char *injected)
 {
     if (spec->mix == NULL) {
-        return has_swarm(spec) ? judging_text(judging, injected) : "";
+        return spec_has_swarm(spec) ? judging_text(judging, injected) : "";
     }
     struct text text;
     text_init(&text);
     spec_mix_describe(spec, spec->has_one_history ? 1 : seed, &text);
-    const char *drawn = judging_text(judging, text_of(&text));
-    text_release(&text);
-    return drawn;
-}
-
-static void take_injected(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    (void)cell;
-    *(const char **)judging->context = judging_text(judging, row->values[0].text);
+    return text_finish(&text, &judging->outcome->arena);
 }
 
 const char *judging_drawn(struct judging *judging, uint32_t cell, uint64_t seed)
 {
     const struct asked_cell *asked = &judging->asked->cells[cell];
     const char *injected = "";
-    judging->context = (void *)&injected;
-    judging_ask_cell(judging,
-                     arena_printf(&judging->outcome->arena,
-                                  "SELECT coalesce(group_concat(name, ', '), 'no fault') FROM "
-                                  "(SELECT name FROM fault WHERE run_id=%lld AND ?1 NOT NULL GROUP "
-                                  "BY name ORDER BY min(ord))",
-                                  (long long)results_run_id(judging->results, asked->id, seed)),
-                     cell, take_injected);
-    judging->context = NULL;
+    struct judging_rows row =
+        judging_select(judging, cell,
+                       "SELECT coalesce(group_concat(name, ', '), 'no fault') FROM "
+                       "(SELECT name FROM fault WHERE run_id=%lld GROUP "
+                       "BY name ORDER BY min(ord))",
+                       (long long)results_run_id(judging->results, asked->id, seed));
+    while (judging_next(&row)) {
+        injected = judging_text(judging, row.values[0].text);
+    }
     return drawn_text(judging, asked->spec, seed, injected);
+}
+
+/* The mix's final reset is in no seed's draw, but is the likely cause of a failure soon after it.
+ */
+const char *judging_with_reset(struct judging *judging, const struct outcome_failure *failure)
+{
+    const struct run_spec *spec = judging->asked->cells[failure->cell].spec;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        const struct spec_fault *fault = &spec->faults[i];
+        const double after_s = failure->at_s - (double)fault->at_ns / 1e9;
+        if (spec_mix_is_repair(fault) && fault->mixed->set[0] == '\0' && after_s > -1e-6 &&
+            after_s < 2) {
+            return arena_printf(
+                &judging->outcome->arena,
+                "%s. Just before the failure, the mix reset all connections, as it does in "
+                "every seed. `faultMix: {skip: [reconnect]}` omits that reset",
+                failure->struck);
+        }
+    }
+    return failure->struck;
 }
 
 static void take_failure(struct judging *judging, uint32_t cell, const struct results_row *row)
@@ -458,7 +475,11 @@ static void take_failure(struct judging *judging, uint32_t cell, const struct re
     struct outcome *outcome = judging->outcome;
     const struct results_value *values = row->values;
     const struct asked_cell *asked = &judging->asked->cells[cell];
-    outcome->failures[outcome->failure_count++] = (struct outcome_failure){
+    if (outcome->failure_count == OUTCOME_FAILURES_MAX) {
+        return;
+    }
+    struct outcome_failure *failure = &outcome->failures[outcome->failure_count++];
+    *failure = (struct outcome_failure){
         .cell = cell,
         .seed = strtoull(values[1].text, NULL, 16),
         .verdict = judging_text(judging, values[2].text),
@@ -471,9 +492,7 @@ static void take_failure(struct judging *judging, uint32_t cell, const struct re
         .events = values[6].integer,
         .is_expected = expects_violations(asked) && expects_violation(asked->spec, values[7].text),
     };
-    struct outcome_failure *failure = &outcome->failures[outcome->failure_count - 1];
     failure->struck = judging_with_reset(judging, failure);
-    judging->has_enough = outcome->failure_count == OUTCOME_FAILURES_MAX;
 }
 
 static void load_failures(struct judging *judging)
@@ -580,7 +599,7 @@ static void begin(struct judging *judging)
         vec_init(&judging->sums[i].digests, sizeof(uint64_t), UINT32_MAX);
         outcome->is_estimate = outcome->is_estimate && asked_is_estimate(asked->cells[i].spec);
     }
-    sort_stable(judging->places, count, sizeof(*judging->places), compare_places);
+    sort_stable(judging->places, count, sizeof(*judging->places), compare_i64);
     map_init(&judging->effective);
     vec_init(&judging->claims, sizeof(struct outcome_claim), UINT32_MAX);
     vec_init(&judging->doubts, sizeof(struct judging_doubt), UINT32_MAX);
@@ -623,10 +642,7 @@ bool judging_evaluate(struct judging *judging)
     judge_baseline(judging);
     judge_explored(judging);
     judge_findings(judging);
-    judge_late_interrupts(judging);
-    judge_unknown_cpus(judging);
-    judge_speed(judging);
-    judge_preemption(judging);
+    judge_timing(judging);
     judge_reach(judging);
     judge_software(judging);
     judge_filesystems(judging);

@@ -4,6 +4,7 @@
  * at random, so their confidence intervals are simultaneous (Bonferroni). */
 #include "analysis/outcome/judging.h"
 
+#include "analysis/doubt/speed_question.h"
 #include "analysis/fleet/decompose_store.h"
 #include "analysis/fleet/episode.h"
 #include "analysis/fleet/estimate_store.h"
@@ -11,11 +12,6 @@
 #include "sim/spec/judging.h"
 
 #include <string.h>
-
-static bool is_decomposed(const struct run_spec *spec)
-{
-    return spec->fleet.is_asked && spec->fleet.estimator == SPEC_ESTIMATOR_DECOMPOSE;
-}
 
 static void claim_validation(struct judging *judging, const struct outcome_decomposition *part)
 {
@@ -145,10 +141,10 @@ void judge_decompositions(struct judging *judging)
     uint32_t comparisons = 0;
     for (uint32_t i = 0; i < asked->cell_count; i++) {
         const struct run_spec *spec = asked->cells[i].spec;
-        comparisons += is_decomposed(spec) && spec->fleet.episodes.validate_ns > 0 ? 2 : 0;
+        comparisons += speed_has_episodes(spec) && spec->fleet.episodes.validate_ns > 0 ? 2 : 0;
     }
     for (uint32_t i = 0; i < asked->cell_count; i++) {
-        if (is_decomposed(asked->cells[i].spec) && judging->is_fine &&
+        if (speed_has_episodes(asked->cells[i].spec) && judging->is_fine &&
             !judging->sums[i].is_estimate_withheld) {
             judge_part(judging, i, comparisons > 0 ? 1.0 / comparisons : 1);
         }

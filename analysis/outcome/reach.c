@@ -19,9 +19,10 @@
 #include "sim/base/time.h"
 #include "sim/spec/boot.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/lookup.h"
 #include "sim/spec/mix.h"
-#include "sim/spec/outage_test.h"
 #include "sim/spec/model.h"
+#include "sim/spec/outage_test.h"
 #include "sim/spec/templates.h"
 
 #include <math.h>
@@ -48,9 +49,8 @@ static bool has_prefix(const char *name, const char *prefix)
     return strncmp(name, prefix, strlen(prefix)) == 0;
 }
 
-static struct entry *entry_for(struct judging *judging, const char *name)
+static struct entry *entry_for(struct judging *judging, struct tally *tally, const char *name)
 {
-    struct tally *tally = judging->context;
     const uint64_t *index = map_find(&tally->index, hash_text(name));
     if (index != NULL) {
         return vec_at(&tally->entries, (uint32_t)*index);
@@ -61,24 +61,6 @@ static struct entry *entry_for(struct judging *judging, const char *name)
     return entry;
 }
 
-/* cell, name, hits, first seed */
-static void take_probe(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    struct entry *entry = entry_for(judging, row->values[1].text);
-    entry->probe.runs += row->values[2].integer;
-    if (row->values[2].integer > 0) {
-        entry->cell = cell;
-        entry->seed = strtoull(row->values[3].text, NULL, 16);
-    }
-}
-
-/* cell, name, sum */
-static void take_starts(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    (void)cell;
-    entry_for(judging, row->values[1].text)->starts += row->values[2].integer;
-}
-
 static bool has_entry(const struct tally *tally, const char *name)
 {
     return map_find(&tally->index, hash_text(name)) != NULL;
@@ -87,26 +69,15 @@ static bool has_entry(const struct tally *tally, const char *name)
 /* False for a probe that only one action can hit, if the scenario lacks that action. */
 static bool can_be_hit(const struct run_spec *spec, const char *name)
 {
-    static const struct {
-        const char *name;
-        enum spec_fault_action action;
-    } rows[] = {{"process.joined", SPEC_ACTION_JOIN}, {"process.left", SPEC_ACTION_LEAVE}};
-    uint32_t row = 0;
-    while (row < ARRAY_COUNT(rows) && strcmp(rows[row].name, name) != 0) {
-        row++;
-    }
-    bool has_action = row == ARRAY_COUNT(rows);
-    for (uint32_t i = 0; i < spec->fault_count && !has_action; i++) {
-        has_action = spec->faults[i].action == rows[row].action;
-    }
-    return has_action;
+    return (strcmp(name, "process.joined") != 0 || spec_has_action(spec, SPEC_ACTION_JOIN)) &&
+           (strcmp(name, "process.left") != 0 || spec_has_action(spec, SPEC_ACTION_LEAVE));
 }
 
 /* Runs with faults declare the probe node.restarted. Results without it are older than some of the
  * probes that models declare, so a missing row says nothing there. */
-static void add_declared(struct judging *judging, const struct run_spec *spec)
+static void add_declared(struct judging *judging, struct tally *tally, const struct run_spec *spec)
 {
-    const bool is_current = spec->fault_count == 0 || has_entry(judging->context, "node.restarted");
+    const bool is_current = spec->fault_count == 0 || has_entry(tally, "node.restarted");
     for (uint32_t group = 0; group < spec->group_count; group++) {
         const struct sq_model *model = spec->groups[group].model;
         const bool is_repeated = group > 0 && spec->groups[group - 1].model == model;
@@ -118,10 +89,10 @@ static void add_declared(struct judging *judging, const struct run_spec *spec)
             }
             /* Few programs have a watchdog, so no run is expected to reach its probe. */
             const bool is_expected = is_current && strcmp(name->name, PROBE_NAME_WATCHDOG) != 0;
-            if (!is_expected && !has_entry(judging->context, name->name)) {
+            if (!is_expected && !has_entry(tally, name->name)) {
                 continue;
             }
-            struct reach_probe *probe = &entry_for(judging, name->name)->probe;
+            struct reach_probe *probe = &entry_for(judging, tally, name->name)->probe;
             if (probe->description[0] == '\0') {
                 probe->description = judging_text(judging, name->description);
             }
@@ -302,30 +273,13 @@ static const char *describe_events(struct judging *judging, const struct outcome
                : arena_printf(arena, "Of %lld run%s, %s.", all, all == 1 ? "" : "s", list);
 }
 
-static bool chooses_faults(const struct run_spec *spec)
-{
-    for (uint32_t i = 0; i < spec->fault_count; i++) {
-        if (spec->faults[i].is_swarm) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static void take_count(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    (void)cell;
-    *(long long *)judging->context = row->values[0].integer;
-}
-
 /* Runs with an injected fault other than the repairs of the mix. */
 static long long count_faulty_runs(struct judging *judging, uint32_t cell)
 {
     const struct run_spec *spec = judging->asked->cells[cell].spec;
     struct arena *arena = &judging->outcome->arena;
-    long long faulty = judging->outcome->cells[cell].struck;
     if (spec->mix == NULL) {
-        return faulty;
+        return judging->outcome->cells[cell].struck;
     }
     const char *repairs = "-1";
     for (uint32_t i = 0; i < spec->fault_count; i++) {
@@ -333,16 +287,12 @@ static long long count_faulty_runs(struct judging *judging, uint32_t cell)
             repairs = arena_printf(arena, "%s,%u", repairs, i);
         }
     }
-    judging->context = &faulty;
-    judging_ask_cell(judging,
-                     arena_printf(arena,
-                                  "SELECT count(*) FROM run r WHERE r.cell_id=?1 AND EXISTS(SELECT "
-                                  "1 FROM fault_effect e WHERE e.run_id=r.run_id AND e.began>0 "
-                                  "AND e.ord NOT IN (%s))",
-                                  repairs),
-                     cell, take_count);
-    judging->context = NULL;
-    return faulty;
+    return judging_sum(
+        judging_select(judging, cell,
+                       "SELECT count(*) FROM run r WHERE r.cell_id=?1 AND EXISTS(SELECT "
+                       "1 FROM fault_effect e WHERE e.run_id=r.run_id AND e.began>0 "
+                       "AND e.ord NOT IN (%s))",
+                       repairs));
 }
 
 /* True if there were power losses, but the kernel had written back the data of all loads by then.
@@ -351,7 +301,6 @@ static bool has_only_late_power_losses(struct judging *judging, uint32_t cell)
 {
     const struct run_spec *spec = judging->asked->cells[cell].spec;
     int64_t safe_ns = 0;
-    long long is_late = 0;
     for (uint32_t i = 0; i < spec->load_count; i++) {
         if (spec_load_writes(&spec->loads[i])) {
             safe_ns =
@@ -361,16 +310,12 @@ static bool has_only_late_power_losses(struct judging *judging, uint32_t cell)
     if (safe_ns == 0 || safe_ns > spec->limit_ns || spec->disk.data_age_ns == 0) {
         return false;
     }
-    judging->context = &is_late;
-    judging_ask_cell(judging,
-                     arena_printf(&judging->outcome->arena,
-                                  "SELECT coalesce(min(f.start_ns)>%lld, 0) FROM run r CROSS JOIN "
-                                  "fault f USING(run_id) WHERE r.cell_id=?1 AND f.action IN "
-                                  "('power-loss', 'node-loss')",
-                                  (long long)safe_ns),
-                     cell, take_count);
-    judging->context = NULL;
-    return is_late != 0;
+    return judging_sum(
+               judging_select(judging, cell,
+                              "SELECT coalesce(min(f.start_ns)>%lld, 0) FROM run r CROSS JOIN "
+                              "fault f USING(run_id) WHERE r.cell_id=?1 AND f.action IN "
+                              "('power-loss', 'node-loss')",
+                              (long long)safe_ns)) > 0;
 }
 
 /* A scenario with fixed faults aims at one behavior, so rare faults do not count against it. */
@@ -396,7 +341,7 @@ static const char *find_cell_weakness(struct judging *judging, uint32_t index)
                             "the load.",
                             where);
     }
-    const long long faulty = chooses_faults(spec) ? count_faulty_runs(judging, index) : cell->runs;
+    const long long faulty = spec_has_swarm(spec) ? count_faulty_runs(judging, index) : cell->runs;
     if (faulty * RARE_RUNS < cell->runs) {
         judging->reach->weakness = "few-faults";
         return arena_printf(&outcome->arena, "%sonly %lld of %lld runs had a fault. %s", where,
@@ -437,19 +382,14 @@ static long long count_split_runs(struct judging *judging, const struct outcome_
 {
     long long runs = runs_of(reach, "leader.several-at-end");
     for (uint32_t i = 0; i < judging->outcome->cell_count && runs > 0; i++) {
-        long long proxied = 0;
-        judging->context = &proxied;
-        judging_ask_cell(
-            judging,
+        runs -= judging_sum(judging_select(
+            judging, i,
             "SELECT count(*) FROM run r WHERE r.cell_id=?1 AND (SELECT min(EXISTS (SELECT 1 FROM "
             "hop l JOIN hop h USING(run_id, protocol) WHERE l.run_id=r.run_id AND l.is_load AND "
             "m.name='" PROBE_LEADERS_METRIC "'||l.callee AND protocol<>'http' AND NOT "
             "h.is_load AND h.caller=l.callee AND h.callee<>h.caller AND "
             "2*h.responses>l.responses)) FROM metric m WHERE m.run_id=r.run_id AND m.name GLOB "
-            "'" PROBE_LEADERS_METRIC "*')",
-            i, take_count);
-        judging->context = NULL;
-        runs -= proxied;
+            "'" PROBE_LEADERS_METRIC "*')"));
     }
     return runs;
 }
@@ -484,7 +424,7 @@ static const char *find_weakness(struct judging *judging, const struct outcome_r
                             "that the checks see this.",
                             split, runs);
     }
-    if (chooses_faults(spec) && changes >= 0 && changes * RARE_RUNS < runs) {
+    if (spec_has_swarm(spec) && changes >= 0 && changes * RARE_RUNS < runs) {
         judging->reach->weakness = "few-leader-changes";
         return arena_printf(&outcome->arena,
                             "the leader changed in %lld of %lld runs, so failover was hardly "
@@ -530,24 +470,33 @@ void judge_reach(struct judging *judging)
                                     .functions = "",
                                     .novelty_text = "",
                                     .warning = "",
-                                    .is_search = chooses_faults(spec)};
+                                    .is_search = spec_has_swarm(spec)};
     struct tally tally;
     vec_init(&tally.entries, sizeof(struct entry), UINT32_MAX);
     map_init(&tally.index);
-    judging->context = &tally;
-    judging_ask(judging, "SELECT cell_id, name, hits, coalesce(first_seed, '0') FROM probe",
-                take_probe);
+    struct judging_rows row = judging_select(
+        judging, OUTCOME_WHOLE, "SELECT cell_id, name, hits, coalesce(first_seed, '0') FROM probe");
+    while (judging_next(&row)) {
+        struct entry *entry = entry_for(judging, &tally, row.values[1].text);
+        entry->probe.runs += row.values[2].integer;
+        if (row.values[2].integer > 0) {
+            entry->cell = row.cell;
+            entry->seed = strtoull(row.values[3].text, NULL, 16);
+        }
+    }
     if (spec->templates != NULL) {
-        judging_ask(judging,
-                    "SELECT r.cell_id, m.name, CAST(sum(m.value) AS INTEGER) FROM run r CROSS JOIN "
-                    "metric m ON m.run_id=r.run_id AND m.name GLOB '" SPEC_TEMPLATES_COMMAND "*' "
-                    "GROUP BY 1, 2",
-                    take_starts);
+        row = judging_select(
+            judging, OUTCOME_WHOLE,
+            "SELECT r.cell_id, m.name, CAST(sum(m.value) AS INTEGER) FROM run r CROSS JOIN "
+            "metric m ON m.run_id=r.run_id AND m.name GLOB '" SPEC_TEMPLATES_COMMAND "*' "
+            "GROUP BY 1, 2");
+        while (judging_next(&row)) {
+            entry_for(judging, &tally, row.values[1].text)->starts += row.values[2].integer;
+        }
     }
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        add_declared(judging, judging->asked->cells[i].spec);
+        add_declared(judging, &tally, judging->asked->cells[i].spec);
     }
-    judging->context = NULL;
     list_entries(judging, &tally.entries, reach);
     if (!asked_has_crashes(spec) && outcome->boots > 1) {
         estimate_novelty(judging, &tally.entries, reach);

@@ -24,45 +24,39 @@ void threshold_data_add_bins(struct histogram_sum *latency, const char *text)
     }
 }
 
-static bool take_run(void *context, const struct results_row *row)
-{
-    struct threshold_data *data = context;
-    const struct results_value *values = row->values;
-    const struct threshold_run run = {
-        .seed = strtoull(values[11].text, NULL, 16),
-        .boot = boot_rows_read(&values[10]),
-        .offered = (uint64_t)values[0].integer,
-        .attempts = (uint64_t)values[1].integer,
-        .ok = (uint64_t)values[2].integer,
-        .failed = (uint64_t)(values[0].integer - values[2].integer),
-        .cut_off = (uint64_t)values[3].integer,
-        .up_ns = values[4].integer,
-        .measured_ns = values[5].integer,
-        .recovery_ns = values[6].integer == 0           ? RESULT_RECOVERY_NO_FAULT
-                       : values[7].type == RESULTS_NULL ? RESULT_RECOVERY_UNKNOWN
-                       : values[7].integer == 0         ? RESULT_RECOVERY_NEVER
-                                                        : values[8].integer,
-    };
-    vec_append(&data->runs, &run);
-    threshold_data_add_bins(&data->latency, values[9].text);
-    return true;
-}
-
 bool threshold_data_load_region(struct threshold_data *data, struct results *results,
                                 int64_t cell_id, const char *region, struct err *err)
 {
-    char id[24];
-    snprintf(id, sizeof(id), "%lld", (long long)cell_id);
-    const char *parameters[] = {id, region};
     threshold_data_clear(data);
-    return results_query_runs(
-        results,
-        "SELECT g.offered, g.attempts, g.ok, g.cut_off, g.up_ns, g.measured_ns, "
-        "r.faults, g.recovered, g.recovery_ns, g.latency, " BOOT_ROWS_OF_RUN
-        ", r.seed FROM region g JOIN run r "
-        "USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) AND g.name=?2 ORDER BY "
-        "r.seed",
-        parameters, 2, take_run, data, err);
+    struct results_cursor row =
+        results_select(results,
+                       "SELECT g.offered, g.attempts, g.ok, g.cut_off, g.up_ns, g.measured_ns, "
+                       "r.faults, g.recovered, g.recovery_ns, g.latency, " BOOT_ROWS_OF_RUN
+                       ", r.seed FROM region g JOIN run r "
+                       "USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) AND g.name=?2 ORDER BY "
+                       "r.seed",
+                       cell_id, region, err);
+    while (results_next(&row)) {
+        const struct results_value *values = row.values;
+        const struct threshold_run run = {
+            .seed = strtoull(values[11].text, NULL, 16),
+            .boot = boot_rows_read(&values[10]),
+            .offered = (uint64_t)values[0].integer,
+            .attempts = (uint64_t)values[1].integer,
+            .ok = (uint64_t)values[2].integer,
+            .failed = (uint64_t)(values[0].integer - values[2].integer),
+            .cut_off = (uint64_t)values[3].integer,
+            .up_ns = values[4].integer,
+            .measured_ns = values[5].integer,
+            .recovery_ns = values[6].integer == 0           ? RESULT_RECOVERY_NO_FAULT
+                           : values[7].type == RESULTS_NULL ? RESULT_RECOVERY_UNKNOWN
+                           : values[7].integer == 0         ? RESULT_RECOVERY_NEVER
+                                                            : values[8].integer,
+        };
+        vec_append(&data->runs, &run);
+        threshold_data_add_bins(&data->latency, values[9].text);
+    }
+    return row.is_fine;
 }
 
 static double latency_s(const struct threshold_data *data, const char *expression)

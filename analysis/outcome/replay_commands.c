@@ -9,8 +9,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define DIGEST_SIZE 17
-
 const char *judging_replay_episode(struct judging *judging, uint32_t cell, uint64_t seed,
                                    const char *label)
 {
@@ -28,20 +26,11 @@ const char *judging_replay_episode(struct judging *judging, uint32_t cell, uint6
                               (unsigned long long)seed, choice.digest, choice.label);
 }
 
-static bool take_digest(void *context, const struct results_row *row)
-{
-    (void)snprintf(context, DIGEST_SIZE, "%s", row->values[0].text);
-    return false;
-}
-
 /* A run that has crashed or exceeded its CPU limit has no digest to expect. */
 const char *judging_replay(struct judging *judging, uint32_t cell, const char *seed)
 {
-    static const char sql[] = "SELECT trace_hash FROM run WHERE cell_id=CAST(?1 AS INTEGER) AND "
-                              "seed=?2 AND verdict<>'error' AND trace_hash<>printf('%016x', 0)";
     const struct asked_cell *asked = &judging->asked->cells[cell];
     struct arena *arena = &judging->outcome->arena;
-    char digest[DIGEST_SIZE] = "";
     if (seed == NULL || asked->replay == NULL) {
         return "";
     }
@@ -49,9 +38,14 @@ const char *judging_replay(struct judging *judging, uint32_t cell, const char *s
     if (episode[0] != '\0') {
         return episode;
     }
-    const char *const parameters[] = {arena_printf(arena, "%lld", (long long)asked->id), seed};
-    judging->is_fine = judging->is_fine && results_query(judging->results, sql, parameters, 2,
-                                                         take_digest, digest, judging->err);
-    return arena_printf(arena, "%s --seed %s%s%s", asked->replay, seed,
-                        digest[0] != '\0' ? " --expect-hash " : "", digest);
+    const char *command = arena_printf(arena, "%s --seed %s", asked->replay, seed);
+    struct judging_rows row =
+        judging_select(judging, cell,
+                       "SELECT trace_hash FROM run WHERE cell_id=?1 AND seed=%s AND "
+                       "verdict<>'error' AND trace_hash<>'0000000000000000'",
+                       judging_sql_text(judging, seed));
+    while (judging_next(&row)) {
+        command = arena_printf(arena, "%s --expect-hash %s", command, row.values[0].text);
+    }
+    return command;
 }

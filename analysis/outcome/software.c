@@ -50,9 +50,9 @@ static void add_cell(struct judging *judging, struct software_item *item, uint32
 }
 
 /* cell, name, real_path, package, version, other, named */
-static void take_item(struct judging *judging, uint32_t cell, const struct results_row *row)
+static void take_item(struct judging *judging, struct loading *loading,
+                      const struct judging_rows *row)
 {
-    struct loading *loading = judging->context;
     const struct results_value *values = row->values;
     const char *place = values[2].text[0] != '\0' ? values[2].text : values[1].text;
     const uint64_t key = hash_mix(hash_text(place), hash_text(values[4].text)) ^
@@ -77,7 +77,7 @@ static void take_item(struct judging *judging, uint32_t cell, const struct resul
     if (values[6].integer != 0) {
         map_put(&loading->named, index, 0);
     }
-    add_cell(judging, item, cell);
+    add_cell(judging, item, row->cell);
 }
 
 static bool is_basic(struct judging *judging, const struct software_item *item)
@@ -127,9 +127,10 @@ static struct software_list load(struct judging *judging, const char *sql, enum 
     vec_init(&loading.items, sizeof(struct software_item), UINT32_MAX);
     map_init(&loading.index);
     map_init(&loading.named);
-    judging->context = &loading;
-    judging_ask(judging, sql, take_item);
-    judging->context = NULL;
+    struct judging_rows row = judging_select(judging, OUTCOME_WHOLE, "%s", sql);
+    while (judging_next(&row)) {
+        take_item(judging, &loading, &row);
+    }
     if (listed == LISTED_PROGRAMS) {
         choose_main(judging, &loading);
     }

@@ -1,13 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/outcome/tally_load.h"
 
+#include "analysis/results/cursor.h"
 #include "sim/base/base.h"
-
-static bool on_runs(void *context, const struct results_row *row)
-{
-    tally_add(context, row->values[0].text, row->values[1].text, (uint64_t)row->values[2].integer);
-    return true;
-}
 
 bool tally_load(struct results *results, int64_t cell_id, struct tally *tally, struct err *err)
 {
@@ -16,5 +11,9 @@ bool tally_load(struct results *results, int64_t cell_id, struct tally *tally, s
         "LEFT JOIN arm d ON d.run_id=r.run_id AND d.arm='doubled' "
         "WHERE r.cell_id=CAST(?1 AS INTEGER) GROUP BY 1, 2";
     ASSERT(tally != NULL);
-    return results_query_id(results, sql, cell_id, on_runs, tally, err);
+    struct results_cursor row = results_select(results, sql, cell_id, NULL, err);
+    while (results_next(&row)) {
+        tally_add(tally, row.values[0].text, row.values[1].text, (uint64_t)row.values[2].integer);
+    }
+    return row.is_fine;
 }

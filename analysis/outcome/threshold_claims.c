@@ -179,13 +179,6 @@ static void doubt_if_withheld(const struct judging *judging, const struct limit 
     }
 }
 
-static void take_lost_program(struct judging *judging, uint32_t cell, const struct results_row *row)
-{
-    *(bool *)judging->context |=
-        interference_reach_of(row->values[1].text) == REACH_SERVICE &&
-        !spec_accepts(judging->asked->cells[cell].spec, row->values[1].text, row->values[0].text);
-}
-
 /* The requests may have failed only because squall made their server fail, or could not log in. */
 static void doubt_if_refused(struct judging *judging, const struct limit *limit,
                              struct threshold_outcome *judged)
@@ -193,17 +186,17 @@ static void doubt_if_refused(struct judging *judging, const struct limit *limit,
     if (judged->verdict != THRESHOLD_CROSSED || strstr(limit->spec->text, "lost-writes") != NULL) {
         return;
     }
-    void *outer = judging->context;
-    bool has_lost_program = false;
-    judging->context = &has_lost_program;
-    judging_ask_cell(judging,
-                     "SELECT DISTINCT t.subject, t.kind FROM note t CROSS JOIN run r USING(run_id) "
-                     "WHERE r.cell_id=?1",
-                     limit->cell, take_lost_program);
-    judging->context = outer;
-    if (has_lost_program) {
-        judged->verdict = THRESHOLD_UNDECIDED;
-        judged->reason = "squall made a program fail, or could not log in";
+    struct judging_rows row = judging_select(
+        judging, limit->cell,
+        "SELECT DISTINCT t.subject, t.kind FROM note t CROSS JOIN run r USING(run_id) "
+        "WHERE r.cell_id=?1");
+    while (judging_next(&row)) {
+        if (interference_reach_of(row.values[1].text) == REACH_SERVICE &&
+            !spec_accepts(judging->asked->cells[row.cell].spec, row.values[1].text,
+                          row.values[0].text)) {
+            judged->verdict = THRESHOLD_UNDECIDED;
+            judged->reason = "squall made a program fail, or could not log in";
+        }
     }
 }
 

@@ -15,6 +15,7 @@
 #include "analysis/fleet/fleet_store.h"
 #include "analysis/fleet/precision.h"
 #include "analysis/outcome/compare.h"
+#include "analysis/results/cursor.h"
 #include "sim/base/base.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/order.h"
@@ -95,10 +96,8 @@ void threshold_data_add(struct threshold_data *data, const struct run_result *re
     threshold_data_add_waits(data, result, NULL);
 }
 
-static bool take_run(void *context, const struct results_row *row)
+static void add_run(struct threshold_data *data, const struct results_value *values)
 {
-    struct threshold_data *data = context;
-    const struct results_value *values = row->values;
     const char *verdict = values[0].text;
     bool is_error = strcmp(verdict, verdict_name(VERDICT_ERROR)) == 0;
     const bool is_known = !is_error && values[10].type == RESULTS_NULL;
@@ -121,27 +120,24 @@ static bool take_run(void *context, const struct results_row *row)
                                               : RESULT_RECOVERY_UNKNOWN,
     };
     vec_append(&data->runs, &run);
-    return true;
-}
-
-static bool take_bin(void *context, const struct results_row *row)
-{
-    struct threshold_data *data = context;
-    struct histogram_sum *histogram =
-        strcmp(row->values[2].text, "latency") == 0 ? &data->latency : &data->visibility;
-    histogram_sum_add_bin(histogram, (uint64_t)row->values[0].integer,
-                          (uint64_t)row->values[1].integer);
-    return true;
 }
 
 bool threshold_data_load_times(struct threshold_data *data, struct results *results,
                                int64_t cell_id, struct err *err)
 {
     threshold_data_clear(data);
-    return results_query_id(results,
-                            "SELECT lo, n, metric FROM hist WHERE cell_id=CAST(?1 AS INTEGER) AND "
-                            "metric IN('latency','visibility') AND phase=''",
-                            cell_id, take_bin, data, err) &&
+    struct results_cursor row =
+        results_select(results,
+                       "SELECT lo, n, metric FROM hist WHERE cell_id=CAST(?1 AS INTEGER) AND "
+                       "metric IN('latency','visibility') AND phase=''",
+                       cell_id, NULL, err);
+    while (results_next(&row)) {
+        struct histogram_sum *histogram =
+            strcmp(row.values[2].text, "latency") == 0 ? &data->latency : &data->visibility;
+        histogram_sum_add_bin(histogram, (uint64_t)row.values[0].integer,
+                              (uint64_t)row.values[1].integer);
+    }
+    return row.is_fine &&
            (data->visibility.count == 0 ||
             boot_rows_load(results, cell_id, &boot_figure_runs, &data->readers, err));
 }
@@ -149,74 +145,52 @@ bool threshold_data_load_times(struct threshold_data *data, struct results *resu
 bool threshold_data_load(struct threshold_data *data, struct results *results, int64_t cell_id,
                          struct err *err)
 {
-    char id[24];
-    snprintf(id, sizeof(id), "%lld", (long long)cell_id);
-    const char *parameters[] = {id};
-    return threshold_data_load_times(data, results, cell_id, err) &&
-           threshold_data_load_waits(data, results, cell_id, NULL, err) &&
-           results_query_runs(
-               results,
-               "SELECT r.verdict, m.verdict, r.offered, r.attempts, r.ok, r.up_ns, "
-               "r.measured_ns, r.faults, r.recovery_ns, d.outcome, "
-               "iif(r.faults>0, (SELECT value FROM metric u WHERE u.run_id=r.run_id AND "
-               "u.name='" RESULT_UNKNOWN_RECOVERY "'), NULL), k.value, x.value, " BOOT_ROWS_OF_RUN
-               ", r.seed FROM run r "
-               "LEFT JOIN metastability m USING(run_id) "
-               "LEFT JOIN arm d ON d.run_id=r.run_id AND d.arm='doubled' "
-               "LEFT JOIN metric k ON k.run_id=r.run_id AND k.name='cut_off' "
-               "LEFT JOIN metric x ON x.run_id=r.run_id AND x.name='dropped' "
-               "WHERE r.cell_id=CAST(?1 AS INTEGER) ORDER BY r.seed",
-               parameters, 1, take_run, data, err);
-}
-
-static bool take_value(void *context, const struct results_row *row)
-{
-    struct threshold_data *data = context;
-    vec_append(&data->values, &row->values[0].real);
-    vec_append(&data->boots, &(uint64_t){boot_rows_read(&row->values[1])});
-    vec_append(&data->seeds, &(uint64_t){strtoull(row->values[2].text, NULL, 16)});
-    return true;
+    if (!threshold_data_load_times(data, results, cell_id, err)) {
+        return false;
+    }
+    struct results_cursor row =
+        results_select(results,
+                       "SELECT r.verdict, m.verdict, r.offered, r.attempts, r.ok, r.up_ns, "
+                       "r.measured_ns, r.faults, r.recovery_ns, d.outcome, "
+                       "iif(r.faults>0, (SELECT value FROM metric u WHERE u.run_id=r.run_id AND "
+                       "u.name='" RESULT_UNKNOWN_RECOVERY
+                       "'), NULL), k.value, x.value, " BOOT_ROWS_OF_RUN ", r.seed FROM run r "
+                       "LEFT JOIN metastability m USING(run_id) "
+                       "LEFT JOIN arm d ON d.run_id=r.run_id AND d.arm='doubled' "
+                       "LEFT JOIN metric k ON k.run_id=r.run_id AND k.name='cut_off' "
+                       "LEFT JOIN metric x ON x.run_id=r.run_id AND x.name='dropped' "
+                       "WHERE r.cell_id=CAST(?1 AS INTEGER) ORDER BY r.seed",
+                       cell_id, NULL, err);
+    while (results_next(&row)) {
+        add_run(data, row.values);
+    }
+    return row.is_fine && threshold_data_load_waits(data, results, cell_id, NULL, err);
 }
 
 bool threshold_data_load_values(struct threshold_data *data, struct results *results,
                                 int64_t cell_id, const char *name, struct err *err)
 {
-    char id[24];
-    snprintf(id, sizeof(id), "%lld", (long long)cell_id);
-    const char *parameters[] = {id, name};
     vec_clear(&data->values);
     vec_clear(&data->boots);
     vec_clear(&data->seeds);
-    return results_query_runs(results,
-                              "SELECT m.value, " BOOT_ROWS_OF_RUN
-                              ", r.seed FROM metric m JOIN run r USING(run_id) WHERE "
-                              "r.cell_id=CAST(?1 AS INTEGER) AND m.name=?2 AND m.value IS NOT NULL "
-                              "ORDER BY r.seed",
-                              parameters, 2, take_value, data, err);
-}
-
-/* The runs of a cell, in the order in which they were loaded. */
-struct failing {
-    struct threshold_data *data;
-    uint32_t next;
-};
-
-static bool take_failed(void *context, const struct results_row *row)
-{
-    struct failing *failing = context;
-    struct threshold_run *run = vec_at(&failing->data->runs, failing->next++);
-    run->failed = (uint64_t)row->values[0].integer;
-    return true;
+    struct results_cursor row = results_select(
+        results,
+        "SELECT m.value, " BOOT_ROWS_OF_RUN ", r.seed FROM metric m JOIN run r USING(run_id) WHERE "
+        "r.cell_id=CAST(?1 AS INTEGER) AND m.name=?2 AND m.value IS NOT NULL "
+        "ORDER BY r.seed",
+        cell_id, name, err);
+    while (results_next(&row)) {
+        vec_append(&data->values, &row.values[0].real);
+        vec_append(&data->boots, &(uint64_t){boot_rows_read(&row.values[1])});
+        vec_append(&data->seeds, &(uint64_t){strtoull(row.values[2].text, NULL, 16)});
+    }
+    return row.is_fine;
 }
 
 bool threshold_data_load_failed(struct threshold_data *data, struct results *results,
                                 int64_t cell_id, const char *status, struct err *err)
 {
-    struct failing failing = {.data = data};
     int64_t has_table = 0;
-    char id[24];
-    snprintf(id, sizeof(id), "%lld", (long long)cell_id);
-    const char *parameters[] = {id, status};
     if (status == NULL) {
         for (uint32_t i = 0; i < data->runs.count; i++) {
             struct threshold_run *run = vec_at(&data->runs, i);
@@ -235,12 +209,17 @@ bool threshold_data_load_failed(struct threshold_data *data, struct results *res
             "an older squall wrote these results and did not store why requests failed: "
             "rerun the scenario");
     }
-    return results_query_runs(
-        results,
-        "SELECT coalesce(u.n,0) FROM run r LEFT JOIN unanswered u ON "
-        "u.run_id=r.run_id AND u.status=?2 WHERE r.cell_id=CAST(?1 AS INTEGER) "
-        "ORDER BY r.seed",
-        parameters, 2, take_failed, &failing, err);
+    struct results_cursor row =
+        results_select(results,
+                       "SELECT coalesce(u.n,0) FROM run r LEFT JOIN unanswered u ON "
+                       "u.run_id=r.run_id AND u.status=?2 WHERE r.cell_id=CAST(?1 AS INTEGER) "
+                       "ORDER BY r.seed",
+                       cell_id, status, err);
+    for (uint32_t i = 0; results_next(&row); i++) {
+        struct threshold_run *run = vec_at(&data->runs, i);
+        run->failed = (uint64_t)row.values[0].integer;
+    }
+    return row.is_fine;
 }
 
 /* What theory says of a service; NaN: nothing. */
@@ -317,19 +296,19 @@ static bool is_same_written(const struct threshold *threshold, double value)
     return strcmp(texts[0], texts[1]) == 0;
 }
 
-static bool compare(const struct threshold *threshold, double left)
+bool threshold_holds(const struct threshold *threshold, double value)
 {
-    const double right = threshold->value;
-    const bool is_same = threshold->digits > 0 ? is_same_written(threshold, left) : left == right;
+    const double limit = threshold->value;
+    const bool is_same = threshold->digits > 0 ? is_same_written(threshold, value) : value == limit;
     switch (threshold->comparison) {
     case THRESHOLD_LESS:
-        return left < right;
+        return value < limit;
     case THRESHOLD_LESS_EQUAL:
-        return left <= right;
+        return value <= limit;
     case THRESHOLD_GREATER:
-        return left > right;
+        return value > limit;
     case THRESHOLD_GREATER_EQUAL:
-        return left >= right;
+        return value >= limit;
     case THRESHOLD_EQUAL:
         return is_same;
     case THRESHOLD_NOT_EQUAL:
@@ -508,9 +487,7 @@ static struct threshold_outcome shown(const struct threshold *threshold,
     }
     struct vec values;
     vec_init(&values, sizeof(double), RUNS_MAX);
-    for (uint32_t i = 0; i < data->values.count; i++) {
-        vec_append(&values, vec_at(&data->values, i));
-    }
+    vec_append_all(&values, data->values.items, data->values.count);
     vec_sort(&values, compare_doubles);
     struct threshold_outcome outcome = trend(&mean, values.items, sample);
     vec_release(&values);
@@ -649,7 +626,7 @@ static struct threshold_outcome estimated(const struct threshold *threshold,
         (threshold->metric == THRESHOLD_DOWNTIME ? downtime_s_per_year(1) : 1) / data->unit;
     if (decompose_is_lower_bound(&data->estimate) &&
         (estimate.is_bound || !is_upper_limit(threshold) ||
-         compare(threshold, estimate.unavailability * scale))) {
+         threshold_holds(threshold, estimate.unavailability * scale))) {
         return outcome; /* a lower bound can only exceed an upper limit */
     }
     if (estimate.is_bound) {
@@ -784,18 +761,14 @@ static bool depends_on_timeouts(const struct threshold *threshold,
         return !holds && !threshold->is_difference && threshold_needs_patience(threshold, data);
     }
     if (!data->is_of_hop) {
-        return holds != compare(threshold, latency_with_waits(threshold, data, INT64_MAX).observed);
+        return holds !=
+               threshold_holds(threshold, latency_with_waits(threshold, data, INT64_MAX).observed);
     }
     const double tail = threshold->aggregation == THRESHOLD_AVG ? 0
                         : threshold->aggregation == THRESHOLD_MED
                             ? 0.5
                             : 1 - (threshold->percentile_milli / 100000.0);
-    return data->abandoned > tail && holds != compare(threshold, INFINITY);
-}
-
-bool threshold_holds(const struct threshold *threshold, double value)
-{
-    return compare(threshold, value);
+    return data->abandoned > tail && holds != threshold_holds(threshold, INFINITY);
 }
 
 struct threshold_outcome threshold_judge(const struct threshold *threshold,
@@ -815,7 +788,7 @@ struct threshold_outcome threshold_judge(const struct threshold *threshold,
                              : "the hop had no requests or responses to measure after the warm-up";
     } else if (isnan(outcome.observed) && !threshold->is_difference) {
         outcome.reason = threshold_rule(threshold)->why_absent;
-    } else if (depends_on_timeouts(threshold, data, compare(threshold, outcome.observed))) {
+    } else if (depends_on_timeouts(threshold, data, threshold_holds(threshold, outcome.observed))) {
         outcome.is_timed_out = true;
         outcome.reason = data->is_of_hop
                              ? "the caller abandoned requests, so their latency is unknown. Raise "
@@ -827,11 +800,12 @@ struct threshold_outcome threshold_judge(const struct threshold *threshold,
         outcome.verdict = THRESHOLD_UNDECIDED;
         return outcome;
     }
-    outcome.verdict = compare(threshold, outcome.observed) ? THRESHOLD_HELD : THRESHOLD_CROSSED;
+    outcome.verdict =
+        threshold_holds(threshold, outcome.observed) ? THRESHOLD_HELD : THRESHOLD_CROSSED;
     if (threshold->confidence > 0 && outcome.verdict == THRESHOLD_HELD) {
         /* A NaN fails every comparison: without an interval nothing is decided. */
         double end = is_upper_limit(threshold) ? outcome.interval.high : outcome.interval.low;
-        if (!compare(threshold, end)) {
+        if (!threshold_holds(threshold, end)) {
             outcome.verdict = THRESHOLD_UNDECIDED;
         }
     }

@@ -5,29 +5,25 @@
 #include "analysis/outcome/threshold_data.h"
 
 #include "analysis/measure/waits.h"
+#include "analysis/results/cursor.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-struct loading {
-    struct threshold_data *data;
-    const char *region;
-    uint64_t seed;
-};
-
-static void add_metric(const struct loading *loading, const char *name, double value)
+static void add_metric(struct threshold_data *data, const char *region, uint64_t seed,
+                       const char *name, double value)
 {
     const bool is_timeout = strncmp(name, WAITS_TIMEOUT, strlen(WAITS_TIMEOUT)) == 0;
     if (!is_timeout && strncmp(name, WAITS_UNFINISHED, strlen(WAITS_UNFINISHED)) != 0) {
         return;
     }
     char *rest = NULL;
-    const struct threshold_wait wait = {.seed = loading->seed,
+    const struct threshold_wait wait = {.seed = seed,
                                         .ns = strtoull(strchr(name, ' '), &rest, 10),
                                         .count = (uint64_t)value,
                                         .is_timeout = is_timeout};
-    if (strcmp(rest + (rest[0] == ' '), loading->region != NULL ? loading->region : "") == 0) {
-        vec_append(&loading->data->waits, &wait);
+    if (strcmp(rest + (rest[0] == ' '), region != NULL ? region : "") == 0) {
+        vec_append(&data->waits, &wait);
     }
 }
 
@@ -36,29 +32,24 @@ void threshold_data_add_waits(struct threshold_data *data, const struct run_resu
 {
     for (uint32_t i = 0; i < result->metrics.count; i++) {
         const struct result_metric *metric = vec_at(&result->metrics, i);
-        add_metric(&(struct loading){data, region, result->seed}, metric->name, metric->value);
+        add_metric(data, region, result->seed, metric->name, metric->value);
     }
-}
-
-static bool take_metric(void *context, const struct results_row *row)
-{
-    struct loading *loading = context;
-    loading->seed = strtoull(row->values[0].text, NULL, 16);
-    add_metric(loading, row->values[1].text, row->values[2].real);
-    return true;
 }
 
 bool threshold_data_load_waits(struct threshold_data *data, struct results *results,
                                int64_t cell_id, const char *region, struct err *err)
 {
-    char id[24];
-    (void)snprintf(id, sizeof(id), "%lld", (long long)cell_id);
-    const char *parameters[] = {id};
-    return results_query_runs(results,
-                              "SELECT r.seed, m.name, m.value FROM run r CROSS JOIN metric m ON "
-                              "m.run_id=r.run_id AND m.name GLOB '" WAITS_PREFIX "*' WHERE "
-                              "r.cell_id=CAST(?1 AS INTEGER) ORDER BY r.seed",
-                              parameters, 1, take_metric, &(struct loading){data, region, 0}, err);
+    struct results_cursor row =
+        results_select(results,
+                       "SELECT r.seed, m.name, m.value FROM run r CROSS JOIN metric m ON "
+                       "m.run_id=r.run_id AND m.name GLOB '" WAITS_PREFIX "*' WHERE "
+                       "r.cell_id=CAST(?1 AS INTEGER) ORDER BY r.seed",
+                       cell_id, NULL, err);
+    while (results_next(&row)) {
+        add_metric(data, region, strtoull(row.values[0].text, NULL, 16), row.values[1].text,
+                   row.values[2].real);
+    }
+    return row.is_fine;
 }
 
 bool threshold_needs_patience(const struct threshold *threshold, const struct threshold_data *data)

@@ -6,6 +6,7 @@
 #include "analysis/outcome/judging.h"
 #include "analysis/run/usage_names.h"
 #include "sim/base/base.h"
+#include "sim/spec/lookup.h"
 
 #include <math.h>
 #include <string.h>
@@ -24,11 +25,6 @@
     "'||" SUBJECT(prefix) ")"
 #define BY_SUBJECT " WHERE r.cell_id=CAST(?1 AS INTEGER) GROUP BY m.name ORDER BY m.name"
 
-static double number_at(const struct results_row *row, uint32_t column)
-{
-    return row->values[column].type == RESULTS_NULL ? NAN : row->values[column].real;
-}
-
 /* ------------------------------------------------------------------------------------ capacity */
 
 static const struct table_column capacity_columns[] = {
@@ -42,9 +38,9 @@ static void take_capacity(struct judging *judging, uint32_t cell, const struct r
 {
     const union table_value values[] = {
         {.text = judging_text(judging, row->values[0].text)},
-        {.number = number_at(row, 1)},
-        {.number = number_at(row, 2) / number_at(row, 1)},
-        {.number = number_at(row, 2)},
+        {.number = row->values[1].real},
+        {.number = row->values[2].real / row->values[1].real},
+        {.number = row->values[2].real},
     };
     outcome_table_add(judging->table, &judging->outcome->arena, cell, values, ARRAY_COUNT(values));
 }
@@ -96,11 +92,11 @@ static void take_utilization(struct judging *judging, uint32_t cell, const struc
         {.text = subject},
         {.text = arena_strndup(arena, subject, (size_t)(space - subject))},
         {.text = space + 1},
-        {.number = number_at(row, 1)},
-        {.number = number_at(row, 2)},
-        {.number = number_at(row, 3)},
+        {.number = row->values[1].real},
+        {.number = row->values[2].real},
+        {.number = row->values[3].real},
     };
-    judging_minor_row(judging, number_at(row, 3) < IDLE_PEAK);
+    judging_minor_row(judging, row->values[3].real < IDLE_PEAK);
     outcome_table_add(judging->table, arena, cell, values, ARRAY_COUNT(values));
 }
 
@@ -147,12 +143,7 @@ static void load_memory(struct judging *judging, uint32_t cell)
 {
     static const char sql[] = "SELECT " SUBJECT(USAGE_MEMORY) ", 1.0*max(m.value)" //
         FROM_METRICS(USAGE_MEMORY) BY_SUBJECT;
-    const struct run_spec *spec = judging->asked->cells[cell].spec;
-    bool is_asked = false;
-    for (uint32_t i = 0; i < spec->fault_count; i++) {
-        is_asked = is_asked || spec->faults[i].action == SPEC_ACTION_MEMORY;
-    }
-    if (is_asked) {
+    if (spec_has_action(judging->asked->cells[cell].spec, SPEC_ACTION_MEMORY)) {
         judging_ask_cell(judging, sql, cell, take_memory);
     }
 }

@@ -4,6 +4,7 @@
  *
  * For a cell with few runs, SQLite takes longer to prepare a query than to run it, so recent
  * statements are cached. */
+#include "analysis/results/cursor.h"
 #include "analysis/results/results.h"
 #include "analysis/results/store.h"
 #include "analysis/results/sums.h"
@@ -126,33 +127,53 @@ static struct store_question *open_question(struct results *results, const char 
     return question;
 }
 
-static bool answer(struct results *results, const struct store_question *question,
-                   bool (*on_row)(void *context, const struct results_row *row), void *context,
-                   struct err *err)
+static void close_cursor(struct results_cursor *cursor)
 {
-    sqlite3_stmt *statement = question->statement;
-    uint32_t count = (uint32_t)sqlite3_column_count(statement);
-    struct results_value *values = calloc(count, sizeof(*values));
-    const char **names = calloc(count, sizeof(*names));
-    ASSERT(values != NULL);
-    ASSERT(names != NULL);
-    for (uint32_t i = 0; i < count; i++) {
-        names[i] = sqlite3_column_name(statement, (int)i);
+    if (cursor->question != NULL) {
+        sqlite3_reset(cursor->question->statement);
+        sqlite3_clear_bindings(cursor->question->statement);
+        cursor->question->is_open = false;
+        cursor->question = NULL;
+        free(cursor->values);
     }
-    int rc;
-    while ((rc = sqlite3_step(statement)) == SQLITE_ROW) {
-        for (uint32_t i = 0; i < count; i++) {
-            values[i] = value_of(statement, (int)i, question->has_texts);
-        }
-        struct results_row row = {.count = count, .names = names, .values = values};
-        if (!on_row(context, &row)) {
-            rc = SQLITE_DONE;
-            break;
-        }
+}
+
+static struct results_cursor open_cursor(struct results *results, struct store_question *question,
+                                         struct err *err)
+{
+    struct results_cursor cursor = {results, err, question, .is_fine = question != NULL};
+    if (question != NULL) {
+        cursor.count = (uint32_t)sqlite3_column_count(question->statement);
+        cursor.values = calloc(cursor.count, sizeof(*cursor.values));
+        ASSERT(cursor.values != NULL);
     }
-    free(values);
-    free(names);
-    return rc == SQLITE_DONE || store_fail(results, "read", err);
+    return cursor;
+}
+
+struct results_cursor results_select(struct results *results, const char *sql, int64_t id,
+                                     const char *name, struct err *err)
+{
+    struct store_question *question = open_question(results, sql, false, err);
+    if (question != NULL) { /* SQLite rejects a parameter that the query lacks, without harm */
+        sqlite3_bind_int64(question->statement, 1, id);
+        sqlite3_bind_text(question->statement, 2, name, -1, SQLITE_STATIC);
+    }
+    return open_cursor(results, question, err);
+}
+
+bool results_next(struct results_cursor *cursor)
+{
+    const struct store_question *question = cursor->question;
+    const int code = question != NULL ? sqlite3_step(question->statement) : SQLITE_DONE;
+    if (code != SQLITE_ROW) {
+        cursor->is_fine &= code == SQLITE_DONE || store_fail(cursor->results, "read", cursor->err);
+        close_cursor(cursor);
+        return false;
+    }
+    for (uint32_t i = 0; i < cursor->count; i++) {
+        cursor->values[i] = value_of(question->statement, (int)i, question->has_texts);
+    }
+    return true;
 }
 
 /* Answers the question and closes it. */
@@ -168,11 +189,18 @@ static bool conclude(struct results *results, struct store_question *question,
     for (uint32_t i = 0; i < parameter_count && is_fine; i++) {
         bind_text(question->statement, (int)i + 1, parameters[i]);
     }
-    is_fine = is_fine && answer(results, question, on_row, context, err);
-    sqlite3_reset(question->statement);
-    sqlite3_clear_bindings(question->statement);
-    question->is_open = false;
-    return is_fine;
+    struct results_cursor cursor = open_cursor(results, question, err);
+    const char **names = calloc(cursor.count, sizeof(*names));
+    ASSERT(names != NULL);
+    for (uint32_t i = 0; i < cursor.count; i++) {
+        names[i] = sqlite3_column_name(question->statement, (int)i);
+    }
+    const struct results_row row = {cursor.count, names, cursor.values};
+    while (is_fine && results_next(&cursor) && on_row(context, &row)) {
+    }
+    close_cursor(&cursor);
+    free(names);
+    return is_fine && cursor.is_fine;
 }
 
 bool results_query(struct results *results, const char *sql, const char *const *parameters,

@@ -8,6 +8,7 @@
  * Cells of the scenario's own sweep are climbed side by side: loops of one retry and of two are two
  * pictures of one report. */
 
+#include "analysis/results/cursor.h"
 #include "analysis/theory/hysteresis_text.h"
 #include "analysis/theory/predict_scenario.h"
 #include "sim/base/base.h"
@@ -215,23 +216,6 @@ static void settle(struct staircase *stairs)
 
 /* ------------------------------------------------------------------------------------ measuring */
 
-static bool on_window(void *context, const struct results_row *row)
-{
-    struct vec *windows = context;
-    const struct results_value *values = row->values;
-    struct result_window *window = vec_push(windows);
-    *window = (struct result_window){
-        .t_ns = values[0].integer,
-        .duration_ns = values[1].integer,
-        .offered = (uint32_t)values[2].integer,
-        .attempts = (uint32_t)values[3].integer,
-        .in_flight = (uint32_t)values[4].integer,
-        .judged = (uint32_t)values[5].integer,
-        .good = (uint32_t)values[6].integer,
-    };
-    return true;
-}
-
 static bool load_windows(struct experiment *experiment, uint32_t cell, uint64_t seed,
                          struct vec *windows, struct err *err)
 {
@@ -239,13 +223,25 @@ static bool load_windows(struct experiment *experiment, uint32_t cell, uint64_t 
         "SELECT w.t_ns, w.dur_ns, w.offered, w.attempts, w.queue, g.judged, g.good FROM run r "
         "JOIN window w USING(run_id) JOIN window_good g USING(run_id, t_ns) WHERE r.cell_id=?1 AND "
         "r.seed=?2 ORDER BY w.t_ns";
-    char id[24];
     char name[24];
-    snprintf(id, sizeof(id), "%lld", (long long)experiment->outcome.cell_ids[cell]);
     snprintf(name, sizeof(name), "0x%016llx", (unsigned long long)seed);
-    const char *const parameters[] = {id, name};
     vec_clear(windows);
-    return results_query(experiment->folder.results, sql, parameters, 2, on_window, windows, err);
+    struct results_cursor row = results_select(experiment->folder.results, sql,
+                                               experiment->outcome.cell_ids[cell], name, err);
+    while (results_next(&row)) {
+        const struct results_value *values = row.values;
+        struct result_window *window = vec_push(windows);
+        *window = (struct result_window){
+            .t_ns = values[0].integer,
+            .duration_ns = values[1].integer,
+            .offered = (uint32_t)values[2].integer,
+            .attempts = (uint32_t)values[3].integer,
+            .in_flight = (uint32_t)values[4].integer,
+            .judged = (uint32_t)values[5].integer,
+            .good = (uint32_t)values[6].integer,
+        };
+    }
+    return row.is_fine;
 }
 
 static bool measure_branch(struct staircase *stairs, uint32_t index, struct err *err)
