@@ -20,6 +20,7 @@
 #include "sim/spec/controller.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/part.h"
+#include "sim/spec/pinning.h"
 #include "sim/spec/readiness.h"
 #include "sim/spec/verdict.h"
 
@@ -264,8 +265,8 @@ bool episode_needs_readiness(const struct run_spec *spec, const struct spec_chec
     bool needs = false;
     for (uint32_t i = 0; i < spec->group_count; i++) {
         const struct spec_group *group = &spec->groups[i];
-        needs = needs || ((i == 0 || spec_find_node_group(&spec->fleet, i) != NULL) &&
-                          spec_runs_programs(group) && !tells_readiness(spec_program_of(group)));
+        needs = needs || (pinning_group_fails(spec, i) && spec_runs_programs(group) &&
+                          !tells_readiness(spec_program_of(group)));
     }
     return needs && check->command != NULL && check->command->is_at_end;
 }
@@ -299,9 +300,16 @@ static void keep_checks(const struct run_spec *spec, struct arena *arena, struct
     }
 }
 
-static struct node_set nodes_of(const struct spec_group *group, uint64_t machines)
+/* The loss of all pinned pods of a group is that of their machine, with its other pods. */
+static struct node_set nodes_of(const struct run_spec *spec, const struct episode *episode,
+                                uint64_t machines)
 {
+    const struct decompose_class *class_ = &episode->class_;
+    const struct spec_group *group = &spec->groups[class_->group];
     struct node_set nodes = {{0}};
+    if (machines != 0 && moving_of(class_) == episode_machines_of(&spec->fleet, class_)) {
+        nodes = pinning_nodes(spec, class_->group);
+    }
     for (; machines != 0; machines &= machines - 1) {
         node_set_add(&nodes, group->first + (uint32_t)__builtin_ctzll(machines));
     }
@@ -382,18 +390,19 @@ void episode_derive(const struct run_spec *spec, const struct episode *episode, 
     if (decompose_is_planned(episode->class_.kind)) {
         add_planned(derived, episode);
     }
-    add_loss(derived, "episode.down", nodes_of(group, episode->down), spec->warmup_ns,
+    add_loss(derived, "episode.down", nodes_of(spec, episode, episode->down), spec->warmup_ns,
              until_repair(spec, episode, spec->warmup_ns));
-    add_loss(derived, EPISODE_FAULT_BACK, nodes_of(group, episode->back), spec->warmup_ns,
+    add_loss(derived, EPISODE_FAULT_BACK, nodes_of(spec, episode, episode->back), spec->warmup_ns,
              episode->at_ns - spec->warmup_ns);
-    add_loss(derived, EPISODE_FAULT_LOST, nodes_of(group, episode->lost), episode->at_ns,
+    add_loss(derived, EPISODE_FAULT_LOST, nodes_of(spec, episode, episode->lost), episode->at_ns,
              until_repair(spec, episode, episode->at_ns));
     if (episode->lost == 0) {
         return;
     }
     struct spec_fault *lost = &derived->faults[derived->fault_count - 1];
     lost->mode = SPEC_MODE_FIXED;
-    lost->mode_value = episode->lost_count;
+    lost->mode_value =
+        episode->class_.after == 0 ? node_set_count(&lost->selector.nodes) : episode->lost_count;
     if (episode->preferred != 0) {
         lost->has_preferred = true;
         lost->preferred = group->first + (uint32_t)__builtin_ctzll(episode->preferred);

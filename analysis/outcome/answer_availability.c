@@ -8,6 +8,7 @@
 #include "analysis/fleet/decompose.h"
 #include "analysis/outcome/downtime.h"
 #include "sim/spec/controller.h"
+#include "sim/spec/pinning.h"
 
 #include <math.h>
 #include <string.h>
@@ -286,23 +287,35 @@ void answer_unrun_programs(struct answering *answering)
 static void say_placement(struct answering *answering, const struct run_spec *spec)
 {
     const struct spec_fleet *fleet = &spec->fleet;
-    if (fleet->pinned_to != NULL) {
-        answer_say(answering, "The pods of '%s' are pinned to the machine '%s', and fail with it",
-                   spec->groups[0].name, fleet->pinned_to);
-        if (fleet->machines > 1 && (fleet->maintenance_every_ns > 0 || fleet->drain_every_ns > 0)) {
-            answer_say(answering, "Maintenance and drains were assumed to stop one pod at a time");
-        }
-    } else if (spec_has_programs(spec) && fleet->machines + fleet->node_group_count > 1) {
-        answer_say(answering, "Each replica was assumed to have its own machine");
-    }
-    for (uint32_t i = fleet->pinned_to != NULL; i < spec->group_count; i++) {
+    bool has_pinned = false;
+    bool has_free = false;
+    for (uint32_t i = 0; i < spec->group_count; i++) {
         const struct spec_group *group = &spec->groups[i];
-        if (spec_is_pod(group) && !downtime_is_spared(spec, i) &&
-            spec_controller_of(group).pinned_to != NULL) {
+        const uint32_t owner = pinning_owner(spec, i);
+        const bool is_free = owner == PINNING_NO_OWNER && pinning_group_fails(spec, i);
+        has_pinned |= owner == i;
+        has_free |= is_free;
+        if (owner == i) {
+            answer_say(answering,
+                       "The pods of '%s' are pinned to the machine '%s', and fail with it",
+                       group->name, pinning_machine(group));
+        } else if (owner != PINNING_NO_OWNER) {
+            answer_say(answering,
+                       "The pods of '%s' share the machine and the failure rates of '%s'",
+                       group->name, spec->groups[owner].name);
+        } else if (is_free && spec_is_pod(group) && spec_controller_of(group).pinned_to != NULL) {
             answer_say(answering,
                        "The pods of '%s' are pinned, but were assumed to fail independently",
                        group->name);
         }
+    }
+    if (fleet->pinned_to != NULL && fleet->machines > 1 &&
+        (fleet->maintenance_every_ns > 0 || fleet->drain_every_ns > 0)) {
+        answer_say(answering, "Maintenance and drains were assumed to stop one pod at a time");
+    }
+    if (has_free && spec_has_programs(spec) && fleet->machines + fleet->node_group_count > 1) {
+        answer_say(answering, "Each %sreplica was assumed to have its own machine",
+                   has_pinned ? "other " : "");
     }
 }
 

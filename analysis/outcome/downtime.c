@@ -12,6 +12,7 @@
 #include "sim/base/units.h"
 #include "sim/spec/client_group.h"
 #include "sim/spec/controller.h"
+#include "sim/spec/pinning.h"
 
 #include <math.h>
 #include <string.h>
@@ -113,9 +114,8 @@ double downtime_failover_s(const struct outcome *outcome, const struct outcome_d
 
 bool downtime_is_spared(const struct run_spec *spec, uint32_t group)
 {
-    return group > 0 && !spec_is_client_group(&spec->groups[group]) &&
-           !spec_is_further_container(&spec->groups[group]) &&
-           spec_find_node_group(&spec->fleet, group) == NULL;
+    return !spec_is_client_group(&spec->groups[group]) &&
+           !spec_is_further_container(&spec->groups[group]) && !pinning_group_fails(spec, group);
 }
 
 const char *downtime_spared_groups(struct arena *arena, const struct run_spec *spec)

@@ -87,6 +87,34 @@ for keys in 'nodeSelector: {disk: ssd}' "$(affinity "$(term a,b)")" "$(affinity 
     expect_outcome 0 "$(hours 0 0.01)" -- pods "$keys"
 done
 
+# The service needs one pod of web and two of db. A machine is down for 16.2 hours.
+workload() { echo "{name: $1, model: process, nodes: 3, options: {pod: $1, protocol: http, command: [./http-server], ready: {port: 80}}}"; }
+scenario shared.yaml <<END
+time: {warmup: 1s, limit: 4s}
+system: {groups: [$(workload web), $(workload db), $(workload logs)]}
+load: {pages: {target: db, rate: 2/s, requests: [{path: /}]}}
+client: {timeout: 400ms, deadline: 2s, retry: {maxAttempts: 3}}
+availability:
+  mttf: 90d
+  mttr: 4h
+  services: [{name: web, needed: any}]
+  nodeGroups: [{name: logs, mttf: 90d, mttr: 4h, needed: 0}, {name: db, mttf: 90d, mttr: 4h}]
+seeds: 1
+END
+pin() { echo "--set=system.groups.$1.options.controller={nodeName: $2}"; }
+shared() { squall run shared.yaml -j1 --recheck 0% --restart "$@"; }
+expect_outcome 0 "$(hours 0 0.1)" -- shared "$(pin logs a)"
+expect_outcome 0 "$(hours 16.2 16.21)" -- shared "$(pin db a)"
+expect_outcome 0 "$(hours 32.3 32.4)" -- shared "$(pin db a)" "$(pin web b)"
+expect_outcome 0 "$(hours 16.2 16.21)" -- shared "$(pin db a)" "$(pin web a)"
+expect_outcome 0 "$(hours 16.2 16.21)" -- shared "$(pin db a)" "$(pin logs a)"
+snapshot shared-machine answer
+# The load calls only db, so the episodes must stop all its pods with the machine of logs, or with that of web.
+set -- --allow-processes --set 'availability.episodes={count: 2, settle: 4s, window: 8s}' "$(pin db a)" "$(pin logs a)"
+expect_outcome 0 "$(hours 16.2 16.3)" -- shared "$@" "$(pin web a)" --set system.groups.web.nodes=1
+expect_outcome 0 "$(hours 32.3 32.5)" -- shared "$@" --set system.groups.web.nodes=1 \
+    --set 'load.front={target: web, rate: 2/s, requests: [{path: /}]}'
+
 # ------------------------------------------------------------------------------------------------- import
 cp "$root/scenarios/compose/site/compose.yml" site.yml
 squall import site.yml --curve web >site.yaml

@@ -11,6 +11,7 @@
 #include "sim/input/predicate.h"
 #include "sim/spec/client_group.h"
 #include "sim/spec/controller.h"
+#include "sim/spec/pinning.h"
 
 #include <string.h>
 
@@ -545,11 +546,10 @@ static int64_t rescaled(int64_t time_ns, const struct dist *to, const struct dis
  * estimators also need rates for single replicas, so these add 10 ms per replica and year. */
 static void share_machine(const struct spec_group *group, struct spec_fleet *fleet)
 {
-    if (!spec_is_pod(group) || group->part_count > 1 || fleet->each != NULL ||
-        fleet->machines != spec_replicas(group) || fleet->groups[SPEC_GROUP_KINDS - 1].count > 0) {
+    if (fleet->each != NULL || fleet->machines != spec_replicas(group) || fleet->groups[SPEC_GROUP_KINDS - 1].count > 0) {
         return;
     }
-    fleet->pinned_to = spec_controller_of(group).pinned_to;
+    fleet->pinned_to = pinning_machine(group);
     if (fleet->pinned_to == NULL || fleet->machines == 1) {
         return;
     }
@@ -575,6 +575,43 @@ static void share_machine(const struct spec_group *group, struct spec_fleet *fle
         rescaled(episodes->validate_repair_ns, &fleet->repair, &machine.repair);
 }
 
+/* The entry of an owner stands for its one machine, which is needed if any of its pods is. */
+static struct spec_node_group machine_entry(const struct run_spec *spec, struct spec_node_group entry)
+{
+    bool is_stated = false;
+    entry.nodes = 1;
+    entry.needed = 0;
+    for (uint32_t i = 1; i < spec->group_count; i++) {
+        const struct spec_node_group *own = spec_find_node_group(&spec->fleet, i);
+        if (pinning_owner(spec, i) == entry.group && (own == NULL || own->needed > 0)) {
+            entry.needed = 1;
+            is_stated |= own != NULL && !own->is_observed;
+        }
+    }
+    entry.is_observed = entry.needed > 0 && !is_stated;
+    return entry;
+}
+
+/* Leaves one entry of `nodeGroups` for each machine with pinned pods, and none for that of the
+ * first group. */
+static void share_other_machines(struct build *build)
+{
+    struct spec_fleet *fleet = &build->spec->fleet;
+    struct spec_node_group *kept = arena_alloc_array(build->arena, SPEC_NODE_GROUPS_MAX, sizeof(*kept));
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < fleet->node_group_count; i++) {
+        const struct spec_node_group entry = fleet->node_groups[i];
+        const uint32_t owner = pinning_owner(build->spec, entry.group);
+        if (owner == entry.group) {
+            kept[count++] = machine_entry(build->spec, entry);
+        } else if (owner == PINNING_NO_OWNER) {
+            kept[count++] = entry;
+        }
+    }
+    fleet->node_groups = kept;
+    fleet->node_group_count = count;
+}
+
 /* Call it when the rest of the fleet has been read without an error. */
 static void read_first_group(struct build *build, struct view view)
 {
@@ -584,6 +621,7 @@ static void read_first_group(struct build *build, struct view view)
                        "there is no group '%s' in 'system.groups'", name);
     }
     share_machine(&build->spec->groups[0], &build->spec->fleet);
+    share_other_machines(build);
 }
 
 static void read_precision(struct build *build, struct view view, struct spec_fleet *fleet)

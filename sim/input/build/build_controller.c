@@ -88,7 +88,7 @@ static const struct schema_key controller_keys[] = {
         {.name = "nodeName",
          .type = SCHEMA_TEXT,
          .description = "Machine to which the pods are pinned. A lost pod is not replaced, and an "
-                        "availability estimate lets the first group's pods fail together",
+                        "availability estimate lets all its pods fail together",
          .example = "worker-1"},
 };
 static_assert(ARRAY_COUNT(controller_keys) == SPEC_CONTROLLER_KEY_COUNT, "a row for each key");
