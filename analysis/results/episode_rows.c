@@ -20,7 +20,8 @@ static bool take_row(struct results *results, void *context, sqlite3_stmt *row, 
 {
     const struct episode_rows_reader *reader = context;
     const void *bytes = sqlite3_column_blob(row, 1);
-    struct episode_row taken = {.key = (uint64_t)sqlite3_column_int64(row, 0)};
+    struct episode_row taken = {.key = (uint64_t)sqlite3_column_int64(row, 0),
+                                .build = (const char *)sqlite3_column_text(row, 2)};
     (void)results, (void)err;
     vec_init(&taken.bytes, 1, UINT32_MAX);
     vec_append_all(&taken.bytes, bytes, (uint32_t)sqlite3_column_bytes(row, 1));
@@ -32,7 +33,7 @@ static bool take_row(struct results *results, void *context, sqlite3_stmt *row, 
 bool episode_rows_read(struct results *results, uint64_t system, struct episode_rows_reader reader,
                        struct err *err)
 {
-    return store_walk(results, "SELECT key, record FROM episode_record WHERE system=?1",
+    return store_walk(results, "SELECT key, record, build FROM episode_record WHERE system=?1",
                       (int64_t)system, take_row, &reader, err);
 }
 
@@ -45,10 +46,17 @@ bool episode_rows_find(struct results *results, uint64_t key, uint64_t *system, 
     return store_integer(results, sql, (int64_t *)system, err);
 }
 
-bool episode_rows_drop(struct results *results, uint64_t system, const char *build, struct err *err)
+bool episode_rows_drop(struct results *results, uint64_t system, struct err *err)
+{
+    const struct store_value value = as_integer((int64_t)system);
+    return store_put(results, "DELETE FROM episode_record WHERE system=?1", &value, 1, err);
+}
+
+bool episode_rows_set_build(struct results *results, uint64_t system, const char *build,
+                            struct err *err)
 {
     const struct store_value values[] = {as_integer((int64_t)system), as_text(build)};
-    return store_put(results, "DELETE FROM episode_record WHERE system=?1 OR build<>?2", values,
+    return store_put(results, "UPDATE episode_record SET build=?2 WHERE system=?1", values,
                      ARRAY_COUNT(values), err);
 }
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The table `episode_record`, a cache that only the build which wrote a row reads. It is not part
- * of the results' digest. */
+ * The table `episode_record`, a cache of episodes. It is not part of the results' digest. */
 #ifndef SQUALL_ANALYSIS_EPISODE_ROWS_H
 #define SQUALL_ANALYSIS_EPISODE_ROWS_H
 
@@ -10,12 +9,12 @@
 struct episode_row {
     uint64_t system;
     uint64_t key;
-    const char *build;
+    const char *build; /* the latest that wrote or verified it */
     struct vec bytes;
 };
 
 struct episode_rows_reader {
-    void (*take)(void *context, const struct episode_row *row); /* without `build` */
+    void (*take)(void *context, const struct episode_row *row);
     void *context;
 };
 
@@ -24,9 +23,9 @@ bool episode_rows_read(struct results *results, uint64_t system, struct episode_
                        struct err *err);
 /* Sets the system of the row with this key, or 0. */
 bool episode_rows_find(struct results *results, uint64_t key, uint64_t *system, struct err *err);
-/* Deletes the rows of this system, and those of all other builds. */
-bool episode_rows_drop(struct results *results, uint64_t system, const char *build,
-                       struct err *err);
+bool episode_rows_drop(struct results *results, uint64_t system, struct err *err);
+bool episode_rows_set_build(struct results *results, uint64_t system, const char *build,
+                            struct err *err);
 /* Copies the rows of the attached file `other`. */
 bool episode_rows_merge(struct results *results, struct err *err);
 

@@ -353,6 +353,6 @@ CREATE TABLE IF NOT EXISTS run_boot(
 -- the compressed recording of a run with measured CPU time (sim/worker/software/cpu_file.h). Never hashed
 CREATE TABLE IF NOT EXISTS run_recording(
   run_id INTEGER PRIMARY KEY REFERENCES run ON DELETE CASCADE, recording BLOB NOT NULL) STRICT;
--- what each episode of a program has shown, for reuse by the same build (episode_rows.h). Never hashed
+-- what each episode of a program has shown, for reuse (episode_rows.h). Never hashed
 CREATE TABLE IF NOT EXISTS episode_record(
   system INTEGER NOT NULL, key INTEGER NOT NULL, build TEXT NOT NULL, record BLOB NOT NULL, UNIQUE(system,key)) STRICT;

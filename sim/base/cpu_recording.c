@@ -256,3 +256,24 @@ bool cpu_recording_load(const void *bytes, size_t size, struct err *err)
     }
     return true;
 }
+
+bool cpu_recording_merge(const struct vec *bytes)
+{
+    struct cpu_segment segment;
+    if (bytes->count == 0 || find_problem(bytes->items, bytes->count) != NULL) {
+        return bytes->count == 0;
+    }
+    const uint8_t *end = (const uint8_t *)bytes->items + bytes->count - CHECKSUM_SIZE;
+    for (const uint8_t *at = (const uint8_t *)bytes->items + HEADER_SIZE; at != end;) {
+        at = read_segment(at, end, &segment);
+        ASSERT(at != NULL);
+        struct cpu_segment *own = cpu_recording_segment(segment.key);
+        if (own == NULL) {
+            return false;
+        }
+        if (own->slices == 0) {
+            memcpy(own, &segment, SEGMENT_HEAD + segment.size);
+        }
+    }
+    return true;
+}

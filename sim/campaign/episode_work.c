@@ -6,16 +6,24 @@
 #include "analysis/fleet/fleet_store.h"
 #include "analysis/results/episode_rows.h"
 #include "analysis/run/result_flat.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/hash.h"
+#include "sim/base/mistakes.h"
 #include "sim/campaign/identity.h"
+#include "sim/campaign/recordings.h"
+#include "sim/campaign/reuse_check.h"
+#include "sim/spec/program.h"
 #include "sim/worker/episodes.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/software/inputs.h"
 
+#include <string.h>
+
+/* Shards that measure their own probes could disagree about the episodes that a seed needs. */
 bool episode_work_is_divided(const struct plan *plan, uint32_t cell, const struct shard *shard)
 {
     const struct run_spec *spec = &plan->cells[cell].spec;
-    return shard->of > plan->seed_count && episodes_are_stored(spec) &&
+    return shard->of > plan->seed_count && episodes_are_stored(spec) && !spec_measures_cpu(spec) &&
            spec->fleet.episodes.validate_ns == 0;
 }
 
@@ -27,14 +35,16 @@ static uint64_t own_key(int64_t cell_id, uint64_t seed)
 
 /* -------------------------------------------------------------------------------------- caches */
 
-/* A damaged record may have held inputs of the others, so it must invalidate them all. */
+/* A record that is not taken may have held inputs of the others, so it invalidates them all. */
 static void take_row(void *context, const struct episode_row *row)
 {
     struct episode_cache *cache = context;
     struct run_result record;
     struct err ignored = {0};
     result_init(&record);
-    if (result_decode(&record, row->bytes.items, row->bytes.count, &ignored)) {
+    cache->is_foreign |= strcmp(row->build, build_version()) != 0;
+    if (!episode_cache_is_full(cache) &&
+        result_decode(&record, row->bytes.items, row->bytes.count, &ignored)) {
         episode_cache_add(cache, row->key, &record);
     } else {
         cache->system = 0;
@@ -65,13 +75,12 @@ static bool open_cache(const struct episode_work *work, uint32_t cell, struct er
     if (!load(work->results, caches[cell], err)) {
         return false;
     }
-    const bool is_stale =
-        caches[cell]->system != system || inputs_are_stale(spec, &caches[cell]->inputs);
-    if (is_stale) {
-        episode_cache_free(caches[cell]);
-        caches[cell] = episode_cache_new(system);
+    if (caches[cell]->system == system && !inputs_are_stale(spec, &caches[cell]->inputs)) {
+        return true;
     }
-    return episode_rows_drop(work->results, is_stale ? system : 0, build_version(), err);
+    caches[cell]->system = system;
+    episode_cache_clear(caches[cell]);
+    return episode_rows_drop(work->results, system, err);
 }
 
 void episode_work_release(const struct episode_work *work)
@@ -94,7 +103,8 @@ struct round {
     const struct episode_work *work;
     struct vec orders;
     uint32_t given;
-    struct map ordered; /* by system and key */
+    struct map ordered;       /* by system and key */
+    struct run_result stored; /* room for one record */
     bool is_fine;
     struct err *err;
 };
@@ -105,12 +115,17 @@ static uint64_t key_of(const struct episode_work *work, const struct order *orde
                                         : own_key(work->cell_ids[order->cell], order->seed);
 }
 
+/* The episodes of another build are sampled like its runs (reuse_check.h). */
 static void add_order(struct round *round, const struct order *order)
 {
-    const struct episode_cache *cache = round->work->pool->episode_caches[order->cell];
+    struct episode_cache *cache = round->work->pool->episode_caches[order->cell];
     const uint64_t key = key_of(round->work, order);
-    if (map_find(&cache->offsets, key) == NULL &&
+    const bool is_stored = map_find(&cache->offsets, key) != NULL;
+    const bool is_sampled =
+        cache->is_foreign && (cache->repeated == 0 || key % 100 < REUSE_CHECK_PERCENT);
+    if ((is_stored ? is_sampled : !episode_cache_is_full(cache)) &&
         map_find(&round->ordered, hash_mix(cache->system, key)) == NULL) {
+        cache->repeated += is_stored;
         map_put(&round->ordered, hash_mix(cache->system, key), 0);
         vec_append(&round->orders, order);
     }
@@ -149,7 +164,8 @@ static bool add_cell(struct round *round, struct order order)
     const bool is_divided = episode_work_is_divided(work->pool->plan, order.cell, &work->shard);
     const bool is_own = shard_has(&work->shard, &work->identities[order.cell], spec, order.seed);
     bool has_run = false;
-    if (!episodes_are_stored(spec) || !(is_own || is_divided)) {
+    if (!episodes_are_stored(spec) || !(is_own || is_divided) ||
+        recordings_has_own(&work->pool->plan->cells[order.cell], order.seed)) {
         return true;
     }
     if (!results_has_run(work->results, work->cell_ids[order.cell], order.seed, &has_run,
@@ -177,16 +193,46 @@ static bool next_order(void *context, struct order *order)
     return true;
 }
 
+/* The repetition of a stored episode follows its recording. */
+static bool find_recording(const struct pool_options *pool, const struct order *order,
+                           struct vec *bytes, struct err *err)
+{
+    struct round *round = pool->context;
+    (void)err;
+    if (episode_cache_read(pool->episode_caches[order->cell], key_of(round->work, order),
+                           &round->stored)) {
+        vec_append_all(bytes, round->stored.recording.items, round->stored.recording.count);
+    }
+    return true;
+}
+
 static void on_delivery(void *context, const struct delivery *delivery)
 {
     struct round *round = context;
     const struct episode_work *work = round->work;
+    const struct run_result *record = delivery->result;
     struct episode_cache *cache = work->pool->episode_caches[delivery->order.cell];
     const uint64_t key = key_of(work, &delivery->order);
-    const struct episode_row row = {cache->system, key, build_version(),
-                                    episode_cache_add(cache, key, delivery->result)};
-    round->is_fine = round->is_fine && episode_rows_add(work->results, &row, round->err);
     work->progress->done++;
+    if (episode_cache_read(cache, key, &round->stored)) {
+        if (round->stored.digest == record->digest &&
+            episodes_digest(&round->stored) == episodes_digest(record)) {
+            return;
+        }
+        diagnostics_warn(MISTAKE_CHANGED_BUILD,
+                         "the episodes of '%s' are from another build, and one now has another "
+                         "digest. Rerunning all episodes",
+                         work->pool->plan->name);
+        episode_cache_clear(cache);
+        map_clear(&round->ordered);
+        round->is_fine =
+            round->is_fine && episode_rows_drop(work->results, cache->system, round->err);
+    }
+    if (!episode_cache_is_full(cache)) {
+        const struct episode_row row = {cache->system, key, build_version(),
+                                        episode_cache_add(cache, key, record)};
+        round->is_fine = round->is_fine && episode_rows_add(work->results, &row, round->err);
+    }
 }
 
 static void on_idle(void *context)
@@ -201,12 +247,27 @@ static bool is_cancelled(void *context)
     return !round->is_fine || round->work->pool->is_cancelled(round->work->pool->context);
 }
 
+/* Later campaigns need not sample the records again that this build has reproduced. */
+static void adopt_foreign(struct round *round)
+{
+    const struct episode_work *work = round->work;
+    for (uint32_t i = 0; i < work->pool->plan->cell_count && !is_cancelled(round); i++) {
+        struct episode_cache *cache = work->pool->episode_caches[i];
+        if (cache != NULL && cache->is_foreign && cache->repeated > 0) {
+            cache->is_foreign = false;
+            round->is_fine =
+                episode_rows_set_build(work->results, cache->system, build_version(), round->err);
+        }
+    }
+}
+
 bool episode_work_run(const struct episode_work *work, struct order run, struct err *err)
 {
     struct round round = {.work = work, .is_fine = true, .err = err};
     struct pool_options pool = *work->pool;
     pool.is_in_order = false;
     pool.next = next_order;
+    pool.find_recording = find_recording;
     pool.on_delivery = on_delivery;
     pool.on_idle = on_idle;
     pool.is_cancelled = is_cancelled;
@@ -218,6 +279,7 @@ bool episode_work_run(const struct episode_work *work, struct order run, struct 
     work->progress->started_ns = real_wall_ns();
     vec_init(&round.orders, sizeof(struct order), UINT32_MAX);
     map_init(&round.ordered);
+    result_init(&round.stored);
     for (bool has_more = true; has_more && !is_cancelled(&round);) {
         for (run.cell = 0; run.cell < pool.plan->cell_count && round.is_fine; run.cell++) {
             round.is_fine = add_cell(&round, run);
@@ -226,6 +288,8 @@ bool episode_work_run(const struct episode_work *work, struct order run, struct 
         has_more = round.given < round.orders.count;
         round.is_fine = pool_run(&pool, err) && round.is_fine;
     }
+    adopt_foreign(&round);
+    result_release(&round.stored);
     map_release(&round.ordered);
     vec_release(&round.orders);
     *work->progress = runs;

@@ -356,7 +356,11 @@ uint64_t identity_of_episodes(const struct run_spec *spec, const struct results_
     const int64_t times[] = {asked->is_settle_automatic ? 0 : asked->settle_ns, asked->phase_ns,
                              asked->is_window_automatic ? 0 : asked->window_ns, asked->wait_ns,
                              identity->judge};
-    uint64_t hash = hash_mix(hash_text(identity->code), hash_text(build_version()));
+    uint64_t hash = hash_mix(hash_text(identity->code), hash_mix(ENGINE_NUMBER, NOTE_KIND_COUNT));
+    /* A record has the kinds of its notes as numbers. */
+    for (enum interference_kind kind = 0; kind < INTERFERENCE_KIND_COUNT; kind++) {
+        hash = hash_mix(hash, hash_text(interference_row_of(kind)->word));
+    }
     size_t left_out = SIZE_MAX;
     for (struct deciding at = {.next = spec->canonical}; next_relevant_line(&at);) {
         if (at.depth <= left_out) {

@@ -188,6 +188,16 @@ static void own_file_close(struct own_file *own)
     text_release(&own->path);
 }
 
+bool recordings_has_own(const struct cell *cell, uint64_t seed)
+{
+    struct own_file own;
+    if (!recordings_are_needed(&cell->spec) || !own_file_open(&own, cell, seed, NULL)) {
+        return bundled.size > 0 && bundled.seed == seed;
+    }
+    own_file_close(&own);
+    return true;
+}
+
 bool recordings_find_own(const struct cell *cell, uint64_t seed, struct vec *recording,
                          struct err *err)
 {

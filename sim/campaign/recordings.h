@@ -32,6 +32,8 @@ void recordings_set_bundled(uint64_t seed, const void *bytes, size_t size);
  * file next to it. Without one, `recording` is empty. */
 bool recordings_find_own(const struct cell *cell, uint64_t seed, struct vec *recording,
                          struct err *err);
+/* True if there is such a recording, even an outdated one. */
+bool recordings_has_own(const struct cell *cell, uint64_t seed);
 /* Returns a function that does the same for the orders of a pool, or NULL if it would find none. */
 pool_recording_fn *recordings_finder(const struct plan *plan);
 /* Deletes each stored run of a cell that is another sample than the file next to the scenario. It

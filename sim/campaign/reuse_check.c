@@ -44,9 +44,10 @@ static int64_t run_id_of(const struct proof *proof, const struct order *order)
 static bool on_run(void *context, const struct results_row *row)
 {
     struct proof *proof = context;
-    struct candidate candidate = {
-        .order = {.seed = strtoull(row->values[0].text, NULL, 16), .cell = proof->cell},
-        .digest = strtoull(row->values[1].text, NULL, 16)};
+    struct candidate candidate = {.order = {.seed = strtoull(row->values[0].text, NULL, 16),
+                                            .cell = proof->cell,
+                                            .part = ORDER_WITHOUT_EPISODES},
+                                  .digest = strtoull(row->values[1].text, NULL, 16)};
     if (candidate.digest == RUNNER_NO_DIGEST ||
         (spec_measures_cpu(&proof->pool->plan->cells[proof->cell].spec) &&
          !recording_rows_have(proof->results, run_id_of(proof, &candidate.order))) ||

@@ -6,6 +6,8 @@
 
 #include <stdlib.h>
 
+#define BYTES_MAX (UINT32_C(1) << 30)
+
 struct episode_cache *episode_cache_new(uint64_t system)
 {
     struct episode_cache *cache = calloc(1, sizeof(*cache));
@@ -25,6 +27,20 @@ void episode_cache_free(struct episode_cache *cache)
     vec_release(&cache->bytes);
     result_release(&cache->inputs);
     free(cache);
+}
+
+void episode_cache_clear(struct episode_cache *cache)
+{
+    map_clear(&cache->offsets);
+    map_clear(&cache->paths);
+    vec_clear(&cache->bytes);
+    result_clear(&cache->inputs);
+    cache->is_foreign = false;
+}
+
+bool episode_cache_is_full(const struct episode_cache *cache)
+{
+    return cache->bytes.count >= BYTES_MAX;
 }
 
 /* Adds the inputs that `paths` lacks to it, and to `to` unless that is NULL. */

@@ -14,10 +14,15 @@ struct episode_cache {
     struct vec bytes;
     struct run_result inputs; /* of all records together; it has nothing else */
     struct map paths;         /* of those */
+    bool is_foreign;          /* another build of squall has stored records, ... */
+    uint32_t repeated;        /* ... of which so many were ordered again */
 };
 
 struct episode_cache *episode_cache_new(uint64_t system);
 void episode_cache_free(struct episode_cache *cache);
+void episode_cache_clear(struct episode_cache *cache);
+/* A full cache takes no further record. Only recordings of CPU time are large enough to fill it. */
+bool episode_cache_is_full(const struct episode_cache *cache);
 /* Returns the record's flat form, which is valid until the next call. It has only those inputs
  * that no earlier record has. */
 struct vec episode_cache_add(struct episode_cache *cache, uint64_t key,

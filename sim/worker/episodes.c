@@ -6,6 +6,7 @@
 #include "analysis/check/signature.h"
 #include "analysis/fleet/episode_validation.h"
 #include "sim/base/base.h"
+#include "sim/base/cpu_recording.h"
 #include "sim/base/hash.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
@@ -39,7 +40,7 @@ bool episodes_are_asked(const struct run_spec *spec)
 
 bool episodes_are_stored(const struct run_spec *spec)
 {
-    return episodes_are_asked(spec) && spec_has_programs(spec) && !spec_measures_cpu(spec);
+    return episodes_are_asked(spec) && spec_has_programs(spec);
 }
 
 struct episodes *episodes_new(struct episode_runner *runner)
@@ -91,8 +92,9 @@ bool episodes_parse(const char *label, struct decompose_class *class_, uint32_t 
 const struct run_result *episodes_fetch(struct episodes *episodes, const struct episode_id *id)
 {
     struct run_result *record = &episodes->record;
+    /* The recording of a seed includes those of its stored episodes, so replays can follow it. */
     const bool is_cached = episodes->cache != NULL && !(episodes->is_recheck && id->number == 0) &&
-                           episode_cache_read(episodes->cache, episode_key(id), record);
+                           episode_cache_read(episodes->cache, episode_key(id), record) && (episodes->runner == NULL || cpu_recording_merge(&record->recording));
     if (!is_cached && episodes->runner != NULL) {
         episode_observe(episodes->runner, episodes->stated, id, record);
         record->cpu_ns = 0; /* the caller's clock has it */

@@ -39,7 +39,7 @@ struct episodes {
 };
 
 bool episodes_are_asked(const struct run_spec *spec);
-/* True for programs, unless their episodes share a recording of CPU time. */
+/* True for programs. */
 bool episodes_are_stored(const struct run_spec *spec);
 
 struct episodes *episodes_new(struct episode_runner *runner);

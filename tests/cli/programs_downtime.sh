@@ -73,6 +73,23 @@ expect_outcome 0 '.downtime[0].seconds_per_year.value / 3600 | between(9.4; 9.5)
 stored kept "$latest" "$count"
 expect 0 -- stores --out kept --set availability.episodes.count=13
 stored kept "$latest" $((count + 3))
+# Another build reuses them if it reproduces a sample. Records under each other's keys stand for a build that does not.
+rows kept/results.sqlite "UPDATE episode_record SET build='other'"
+expect 0 '!warning' -- stores --out kept --set availability.mttr=2s
+stored kept "$latest WHERE build<>'other'" $((count + 3))
+rows kept/results.sqlite "UPDATE episode_record SET build='other', record=(SELECT record FROM episode_record
+    WHERE instr(record, CAST('quorum-lost' AS BLOB)))"
+expect 0 @changed-build -- stores --out kept --set availability.mttr=3s
+stored kept 'SELECT count(DISTINCT record) FROM episode_record' "$count"
+# With measured CPU time, rechecks and replays follow the recordings of the stored episodes.
+measured=(takeover.yaml --allow-processes --out measured --set system.cpuTime=measured)
+expect 0 -- squall run "${measured[@]}" -j2 --recheck 100%
+rows measured/results.sqlite "UPDATE episode_record SET build='other'"
+expect 0 -- squall run "${measured[@]}" --recheck 0% --set availability.mttr=10s
+stored measured 'SELECT count(*) = 2 * count(DISTINCT e.trace_hash) FROM episode e'
+expect_replay 0 .identical -- squall replay "${measured[@]}" --set availability.mttr=10s --episode leader-lost:2-1#1
+expect 1 -- squall run "${measured[@]}" --recheck 0% --set availability.episodes.window=500ms
+stored measured 'SELECT count(*) > 0 FROM story'
 # A file that only a restarted node reads is an input of the stored episodes.
 echo true >restart.sh
 restart=(--out read --set "system.groups.db.options.files={start.sh: 'test -f started && . $work/restart.sh; echo >started; sync'}")
