@@ -1,19 +1,21 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * A cluster of numbered services becomes replicas of its first member, which also answer to the
- * names of the others. The scenario states no quorum and no window, because episodes observe them.
- */
+ * names of the others. Redis keeps its primary, and its other members become replicas of one. The
+ * scenario states no quorum and no window, because episodes observe them. */
 #include "sim/import/curve.h"
 
 #include "sim/input/convert.h"
 #include "sim/input/scenario.h"
 
+#include <stdlib.h>
 #include <string.h>
 
-#define MTTF      "90d"
-#define MTTR      "4h"
-#define GUESS     "a guess: replace it with your own figure"
-#define WORD_ENDS " \t\n\"'"
+#define MTTF          "90d"
+#define MTTR          "4h"
+#define GUESS         "a guess: replace it with your own figure"
+#define SENTINELS_MIN 3 /* an estimate assumes that they can always agree on a failover */
+#define WORD_ENDS     " \t\n\"'"
 
 static const char *const start_keys[] = {"entrypoint", "command", "environment"};
 
@@ -55,8 +57,29 @@ static const char *flow_of(struct arena *arena, const struct yaml_node *node)
     return text_finish(&text, arena);
 }
 
+/* Without Sentinel, the replicas of Redis get no load, so they are in no cluster that has one. */
+static bool is_under_sentinel(const struct service *service)
+{
+    return service->store.kind == STORE_REDIS && service->store.members == NULL &&
+           service->cluster != NULL && service->no_load == NULL;
+}
+
+static const char *why_redis_is_fixed(const struct curve *curve)
+{
+    unsigned long sentinels = 0;
+    for (uint32_t i = 0; i < curve->deployment->service_count; i++) {
+        const struct service *other = &curve->deployment->services[i];
+        sentinels +=
+            other->store.is_sentinel ? strtoul(convert_text(other->group, "nodes"), NULL, 10) : 0;
+    }
+    return curve->service->store.is_announced ? "its replicas would all announce the same address"
+           : sentinels < SENTINELS_MIN ? "it has fewer than 3 Sentinels, and an estimate leaves "
+                                         "out the failovers that a lost one prevents"
+                                       : NULL;
+}
+
 /* NULL: replicas of the service can share its work. */
-static const char *why_fixed(const struct service *service)
+static const char *why_fixed(const struct curve *curve, const struct service *service)
 {
     const struct store *store = &service->store;
     if (service->is_job || matches(controller_text(service, "kind"), "Pod")) {
@@ -64,6 +87,14 @@ static const char *why_fixed(const struct service *service)
     }
     if (store->kind == STORE_ETCD && store->members != NULL && is_server(service)) {
         return NULL;
+    }
+    if (store->kind == STORE_REDIS && store->members != NULL) {
+        return "a Redis Cluster assigns its slots to a fixed list of nodes";
+    }
+    if (store->primary != NULL && service->pod == NULL) {
+        return is_under_sentinel(service)
+                   ? why_redis_is_fixed(curve)
+                   : "it is a replica, and squall has found nothing that promotes one";
     }
     return store->kind != STORE_NONE || store->is_sentinel || service->has_data_outside_volumes
                ? "it keeps data, and squall does not know how further replicas would share it"
@@ -128,6 +159,11 @@ static void put_peers(struct curve *curve, struct outline *options)
             outline_put(options, start_keys[i], flow_of(arena, list), NULL);
         }
     }
+}
+
+static void put_volumes(const struct curve *curve, struct outline *options)
+{
+    struct arena *arena = curve->arena;
     const struct yaml_node *mounts = option_of(curve->service, "mounts");
     for (uint32_t i = 0; curve->service->pod == NULL && mounts != NULL && i < mounts->count; i++) {
         if (matches(mounts->items[i]->text, "volume")) {
@@ -147,7 +183,17 @@ static bool starts_alike(const struct curve *curve, const struct service *other)
     return is_same;
 }
 
-/* Makes the service's group the whole cluster. Returns why that is impossible, or NULL. */
+static bool is_replaced(const struct service *swept, const struct service *other)
+{
+    if (is_under_sentinel(swept)) {
+        return matches(other->cluster, swept->cluster) && other->store.primary != NULL;
+    }
+    return swept->store.kind == STORE_ETCD ? matches(other->cluster, swept->cluster)
+                                           : matches(other->found_cluster, swept->found_cluster);
+}
+
+/* Lets the service's group replace the others of its kind. Returns why that is impossible, or NULL.
+ */
 static const char *put_replicas(struct curve *curve, struct outline *groups)
 {
     struct deployment *deployment = curve->deployment;
@@ -156,14 +202,12 @@ static const char *put_replicas(struct curve *curve, struct outline *groups)
         outline_at(outline_at(groups, outline_quote(curve->arena, swept.name)), "options");
     const struct yaml_node *aliases = option_of(&swept, "aliases");
     const bool is_etcd = swept.store.kind == STORE_ETCD;
-    const char *why = is_server(&swept) ? why_fixed(&swept) : "it is a job or a sidecar";
+    const char *why = is_server(&swept) ? why_fixed(curve, &swept) : "it is a job or a sidecar";
     uint32_t kept = 0;
     for (uint32_t i = 0; i < deployment->service_count && why == NULL; i++) {
         const struct service other = deployment->services[i];
-        const bool is_member = is_etcd ? matches(other.cluster, swept.cluster)
-                                       : matches(other.found_cluster, swept.found_cluster);
-        if (other.group == swept.group || !is_member) {
-            why = matches(other.pod, swept.name) ? why_fixed(&other) : NULL;
+        if (other.group == swept.group || !is_replaced(&swept, &other)) {
+            why = matches(other.pod, swept.name) ? why_fixed(curve, &other) : NULL;
             curve->service =
                 other.group == swept.group ? &deployment->services[kept] : curve->service;
             deployment->services[kept++] = other;
@@ -180,17 +224,25 @@ static const char *put_replicas(struct curve *curve, struct outline *groups)
                     "callers must use all addresses of a name");
     }
     deployment->service_count = kept;
-    curve->service->cluster = NULL;
+    curve->service->cluster = is_under_sentinel(&swept) ? swept.cluster : NULL;
     if (why == NULL && is_etcd) {
         put_peers(curve, options);
-        why = !curve->has_peers ? "its list of peers does not use the names of its nodes"
-              : store_has_writable_mount(swept.group) ? "its members would share a writable mount"
-                                                      : NULL;
+        why = curve->has_peers ? NULL : "its list of peers does not use the names of its nodes";
+    }
+    if (why == NULL && swept.store.kind != STORE_NONE) {
+        put_volumes(curve, options);
+        why = store_has_writable_mount(swept.group) ? "its members would share a writable mount"
+                                                    : NULL;
     }
     return why;
 }
 
 /* -------------------------------------------------------------------------------- the scenario */
+
+static bool is_counted(const struct curve *curve, const struct service *service)
+{
+    return service == curve->service || matches(service->cluster, curve->service->cluster);
+}
 
 static bool has_http_load(const struct service *service)
 {
@@ -210,7 +262,8 @@ static void choose_loads(const struct curve *curve)
     }
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         struct service *other = &deployment->services[i];
-        const bool is_kept = is_behind ? other != swept && has_http_load(other) : other == swept;
+        const bool is_kept =
+            is_behind ? other != swept && has_http_load(other) : is_counted(curve, other);
         if (!is_kept && other->no_load == NULL) {
             other->no_load = "the curve is about another service";
         }
@@ -239,7 +292,8 @@ static void put_other_rates(const struct curve *curve, struct outline *list)
     for (uint32_t i = 0; i < curve->deployment->service_count; i++) {
         const struct service *other = &curve->deployment->services[i];
         const char *name = other->cluster != NULL ? other->cluster : other->name;
-        if (other == curve->service || !is_server(other) || collection_find(&named, name) != NULL) {
+        if (is_counted(curve, other) || !is_server(other) ||
+            collection_find(&named, name) != NULL) {
             continue;
         }
         if (named.count == SPEC_NODE_GROUPS_MAX) {
@@ -259,10 +313,12 @@ static void put_estimate(const struct curve *curve, struct outline *scenario)
     struct arena *arena = curve->arena;
     const struct service *service = curve->service;
     const char *partition = controller_text(service, "partition");
-    const char *name = outline_name(arena, service->name, "service");
+    const bool has_primary = service->cluster != NULL;
+    const char *counted = has_primary ? service->cluster : service->name;
+    const char *name = outline_name(arena, counted, "service");
     struct outline *keys = outline_at(scenario, "availability");
     outline_put(scenario, "name", arena_printf(arena, "%.40s-curve", name), NULL);
-    outline_put(keys, "firstGroup", outline_quote(arena, service->name), NULL);
+    outline_put(keys, "firstGroup", outline_quote(arena, counted), NULL);
     outline_put(keys, "mttf", MTTF, GUESS);
     outline_put(keys, "mttr", MTTR, GUESS);
     if (service->pod != NULL && !matches(controller_text(service, "strategy"), "OnDelete") &&
@@ -274,7 +330,8 @@ static void put_estimate(const struct curve *curve, struct outline *scenario)
     outline_put(keys, "episodes", "{count: 24}", "more episodes narrow the confidence intervals");
     outline_put(outline_at(scenario, "sweep"),
                 outline_quote(arena, arena_printf(arena, "system.groups.%s.nodes", service->name)),
-                "[1, 2, 3, 4, 5]", NULL);
+                has_primary ? "[1, 2, 3, 4]" : "[1, 2, 3, 4, 5]",
+                has_primary ? "besides the primary" : NULL);
     outline_put(outline_at(scenario, "time"), "warmup", "5s", NULL);
     outline_put(outline_at(scenario, "time"), "limit", "15s", NULL);
     deployment_write_limits(curve->deployment, scenario);
@@ -319,6 +376,13 @@ bool curve_write(struct import *import, const struct import_options *options,
                           "there is no service '%s': give --curve one of %s", options->curve,
                           names);
     }
+    for (uint32_t i = 0; i < deployment->service_count && is_under_sentinel(curve.service) &&
+                         curve.service->store.primary == NULL;
+         i++) {
+        if (is_replaced(curve.service, &deployment->services[i])) {
+            curve.service = &deployment->services[i];
+        }
+    }
     curve.member = arena_printf(curve.arena, "%s%s", curve.service->name,
                                 curve.service->pod != NULL ? "-0" : "");
     const char *why = put_replicas(&curve, outline_at(outline_at(scenario, "system"), "groups"));
@@ -335,8 +399,9 @@ bool curve_write(struct import *import, const struct import_options *options,
         why = options->catalog != NULL ? why_invalid(scenario, options->catalog) : NULL;
     }
     return why == NULL ||
-           diag_error(import->diag, place, 1, MISTAKE_INVALID_IMPORT,
-                      "squall cannot sweep the replicas of '%s': %s. Name a stateless service or "
-                      "an etcd cluster, or write the sweep yourself",
-                      options->curve, why);
+           diag_error(
+               import->diag, place, 1, MISTAKE_INVALID_IMPORT,
+               "squall cannot sweep the replicas of '%s': %s. Name a stateless service, "
+               "an etcd cluster or Compose's Redis with Sentinel, or write the sweep yourself",
+               options->curve, why);
 }

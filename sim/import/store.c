@@ -309,6 +309,9 @@ static void read_redis(const struct reader *reader, struct store *store)
     store->password = redis_setting(reader, words, "requirepass");
     store->primary =
         either(redis_setting(reader, words, "replicaof"), redis_setting(reader, words, "slaveof"));
+    store->is_announced = redis_setting(reader, words, "replica-announce-ip") != NULL ||
+                          redis_setting(reader, words, "slave-announce-ip") != NULL ||
+                          variable(reader, "REDIS_REPLICA_IP VALKEY_REPLICA_IP") != NULL;
     store->members = is_word(redis_setting(reader, words, "cluster-enabled"), "yes") ? "" : NULL;
     if (is_bitnami) {
         log = either(log, either(variable(reader, "REDIS_AOF_ENABLED VALKEY_AOF_ENABLED"), "yes"));

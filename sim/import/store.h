@@ -28,6 +28,7 @@ struct store {
     const char *primary;          /* the host that it replicates; "": an unknown one */
     const char *pools;            /* the server to which it forwards requests */
     const char *members;          /* equal for the members of one cluster */
+    bool is_announced;            /* a replica reports a configured address to its primary */
     bool is_sentinel;
 };
 

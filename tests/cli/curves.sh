@@ -136,5 +136,17 @@ volumes: {one: {}, two: {}}
 END
 squall import etcd.yml --curve db >etcd.yaml
 expect 0 'cluster=.\{\{nodes ' '\{\{name\}\}' '!shared:' -- squall check etcd.yaml --normalise --set system.groups.db1.nodes=5
+# redis FLAGS SENTINELS: imports a primary and two replicas with these flags.
+redis() {
+    local replica="{image: redis, command: --replicaof main 6379 $1}"
+    echo "services: {main: {image: redis, command: --appendonly yes}, a: $replica, b: $replica,
+        s: {image: redis, command: redis-sentinel /s.conf, scale: $2}}" >redis.yml
+    squall import redis.yml --curve main
+}
+redis '' 3 >redis.yaml
+expect_outcome 0 '[.downtime[].replicas] == [2, 3, 4, 5]' -- squall run redis.yaml --set availability.episodes=null
+expect 2 @invalid-import -- redis '' 2
+expect 2 @invalid-import -- redis '--replica-announce-ip a' 3
+expect 2 @invalid-import -- redis '--cluster-enabled yes' 3
 
 finish
