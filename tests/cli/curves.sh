@@ -88,7 +88,7 @@ for keys in 'nodeSelector: {disk: ssd}' "$(affinity "$(term a,b)")" "$(affinity 
 done
 
 # The service needs one pod of web and two of db. A machine is down for 16.2 hours.
-workload() { echo "{name: $1, model: process, nodes: 3, options: {pod: $1, protocol: http, command: [./http-server], ready: {port: 80}}}"; }
+workload() { echo "{name: $1, model: process, nodes: 3, options: {pod: $1, protocol: http, command: [./http-server], readinessProbe: {port: 80, period: 1s}}}"; }
 scenario shared.yaml <<END
 time: {warmup: 1s, limit: 4s}
 system: {groups: [$(workload web), $(workload db), $(workload logs)]}
@@ -113,7 +113,7 @@ snapshot shared-machine answer
 set -- --allow-processes --set 'availability.episodes={count: 2, settle: 4s, window: 8s}' "$(pin db a)" "$(pin logs a)"
 expect_outcome 0 "$(hours 16.2 16.3)" -- shared "$@" "$(pin web a)" --set system.groups.web.nodes=1
 expect_outcome 0 "$(hours 32.3 32.5)" -- shared "$@" --set system.groups.web.nodes=1 \
-    --set 'load.front={target: web, rate: 2/s, requests: [{path: /}]}'
+    --set 'load={front: {target: web, rate: 2/s, requests: [{path: /}]}, back: {target: db, rate: 2/s, requests: [{path: /}]}}'
 
 # ------------------------------------------------------------------------------------------------- import
 cp "$root/scenarios/compose/site/compose.yml" site.yml

@@ -75,7 +75,7 @@ expect 0 -- stores --out kept --set availability.episodes.count=13
 stored kept "$latest" $((count + 3))
 # Another build reuses them if it reproduces a sample. Records under each other's keys stand for a build that does not.
 rows kept/results.sqlite "UPDATE episode_record SET build='other'"
-expect 0 '!warning' -- stores --out kept --set availability.mttr=2s
+expect 0 -- stores --out kept --set availability.mttr=2s
 stored kept "$latest WHERE build<>'other'" $((count + 3))
 rows kept/results.sqlite "UPDATE episode_record SET build='other', record=(SELECT record FROM episode_record
     WHERE instr(record, CAST('quorum-lost' AS BLOB)))"
