@@ -5,7 +5,9 @@
  * `availability`: processor time and events until the half-width of a 95 % interval is 10 %, for
  * all copies down (up to twenty nines) and for the loss of a majority, by two estimators that have
  * nothing in common but the scenario. `coverage`: in how many of 200 replications the interval
- * holds the exact answer; outside 90 .. 98 % the program fails. */
+ * holds the exact answer; outside 90 .. 98 % the program fails. `coverage-decompose`: the same for
+ * drawn episodes. That interval is conservative, so it must hold in at least 95 %. */
+#include "analysis/fleet/precision.h"
 #include "tests/bench/bench.h"
 
 #include "analysis/fleet/estimate.h"
@@ -228,6 +230,79 @@ void bench_coverage(const struct bench *bench)
     is_fine = cover_sequential(&questions[0], SPEC_ESTIMATOR_RESTART) && is_fine;
     is_fine = cover_sequential(&questions[2], SPEC_ESTIMATOR_RESTART) && is_fine;
     if (!is_fine) {
+        exit(1);
+    }
+}
+
+#define EPISODES   40
+#define WINDOW_H   (20 / 3600.0)
+#define FAILOVER_H (1 / 3600.0)
+
+/* A lost leader costs a failover. Any transition may instead cost the whole window. */
+static double usual_outage_h(const struct decompose_class *class_)
+{
+    return class_->kind == DECOMPOSE_LEADER_LOST ? FAILOVER_H : 0;
+}
+
+static struct interval draw_interval(struct decompose_report *report, uint32_t long_percent,
+                                     struct rng *rng)
+{
+    static struct stratum_sample samples[DECOMPOSE_CLASSES_MAX][EPISODES];
+    const struct decompose_fleet *fleet = &report->fleet;
+    uint32_t counts[DECOMPOSE_CLASSES_MAX];
+    struct estimate_sums sums;
+    decompose_allocate(fleet, NULL, EPISODES, counts);
+    for (uint32_t i = 0; i < fleet->class_count; i++) {
+        const struct decompose_class *class_ = &fleet->classes[i];
+        report->sums[i] = (struct decompose_sums){0};
+        report->strata[i] = (struct stratum){class_->rate, 0, WINDOW_H, samples[i], counts[i]};
+        for (uint32_t k = 0; k < counts[i]; k++) {
+            const double hours =
+                rng_below(rng, 100) < long_percent ? WINDOW_H : usual_outage_h(class_);
+            const struct decompose_episode episode = {hours, WINDOW_H, hours, true, true};
+            samples[i][k] = (struct stratum_sample){hours, k % decompose_round_size(class_) != 0};
+            decompose_add(&report->sums[i], &episode);
+        }
+    }
+    decompose_combine(fleet, report->sums, &report->steady, WINDOW_H, &report->estimate);
+    estimate_begin(&sums, "s", ESTIMATE_DECOMPOSE);
+    decompose_deliver(&report->estimate, &sums);
+    return precision_estimate(report, &sums, .95).interval;
+}
+
+static bool cover_decompose(uint32_t long_percent)
+{
+    static struct decompose_report report;
+    const struct question question = {.machines = 5, .needed = 3};
+    struct spec_service service;
+    const struct spec_fleet fleet = fleet_of(&question, &service, SPEC_ESTIMATOR_DECOMPOSE);
+    struct rng rng = rng_stream(long_percent, "bench", 0, "outages");
+    struct err err = {0};
+    if (!decompose_fleet(&fleet, 0, true, 0, &report.fleet, &err)) {
+        fprintf(stderr, "%s\n", err.text);
+        return false;
+    }
+    double truth = truth_of(&fleet);
+    for (uint32_t i = 0; i < report.fleet.class_count; i++) {
+        const struct decompose_class *class_ = &report.fleet.classes[i];
+        const double usual_h = usual_outage_h(class_);
+        truth += class_->rate * (usual_h + (WINDOW_H - usual_h) * long_percent / 100);
+    }
+    uint32_t held = 0;
+    for (uint32_t i = 0; i < SEEDS; i++) {
+        const struct interval interval = draw_interval(&report, long_percent, &rng);
+        held += interval.low <= truth && truth <= interval.high ? 1 : 0;
+    }
+    const bool is_fine = 100 * held >= 95 * SEEDS;
+    printf("decompose, %u %% long outages: %u of %u intervals hold the truth%s\n", long_percent,
+           held, SEEDS, is_fine ? "" : "  FAIL");
+    return is_fine;
+}
+
+void bench_coverage_decompose(const struct bench *bench)
+{
+    (void)bench;
+    if (!cover_decompose(2) || !cover_decompose(10) || !cover_decompose(50)) {
         exit(1);
     }
 }

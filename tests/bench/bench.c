@@ -33,6 +33,7 @@ static const struct bench benches[] = {
     {"workers", "eight long seeds with two workers and with one", bench_workers, false},
     {"availability", "estimates of a fleet to 10 %, up to twenty nines", bench_availability, false},
     {"coverage", "how often intervals of estimates hold the truth", bench_coverage, true},
+    {"coverage-decompose", "the same for drawn episodes", bench_coverage_decompose, true},
     {"commits", "commits of a small tree in a git repository", bench_commits, false},
     {"linear", "100,000 operations of each workload judged", bench_linearity, false},
     {"judged-linear", "100,000 small histories of each beside every order", bench_linearity_judged,

@@ -63,6 +63,7 @@ void bench_merge(const struct bench *bench);
 void bench_workers(const struct bench *bench);
 /* availability.c */
 void bench_availability(const struct bench *bench);
+void bench_coverage_decompose(const struct bench *bench);
 void bench_coverage(const struct bench *bench);
 /* objects.c */
 void bench_commits(const struct bench *bench);
