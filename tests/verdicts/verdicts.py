@@ -5,11 +5,13 @@
 A system's number decides its behavior, mode, rates, times and seed. Odd numbers have a defect."""
 import argparse
 import collections
+import contextlib
 import dataclasses
 import json
 import os
 import shlex
 import shutil
+import sqlite3
 import subprocess
 import sys
 import tempfile
@@ -92,6 +94,13 @@ def write(path, document):
     path.write_text(yaml.safe_dump(json.loads(json.dumps(document)), sort_keys=False, default_flow_style=None))
 
 
+def worst_episode(directory):
+    """An episode that did not recover, or else the longest one with a repair."""
+    with contextlib.closing(sqlite3.connect(next(directory.glob('out/*/results.sqlite')))) as results:
+        return results.execute("SELECT class || '#' || number FROM episode "
+                               "ORDER BY recovered IS NOT 0, class NOT LIKE '%-back:%', up_ns DESC, ord").fetchone()[0]
+
+
 def examine(system, directory, arguments):
     def squall(*words):
         command = [arguments.squall, *words, '--allow-processes']
@@ -119,11 +128,14 @@ def examine(system, directory, arguments):
         scenario = documents.estimate(system) if is_estimate else documents.written_scenario(system)
     write(directory / 'scenario.yaml', {**scenario, 'seeds': f'{system.number}..{system.number}'})
     status = squall('run', 'scenario.yaml', '--jobs=1', '--recheck=0%').returncode
-    # A replay has one episode, which cannot show the verdict of all.
-    if arguments.no_replay or is_estimate or status not in VERDICTS:
+    if arguments.no_replay or status not in VERDICTS:
         return Result(system, status)
     event = system.behavior.event
-    replay = squall('replay', 'scenario.yaml', *(['--program-log'] if event else []))
+    episode = ['--episode', worst_episode(directory), '--format=json'] if is_estimate else []
+    replay = squall('replay', 'scenario.yaml', *episode, *(['--program-log'] if event else []))
+    if is_estimate:  # one episode cannot show the verdict of all, but it must have its stored digest
+        is_same = '"identical":true' in replay.stdout
+        replay.returncode = (PASS if status == CROSSED else status) if is_same else ERROR
     return Result(system, status, replay.returncode, not event or f'event: {event}\n' in replay.stdout + replay.stderr)
 
 
