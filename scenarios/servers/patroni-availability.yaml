@@ -4,8 +4,7 @@ name: patroni-availability
 summary: Downtime per year of two Patroni nodes in both replication modes
 description: >
   How much downtime does synchronous replication add? A failed standby then blocks commits for about
-  30 s, until Patroni stops waiting for it. The estimate grows from 3.5 minutes per year (95% CI: 2.4
-  to 11) to 5.5 minutes (95% CI: 2.1 to 12). Each PostgreSQL node loses power every 90 days on
+  30 s, until Patroni stops waiting for it. Each PostgreSQL node loses power every 90 days on
   average, and its repair takes 4 hours. etcd never fails.
 labels: {class: availability, tier: server}
 time: {warmup: 3s, limit: 5s}
