@@ -25,6 +25,7 @@
 #define HINT_LINES    2
 #define LIST_MAX      5
 #define ROWS_WANTED   4
+#define CURVE_ROWS    5 /* of an imported availability curve */
 #define ROWS_MAX      24
 
 enum rank { RANK_ANSWER, RANK_REASON, RANK_WARNING, RANK_TESTED, RANK_TABLE, RANK_OTHER };
@@ -63,7 +64,10 @@ static bool add_table(struct screen *screen, struct results *results, const stru
                                          .rank = RANK_TABLE,
                                          .entries_wanted = ROWS_WANTED,
                                          .entries_max = ROWS_MAX};
-    FILE *out = screen_add(screen, table);
+    struct screen_section curve = table;
+    curve.rank = RANK_TESTED; /* it comes first, so that section is shortened instead */
+    curve.entries_wanted = CURVE_ROWS;
+    FILE *out = screen_add(screen, outcome->downtime_count > 0 ? curve : table);
     if (outcome->downtime_count == 0) {
         return text_comparison(results, asked, outcome, out, err);
     }

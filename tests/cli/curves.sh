@@ -123,6 +123,14 @@ expect 0 '!warning' -- squall check site.yaml --set availability.episodes.count=
 expect_outcome 0 '[.downtime[].replicas] == [1, 2, 3, 4, 5]' '.downtime[4].seconds_per_year.value / 3600 | between(32; 33)' -- \
     squall run site.yaml --set availability.episodes=null --set availability.services.web1.needed=any
 snapshot steps answer
+{ cat web.yaml; echo 'sweep: {system.nodes: [1, 2, 3, 4, 5]}'; } >five.yaml
+expect 0 '^ +nodes=5 web ' -- command squall run five.yaml -j1 --recheck 0% --allow-processes --out five \
+    --set 'availability.episodes={count: 2, settle: 2s, window: 4s}'
+# Only up to 5 machines, episodes reach the states that practically never occur.
+stored five "SELECT count(*) FROM episode WHERE class='quorum-lost:1-0'
+    AND run_id IN (SELECT run_id FROM episode WHERE class='machine-lost:5-4')" 2
+expect 0 -- web --allow-processes --out six --set system.nodes=6 --set 'availability.episodes={count: 2, settle: 2s, window: 4s}'
+stored six "SELECT count(*) FROM episode WHERE class='quorum-lost:1-0'" 0
 expect 2 @invalid-import -- squall import site.yml --curve queue
 expect 2 @unknown-group -- squall import site.yml --curve shop
 expect 2 @conflicting-options -- squall import site.yml --curve web --part
