@@ -15,7 +15,7 @@ struct episode_cache {
     struct run_result inputs; /* of all records together; it has nothing else */
     struct map paths;         /* of those */
     bool is_foreign;          /* another build of squall has stored records, ... */
-    uint32_t repeated;        /* ... of which so many were ordered again */
+    uint32_t repeated;        /* ... and the number that were ordered again */
 };
 
 struct episode_cache *episode_cache_new(uint64_t system);

@@ -94,7 +94,8 @@ const struct run_result *episodes_fetch(struct episodes *episodes, const struct 
     struct run_result *record = &episodes->record;
     /* The recording of a seed includes those of its stored episodes, so replays can follow it. */
     const bool is_cached = episodes->cache != NULL && !(episodes->is_recheck && id->number == 0) &&
-                           episode_cache_read(episodes->cache, episode_key(id), record) && (episodes->runner == NULL || cpu_recording_merge(&record->recording));
+                           episode_cache_read(episodes->cache, episode_key(id), record) &&
+                           (episodes->runner == NULL || cpu_recording_merge(&record->recording));
     if (!is_cached && episodes->runner != NULL) {
         episode_observe(episodes->runner, episodes->stated, id, record);
         record->cpu_ns = 0; /* the caller's clock has it */

@@ -546,7 +546,8 @@ static int64_t rescaled(int64_t time_ns, const struct dist *to, const struct dis
  * estimators also need rates for single replicas, so these add 10 ms per replica and year. */
 static void share_machine(const struct spec_group *group, struct spec_fleet *fleet)
 {
-    if (fleet->each != NULL || fleet->machines != spec_replicas(group) || fleet->groups[SPEC_GROUP_KINDS - 1].count > 0) {
+    if (fleet->each != NULL || fleet->machines != spec_replicas(group) ||
+        fleet->groups[SPEC_GROUP_KINDS - 1].count > 0) {
         return;
     }
     fleet->pinned_to = pinning_machine(group);
@@ -576,7 +577,8 @@ static void share_machine(const struct spec_group *group, struct spec_fleet *fle
 }
 
 /* The entry of an owner stands for its one machine, which is needed if any of its pods is. */
-static struct spec_node_group machine_entry(const struct run_spec *spec, struct spec_node_group entry)
+static struct spec_node_group machine_entry(const struct run_spec *spec,
+                                            struct spec_node_group entry)
 {
     bool is_stated = false;
     entry.nodes = 1;
@@ -597,7 +599,8 @@ static struct spec_node_group machine_entry(const struct run_spec *spec, struct 
 static void share_other_machines(struct build *build)
 {
     struct spec_fleet *fleet = &build->spec->fleet;
-    struct spec_node_group *kept = arena_alloc_array(build->arena, SPEC_NODE_GROUPS_MAX, sizeof(*kept));
+    struct spec_node_group *kept =
+        arena_alloc_array(build->arena, SPEC_NODE_GROUPS_MAX, sizeof(*kept));
     uint32_t count = 0;
     for (uint32_t i = 0; i < fleet->node_group_count; i++) {
         const struct spec_node_group entry = fleet->node_groups[i];
