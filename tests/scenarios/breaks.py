@@ -33,7 +33,7 @@ EXCEPTIONS = {
 READINESS = ('ready', 'readyAfterRestart', 'healthcheck', 'after')
 PROTOCOL_PORTS = {'http': 80, 'redis': 6379, 'etcd': 2379}
 OTHER_PORT = 31999
-MIX_SEEDS = 5
+MIX_SEEDS = 8
 RESTARTS = {'kill', 'power-loss', 'restart'}
 STAYS_DOWN = '[ ! -e .started ] || exec sleep 999999; : >.started; sync; exec "$@"'
 
@@ -185,11 +185,7 @@ class Lab:
         subprocess.run((os.environ.get('CC', 'cc'), '-O1', '-o', self.directory / 'impostor', source), check=True)
         text = self.call('check', '--normalise', f'{name}.yaml')
         text.check_returncode()
-        scenario = yaml.load(text.stdout, Loader)
-        # A scenario may skip the first seeds, because they find a bug of the real server.
-        first = re.search(r'^seeds: (\d+)\.\.', (self.directory / f'{name}.yaml').read_text(), re.M)
-        self.seed = int(first[1]) if first else 1
-        return one_configuration(scenario)
+        return one_configuration(yaml.load(text.stdout, Loader))
 
     def run(self, scenario):
         """Returns the exit status and the output."""
@@ -228,19 +224,19 @@ def judge(name, title, result, wanted):
 
 def run_control(lab, name, scenario):
     """Returns the facts, or None if a server is missing. Of a fault mix, it takes a seed that restarts a node,
-    and that finds no bug of the real server."""
+    and that finds no bug of the real server. Without checks, a server that stays unavailable gives UNKNOWN."""
     control = without_criteria(copy.deepcopy(scenario))
     is_long = bool(servers_of(scenario)) and 'estimator' in scenario.get('availability', {})
     if is_long:  # the episodes of an estimate take minutes, so a broken form gives the facts
         listens_on_another_port(control, None)
-    for lab.seed in range(lab.seed, lab.seed + MIX_SEEDS):
+    for lab.seed in range(1, 1 + MIX_SEEDS):
         result = lab.run(control)
         if program := lab.missing_program():
             report.skip(name, f'{program} is not installed')
             return None
         assert result[0] in VERDICTS | {0}, result[1]
         facts = lab.facts(scenario)
-        is_usable = facts['has_restart'] and result[0] != 1
+        is_usable = facts['has_restart'] and result[0] == 0
         if is_usable or not servers_of(scenario) or scenario.get('faultMix', 'false') == 'false':
             break
     if not is_long:
