@@ -43,6 +43,7 @@
 #include "sim/spec/interference.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
+#include "sim/spec/outage.h"
 #include "sim/spec/part.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/episodes.h"
@@ -59,8 +60,8 @@
 
 /* ------------------------------------------------- identities of a plan */
 
-/* Keys of a normalised scenario that only describe it or evaluate its runs, each with its parent
- * mapping. */
+/* Keys of a normalised scenario that only describe it, evaluate its runs or list other cases, each
+ * with its parent mapping. */
 static const struct {
     const char *mapping;
     const char *key;
@@ -74,6 +75,15 @@ static const struct {
                {"", "baseline"},
                {"", "accept"},
                {"availability", "precision"},
+               {"outages", "kill"},
+               {"outages", "partition"},
+               {"outages", "powerLoss"},
+               {"outages", "recreate"},
+               {"outages", "delete"},
+               {"outages", "rollout"},
+               {"outages", "drain"},
+               {"outages", "nodeLoss"},
+               {"outages", "freshPowerLoss"},
                {"metastability", "gate"}};
 
 static bool is_key(const char *line, const char *key)
@@ -150,12 +160,16 @@ static bool next_relevant_line(struct deciding *deciding)
     return false;
 }
 
-static uint64_t hash_relevant_lines(const char *canonical)
+/* In an outage test, the scenario's own faults concern only the last case. */
+static uint64_t hash_relevant_lines(const struct run_spec *spec)
 {
-    struct deciding deciding = {.next = canonical};
+    const bool has_faults = spec->outage == NULL || spec->outage->kind == OUTAGE_RANDOM;
     uint64_t hash = 0;
-    while (next_relevant_line(&deciding)) {
-        hash = hash_mix(hash, hash_bytes(deciding.line, deciding.length));
+    for (struct deciding at = {.next = spec->canonical}; next_relevant_line(&at);) {
+        if (has_faults ||
+            !(is_key(at.top, "faults") || is_key(at.top, "faultMix") || is_key(at.top, "swarm"))) {
+            hash = hash_mix(hash, hash_bytes(at.line, at.length));
+        }
     }
     return hash;
 }
@@ -304,12 +318,12 @@ void identity_code(const struct run_spec *spec, char hex[IDENTITY_HASH_SIZE])
 
 uint64_t identity_scenario(const struct run_spec *spec)
 {
-    return hash_relevant_lines(spec->canonical);
+    return hash_relevant_lines(spec);
 }
 
 bool identity_has_same_runs(const struct run_spec *left, const struct run_spec *right)
 {
-    return hash_relevant_lines(left->canonical) == hash_relevant_lines(right->canonical);
+    return hash_relevant_lines(left) == hash_relevant_lines(right);
 }
 
 static int64_t analysis_version_of(const struct run_spec *spec)
@@ -382,8 +396,7 @@ static void identify(const struct run_spec *spec, struct codes *codes, struct ar
     text_init(&asks);
     add_asks(spec, &asks);
     *identity = (struct results_identity){
-        .spec = arena_printf(arena, "%016" PRIx64,
-                             hash_mix(hash_relevant_lines(spec->canonical), verdicts)),
+        .spec = arena_printf(arena, "%016" PRIx64, hash_mix(hash_relevant_lines(spec), verdicts)),
         .code = arena_printf(arena, "%016" PRIx64, code),
         .engine = asked_is_estimate(spec) ? ENGINE_UNNUMBERED : ENGINE_NUMBER,
         .variant = "",

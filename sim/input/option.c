@@ -108,10 +108,10 @@ bool option_has_image(const struct yaml_node *options)
 
 bool option_is_in_container(const struct yaml_node *options, const char *name)
 {
-    for (uint32_t i = 0; i < SPEC_PROGRAM_OPTIONS && option_has_image(options); i++) {
+    for (uint32_t i = 0; i < SPEC_PROGRAM_OPTIONS; i++) {
         if ((spec_program_fields[i].traits & SPEC_IN_CONTAINER) != 0 &&
             strcmp(name, spec_program_options[i].name) == 0) {
-            return true;
+            return option_has_image(options);
         }
     }
     return false;

@@ -8,9 +8,11 @@
 #include "sim/base/units.h"
 #include "sim/base/vec.h"
 #include "sim/input/convert.h"
+#include "sim/input/seeds.h"
 #include "sim/input/yaml_text.h"
 #include "sim/spec/verdict.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 /* A power loss and a recreation test the data, so the service need not stay away for long. */
@@ -90,6 +92,18 @@ static int64_t start_ns(const struct yaml_node *tree)
     return number_at(schema_key_of(schema_root(), "time")->object, yaml_find(tree, "time"),
                      "warmup") +
            OUTAGES_CALM_NS;
+}
+
+static bool may_end_early(const struct yaml_node *tree)
+{
+    return convert_at(tree, "outages.fullSeed") != NULL &&
+           setting_of(tree, "fullSeed") != SCHEMA_WORD;
+}
+
+/* The length of a run whose service is away for that long. */
+static int64_t length_ns(const struct yaml_node *tree, int64_t away_ns)
+{
+    return start_ns(tree) + away_ns + outages_within_ns(tree) + OUTAGES_CALM_NS;
 }
 
 static const struct yaml_node *groups_of(const struct yaml_node *tree)
@@ -281,10 +295,17 @@ struct outage_cases outages_cases(const struct yaml_node *tree, struct arena *ar
     }
     const struct outage_cases result = {
         arena_alloc_array(arena, cases.count + 1, sizeof(struct spec_outage)), cases.count};
+    struct spec_outage common = {.within_ns = outages_within_ns(tree),
+                                 .may_end_early = may_end_early(tree),
+                                 .full_seed = (uint64_t)setting_of(tree, "fullSeed"),
+                                 .full_ns_min = length_ns(tree, setting_of(tree, "maxDuration")),
+                                 .is_automatic = is_automatic(tree)};
     for (uint32_t i = 0; i < cases.count; i++) {
-        result.items[i] = *(const struct spec_outage *)vec_at(&cases, i);
-        result.items[i].within_ns = outages_within_ns(tree);
-        result.items[i].is_automatic = is_automatic(tree);
+        const struct spec_outage *own = vec_at(&cases, i);
+        common.kind = own->kind;
+        common.name = own->name;
+        common.service = own->service;
+        result.items[i] = common;
     }
     vec_release(&cases);
     return result;
@@ -292,8 +313,11 @@ struct outage_cases outages_cases(const struct yaml_node *tree, struct arena *ar
 
 const struct spec_outage *outages_case(const struct yaml_node *tree, struct arena *arena)
 {
-    const struct outage_cases cases = outages_cases(tree, arena);
-    const char *name = yaml_text_at(yaml_find(tree, "outages"), "case");
+    return outages_find(outages_cases(tree, arena), convert_text(tree, OUTAGES_CASE_PATH));
+}
+
+const struct spec_outage *outages_find(struct outage_cases cases, const char *name)
+{
     for (uint32_t i = 0; i < cases.count; i++) {
         if (*name == '\0' || strcmp(cases.items[i].name, name) == 0) {
             return &cases.items[i];
@@ -365,7 +389,39 @@ int64_t outages_limit_ns(const struct yaml_node *tree, struct arena *arena)
             away_ns = max_i64(away_ns, turnover_ns(tree, &cases.items[i]));
         }
     }
-    return start_ns(tree) + away_ns + outages_within_ns(tree) + OUTAGES_CALM_NS;
+    return length_ns(tree, away_ns);
+}
+
+/* A threshold is about the whole run, so a shorter run would change its figure. */
+const struct yaml_node *outages_with_full_seed(const struct yaml_node *tree, const char *seeds,
+                                               struct arena *arena)
+{
+    const struct yaml_node *outages = yaml_find(tree, "outages");
+    const struct yaml_node *thresholds = yaml_find(tree, "thresholds");
+    struct seed_range *ranges = NULL;
+    uint32_t range_count = 0;
+    uint64_t count = 0;
+    struct err err = {0};
+    if (outages == NULL || yaml_find(outages, "fullSeed") != NULL) {
+        return tree;
+    }
+    const bool has_one = convert_at(tree, "time.limit") == NULL &&
+                         (thresholds == NULL || thresholds->count == 0) && seeds != NULL &&
+                         seeds_parse(seeds, arena, &ranges, &range_count, &count, &err) &&
+                         ranges[0].first <= INT64_MAX;
+    const char *seed = has_one ? arena_printf(arena, "%" PRIu64, ranges[0].first) : "all";
+    return with(arena, tree, "outages",
+                with(arena, outages, "fullSeed", yaml_parse_own(seed, arena)));
+}
+
+/* The limit is part of each run's identity, so it should not depend on the choice of cases. */
+static int64_t any_case_limit_ns(const struct yaml_node *tree, struct arena *arena)
+{
+    const struct yaml_node *outages = yaml_find(tree, "outages");
+    for (enum spec_outage_kind kind = OUTAGE_KILL; kind < OUTAGE_FRESH; kind++) {
+        outages = with(arena, outages, kinds[kind].key, yaml_parse_own("all", arena));
+    }
+    return outages_limit_ns(with(arena, tree, "outages", outages), arena);
 }
 
 const struct yaml_node *outages_with_limit(const struct yaml_node *tree, struct arena *arena)
@@ -374,7 +430,9 @@ const struct yaml_node *outages_with_limit(const struct yaml_node *tree, struct 
     if (yaml_find(tree, "outages") == NULL || yaml_find(time, "limit") != NULL) {
         return tree;
     }
-    const char *limit = duration_text(arena, outages_limit_ns(tree, arena));
+    const char *limit =
+        duration_text(arena, max_i64(outages_limit_ns(tree, arena),
+                                     may_end_early(tree) ? any_case_limit_ns(tree, arena) : 0));
     return with(arena, tree, "time", with(arena, time, "limit", yaml_parse_own(limit, arena)));
 }
 
@@ -513,9 +571,13 @@ static const struct yaml_node *with_fresh_disks(const struct yaml_node *tree, st
 const struct yaml_node *outages_expand(const struct yaml_node *tree, struct arena *arena)
 {
     const struct spec_outage *outage = outages_case(tree, arena);
-    if (outage == NULL || outage->kind == OUTAGE_RANDOM) {
-        return tree;
-    }
+    return outage == NULL || outage->kind == OUTAGE_RANDOM ? tree
+                                                           : outages_with_case(tree, outage, arena);
+}
+
+const struct yaml_node *outages_with_case(const struct yaml_node *tree,
+                                          const struct spec_outage *outage, struct arena *arena)
+{
     const struct yaml_node **faults = arena_alloc_array(arena, 1, sizeof(const struct yaml_node *));
     faults[0] = placed(fault_of(tree, outage, arena), yaml_find(tree, "outages")->place, arena);
     tree = with(arena, with(arena, tree, "faultMix", NULL), "swarm", NULL);

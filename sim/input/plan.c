@@ -20,6 +20,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/map.h"
+#include "sim/input/case_memo.h"
 #include "sim/input/json.h"
 #include "sim/input/plan_check.h"
 #include "sim/input/plan_text.h"
@@ -502,12 +503,13 @@ static bool make_cells(struct plan *plan, const struct grid *grid, bool is_whole
 {
     uint32_t before = diag->count;
     plan->cells = arena_alloc_array(&plan->arena, plan->cell_count, sizeof(*plan->cells));
+    struct case_memo memo = {0};
     struct map seen;
     map_init(&seen);
     for (uint32_t index = 0; index < plan->cell_count && diag->kept < DIAG_MAX; index++) {
         struct cell *cell = &plan->cells[index];
-        if (scenario_compile(plan->scenario, grid->settings, grid->setting_count, &plan->arena,
-                             &cell->spec, diag)) {
+        if (scenario_compile_with(&memo, plan->scenario, grid->settings, grid->setting_count,
+                                  &plan->arena, &cell->spec, diag)) {
             cell->spec.metastability.has_gate &= !grid->has_axes_given;
             describe_cell(plan, grid, cell);
             expect_of_cell(cell);

@@ -13,6 +13,7 @@
 #include "sim/input/plan_text.h"
 
 #include "sim/base/text.h"
+#include "sim/input/outages.h"
 #include "sim/input/version.h"
 
 #include <string.h>
@@ -129,8 +130,9 @@ const char *plan_text(struct plan *plan, const struct plan_options *options, str
     uint32_t axis_count = 0;
     const struct scenario_axis *axes = scenario_axes(scenario, &axis_count);
     const char *filled = scenario_canonical(scenario, settings, count, &plan->arena, diag);
-    /* The axes of an experiment are not part of the text. */
-    if (filled == NULL || axis_count == 0 || plan->is_experiment) {
+    /* The axes of an experiment are not part of the text. No default depends on the case. */
+    if (filled == NULL || axis_count == 0 || plan->is_experiment ||
+        (axis_count == 1 && strcmp(axes[0].path, OUTAGES_CASE_PATH) == 0)) {
         return filled;
     }
     /* A text of the last kind stays as it is, so that merged results keep the text of shards. */

@@ -7,6 +7,7 @@
 #include "sim/base/base.h"
 #include "sim/input/base_paths.h"
 #include "sim/input/build/build.h"
+#include "sim/input/case_memo.h"
 #include "sim/input/compose/system.h"
 #include "sim/input/system_files.h"
 #include "sim/input/convert.h"
@@ -18,6 +19,7 @@
 #include "sim/input/outages.h"
 #include "sim/input/schema.h"
 #include "sim/input/table/access_log.h"
+#include "sim/spec/outage_test.h"
 
 #include <string.h>
 
@@ -160,6 +162,7 @@ static const struct yaml_node *apply(const struct scenario *scenario, const stru
     tree = system_files_expand(tree, folder_for(scenario, tree, arena), arena, diag);
     tree = system_files_mark_unknown_cpus(tree, yaml_find(changed, "system"), arena);
     tree = estimator_apply(scenario, with_first_group(tree, arena), arena);
+    tree = outages_with_full_seed(tree, scenario->seeds, arena);
     return compose_share_among_replicas(tree, arena, diag);
 }
 
@@ -297,9 +300,20 @@ static const char *print_tree(const struct yaml_node *tree, struct arena *arena)
 bool scenario_compile(const struct scenario *scenario, const struct scenario_setting *settings,
                       uint32_t count, struct arena *arena, struct run_spec *spec, struct diag *diag)
 {
+    struct case_memo memo = {0};
+    return scenario_compile_with(&memo, scenario, settings, count, arena, spec, diag);
+}
+
+bool scenario_compile_with(struct case_memo *memo, const struct scenario *scenario,
+                           const struct scenario_setting *settings, uint32_t count,
+                           struct arena *arena, struct run_spec *spec, struct diag *diag)
+{
     ASSERT(scenario != NULL);
     ASSERT(settings != NULL || count == 0);
     uint32_t before = diag->count;
+    if (case_memo_compile(memo, settings, count, spec)) {
+        return diag->count == before;
+    }
     const struct yaml_node *tree = scenario_without(arena, scenario->tree, "sweep");
     tree = scenario_without(arena, tree, "zip");
     const struct yaml_node *file = scenario_without(arena, tree, "seeds");
@@ -311,11 +325,16 @@ bool scenario_compile(const struct scenario *scenario, const struct scenario_set
     }
     const struct yaml_node *own = outages_expand(tree, arena);
     const struct yaml_node *whole = complete(scenario, own, EXPAND_INHERITED, arena, diag);
-    build_spec(whole, scenario->catalog, folder_for(scenario, whole, arena), arena, spec, diag);
+    struct case_memo first = {.tree = tree};
+    first.build = build_begin(whole, scenario->catalog, folder_for(scenario, whole, arena), arena,
+                              spec, diag);
+    spec->file = scenario->file;
+    first.spec = *spec;
+    build_finish(first.build);
     if (diag->count > before) {
         return false;
     }
-    if (diag->count == 0 && !diag->ignores_effects && !diag->ignores_demands) {
+    if (effect_is_wanted(diag)) {
         check_discards(scenario, file, applied, settings, count, diag);
         effect_check(&(struct effect_cell){own, whole, spec}, diag);
     }
@@ -326,9 +345,16 @@ bool scenario_compile(const struct scenario *scenario, const struct scenario_set
     if (!spec_shares_boots(spec)) { /* the runs keep the identity that they have without the key */
         tree = scenario_without(&scratch, tree, "seedsPerBoot");
     }
-    spec->file = scenario->file;
     spec->canonical = print_tree(tree, arena);
     arena_release(&scratch);
+    if (diag->count == 0 && count > 0 && spec_case_start_ns(spec) > 0) {
+        first.settings = arena_memdup(arena, settings, count * sizeof(*settings));
+        first.cases = outages_cases(first.tree, arena);
+        first.spec.canonical = spec->canonical;
+        first.spec.dns = spec->dns;
+        first.linted_kinds = 1U << spec->outage->kind;
+        *memo = first;
+    }
     return diag->count == before;
 }
 
@@ -673,13 +699,18 @@ void scenario_check_cells(const struct scenario *whole, struct diag *diag)
     struct scenario_setting settings[AXES_MAX];
     first_values(scenario, settings);
     struct run_spec spec;
-    scenario_compile(scenario, settings, scenario->axis_count, &arena, &spec, diag);
+    struct case_memo memo = {0};
+    scenario_compile_with(&memo, scenario, settings, scenario->axis_count, &arena, &spec, diag);
     for (uint32_t index = 0; index < scenario->axis_count; index++) {
         const struct scenario_axis *axis = &scenario->axes[index];
         for (uint32_t value = 1; value < axis->value_count && diag->kept < DIAG_MAX; value++) {
-            arena_reset(&arena);
+            if (strcmp(axis->path, OUTAGES_CASE_PATH) != 0) {
+                memo = (struct case_memo){0};
+                arena_reset(&arena);
+            }
             set_axis(scenario, index, value, settings);
-            scenario_compile(scenario, settings, scenario->axis_count, &arena, &spec, diag);
+            scenario_compile_with(&memo, scenario, settings, scenario->axis_count, &arena, &spec,
+                                  diag);
         }
         set_axis(scenario, index, 0, settings);
     }

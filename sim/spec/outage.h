@@ -36,10 +36,14 @@ struct spec_outage {
      * loss or recreation hits all nodes of this group or cluster. NULL: the whole system. */
     const char *service;
     int64_t within_ns; /* time allowed for recovery after the last fault */
+    /* A run may end before its time limit once it has recovered (sim/fault/early_end.h). */
+    bool may_end_early;
+    uint64_t full_seed;  /* which still gets the whole time for recovery */
+    int64_t full_ns_min; /* and lasts at least this long */
     /* With `within: auto`, a run raises `within_ns` and the following (sim/fault/deadline.h). */
     bool is_automatic;
     int64_t due_ns;     /* a recovery until this instant is in time, even beyond `within_ns` */
-    int64_t added_ns;   /* the part of the spec's `limit_ns` that the run has added */
+    int64_t added_ns;   /* the part of the spec's `limit_ns` that the run has added or cut */
     int64_t backoff_ns; /* the longest that a node spent in restart backoffs after the faults */
 };
 

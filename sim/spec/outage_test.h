@@ -17,6 +17,20 @@ static inline bool spec_is_outage_check(const struct run_spec *spec, const struc
            strcmp(check->name, SPEC_OUTAGE_CHECK) == 0;
 }
 
+/* The instant before which a run does not depend on its case. 0: it does from the beginning. */
+static inline int64_t spec_case_start_ns(const struct run_spec *spec)
+{
+    return spec->outage != NULL && spec->outage->kind < OUTAGE_FRESH
+               ? spec->warmup_ns + OUTAGES_CALM_NS - NS_PER_S
+               : 0;
+}
+
+/* True for two cases of a plan that are equal until then (sim/input/case_memo.h). */
+static inline bool spec_cases_share_boot(const struct run_spec *one, const struct run_spec *other)
+{
+    return spec_case_start_ns(one) > 0 && one->groups == other->groups;
+}
+
 /* The group that has the service's nodes. For a part of a cluster, that is the cluster. */
 static inline uint32_t spec_group_of_service(const struct run_spec *spec, const char *service)
 {

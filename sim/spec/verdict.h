@@ -63,6 +63,8 @@
 #define VERDICT_RECONNECT_NS (40 * NS_PER_S)
 /* Docker regards a start as successful after this time. */
 #define VERDICT_STABLE_NS (10 * NS_PER_S)
+/* A case may end once all has worked for this long. It covers two usual health checks. */
+#define VERDICT_HOLD_NS (2 * VERDICT_STABLE_NS)
 /* The restarts of a node that move a deadline. The first may still meet an effect of a fault. */
 #define VERDICT_STARTS_MAX 2
 /* The most that squall adds to a run. It covers a chain of three of the kubelet's longest backoffs,

@@ -961,6 +961,9 @@ exceptions:
   - keys: "system.kubernetes* outages.{delete,rollout,drain,nodeLoss}"
     kinds: anywhere
     reason: They need manifests and images, which tests/cli/kubernetes.sh has.
+  - keys: outages.fullSeed
+    kinds: anywhere
+    reason: It needs long runs of programs, which tests/cli/outages_speed.sh has.
   - keys: "testTemplates*"
     kinds: anywhere
     reason: They need an image with test templates, which tests/cli/templates.sh has.

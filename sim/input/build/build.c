@@ -406,8 +406,9 @@ static void build_boots(struct build *build)
     }
 }
 
-bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, const char *folder,
-                struct arena *arena, struct run_spec *spec, struct diag *diag)
+struct build build_begin(const struct yaml_node *tree, const struct catalog *catalog,
+                         const char *folder, struct arena *arena, struct run_spec *spec,
+                         struct diag *diag)
 {
     ASSERT(tree->kind == YAML_MAPPING);
     struct build build = {
@@ -433,10 +434,17 @@ bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, con
     build_loads(&build);
     no_effect_check_groups(&build);
     build_outages(&build);
+    return build;
+}
+
+void build_finish(struct build build)
+{
     build_faults(&build);
     build_mix(&build);
-    build_dns(&build);
-    build_services(&build);
+    if (build.spec->dns == NULL) { /* the cases of an outage test share it */
+        build_dns(&build);
+        build_services(&build);
+    }
     build_templates(&build);
     no_effect_check_hosts(&build);
     no_effect_check_lost_fsync(&build);
@@ -450,5 +458,4 @@ bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, con
     build_accept(&build);
     unmet_find(&build);
     accept_subject_check(&build);
-    return diag->count == 0;
 }

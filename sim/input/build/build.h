@@ -41,9 +41,12 @@ struct build {
  * print. Errors go to the diag. */
 const struct yaml_node *build_options(const struct yaml_node *tree, const struct catalog *catalog,
                                       const char *folder, struct arena *arena, struct diag *diag);
-/* Fills `spec` (but canonical and file); false when the diag has got errors. */
-bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, const char *folder,
-                struct arena *arena, struct run_spec *spec, struct diag *diag);
+/* These fill `spec` (but canonical and file). The first reads what does not depend on the faults.
+ * The second may continue several copies of the build and its spec. */
+struct build build_begin(const struct yaml_node *tree, const struct catalog *catalog,
+                         const char *folder, struct arena *arena, struct run_spec *spec,
+                         struct diag *diag);
+void build_finish(struct build build);
 
 /* The parts, in this order. */
 void build_system(struct build *build);

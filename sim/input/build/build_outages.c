@@ -96,6 +96,15 @@ static const struct schema_key outages_keys[] = {
          "allows 75 s, and more for the starts, restart backoffs and grace periods that a run "
          "shows. It can prolong the run by up to 20 minutes",
      .example = "30s"},
+    {.name = "fullSeed",
+     .type = SCHEMA_COUNT,
+     .word = "all",
+     .max = INT64_MAX,
+     .description =
+         "The seed whose cases run at full length. With other seeds, a case ends once the system "
+         "has worked for 20 s. The default is the scenario's first seed. It is 'all' if the "
+         "scenario has 'time.limit' or thresholds, so every run lasts until the limit",
+     .example = "all"},
     {.name = "case",
      .type = SCHEMA_TEXT,
      .description = "The only case to run. By default, each case is a configuration with the label "

@@ -19,4 +19,9 @@ struct effect_cell {
 
 void effect_check(const struct effect_cell *cell, struct diag *diag);
 
+static inline bool effect_is_wanted(const struct diag *diag)
+{
+    return diag->count == 0 && !diag->ignores_effects && !diag->ignores_demands;
+}
+
 #endif
