@@ -20,6 +20,9 @@ void world_reset(struct world *world, const struct run_spec *spec, uint64_t seed
 /* Runs only the startup phase (sim/host/program/startup.h). True: the run is paused before the
  * first event of time 0, and `own_seed` may be set to another seed of the same boot. */
 bool world_boot(struct world *world);
+/* A paused case continues with the renewal of `spec`. Before spec_case_start_ns, that may be
+ * another case of the same outage test. */
+void world_set_case(struct world *world, const struct run_spec *spec);
 /* Runs until the time limit, `until_ns` (INT64_MAX: no other bound), or event `until_event`
  * (UINT64_MAX: none). Does nothing if a bound has already passed. Call it again to continue: a run
  * in pieces equals a run in one call. A run that has ended does not change.

@@ -61,6 +61,50 @@ void flows_begin(struct flows *flows, const struct run_spec *spec)
     }
 }
 
+static void put_items(struct vec *bytes, const struct vec *items)
+{
+    if (items->count > 0) {
+        vec_append_all(bytes, items->items, items->count * items->item_size);
+    }
+}
+
+/* `stored` gives the count. */
+static const uint8_t *take_items(struct vec *items, const struct vec *stored, const uint8_t *bytes)
+{
+    if (stored->count > 0) {
+        vec_append_all(items, bytes, stored->count);
+    }
+    return bytes + ((size_t)stored->count * stored->item_size);
+}
+
+void flows_encode(const struct flows *flows, struct vec *bytes)
+{
+    vec_append_all(bytes, flows, sizeof(*flows));
+    put_items(bytes, &flows->backlog);
+    for (uint32_t i = 0; i < flows->count; i++) {
+        const struct request_flow *flow = flows_at(flows, i);
+        vec_append_all(bytes, flow, sizeof(*flow));
+        put_items(bytes, &flow->requests);
+        put_items(bytes, &flow->messages);
+    }
+}
+
+void flows_decode(struct flows *flows, const uint8_t *bytes)
+{
+    struct flows stored;
+    memcpy(&stored, bytes, sizeof(stored));
+    flows->until_ns = stored.until_ns;
+    bytes = take_items(&flows->backlog, &stored.backlog, bytes + sizeof(stored));
+    for (uint32_t i = 0; i < stored.count; i++) {
+        struct request_flow ends;
+        memcpy(&ends, bytes, sizeof(ends));
+        const uint32_t index = flows_add(flows, &ends);
+        struct request_flow *flow = vec_at(&flows->items, index);
+        bytes = take_items(&flow->requests, &ends.requests, bytes + sizeof(ends));
+        bytes = take_items(&flow->messages, &ends.messages, bytes);
+    }
+}
+
 static uint64_t digest_until(const struct flows *flows, int64_t until_ns)
 {
     uint64_t digest = 0;

@@ -38,29 +38,48 @@ struct watch {
 
 const struct run_spec *deadline_init(struct deadline *deadline, const struct run_spec *spec)
 {
-    if (spec->outage == NULL || !spec->outage->is_automatic) {
+    if (spec->outage == NULL) {
         return spec;
     }
     deadline->outage = *spec->outage;
     deadline->spec = *spec;
     deadline->spec.outage = &deadline->outage;
     deadline->spec.limit_ns -= deadline->outage.added_ns;
-    deadline->outage.within_ns = VERDICT_WITHIN_NS;
+    if (deadline->outage.is_automatic) {
+        deadline->outage.within_ns = VERDICT_WITHIN_NS;
+    }
     deadline->outage.added_ns = 0;
     deadline->outage.due_ns = 0;
     deadline->outage.backoff_ns = 0;
     return &deadline->spec;
 }
 
+void deadline_set_case(struct deadline *deadline, const struct run_spec *spec)
+{
+    const int64_t limit_ns = deadline->spec.limit_ns;
+    ASSERT(limit_ns - deadline->outage.added_ns == spec->limit_ns);
+    ASSERT(deadline->spec.fault_count == spec->fault_count);
+    deadline->outage.kind = spec->outage->kind;
+    deadline->outage.name = spec->outage->name;
+    deadline->outage.service = spec->outage->service;
+    deadline->spec.faults = spec->faults;
+    deadline->spec.renewal = spec->renewal;
+    deadline->spec.canonical = spec->canonical;
+}
+
+void deadline_set_limit(struct deadline *deadline, struct world *world, int64_t limit_ns)
+{
+    deadline->outage.added_ns += limit_ns - deadline->spec.limit_ns;
+    deadline->spec.limit_ns = limit_ns;
+    world->limit_ns = limit_ns;
+    world->usage->limit_ns = limit_ns;
+}
+
 static void prolong(const struct watch *watch, int64_t limit_ns)
 {
-    struct deadline *deadline = watch->deadline;
     limit_ns = min_i64(limit_ns, watch->limit_ns_max);
-    if (limit_ns > deadline->spec.limit_ns) {
-        deadline->outage.added_ns += limit_ns - deadline->spec.limit_ns;
-        deadline->spec.limit_ns = limit_ns;
-        watch->world->limit_ns = limit_ns;
-        watch->world->usage->limit_ns = limit_ns;
+    if (limit_ns > watch->deadline->spec.limit_ns) {
+        deadline_set_limit(watch->deadline, watch->world, limit_ns);
     }
 }
 
@@ -170,7 +189,7 @@ static void poll_nodes(void *context, struct sched_event *event)
 void deadline_start(struct deadline *deadline, struct world *world)
 {
     const struct run_spec *spec = world->spec;
-    if (spec != &deadline->spec || world->services == NULL) {
+    if (spec->outage == NULL || !spec->outage->is_automatic || world->services == NULL) {
         return;
     }
     const int64_t window_ns = min_i64(spec->window_ns, spec->availability.window_ns);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The deadline of an outage test with `within: auto`. It moves while the faults keep a node
- * stopping, backing off or starting, and the time limit of the run moves with it. Such a run has
+ * stopping, backing off or starting, and the time limit of the run moves with it. Each case has
  * its own copy of the spec, in which the engine and the observers find the current times. */
 #ifndef SQUALL_SIM_FAULT_DEADLINE_H
 #define SQUALL_SIM_FAULT_DEADLINE_H
@@ -14,10 +14,14 @@ struct deadline {
     struct spec_outage outage;
 };
 
-/* Returns the copy with the planned times, or `spec` itself if its times are fixed. `spec` may be
+/* Returns the copy with the planned times, or `spec` itself without an outage test. `spec` may be
  * the copy of any earlier run. */
 const struct run_spec *deadline_init(struct deadline *deadline, const struct run_spec *spec);
 /* Call at time 0 of every run. */
 void deadline_start(struct deadline *deadline, struct world *world);
+/* Replaces the fault and the renewal, and keeps the times. */
+void deadline_set_case(struct deadline *deadline, const struct run_spec *spec);
+/* Moves the time limit of the run. */
+void deadline_set_limit(struct deadline *deadline, struct world *world, int64_t limit_ns);
 
 #endif

@@ -19,7 +19,7 @@ LAYERS = {
     'sim/': ['sim/base/', 'sim/spec/run.h', 'sim/spec/program_paths.h',
              'sim/spec/client.h', 'sim/spec/fault', 'sim/spec/fleet.h',
              'sim/spec/http.h', 'sim/spec/http_aws.h', 'sim/spec/request_flow.h', 'sim/spec/operation_kind.h',
-             'sim/spec/status.h', 'sim/spec/verdict.h',
+             'sim/spec/status.h', 'sim/spec/verdict.h', 'sim/spec/outage_test.h',
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
              'sim/spec/lookup.h',
              'sim/spec/cluster.h', 'sim/spec/node_names.h', 'sim/spec/lifecycle.h', 'sim/spec/traffic.h',

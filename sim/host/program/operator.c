@@ -155,7 +155,8 @@ void operator_await_ready(struct sq_env *env)
 bool operator_tests_recreation(struct sq_env *env)
 {
     const struct spec_outage *outage = node_of(env)->world->spec->outage;
-    return outage != NULL && outage->kind == OUTAGE_RECREATE && !first_boot_is_trial(env);
+    return outage != NULL && outage->kind == OUTAGE_RECREATE &&
+           fault_injections(node_of(env)->world->faults) > 0 && !first_boot_is_trial(env);
 }
 
 bool operator_awaits_ready(struct node *node)

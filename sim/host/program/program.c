@@ -13,6 +13,7 @@ bool program_charge_cpu(struct sq_env *env, int64_t ns)
 {
     struct world *world = node_of(env)->world;
     world->programs_cpu_ns += ns;
+    world->programs_cpu_ns_total += ns;
     if (world->node_cpu_ns == NULL) {
         world->node_cpu_ns = arena_alloc_array(&world->arena, world->node_count, sizeof(int64_t));
     }

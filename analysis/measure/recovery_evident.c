@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "analysis/measure/recovery_evident.h"
+
+#include "sim/base/order.h"
+#include "sim/spec/verdict.h"
+
+/* True if the recent requests are good. A load must have sent at least `least`, unless it has never
+ * sent this kind. */
+static bool is_good(const struct recovery_terms *terms, const struct request_flow *flow,
+                    struct flow_filter filter, uint32_t least)
+{
+    const struct flow_request *requests = flow->requests.items;
+    const int64_t until_ns = terms->flows->until_ns;
+    int64_t usual_ns = 0;
+    uint32_t all = 0;
+    uint32_t recent = 0;
+    for (uint32_t i = 0; i < flow->requests.count; i++) {
+        const struct flow_request *request = &requests[i];
+        const int64_t waited_ns = min_i64(request->end_ns, until_ns) - request->start_ns;
+        if (!flow_matches(filter, request)) {
+            continue;
+        }
+        all++;
+        if (request->end_ns < terms->start_ns && request->start_ns >= terms->start_ns / 2) {
+            usual_ns = max_i64(usual_ns, request->error == 0 ? waited_ns : 0);
+        } else if (request->end_ns >= until_ns - VERDICT_HOLD_NS) {
+            if ((request->end_ns != FLOW_NEVER && request->error != 0) ||
+                waited_ns > usual_ns + VERDICT_SLOW_NS) {
+                return false;
+            }
+            recent++;
+        }
+    }
+    return recent >= least || all == 0 || flow->role != FLOW_LOAD;
+}
+
+static const struct flows *refuse_reference(void *context)
+{
+    *(bool *)context = false;
+    return NULL;
+}
+
+bool recovery_is_evident(const struct recovery_terms *terms)
+{
+    bool is_evident = true;
+    struct flows flows = *terms->flows;
+    struct recovery_terms own = *terms;
+    flows.reference = refuse_reference;
+    flows.context = &is_evident;
+    own.flows = &flows;
+    for (uint32_t i = 0; i < flows.count && is_evident; i++) {
+        const struct request_flow *flow = vec_at(&flows.items, i);
+        const struct flow_filter whole = {FLOW_WHOLE, 0};
+        is_evident = is_good(&own, flow, whole, VERDICT_REQUESTS_MIN);
+        if (flow->role == FLOW_LOAD) {
+            for (uint32_t k = 0; k < recovery_kind_count(&own.spec->loads[flow->caller]); k++) {
+                is_evident =
+                    is_evident && is_good(&own, flow, (struct flow_filter){FLOW_KIND, k}, 1);
+            }
+        } else if (flow->role == FLOW_HOP) {
+            /* Each suspicion of silence asks for the reference. */
+            const struct spec_group *caller = &own.spec->groups[flow->caller];
+            (void)recovery_of_silence(&own, flow, whole);
+            for (uint32_t k = 0; k < caller->count && caller->count > 1; k++) {
+                (void)recovery_of_silence(&own, flow,
+                                          (struct flow_filter){FLOW_NODE, caller->first + k});
+            }
+        }
+    }
+    return is_evident;
+}
