@@ -63,6 +63,10 @@ static bool is_about_setup(const struct outcome_claim *claim)
 /* A cause ranks above its consequences. */
 static uint32_t rank_of(const struct outcome_claim *claim)
 {
+    if (claim->kind == OUTCOME_INTERFERENCE &&
+        interference_find(claim->topic) == INTERFERENCE_NOTHING_CHECKED) {
+        return 7; /* it stops an outage test */
+    }
     if (claim->kind == OUTCOME_SEEDS) {
         return 6;
     }

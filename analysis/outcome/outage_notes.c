@@ -233,6 +233,33 @@ static void add_backoff(struct judging *judging, uint32_t cell)
     }
 }
 
+/* any cell, the shortest time, and the shortest among the longest of each case */
+static void take_observed(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const char *shortest = outage_seconds(arena, row->values[1].integer);
+    const char *each = outage_seconds(arena, row->values[2].integer);
+    (void)cell;
+    add_note(judging, "observed",
+             strcmp(shortest, each) == 0
+                 ? arena_printf(arena, "Recovery was observed for at least %s in each run.", each)
+                 : arena_printf(
+                       arena,
+                       "Recovery was observed for at least %s in each case, and %s in each run.",
+                       each, shortest));
+}
+
+static void add_observed(struct judging *judging)
+{
+    judging_ask(judging,
+                "SELECT min(cell_id), CAST(min(least) AS INTEGER), CAST(min(most) AS INTEGER) FROM "
+                "(SELECT r.cell_id, "
+                "min(m.value) AS least, max(m.value) AS most FROM run r CROSS JOIN metric m "
+                "USING(run_id) WHERE m.name GLOB '" OUTAGE_METRIC_PREFIX
+                "observed_ns:*' AND r.verdict='pass' GROUP BY r.cell_id) HAVING count(*)>0",
+                take_observed);
+}
+
 static void load(struct judging *judging, uint32_t cell)
 {
     const struct outage_review review =
@@ -255,6 +282,9 @@ static void load(struct judging *judging, uint32_t cell)
             (slowest->worst.recovery != RECOVERY_IN_TIME || review.cases[i].kind == OUTAGE_KILL)) {
             add_changed_page(judging, i);
         }
+    }
+    if (review.case_count > 0) {
+        add_observed(judging);
     }
 }
 

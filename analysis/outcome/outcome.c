@@ -495,6 +495,7 @@ static void take_failure(struct judging *judging, uint32_t cell, const struct re
     failure->struck = judging_with_reset(judging, failure);
 }
 
+/* The shortest come first. An outage test begins with its first seed, which has full length. */
 static void load_failures(struct judging *judging)
 {
     struct outcome *outcome = judging->outcome;
@@ -509,7 +510,8 @@ static void load_failures(struct judging *judging)
                 "v.run_id=r.run_id AND v.ord=(SELECT min(ord) FROM violation w WHERE "
                 "w.run_id=r.run_id AND w.known=0) LEFT JOIN doubt d ON d.run_id=r.run_id AND "
                 "d.ord=(SELECT min(ord) FROM doubt e WHERE e.run_id=r.run_id) "
-                "WHERE r.verdict<>'pass' ORDER BY r.events, r.seed",
+                "WHERE r.verdict<>'pass' ORDER BY iif(r.cell_id IN (SELECT cell_id FROM cell_param "
+                "WHERE name='outages.case'), r.seed, 0), r.events, r.seed, r.cell_id",
                 take_failure);
 }
 

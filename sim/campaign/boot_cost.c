@@ -12,7 +12,7 @@
 /* A confidence level needs independent runs, so sharing would save nothing. */
 static bool would_gain(const struct run_spec *spec)
 {
-    bool gains = !spec_shares_boots(spec);
+    bool gains = !spec_shares_boots(spec) && spec->outage == NULL; /* cases already share */
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
         gains &= spec->thresholds[i].limit.confidence == 0;
     }
@@ -24,13 +24,6 @@ void boot_cost_add(struct boot_cost *cost, const struct run_spec *spec,
 {
     cost->total_ns += result->cpu_ns + result->programs_cpu_ns;
     cost->boot_ns += result->boot_cpu_ns > 0 && would_gain(spec) ? result->boot_cpu_ns : 0;
-}
-
-int64_t boot_cost_of_run(const struct run_spec *spec, const struct run_result *result)
-{
-    const int64_t boot_ns = result->boot_cpu_ns;
-    return result->cpu_ns + result->programs_cpu_ns - boot_ns +
-           boot_ns / (int64_t)spec_boot_size(spec);
 }
 
 /* A boot that two ranges of seeds have counts twice. */

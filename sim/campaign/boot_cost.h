@@ -21,7 +21,4 @@ void boot_cost_add(struct boot_cost *cost, const struct run_spec *spec,
 double boot_cost_speedup(const struct boot_cost *cost, const struct plan *plan,
                          uint32_t recheck_percent);
 
-/* The CPU time of squall and the programs, with the run's part of a shared boot. */
-int64_t boot_cost_of_run(const struct run_spec *spec, const struct run_result *result);
-
 #endif

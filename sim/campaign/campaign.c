@@ -22,6 +22,9 @@
 #include "sim/campaign/reuse_check.h"
 #include "sim/campaign/software.h"
 #include "sim/campaign/stopping.h"
+#include "sim/spec/interference.h"
+#include "sim/spec/program.h"
+#include "sim/worker/catalog.h"
 #include "sim/worker/episodes.h"
 #include "sim/worker/software/inputs.h"
 #include "sim/worker/interrupt.h"
@@ -275,7 +278,7 @@ static bool is_cancelled(void *context)
 {
     const struct campaign *campaign = context;
     return interrupt_seen() || campaign->is_failed || is_out_of_time(campaign) ||
-           has_failures_enough(campaign);
+           has_failures_enough(campaign) || campaign->outcome->is_unchecked;
 }
 
 static bool is_divided(const struct campaign *campaign, uint32_t cell)
@@ -347,16 +350,30 @@ static bool tell_stored(struct campaign *campaign, uint32_t cell, uint64_t seed_
 }
 
 /* A run of that cell is in the file. */
-static void finish_run(struct campaign *campaign, uint32_t cell)
+static void finish_run(struct campaign *campaign, struct order run, bool is_new)
 {
-    if (campaign->options->source != NULL) {
+    const struct campaign_options *options = campaign->options;
+    const uint32_t cell = run.cell;
+    if (options->source != NULL) {
         return;
+    }
+    if (run.seed_index == 0 && options->on_first_seed != NULL &&
+        !options->on_first_seed(options->context, cell, is_new, campaign->err)) {
+        campaign->is_failed = true;
     }
     if (!stopping_finish(&campaign->stopping, campaign->results, cell,
                          campaign->outcome->cell_ids[cell], campaign->err)) {
         campaign->is_failed = true;
     }
     campaign->progress.total = campaign->total - campaign->stopping.spared;
+}
+
+/* A report explains the first seed of an outage test, and otherwise the shortest failure. */
+static bool is_told_if_failing(const struct campaign *campaign, const struct run_spec *spec)
+{
+    return campaign->options->tells_failures && catalog_runs_programs(spec) &&
+           (spec->outage != NULL || campaign->total == 1) && !spec->metastability.is_asked &&
+           !spec_measures_cpu(spec);
 }
 
 static bool next_order(void *context, struct order *order)
@@ -376,7 +393,7 @@ static bool next_order(void *context, struct order *order)
         if (has) {
             campaign->progress.skipped++;
             campaign->is_failed = !tell_stored(campaign, cell, seed_index);
-            finish_run(campaign, cell);
+            finish_run(campaign, (struct order){.cell = cell, .seed_index = seed_index}, false);
             continue;
         }
         *order = (struct order){
@@ -384,6 +401,8 @@ static bool next_order(void *context, struct order *order)
             .seed_index = seed_index,
             .cell = cell,
             .is_recheck = is_rechecked(campaign, cell, seed),
+            .may_tell =
+                seed_index == 0 && is_told_if_failing(campaign, &campaign->plan->cells[cell].spec),
             .keep_windows = seed_index < KEEP_WINDOWS_SEEDS && !campaign->options->has_no_windows,
         };
         if (campaign->options->source == NULL && campaign->prepared_index != seed_index + 1 &&
@@ -419,6 +438,19 @@ static enum arm_outcome doubled_of(const struct run_result *result)
     return doubled != NULL ? doubled->outcome : ARM_OUTCOME_COUNT;
 }
 
+/* True if the other cases of an outage test would check nothing either. */
+static bool is_futile(const struct run_spec *spec, const struct run_result *result)
+{
+    const enum interference_kind kind = INTERFERENCE_NOTHING_CHECKED;
+    bool has_note = false;
+    for (uint32_t i = 0; spec->outage != NULL && i < result->notes.count; i++) {
+        const struct result_note *note = vec_at(&result->notes, i);
+        has_note |= note->kind == interference_note(kind);
+    }
+    return has_note && result->verdict == VERDICT_PASS && spec->expect != SPEC_EXPECT_VIOLATED &&
+           !spec_accepts(spec, interference_row_of(kind)->word, "");
+}
+
 static void on_delivery(void *context, const struct delivery *delivery)
 {
     struct campaign *campaign = context;
@@ -430,7 +462,8 @@ static void on_delivery(void *context, const struct delivery *delivery)
     struct results_cost cost = {campaign->shard_id, 0, 0};
     const struct run_spec *spec = &campaign->plan->cells[delivery->order.cell].spec;
     struct run_result stored = *result;
-    stored.cpu_ns = boot_cost_of_run(spec, result);
+    stored.cpu_ns = cpu_account_total_ns(&delivery->account);
+    cpu_account_add(&campaign->outcome->account, &delivery->account);
     bool *has_asks = &campaign->has_asks[delivery->order.cell];
     *has_asks = *has_asks ||
                 results_keep_asks(campaign->results, cell_id,
@@ -441,6 +474,11 @@ static void on_delivery(void *context, const struct delivery *delivery)
         is_fine = boot_rows_add(campaign->results,
                                 results_run_id(campaign->results, cell_id, result->seed),
                                 spec_boot_seed(spec, result->seed), campaign->err);
+    }
+    if (is_fine && result->moments.count > 0) {
+        is_fine = results_set_story(campaign->results,
+                                    results_run_id(campaign->results, cell_id, result->seed),
+                                    &result->moments, campaign->err);
     }
     if (is_fine && result->recording.count > 0) {
         is_fine = add_recording(campaign, spec, cell_id, result);
@@ -458,7 +496,8 @@ static void on_delivery(void *context, const struct delivery *delivery)
         return;
     }
     campaign->progress.done++;
-    finish_run(campaign, delivery->order.cell);
+    campaign->outcome->is_unchecked |= is_futile(spec, result);
+    finish_run(campaign, delivery->order, true);
     campaign->progress.sim_ns += result->sim_ns;
     if (result->verdict == VERDICT_FAIL || result->verdict == VERDICT_ERROR) {
         progress_fail(&campaign->progress, result->reason);

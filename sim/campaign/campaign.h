@@ -11,6 +11,7 @@
 #include "sim/campaign/boot_cost.h"
 #include "sim/campaign/shard.h"
 #include "sim/input/plan.h"
+#include "sim/worker/cpu_account.h"
 
 /* Chooses the runs one after the other by what came out, instead of all seeds of all cells. */
 struct campaign_source {
@@ -41,6 +42,10 @@ struct campaign_options {
     bool has_no_windows;                  /* keep none, not even of the first seeds */
     struct shard shard;                   /* without a source: only the runs of this part */
     const uint64_t *ends; /* of a shard: only the first ends[cell] seeds; NULL: all */
+    bool tells_failures;  /* the caller will store stories, so workers may begin with that */
+    /* The first seed of the cell is in the file. It may be NULL. False ends the campaign. */
+    bool (*on_first_seed)(void *context, uint32_t cell, bool is_new, struct err *err);
+    void *context;
 };
 
 struct campaign_outcome {
@@ -51,11 +56,13 @@ struct campaign_outcome {
     bool is_interrupted; /* SIGINT, SIGTERM, or SIGHUP of a closed terminal */
     bool is_late;        /* the deadline passed, and runs are missing */
     bool is_stopped_by_failures; /* fail_fast of them are stored, and runs are missing */
+    bool is_unchecked;           /* an outage test stopped, because a run checked nothing */
     int64_t *cell_ids; /* of the plan's cells, in the plan's arena; 0: not in the file yet */
     int64_t scenario_id;
     int64_t build_id;
     int64_t shard_id;
     struct boot_cost boot_cost; /* of the runs done now */
+    struct cpu_account account; /* likewise */
 };
 
 /* Rows of the scenario, the build and the cells are made first; with a source, those of a cell with

@@ -33,14 +33,18 @@ void progress_clear_line(void)
     }
 }
 
-void progress_init(struct progress *progress, uint64_t total, bool is_quiet)
+bool progress_has_terminal(void)
 {
     const char *term = getenv("TERM");
     const char *ci = getenv("CI");
+    return isatty(STDERR_FILENO) && ci == NULL && (term == NULL || strcmp(term, "dumb") != 0);
+}
+
+void progress_init(struct progress *progress, uint64_t total, bool is_quiet)
+{
     *progress = (struct progress){
         .is_quiet = is_quiet, .unit = "seeds", .total = total, .deadline_ns = INT64_MAX};
-    progress->is_terminal =
-        isatty(STDERR_FILENO) && ci == NULL && (term == NULL || strcmp(term, "dumb") != 0);
+    progress->is_terminal = progress_has_terminal();
     startup_wait_share();
     progress->started_ns = real_wall_ns();
     progress->shown_ns = progress->started_ns;

@@ -31,6 +31,8 @@ struct progress {
     int64_t deadline_ns; /* of --time-budget; INT64_MAX = none */
 };
 
+/* True if a person watches stderr. */
+bool progress_has_terminal(void);
 void progress_init(struct progress *progress, uint64_t total, bool is_quiet);
 /* A run has failed, by this check or so. */
 void progress_fail(struct progress *progress, const char *reason);

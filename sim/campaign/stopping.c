@@ -10,6 +10,7 @@
 #include "analysis/fleet/estimate_store.h"
 #include "analysis/outcome/gate.h"
 #include "sim/base/base.h"
+#include "sim/spec/outage_test.h"
 
 #include <stdlib.h>
 
@@ -45,7 +46,7 @@ static bool is_before(const struct stopping *stopping, uint32_t left, uint32_t r
 {
     const uint64_t a = stopping->cells[left].next;
     const uint64_t b = stopping->cells[right].next;
-    return a < b || (a == b && left < right);
+    return a < b || (a == b && stopping->cells[left].rank < stopping->cells[right].rank);
 }
 
 static void sift_down(struct stopping *stopping, uint32_t at)
@@ -83,6 +84,19 @@ static void make_ready(struct stopping *stopping, uint32_t index)
 
 /* ---------------------------------------------------------------------------------------- looks */
 
+/* The cases of one service run together, so that its row of the outage table comes early. */
+static void rank_cells(struct stopping *stopping)
+{
+    const struct cell *cells = stopping->plan->cells;
+    for (uint64_t i = 0, first = 0; i < stopping->plan->cell_count; i++) {
+        const struct run_spec *spec = &cells[i].spec;
+        const uint64_t group =
+            spec_case_start_ns(spec) > 0 ? spec_group_of_service(spec, spec->outage->service) : 0;
+        first = spec_cases_share_boot(spec, &cells[first].spec) ? first : i;
+        stopping->cells[i].rank = (((first * (NODE_SET_MAX + 1)) + group) << 32) + i;
+    }
+}
+
 void stopping_init(struct stopping *stopping, const struct plan *plan)
 {
     *stopping = (struct stopping){.plan = plan};
@@ -90,6 +104,7 @@ void stopping_init(struct stopping *stopping, const struct plan *plan)
     stopping->heap = calloc(plan->cell_count, sizeof(*stopping->heap));
     ASSERT(stopping->cells != NULL);
     ASSERT(stopping->heap != NULL);
+    rank_cells(stopping);
     for (uint32_t i = 0; i < plan->cell_count; i++) {
         const struct spec_fleet *fleet = &plan->cells[i].spec.fleet;
         struct stopping_cell *cell = &stopping->cells[i];
@@ -111,7 +126,8 @@ void stopping_go_blind(struct stopping *stopping, const uint64_t *ends)
     for (uint32_t i = 0; i < stopping->plan->cell_count; i++) {
         const uint64_t all = stopping->plan->seed_count;
         const uint64_t end = ends == NULL || ends[i] > all ? all : ends[i];
-        stopping->cells[i] = (struct stopping_cell){.end = end, .look = end};
+        stopping->cells[i] =
+            (struct stopping_cell){.end = end, .look = end, .rank = stopping->cells[i].rank};
         make_ready(stopping, i);
     }
 }

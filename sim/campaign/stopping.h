@@ -23,6 +23,7 @@ struct stopping_cell {
     uint64_t finished; /* of the seeds before `next` */
     uint64_t look;     /* at so many; none starts beyond before they are in */
     uint32_t power;    /* of 1.5, of that look */
+    uint64_t rank;     /* among the cells of one seed */
     bool is_ready;     /* a run of it may start: it is in the heap */
 };
 

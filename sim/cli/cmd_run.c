@@ -17,7 +17,9 @@
 #include "sim/campaign/progress.h"
 #include "sim/campaign/question.h"
 #include "sim/campaign/rounds.h"
+#include "sim/cli/live_rows.h"
 #include "sim/cli/open_bundle.h"
+#include "sim/cli/run_cost.h"
 #include "sim/cli/run_coverage.h"
 #include "sim/search/corpus.h"
 #include "sim/spec/cluster.h"
@@ -336,7 +338,9 @@ static void print_missing(const struct campaign_outcome *outcome, unsigned long 
                 missing == 1 ? "run is" : "runs are");
         return;
     }
-    if (missing > 0) {
+    if (missing > 0 && outcome->is_unchecked) {
+        fprintf(out, "  stopped, because the other runs would check nothing either\n");
+    } else if (missing > 0) {
         fprintf(out, "  %llu %s not done (%s); rerun the same command to resume\n", missing,
                 missing == 1 ? "run was" : "runs were",
                 outcome->is_late ? "time budget" : "fail-fast");
@@ -355,6 +359,7 @@ static enum asked_end end_of(const struct campaign_outcome *outcome)
 {
     return outcome->is_interrupted ? ASKED_INTERRUPTED
            : outcome->missing == 0 ? ASKED_WHOLE
+           : outcome->is_unchecked ? ASKED_WHOLE
            : outcome->is_late      ? ASKED_LATE
                                    : ASKED_FAILED;
 }
@@ -364,7 +369,7 @@ struct ended {
     struct results *results;
     struct plan *plan;
     const struct baseline *baseline; /* NULL: none */
-    const struct campaign_outcome *campaign;
+    struct campaign_outcome *campaign;
     const struct arguments *arguments;
     const char *path; /* of the results */
     const char *out;  /* their folder; NULL: the usual one */
@@ -419,8 +424,9 @@ static bool tell_failures(const struct ended *ended, struct outcome *outcome, st
     }
     progress_init(&progress, 0, arguments->is_quiet);
     progress.activity = "repeating the first failures to explain them";
-    const bool is_stored = results_commit(ended->results, err) &&
-                           failure_trace_store(ended->results, &pool, outcome, err);
+    const bool is_stored =
+        results_commit(ended->results, err) &&
+        failure_trace_store(ended->results, &pool, outcome, &ended->campaign->account, err);
     progress_end(&progress);
     return is_stored && outcome_load_stories(outcome, ended->results, err);
 }
@@ -457,18 +463,6 @@ static bool conclude(const struct ended *ended, struct outcome *outcome, struct 
     return is_fine;
 }
 
-static void suggest_shared_boots(const struct ended *ended, FILE *out)
-{
-    const struct boot_cost *cost = &ended->campaign->boot_cost;
-    const double speedup = boot_cost_speedup(cost, ended->plan, ended->arguments->recheck);
-    if (speedup > 0) {
-        wrap_printf(out,
-                    "  booting took %.0f%% of the CPU time: `seedsPerBoot: %d` would be %.1f times "
-                    "faster, with wider CIs\n",
-                    100 * (double)cost->boot_ns / (double)cost->total_ns, BOOT_COST_SEEDS, speedup);
-    }
-}
-
 /* Says what there is, and where. */
 static void print_end(const struct ended *ended, const struct outcome *outcome,
                       const char *coverage)
@@ -484,7 +478,10 @@ static void print_end(const struct ended *ended, const struct outcome *outcome,
         fprintf(out, "%s: ", ended->plan->name);
         text_verdict(outcome, out);
     } else {
-        suggest_shared_boots(ended, out);
+        if (ended->arguments->has_details) {
+            run_cost_print(&ended->campaign->account, ended->plan, out);
+        }
+        run_cost_suggest(&ended->campaign->boot_cost, ended->plan, ended->arguments->recheck, out);
         fprintf(out, "  results  %s  digest %s   report: squall report %s\n", ended->path,
                 outcome->digest, ended->out != NULL ? ended->out : ended->plan->name);
         text_verdict(outcome, out);
@@ -506,6 +503,7 @@ static bool run_plan(struct folder *folder, struct entry *entry, const struct ar
         .is_quiet = arguments->is_quiet,
         .command_line = arguments->command_line,
         .shard = arguments->shard,
+        .tells_failures = arguments->windows != JUDGE_WINDOWS_NONE && !arguments->has_coverage,
     };
     struct campaign_outcome campaign;
     struct plan *plan = &entry->opened.plan;
@@ -514,6 +512,7 @@ static bool run_plan(struct folder *folder, struct entry *entry, const struct ar
         &campaign,       arguments, folder->path,
         entry->out};
     const char *coverage = "";
+    live_rows_attach(&asked, folder->results, plan, &campaign);
     if ((arguments->is_until_precise && !rounds_find(plan, arguments->out, &asked.ends, err)) ||
         (arguments->has_coverage
              ? (coverage = run_coverage(folder, plan, &asked, &campaign, err)) == NULL

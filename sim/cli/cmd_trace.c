@@ -142,7 +142,8 @@ static bool tell(const struct failure_trace *telling, const struct arguments *ar
     const struct spec_threshold *crossed =
         crossing_find(telling->spec, &result, check != NULL ? check : threshold);
     if (first != NULL) {
-        failure_trace_make(telling, first, (struct cause_search){arguments->reruns, NULL}, story);
+        failure_trace_make(telling, first, (struct cause_search){.reruns_max = arguments->reruns},
+                           story);
     } else if (crossed != NULL) {
         request_story_of_threshold(telling, &result, crossed, story);
     }

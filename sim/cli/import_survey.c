@@ -3,6 +3,7 @@
 
 #include "sim/base/cpu_recording.h"
 #include "sim/base/order.h"
+#include "sim/campaign/progress.h"
 #include "sim/cli/cli.h"
 #include "sim/host/node.h"
 #include "sim/host/program/lifecycle.h"
@@ -16,6 +17,7 @@
 #include <string.h>
 
 #define LOOKUPS_MAX 8
+#define STEP_EVENTS 100 /* between two looks at the progress */
 
 static void add_port(void *context, uint16_t port)
 {
@@ -180,6 +182,32 @@ static void add_result(const struct run_result *result, struct arena *arena, str
     }
 }
 
+/* Such a run can take a minute, so a terminal shows each step. */
+static void run_visibly(struct runner *runner, const struct cell *cell, uint64_t seed)
+{
+    static uint32_t count;
+    const struct run_spec *spec = &cell->spec;
+    const bool is_shown = progress_has_terminal();
+    struct progress progress;
+    progress_init(&progress, 0, !is_shown);
+    if (is_shown) {
+        (void)fprintf(
+            stderr, "squall: run %u without faults: starting the services, then %d s of requests\n",
+            ++count, (int)(spec->limit_ns / NS_PER_S));
+    }
+    runner_begin(runner, cell, seed);
+    struct world *world = runner->world;
+    char activity[WORLD_STARTUP_WAIT_SIZE];
+    progress.activity = activity;
+    while (world_run(world, INT64_MAX, world_event(world) + STEP_EVENTS) == WORLD_RUNNING) {
+        (void)snprintf(activity, sizeof(activity), "%s: %d s",
+                       world->startup != NULL ? "starting" : "sending requests",
+                       (int)(world_now(world) / NS_PER_S));
+        progress_tick(&progress);
+    }
+    progress_end(&progress);
+}
+
 bool import_survey(const char *scenario, uint64_t seed, struct arena *arena, struct survey *survey,
                    struct diag *diag)
 {
@@ -193,8 +221,7 @@ bool import_survey(const char *scenario, uint64_t seed, struct arena *arena, str
     runner_init(&runner, NULL, 0);
     result_init(&result);
     cpu_recording_truncate(0);
-    runner_begin(&runner, &opened.plan.cells[0], seed);
-    world_run(runner.world, INT64_MAX, UINT64_MAX);
+    run_visibly(&runner, &opened.plan.cells[0], seed);
     add_nodes(runner.world, arena, survey);
     runner_finish(&runner, real_cpu_ns() - started_ns, &result);
     add_notes(runner.world, &result, arena, survey);

@@ -9,6 +9,7 @@
 
 #include "analysis/run/result.h"
 #include "sim/host/program/snapshot.h"
+#include "sim/worker/cpu_account.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -24,7 +25,9 @@ struct fork_job {
     uint32_t way;
     int64_t cpu_limit_ns;
     const struct snapshot *snapshot; /* with copies for this twin; NULL: no programs run */
-    struct vec *bytes; /* gets the contents that it has at the twin's end; may be NULL */
+    /* These get the contents that they have at the twin's end. Each may be NULL. */
+    struct vec *bytes[2];
+    struct cpu_account *account;
 };
 
 /* Returns false if there is no result, for example because the code under test crashed or hung, or

@@ -4,6 +4,7 @@
 #include "sim/worker/order_queue.h"
 
 #include "sim/base/order.h"
+#include "sim/spec/outage_test.h"
 
 #include <string.h>
 
@@ -15,7 +16,10 @@ void order_queue_init(struct order_queue *queue, const struct plan *plan, uint32
     for (uint32_t i = 0; i < plan->cell_count; i++) {
         seeds = max_u64(seeds, plan->cells[i].spec.seeds_per_boot);
     }
-    const uint64_t wanted = seeds == 1 ? 1 : seeds * (2 * (uint64_t)plan->cell_count + jobs);
+    const bool has_cases = plan->cell_count > 1 && plan->cells[0].spec.outage != NULL;
+    const uint64_t wanted = seeds > 1   ? seeds * (2 * (uint64_t)plan->cell_count + jobs)
+                            : has_cases ? (uint64_t)plan->cell_count * (jobs + 1)
+                                        : 1;
     *queue = (struct order_queue){
         .plan = plan, .jobs = jobs, .wanted = (uint32_t)min_u64(wanted, WANTED_MAX)};
     vec_init(&queue->orders, sizeof(struct order), UINT32_MAX);
@@ -39,34 +43,50 @@ static struct order_boot boot_at(const struct order_queue *queue, uint32_t index
 {
     const struct order *order = vec_at(&queue->orders, index);
     const struct cell *cell = &queue->plan->cells[order->cell];
-    return (struct order_boot){spec_shares_boots(&cell->spec) ? cell : NULL,
+    const void *cases = spec_case_start_ns(&cell->spec) > 0 ? cell->spec.groups : NULL;
+    return (struct order_boot){spec_shares_boots(&cell->spec) ? cell : cases,
                                spec_boot_seed(&cell->spec, order->seed)};
 }
 
 static bool is_shared(struct order_boot left, struct order_boot right)
 {
-    return left.cell != NULL && left.cell == right.cell && left.seed == right.seed;
+    return left.system != NULL && left.system == right.system && left.seed == right.seed;
 }
 
 static uint32_t count_holders(const struct order_queue *queue, struct order_boot boot)
 {
     uint32_t count = 0;
-    for (uint32_t i = 0; boot.cell != NULL && i < queue->jobs; i++) {
+    for (uint32_t i = 0; boot.system != NULL && i < queue->jobs; i++) {
         count += is_shared(boot, queue->boots[i]) ? 1 : 0;
     }
     return count;
 }
 
+/* The orders from which a worker may choose. All workers finish the first seed of an outage test
+ * together, because that gives the whole table. */
+static uint32_t count_due(const struct order_queue *queue)
+{
+    const struct order *orders = queue->orders.items;
+    const struct run_spec *spec = &queue->plan->cells[orders[0].cell].spec;
+    uint32_t count = 0;
+    while (spec->outage != NULL && !spec_shares_boots(spec) && count < queue->orders.count &&
+           orders[count].seed_index == 0) {
+        count++;
+    }
+    return count > 0 ? count : queue->orders.count;
+}
+
 /* The oldest order of the worker's own boot, or else of a boot with the fewest holders. */
 static uint32_t choose(const struct order_queue *queue, uint32_t worker)
 {
-    for (uint32_t i = 0; i < queue->orders.count; i++) {
+    const uint32_t count = count_due(queue);
+    for (uint32_t i = 0; i < count; i++) {
         if (is_shared(queue->boots[worker], boot_at(queue, i))) {
             return i;
         }
     }
     uint32_t best = 0;
-    for (uint32_t i = 0, fewest = UINT32_MAX; i < queue->orders.count && fewest > 0; i++) {
+    for (uint32_t i = 0, fewest = UINT32_MAX; i < count && fewest > 0; i++) {
         const uint32_t holders = count_holders(queue, boot_at(queue, i));
         if (holders < fewest) {
             best = i;

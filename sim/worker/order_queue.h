@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The orders that wait for a worker. The seeds of a shared boot go to the worker that holds the
- * boot. Other workers repeat that boot only if they would be idle otherwise. */
+ * The orders that wait for a worker. The seeds or cases of a shared boot go to the worker that
+ * holds the boot. Other workers repeat that boot only if they would be idle otherwise. */
 #ifndef SQUALL_WORKER_ORDER_QUEUE_H
 #define SQUALL_WORKER_ORDER_QUEUE_H
 
 #include "sim/worker/pool.h"
 
 struct order_boot {
-    const struct cell *cell; /* NULL: the boot is not shared */
+    const void *system; /* NULL: the boot is not shared */
     uint64_t seed;
 };
 

@@ -68,6 +68,7 @@ struct worker {
 struct pool {
     const struct pool_options *options;
     struct worker workers[JOBS_MAX];
+    struct ledger *ledger;
     struct order_queue waiting;
     struct reorder_buffer held; /* with options->is_in_order */
     uint64_t next_order;        /* its number */
@@ -113,7 +114,7 @@ static bool hire(struct pool *pool, struct worker *worker, struct err *err)
                 close(pool->workers[i].socket);
             }
         }
-        work_serve(pool->options, pair[1], parent);
+        work_serve(pool->options, pool->ledger, pair[1], parent);
     }
     close(pair[1]);
     worker->pid = pid;
@@ -248,9 +249,10 @@ static struct order finish_order(struct worker *worker)
 }
 
 /* pool->result is that of the worker's oldest order. */
-static void deliver(struct pool *pool, struct worker *worker, uint64_t digest_again)
+static void deliver(struct pool *pool, struct worker *worker, const struct answer *answer)
 {
-    const struct delivery delivery = {finish_order(worker), &pool->result, digest_again};
+    const struct delivery delivery = {finish_order(worker), &pool->result, answer->digest_again,
+                                      answer->account};
     if (!pool->options->is_in_order) {
         hand_over(pool, &delivery);
         return;
@@ -343,7 +345,7 @@ static bool bury(struct pool *pool, struct worker *worker, struct err *err)
     if (!is_repeated && !worker->is_retired) {
         set_death(&pool->result, &pool->options->plan->cells[worker->orders[0].cell].spec, worker,
                   status);
-        deliver(pool, worker, 0);
+        deliver(pool, worker, &(struct answer){0});
     }
     while (worker->order_count > (is_repeated ? 1 : 0)) {
         order_queue_add(&pool->waiting, &worker->orders[--worker->order_count]);
@@ -410,7 +412,7 @@ static bool take_answer(struct pool *pool, struct worker *worker, const struct a
                     order->seed);
     worker->is_retired = answer->is_last;
     learn_time(pool, answer->took_ns);
-    deliver(pool, worker, answer->digest_again);
+    deliver(pool, worker, answer);
     return true;
 }
 
@@ -524,6 +526,7 @@ bool pool_run(const struct pool_options *options, struct err *err)
     ASSERT(pool != NULL);
     pool->options = options;
     pool->order_ns = INT64_MAX;
+    pool->ledger = ledger_new();
     order_queue_init(&pool->waiting, options->plan, options->jobs);
     reorder_buffer_init(&pool->held);
     result_init(&pool->result);
@@ -561,6 +564,7 @@ bool pool_run(const struct pool_options *options, struct err *err)
     reorder_buffer_release(&pool->held);
     result_release(&pool->result);
     vec_release(&pool->recording);
+    ledger_free(pool->ledger);
     free(pool);
     return is_fine;
 }

@@ -9,6 +9,7 @@
 #include "analysis/fleet/episode.h"
 #include "analysis/run/judge.h"
 #include "sim/input/plan.h"
+#include "sim/worker/cpu_account.h"
 
 /* Worker processes at most. */
 #define JOBS_MAX 256
@@ -24,6 +25,7 @@ struct order {
     uint16_t keep_windows; /* keep its time series whatever the verdict */
     uint32_t is_repeated;  /* the machine has failed it once; the pool knows */
     uint16_t is_told;      /* say what led to its first violation (result->moments) */
+    uint16_t may_tell;     /* likewise, for a few orders, whose repetition also confirms them */
     uint16_t told_threshold; /* else to the crossing of this threshold: its index + 1; 0: none */
     uint64_t recording_size; /* the bytes that follow the order; the pool knows */
     enum order_part part;
@@ -34,6 +36,7 @@ struct delivery {
     struct order order;
     const struct run_result *result; /* good during the call only */
     uint64_t digest_again; /* with order.is_recheck and a result that is no VERDICT_ERROR */
+    struct cpu_account account;
 };
 
 struct episode_cache;

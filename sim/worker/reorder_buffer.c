@@ -8,8 +8,7 @@
 #include "sim/base/base.h"
 
 struct held_item {
-    struct order order;
-    uint64_t digest_again;
+    struct delivery delivery; /* without its result */
     struct vec bytes;
 };
 
@@ -34,8 +33,7 @@ void reorder_buffer_put(struct reorder_buffer *held, const struct delivery *deli
 {
     ASSERT(delivery->order.number >= held->next);
     struct held_item *item = vec_push(&held->items);
-    item->order = delivery->order;
-    item->digest_again = delivery->digest_again;
+    item->delivery = *delivery;
     vec_init(&item->bytes, 1, UINT32_MAX);
     result_encode(delivery->result, &item->bytes);
 }
@@ -47,17 +45,18 @@ bool reorder_buffer_take(struct reorder_buffer *held, bool is_last, struct run_r
     struct held_item *first = NULL;
     for (uint32_t i = 0; i < held->items.count; i++) {
         struct held_item *item = vec_at(&held->items, i);
-        if (first == NULL || item->order.number < first->order.number) {
+        if (first == NULL || item->delivery.order.number < first->delivery.order.number) {
             first = item;
         }
     }
-    if (first == NULL || (!is_last && first->order.number != held->next)) {
+    if (first == NULL || (!is_last && first->delivery.order.number != held->next)) {
         return false;
     }
     bool is_whole = result_decode(result, first->bytes.items, first->bytes.count, NULL);
     ASSERT(is_whole);
-    *delivery = (struct delivery){first->order, result, first->digest_again};
-    held->next = first->order.number + 1;
+    *delivery = first->delivery;
+    delivery->result = result;
+    held->next = first->delivery.order.number + 1;
     vec_release(&first->bytes);
     struct held_item *last = vec_pop(&held->items);
     if (last != first) {

@@ -8,21 +8,19 @@
 #include "analysis/run/judge.h"
 #include "sim/run.h"
 #include "sim/input/plan.h"
+#include "sim/worker/cpu_account.h"
+#include "sim/worker/ledger.h"
 
 /* Digest of a run that the processor limit has cut: where it was cut is no function of the seed,
  * so there is nothing to compare. */
 #define RUNNER_NO_DIGEST UINT64_C(0)
 
-#define RUNNER_REFERENCES 4
-
-/* A run without faults that several runs of one seed share (reference_run.h). */
-struct runner_reference {
-    uint64_t key;
-    struct flows flows;
-};
-
 struct runner {
-    struct runner_reference references[RUNNER_REFERENCES];
+    struct vec references; /* bytes: the runs without faults that cases share (reference_run.h) */
+    struct ledger *ledger; /* of the pool, or NULL */
+    struct cpu_account account;
+    enum cpu_purpose purpose; /* of the CPU time since `charged_ns` */
+    int64_t charged_ns;
     struct world *world;
     struct world *other; /* for a variant of the same run; NULL: not needed yet */
     struct judge *judge;
@@ -55,6 +53,12 @@ bool runner_estimate(const struct run_spec *spec, uint64_t seed, struct run_resu
 void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *result);
 /* A second world, for a variant of the current run. NULL: there is no room for both. */
 struct world *runner_other_world(struct runner *runner);
+/* Charges the CPU time so far. Further time goes to `purpose`. Returns the previous one. */
+enum cpu_purpose runner_charge(struct runner *runner, enum cpu_purpose purpose);
+/* The same, and counts one more run for that purpose. */
+enum cpu_purpose runner_count(struct runner *runner, enum cpu_purpose purpose);
+/* The CPU time of this process and of the runner's programs. */
+int64_t runner_cpu_ns(const struct runner *runner);
 
 /* A line on stdout for each struct result_violation. */
 void print_violations(const struct vec *violations);

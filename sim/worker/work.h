@@ -5,6 +5,7 @@
 #define SQUALL_WORKER_WORK_H
 
 #include "sim/host/program/snapshot.h"
+#include "sim/worker/ledger.h"
 #include "sim/worker/pool.h"
 
 #include <sys/types.h>
@@ -22,12 +23,14 @@ struct answer {
     uint64_t number;
     uint64_t digest_again;
     int64_t took_ns; /* real time for the order; > 0 */
+    struct cpu_account account;
     enum answer_kind kind;
     enum snapshot_obstacle obstacle; /* to forking the runs of the order */
     bool is_last;                    /* the worker now exits normally */
 };
 
 /* Serves orders from the socket until it is closed. The worker ends when `parent` does. */
-_Noreturn void work_serve(const struct pool_options *options, int socket, pid_t parent);
+_Noreturn void work_serve(const struct pool_options *options, struct ledger *ledger, int socket,
+                          pid_t parent);
 
 #endif

@@ -224,7 +224,7 @@ mask()
     sed -E -e "s|$work|WORK|g; s|$root|ROOT|g" -e 's/\b[0-9a-f]{16}\b/DIGEST/g' \
         -e 's/\b(squall|sqlite|SQLite|libraft|raft|glibc|Linux) [0-9]+(\.[0-9]+)+[-+~.a-z0-9]*/\1 VERSION/g' \
         -e 's/[0-9.]+ ?(ms|s|min|h)( of)? (wall|CPU)/TIME\2 \3/g; s/ +$//' -e '/^ +[0-9]+\/[0-9]+  [0-9]+ [a-z]+\/s/d' \
-        -e '/[0-9]% .*seedsPerBoot: /d'
+        -e '/[0-9]% .*seedsPerBoot: /d; /^  CPU time +[0-9.]+ s  /d'
 }
 
 # no_numbers: a filter for snapshots of runs whose figures depend on the host's SQLite, libraft or programs.

@@ -164,6 +164,8 @@ def extra_items(build, squall, extra):
     yield script('image/layers', 'tests/image/layers.py', squall, '1', '80')
     for name in ('etcd', 'postgres', 'shop', 'zookeeper'):
         yield script(f'forks/{name}', 'tests/scenarios/forks.sh', squall, '2', FORKED[name])
+    for name, path in (('compose', 'compose/site/compose.yml'), ('pods', 'kubernetes/etcd-replicas/manifests.yml')):
+        yield script(f'forks/outages-{name}', 'tests/scenarios/forks.sh', squall, '1', f'scenarios/{path}')
     yield script('docker', 'tests/docker/differential.py', squall)
     yield script('controllers', 'tests/controllers/differential.py', squall)
     yield script('keys', 'tests/keys/keys.py', squall)

@@ -2,6 +2,7 @@
 # Runs the seeds of one shared boot both forked and by themselves, and compares their digests. squall runs under the
 # restrictions of Docker's default seccomp profile, and as the user nobody if this script runs as root.
 #   forks.sh SQUALL SEEDS SCENARIO...    SEEDS is a number up to 20
+# A Compose file or manifest stands for its imported outage test, whose cases share a boot.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 # shellcheck source=tests/lib.sh
@@ -23,23 +24,35 @@ if ! "$squall" list models | grep -q '^process '; then
 fi
 ${CC:-cc} -D_GNU_SOURCE -iquote . -o "$work/like-docker" tests/process/like_docker.c sim/cli/doctor/container_filter.c || exit 2
 cp -r scenarios "$work"
-[[ "$*" != *compose/shop* ]] || "$work/scenarios/compose/shop/build.sh" >"$log" 2>&1 || bad 'the image of the shop'
+for scenario in "$@"; do
+    directory=$work/${scenario%/*}
+    [ ! -x "$directory/build.sh" ] || "$directory/build.sh" >"$log" 2>&1 || bad "the images of $scenario"
+done
 # nobody may be unable to reach the build, for example below root's home directory.
 as_user=(setpriv --reuid=65534 --regid=65534 --clear-groups)
 if "${as_user[@]}" test -x "$squall" 2>/dev/null; then chown -R 65534 "$work"; else as_user=(); fi
 
 for scenario in "$@"; do
     rm -rf "$work/out"
-    "${as_user[@]}" "$work/like-docker" "$squall" run "$work/$scenario" --allow-processes --set seedsPerBoot=20 \
-        --set expect=null --set metastability=null --seeds "1..$seeds" --recheck 100% --jobs 1 --out "$work/out" >"$log" 2>&1
+    arguments=("$work/$scenario" --set seedsPerBoot=20 --set expect=null --set metastability=null)
+    shared='JOIN run_boot USING (run_id)'
+    if ! grep -q '^squall:' "$work/$scenario"; then
+        directory=$work/${scenario%/*}
+        (cd "$directory" && "${as_user[@]}" "$squall" import "${scenario##*/}" --image-path images >cases.yaml 2>"$log")
+        arguments=("$directory/cases.yaml" --set faultMix=null --set outages.freshPowerLoss=false --set outages.fullSeed=2)
+        shared=
+    fi
+    "${as_user[@]}" "$work/like-docker" "$squall" run "${arguments[@]}" --allow-processes \
+        --seeds "1..$seeds" --recheck 100% --jobs 1 --out "$work/out" >"$log" 2>&1
     if program=$(missing_program "$SQUALL_DIAGNOSTICS"); then
         skip "$scenario" "$program is not installed"
         continue
     fi
     equal=$(sqlite3 "$work/out/results.sqlite" "SELECT count(*) FROM run JOIN recheck USING (run_id, trace_hash)
-        JOIN run_boot USING (run_id) WHERE reason <> 'cpu-limit'")
-    echo "$scenario: $equal of $seeds digests are equal, as user $("${as_user[@]}" id -u)"
-    holds "$scenario has equal digests" [ "$equal" = "$seeds" ]
+        $shared WHERE reason <> 'cpu-limit'")
+    runs=$(sqlite3 "$work/out/results.sqlite" "SELECT $seeds * max(count(*), 1) FROM cell")
+    echo "$scenario: $equal of $runs digests are equal, as user $("${as_user[@]}" id -u)"
+    holds "$scenario has equal digests" [ "$equal" -eq "$runs" ]
     holds "$scenario was forked" [ "$(grep -c not-forked "$SQUALL_DIAGNOSTICS")" = 0 ]
 done
 finish

@@ -36,9 +36,7 @@
 #include "sim/fault/fault.h"
 #include "sim/spec/mix.h"
 #include "sim/worker/arms.h"
-#include "sim/worker/control/breakpoint_control.h"
-#include "sim/worker/control/size_control.h"
-#include "sim/worker/control/watchdog_control.h"
+#include "sim/worker/control/control_run.h"
 #include "sim/worker/crash/crash.h"
 #include "sim/worker/episodes.h"
 #include "sim/worker/story/failure_trace.h"
@@ -538,13 +536,6 @@ static void explain_run(const struct failure_trace *run, struct replay_arguments
     }
 }
 
-static void run_controls(struct runner *runner, struct run_result *result)
-{
-    breakpoint_control(runner, result);
-    size_control(runner, result);
-    watchdog_control(runner, result);
-}
-
 static int replay(struct replay_arguments *arguments, struct opened *opened)
 {
     const struct cell *cell = &opened->plan.cells[arguments->cell];
@@ -597,7 +588,7 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
         tell_episode(&run, &episode, &result, has_stories(arguments), &story);
     } else if (is_whole) {
         if (!arguments->is_debugged) {
-            run_controls(&runner, &result);
+            control_run_all(&runner, cell, &result);
         }
         explain_run(&run, arguments, is_judged ? &arms : NULL, &result, &story);
     }

@@ -47,7 +47,7 @@ void replay_stories_write(const struct failure_trace *telling, const struct run_
 {
     const struct result_violation *first = result_first_violation(result);
     const struct result_violation *seen = NULL;
-    const struct cause_search search = {arguments->reruns, &arguments->disk_cause};
+    const struct cause_search search = {arguments->reruns, &arguments->disk_cause, NULL};
     struct text later;
     text_init(&later);
     for (uint32_t i = 0; i < result->violations.count && seen == NULL; i++) {

@@ -6,6 +6,7 @@
 
 #include "sim/base/units.h"
 #include "sim/host/program/pauses.h"
+#include "sim/worker/control/control_run.h"
 #include "sim/worker/limit_note.h"
 
 #include <stdio.h>
@@ -14,7 +15,9 @@
 struct control {
     const struct world *world;
     const struct result_violation *failure;
+    enum pauses_control kind;
     bool has_failed;
+    bool is_whole;
 };
 
 static void on_always(void *context, sq_node node, sq_time time, uint64_t event, const char *name,
@@ -34,23 +37,25 @@ enum answer {
 };
 
 /* Without stalls, the failure may come at another time. */
+static void repeat(const struct runner *runner, struct world *world, void *context)
+{
+    struct control *control = context;
+    const struct sq_observer observer = {.context = control, .on_always = on_always};
+    control->world = world;
+    world_reset(world, runner->world->spec, runner->seed, &observer);
+    pauses_log(world)->control = control->kind;
+    const enum world_end end =
+        world_run(world, (2 * control->failure->time_ns) + NS_PER_S, UINT64_MAX);
+    world_finish(world);
+    control->is_whole = end != WORLD_CPU_LIMIT && end != WORLD_EVENT_LIMIT;
+}
+
 static enum answer run_control(struct runner *runner, const struct result_violation *failure,
                                enum pauses_control kind)
 {
-    struct world *world = runner_other_world(runner);
-    if (world == NULL) {
-        return ANSWER_NONE;
-    }
-    struct control control = {world, failure, false};
-    const struct sq_observer observer = {.context = &control, .on_always = on_always};
-    world_reset(world, runner->world->spec, runner->seed, &observer);
-    pauses_log(world)->control = kind;
-    const enum world_end end = world_run(world, (2 * failure->time_ns) + NS_PER_S, UINT64_MAX);
-    world_finish(world);
-    world_stop(world);
-    return control.has_failed                                   ? ANSWER_FAILS
-           : end == WORLD_CPU_LIMIT || end == WORLD_EVENT_LIMIT ? ANSWER_NONE
-                                                                : ANSWER_HOLDS;
+    struct control control = {.failure = failure, .kind = kind};
+    control_run(runner, repeat, &control);
+    return control.has_failed ? ANSWER_FAILS : control.is_whole ? ANSWER_HOLDS : ANSWER_NONE;
 }
 
 void breakpoint_control(struct runner *runner, struct run_result *result)

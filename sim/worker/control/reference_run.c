@@ -3,13 +3,14 @@
  * Measured CPU time of these runs stays in the recording, because the verdict depends on it. */
 #include "sim/worker/control/reference_run.h"
 
+#include "analysis/measure/recovery_evident.h"
 #include "analysis/recovery/trigger.h"
 #include "sim/base/hash.h"
 #include "sim/base/order.h"
 #include "sim/core/request_flows.h"
 #include "sim/fault/fault.h"
 #include "sim/host/node.h"
-#include "sim/spec/outage.h"
+#include "sim/spec/outage_test.h"
 #include "sim/spec/program.h"
 #include "sim/spec/verdict.h"
 #include "sim/worker/limit_note.h"
@@ -20,8 +21,8 @@
 struct reference_run {
     struct runner *runner;
     const struct flows *own;
-    const struct flows *usual; /* NULL: not simulated yet */
-    struct flows unshared;
+    bool has_usual;
+    struct flows usual;
     struct flows longer;
     struct reference_run *next; /* of `longer`; NULL: not simulated yet */
 };
@@ -39,9 +40,12 @@ static void simulate(struct runner *runner, struct run_spec spec, int64_t limit_
     if (spec.outage != NULL) {
         struct spec_outage *outage = arena_memdup(arena, spec.outage, sizeof(*outage));
         outage->is_automatic = false;
+        outage->may_end_early = false;
+        outage->added_ns = 0;
         spec.outage = outage;
     }
     spec.limit_ns = max_i64(spec.limit_ns, limit_ns);
+    const enum cpu_purpose purpose = runner_count(runner, CPU_REFERENCES);
     world->flows.is_wanted = true;
     world_reset(world, &spec, runner->world->own_seed, NULL);
     world_run(world, runner->world->limit_ns - 1, UINT64_MAX);
@@ -51,6 +55,7 @@ static void simulate(struct runner *runner, struct run_spec spec, int64_t limit_
         (end == WORLD_RUNNING || end == WORLD_TIME_LIMIT) && !limit_note_has_lost_program(world);
     world_finish(world);
     world_stop(world);
+    runner_charge(runner, purpose);
     if (is_complete) { /* other controls reuse that world */
         flows_release(flows);
         *flows = world->flows;
@@ -59,24 +64,48 @@ static void simulate(struct runner *runner, struct run_spec spec, int64_t limit_
     }
 }
 
-/* The cases of an outage test that concern one service differ only in their fault. 0: the run
- * without faults belongs to this run alone. */
-static uint64_t shared_key(const struct runner *runner, int64_t until_ns)
+static void simulate_usual(struct runner *runner, int64_t until_ns, struct flows *flows)
+{
+    struct run_spec spec;
+    trigger_leave_out(runner->world->spec, &runner->world->arena, &spec);
+    simulate(runner, spec, until_ns, flows);
+}
+
+/* In runner->references, it precedes encoded flows. All entries have the same boot. */
+struct shared_head {
+    uint64_t boot;
+    int64_t until_ns;
+    uint64_t end;
+};
+
+/* Cases that share their boot also share the run without faults. They end at different times, so
+ * its length is the planned limit, or a multiple of half of that. */
+static void find_shared(struct runner *runner, int64_t until_ns, struct flows *flows)
 {
     const struct run_spec *spec = runner->world->spec;
-    if (spec->outage == NULL || spec->outage->kind == OUTAGE_FRESH ||
-        spec->outage->kind == OUTAGE_RANDOM || spec_measures_cpu(spec) ||
-        until_ns != spec->limit_ns) {
-        return 0;
+    const int64_t planned_ns = spec->limit_ns - spec->outage->added_ns;
+    const int64_t step_ns = until_ns <= planned_ns ? planned_ns : planned_ns / 2;
+    struct vec *bytes = &runner->references;
+    struct shared_head own = {hash_mix(runner->world->own_seed, (uintptr_t)spec->groups),
+                              (until_ns + step_ns - 1) / step_ns * step_ns, 0};
+    for (struct shared_head head = {0}; head.end < bytes->count;) {
+        const uint8_t *entry = vec_at(bytes, (uint32_t)head.end);
+        memcpy(&head, entry, sizeof(head));
+        if (head.boot != own.boot) {
+            vec_clear(bytes);
+        } else if (head.until_ns == own.until_ns) {
+            flows_decode(flows, entry + sizeof(head));
+            return;
+        }
     }
-    uint64_t key =
-        hash_mix(hash_mix(runner->world->own_seed, (uint64_t)until_ns), spec->node_count);
-    for (uint32_t i = 0; i < runner->cell->set_count; i++) {
-        const char *setting = runner->cell->sets[i];
-        const bool is_case = strncmp(setting, "outages.case=", strlen("outages.case=")) == 0;
-        key = is_case ? key : hash_mix(key, hash_text(setting));
+    simulate_usual(runner, own.until_ns, flows);
+    if (flows->count > 0) {
+        const uint32_t at = bytes->count;
+        vec_append_all(bytes, &own, sizeof(own));
+        flows_encode(flows, bytes);
+        own.end = bytes->count;
+        memcpy(vec_at(bytes, at), &own, sizeof(own));
     }
-    return key;
 }
 
 static const struct flows *usual_flows(void *context)
@@ -86,20 +115,17 @@ static const struct flows *usual_flows(void *context)
     if (runner->cell == NULL) {
         return reference->own; /* a control run already occupies the other world */
     }
-    if (reference->usual == NULL) {
-        const uint64_t key = shared_key(runner, reference->own->until_ns);
-        struct runner_reference *shared =
-            &runner->references[runner->world->own_seed % RUNNER_REFERENCES];
-        struct flows *flows = key != 0 ? &shared->flows : &reference->unshared;
-        if (flows->count == 0 || shared->key != key) {
-            struct run_spec spec;
-            trigger_leave_out(runner->world->spec, &runner->world->arena, &spec);
-            simulate(runner, spec, reference->own->until_ns, flows);
-            shared->key = key != 0 ? key : shared->key;
-        }
-        reference->usual = flows;
+    const struct run_spec *spec = runner->world->spec;
+    const int64_t until_ns = reference->own->until_ns;
+    struct flows *usual = &reference->usual;
+    if (!reference->has_usual) {
+        const bool is_shared =
+            spec_case_start_ns(spec) > 0 && !spec_measures_cpu(spec) && until_ns >= spec->limit_ns;
+        (is_shared ? find_shared : simulate_usual)(runner, until_ns, usual);
+        usual->until_ns = min_i64(usual->until_ns, until_ns);
+        reference->has_usual = true;
     }
-    return reference->usual->count > 0 ? reference->usual : NULL;
+    return usual->count > 0 ? usual : NULL;
 }
 
 static struct reference_run *attach(struct runner *runner, struct flows *flows);
@@ -126,7 +152,7 @@ static struct reference_run *attach(struct runner *runner, struct flows *flows)
 {
     struct reference_run *reference = arena_alloc(&runner->world->arena, sizeof(*reference));
     *reference = (struct reference_run){.runner = runner, .own = flows};
-    flows_init(&reference->unshared);
+    flows_init(&reference->usual);
     flows_init(&reference->longer);
     flows->reference = usual_flows;
     flows->longer = longer_flows;
@@ -134,16 +160,35 @@ static struct reference_run *attach(struct runner *runner, struct flows *flows)
     return reference;
 }
 
-struct reference_run *reference_run_new(struct runner *runner)
+static void find_up_times(const struct world *world, int64_t *up_since_ns)
 {
-    struct world *world = runner->world;
-    int64_t *up_since_ns = arena_alloc_array(&world->arena, world->node_count, sizeof(int64_t));
     for (uint32_t i = 0; i < world->node_count; i++) {
         const struct node *node = &world->nodes[i];
         const bool was_up = node->membership == NODE_MEMBER && node->state == NODE_UP &&
                             node->supervisor.started_ns < world->limit_ns;
         up_since_ns[i] = was_up ? node->supervisor.started_ns : FLOW_NEVER;
     }
+}
+
+bool reference_run_has_recovered(struct world *world, const int64_t span_ns[2])
+{
+    int64_t up_since_ns[NODE_SET_MAX];
+    struct flows flows = world->flows;
+    find_up_times(world, up_since_ns);
+    flows.up_since_ns = up_since_ns;
+    flows.until_ns = world_now(world);
+    return recovery_is_evident(&(struct recovery_terms){.spec = world->spec,
+                                                        .flows = &flows,
+                                                        .start_ns = span_ns[0],
+                                                        .end_ns = span_ns[1],
+                                                        .ratio_millionths = UNITS_RATIO_ONE});
+}
+
+struct reference_run *reference_run_new(struct runner *runner)
+{
+    struct world *world = runner->world;
+    int64_t *up_since_ns = arena_alloc_array(&world->arena, world->node_count, sizeof(int64_t));
+    find_up_times(world, up_since_ns);
     world->flows.up_since_ns = up_since_ns;
     world->flows.until_ns =
         min_i64(world->limit_ns, world->end == WORLD_TIME_LIMIT ? INT64_MAX : world_now(world));
@@ -155,7 +200,7 @@ void reference_run_free(struct reference_run *reference)
     reference->runner->world->flows.reference = NULL;
     reference->runner->world->flows.longer = NULL;
     for (; reference != NULL; reference = reference->next) {
-        flows_release(&reference->unshared);
+        flows_release(&reference->usual);
         flows_release(&reference->longer);
     }
 }

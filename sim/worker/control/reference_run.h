@@ -10,5 +10,7 @@
 /* Call after world_finish. The world's flows can ask for further runs until it is released. */
 struct reference_run *reference_run_new(struct runner *runner);
 void reference_run_free(struct reference_run *reference);
+/* For world->has_recovered. */
+bool reference_run_has_recovered(struct world *world, const int64_t span_ns[2]);
 
 #endif

@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/worker/control/size_control.h"
 
-#include "sim/base/cpu_recording.h"
+#include "analysis/check/signature.h"
+#include "sim/base/hash.h"
 #include "sim/base/order.h"
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
+#include "sim/input/outages.h"
+#include "sim/worker/control/control_run.h"
 #include "sim/worker/limit_note.h"
 
 #include <inttypes.h>
@@ -91,15 +94,10 @@ static struct node *find_suspect(struct world *world, const struct run_result *r
                : NULL;
 }
 
-/* Without a second world, the control has no verdict. */
-static void run_control(struct runner *runner, struct run_result *result)
+static void repeat(const struct runner *runner, struct world *world, void *result)
 {
     const struct run_spec *spec = runner->world->spec;
-    struct runner control = {.world = runner_other_world(runner), .seed = runner->seed};
-    if (control.world == NULL) {
-        result->verdict = VERDICT_UNKNOWN;
-        return;
-    }
+    struct runner control = {.world = world, .seed = runner->seed};
     control.judge = judge_new();
     judge_read_signatures(control.judge, &control.world->signature);
     judge_begin(control.judge, world_adopt_spec(control.world, spec), control.seed);
@@ -109,7 +107,6 @@ static void run_control(struct runner *runner, struct run_result *result)
     }
     world_run(control.world, INT64_MAX, UINT64_MAX);
     runner_finish(&control, 0, result);
-    world_stop(control.world);
     judge_free(control.judge);
     if (control.other != NULL) {
         world_free(control.other);
@@ -126,7 +123,19 @@ static bool differs(const struct run_result *own, const struct run_result *contr
            rejects_differently(own, control) || gap > 1 + (own->offered / SHARE_DIVISOR);
 }
 
-void size_control(struct runner *runner, struct run_result *result)
+/* The cases of an outage test are one system. */
+static uint64_t key_of(const struct cell *cell)
+{
+    uint64_t key = 0;
+    for (uint32_t i = 0; i < cell->set_count; i++) {
+        key = text_glob(OUTAGES_CASE_PATH "=*", cell->sets[i])
+                  ? key
+                  : hash_mix(key, hash_text(cell->sets[i]));
+    }
+    return key;
+}
+
+void size_control(struct runner *runner, const struct cell *cell, struct run_result *result)
 {
     struct world *world = runner->world;
     const bool has_verdict = result->verdict == VERDICT_PASS || result->verdict == VERDICT_FAIL;
@@ -135,22 +144,30 @@ void size_control(struct runner *runner, struct run_result *result)
     if (node == NULL) {
         return;
     }
+    const struct result_violation *failure = result_first_violation(result);
+    const uint64_t system = key_of(cell);
+    const uint64_t key =
+        failure != NULL ? hash_mix(system, hash_text(failure->signature.text)) : system;
+    if (ledger_has(runner->ledger, LEDGER_SIZES_INERT, key)) {
+        return;
+    }
     struct run_result control;
     result_init(&control);
-    const uint32_t segments = cpu_recording_count();
-    run_control(runner, &control);
-    cpu_recording_truncate(segments); /* the control's CPU time is no input of this run */
-    if (differs(result, &control)) {
-        struct result_note note = {.kind = interference_note(INTERFERENCE_ESTIMATED_MEMORY),
-                                   .count = 1};
-        result_copy_text(note.node, sizeof(note.node), node->env.name);
-        result_copy_text(note.subject, sizeof(note.subject), node->group->name);
+    if (!control_run(runner, repeat, &control) || differs(result, &control)) {
+        struct result_note note = control_run_note(INTERFERENCE_ESTIMATED_MEMORY, node);
         (void)snprintf(note.text, sizeof(note.text),
                        "the outcome depends on squall's estimate of the memory in use, which was "
                        "off by %" PRId64 " MiB on %.64s",
                        (error_kib_of(node) + 1023) / 1024, note.node);
         limit_note_void(result, INTERFERENCE_ESTIMATED_MEMORY);
         result_add_note(result, &note);
+    } else if (control.digest == result->digest) {
+        ledger_add(runner->ledger, LEDGER_SIZES_INERT, system);
+        ledger_add(runner->ledger, LEDGER_SIZES_INERT, key);
+        ledger_add(runner->ledger, LEDGER_REPEATED, hash_mix(result->seed, result->digest));
+    } else if (failure != NULL &&
+               signature_is_among(&control.violations, &failure->signature, false)) {
+        ledger_add(runner->ledger, LEDGER_SIZES_INERT, key);
     }
     result_release(&control);
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/worker/control/watchdog_control.h"
 
-#include "sim/base/cpu_recording.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/fault/fault.h"
@@ -9,6 +8,7 @@
 #include "sim/host/program/operator.h"
 #include "sim/host/program/watchdog_pings.h"
 #include "sim/spec/interference.h"
+#include "sim/worker/control/control_run.h"
 
 #include <stdio.h>
 
@@ -22,16 +22,20 @@ enum control_end {
     CONTROL_NO_WORLD,
 };
 
+struct control {
+    sq_node node;
+    const struct watchdog_cut *cut;
+    int64_t healed_ns;
+    enum control_end end;
+};
+
 /* Repeats the run without faults from `healed_ns` on. The last ping may then come later, and so may
  * the reset. A further ping exceeds the series in both number and time. */
-static enum control_end run_control(struct runner *runner, sq_node node,
-                                    const struct watchdog_cut *cut, int64_t healed_ns)
+static void repeat(const struct runner *runner, struct world *world, void *context)
 {
-    struct world *world = runner_other_world(runner);
-    if (world == NULL) {
-        return CONTROL_NO_WORLD;
-    }
-    const uint32_t segments = cpu_recording_count();
+    struct control *control = context;
+    const struct watchdog_cut *cut = control->cut;
+    const int64_t healed_ns = control->healed_ns;
     const int64_t end_ns = cut->reset_ns + (cut->reset_ns - cut->fault_ns);
     int64_t until_ns = max_i64(cut->fault_ns - 1, 0);
     world_reset(world, runner->world->spec, runner->seed, NULL);
@@ -40,34 +44,32 @@ static enum control_end run_control(struct runner *runner, sq_node node,
     if (end == WORLD_RUNNING && healed_ns < cut->fault_ns) {
         end = world_run(world, until_ns, UINT64_MAX);
     }
-    const struct watchdog_pings *pings = operator_watchdog_pings(&world->nodes[node]);
+    const struct watchdog_pings *pings = operator_watchdog_pings(&world->nodes[control->node]);
     const uint64_t total = max_u64(cut->pings, pings->total);
     while (end == WORLD_RUNNING && until_ns < end_ns && pings->total <= total &&
            pings->resets <= cut->resets) {
         until_ns += STEP_NS;
         end = world_run(world, until_ns, UINT64_MAX);
     }
-    const enum control_end result = pings->resets > cut->resets ? CONTROL_RESETS
-                                    : end == WORLD_CPU_LIMIT || end == WORLD_EVENT_LIMIT
-                                        ? CONTROL_LIMIT
-                                    : pings->total > total ? CONTROL_PINGS
-                                                           : CONTROL_IDLES;
+    control->end = pings->resets > cut->resets                          ? CONTROL_RESETS
+                   : end == WORLD_CPU_LIMIT || end == WORLD_EVENT_LIMIT ? CONTROL_LIMIT
+                   : pings->total > total                               ? CONTROL_PINGS
+                                                                        : CONTROL_IDLES;
     world_finish(world);
-    world_stop(world);
-    cpu_recording_truncate(segments); /* the control's CPU time is no input of this run */
-    return result;
 }
 
 /* Why the faults do not explain the reset; NULL: they do. An earlier fault may be the cause, if the
  * next one was unrelated. Only a further ping shows that. */
 static const char *find_doubt(struct runner *runner, sq_node node, const struct watchdog_cut *cut)
 {
-    enum control_end end = run_control(runner, node, cut, cut->fault_ns);
-    if (end == CONTROL_RESETS && cut->first_ns < cut->fault_ns) {
-        const enum control_end earlier = run_control(runner, node, cut, cut->first_ns);
-        end = earlier != CONTROL_IDLES ? earlier : end;
+    struct control control = {node, cut, cut->fault_ns, CONTROL_NO_WORLD};
+    control_run(runner, repeat, &control);
+    if (control.end == CONTROL_RESETS && cut->first_ns < cut->fault_ns) {
+        control.healed_ns = cut->first_ns;
+        control_run(runner, repeat, &control);
+        control.end = control.end != CONTROL_IDLES ? control.end : CONTROL_RESETS;
     }
-    switch (end) {
+    switch (control.end) {
     case CONTROL_PINGS:
     case CONTROL_IDLES:
         break;
@@ -90,10 +92,7 @@ void watchdog_control(struct runner *runner, struct run_result *result)
             operator_ops_of(node) != NULL ? watchdog_doubtful_cut(node) : NULL;
         const char *doubt = cut != NULL ? find_doubt(runner, i, cut) : NULL;
         if (doubt != NULL) {
-            struct result_note note = {.kind = interference_note(INTERFERENCE_UNPINGED_WATCHDOG),
-                                       .count = 1};
-            result_copy_text(note.node, sizeof(note.node), node->env.name);
-            result_copy_text(note.subject, sizeof(note.subject), node->group->name);
+            struct result_note note = control_run_note(INTERFERENCE_UNPINGED_WATCHDOG, node);
             (void)snprintf(note.text, sizeof(note.text),
                            "a watchdog reset %.64s during a fault, but %s", note.node, doubt);
             result_add_note(result, &note);

@@ -2,7 +2,8 @@
  *
  * A campaign stores no events, so a failing run is repeated twice in a worker: once to find the
  * operations that show the violation, and once to record their events. This is done only for the
- * few runs that a report shows first, and not for slow ones. */
+ * few runs that a report shows first, and not for slow ones. A worker that may tell a failure at
+ * once saves the first repetition (order.may_tell). */
 #include "sim/worker/story/failure_trace.h"
 
 #include "analysis/fleet/episode_choice.h"
@@ -27,9 +28,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define TOLD_MAX   5
-#define EVENTS_MAX 2000000 /* events per run, which take a second or two */
-#define RUNS_EACH  20      /* runs per additional trace of a longer run */
+#define RUNS_EACH 20 /* runs per additional trace of a longer run */
 
 /* The cost of real programs is not known from their events, and results must not depend on the
  * speed of the machine. */
@@ -37,7 +36,7 @@ uint32_t failure_trace_affordable_reruns(const struct run_spec *spec, uint64_t e
 {
     return catalog_runs_programs(spec)
                ? 0
-               : (uint32_t)min_u64(FAILURE_TRACE_RERUNS, EVENTS_MAX / (events + 1));
+               : (uint32_t)min_u64(FAILURE_TRACE_RERUNS, FAILURE_TRACE_RUN_EVENTS / (events + 1));
 }
 
 static void add_causes(const struct failure_trace *telling,
@@ -56,6 +55,19 @@ static void add_causes(const struct failure_trace *telling,
         disk_causes_write_json(&causes, search.json);
     }
     disk_causes_release(&causes);
+}
+
+/* Runs until the recorder has all that it needs. A run that it has stopped cannot continue. */
+static void record(struct recorder *recorder, struct world *world, bool continues)
+{
+    bool is_over = false;
+    recorder->is_over = continues ? &is_over : recorder->is_over;
+    while (!is_over &&
+           world_run(world, INT64_MAX, continues ? world_event(world) + 1 : UINT64_MAX) ==
+               WORLD_RUNNING) {
+    }
+    recorder->is_over = NULL;
+    recorder_end(recorder, world);
 }
 
 static void trace_violation(const struct failure_trace *telling,
@@ -85,8 +97,7 @@ static void trace_violation(const struct failure_trace *telling,
     if (is_surveyed) {
         disk_survey_begin(&survey, world, NULL);
     }
-    world_run(world, INT64_MAX, UINT64_MAX); /* the recorder ends it */
-    recorder_end(&recorder, world);
+    record(&recorder, world, search.digest != NULL);
     role_lines_end(&lines, &whole);
     pause_story_end(&pauses, world, &whole);
     pod_story_end(&pods);
@@ -97,6 +108,12 @@ static void trace_violation(const struct failure_trace *telling,
     pod_story_release(&pods);
     if (is_surveyed) {
         disk_survey_end(&survey);
+    }
+    if (search.digest != NULL && world_run(world, INT64_MAX, UINT64_MAX) != WORLD_CPU_LIMIT) {
+        world_finish(world);
+        *search.digest = world_digest(world);
+    }
+    if (is_surveyed) {
         add_causes(telling, violation, &survey, search, &whole);
         disk_survey_release(&survey);
     }
@@ -171,9 +188,10 @@ struct teller {
     struct results *results;
     const struct pool_options *pool;
     const struct outcome *outcome;
-    struct order orders[TOLD_MAX];
+    struct order orders[FAILURE_TRACE_TOLD];
     uint32_t count;
     uint32_t given;
+    struct cpu_account *account;
     bool is_failed;
     struct err *err;
 };
@@ -205,13 +223,26 @@ static bool find_cell(const struct teller *teller, uint32_t index, uint32_t *cel
 
 static bool is_worth(const struct teller *teller, int64_t events)
 {
-    return events <= EVENTS_MAX ||
+    return events <= FAILURE_TRACE_RUN_EVENTS ||
            teller->outcome->runs >= (int64_t)(teller->count + 1) * RUNS_EACH;
 }
 
+static bool has_story(const struct teller *teller, const struct outcome_failure *failure)
+{
+    const int64_t cell_id = teller->outcome->cells[failure->cell].id;
+    return results_has_story(teller->results,
+                             results_run_id(teller->results, cell_id, failure->seed));
+}
+
+/* Stories that the workers have already told count, but the first failure always gets one. */
 static void choose(struct teller *teller)
 {
-    for (uint32_t i = 0; i < teller->outcome->failure_count && teller->count < TOLD_MAX; i++) {
+    uint32_t room = FAILURE_TRACE_TOLD;
+    for (uint32_t i = 0; i < teller->outcome->failure_count && room > 0; i++) {
+        room -= is_new(teller, i) && has_story(teller, &teller->outcome->failures[i]) ? 1 : 0;
+    }
+    for (uint32_t i = 0; i < teller->outcome->failure_count && (i == 0 || teller->count < room);
+         i++) {
         const struct outcome_failure *failure = &teller->outcome->failures[i];
         struct order order = {.seed = failure->seed, .is_told = true};
         const char *label = episode_label_in(failure->replay);
@@ -223,10 +254,7 @@ static void choose(struct teller *teller)
         const bool is_wanted = strcmp(failure->verdict, "fail") == 0 &&
                                is_worth(teller, failure->events) && is_new(teller, i);
         if (is_wanted && find_cell(teller, failure->cell, &order.cell) &&
-            !results_has_story(teller->results,
-                               results_run_id(teller->results,
-                                              teller->outcome->cells[failure->cell].id,
-                                              failure->seed))) {
+            !has_story(teller, failure)) {
             order.seed_index = failure->cell; /* the delivery returns this index */
             teller->orders[teller->count++] = order;
         }
@@ -259,7 +287,8 @@ static bool choose_crossing(struct teller *teller)
         claim++;
     }
     struct order order = {.is_told = true};
-    if (claim == end || teller->count == TOLD_MAX || !find_cell(teller, claim->cell, &order.cell)) {
+    if (claim == end || teller->count == FAILURE_TRACE_TOLD ||
+        !find_cell(teller, claim->cell, &order.cell)) {
         return true;
     }
     const struct run_spec *spec = &teller->pool->plan->cells[order.cell].spec;
@@ -317,6 +346,8 @@ static void on_delivery(void *context, const struct delivery *delivery)
 {
     struct teller *teller = context;
     const struct run_spec *spec = &teller->pool->plan->cells[delivery->order.cell].spec;
+    teller->account->ns[CPU_REPETITIONS] += cpu_account_total_ns(&delivery->account);
+    teller->account->counts[CPU_REPETITIONS] += 2;
     if (spec_shares_boots(spec) && delivery->order.told_threshold == 0 &&
         delivery->result->verdict == VERDICT_PASS) {
         diagnostics_warn(MISTAKE_DIFFERENT_DIGEST,
@@ -344,9 +375,11 @@ static bool is_cancelled(void *context)
 }
 
 bool failure_trace_store(struct results *results, const struct pool_options *pool,
-                         const struct outcome *outcome, struct err *err)
+                         const struct outcome *outcome, struct cpu_account *account,
+                         struct err *err)
 {
-    struct teller teller = {.results = results, .pool = pool, .outcome = outcome, .err = err};
+    struct teller teller = {
+        .results = results, .pool = pool, .outcome = outcome, .account = account, .err = err};
     struct pool_options own = *pool;
     choose(&teller);
     if (!choose_crossing(&teller)) {

@@ -11,7 +11,10 @@
 #include "sim/worker/runner.h"
 
 #define FAILURE_TRACE_EVENTS 32
+#define FAILURE_TRACE_TOLD   5  /* stories in a campaign */
 #define FAILURE_TRACE_RERUNS 24 /* the default of cause_search.reruns_max */
+/* A run with more events takes over a second or two, so it gets a story only in a long campaign. */
+#define FAILURE_TRACE_RUN_EVENTS 2000000
 
 struct failure_trace {
     struct runner *runner; /* its world has just made the run */
@@ -24,6 +27,8 @@ struct failure_trace {
 struct cause_search {
     uint32_t reruns_max;
     struct text *json; /* NULL, or a text that gets the result of the first search */
+    /* If it is not NULL, the repetition may continue to its end, and store its digest here. */
+    uint64_t *digest;
 };
 
 /* The reruns that a campaign can afford for the story of a run with this number of events. */
@@ -39,8 +44,9 @@ void failure_trace_make(const struct failure_trace *telling,
 
 /* Builds the stories of the outcome's shortest failures, one per kind of failure, and that of its
  * first crossed threshold, and stores them with their runs. `pool` has the plan, its settings
- * and `on_idle`. Sets `err` on failure. */
+ * and `on_idle`. Adds the CPU time to `account`. Sets `err` on failure. */
 bool failure_trace_store(struct results *results, const struct pool_options *pool,
-                         const struct outcome *outcome, struct err *err);
+                         const struct outcome *outcome, struct cpu_account *account,
+                         struct err *err);
 
 #endif

@@ -634,7 +634,7 @@ static void on_record(struct trace_sink *sink, uint64_t number, const struct tra
     struct recorder *recorder = (struct recorder *)sink;
     (void)number;
     if (record->time_ns > recorder->until_ns) {
-        recorder->world->stop_asked = true;
+        *recorder->is_over = true;
         return;
     }
     recorder->order++;
@@ -687,6 +687,7 @@ void recorder_begin(struct recorder *recorder, struct world *world, struct story
     map_init(&recorder->operations);
     map_init(&recorder->faults);
     map_init(&recorder->written);
+    recorder->is_over = &world->stop_asked;
     text_init(&recorder->words);
     story_clear(story);
     surroundings_add_lanes(world, story);

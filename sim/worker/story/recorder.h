@@ -31,6 +31,7 @@ struct recorder {
     uint32_t waiting[NODE_SET_MAX];  /* each node's input queue, as last observed */
     uint8_t roles[NODE_SET_MAX];     /* each node's enum sq_role, as last observed */
     struct text words;
+    bool *is_over; /* is set after until_ns; by default, it stops the world */
 };
 
 /* Call before the run, after the world was reset for it. Attaches to the trace, ends the run after

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * What the workers of a pool and their twins have established, so that none of them repeats it. It
+ * is a set of keys in shared memory. A key that finds no room is lost, which only costs time. */
+#ifndef SQUALL_WORKER_LEDGER_H
+#define SQUALL_WORKER_LEDGER_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum ledger_fact {
+    LEDGER_REPEATED,    /* by digest: an unforked repetition had it too */
+    LEDGER_CONFIRMED,   /* by signature: that failure is no effect of a fork */
+    LEDGER_SIZES_INERT, /* by system and failure: it does not depend on memory sizes */
+    LEDGER_TOLD,        /* by number: so many stories have been begun */
+};
+
+/* A ledger that is NULL keeps nothing. */
+struct ledger *ledger_new(void);
+void ledger_free(struct ledger *ledger);
+/* True if the key is new, and has been kept. */
+bool ledger_add(struct ledger *ledger, enum ledger_fact fact, uint64_t key);
+bool ledger_has(const struct ledger *ledger, enum ledger_fact fact, uint64_t key);
+
+#endif
