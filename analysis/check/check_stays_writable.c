@@ -9,13 +9,13 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/spec/status.h"
+#include "sim/spec/verdict.h"
 
-#define FAILURES_MIN 5              /* fewer can be bad luck */
-#define RECOVERY_NS  (NS_PER_S / 2) /* that a store gets at least */
+#define RECOVERY_NS (NS_PER_S / 2) /* that a store gets at least */
 
 struct stays_writable {
-    sq_time acknowledged;         /* the latest invocation of an acknowledged update; -1: none */
-    sq_time failed[FAILURES_MIN]; /* the invocations of the latest failed ones */
+    sq_time acknowledged; /* the latest invocation of an acknowledged update; -1: none */
+    sq_time failed[VERDICT_KIND_FAILURES_MIN]; /* the invocations of the latest failed ones */
     uint64_t failure_count;
     uint32_t status; /* status_failure_of the latest failed update */
     sq_time last;    /* the latest invocation of any update */
@@ -40,7 +40,7 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
     if (operation->outcome == SQ_OUTCOME_OK) {
         state->acknowledged = max_i64(state->acknowledged, operation->invoked);
     } else {
-        state->failed[state->failure_count++ % FAILURES_MIN] = operation->invoked;
+        state->failed[state->failure_count++ % VERDICT_KIND_FAILURES_MIN] = operation->invoked;
         state->status = status_failure_of(operation);
     }
 }
@@ -59,7 +59,7 @@ static void finish(struct check *check)
         return;
     }
     bool is_decided = run->faults.open == 0 && middle - calm >= RECOVERY_NS;
-    for (uint32_t i = 0; i < FAILURES_MIN; i++) {
+    for (uint32_t i = 0; i < VERDICT_KIND_FAILURES_MIN; i++) {
         is_decided = is_decided && state->failed[i] >= middle;
     }
     if (!is_decided) {

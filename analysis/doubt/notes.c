@@ -6,10 +6,9 @@
 #include "analysis/doubt/interference.h"
 
 #include "sim/spec/mix.h"
+#include "sim/spec/verdict.h"
 
 #include <string.h>
-
-#define MIX_RUNS_MIN 3 /* a command that failed this often and never succeeded is broken */
 
 /* cell, kind, subject, nodes, count, runs, seed, text, nodes that the fault `subject` affected */
 static void take_note(struct judging *judging, uint32_t cell, const struct results_row *row)
@@ -35,7 +34,7 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
                           kind == INTERFERENCE_FAILED_COMMAND &&
                           strncmp(subject, SPEC_MIX_PREFIX, strlen(SPEC_MIX_PREFIX)) == 0;
     const bool has_succeeded = count < values[8].integer;
-    const bool is_excused = is_mixed && (has_succeeded || values[5].integer < MIX_RUNS_MIN);
+    const bool is_excused = is_mixed && (has_succeeded || values[5].integer < VERDICT_FAILURES_MIN);
     if (is_mixed) {
         text = arena_printf(arena, "%s; it %s", text,
                             has_succeeded ? "succeeded at other times" : "never succeeded");

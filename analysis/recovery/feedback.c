@@ -6,15 +6,15 @@
 
 #include "analysis/recovery/trigger.h"
 #include "analysis/run/usage_names.h"
+#include "sim/spec/verdict.h"
 
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
 
-#define REQUESTS_MIN 10  /* a ratio of fewer requests is noise */
-#define WINDOWS_MIN  6   /* to tell a limit and a trend */
-#define AT_LIMIT     0.9 /* the mean of the in-flight requests, as a fraction of their maximum */
-#define GROWTH       1.1 /* of a queue, from the first to the last third of the period */
+#define WINDOWS_MIN 6   /* to tell a limit and a trend */
+#define AT_LIMIT    0.9 /* the mean of the in-flight requests, as a fraction of their maximum */
+#define GROWTH      1.1 /* of a queue, from the first to the last third of the period */
 
 struct period {
     int64_t from_ns;
@@ -115,7 +115,7 @@ static double rate_in(const struct run_spec *spec, const struct run_result *resu
             sums.seconds += (double)window->duration_ns / 1e9;
         }
     }
-    return sums.requests >= REQUESTS_MIN ? sums.requests / sums.seconds : NAN;
+    return sums.requests >= VERDICT_REQUESTS_MIN ? sums.requests / sums.seconds : NAN;
 }
 
 static void add(struct run_result *result, const char *prefix, const char *subject, double value)
@@ -168,7 +168,7 @@ static void add_hop(const struct run_spec *spec, struct run_result *result, uint
             add(result, names[i][2], subject, rate / rate_in(spec, result, hop, periods[i]));
         }
     }
-    if (sums[1].ended >= REQUESTS_MIN) {
+    if (sums[1].ended >= VERDICT_REQUESTS_MIN) {
         add(result, FEEDBACK_FAILED, subject, sums[1].failures / sums[1].ended);
         add(result, FEEDBACK_ABANDONED, subject, sums[1].abandoned / sums[1].ended);
     }

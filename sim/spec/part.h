@@ -10,6 +10,7 @@
 #include "sim/base/units.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/run.h"
+#include "sim/spec/verdict.h"
 
 enum part_kind {
 #define PART(noun, kind, ...) PART_##kind,
@@ -47,7 +48,7 @@ static inline const char *part_outage_suffix(enum part_outage outage)
 /* An outage proves nothing if it is hardly longer than one from which the system has recovered. */
 static inline bool part_outlasts(int64_t stopped_ns, int64_t ended_ns)
 {
-    return stopped_ns / 5 > ended_ns / 4;
+    return stopped_ns / (VERDICT_CHANGE_ONE_IN + 1) > ended_ns / VERDICT_CHANGE_ONE_IN;
 }
 
 /* The observation of a service: the lowest value among the group's nodes. */

@@ -22,14 +22,20 @@
 /* Fewer failures can come from a single event, such as a closed connection. */
 #define VERDICT_FAILURES_MIN 3
 /* Levels of significance, as reciprocals. The first is for an outage anywhere in a run, and allows
- * for thousands of comparisons in a campaign. The second is for a total outage that begins with the
- * faults, and needs no search. The third is for the end of an outage. */
+ * for the search. The second is for a total outage that begins with the faults, and needs no
+ * search. The third is for the end of an outage. */
 #define VERDICT_ODDS_OUTAGE 1000000
 #define VERDICT_ODDS_DEAD   1000
 #define VERDICT_ODDS_ENDED  100
+/* The first two grow with the square of the seed, up to this seed. The risks of 100 million seeds
+ * then add up to less than three times that of seed 1, and any seed can still prove an outage. */
+#define VERDICT_STRICTEST_SEED 10000
 /* A latency or a burst of failures is unusual if it exceeds that of the reference by this factor.
  */
 #define VERDICT_UNUSUAL_FACTOR 2
+/* A hop's rate or the length of a stop has changed if it differs by one part in this many. Timers
+ * with the usual jitter of 20% stay below that. */
+#define VERDICT_CHANGE_ONE_IN 4
 /* Added to an unusual latency. It covers one retransmission of TCP. */
 #define VERDICT_SLOW_NS (250 * NS_PER_MS)
 /* A hop has stopped after this multiple of its longest pause. Random traffic with N messages pauses
@@ -51,6 +57,12 @@
 /* A correct system keeps serving if it loses one in this many packets, or this part of its timeout.
  */
 #define VERDICT_MILD_ONE_IN 10
+/* A service or container loops from this many failures on. The first may be a late effect of a
+ * fault. */
+#define VERDICT_LOOP_FAILURES 2
+/* From this many on, a container's further starts are no progress. The kubelet's backoffs have then
+ * given it over 2 minutes. */
+#define VERDICT_LOOP_FAILURES_MAX 5
 
 /* ------------------------------------------------------------------------ time for observation */
 

@@ -21,9 +21,6 @@
 
 #define POLL_NS       NS_PER_S
 #define STABLE_NS_MAX (600 * NS_PER_S) /* after which the kubelet forgets a backoff */
-#define CALM_FAILURES 3                /* in a row may be a loop that the load sustains */
-#define FAILURES_MAX  5                /* after which a further start is no progress */
-#define FLAPS_MAX     2                /* the first may be a late effect of a fault */
 /* For programs outside pods, on which a container may depend. */
 #define RECOVERY_NS     (60 * NS_PER_S)
 #define READY_NS        (300 * NS_PER_S) /* as `helm install --wait` allows */
@@ -57,18 +54,6 @@ static bool has_outlived_failures(const struct container *container)
            (container->step == CONTAINER_EXITED && container->has_succeeded) ||
            (container_is_alive(container) && container->start_ns > container->failures.started_ns &&
             pod_now(container->node->world) - container->start_ns >= proof_ns(container));
-}
-
-static void note_restart(const struct container *container, const char *cause)
-{
-    struct node *node = container->node;
-    char subject[NOTES_SUBJECT_SIZE];
-    char text[96];
-    cause = cause != NULL ? cause : "exited";
-    (void)snprintf(subject, sizeof(subject), "%s, %s",
-                   spec_part_with(node->world->spec, node->index)->name, cause);
-    (void)snprintf(text, sizeof(text), "%s, and was restarted", cause);
-    notes_add(&node->world->notes, NOTE_HEALED_EXIT, node->index, subject, text);
 }
 
 /* A container that exits may only be waiting for such a pod. */
@@ -112,13 +97,13 @@ void pod_watch_on_failure(struct container *container, const struct lifecycle_fa
     }
     if (world->startup == NULL &&
         spec_program_of(container->pod->main->group)->restart_policy != SPEC_RESTART_NEVER) {
-        note_restart(container, cause);
+        healing_note_restart(container->node, "", cause != NULL ? cause : "exited");
     }
 }
 
 static bool is_looping(const struct container *container)
 {
-    return container->failures.streak >= 2 && !has_outlived_failures(container);
+    return container->failures.streak >= VERDICT_LOOP_FAILURES && !has_outlived_failures(container);
 }
 
 /* ------------------------------------------------------------------------------------ readiness */
@@ -180,7 +165,7 @@ void pod_watch_on_unready(struct container *container)
     if (world->startup == NULL && !is_under_load(container->pod) &&
         container->pod->phase == POD_RUNNING &&
         !fault_has_acted_since(world->faults, container->ready_ns - world->startup_ns) &&
-        ++container->flap_count == FLAPS_MAX) {
+        ++container->flap_count == VERDICT_LOOP_FAILURES) {
         program_interfere(&container->node->env, INTERFERENCE_UNREADY_POD,
                           "a pod repeatedly lost its readiness without a fault, in the group");
     }
@@ -264,14 +249,16 @@ void pod_watch_on_progress(struct world *world)
 
 static bool is_repeating(const struct container_failures *failures)
 {
-    return failures->late_count >= FAILURES_MAX || failures->streak >= FAILURES_MAX;
+    return failures->late_count >= VERDICT_LOOP_FAILURES_MAX ||
+           failures->streak >= VERDICT_LOOP_FAILURES_MAX;
 }
 
 /* A readiness that comes and goes is progress only once in each start. */
 void pod_watch_on_step(struct container *container)
 {
-    if (container->is_ready ? !container->was_ready && container->failures.late_count < FAILURES_MAX
-                            : !is_repeating(&container->failures)) {
+    if (container->is_ready
+            ? !container->was_ready && container->failures.late_count < VERDICT_LOOP_FAILURES_MAX
+            : !is_repeating(&container->failures)) {
         pod_watch_on_progress(container->node->world);
     }
     container->was_ready |= container->is_ready;
@@ -600,11 +587,11 @@ static void check_loop_at_limit(struct container *container)
     const uint32_t count = container->failures.calm_count;
     const bool looks_well =
         container->is_ready && container->probes[SPEC_PROBE_LIVENESS].latest == POD_SUCCESS;
-    if (!has_load(world) || count < CALM_FAILURES || looks_well || !is_looping(container) ||
+    if (!has_load(world) || count < VERDICT_FAILURES_MIN || looks_well || !is_looping(container) ||
         container->pod->is_reported) {
         return;
     }
-    if (container->failures.proven_count >= FAILURES_MAX) {
+    if (container->failures.proven_count >= VERDICT_LOOP_FAILURES_MAX) {
         report_loop(container, " that has outlasted all faults");
     } else {
         container->is_loop_cut = true;

@@ -10,13 +10,13 @@
 #include "sim/host/program/services.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/lifecycle.h"
+#include "sim/spec/pod.h"
 #include "sim/spec/verdict.h"
 
 #include <signal.h>
 #include <sys/wait.h>
 
-#define SIGNAL_STATUS   128
-#define LOOP_ERRORS_MIN 2
+#define SIGNAL_STATUS 128
 
 static int64_t uptime_ns(const struct node *node)
 {
@@ -106,16 +106,21 @@ static int64_t calm_life_ns(const struct node *node)
     return is_calm ? uptime_ns(node) : 0;
 }
 
+void healing_note_restart(const struct node *node, const char *verb, const char *cause)
+{
+    char subject[NOTES_SUBJECT_SIZE];
+    char text[NOTES_TEXT_SIZE];
+    (void)snprintf(subject, sizeof(subject), "%s, %s",
+                   spec_part_with(node->world->spec, node->index)->name, cause);
+    (void)snprintf(text, sizeof(text), "%s%s, and was restarted", verb, cause);
+    notes_add(&node->world->notes, NOTE_HEALED_EXIT, node->index, subject, text);
+}
+
 static void note_exit(const struct node *node, int status)
 {
-    struct world *world = node->world;
-    const char *group = spec_part_of(&world->spec->groups[node->group_index], node->index)->name;
     const int code = WIFSIGNALED(status) ? SIGNAL_STATUS + WTERMSIG(status) : WEXITSTATUS(status);
-    char subject[NOTES_SUBJECT_SIZE];
-    char text[64];
-    (void)snprintf(subject, sizeof(subject), "%s, status %d", group, code);
-    (void)snprintf(text, sizeof(text), "exited with status %d, and was restarted", code);
-    notes_add(&world->notes, NOTE_HEALED_EXIT, node->index, subject, text);
+    healing_note_restart(node, "exited with ",
+                         arena_printf(&node->world->arena, "status %d", code));
 }
 
 /* With `oneShot: auto`, each exit of a worker with status 0 is a completion. */
@@ -200,7 +205,7 @@ void healing_report_loop(struct node *node)
     struct world *world = node->world;
     char duration[32];
     if (healing->failure == NULL || !healing_is_unstable(node) ||
-        healing->late_errors < LOOP_ERRORS_MIN) {
+        healing->late_errors < VERDICT_LOOP_FAILURES) {
         return;
     }
     units_format_duration((world_now(world) - world->limit_ns) / NS_PER_S * NS_PER_S, duration,

@@ -53,6 +53,8 @@ _Noreturn void healing_restart(struct sq_env *env, int status,
 void healing_on_connect(struct node *node, sq_node peer, bool is_accepted);
 /* Call before each injection of a fault, whichever node it affects. */
 void healing_on_fault(const struct node *node);
+/* Notes the restart of a service or container. `verb` and `cause` form a clause. */
+void healing_note_restart(const struct node *node, const char *verb, const char *cause);
 /* The uptime that shows that exits after this long are not periodic. It also applies to pods. */
 int64_t healing_proof_ns(int64_t life_ns);
 /* True if the node has exited with an error or too early, and has not run for long enough since. */
