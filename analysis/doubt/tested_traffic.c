@@ -5,6 +5,7 @@
 #include "analysis/doubt/tested_part.h"
 
 #include "sim/spec/lookup.h"
+#include "sim/spec/note_field.h"
 #include "sim/spec/verdict.h"
 
 #include <string.h>
@@ -112,12 +113,10 @@ static void take_response(struct judging *judging, struct part *part,
     struct arena *arena = &judging->outcome->arena;
     const char *node = row->values[0].text;
     const char *text = row->values[2].text;
-    const char *ports = strstr(text, " listening=");
-    if (strcmp(row->values[1].text, "refused") == 0 && ports != NULL) {
-        part->gap =
-            arena_printf(arena, "%s; %s listens on port %s, and not on %.*s", part->gap, node,
-                         strchr(ports, '=') + 1, (int)strspn(strchr(text, '=') + 1, "0123456789"),
-                         strchr(text, '=') + 1);
+    const char *ports = note_field(text, "listening", arena);
+    if (strcmp(row->values[1].text, "refused") == 0 && ports[0] != '\0') {
+        part->gap = arena_printf(arena, "%s; %s listens on port %s, and not on %s", part->gap, node,
+                                 ports, note_field(text, "port", arena));
         part->remedy = "set the option 'port' of the load's target";
     } else {
         part->gap = arena_printf(arena, "%s; %s responded with: %.120s", part->gap, node, text);

@@ -11,6 +11,7 @@
 #include "sim/host/program/services.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/interference.h"
+#include "sim/spec/note_field.h"
 #include "sim/worker/runner.h"
 
 #include <stdlib.h>
@@ -53,18 +54,6 @@ static void add_nodes(struct world *world, struct arena *arena, struct survey *s
     }
 }
 
-/* The value of " NAME=" in the text of a response's note. A title or body can have spaces. */
-static const char *field_of(const char *text, const char *name, struct arena *arena)
-{
-    const char *body = strstr(text, " body=");
-    const char *at = strstr(text, name);
-    if (at == NULL || (body != NULL && body < at)) {
-        return "";
-    }
-    at += strlen(name);
-    return arena_strndup(arena, at, strcspn(at, strstr(" title= body=", name) != NULL ? "" : " "));
-}
-
 static struct survey_load load_of(const struct result_call *call, const struct run_result *result,
                                   struct arena *arena)
 {
@@ -88,11 +77,11 @@ static struct survey_load load_of(const struct result_call *call, const struct r
             weight > most) {
             most = weight;
             load.status = (uint32_t)strtoul(note->subject, NULL, 10);
-            load.body_bytes = strtoull(field_of(note->text, " size=", arena), NULL, 10);
-            load.location = field_of(note->text, " location=", arena);
-            load.end = field_of(note->text, " end=", arena);
-            load.title = field_of(note->text, " title=", arena);
-            load.body = field_of(note->text, " body=", arena);
+            load.body_bytes = strtoull(note_field(note->text, "size", arena), NULL, 10);
+            load.location = note_field(note->text, "location", arena);
+            load.end = note_field(note->text, "end", arena);
+            load.title = note_field(note->text, "title", arena);
+            load.body = note_field(note->text, "body", arena);
         }
     }
     return load;
