@@ -11,21 +11,18 @@
 #include "analysis/measure/goodput_recovery.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/spec/judging.h"
-#include "sim/base/order.h"
+#include "sim/spec/lookup.h"
 #include "sim/spec/verdict.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-#define MILLION           1000000
-#define PER_1000S         INT64_C(1000000000000) /* ns */
-#define DEVIATIONS2       16 /* square of the standard deviations that count as noise */
-#define NOISE_DEVIATIONS2 9
-
-#define RATIO_USUAL_MILLIONTHS 900000
-#define BASELINE_USUAL         (RNG_ALWAYS / 10 * 9)
+#define MILLION     1000000
+#define PER_1000S   INT64_C(1000000000000) /* ns */
+#define DEVIATIONS2 16 /* square of the standard deviations that count as noise */
 
 typedef unsigned __int128 wide;
 
@@ -44,6 +41,7 @@ struct search {
     int64_t length;            /* windows for which goodput must stay recovered */
     int64_t end_ns;            /* of the load */
     int64_t last;              /* window that contains `end_ns` */
+    struct recovery_terms *terms;
     struct span back;
     struct span lost;
 };
@@ -153,6 +151,17 @@ static bool is_in_time(const struct search *search, uint64_t good, uint64_t judg
     return is_share(search, good, judged, search->before.good, search->before.judged);
 }
 
+/* If requests fail without faults too, a check leaves a drop that chance explains to the rule. */
+static bool is_chance(struct search *search, const struct metrics_sum *sum, uint32_t odds)
+{
+    struct recovery_terms *terms = search->terms;
+    const struct recovery_count count = {(int64_t)sum->judged, (int64_t)sum->good};
+    const bool is_explained = terms->is_check && search->metrics->region == 0 &&
+                              recovery_is_unlucky(terms, UINT32_MAX, count, 0, odds);
+    terms->is_suspected |= is_explained;
+    return is_explained;
+}
+
 static bool is_back(struct search *search, int64_t at)
 {
     roll(search->metrics, &search->back, at, at + search->length);
@@ -182,8 +191,9 @@ static bool is_lost(struct search *search, int64_t at, int64_t *since)
         roll(search->metrics, span, at, span->until + 1);
     }
     if (span->sum.judged < VERDICT_REQUESTS_MIN ||
-        (is_in_time(search, span->sum.good + VERDICT_FAILURES_MIN, span->sum.judged) &&
-         !is_short(search, span))) {
+        (!is_short(search, span) &&
+         (is_in_time(search, span->sum.good + VERDICT_FAILURES_MIN, span->sum.judged) ||
+          is_chance(search, &span->sum, VERDICT_ODDS_OUTAGE)))) {
         return false;
     }
     for (*since = at; *since + 1 < span->until; ++*since) {
@@ -228,15 +238,11 @@ static struct fault_span span_of_faults(const struct metrics *metrics)
 /* True if squall chooses when the fault starts, or with `or_ends` when it ends. */
 static bool is_random(const struct run_spec *spec, const char *name, bool or_ends)
 {
-    for (uint32_t i = 0; name != NULL && i < spec->fault_count; i++) {
-        const struct spec_fault *fault = &spec->faults[i];
-        if (fault->name != NULL && strcmp(fault->name, name) == 0) {
-            return (fault->mixed != NULL && (!or_ends || !fault->has_at)) ||
-                   (!fault->has_at && (fault->is_swarm || fault->every.kind != DIST_CONSTANT)) ||
-                   (or_ends && fault->duration.kind != DIST_CONSTANT);
-        }
-    }
-    return false;
+    const struct spec_fault *fault = spec_find_fault(spec, name);
+    return fault != NULL &&
+           ((fault->mixed != NULL && (!or_ends || !fault->has_at)) ||
+            (!fault->has_at && (fault->is_swarm || fault->every.kind != DIST_CONSTANT)) ||
+            (or_ends && fault->duration.kind != DIST_CONSTANT));
 }
 
 static uint32_t per_mille(uint64_t part, uint64_t whole)
@@ -283,7 +289,8 @@ static int64_t find_return(struct search *search, int64_t first, struct goodput_
     }
     struct span rest = {.from = begin, .until = begin};
     roll(search->metrics, &rest, begin, search->last);
-    if (is_short(search, &rest) || !is_in_time(search, rest.sum.good, rest.sum.judged)) {
+    if (is_short(search, &rest) || (!is_in_time(search, rest.sum.good, rest.sum.judged) &&
+                                    !is_chance(search, &rest.sum, VERDICT_ODDS_DEAD))) {
         recovery->back_after_ns =
             recovery->losses > 0 ? recovery->back_after_ns : begin * window_ns - recovery->ends_ns;
         return -1;
@@ -303,7 +310,8 @@ static bool is_noise(const struct search *search, int64_t from)
     }
     const wide wanted = (wide)before->ok * expected(search, &rest) / before->asked;
     const wide missing = wanted > rest.sum.ok ? wanted - rest.sum.ok : 0;
-    return missing * missing <= NOISE_DEVIATIONS2 * (wanted + wanted * wanted / before->ok);
+    return missing * missing <=
+           (wide)VERDICT_DEVIATIONS * VERDICT_DEVIATIONS * (wanted + wanted * wanted / before->ok);
 }
 
 static void judge_return(struct search *search, struct goodput_recovery *recovery)
@@ -348,12 +356,25 @@ struct goodput_recovery_question goodput_recovery_usual(const struct run_spec *s
             return goodput_recovery_asked(&spec->checks[i]);
         }
     }
-    return (struct goodput_recovery_question){.ratio_millionths = RATIO_USUAL_MILLIONTHS,
-                                              .baseline_min = BASELINE_USUAL};
+    return (struct goodput_recovery_question){
+        .ratio_millionths = (int64_t)MILLION / 100 * VERDICT_HEALTHY_PERCENT,
+        .baseline_min = RNG_ALWAYS * VERDICT_HEALTHY_PERCENT / 100};
+}
+
+static bool is_ill(const struct search *search)
+{
+    const struct metrics_sum *before = &search->before;
+    const uint64_t least = search->question->baseline_min;
+    const struct recovery_count count = {(int64_t)before->asked, (int64_t)before->answered};
+    return (wide)before->answered << 32 < (wide)least * before->asked &&
+           !(search->terms->is_check && search->metrics->region == 0 &&
+             recovery_is_unlucky(search->terms, UINT32_MAX, count, (int64_t)(least * MILLION >> 32),
+                                 VERDICT_ODDS_DEAD));
 }
 
 /* The baseline is the time from `from_ns` to `quiet_ns`. */
 static struct goodput_recovery judge_against(const struct metrics *metrics,
+                                             const struct flows *flows,
                                              const struct goodput_recovery_question *question,
                                              int64_t from_ns, int64_t quiet_ns)
 {
@@ -368,7 +389,8 @@ static struct goodput_recovery judge_against(const struct metrics *metrics,
     struct search search = {.metrics = metrics,
                             .question = question,
                             .length = (hold_ns + window_ns - 1) / window_ns,
-                            .end_ns = load_end(metrics)};
+                            .end_ns = load_end(metrics),
+                            .terms = &recovery.terms};
     if (quiet > first) {
         roll(metrics, &before, first, quiet);
         recovery.baseline_per_1000s =
@@ -382,10 +404,18 @@ static struct goodput_recovery judge_against(const struct metrics *metrics,
         return recovery;
     }
     recovery.ends_ns = faults.last_end;
+    recovery.terms = (struct recovery_terms){.spec = metrics->spec,
+                                             .flows = flows,
+                                             .start_ns = faults.first_start,
+                                             .end_ns = faults.last_end,
+                                             .due_ns = faults.last_end + question->within_ns,
+                                             .relapse_ns = hold_ns,
+                                             .ratio_millionths = question->ratio_millionths,
+                                             .is_measurement = question->within_ns == 0,
+                                             .is_check = question->within_ns > 0};
     if (before.sum.asked == 0) {
         recovery.state = GOODPUT_RECOVERY_NO_BASELINE;
-    } else if ((wide)before.sum.answered << 32 < (wide)question->baseline_min * before.sum.asked ||
-               before.sum.ok == 0) {
+    } else if (before.sum.ok == 0 || is_ill(&search)) {
         recovery.state = GOODPUT_RECOVERY_ILL;
     } else if (!faults.is_over || metrics->fault_total > metrics->faults.count) {
         recovery.state = GOODPUT_RECOVERY_FAULTY;
@@ -412,22 +442,9 @@ static int64_t longest_timeout_ns(const struct run_spec *spec)
 }
 
 /* Total goodput has recovered. Without a deadline, the run only measures its recovery time. */
-static void apply_rule(const struct metrics *metrics, const struct flows *flows,
-                       const struct goodput_recovery_question *question,
-                       struct goodput_recovery *recovery)
+static void apply_rule(const struct metrics *metrics, struct goodput_recovery *recovery)
 {
-    const int64_t hold_ns = question->hold_ns > 0 ? question->hold_ns : metrics->availability_ns;
-    const int64_t held_ns = recovery->ends_ns + recovery->after_ns + hold_ns;
-    const bool is_check = question->within_ns > 0;
-    recovery->terms = (struct recovery_terms){.spec = metrics->spec,
-                                              .flows = flows,
-                                              .start_ns = span_of_faults(metrics).first_start,
-                                              .end_ns = recovery->ends_ns,
-                                              .due_ns = recovery->ends_ns + question->within_ns,
-                                              .relapse_ns = hold_ns,
-                                              .ratio_millionths = question->ratio_millionths,
-                                              .is_measurement = !is_check,
-                                              .is_check = is_check};
+    const int64_t held_ns = recovery->ends_ns + recovery->after_ns + recovery->terms.relapse_ns;
     recovery->finding = recovery_of_run(&recovery->terms, metrics->region);
     const struct recovery_answer *answer = &recovery->finding.answer;
     if (answer->until_ns > held_ns) {
@@ -452,26 +469,27 @@ struct goodput_recovery goodput_recovery_judge(const struct metrics *metrics,
     const struct run_spec *spec = metrics->spec;
     const struct fault_span faults = span_of_faults(metrics);
     const int64_t quiet_ns = metrics->fault_total == 0 ? metrics->end_ns : faults.first_start;
-    struct goodput_recovery recovery = judge_against(metrics, question, spec->warmup_ns, quiet_ns);
+    struct goodput_recovery recovery =
+        judge_against(metrics, flows, question, spec->warmup_ns, quiet_ns);
     if (lacks_baseline(&recovery) && is_random(spec, faults.first_name, false)) {
         const int64_t safe_ns = quiet_ns - longest_timeout_ns(spec);
         const bool is_scant =
             safe_ns <= spec->warmup_ns || recovery.before.asked < VERDICT_REQUESTS_MIN;
         const struct goodput_recovery wider =
-            judge_against(metrics, question, spec->warmup_ns / 2,
+            judge_against(metrics, flows, question, spec->warmup_ns / 2,
                           max_i64(safe_ns, min_i64(spec->warmup_ns, quiet_ns)));
         recovery.is_early_by_chance = is_scant;
         recovery = lacks_baseline(&wider) ? recovery : wider;
     }
     if (recovery.state == GOODPUT_RECOVERY_ILL) { /* slow requests may have met the fault */
         const struct goodput_recovery earlier =
-            judge_against(metrics, question, spec->warmup_ns, quiet_ns - VERDICT_GRACE_NS);
+            judge_against(metrics, flows, question, spec->warmup_ns, quiet_ns - VERDICT_GRACE_NS);
         const bool is_usable = !lacks_baseline(&earlier) && quiet_ns > 2 * VERDICT_GRACE_NS;
         recovery = is_usable ? earlier : recovery;
     }
     if (recovery.state == GOODPUT_RECOVERY_REACHED ||
         (recovery.state == GOODPUT_RECOVERY_LATE && question->within_ns == 0)) {
-        apply_rule(metrics, flows, question, &recovery);
+        apply_rule(metrics, &recovery);
     }
     recovery.is_late_by_chance =
         (!faults.is_over ||
@@ -572,12 +590,10 @@ void goodput_recovery_explain(const struct goodput_recovery *recovery,
                     units_format_duration(recovery->after_ns, after, sizeof(after)));
         return;
     case GOODPUT_RECOVERY_LOST:
+        explain_loss(recovery, text);
+        return;
     case GOODPUT_RECOVERY_MISSED:
-        if (recovery->state == GOODPUT_RECOVERY_LOST) {
-            explain_loss(recovery, text);
-        } else {
-            explain_absence(recovery, question, text);
-        }
+        explain_absence(recovery, question, text);
         return;
     case GOODPUT_RECOVERY_NOISY:
         text_add(text, "all requests succeeded in time after the last fault, but the virtual users "
@@ -603,22 +619,11 @@ void goodput_recovery_explain(const struct goodput_recovery *recovery,
 
 int64_t goodput_recovery_recovery_ns(const struct goodput_recovery *recovery)
 {
-    switch (recovery->state) {
-    case GOODPUT_RECOVERY_NO_FAULT:
+    if (recovery->state == GOODPUT_RECOVERY_NO_FAULT) {
         return RESULT_RECOVERY_NO_FAULT;
-    case GOODPUT_RECOVERY_REACHED:
-    case GOODPUT_RECOVERY_LATE:
-        return recovery->after_ns;
-    case GOODPUT_RECOVERY_LOST:
-    case GOODPUT_RECOVERY_MISSED:
-        return RESULT_RECOVERY_NEVER;
-    case GOODPUT_RECOVERY_SHORT:
-    case GOODPUT_RECOVERY_FAULTY:
-    case GOODPUT_RECOVERY_NO_BASELINE:
-    case GOODPUT_RECOVERY_ILL:
-    case GOODPUT_RECOVERY_UNCLEAR:
-    case GOODPUT_RECOVERY_NOISY:
+    }
+    if (goodput_recovery_is_open(recovery)) {
         return RESULT_RECOVERY_UNKNOWN;
     }
-    UNREACHABLE();
+    return recovery->state <= GOODPUT_RECOVERY_LATE ? recovery->after_ns : RESULT_RECOVERY_NEVER;
 }

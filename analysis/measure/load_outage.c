@@ -6,13 +6,9 @@
 #include "sim/spec/status.h"
 #include "sim/spec/verdict.h"
 
-#define SERIES_GAP_MIN      2 /* successes between two failures of a series */
-#define SERIES_GAP_MAX      50
-#define SERIES_SIGNIFICANCE 10000 /* as a reciprocal; a run has many series */
-#define TAIL_MIN            3     /* successes that show the end of a series */
-
 /* The requests of one kind, or all of them. */
 struct stream {
+    const struct vec *list;
     const struct flow_request *requests;
     uint32_t count;
     uint32_t kind; /* kind_count: all */
@@ -23,12 +19,11 @@ struct stream {
     int64_t slow_ns; /* a longer latency is an effect of the faults */
 };
 
+/* The failures that count. */
 struct series {
-    int64_t failures; /* 0: there is none */
-    int64_t requests; /* from the first failure to the last */
-    int64_t gap;      /* the most successes between two failures in the reviewed period */
-    const struct flow_request *first;
+    const struct flow_request *first; /* NULL: there are none */
     const struct flow_request *last;
+    int64_t gap; /* the most requests between two of them */
 };
 
 /* The successes after a series. */
@@ -142,71 +137,41 @@ static bool is_unhealthy(const struct stream *stream)
     if (!has_baseline(stream)) {
         return !stream->times->may_be_early || !has_success(stream);
     }
-    return (baseline.good == 0 || usual_failures(stream) >= VERDICT_FAILURES_MIN) &&
+    return !stream->times->was_unlucky &&
+           (baseline.good == 0 || usual_failures(stream) >= VERDICT_FAILURES_MIN) &&
            100 * baseline.good < VERDICT_HEALTHY_PERCENT * baseline.judged;
 }
 
 /* -------------------------------------------------------------------------------------- series */
 
-static bool counts(const struct stream *stream, const struct series *series)
+/* Among the requests since the first fault that start before `until_ns`. */
+static struct series series_of(const struct stream *all, int64_t until_ns)
 {
-    if (series->failures == 0) {
-        return false;
+    const struct outage_times *times = all->times;
+    const struct flow_filter whole = {FLOW_WHOLE, 0};
+    const bool is_clean = usual_failures(all) == 0;
+    const struct recovery_answer answer = recovery_rule(&(struct recovery_question){
+        .reference = {all->list, whole, all->baseline_from_ns, is_clean ? 0 : times->start_ns},
+        .after = {all->list, whole, times->start_ns, until_ns},
+        .ratio_millionths = UNITS_RATIO_ONE,
+        .is_screening = is_clean});
+    /* The time of the faults as a whole needs no search, so it can show a smaller effect. */
+    const bool is_hit =
+        is_clean || (answer.outage.judged == 0 &&
+                     recovery_is_worse(answer.after, all->baseline, VERDICT_ODDS_DEAD));
+    struct series series = {0};
+    for (uint32_t i = 0; i < all->count && all->requests[i].start_ns < until_ns; i++) {
+        const struct flow_request *request = &all->requests[i];
+        const bool counts =
+            (is_hit && request->start_ns < times->end_ns) ||
+            (request->start_ns >= answer.from_ns && request->start_ns <= answer.until_ns);
+        if (request->error != 0 && !is_before(all, request) && counts) {
+            series.gap = series.last != NULL ? max_i64(series.gap, request - series.last - 1) : 0;
+            series.first = series.first != NULL ? series.first : request;
+            series.last = request;
+        }
     }
-    if (usual_failures(stream) == 0) {
-        return series->failures >= VERDICT_FAILURES_MIN ||
-               series->first->start_ns < stream->times->end_ns;
-    }
-    const struct recovery_count count = {series->requests, series->requests - series->failures};
-    return recovery_is_worse(count, stream->baseline, SERIES_SIGNIFICANCE);
-}
-
-/* A quarter of the usual distance between failures, so that those rarely prolong a series. Two
- * further failures allow for a baseline that was lucky. */
-static int64_t series_gap(const struct stream *stream)
-{
-    const int64_t usual = usual_failures(stream);
-    const int64_t gap = stream->baseline.judged / (4 * (usual + 2));
-    return usual == 0 ? SERIES_GAP_MAX : min_i64(max_i64(gap, SERIES_GAP_MIN), SERIES_GAP_MAX);
-}
-
-/* The last series that counts, among the requests since the first fault that start before
- * `until_ns`. Its `first` is that of the first such series. */
-static struct series last_series(const struct stream *stream, int64_t until_ns)
-{
-    const int64_t gap_max = series_gap(stream);
-    const int64_t period_ns = until_ns > stream->times->end_ns ? stream->times->end_ns : 0;
-    struct series found = {0};
-    struct series open = {0};
-    int64_t successes = 0;
-    for (uint32_t i = 0; i <= stream->count; i++) {
-        const struct flow_request *request = &stream->requests[i];
-        const bool is_end = i == stream->count || request->start_ns >= until_ns;
-        if (!is_end && (!is_member(stream, request) || is_before(stream, request))) {
-            continue;
-        }
-        if (is_end || successes > gap_max) {
-            if (counts(stream, &open)) {
-                open.first = found.failures > 0 ? found.first : open.first;
-                found = open;
-            }
-            open = (struct series){0};
-        }
-        if (is_end) {
-            break;
-        }
-        if (request->error != 0) {
-            const bool is_first = open.failures++ == 0;
-            open.requests += is_first ? 1 : successes + 1;
-            if (!is_first && open.last->start_ns >= period_ns) {
-                open.gap = max_i64(open.gap, successes);
-            }
-            open.first = is_first ? request : open.first;
-            open.last = request;
-        }
-        successes = request->error != 0 ? 0 : successes + 1;
-    }
-    return found;
+    return series;
 }
 
 /* The successes that follow the series and end in [from_ns, until_ns). */
@@ -214,10 +179,9 @@ static struct tail tail_of(const struct stream *stream, const struct series *ser
                            int64_t from_ns, int64_t until_ns)
 {
     struct tail tail = {.first_end_ns = INT64_MAX};
-    const struct flow_request *request = series->failures > 0 ? series->last : stream->requests;
+    const struct flow_request *request = series->last != NULL ? series->last : stream->requests;
     for (; request < stream->requests + stream->count; request++) {
-        if (is_member(stream, request) && request->error == 0 && request->end_ns >= from_ns &&
-            request->end_ns < until_ns) {
+        if (request->error == 0 && request->end_ns >= from_ns && request->end_ns < until_ns) {
             tail.count++;
             tail.first_end_ns = min_i64(tail.first_end_ns, request->end_ns);
         }
@@ -228,7 +192,7 @@ static struct tail tail_of(const struct stream *stream, const struct series *ser
 /* If some requests keep failing, the last few may succeed at random. */
 static bool shows_end(const struct series *series, struct tail tail)
 {
-    return tail.count >= TAIL_MIN && tail.count > 3 * series->gap;
+    return tail.count >= VERDICT_FAILURES_MIN && tail.count > VERDICT_SILENCE_FACTOR * series->gap;
 }
 
 /* -------------------------------------------------------------------- while the service is away */
@@ -289,15 +253,18 @@ static bool is_down(const struct stream *all)
 static void judge_impact(const struct stream *all, struct load_outage *outage)
 {
     const struct outage_times *times = all->times;
-    const struct series series = last_series(all, times->end_ns);
+    const struct series series = series_of(all, times->end_ns);
     const struct tail tail = tail_of(all, &series, times->start_ns, times->end_ns);
     count_away(all, outage);
+    if (series.first != NULL) {
+        outage->first_failure_ns = max_i64(series.first->start_ns - times->start_ns, 0);
+    }
     if (outage->away == 0) {
         outage->impact = IMPACT_NO_REQUEST;
     } else if (is_down(all)) {
         outage->impact = IMPACT_DOWN;
         outage->first_failure_ns = 0;
-    } else if (series.failures == 0) {
+    } else if (series.last == NULL) {
         outage->impact = outage->slowest_ns > all->slow_ns ? IMPACT_SLOWER : IMPACT_NONE;
     } else if (shows_end(&series, tail) &&
                10 * (tail.first_end_ns - times->start_ns) < 8 * outage->away_ns) {
@@ -321,7 +288,7 @@ static bool is_recovery_delayed(const struct stream *all, const struct series *s
     while (next < all->count && all->requests[next].start_ns < back_ns) {
         next++;
     }
-    return (series->failures > 0 && series->last->end_ns >= back_ns) ||
+    return (series->last != NULL && series->last->end_ns >= back_ns) ||
            (next < all->count && all->requests[next].error == 0 &&
             latency_of(&all->requests[next]) > all->slow_ns);
 }
@@ -331,7 +298,7 @@ static void judge_recovery(const struct stream *all, const struct recovery_answe
                            struct load_outage *outage)
 {
     const struct outage_times *times = all->times;
-    const struct series series = last_series(all, times->due_ns);
+    const struct series series = series_of(all, times->due_ns);
     const struct tail tail =
         tail_of(all, &series, max_i64(times->end_ns, answer->until_ns), INT64_MAX);
     outage->recovery = answer->state;
@@ -344,8 +311,10 @@ static void judge_recovery(const struct stream *all, const struct recovery_answe
     if (outage->recovery != RECOVERY_IN_TIME && outage->recovery != RECOVERY_LATE) {
         return;
     }
-    if (tail.count == 0) {
-        outage->recovery = RECOVERY_UNDECIDED;
+    if (tail.count == 0) { /* only a longer run can have seen an end */
+        const bool is_late = outage->recovery == RECOVERY_LATE;
+        outage->recovery = is_late ? RECOVERY_LATE : RECOVERY_UNDECIDED;
+        outage->recovery_ns = is_late ? answer->until_ns - times->end_ns : -1;
         return;
     }
     const bool is_delayed = answer->until_ns > 0 || is_recovery_delayed(all, &series);
@@ -360,20 +329,21 @@ struct load_outage load_outage_of(const struct vec *requests, uint32_t kind_coun
                                   const struct recovery_answer *answer)
 {
     static const struct flow_request none;
-    struct stream all = {.requests = requests->count > 0 ? requests->items : &none,
+    struct stream all = {.list = requests,
+                         .requests = requests->count > 0 ? requests->items : &none,
                          .count = requests->count,
                          .kind = kind_count,
                          .kind_count = kind_count,
                          .times = times};
     all.baseline_from_ns = baseline_start(&all);
     measure_baseline(&all);
-    const struct series series = last_series(&all, INT64_MAX);
+    const struct series series = series_of(&all, INT64_MAX);
     struct load_outage outage = {
         .before = all.baseline.judged,
         .before_failed = all.baseline.judged - all.baseline.good,
         .away_ns = times->end_ns - times->start_ns,
         .first_failure_ns =
-            series.failures > 0 ? max_i64(series.first->start_ns - times->start_ns, 0) : -1,
+            series.last != NULL ? max_i64(series.first->start_ns - times->start_ns, 0) : -1,
         .failover_ns = -1,
         .recovery_ns = -1,
         .observed_ns = max_i64(times->limit_ns - times->end_ns, 0),
@@ -385,7 +355,7 @@ struct load_outage load_outage_of(const struct vec *requests, uint32_t kind_coun
     }
     /* The load itself may have used up a quota, so such failures say nothing about the fault. */
     if ((outage.recovery >= RECOVERY_LATE || outage.recovery_ns > NS_PER_S) &&
-        series.failures > 0 && series.last->error == OUTAGE_ERROR_RATE_LIMIT) {
+        series.last != NULL && series.last->error == OUTAGE_ERROR_RATE_LIMIT) {
         outage.recovery = RECOVERY_UNDECIDED;
         outage.recovery_ns = -1;
         outage.impact = IMPACT_NO_REQUEST;

@@ -5,9 +5,9 @@
  * requests and use no time windows. docs/reference/outages.md states them for users.
  *
  * The rule for recovery gives the verdict (recovery_review.h). This module only measures the impact
- * and the times. Its BASELINE is the second half of the time before the first fault. Failures that
- * few successes separate form a SERIES. If the baseline has no failure, a series counts if it began
- * during the faults. Otherwise it must be significantly worse than the baseline. */
+ * and the times. Its BASELINE is the second half of the time before the first fault. If that has no
+ * failure, each failure during the faults counts. Any other one must belong to an outage in the
+ * sense of the rule. */
 #ifndef SQUALL_ANALYSIS_LOAD_OUTAGE_H
 #define SQUALL_ANALYSIS_LOAD_OUTAGE_H
 
@@ -59,6 +59,7 @@ struct outage_times {
     /* The first fault may precede the first success, so a missing baseline is no reason to doubt.
      */
     bool may_be_early;
+    bool was_unlucky; /* the load is healthy, whatever the success rate of its baseline */
 };
 
 /* `requests` are in order of their start, and none is in flight. `answer` is that of the rule. */

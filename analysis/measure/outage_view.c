@@ -5,6 +5,7 @@
 #include "sim/base/units.h"
 #include "sim/spec/outage.h"
 #include "sim/spec/status.h"
+#include "sim/spec/verdict.h"
 
 #include <stdio.h>
 
@@ -118,6 +119,15 @@ static bool review_load(const struct measure *measure, uint32_t load,
         }
     }
     *outage = load_outage_of(&requests, recovery_kind_count(own), times, &finding.answer);
+    const struct recovery_count before = {outage->before, outage->before - outage->before_failed};
+    if (outage->recovery == RECOVERY_UNHEALTHY &&
+        recovery_is_unlucky(&terms, load, before,
+                            (int64_t)UNITS_RATIO_ONE / 100 * VERDICT_HEALTHY_PERCENT,
+                            VERDICT_ODDS_DEAD)) {
+        struct outage_times excused = *times;
+        excused.was_unlucky = true;
+        *outage = load_outage_of(&requests, recovery_kind_count(own), &excused, &finding.answer);
+    }
     if (has_changed_page && outage->recovery >= RECOVERY_LATE) {
         outage->recovery = RECOVERY_UNDECIDED;
         outage->recovery_ns = -1;

@@ -161,8 +161,9 @@ static struct recovery_finding observe(struct recovery_terms terms, const struct
              recovery_is_draining(&terms))) {
             answer->state = RECOVERY_UNDECIDED;
         }
-        if (answer->state != RECOVERY_UNDECIDED || terms.is_measurement || flows->longer == NULL ||
-            until_ns < flows->until_ns || (has_deadline && until_ns < terms.due_ns)) {
+        if ((answer->state != RECOVERY_UNDECIDED && !finding.is_tentative) ||
+            terms.is_measurement || flows->longer == NULL || until_ns < flows->until_ns ||
+            (has_deadline && until_ns < terms.due_ns)) {
             return finding;
         }
         terms.flows = flows->longer(flows->context,
@@ -218,6 +219,21 @@ static struct recovery_answer ask(const struct recovery_terms *terms,
     return answer;
 }
 
+/* An alarm must be significant at the level of its seed. An outage that lasts can still become so.
+ */
+static void confirm(const struct recovery_terms *terms, struct recovery_question question,
+                    struct recovery_finding *finding)
+{
+    if (finding->answer.state >= RECOVERY_LATE) {
+        question.seed = terms->flows->seed;
+        const struct recovery_answer strict = ask(terms, question);
+        if (strict.state < RECOVERY_LATE) {
+            finding->is_tentative = finding->answer.state == RECOVERY_NEVER;
+            finding->answer = finding->is_tentative ? finding->answer : strict;
+        }
+    }
+}
+
 static struct recovery_finding compare(const struct recovery_terms *terms,
                                        const struct request_flow *flow,
                                        struct recovery_question question)
@@ -229,8 +245,11 @@ static struct recovery_finding compare(const struct recovery_terms *terms,
     const bool is_varying = has_varying_load(terms->spec);
     const bool is_clear =
         terms->is_measurement || answer->after.good == answer->after.judged ||
-        (answer->state == RECOVERY_IN_TIME ? ask(terms, screening).state == RECOVERY_IN_TIME
-                                           : answer->is_outright && !is_varying);
+        (answer->state == RECOVERY_IN_TIME
+             ? ask(terms, screening).state == RECOVERY_IN_TIME
+             : answer->is_outright && !is_varying &&
+                   recovery_is_worse(answer->outage, answer->reference,
+                                     recovery_odds(VERDICT_ODDS_DEAD, terms->flows->seed)));
     const struct flows *other = is_clear ? NULL : terms->flows->reference(terms->flows->context);
     if (other != NULL) {
         question.reference.requests = &recovery_twin(other, flow)->requests;
@@ -240,14 +259,15 @@ static struct recovery_finding compare(const struct recovery_terms *terms,
         question.reference.until_ns = other->until_ns;
         finding.answer = ask(terms, question);
         finding.is_without_fault = true;
+        confirm(terms, question, &finding);
         question.is_screening = true;
         const struct recovery_answer hint = ask(terms, question);
         /* Failures that the run without faults lacks entirely need a longer look if they are few.
          */
         if (answer->state == RECOVERY_IN_TIME && hint.state == RECOVERY_NEVER &&
 
-            terms->ratio_millionths == UNITS_RATIO_ONE &&
-            hint.reference.good == hint.reference.judged &&
+            (terms->is_suspected || (terms->ratio_millionths == UNITS_RATIO_ONE &&
+                                     hint.reference.good == hint.reference.judged)) &&
             recovery_is_worse(hint.outage, hint.reference, VERDICT_ODDS_ENDED)) {
             finding.answer = hint;
             finding.answer.state = RECOVERY_UNDECIDED;
@@ -354,6 +374,49 @@ struct recovery_finding recovery_of_load(const struct recovery_terms *terms, uin
                    recovery_judges_load(terms->spec, load)
                ? observe(*terms, vec_at(&terms->flows->items, load), review_load)
                : (struct recovery_finding){.filter = whole};
+}
+
+static struct recovery_count count_usual(const struct run_spec *spec, const struct flows *flows,
+                                         uint32_t load)
+{
+    struct recovery_count count = {0};
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        const struct request_flow *flow = vec_at(&flows->items, i);
+        const bool counts = load == UINT32_MAX ? recovery_judges_load(spec, i) : load == i;
+        for (uint32_t k = 0; k < flow->requests.count && counts; k++) {
+            const struct flow_request *request = vec_at(&flow->requests, k);
+            if (request->start_ns >= spec->warmup_ns && request->end_ns < flows->until_ns) {
+                count.judged++;
+                count.good += request->error == 0 && request->end_ns - request->start_ns <=
+                                                         spec->loads[i].client.timeout_ns;
+            }
+        }
+    }
+    return count;
+}
+
+/* The run without faults can itself be lucky or unlucky, and then gets longer. */
+bool recovery_is_unlucky(const struct recovery_terms *terms, uint32_t load,
+                         struct recovery_count count, int64_t millionths, uint32_t odds)
+{
+    const struct recovery_count required = {UNITS_RATIO_ONE, millionths};
+    for (const struct flows *flows = terms->flows; flows != NULL && !recovery_is_mostly_bad(count);
+         flows = flows->longer(flows->context, VERDICT_LONGER_FACTOR * flows->until_ns)) {
+        const struct flows *other = flows->reference(flows->context);
+        if (other == NULL || other == flows) {
+            return false;
+        }
+        const struct recovery_count usual = count_usual(terms->spec, other, load);
+        const uint64_t level = recovery_odds(odds, flows->seed);
+        if (recovery_is_worse(count, usual, level) || recovery_is_worse(usual, required, level)) {
+            return false;
+        }
+        if (usual.good < usual.judged &&
+            usual.good * required.judged >= usual.judged * millionths) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* A suspicion would lead to the run without faults, which has as many requests as this one. */

@@ -29,6 +29,7 @@ struct recovery_terms {
     bool has_no_deadline; /* the caller judges the end of an outage, so none is RECOVERY_LATE */
     bool is_measurement; /* no verdict depends on it, so only failures count, without another run */
     bool is_check;       /* a finding fails the run, so those that `accept` lists are left out */
+    bool is_suspected;   /* total goodput is low, so any sign of an outage needs a longer look */
 };
 
 struct recovery_finding {
@@ -39,6 +40,7 @@ struct recovery_finding {
     bool is_partial;       /* apart from keep-alives or other commands */
     bool is_reduced;       /* or far less: answer.outage counts its usual and its own messages */
     bool is_without_fault; /* the reference is the run without faults */
+    bool is_tentative;     /* it lasts, but is not yet significant at the level of its seed */
 };
 
 /* False for a monitor, and for a load spike, which is a fault itself. */
@@ -54,6 +56,11 @@ struct recovery_finding recovery_of_nodes(const struct recovery_terms *terms,
                                           const struct request_flow *flow);
 /* The worst finding among the loads of a region (0: of all), or else among the nodes and hops. */
 struct recovery_finding recovery_of_run(const struct recovery_terms *terms, uint32_t region);
+/* True if chance explains the failures in `count`, which are a minority. Some requests of the load
+ * (UINT32_MAX: of any) must then fail or be late without faults too, and `millionths` must not. */
+bool recovery_is_unlucky(const struct recovery_terms *terms, uint32_t load,
+                         struct recovery_count count, int64_t millionths, uint32_t odds);
+
 /* Raises RECOVERY_METRIC_UNSEEN to the figure of this load. */
 void recovery_add_unseen(const struct recovery_terms *terms, uint32_t load,
                          struct run_result *result);

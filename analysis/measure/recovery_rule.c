@@ -42,7 +42,7 @@ struct stretch {
 
 /* Sums the hypergeometric probabilities of at most, and of more than, `count.good` successes. Both
  * sums are relative to the probability of exactly that number. */
-bool recovery_is_worse(struct recovery_count count, struct recovery_count other, uint32_t odds)
+bool recovery_is_worse(struct recovery_count count, struct recovery_count other, uint64_t odds)
 {
     const int64_t successes = count.good + other.good;
     const int64_t spare = other.judged - successes;
@@ -56,7 +56,7 @@ bool recovery_is_worse(struct recovery_count count, struct recovery_count other,
                 ((double)(successes - k + 1) * (double)(count.judged - k + 1));
         at_most += term;
     }
-    const double limit = at_most * (odds - 1);
+    const double limit = at_most * (double)(odds - 1);
     double more = 0;
     term = 1;
     for (int64_t k = count.good;
@@ -66,6 +66,12 @@ bool recovery_is_worse(struct recovery_count count, struct recovery_count other,
         more += term;
     }
     return more >= limit;
+}
+
+uint64_t recovery_odds(uint32_t odds, uint64_t seed)
+{
+    const uint64_t rank = min_u64(max_u64(seed, 1), VERDICT_STRICTEST_SEED);
+    return odds * rank * rank;
 }
 
 /* Without requests, all are assumed to be good. */
@@ -236,7 +242,8 @@ static struct stretch last_outage(const struct search *search, struct stretch kn
         if (stretch.count.judged - stretch.count.good >= VERDICT_FAILURES_MIN &&
             stretch.excess_millionths > unusual &&
             (stretch.first < good || length_ns >= question->relapse_ns) &&
-            (question->is_screening || recovery_is_worse(stretch.count, search->required, odds))) {
+            (question->is_screening || recovery_is_worse(stretch.count, search->required,
+                                                         recovery_odds(odds, question->seed)))) {
             stretch.number = known.number + 1;
             stretch.distance = stretch.first - known.last;
             stretch.origin = known.number > 0 && !recovery_is_mostly_bad(known.count)

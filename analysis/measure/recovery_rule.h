@@ -45,6 +45,7 @@ struct recovery_question {
     int64_t due_ns;                 /* an outage must end before this instant */
     int64_t relapse_ns;             /* a shorter outage that follows a good request is ignored */
     int64_t ratio_millionths;       /* the required share of the reference's good requests */
+    uint64_t seed;                  /* for recovery_odds */
     bool is_about_latency; /* failures are left out, and an unusually slow success is bad */
     bool is_screening;     /* chance explains nothing, because a longer reference will decide */
 };
@@ -66,7 +67,11 @@ struct recovery_answer {
 struct recovery_answer recovery_rule(const struct recovery_question *question);
 /* True if `count` has a lower share of good requests than `other`, and chance gives such a
  * difference at most once in `odds` cases. */
-bool recovery_is_worse(struct recovery_count count, struct recovery_count other, uint32_t odds);
+bool recovery_is_worse(struct recovery_count count, struct recovery_count other, uint64_t odds);
+/* The level at which the run of this seed may raise an alarm. Its reciprocals have a small sum over
+ * all seeds (alpha spending), so a run need not know the size of its campaign. */
+uint64_t recovery_odds(uint32_t odds, uint64_t seed);
+
 /* The percentage of `judged` requests that could keep failing without being an outage. */
 uint32_t recovery_unseen_percent(int64_t judged, struct recovery_count reference,
                                  int64_t ratio_millionths);

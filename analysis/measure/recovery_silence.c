@@ -21,6 +21,7 @@ struct selection {
 
 struct pulse {
     int64_t messages;
+    int64_t busy_s;      /* seconds with a message */
     int64_t pause_s_max; /* before a message */
     int64_t last_pause_s;
     uint32_t size_max;
@@ -43,6 +44,7 @@ static struct pulse pulse_of(const struct request_flow *flow, struct selection s
             (selection.verb == 0 || message->verb == selection.verb) &&
             (selection.caller.label == FLOW_WHOLE || message->caller == selection.caller.value)) {
             pulse.messages++;
+            pulse.busy_s += message->second >= since_s;
             pulse.size_max = (uint32_t)max_i64(pulse.size_max, message->size);
             pulse.pause_s_max = max_i64(pulse.pause_s_max, message->second - since_s);
             since_s = (int64_t)message->second + 1;
@@ -116,6 +118,9 @@ static struct recovery_finding review(const struct recovery_terms *terms,
     const bool has_missed_turn = is_mute && usual.last_pause_s < length_s &&
                                  usual.last_pause_s < VERDICT_UNUSUAL_FACTOR * usual.pause_s_max;
     finding.is_without_fault = true;
+    finding.is_tentative = !recovery_is_worse((struct recovery_count){length_s, 0},
+                                              (struct recovery_count){run.until_s, usual.busy_s},
+                                              recovery_odds(VERDICT_ODDS_DEAD, terms->flows->seed));
     finding.answer.state = is_unusual(silence, usual) ? RECOVERY_NEVER : RECOVERY_UNDECIDED;
     return (is_unusual(silence, usual) || has_missed_turn) &&
                    !has_moved(terms->flows, other, flow, silence)
@@ -150,7 +155,8 @@ static bool is_reduced(const struct recovery_terms *terms, struct recovery_count
                        int64_t deviations)
 {
     const int64_t missing = count.judged - count.good;
-    return 4 * count.good * UNITS_RATIO_ONE < 3 * count.judged * terms->ratio_millionths &&
+    return VERDICT_CHANGE_ONE_IN * count.good * UNITS_RATIO_ONE <
+               (VERDICT_CHANGE_ONE_IN - 1) * count.judged * terms->ratio_millionths &&
            missing * missing > deviations * deviations * count.judged;
 }
 

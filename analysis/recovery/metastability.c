@@ -19,11 +19,13 @@
 #include "analysis/measure/recovery_rule.h"
 #include "analysis/recovery/mitigation_text.h"
 #include "analysis/recovery/trigger.h"
+#include "analysis/recovery/window_sum.h"
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/spec/program.h"
-#include "analysis/recovery/window_sum.h"
+#include "sim/spec/verdict.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -264,13 +266,29 @@ static void count(struct result_arm *arm, const struct series *series, const str
     arm->control_good = other.good;
 }
 
-static void judge_control(const struct run_spec *spec, const struct series *series,
+/* True if the failures in the last `within` are as frequent as the earlier ones, apart from chance.
+ */
+static bool is_steady(const struct run_spec *spec, uint64_t seed, const struct series *series)
+{
+    const int64_t first = windows_of(series, spec->warmup_ns);
+    const int64_t from =
+        max_i64(series->count - windows_of(series, spec->metastability.within_ns), first);
+    const struct window_sum usual = sum_of(series, first, from);
+    const struct window_sum last = sum_of(series, from, series->count);
+    return last.good > 0 &&
+           !recovery_is_worse((struct recovery_count){(int64_t)last.judged, (int64_t)last.good},
+                              (struct recovery_count){(int64_t)usual.judged, (int64_t)usual.good},
+                              recovery_odds(VERDICT_ODDS_DEAD, seed));
+}
+
+static void judge_control(const struct run_spec *spec, uint64_t seed, const struct series *series,
                           struct result_arm *arm)
 {
     arm->since_ns = spec->warmup_ns;
     struct window_sum sum = sum_of(series, windows_of(series, arm->since_ns), series->count);
     bool is_held = sum.judged > 0 && is_good(&spec->metastability, &sum) &&
-                   is_well_at_end(&spec->metastability, series, arm->since_ns);
+                   (is_well_at_end(&spec->metastability, series, arm->since_ns) ||
+                    is_steady(spec, seed, series));
     arm->outcome = is_held ? ARM_HELD : ARM_FAILED;
 }
 
@@ -374,7 +392,7 @@ void metastability_add_arm(const struct run_spec *spec, enum run_arm arm,
     if (run->is_cut || run->verdict == VERDICT_ERROR || series.count == 0) {
         made->outcome = ARM_CUT;
     } else if (arm == ARM_CONTROL) {
-        judge_control(spec, &series, made);
+        judge_control(spec, run->seed, &series, made);
     } else {
         judge_recovery(spec, run, &series, &control, made);
     }

@@ -27,10 +27,11 @@
  * after the end of the trigger begins in time, and goodput in the last `within` is at least `ratio`
  * again. STUCK: not recovered, and goodput in the last `within` is below half of the control's in
  * the same time. DEGRADED: neither. HELD (control): goodput from the warm-up to the end, and in the
- * last `within`, is at least `ratio`. A probe that does not bring it back makes it permanent only
- * when the relief was enough: not when answers that nobody waits for still came as it ended
- * (DRAINING), and not when a single window since its begin was well (DEGRADED): it fell back.
- * Such an inconclusive probe is rerun 4 and then 16 times as long. Only the last one is kept.
+ * last `within`, is at least `ratio`, unless chance explains the latter. A probe that does not
+ * bring it back makes it permanent only when the relief was enough: not when answers that nobody
+ * waits for still came as it ended (DRAINING), and not when a single window since its begin was
+ * well (DEGRADED): it fell back. Such an inconclusive probe is rerun 4 and then 16 times as long.
+ * Only the last one is kept.
  *
  * An arm has RECOVERED only if the rule for recovery holds (analysis/measure/recovery_review.h).
  * Otherwise it is DEGRADED. If that rule is undecided even in the doubled arm, the arm is CUT. A

@@ -20,11 +20,11 @@
 
 #include "analysis/check/known.h"
 #include "analysis/check/signature.h"
-#include "analysis/run/fault_effects.h"
-#include "analysis/run/judge_state.h"
 #include "analysis/measure/freshness.h"
 #include "analysis/measure/goodput_recovery.h"
 #include "analysis/recovery/trigger.h"
+#include "analysis/run/fault_effects.h"
+#include "analysis/run/judge_state.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/spec/outage_test.h"
@@ -458,7 +458,8 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
         if (asked->word == SPEC_EVENTUALLY) {
             const struct goodput_recovery recovery =
                 judge_recovery(judge, asked, end, result_check_row(result, asked->name));
-            for (uint32_t load = 0; load < spec->load_count; load++) {
+            const bool has_recovered = recovery.state == GOODPUT_RECOVERY_REACHED;
+            for (uint32_t load = 0; load < spec->load_count && has_recovered; load++) {
                 recovery_add_unseen(&recovery.terms, load, result);
             }
             is_late = is_late || recovery.is_late_by_chance;

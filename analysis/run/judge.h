@@ -27,7 +27,7 @@ struct ordering_again;
 
 /* Rises when other rows are made of the same run. Stored runs of another number are made anew
  * (sim/campaign/identity.c). */
-#define JUDGE_NUMBER 29
+#define JUDGE_NUMBER 30
 
 enum judge_windows {
     JUDGE_WINDOWS_NONE,
@@ -87,7 +87,7 @@ struct judge_end {
     const int64_t *stalled_until_ns;    /* as in struct check_faults */
     const struct ordering_again *again; /* ordering.h; NULL: nobody can make the run again */
     const struct flows *flows;          /* NULL: nobody has recorded them */
-    int64_t start_ns; /* that the services took to become ready before time 0 */
+    int64_t start_ns;                   /* that the services took to become ready before time 0 */
     bool has_lost_program; /* squall has caused the failure of one, so recovery is not judged */
 };
 /* After world_finish: runs what can be judged only at the end, and fills an initialised `result`.

@@ -61,6 +61,7 @@ struct flows {
     struct vec backlog; /* a uint32_t for each second: the requests that programs still work on */
     bool is_wanted;     /* also in runs without faults; it outlives the run */
     /* The rest is set when the run has ended. */
+    uint64_t seed;
     int64_t until_ns;           /* the time limit, after which squall heals all faults */
     const int64_t *up_since_ns; /* by node; FLOW_NEVER: it was not running at the time limit */
     /* Returns the flows of the same seed without faults, which the first call simulates. NULL: that

@@ -42,6 +42,27 @@ expect 1 -- flaky "${hidden[@]}" "${check[@]}"
 expect 0 -- flaky "${hidden[@]}" --set time.limit=18500ms
 expect 3 -- flaky "${hidden[@]}" --set time.limit=20s
 
+# Without any fault, 20 requests after the first 3 s show that a load hardly works. Too few fail in a row to be a stop.
+poor=(--set 'faults=[]' --set system.options.first=850 --set time.warmup=0s --set load.users.rate=20/s)
+expect 0 -- flaky "${poor[@]}" --set time.limit=3925ms
+expect 3 -- flaky "${poor[@]}" --set time.limit=4025ms
+
+# Steady errors of 5% raise no alarm in many seeds, although some of those have a poor baseline or a poor second.
+noisy=(--set 'system.options={first: 50, later: 50}' --set load.users.rate=2/s)
+outage() { # OPTIONS SEEDS [FLAG]
+    flaky --set "system={groups: [{name: web, model: ./flaky.so, nodes: 1, options: $1}]}" --set 'faults=[]' \
+        --set 'outages={case: kill-web}' --set time.limit=160s --set load.users.rate=2/s -s "${@:2}"
+}
+expect 0 -- flaky "${noisy[@]}" "${check[@]}" -s 1..300
+expect 0 -- flaky "${noisy[@]}" "${check[@]}" -s 1..150 --set load.users.rate=20/s
+expect 0 -- outage '{first: 50, later: 50}' 1..300
+expect 0 -- flaky --set 'system.options={first: 10, later: 10}' --set load.users.rate=2/s --set 'metastability={trigger: crash}' \
+    --set time.limit=50s -s 1..100
+# The strictest seeds still see a system that is unhealthy from the start, or stays worse.
+expect 3 -- flaky "${noisy[@]}" "${check[@]}" -s 20@1000000 --set 'system.options={first: 200, later: 0}'
+expect_outcome 1 '.cells[0].pass == 0' -- flaky "${noisy[@]}" "${check[@]}" -s 20@1000000 --set system.options.later=400
+expect_outcome 1 '.cells[0].pass == 0' -- outage '{later: 100}' 20@1000000
+
 # A load that grows beyond the capacity is not the fault's doing. A retry storm is, although its few successes are fast.
 server=(--set system.model=server --set 'system.options={serviceTime: 10ms}' --set faults.crash.action=pause)
 expect 0 -- flaky "${server[@]}" --set system.options.queueLimit=10 --set system.options.uses=time \

@@ -125,6 +125,50 @@ TEST(load_outage, the_baseline_must_be_healthy)
                 RECOVERY_UNHEALTHY);
 }
 
+TEST(load_outage, a_healthy_baseline_has_90_percent)
+{
+    start();
+    fail((struct failures){20, 40, 10});
+    CHECK_EQUAL(review().recovery, RECOVERY_IN_TIME);
+    requests[101].error = 502;
+    CHECK_EQUAL(review().recovery, RECOVERY_UNHEALTHY);
+    times.was_unlucky = true;
+    CHECK_EQUAL(review().recovery, RECOVERY_IN_TIME);
+}
+
+TEST(load_outage, a_short_baseline_extends_to_10_requests)
+{
+    start();
+    times.start_ns = 3 * NS_PER_S;
+    CHECK_EQUAL(review().before, 10);
+}
+
+TEST(load_outage, a_kind_is_down_from_5_failures_on)
+{
+    start();
+    for (uint32_t i = 0; i < COUNT; i++) {
+        requests[i].labels[FLOW_KIND] = 1;
+    }
+    for (uint32_t i = 1; i <= 5; i++) {
+        requests[200 + (30 * i)].labels[FLOW_KIND] = 0;
+        requests[200 + (30 * i)].error = 502;
+        CHECK_EQUAL(review().impact == IMPACT_DOWN, i == 5);
+    }
+}
+
+TEST(load_outage, usual_failures_hide_no_impact)
+{
+    start();
+    fail((struct failures){1, 150, 20});
+    CHECK_EQUAL(review().impact, IMPACT_NONE);
+    fail((struct failures){40, 43, 1});
+    CHECK_EQUAL(review().impact, IMPACT_FAILOVER);
+    start();
+    fail((struct failures){1, 150, 20});
+    fail((struct failures){40, 80, 6});
+    CHECK_EQUAL(review().impact, IMPACT_PARTIAL);
+}
+
 /* A system that fails 5% of its requests in the baseline has recovered when it does so again. */
 TEST(load_outage, usual_failures_are_no_outage)
 {

@@ -72,6 +72,48 @@ TEST(recovery_rule, the_test_is_fishers)
     CHECK(worse > 100);
 }
 
+TEST(recovery_rule, the_risks_of_all_seeds_have_a_small_sum)
+{
+    double risk = 1e8 / (double)recovery_odds(VERDICT_ODDS_DEAD, UINT64_MAX);
+    for (uint64_t seed = 1; seed < 10000; seed++) {
+        risk += 1 / (double)recovery_odds(VERDICT_ODDS_DEAD, seed);
+    }
+    CHECK(risk < 0.003);
+    CHECK(recovery_odds(1, 9999) < recovery_odds(1, 10000));
+    CHECK_EQUAL(recovery_odds(1, 10001), recovery_odds(1, 10000));
+}
+
+/* Against 1,000 good requests, 6 failures in a row have a probability of 7e-16, and 5 of 1e-13. */
+TEST(recovery_rule, a_later_seed_needs_more_failures)
+{
+    start();
+    question.relapse_ns = 0;
+    CHECK_EQUAL(fail((struct range){1500, 1502, 1}), RECOVERY_IN_TIME);
+    CHECK_EQUAL(fail((struct range){1500, 1503, 1}), RECOVERY_LATE);
+    question.seed = UINT64_MAX;
+    CHECK_EQUAL(fail((struct range){1500, 1505, 1}), RECOVERY_IN_TIME);
+    CHECK_EQUAL(fail((struct range){1500, 1506, 1}), RECOVERY_LATE);
+}
+
+/* There are 988,260 ways to choose 3 of 182 requests, and 1,004,731 with 183. */
+TEST(recovery_rule, a_relapse_is_significant_at_one_in_a_million)
+{
+    start();
+    question.relapse_ns = 0;
+    question.reference.from_ns = 821 * STEP;
+    CHECK_EQUAL(fail((struct range){1500, 1503, 1}), RECOVERY_IN_TIME);
+    question.reference.from_ns = 820 * STEP;
+    CHECK_EQUAL(recovery_rule(&question).state, RECOVERY_LATE);
+}
+
+TEST(recovery_rule, a_request_hangs_after_3_s)
+{
+    start();
+    question.relapse_ns = 0;
+    CHECK_EQUAL(delay((struct range){1968, COUNT, 1}, 10 * NS_PER_S), RECOVERY_IN_TIME);
+    CHECK_EQUAL(delay((struct range){1967, COUNT, 1}, 10 * NS_PER_S), RECOVERY_NEVER);
+}
+
 TEST(recovery_rule, in_time_late_or_never)
 {
     start();

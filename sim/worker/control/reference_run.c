@@ -157,6 +157,7 @@ static struct reference_run *attach(struct runner *runner, struct flows *flows)
     flows->reference = usual_flows;
     flows->longer = longer_flows;
     flows->context = reference;
+    flows->seed = runner->world->own_seed;
     return reference;
 }
 
