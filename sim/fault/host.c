@@ -93,21 +93,10 @@ void revert_strobe(struct fault_process *process, struct node *node)
 
 /* ------------------------------------------------------------------------------- standing still */
 
-/* Does an active fault stop the node's clocks? */
-static bool are_clocks_stopped(const struct fault_set *set, const struct node *node)
-{
-    bool are_clocks_stopped = fault_is_suspended(set, node);
-    for (uint32_t i = 0; i < set->count && !are_clocks_stopped; i++) {
-        const struct fault_process *process = &set->processes[i];
-        are_clocks_stopped = process->is_active && process->fault->action == SPEC_ACTION_STOP &&
-                             node_set_has(&process->struck, node->index);
-    }
-    return are_clocks_stopped;
-}
-
 void fault_set_clocks(struct fault_process *process, struct node *node)
 {
-    const bool is_stopped = are_clocks_stopped(process->set, node);
+    const bool is_stopped = fault_holds(process->set, node, SPEC_ACTION_SUSPEND) ||
+                            fault_holds(process->set, node, SPEC_ACTION_STOP);
     if (is_stopped && !node->clock.is_stopped) {
         node_stop_clocks(node);
     } else if (!is_stopped && node->clock.is_stopped) {

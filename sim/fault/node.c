@@ -15,10 +15,10 @@
 #include "sim/fault/reset.h"
 #include "sim/fault/start_order.h"
 #include "sim/host/fs/fs_shared.h"
+#include "sim/host/node.h"
 #include "sim/host/pod/pod.h"
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/lifecycle.h"
-#include "sim/host/node.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/program/operator.h"
 #include "sim/spec/model.h"
@@ -304,7 +304,7 @@ void fault_reset_host(struct fault_set *set, struct node *node, int64_t reboot_n
 /* Does an active pause hold the process that runs on the node? */
 static bool is_stopped(const struct fault_set *set, const struct node *node)
 {
-    bool is_stopped = fault_is_suspended(set, node);
+    bool is_stopped = fault_holds(set, node, SPEC_ACTION_SUSPEND);
     for (uint32_t i = 0; i < set->count && !is_stopped; i++) {
         const struct fault_process *process = &set->processes[i];
         is_stopped = process->is_active && process->fault->action == SPEC_ACTION_PAUSE &&
@@ -398,15 +398,16 @@ void revert_pause(struct fault_process *process, struct node *node)
     }
 }
 
-bool fault_is_suspended(const struct fault_set *set, const struct node *node)
+bool fault_holds(const struct fault_set *set, const struct node *node,
+                 enum spec_fault_action action)
 {
-    bool is_suspended = false;
-    for (uint32_t i = 0; i < set->count && !is_suspended; i++) {
+    bool holds = false;
+    for (uint32_t i = 0; i < set->count && !holds; i++) {
         const struct fault_process *process = &set->processes[i];
-        is_suspended = process->is_active && process->fault->action == SPEC_ACTION_SUSPEND &&
-                       node_set_has(&process->struck, node->index);
+        holds = process->is_active && process->fault->action == action &&
+                node_set_has(&process->struck, node->index);
     }
-    return is_suspended;
+    return holds;
 }
 
 /* Nothing on a suspended host receives messages, so they are lost or retransmitted. Its disk
@@ -422,7 +423,7 @@ void strike_suspend(struct fault_process *process, struct node *node)
 
 void revert_suspend(struct fault_process *process, struct node *node)
 {
-    node->host->is_suspended = fault_is_suspended(process->set, node);
+    node->host->is_suspended = fault_holds(process->set, node, SPEC_ACTION_SUSPEND);
     fault_set_clocks(process, node);
     fault_start_again(process->set, node);
     if (!is_stopped(process->set, node)) {

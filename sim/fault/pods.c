@@ -77,15 +77,7 @@ void pods_widen(struct fault_process *process)
 
 bool pods_is_cordoned(const struct node *node)
 {
-    const struct fault_set *set = node->world->faults;
-    for (uint32_t i = 0; i < set->count; i++) {
-        const struct fault_process *process = &set->processes[i];
-        if (process->is_active && process->fault->action == SPEC_ACTION_DRAIN &&
-            node_set_has(&process->struck, node->index)) {
-            return true;
-        }
-    }
-    return false;
+    return fault_holds(node->world->faults, node, SPEC_ACTION_DRAIN);
 }
 
 /* ----------------------------------------------------------------------------------- operations */
