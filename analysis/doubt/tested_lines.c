@@ -58,18 +58,6 @@ static const char *plural(int64_t count)
 
 /* ------------------------------------------------------------------------------------ requests */
 
-static int64_t count_keys_read_back(struct judging *judging)
-{
-    int64_t keys = 0;
-    if (judging->rows.count > 0) {
-        keys = judging_sum(judging_select(
-            judging, OUTCOME_WHOLE,
-            "SELECT r.cell_id, CAST(total(m.value) AS INTEGER) FROM run r CROSS JOIN metric "
-            "m ON m.run_id=r.run_id AND m.name='" EVIDENCE_METRIC_READ_BACK "' GROUP BY 1"));
-    }
-    return keys;
-}
-
 const char *testing_commonest_error(const struct outcome_cell *cells, uint32_t count)
 {
     int64_t sums[STATUS_FAILURE_COUNT] = {0};
@@ -86,7 +74,10 @@ const char *testing_commonest_error(const struct outcome_cell *cells, uint32_t c
 static void describe_requests(struct testing *testing)
 {
     const struct outcome *outcome = testing->judging->outcome;
-    const int64_t keys = count_keys_read_back(testing->judging);
+    const int64_t keys = judging_sum(judging_select(
+        testing->judging, OUTCOME_WHOLE,
+        "SELECT r.cell_id, CAST(total(m.value) AS INTEGER) FROM run r CROSS JOIN metric "
+        "m ON m.run_id=r.run_id AND m.name='" EVIDENCE_METRIC_READ_BACK "' GROUP BY 1"));
     const int64_t warmup_ns = testing->judging->asked->cells[0].spec->warmup_ns;
     char warmup[32];
     long long offered = 0;

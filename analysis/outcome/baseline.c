@@ -47,19 +47,14 @@ const struct baseline_quantity baseline_quantities[BASELINE_QUANTITIES] = {
      false},
 };
 
-static int compare_runs(const void *left, const void *right)
-{
-    const uint64_t a = ((const struct baseline_run *)left)->seed;
-    const uint64_t b = ((const struct baseline_run *)right)->seed;
-    return (a > b) - (a < b);
-}
+static_assert(offsetof(struct baseline_run, seed) == 0, "compare_u64 orders runs");
 
 struct baseline_run *baseline_find(const struct baseline_cell *cell, uint64_t seed)
 {
     const struct baseline_run wanted = {.seed = seed};
     return cell->runs.count == 0
                ? NULL
-               : bsearch(&wanted, cell->runs.items, cell->runs.count, sizeof(wanted), compare_runs);
+               : bsearch(&wanted, cell->runs.items, cell->runs.count, sizeof(wanted), compare_u64);
 }
 
 struct loading {
@@ -123,7 +118,7 @@ static bool on_violation(void *context, const struct results_row *row)
 static void sort_runs(struct baseline_runs *runs)
 {
     for (uint32_t i = 0; i < runs->cell_count; i++) {
-        vec_sort(&runs->cells[i].runs, compare_runs);
+        vec_sort(&runs->cells[i].runs, compare_u64);
     }
 }
 

@@ -4,85 +4,21 @@
  * called group count together. If a single run did not measure the figure, there is no value. */
 #include "analysis/outcome/threshold_data.h"
 
+#include "analysis/results/cursor.h"
 #include "sim/base/base.h"
 
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define SQL_SIZE 1024
-
-#define SECONDS "coalesce((SELECT max(dur_ns)/1e9 FROM hop o WHERE o.run_id=r.run_id), 0)"
-/* The requests that the caller received from other groups and from loads. */
-#define RECEIVED                                                                                   \
-    "(SELECT iif(count(*)=count(o.requests), sum(o.requests), NULL) FROM hop o WHERE "             \
-    "o.run_id=r.run_id AND o.callee=?2 AND (o.is_load OR o.caller<>?2))"
-
-/* A run's value is part / whole, as SQL over its hops `h`. */
-struct figure {
-    const char *part;
-    const char *whole;
-};
-
-static struct figure latency_of(const struct threshold *threshold)
-{
-    if (threshold->aggregation == THRESHOLD_AVG) {
-        return (struct figure){"total(1.0*h.mean_ns*h.responses)", "total(h.responses)"};
-    }
-    return (struct figure){threshold->aggregation == THRESHOLD_MED ? "max(h.p50_ns)"
-                                                                   : "max(h.p99_ns)",
-                           "total(h.responses)"};
-}
-
-static struct figure figure_of(const struct threshold *threshold)
-{
-    const enum threshold_metric metric = threshold->metric;
-    const bool is_count = threshold->aggregation == THRESHOLD_COUNT;
-    if (metric == THRESHOLD_LATENCY) {
-        return latency_of(threshold);
-    }
-    if (metric == THRESHOLD_IN_FLIGHT) {
-        return (struct figure){"total(h.in_flight_max)", "1"};
-    }
-    if (metric == THRESHOLD_AMPLIFICATION) {
-        return (struct figure){"total(h.requests)", RECEIVED};
-    }
-    if (metric == THRESHOLD_REQUESTS || metric == THRESHOLD_CONNECTIONS) {
-        return (struct figure){metric == THRESHOLD_REQUESTS ? "total(h.requests)"
-                                                            : "total(h.connections)",
-                               is_count ? "1" : SECONDS};
-    }
-    ASSERT(metric == THRESHOLD_FAILURES || metric == THRESHOLD_ABANDONED);
-    return (struct figure){metric == THRESHOLD_FAILURES ? "total(h.failures)"
-                                                        : "total(h.abandoned)",
-                           is_count ? "1" : "total(h.responses+h.failures-h.errors)"};
-}
-
 struct loading {
     struct threshold_data *data;
+    uint64_t seed; /* of the current run */
+    uint64_t boot;
     bool is_seen;
     bool is_unparsed;
     bool lacks_whole;
 };
-
-/* hops, hops whose requests were counted, part, whole, boot, seed, the abandoned share */
-static bool take_run(void *context, const struct results_row *row)
-{
-    struct loading *loading = context;
-    const struct results_value *values = row->values;
-    loading->is_seen |= values[0].integer > 0;
-    loading->is_unparsed |= values[1].integer < values[0].integer;
-    loading->lacks_whole |= values[0].integer > 0 && values[3].type == RESULTS_NULL;
-    loading->data->abandoned = fmax(loading->data->abandoned, values[6].real);
-    if (values[2].type != RESULTS_NULL && values[3].type != RESULTS_NULL) {
-        vec_append(&loading->data->values, &values[2].real);
-        vec_append(&loading->data->wholes, &values[3].real);
-        vec_append(&loading->data->boots, &(uint64_t){boot_rows_read(&values[4])});
-        vec_append(&loading->data->seeds, &(uint64_t){strtoull(values[5].text, NULL, 16)});
-    }
-    return true;
-}
 
 static const char *why_absent(const struct loading *loading, const struct threshold *threshold)
 {
@@ -95,39 +31,9 @@ static const char *why_absent(const struct loading *loading, const struct thresh
     return loading->lacks_whole ? "the requests that the caller received were not counted" : NULL;
 }
 
-bool threshold_data_load_hop(struct threshold_data *data, struct results *results, int64_t cell_id,
-                             const struct spec_threshold *asked, struct err *err)
-{
-    const struct figure figure = figure_of(&asked->limit);
-    struct loading loading = {.data = data};
-    char sql[SQL_SIZE];
-    char id[24];
-    char port[16];
-    (void)snprintf(id, sizeof(id), "%lld", (long long)cell_id);
-    (void)snprintf(port, sizeof(port), "%u", asked->hop.port);
-    const int length =
-        snprintf(sql, sizeof(sql),
-                 "SELECT count(h.ord), count(h.requests), 1.0*%s, 1.0*%s, " BOOT_ROWS_OF_RUN
-                 ", r.seed, total(h.abandoned)/max(total(h.abandoned+h.responses), 1) "
-                 "FROM run r LEFT JOIN hop "
-                 "h ON h.run_id=r.run_id AND h.caller=?2 AND h.callee=?3 AND "
-                 "CAST(?4 AS INTEGER) IN (0, h.port) WHERE r.cell_id=CAST(?1 AS INTEGER) AND "
-                 "r.verdict<>'error' GROUP BY r.run_id ORDER BY r.seed",
-                 figure.part, figure.whole);
-    ASSERT(length < SQL_SIZE);
-    const char *parameters[] = {id, asked->hop.from, asked->hop.to, port};
-    threshold_data_clear(data);
-    data->is_of_hop = true;
-    const bool is_fine = results_query_runs(results, sql, parameters, ARRAY_COUNT(parameters),
-                                            take_run, &loading, err);
-    data->why_absent = why_absent(&loading, &asked->limit);
-    return is_fine;
-}
-
 /* ---------------------------------------------------------------------------------- a single run
  */
 
-/* These functions compute what the SQL of figure_of does. */
 static double add_part(const struct threshold *threshold, double part,
                        const struct traffic_counts *counts)
 {
@@ -153,21 +59,23 @@ static bool is_selected(const struct result_hop *hop, const struct spec_hop_tags
 }
 
 /* NaN: it was not measured. */
-static double whole_of(const struct run_result *result, const struct spec_threshold *asked)
+static double whole_of(const struct vec *hops, const struct spec_threshold *asked)
 {
     const enum threshold_metric metric = asked->limit.metric;
     double whole = 0;
+    bool is_called = false;
     if (metric == THRESHOLD_IN_FLIGHT || asked->limit.aggregation == THRESHOLD_COUNT) {
         return 1;
     }
-    for (uint32_t i = 0; i < result->hops.count; i++) {
-        const struct result_hop *hop = vec_at(&result->hops, i);
+    for (uint32_t i = 0; i < hops->count; i++) {
+        const struct result_hop *hop = vec_at(hops, i);
         const struct traffic_counts *counts = &hop->counts;
         if (metric == THRESHOLD_REQUESTS || metric == THRESHOLD_CONNECTIONS) {
             whole = fmax(whole, (double)hop->duration_ns / 1e9);
         } else if (metric == THRESHOLD_AMPLIFICATION) {
             if (strcmp(hop->callee, asked->hop.from) == 0 &&
                 (hop->is_load || strcmp(hop->caller, hop->callee) != 0)) {
+                is_called = true;
                 whole += counts->requests == TRAFFIC_UNKNOWN ? NAN : (double)counts->requests;
             }
         } else if (is_selected(hop, &asked->hop)) {
@@ -176,31 +84,88 @@ static double whole_of(const struct run_result *result, const struct spec_thresh
                          (metric == THRESHOLD_LATENCY ? 0 : counts->failures - counts->errors));
         }
     }
-    return whole;
+    return metric == THRESHOLD_AMPLIFICATION && !is_called ? NAN : whole;
+}
+
+static void add_run(struct loading *loading, const struct vec *hops,
+                    const struct spec_threshold *asked)
+{
+    struct threshold_data *data = loading->data;
+    const double whole = whole_of(hops, asked);
+    double part = 0;
+    double abandoned = 0; /* only latency needs it */
+    for (uint32_t i = 0; i < hops->count; i++) {
+        const struct result_hop *hop = vec_at(hops, i);
+        if (is_selected(hop, &asked->hop)) {
+            loading->is_seen = true;
+            loading->is_unparsed |= hop->counts.requests == TRAFFIC_UNKNOWN;
+            loading->lacks_whole |= isnan(whole);
+            part = add_part(&asked->limit, part, &hop->counts);
+            abandoned += (double)hop->counts.abandoned;
+        }
+    }
+    data->why_absent = why_absent(loading, &asked->limit);
+    if (!isnan(whole)) {
+        data->abandoned = fmax(data->abandoned, abandoned / fmax(abandoned + whole, 1));
+        vec_append(&data->values, &part);
+        vec_append(&data->wholes, &whole);
+        vec_append(&data->boots, &loading->boot);
+        vec_append(&data->seeds, &loading->seed);
+    }
 }
 
 void threshold_data_set_hop(struct threshold_data *data, const struct run_result *result,
                             const struct spec_threshold *asked)
 {
-    const double whole = whole_of(result, asked);
-    struct loading loading = {.lacks_whole = isnan(whole)};
-    double part = 0;
-    double abandoned = 0;
-    for (uint32_t i = 0; i < result->hops.count; i++) {
-        const struct result_hop *hop = vec_at(&result->hops, i);
-        if (is_selected(hop, &asked->hop)) {
-            loading.is_seen = true;
-            loading.is_unparsed |= hop->counts.requests == TRAFFIC_UNKNOWN;
-            part = add_part(&asked->limit, part, &hop->counts);
-            abandoned += (double)hop->counts.abandoned;
-        }
-    }
     threshold_data_clear(data);
     data->is_of_hop = true;
-    data->why_absent = why_absent(&loading, &asked->limit);
-    if (data->why_absent == NULL) {
-        data->abandoned = abandoned / fmax(abandoned + whole, 1); /* only latency needs it */
-        vec_append(&data->values, &part);
-        vec_append(&data->wholes, &whole);
+    add_run(&(struct loading){.data = data, .boot = BOOT_UNSHARED}, &result->hops, asked);
+}
+
+static bool load_hops(struct results *results, int64_t run_id, struct vec *hops, struct err *err)
+{
+    static const char sql[] =
+        "SELECT caller, callee, is_load, port, dur_ns, connections, requests, responses, failures, "
+        "errors, abandoned, in_flight_max, mean_ns, p50_ns, p99_ns FROM hop WHERE run_id=?1";
+    struct results_cursor row = results_select(results, sql, run_id, NULL, err);
+    vec_clear(hops);
+    while (results_next(&row)) {
+        struct result_hop *hop = vec_push(hops);
+        struct traffic_counts *counts = &hop->counts;
+        int64_t *const figures[] = {
+            &hop->duration_ns,       &counts->connections,   &counts->requests,
+            &counts->responses,      &counts->failures,      &counts->errors,
+            &counts->abandoned,      &counts->in_flight_max, &counts->latency_ns_mean,
+            &counts->latency_ns_p50, &counts->latency_ns_p99};
+        result_copy_text(hop->caller, sizeof(hop->caller), row.values[0].text);
+        result_copy_text(hop->callee, sizeof(hop->callee), row.values[1].text);
+        hop->is_load = row.values[2].integer != 0;
+        hop->port = (uint32_t)row.values[3].integer;
+        for (uint32_t i = 0; i < ARRAY_COUNT(figures); i++) {
+            const struct results_value *value = &row.values[4 + i];
+            *figures[i] = value->type == RESULTS_NULL ? TRAFFIC_UNKNOWN : value->integer;
+        }
     }
+    return row.is_fine;
+}
+
+bool threshold_data_load_hop(struct threshold_data *data, struct results *results, int64_t cell_id,
+                             const struct spec_threshold *asked, struct err *err)
+{
+    static const char sql[] = "SELECT r.run_id, r.seed, " BOOT_ROWS_OF_RUN " FROM run r WHERE "
+                              "r.cell_id=?1 AND r.verdict<>'error' ORDER BY r.seed";
+    struct results_cursor row = results_select(results, sql, cell_id, NULL, err);
+    struct loading loading = {.data = data};
+    struct vec hops;
+    vec_init(&hops, sizeof(struct result_hop), UINT32_MAX);
+    threshold_data_clear(data);
+    data->is_of_hop = true;
+    while (results_next(&row)) {
+        loading.seed = strtoull(row.values[1].text, NULL, 16);
+        loading.boot = boot_rows_read(&row.values[2]);
+        row.is_fine = row.is_fine && load_hops(results, row.values[0].integer, &hops, err);
+        add_run(&loading, &hops, asked);
+    }
+    vec_release(&hops);
+    return row.is_fine;
 }

@@ -209,14 +209,12 @@ static bool is_well_at_end(const struct spec_metastability *asked, const struct 
     return sum.judged > 0 && is_good(asked, &sum);
 }
 
-/* Start of the first healthy span that lies in [since_ns, until_ns), in ns; -1: there is none. */
+/* Start of the first healthy span from since_ns on, in ns; -1: there is none. */
 static int64_t find_healthy(const struct spec_metastability *asked, const struct series *series,
-                            int64_t since_ns, int64_t until_ns)
+                            int64_t since_ns)
 {
     int64_t span = windows_of(series, asked->hold_ns);
-    int64_t last = until_ns / series->window_ns;
-    last = last < series->count ? last : series->count;
-    for (int64_t at = windows_of(series, since_ns); at + span <= last; at++) {
+    for (int64_t at = windows_of(series, since_ns); at + span <= series->count; at++) {
         struct window_sum sum = sum_of(series, at, at + span);
         if (is_healthy(asked, &sum)) {
             return at * series->window_ns;
@@ -331,7 +329,7 @@ static int64_t find_recovery(const struct run_spec *spec, const struct series *s
         sum_of(control, windows_of(control, spec->warmup_ns), control->count);
     const uint64_t share = usual.attempts > 0 ? ((wide)usual.timeouts << 32) / usual.attempts : 0;
     asked.timeouts_max += share > asked.timeouts_max ? share : 0;
-    return find_healthy(&asked, series, since_ns, series->count * series->window_ns);
+    return find_healthy(&asked, series, since_ns);
 }
 
 /* `control`: of the control arm; empty for the trigger arm, which is judged before it. */
@@ -545,23 +543,10 @@ double metastability_ratio(const struct result_arm *arm)
 
 static enum spec_verdict verdict_bit(enum metastability verdict)
 {
-    switch (verdict) {
-    case METASTABILITY_STABLE:
-        return SPEC_VERDICT_STABLE;
-    case METASTABILITY_METASTABLE:
-        return SPEC_VERDICT_METASTABLE;
-    case METASTABILITY_UNSTABLE:
-        return SPEC_VERDICT_UNSTABLE;
-    case METASTABILITY_PERMANENT:
-        return SPEC_VERDICT_PERMANENT;
-    case METASTABILITY_DEGRADED:
-        return SPEC_VERDICT_DEGRADED;
-    case METASTABILITY_NONE:
-    case METASTABILITY_UNDECIDED:
-    case METASTABILITY_COUNT:
-        break;
-    }
-    UNREACHABLE();
+    static_assert(METASTABILITY_STABLE + SPEC_VERDICT_COUNT == METASTABILITY_UNDECIDED,
+                  "the same verdicts in the same order");
+    ASSERT(verdict >= METASTABILITY_STABLE && verdict < METASTABILITY_UNDECIDED);
+    return (enum spec_verdict)(verdict - METASTABILITY_STABLE);
 }
 
 /* The run did not recover, and no probe tells whether it is metastable or permanent. */
