@@ -2,8 +2,8 @@
  *
  * A campaign stores no events, so a failing run is repeated twice in a worker: once to find the
  * operations that show the violation, and once to record their events. This is done only for the
- * few runs that a report shows first, and not for slow ones. A worker that may tell a failure at
- * once saves the first repetition (order.may_tell). */
+ * few runs that a report shows first, and not for slow ones. A worker that may tell its failure
+ * saves the first repetition (order.may_tell). */
 #include "sim/worker/story/failure_trace.h"
 
 #include "analysis/fleet/episode_choice.h"
