@@ -69,9 +69,9 @@ enum episode_service episode_service_in(const struct run_spec *spec, const struc
                                         int64_t from_ns, int64_t until_ns)
 {
     const struct client_span last = client_view_span(view, from_ns, until_ns);
-    const int64_t recent_ns = from_ns - (3 * (until_ns - from_ns));
+    const int64_t recent_ns = 3 * (until_ns - from_ns);
     if (last.asked == 0 &&
-        (last.down_ns > 0 || client_view_span(view, recent_ns, from_ns).ok == 0)) {
+        (last.down_ns > 0 || client_view_span(view, from_ns - recent_ns, from_ns).ok == 0)) {
         return EPISODE_DOWN;
     }
     return episode_service_of(spec, last);
