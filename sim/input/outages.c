@@ -418,7 +418,7 @@ const struct yaml_node *outages_with_full_seed(const struct yaml_node *tree, con
 static int64_t any_case_limit_ns(const struct yaml_node *tree, struct arena *arena)
 {
     const struct yaml_node *outages = yaml_find(tree, "outages");
-    for (enum spec_outage_kind kind = OUTAGE_KILL; kind < OUTAGE_FRESH; kind++) {
+    for (enum spec_outage_kind kind = OUTAGE_DELETE; is_for_pods(kind); kind++) {
         outages = with(arena, outages, kinds[kind].key, yaml_parse_own("all", arena));
     }
     return outages_limit_ns(with(arena, tree, "outages", outages), arena);

@@ -12,7 +12,7 @@ enum ledger_fact {
     LEDGER_REPEATED,    /* by digest: an unforked repetition had it too */
     LEDGER_CONFIRMED,   /* by signature: that failure is no effect of a fork */
     LEDGER_SIZES_INERT, /* by system and failure: it does not depend on memory sizes */
-    LEDGER_TOLD,        /* by number: so many stories have been begun */
+    LEDGER_TOLD,        /* by index: that story has been begun */
 };
 
 /* A ledger that is NULL keeps nothing. */
