@@ -31,6 +31,8 @@ if command -v go >/dev/null; then
     CGO_ENABLED=0 go build -o garbage "$root/tests/process/garbage.go" || exit 2
     expect 0 -- twice --set 'system.options.command=[./garbage]' --seed 4 \
         --set 'faults=[{name: stalls, kind: StressChaos, action: stall, percent: 10%, maxDelay: 10ms, at: 0s, duration: 9s}]'
+    CGO_ENABLED=0 go build -o allocating "$root/tests/process/allocating.go" || exit 2
+    expect 0 -- twice --set 'system.options.command=[./allocating]'
 else
     skip "$topic: Go" 'go is not installed'
 fi

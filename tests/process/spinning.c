@@ -117,6 +117,17 @@ static uint64_t count_to_limit(void)
     return spins;
 }
 
+static uint64_t read_counter(void)
+{
+#ifdef __x86_64__
+    return __builtin_ia32_rdtsc();
+#else
+    uint64_t value = 0;
+    __asm__ volatile("mrs %0, cntvct_el0" : "=r"(value));
+    return value;
+#endif
+}
+
 static void run(uint64_t (*loop)(void))
 {
     pthread_t thread;
@@ -132,6 +143,10 @@ int main(int argc, char **argv)
     (void)argv;
     if (argc > 1) {
         run(count_to_limit);
+    }
+    for (int i = 0; i < 100; i++) { /* MySQL divides by such a difference */
+        const uint64_t before = read_counter();
+        must(read_counter() > before);
     }
     run(count);
     run(count_down);

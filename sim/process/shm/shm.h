@@ -100,6 +100,7 @@ struct shm {
     int64_t horizon_ns;     /* it may run ahead to deadlines before this time; 0: to none */
     int64_t timer_delay_ns; /* from a deadline until the node runs */
     int64_t send_quiet_ns;  /* from sending to another node until the latest horizon */
+    int64_t counter;        /* the latest reading of the timestamp counter */
     uint64_t sched_rng;     /* generator state for choosing the next thread */
     uint64_t entropy;       /* generator state for the program's random bytes */
     uint64_t events;        /* count of events on descriptors */

@@ -17,6 +17,11 @@
 #define IDLE_MAX       3   /* empty polls allowed before virtual time advances */
 #define IDLE_NS        1000000
 
+#define SERIES_POLLS 64 /* empty polls of a busy process, after which each one waits */
+#define SERIES_EVENT_POLLS                                                                         \
+    4 /* per event, at least. The signals that preempt goroutines are events. */
+#define SERIES_CALL_NS 4000 /* a busy node makes at least one call in this time, on average */
+
 #define TICK_READS     32   /* consecutive readings of the clock, after which it advances */
 #define TICK_READS_MAX 2048 /* a longer series waits for a deadline, and BUSY_CALLS suffices */
 #define TICK_NS        2000
@@ -233,16 +238,42 @@ void scheduler_spin(int64_t until_ns)
     end_spin(since_ns);
 }
 
-void scheduler_idle(void)
+static void idle(bool must_wait)
 {
     const int64_t since_ns = shm->now_ns;
-    if (++shm->polls > IDLE_MAX) {
+    if (++shm->polls > IDLE_MAX || must_wait) {
         thread_self()->is_spinning = true;
         scheduler_wait(since_ns + IDLE_NS, shm->events);
         end_spin(since_ns);
     } else {
         scheduler_yield();
     }
+}
+
+/* Go's collector polls in every cycle, and its runtime's short sleeps reset shm->polls. A loop that
+ * allocates would thus run a cycle every few microseconds, so the polls of a long series wait.
+ * Frequent events end the series, and so does a node that is no longer busy. */
+void scheduler_idle(void)
+{
+    static struct series {
+        uint64_t events;
+        uint64_t calls;
+        int64_t since_ns; /* its start, plus the waits that it has caused */
+        uint64_t polls;
+    } series;
+    const int64_t now_ns = shm->now_ns;
+    if (shm->compute.has_costs ||
+        (shm->events - series.events) * SERIES_EVENT_POLLS > series.polls ||
+        now_ns - series.since_ns > (int64_t)(shm->calls - series.calls) * SERIES_CALL_NS) {
+        series = (struct series){shm->events, shm->calls, now_ns, 0};
+    }
+    if (++series.polls <= SERIES_POLLS) {
+        idle(false);
+        return;
+    }
+    thread_self()->was_woken = 0;
+    idle(true);
+    series.since_ns += shm->now_ns - now_ns;
 }
 
 /* Linux often runs a woken thread immediately. Without this, a thread that releases and retakes a
@@ -259,7 +290,7 @@ long sys_yield(const long *arg)
 {
     (void)arg;
     thread_self()->was_woken = 0;
-    scheduler_idle();
+    idle(false);
     return 0;
 }
 

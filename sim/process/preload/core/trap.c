@@ -281,12 +281,15 @@ static void on_sample(int signal, siginfo_t *info, void *argument)
     }
 }
 
-/* The timestamp counter is the node's monotonic clock. */
+/* The timestamp counter follows the node's monotonic clock. It also advances while that clock
+ * stands still, because programs divide by the difference of two readings. */
 static void emulate_counter(mcontext_t *machine)
 {
     struct timespec now = {0, 0};
     syscall_run(SYS_clock_gettime, &(struct syscall_args){{CLOCK_MONOTONIC, ARG(&now)}});
-    arch_finish_counter(machine, (uint64_t)time_add(0, &now));
+    const int64_t now_ns = time_add(0, &now);
+    shm->counter = now_ns > shm->counter ? now_ns : shm->counter + 1;
+    arch_finish_counter(machine, (uint64_t)shm->counter);
 }
 
 /* A handler's access to an invalid address is the program's EFAULT, unless the node's kernel has
