@@ -84,7 +84,7 @@ int64_t supervisor_back_off(struct node *node)
 bool supervisor_will_restart(const struct node *node)
 {
     const struct spec_restart *policy = &node->group->host.restart;
-    return policy->is_on &&
+    return policy->is_on && !lifecycle_is_exit_final(node) &&
            is_below_limit(node, time_add(world_now(node->world), next_delay_ns(node, policy)));
 }
 
@@ -92,7 +92,8 @@ void supervisor_ended(struct node *node)
 {
     struct supervisor *supervisor = &node->supervisor;
     lifecycle_on_exit(node);
-    if (!node->group->host.restart.is_on || lifecycle_has_completed(node)) {
+    if (!node->group->host.restart.is_on || lifecycle_has_completed(node) ||
+        lifecycle_is_exit_final(node)) {
         return;
     }
     supervisor->delay_ns = next_delay_ns(node, &node->group->host.restart);

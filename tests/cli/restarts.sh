@@ -88,6 +88,9 @@ done
 services "app: httpd -p 9000; sleep 3 @ $always"
 expect_outcome 0 'probe("process.healed-exit") == 1' -- run
 fails 'status 0' --set system.groups.app.host.restart.policy=on-failure
+# As in Docker, `on-failure` does not retry that status during the start either.
+services "app: httpd -p 9000; mkdir /once || exec sleep 999 @ $always"
+fails 'status 0' --set system.groups.app.host.restart.policy=on-failure
 services "db: sleep 5; ${db#db: }" "app: sleep 2; wget -qO- db && $serve @ $always"
 expect_outcome 0 'claim("healed-exit: app, status 1").status == 0' -- run
 services "db: sleep 2; ${db#db: }" "app: until wget -qO- db; do sleep 1; done; mkdir /once && exit 7; $serve @ $always"

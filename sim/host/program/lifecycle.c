@@ -31,12 +31,13 @@ struct lifecycle {
     enum spec_one_shot one_shot;
     int64_t allowed_ns;
     bool has_listened;
-    bool has_contacted; /* another node */
-    bool is_completing; /* its process is ending */
-    bool has_succeeded; /* it has completed at least once */
-    bool is_retrying;   /* its latest exit was a failure, which its restart policy retries */
-    bool has_failed;    /* a workload has failed process.runs */
-    bool is_repeated;   /* a job that had completed before a power loss */
+    bool has_contacted;        /* another node */
+    bool is_completing;        /* its process is ending */
+    bool has_succeeded;        /* it has completed at least once */
+    bool is_retrying;          /* its latest exit was a failure, which its restart policy retries */
+    bool has_failed;           /* a workload has failed process.runs */
+    uint32_t zero_incarnation; /* the latest one that exited with status 0 */
+    bool is_repeated;          /* a job that had completed before a power loss */
     bool has_lost_young_files;
     bool owes_hooks;
     bool was_healthy;
@@ -336,6 +337,20 @@ static bool owes_readiness(struct sq_env *env)
                            spec_program_of(node->group)->ready.count > 0;
     return startup_awaits(env) && !lifecycle_must_complete(env) &&
            (is_server || lifecycle_waiter(env, SPEC_AFTER_READY) != NULL);
+}
+
+void lifecycle_on_zero_status(struct sq_env *env)
+{
+    if (node_of(env)->world->lifecycle != NULL) {
+        state_of(node_of(env))->zero_incarnation = env->incarnation;
+    }
+}
+
+bool lifecycle_is_exit_final(const struct node *node)
+{
+    return lifecycle_is_service(node) &&
+           state_of(node)->zero_incarnation == node->env.incarnation &&
+           spec_has_image(spec_program_of(node->group)) && !node->group->host.restart.is_always;
 }
 
 bool lifecycle_ignores_status(struct sq_env *env)

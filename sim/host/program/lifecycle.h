@@ -66,6 +66,10 @@ _Noreturn void lifecycle_complete(struct sq_env *env);
 const char *lifecycle_hint(struct sq_env *env);
 /* Call before an exit fails process.runs. A workload does not run again after that. */
 void lifecycle_on_failure(struct sq_env *env);
+/* The program has exited with status 0. Call it before any question about that exit. */
+void lifecycle_on_zero_status(struct sq_env *env);
+/* True after such an exit of a container, which Docker's policy `on-failure` does not restart. */
+bool lifecycle_is_exit_final(const struct node *node);
 /* True if the restart policy gives the node another try, so that a failed exit is no violation. */
 bool lifecycle_can_retry(struct sq_env *env);
 /* Ends the node's process, and keeps a copy of the failure in case the node never recovers. */

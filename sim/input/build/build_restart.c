@@ -15,7 +15,7 @@ static const struct schema_key restart_keys[] = {
      .description = "Whether the supervisor restarts a dead process. If 'system.host' turns "
                     "restarts on for all nodes, a group of nodes can opt out with 'never'. "
                     "'always' and 'unless-stopped' also restart a one-shot program that has "
-                    "completed",
+                    "completed, and a container that has exited with status 0",
      .example = "never"},
     {.name = "delay",
      .type = SCHEMA_DURATION,

@@ -272,6 +272,9 @@ void operate_exit(struct process *process)
     const int signal = process->stop_signal;
     char text[512];
     log_flush(process, 0);
+    if (process->has_status && status == 0) {
+        lifecycle_on_zero_status(env);
+    }
     const bool is_orderly = signal != 0 && (status == 0 || status == W_EXITCODE(0, signal) ||
                                             status == W_EXITCODE(SIGNAL_STATUS + signal, 0));
     const bool is_completed = signal == 0 && process->has_status &&

@@ -10,6 +10,7 @@ services:
   unless-stopped: {image: box, restart: unless-stopped, command: *fails}
   on-failure: {image: box, restart: on-failure, command: *fails}
   on-failure-success: {image: box, restart: on-failure, command: *succeeds}
+  on-failure-server: {image: box, restart: on-failure, command: ['say start $$(count /starts); httpd -p 9000; sleep 2; exit 0']}
   on-failure-limit: {image: box, restart: 'on-failure:1', command: *ends}
   condition-any: {image: box, restart: 'no', deploy: {restart_policy: {condition: any}}, command: *succeeds}
   condition-none: {image: box, restart: always, deploy: {restart_policy: {condition: none}}, command: *ends}
@@ -38,3 +39,4 @@ x-squall:
       on-failure-limit: *expected
       condition-none: *expected
       attempts: *expected
+      on-failure-server: {options: {expectedExit: {status: 0}}}
