@@ -24,7 +24,9 @@
 #include "sim/client/reader.h"
 #include "sim/client/request.h"
 #include "sim/client/watchers.h"
+#include "sim/core/net.h"
 #include "sim/core/world.h"
+#include "sim/fault/permanent.h"
 #include "sim/host/node.h"
 #include "sim/host/pod/pod.h"
 #include "sim/spec/judging.h"
@@ -337,6 +339,26 @@ static void settle(void *context, struct sched_event *event)
     }
 }
 
+static bool reads_settled_state(const struct run_spec *spec)
+{
+    return spec_has_check(spec, "sound-by-type") || spec_has_check(spec, "confluence") ||
+           spec_has_check(spec, "bank");
+}
+
+/* Nodes that were stopped forever return once the reads have ended or stalled. */
+static bool restart_lost_nodes(struct audit *audit)
+{
+    struct world *world = audit->world;
+    if (!fault_end_permanent(world->faults)) {
+        return false;
+    }
+    net_hurry(world->net);
+    if (reads_settled_state(world->spec) || spec_has_check(world->spec, "convergence")) {
+        wait_for_replicas(audit);
+    }
+    return true;
+}
+
 static void start_reading(struct audit *audit)
 {
     ASSERT(!audit->is_reading);
@@ -346,8 +368,7 @@ static void start_reading(struct audit *audit)
         audit->patience = 0;
     }
     const struct run_spec *spec = audit->world->spec;
-    audit->is_waiting = spec_has_check(spec, "sound-by-type") ||
-                        spec_has_check(spec, "confluence") || spec_has_check(spec, "bank");
+    audit->is_waiting = reads_settled_state(spec);
     if (audit->is_waiting || spec_has_check(spec, "convergence")) {
         wait_for_replicas(audit);
     }
@@ -465,6 +486,9 @@ bool audit_advance(struct audit *audit)
             return false;
         }
     }
+    if (audit->is_reading && !audit->is_unsettled && restart_lost_nodes(audit)) {
+        audit->progress_ns = world_now(audit->world);
+    }
     return audit->is_reading && !audit->is_unsettled;
 }
 
@@ -475,7 +499,7 @@ int64_t audit_end_ns(const struct audit *audit)
 
 bool audit_extend(struct audit *audit, bool is_recovering)
 {
-    const bool is_progressing = is_recovering || audit->progress_ns > audit->end_ns - PROGRESS_NS;
+    const bool is_progressing = is_recovering || audit->progress_ns > audit->end_ns - PROGRESS_NS || restart_lost_nodes(audit);
     audit->end_ns += is_progressing ? AUDIT_NS : 0;
     return is_progressing;
 }

@@ -6,6 +6,7 @@
 
 #include "sim/base/order.h"
 #include "sim/fault/membership.h"
+#include "sim/fault/permanent.h"
 #include "sim/fault/pods.h"
 #include "sim/fault/reset.h"
 #include "sim/host/node.h"
@@ -53,7 +54,7 @@ void fault_cease(struct fault_set *set)
     }
 }
 
-void fault_heal(struct fault_set *set)
+static void heal(struct fault_set *set, void (*end_node_fault)(struct fault_process *process))
 {
     set->is_healed = true;
     set->world->awaited = 0;
@@ -70,11 +71,41 @@ void fault_heal(struct fault_set *set)
     const struct node_set away = set->away;
     fault_give_back(set, &away);
     fault_end_reboots(set);
-    end_kind(set, true, fault_end_instance);
+    end_kind(set, true, end_node_fault);
     for (sq_node i = 0; i < set->world->node_count; i++) {
         struct node *node = &set->world->nodes[i]; /* it may have exited by itself */
         if (!node->group->host.restart.is_never) {
             fault_start_again(set, node);
         }
     }
+}
+
+void fault_heal(struct fault_set *set)
+{
+    heal(set, fault_end_instance);
+}
+
+/* The failures in an availability estimate are repaired, though perhaps after the episode. */
+static void end_temporary(struct fault_process *process)
+{
+    const struct spec_fault *fault = process->fault;
+    const bool stops = fault->action == SPEC_ACTION_KILL || fault_is_power(fault);
+    if (!stops || !fault->has_no_end || process->set->world->spec->fleet.is_asked) {
+        fault_end_instance(process);
+    }
+}
+
+void fault_heal_temporary(struct fault_set *set)
+{
+    heal(set, end_temporary);
+}
+
+bool fault_end_permanent(struct fault_set *set)
+{
+    bool has_any = false;
+    for (uint32_t i = 0; i < set->count; i++) {
+        has_any |= set->processes[i].is_active && set->processes[i].fault->kind == SPEC_NODE_CHAOS;
+    }
+    end_kind(set, true, fault_end_instance);
+    return has_any;
 }

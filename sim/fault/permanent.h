@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A node that a fault has stopped forever must not answer the final reads with its old data. */
+#ifndef SQUALL_SIM_FAULT_PERMANENT_H
+#define SQUALL_SIM_FAULT_PERMANENT_H
+
+#include <stdbool.h>
+
+struct fault_set;
+
+/* As fault_heal, but such nodes stay down. */
+void fault_heal_temporary(struct fault_set *set);
+/* Ends the faults that fault_heal_temporary has left. False: there are none. */
+bool fault_end_permanent(struct fault_set *set);
+
+#endif
