@@ -159,7 +159,7 @@ static bool has_diverged(struct world *world)
     for (uint32_t i = 0; i < world->node_count; i++) {
         struct sq_env *env = &world->nodes[i].env;
         differs = differs || (spec_runs_programs(world->nodes[i].group) &&
-                              (assertions_need_check(env) || program_needs_sessions(env)));
+                              program_needs_sessions(env));
     }
     return differs;
 }

@@ -35,8 +35,7 @@ for kind in plugin program; do
         run --set "$good" --set "$all"
     snapshot "required-$kind" grep 'a transfer is refused'
     expect 1 "'balances add up'.* bank.c:12: \{\"total\":7\}" "'antithesis balances add up'" 'balances add up' -- run --set "$bad"
-    # Without the check, the environment has no file for assertions.
-    expect 1 '!balances add up' -- run --set "$bad" --set 'checks=[]'
+    expect 1 "'antithesis balances add up'" -- run --set "$bad" --set 'checks=[]'
 done
 
 expect_outcome 0 '.coverage | .functions > (.functions_missed | length)' \
@@ -66,6 +65,13 @@ holds 'JUnit stays XML' python3 -c 'import xml.dom.minidom as m; m.parse("lines.
 expect 1 '✗ always +antithesis ' '\{"antithesis_assert":\)' -- lines '{"antithesis_assert": '
 snapshot not-json about '^ +antithesis: '
 expect 1 "antithesis: .*'assert_type'" -- lines "$(site often true true x)"
+# No check needs to ask for assertions. A message names the user's own file.
+site always true true unasked | jq -c '.antithesis_assert.location = {file: "FILE", begin_line: 7}' >lines.txt
+cat >located.sh <<'END'
+sed "s|FILE|$0|" "$1" >>"$ANTITHESIS_SDK_LOCAL_OUTPUT"
+END
+expect_outcome 1 'signatures == ["antithesis unasked"]' 'any(.findings[].message; contains($work + "/located.sh:7"))' -- \
+    run --set "$(program 'command: [sh, ./located.sh, ./lines.txt], oneShot: true')" --set 'checks=[]'
 
 printing='command: [sh, -c, "echo installed snapshot 7; echo bad checksum; exec sleep 9"]'
 probes='probes: {snapshot.installed: "snapshot [0-9]+", compacted: compaction}'

@@ -12,6 +12,7 @@
 #include "sim/host/program/templates.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/program.h"
+#include "sim/spec/program_paths.h"
 
 #include <stdio.h>
 
@@ -24,24 +25,6 @@ static bool has_image(const struct sq_env *env)
     return spec_program_of(((const struct node *)env)->group)->image[0] != '\0';
 }
 
-static bool is_asked(const struct sq_env *env)
-{
-    const struct run_spec *spec = ((const struct node *)env)->world->spec;
-    for (uint32_t i = 0; i < spec->check_count; i++) {
-        const char *name = spec->checks[i].name;
-        if (strcmp(name, SPEC_ANTITHESIS) == 0 || strcmp(name, PROBE_NAME_ASSERTIONS) == 0 ||
-            strncmp(name, SPEC_ANTITHESIS_PREFIX, strlen(SPEC_ANTITHESIS_PREFIX)) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-bool assertions_need_check(const struct sq_env *env)
-{
-    return !has_image(env) && is_asked(env);
-}
-
 const char *const *assertions_variables(const struct sq_env *env)
 {
     static const char *const variables[] = {"ANTITHESIS_STOP_FAULTS",
@@ -51,7 +34,7 @@ const char *const *assertions_variables(const struct sq_env *env)
                                             "ANTITHESIS_OUTPUT_DIR",
                                             "/dev",
                                             NULL};
-    return has_image(env) ? variables : is_asked(env) ? &variables[2] : &variables[6];
+    return has_image(env) ? variables : &variables[2];
 }
 
 void assertions_declare_probe(struct sq_env *env, const char *name)
@@ -84,16 +67,19 @@ static void report_failure(struct sq_env *env, const char *assertion, const char
 {
     const char *location = json_find(assertion, "location");
     char file[DETAILS_SIZE];
+    char room[ROOTED_PATH_SIZE];
     char line[24];
     char details[DETAILS_SIZE];
     char text[TEXT_SIZE];
     display(location != NULL ? json_find(location, "file") : NULL, file, sizeof(file));
     display(location != NULL ? json_find(location, "begin_line") : NULL, line, sizeof(line));
     display(json_find(assertion, "details"), details, sizeof(details));
+    const char *path = spec_paths_locate(spec_paths_of(node_of(env)->world->spec), file, room);
     const bool has_file = file[0] != '\0';
-    (void)snprintf(text, sizeof(text), "the assertion '%s' failed%s%s%s%s%s%s", message,
-                   has_file ? " at " : "", file, has_file && line[0] != '\0' ? ":" : "",
-                   has_file ? line : "", details[0] != '\0' ? ": " : "", details);
+    (void)snprintf(text, sizeof(text), "the assertion '%s' failed%s%.*s%s%s%s%s", message,
+                   has_file ? " at " : "", DETAILS_SIZE, path,
+                   has_file && line[0] != '\0' ? ":" : "", has_file ? line : "",
+                   details[0] != '\0' ? ": " : "", details);
     char name[MESSAGE_SIZE]; /* released signatures end before these words */
     const char *end = strstr(message, PHRASE_NAME_END);
     (void)snprintf(name, sizeof(name), "%.*s", end != NULL ? (int)(end - message) : MESSAGE_SIZE,
@@ -206,7 +192,7 @@ static void read_json(struct sq_env *env, const char *line)
 void assertions_read_line(struct sq_env *env, const char *line)
 {
     line += strspn(line, " \t\r");
-    if (*line == '\0' || (!is_asked(env) && !has_image(env))) {
+    if (*line == '\0') {
         return;
     }
     if (strstr(line, "NaN") == NULL && strstr(line, "Infinity") == NULL) {

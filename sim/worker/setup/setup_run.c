@@ -14,7 +14,6 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/host/disk/disk.h"
-#include "sim/host/program/assertions.h"
 #include "sim/host/disk/disk_image.h"
 #include "sim/host/program/first_boot.h"
 #include "sim/host/node.h"
@@ -136,7 +135,6 @@ uint64_t setup_run_key(const struct node *node)
     arena_init(&arena);
     const struct spec_program *program = spec_program_for_setup(node->group->program, &arena);
     uint64_t key = hash_mix(node->index, spec->group_count);
-    key = hash_mix(key, setup_run_is_trial(node) && assertions_variables(&node->env)[0] != NULL);
     for (uint32_t i = 0; i < spec->node_count; i++) {
         key = hash_mix(key, hash_text(node->world->nodes[i].env.name));
     }
