@@ -4,6 +4,7 @@
 #include "sim/base/vec.h"
 #include "sim/import/import.h"
 #include "sim/import/script.h"
+#include "sim/input/json_stream.h"
 #include "sim/input/table/cell.h"
 
 #include <inttypes.h>
@@ -143,17 +144,6 @@ static bool parse_properties(const char *path, const char *text, struct arena *a
 
 /* ---------------------------------------------------------------------------------------- YAML */
 
-/* The code unit of an escape such as "\ud83d", or 0. */
-static uint32_t escape_at(const char *at)
-{
-    char code[5] = "";
-    if (at[0] != '\\' || at[1] != 'u' || strspn(at + 2, "0123456789abcdefABCDEF") < 4) {
-        return 0;
-    }
-    memcpy(code, at + 2, 4);
-    return (uint32_t)strtoul(code, NULL, 16);
-}
-
 /* Rewrites, in place, what other tools accept and libyaml does not: JSON's surrogate pairs,
  * tabs and comment lines, and the "@project.version@" of Maven. */
 static void adapt(char *text)
@@ -167,15 +157,10 @@ static void adapt(char *text)
     }
     char *to = text;
     for (const char *at = text; *at != '\0';) {
-        const uint32_t high = escape_at(at);
-        const uint32_t low = high >> 10 == 0x36 ? escape_at(at + 6) : 0;
-        if (low >> 10 == 0x37) {
-            char escape[16];
-            const int length = snprintf(escape, sizeof(escape), "\\U%08" PRIX32,
-                                        0x10000 + ((high & 0x3ff) << 10) + (low & 0x3ff));
-            memcpy(to, escape, (size_t)length);
-            to += length;
-            at += 12;
+        char escape[JSON_STREAM_PAIR_BYTES];
+        if (json_stream_join_pair(at, escape)) {
+            to = stpcpy(to, escape);
+            at += JSON_STREAM_PAIR_BYTES;
         } else if (at[0] == '\\' && at[1] == '\\') {
             *to++ = *at++;
             *to++ = *at++;

@@ -87,6 +87,14 @@ static size_t character_length(const char *at, size_t size)
     return is_control ? 0 : text_character(own);
 }
 
+/* The `&&` and `2>&1` of scripts, and the `&` in a URL, are none. */
+static bool may_be_anchor(const struct source *source, size_t at)
+{
+    const unsigned char *bytes = (const unsigned char *)source->text;
+    return bytes[at] == '&' && (at + 1 == source->size || strchr("& \n", bytes[at + 1]) == NULL) &&
+           (at == 0 || bytes[at - 1] >= 0x80 || strchr(" \t\r\n[{,:?", bytes[at - 1]) != NULL);
+}
+
 static bool check_characters(const char *file, const struct source *source, struct diag *diag)
 {
     const unsigned char *bytes = (const unsigned char *)source->text;
@@ -101,7 +109,7 @@ static bool check_characters(const char *file, const struct source *source, stru
                                                  "UTF-8",
                               bytes[at]);
         }
-        anchors += bytes[at] == '&' ? 1 : 0;
+        anchors += may_be_anchor(source, at) ? 1 : 0;
         place.column++;
         if (bytes[at] == '\n') {
             place.line++;

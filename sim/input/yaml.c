@@ -27,8 +27,8 @@
 #include <string.h>
 #include <yaml.h>
 
-#define DOCUMENTS_MAX 64
-#define MANIFESTS_MAX 2000
+#define DOCUMENTS_MAX    64
+#define OBJECT_DEPTH_MAX 4 /* of an item of a List in a stream of JSON */
 
 struct loader {
     yaml_document_t document;
@@ -36,6 +36,8 @@ struct loader {
     struct arena *arena;
     struct diag *diag;
     uint32_t node_count;
+    uint32_t head_node_count; /* in the heads of manifests */
+    yaml_is_skipped *is_skipped;
     bool has_failed;
     bool has_no_places;
     bool is_compose;
@@ -336,10 +338,39 @@ static bool read_compose_tag(const yaml_node_t *from, enum yaml_merge_tag *tag)
            strcmp(text, YAML_NULL_TAG) == 0 || strcmp(text, "tag:yaml.org,2002:merge") == 0;
 }
 
-static const struct yaml_node *refuse_count(struct loader *loader, yaml_mark_t mark)
+static const struct yaml_node *refuse_count(struct loader *loader, yaml_mark_t mark, uint32_t limit)
 {
     return fail(loader, mark, MISTAKE_FILE_TOO_LARGE,
-                "too many values (each use of an alias counts)");
+                arena_printf(loader->arena,
+                             "the file has more than %" PRIu32 " values (each use of an alias "
+                             "counts): split it, or remove a part",
+                             limit));
+}
+
+/* The head of a manifest that is skipped. NULL: the mapping must be copied. */
+static const struct yaml_node *skipped_head(struct loader *loader, const yaml_node_t *from)
+{
+    struct diag unread; /* the full copy reports the same */
+    struct loader trial = *loader;
+    const struct yaml_node *head = NULL;
+    diag_init(&unread);
+    trial.diag = &unread;
+    trial.node_count = 0;
+    trial.is_skipped = NULL;
+    for (const yaml_node_pair_t *pair = from->data.mapping.pairs.start;
+         pair < from->data.mapping.pairs.top && !trial.has_failed; pair++) {
+        const yaml_node_t *key = yaml_document_get_node(&trial.document, pair->key);
+        const char *name = key->type == YAML_SCALAR_NODE ? (char *)key->data.scalar.value : "";
+        if (strcmp(name, "apiVersion") == 0 || strcmp(name, "kind") == 0 ||
+            strcmp(name, "metadata") == 0) {
+            const struct yaml_node *own = copy_node(&trial, pair->key, 1);
+            const struct yaml_node *value = copy_node(&trial, pair->value, OBJECT_DEPTH_MAX + 1);
+            head = trial.has_failed ? NULL : yaml_with(trial.arena, head, own, value);
+        }
+    }
+    diag_release(&unread);
+    loader->head_node_count += trial.node_count;
+    return head != NULL && head->count == 3 && loader->is_skipped(head) ? head : NULL;
 }
 
 /* Recursive over the document; YAML_DEPTH_MAX bounds it. */
@@ -350,8 +381,18 @@ static const struct yaml_node *copy_node(struct loader *loader, int id, uint32_t
     if (depth > YAML_DEPTH_MAX) {
         return fail(loader, from->start_mark, MISTAKE_TOO_MANY, "nested too deeply");
     }
-    if (++loader->node_count > YAML_NODES_MAX) {
-        return refuse_count(loader, from->start_mark);
+    if (loader->head_node_count > YAML_MANIFEST_NODES_MAX) {
+        return refuse_count(loader, from->start_mark, YAML_MANIFEST_NODES_MAX);
+    }
+    const struct yaml_node *head =
+        loader->is_skipped != NULL && from->type == YAML_MAPPING_NODE && depth <= OBJECT_DEPTH_MAX
+            ? skipped_head(loader, from)
+            : NULL;
+    if (head != NULL) {
+        return head;
+    }
+    if (++loader->node_count > YAML_NODES_MAX && !loader->has_no_places) {
+        return refuse_count(loader, from->start_mark, YAML_NODES_MAX);
     }
     struct yaml_node *node = arena_alloc(loader->arena, sizeof(*node));
     const bool has_own_tags = loader->is_compose && !loader->is_manifest;
@@ -421,18 +462,20 @@ static bool check_shape(struct loader *loader, const char *text, size_t size)
     uint32_t open = 0;
     uint32_t count = 0;
     bool is_over = false;
+    const uint32_t depth_max = loader->is_manifest ? YAML_MANIFEST_DEPTH_MAX : YAML_DEPTH_MAX;
+    const uint32_t count_max = loader->is_manifest ? YAML_MANIFEST_NODES_MAX : YAML_NODES_MAX;
     start_parser(&parser, text, size);
     while (!is_over && !loader->has_failed && yaml_parser_parse(&parser, &event)) {
         const bool is_start =
             event.type == YAML_SEQUENCE_START_EVENT || event.type == YAML_MAPPING_START_EVENT;
         const bool is_end =
             event.type == YAML_SEQUENCE_END_EVENT || event.type == YAML_MAPPING_END_EVENT;
-        if (open >= YAML_DEPTH_MAX && !is_end) {
+        if (open >= depth_max && !is_end) {
             fail(loader, event.start_mark, MISTAKE_TOO_MANY, "nested too deeply");
         }
         count += event.type >= YAML_ALIAS_EVENT && !is_end ? 1 : 0;
-        if (count > YAML_NODES_MAX) {
-            refuse_count(loader, event.start_mark);
+        if (count > count_max) {
+            refuse_count(loader, event.start_mark, count_max);
         }
         open += is_start ? 1 : 0;
         open -= is_end ? 1 : 0;
@@ -550,22 +593,20 @@ const struct yaml_node *yaml_load(const char *path, struct arena *arena, struct 
 
 static const struct yaml_node *read_documents(yaml_parser_t *parser, struct loader *loader)
 {
-    const uint32_t count_max = loader->is_manifest ? MANIFESTS_MAX : DOCUMENTS_MAX;
-    const struct yaml_node **roots =
-        arena_alloc_array(loader->arena, count_max, sizeof(const struct yaml_node *));
-    uint32_t count = 0;
+    struct collection roots;
+    collection_init(&roots, loader->arena, NULL);
     while (!loader->has_failed && load_document(parser, loader)) {
         const yaml_node_t *root = yaml_document_get_root_node(&loader->document);
         const bool is_end = root == NULL;
-        if (!is_end && count == count_max) {
+        if (!is_end && roots.count == DOCUMENTS_MAX && !loader->is_manifest) {
             fail(loader, root->start_mark, MISTAKE_TOO_MANY, "too many YAML documents");
         } else if (!is_end) {
-            roots[count++] = copy_node(loader, 1, 1);
+            collection_append(&roots, copy_node(loader, 1, 1));
         }
         yaml_document_delete(&loader->document);
         if (is_end) {
-            return yaml_sequence_new(loader->arena, (struct spec_place){loader->file, 0, 0}, roots,
-                                     count);
+            return yaml_sequence_new(loader->arena, (struct spec_place){loader->file, 0, 0},
+                                     roots.values, roots.count);
         }
     }
     return NULL;
@@ -600,11 +641,13 @@ const struct yaml_node *yaml_load_compose(const char *path, size_t limit, struct
 }
 
 const struct yaml_node *yaml_parse_manifests(const char *file, const struct text *content,
-                                             struct arena *arena, struct diag *diag)
+                                             yaml_is_skipped *is_skipped, struct arena *arena,
+                                             struct diag *diag)
 {
     struct loader loader = {.file = arena_strdup(arena, file),
                             .arena = arena,
                             .diag = diag,
+                            .is_skipped = is_skipped,
                             .is_compose = true,
                             .is_manifest = true};
     return parse_documents(&loader, (struct source){text_of(content), content->length});

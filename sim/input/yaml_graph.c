@@ -4,7 +4,7 @@
 #include "sim/input/yaml_graph.h"
 
 #include "sim/base/vec.h"
-#include "sim/input/yaml.h"
+#include "sim/input/yaml_manifests.h"
 
 #include <string.h>
 
@@ -23,7 +23,7 @@ struct graph {
     yaml_document_t *document;
     struct arena names;
     struct vec anchors;
-    struct parent parents[YAML_DEPTH_MAX + 1];
+    struct parent parents[YAML_MANIFEST_DEPTH_MAX + 1];
     uint32_t depth;
 };
 
@@ -116,7 +116,7 @@ static const char *apply_event(struct graph *graph, const yaml_event_t *event)
     }
     attach(graph, id);
     if (is_start) {
-        ASSERT(graph->depth <= YAML_DEPTH_MAX);
+        ASSERT(graph->depth <= YAML_MANIFEST_DEPTH_MAX);
         graph->parents[graph->depth++] = (struct parent){.id = id};
     }
     return NULL;
@@ -126,7 +126,7 @@ bool yaml_graph_load(yaml_parser_t *parser, yaml_document_t *document)
 {
     struct graph graph = {.document = document};
     arena_init(&graph.names);
-    vec_init(&graph.anchors, sizeof(struct anchor), YAML_NODES_MAX);
+    vec_init(&graph.anchors, sizeof(struct anchor), YAML_MANIFEST_NODES_MAX);
     allocated(yaml_document_initialize(document, NULL, NULL, NULL, 1, 1));
     yaml_event_t event;
     bool is_complete = false;

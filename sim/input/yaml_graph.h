@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <yaml.h>
 
-/* The contract is that of yaml_parser_load. The caller has checked the limits of yaml.h. */
+/* The contract is that of yaml_parser_load. The caller has checked depth and size. */
 bool yaml_graph_load(yaml_parser_t *parser, yaml_document_t *document);
 
 #endif

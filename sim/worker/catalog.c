@@ -13,6 +13,7 @@
 #include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
+#include "sim/spec/program.h"
 #include "sim/worker/crash/checker_guard.h"
 #include "sim/worker/software/programs.h"
 
@@ -211,7 +212,11 @@ bool catalog_check_nodes(const struct run_spec *spec, struct diag *diag)
             refusal = spec_refusal(group->model, group->options);
         }
         if (refusal != NULL) {
-            diag_error(diag, place, 1, MISTAKE_INVALID_OPTION, "%s", refusal);
+            const struct spec_program *program = spec_program_of(group);
+            const bool is_named =
+                spec_has_image(program) && (spec->group_count > 1 || program->pod[0] != '\0');
+            diag_error(diag, place, 1, MISTAKE_INVALID_OPTION,
+                       is_named ? "%s (in the container '%s')" : "%s", refusal, group->name);
             return false;
         }
     }

@@ -185,6 +185,28 @@ def test_cluster_dump() -> None:
     reports('missing-object', pod + workload(), status=0)
 
 
+def test_autoscalers() -> None:
+    for spec, namespace, nodes in [('', 'default', '3'), ('replicas: 4', 'default', '4'),
+                                   ('replicas: 9', 'default', '5'), ('', 'other', '1')]:
+        scaler = {'apiVersion': 'autoscaling/v2', 'kind': 'HorizontalPodAutoscaler',
+                  'metadata': {'name': 'scaler', 'namespace': namespace},
+                  'spec': {'scaleTargetRef': {'kind': 'Deployment', 'name': 'web'}, 'minReplicas': 3, 'maxReplicas': 5}}
+        has(options_of(json.dumps(scaler) + '\n' + workload(spec=spec))['web'], {'nodes': nodes})
+
+
+def test_json() -> None:
+    arguments = ['\U0001F680"}', r'\ud83d\ude80']
+    web = yaml.safe_load(workload('args: ' + json.dumps(arguments, ensure_ascii=False)))
+    owned = {'apiVersion': 'apps/v1', 'kind': 'ReplicaSet', 'spec': ['a && b'] * 30,
+             'metadata': {'name': 'a', 'ownerReferences': [{'kind': 'Deployment', 'name': 'web', 'controller': True}]}}
+    export = {'apiVersion': 'v1', 'kind': 'List', 'items': [owned] * 3000 + [web]}
+    for text in (json.dumps(web), json.dumps(owned, indent=1) + json.dumps(web), json.dumps(export)):
+        has(options_of(text)['web'], {'command': arguments})
+    definition = 'apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata: {name: a}\nspec: '
+    has(options_of(definition + '[' * 99 + ']' * 99 + '\n' + workload())['web'], {'nodes': '1'})
+    reports('file-too-large', json.dumps(export).replace('true', 'false'))
+
+
 def test_edges() -> None:
     for first, wanted in ('', 'web-app'), ('lifecycle: {postStart: {sleep: {seconds: 1}}}', 'web-main'):
         manifests = workload(first + '}, {name: main, image: box').replace(
@@ -248,7 +270,7 @@ def test_reports() -> None:
             ('unrendered-template', '{apiVersion: kustomize.config.k8s.io/v1beta1, kind: Kustomization}'),
             ('wrong-file-kind', 'services: {web: {image: box}}'),
             ('file-too-large', workload(f'env: [{doubling}]')),
-            ('file-too-large', workload() + '#' * (4 << 20)),
+            ('file-too-large', workload() + '#' * (64 << 20)),
             ('too-many', workload('args: ' + '[' * 100 + ']' * 100)),
             ('too-many', workload('args: ' + json.dumps(['a'] * 2001))),
             ('too-many', ''.join(workload(metadata=f'name: w{number}') for number in range(201)))]:
@@ -258,6 +280,9 @@ def test_reports() -> None:
         reports('unenforced-manifest-key', manifests, status=0)
     result = run(workload(pod='hostNetwork: true, hostPID: false'), '', '--set', 'system.kubernetes.ignore=hostNetwork')
     check(result.returncode == 0 and 'hostNetwork' not in result.stderr, result.stderr)
+    mounts = json.dumps([{'name': 'v', 'mountPath': f'/{number}', 'subPath': f'{number}'} for number in range(25)])
+    result = run(workload(f'volumeMounts: {mounts}', 'volumes: [{name: v, emptyDir: {}}]'), '')
+    check(result.returncode == 2 and "'web'" in result.stderr, result.stderr)
     Path(WORK, 'chart').mkdir()
     Path(WORK, 'chart/Chart.yaml').touch()
     result = run(workload(), '', '--format', 'json', '--set', 'system.kubernetes=chart')
@@ -270,6 +295,8 @@ with tempfile.TemporaryDirectory() as WORK:
     test_workloads()
     test_services_and_probes()
     test_cluster_dump()
+    test_autoscalers()
+    test_json()
     test_edges()
     test_reports()
 sys.exit(finish())

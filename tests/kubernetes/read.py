@@ -87,7 +87,7 @@ def compare_forms(directory: Path) -> None:
     forms = {'bom': text.encode('utf-8-sig'), 'utf-16': text.replace('\n', '\r\n').encode('utf-16'),
              'empty-documents': ('---\n# none\n---\n' + text + '---\n...\n').encode(),
              'twice': (text + '---\n' + text).encode()}
-    forms['definition'] = (text + '---\nkind: CustomResourceDefinition\nspec: ' + '[' * 99 + ']' * 99).encode()
+    forms['several-boms'] = text.replace('---\n', '---\n\ufeff').encode('utf-8-sig')
     for name, content in forms.items():
         (directory / name).write_bytes(content)
         check(read(directory / name) == wanted, name)

@@ -353,8 +353,11 @@ TEST(yaml, depth_size_and_anchors_have_limits)
     CHECK(parse_bytes(large, size) == NULL);
     CHECK_EQUAL(diag.entries[0].place.line, 0);
     release();
-    memset(large, '&', SOURCE_ANCHORS_MAX + 1);
-    CHECK(parse_bytes(large, SOURCE_ANCHORS_MAX + 1) == NULL);
+    const size_t anchors_size = 3 * ((size_t)SOURCE_ANCHORS_MAX + 1);
+    for (size_t at = 0; at < anchors_size; at++) {
+        large[at] = "&a "[at % 3];
+    }
+    CHECK(parse_bytes(large, anchors_size) == NULL);
     CHECK_ERROR(&diag, "file-too-large | '&'");
     release();
     free(large);

@@ -4,6 +4,8 @@
 #include "sim/input/kubernetes/manifests.h"
 
 #include "sim/base/host_view.h"
+#include "sim/input/json_stream.h"
+#include "sim/input/kubernetes/autoscalers.h"
 #include "sim/input/kubernetes/fields.h"
 #include "sim/input/kubernetes/value.h"
 #include "sim/input/source.h"
@@ -169,6 +171,11 @@ static const struct yaml_node *owner_of(const struct yaml_node *object)
     return NULL;
 }
 
+static bool is_owned(const struct yaml_node *object)
+{
+    return kubernetes_is_kind(object, "Pod|ReplicaSet|Job") && owner_of(object) != NULL;
+}
+
 static bool is_api_service(const struct reader *reader, const struct yaml_node *object)
 {
     return kubernetes_is_kind(object, "Service") &&
@@ -231,7 +238,7 @@ static void add_object(struct reader *reader, const struct yaml_node *object)
                         "DIRECTORY >manifests.yaml`");
     } else if (kubernetes_phase_of(object) == KUBERNETES_NEVER || is_api_service(reader, object)) {
         return;
-    } else if (kubernetes_is_kind(object, "Pod|ReplicaSet|Job") && owner_of(object) != NULL) {
+    } else if (is_owned(object)) {
         collection_append(&reader->owned, object);
     } else if (kubernetes_is_applied(object)) {
         add_applied(reader, object);
@@ -250,43 +257,48 @@ static bool spend(struct reader *reader, const char *path)
         (++reader->file_count > CONVERT_FILES_MAX || used > CONVERT_ARENA_BYTES_MAX)) {
         kubernetes_fail(&reader->report, whole_file(reader, path), MISTAKE_TOO_MANY,
                         "the manifests have more than %d files and directories, or need more than "
-                        "%zu MiB of memory",
+                        "%zu MiB of memory. Export fewer namespaces or kinds",
                         CONVERT_FILES_MAX, CONVERT_ARENA_BYTES_MAX >> 20);
         reader->is_exhausted = true;
     }
     return !reader->is_exhausted;
 }
 
-/* The schema in a CustomResourceDefinition can exceed the limits on depth and size, and squall does
- * not read it. Spaces take the document's place, so that the lines keep their numbers. */
-static void blank_definitions(char *text)
+static bool is_skipped(const struct yaml_node *head)
 {
-    static const char kind[] = "kind: CustomResourceDefinition";
-    char *start = text;
-    bool is_definition = false;
-    for (char *line = text;; line += strcspn(line, "\n"), line += *line == '\n') {
-        if (*line == '\0' || strncmp(line, "---", 3) == 0) {
-            for (char *at = start; at < line && is_definition; at++) {
-                *at = *at == '\n' ? '\n' : ' ';
-            }
-            start = line + strcspn(line, "\n");
-            is_definition = false;
-        }
-        if (*line == '\0') {
-            return;
-        }
-        is_definition |=
-            strncmp(line, kind, strlen(kind)) == 0 && strchr(" \r\n", line[strlen(kind)]) != NULL;
+    return is_owned(head) || kubernetes_phase_of(head) == KUBERNETES_NEVER ||
+           kubernetes_is_kind(head, "CustomResourceDefinition|Role|RoleBinding|ClusterRole|"
+                                    "ClusterRoleBinding|ServiceMonitor|PodMonitor|PrometheusRule");
+}
+
+/* Files that were joined may each begin with a byte order mark. */
+static void remove_marks(struct text *content)
+{
+    static const char mark[] = "\n\xef\xbb\xbf";
+    size_t length = 0;
+    for (size_t at = 0; at < content->length;) {
+        const char byte = content->data[at];
+        at += strncmp(content->data + at, mark, strlen(mark)) == 0 ? strlen(mark) : 1;
+        content->data[length++] = byte;
+    }
+    if (length < content->length) {
+        content->data[length] = '\0';
+        content->length = length;
     }
 }
 
 const struct yaml_node *kubernetes_parse(const char *file, struct text *content,
                                          struct arena *arena, struct diag *diag)
 {
-    if (content->length > 0) {
-        blank_definitions(content->data);
-    }
-    return yaml_parse_manifests(file, content, arena, diag);
+    struct text yaml;
+    text_init(&yaml);
+    remove_marks(content);
+    const bool is_text = strlen(text_of(content)) == content->length;
+    const uint32_t objects = is_text ? json_stream_to_yaml(text_of(content), &yaml) : 0;
+    const struct yaml_node *documents =
+        yaml_parse_manifests(file, objects > 0 ? &yaml : content, is_skipped, arena, diag);
+    text_release(&yaml);
+    return documents != NULL && objects > 1 ? documents->items[0] : documents;
 }
 
 /* A directory may also hold scenarios and other files, which are not manifests. */
@@ -308,7 +320,7 @@ static void read_file(struct reader *reader, const char *path, bool is_named)
     const struct yaml_node *documents = NULL;
     struct text content;
     text_init(&content);
-    if (source_load(path, CONVERT_FILE_BYTES_MAX, &content, report->diag)) {
+    if (source_load(path, SOURCE_BYTES_MAX, &content, report->diag)) {
         documents = kubernetes_parse(path, &content, report->arena, report->diag);
         const char *braces = strstr(text_of(&content), "{{");
         if (documents == NULL && braces != NULL && strstr(braces, "}}") != NULL) {
@@ -424,5 +436,6 @@ const struct yaml_node *kubernetes_read(const struct kubernetes_request *request
     const struct yaml_node *objects =
         collection_sequence(&reader.objects, whole_file(&reader, request->files[0]));
     check_owners(&reader, objects);
-    return objects;
+    objects = kubernetes_autoscale(&reader.report, objects, request->default_namespace);
+    return reader.report.has_failed ? NULL : objects;
 }

@@ -28,7 +28,7 @@ enum kubernetes_phase {
 /* Returns a sequence that lives as long as `arena`. NULL: `diag` says why. */
 const struct yaml_node *kubernetes_read(const struct kubernetes_request *request,
                                         struct arena *arena, struct diag *diag);
-/* The documents of one file as they are written, without CustomResourceDefinitions. It changes
+/* The documents of one file as they are written, with only the heads of skipped objects. It changes
  * `content`. NULL: `diag` says why. */
 const struct yaml_node *kubernetes_parse(const char *file, struct text *content,
                                          struct arena *arena, struct diag *diag);
