@@ -3,6 +3,7 @@
  * The table of checkers, and what they have in common. */
 #include "analysis/check/check.h"
 
+#include "analysis/check/signature.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 
@@ -169,4 +170,24 @@ void check_describe_nodes(const struct run_spec *spec, struct sq_node_info *node
 const char *check_node_name(const struct check *check, sq_node node)
 {
     return node < check->run->node_count ? check->run->nodes[node].name : "?";
+}
+
+void check_conclude_elements(struct check *check,
+                             void (*judge)(const struct check *check, struct finding *finding))
+{
+    struct finding finding;
+    finding_init(&finding);
+    judge(check, &finding);
+    if (finding.verdict == FINDING_VIOLATED && finding_is_duplicate(finding.anomaly) &&
+        signature_names_duplicates(check->name)) {
+        finding.compared = 0;
+        check_conclude(check, &finding);
+        check->is_violated = false;
+        finding_release(&finding);
+        finding_init(&finding);
+        finding.allows_duplicates = true;
+        judge(check, &finding);
+    }
+    check_conclude(check, &finding);
+    finding_release(&finding);
 }

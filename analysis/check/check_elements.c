@@ -24,16 +24,17 @@ static bool is_early(const struct check *check, const struct finding *finding)
     return run->end < 0 && strncmp(finding->anomaly, "lost", 4) == 0;
 }
 
-static void finish(struct check *check)
+static void find(const struct check *check, struct finding *finding)
 {
     const elements_judge judge = elements_find(check->name);
     ASSERT(judge != NULL);
-    struct finding finding;
-    finding_init(&finding);
-    judge(&check->run->op_history, &finding);
-    finding.verdict = is_early(check, &finding) ? FINDING_UNKNOWN : finding.verdict;
-    check_conclude(check, &finding);
-    finding_release(&finding);
+    judge(&check->run->op_history, finding);
+    finding->verdict = is_early(check, finding) ? FINDING_UNKNOWN : finding->verdict;
+}
+
+static void finish(struct check *check)
+{
+    check_conclude_elements(check, find);
 }
 
 const struct check_ops check_bank = {.needs_op_history = true, .finish = finish};

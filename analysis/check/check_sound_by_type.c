@@ -50,17 +50,17 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
     }
 }
 
-static void finish(struct check *check)
+static void find(const struct check *check, struct finding *finding)
 {
     const struct sound *state = check->state;
-    struct finding finding;
-    if (check->run->end < 0) {
-        return;
+    eventual_judge(&check->run->op_history, state->end, &state->repeated, finding);
+}
+
+static void finish(struct check *check)
+{
+    if (check->run->end >= 0) {
+        check_conclude_elements(check, find);
     }
-    finding_init(&finding);
-    eventual_judge(&check->run->op_history, state->end, &state->repeated, &finding);
-    check_conclude(check, &finding);
-    finding_release(&finding);
 }
 
 const struct check_ops check_sound_by_type = {

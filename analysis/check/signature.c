@@ -2,15 +2,44 @@
 #include "analysis/check/signature.h"
 
 #include "analysis/run/result.h"
+#include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/spec/judging.h"
 
 #include <string.h>
 
+/* They were released with the check's name as their signature, which still matches them. */
+static const struct duplicate {
+    const char *check;
+    const char *message;
+    const char *signature;
+} duplicates[] = {{"queue", "duplicate:*", "queue duplicate"},
+                  {"set", "duplicate:*", "set duplicate"},
+                  {"sound-by-type", "repeated:*", "sound-by-type repeated"}};
+
+static const struct duplicate *duplicate_of(const char *check)
+{
+    for (uint32_t i = 0; i < ARRAY_COUNT(duplicates); i++) {
+        if (strcmp(check, duplicates[i].check) == 0) {
+            return &duplicates[i];
+        }
+    }
+    return NULL;
+}
+
+bool signature_names_duplicates(const char *check)
+{
+    return duplicate_of(check) != NULL;
+}
+
 /* These checks start each message with the name of an anomaly and a colon. The other anomalies of
  * `bank` were released with the check's name as their signature. */
 static bool names_anomalies(const char *check, const char *message)
 {
+    const struct duplicate *duplicate = duplicate_of(check);
+    if (duplicate != NULL) {
+        return text_glob(duplicate->message, message);
+    }
     if (strcmp(check, "bank") == 0) {
         return strncmp(message, PHRASE_WRONG_BALANCE, strlen(PHRASE_WRONG_BALANCE)) == 0;
     }
@@ -45,7 +74,9 @@ bool signature_has_room(const struct vec *violations, bool is_known)
 
 bool signature_matches(const char *pattern, const char *signature)
 {
-    return strcmp(pattern, signature) == 0 || text_glob(pattern, signature);
+    const struct duplicate *duplicate = duplicate_of(pattern);
+    return strcmp(pattern, signature) == 0 || text_glob(pattern, signature) ||
+           (duplicate != NULL && strcmp(duplicate->signature, signature) == 0);
 }
 
 bool signature_is_consequence(const struct spec_known *known, const char *signature)

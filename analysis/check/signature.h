@@ -10,6 +10,8 @@
 
 #include <stdbool.h>
 
+/* True if the check's duplicates have a signature of their own, such as `queue duplicate`. */
+bool signature_names_duplicates(const char *check);
 /* For a violation that a checker or a model reports. */
 struct signature signature_of_check(const char *check, const char *message);
 /* For a stored violation without a signature. It also serves a plugin that reports a violation

@@ -8,6 +8,7 @@
 #include "sim/base/text.h"
 
 #include <stdint.h>
+#include <string.h>
 
 enum finding_verdict {
     FINDING_NONE,     /* the guarantee was met */
@@ -24,10 +25,11 @@ struct finding {
     const char *breaks; /* the weakest model violated: "snapshot-isolation"; static */
     uint32_t operations[FINDING_OPERATIONS_MAX]; /* chronicle indices, in report order */
     uint32_t operation_count;
-    uint64_t other_order; /* 1 + a delivery order that disagrees; 0: none */
-    uint64_t compared;    /* number of comparisons made; 0: the guarantee was not tested */
-    uint64_t spent;       /* steps used of the budget */
-    struct text text;     /* the description, in a sentence or a few lines */
+    uint64_t other_order;   /* 1 + a delivery order that disagrees; 0: none */
+    uint64_t compared;      /* number of comparisons made; 0: the guarantee was not tested */
+    uint64_t spent;         /* steps used of the budget */
+    bool allows_duplicates; /* an input: finding_violate ignores them */
+    struct text text;       /* the description, in a sentence or a few lines */
 };
 
 static inline void finding_init(struct finding *finding)
@@ -45,12 +47,17 @@ static inline void finding_add(struct finding *finding, uint32_t operation)
         finding->operations[finding->operation_count++] = operation;
     }
 }
+static inline bool finding_is_duplicate(const char *anomaly)
+{
+    return strcmp(anomaly, "duplicate") == 0 || strcmp(anomaly, "repeated") == 0;
+}
 /* Records a violation by one or two operations. `second` may be UINT32_MAX. Returns the text to
  * fill, or NULL if the finding already has a violation. */
 static inline struct text *finding_violate(struct finding *finding, const char *anomaly,
                                            uint32_t first, uint32_t second)
 {
-    if (finding->verdict == FINDING_VIOLATED) {
+    if (finding->verdict == FINDING_VIOLATED ||
+        (finding->allows_duplicates && finding_is_duplicate(anomaly))) {
         return NULL;
     }
     finding->verdict = FINDING_VIOLATED;

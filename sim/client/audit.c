@@ -168,12 +168,17 @@ static void read_key(struct audit_load *load, uint64_t key, enum audit_turn turn
 
 static bool lacks_element(const struct audit *audit, const struct sq_operation *read)
 {
-    uint64_t found = 0;
+    struct map found; /* a duplicate must not make up for another element */
+    map_init(&found);
     for (uint32_t i = 1; i < read->word_count; i++) {
         const uint64_t *key = map_find(&audit->elements, read->words[i]);
-        found += key != NULL && *key == read->key;
+        if (key != NULL && *key == read->key) {
+            map_put(&found, read->words[i], 1);
+        }
     }
-    return found < size_of_set(audit, read->key);
+    const bool lacks = found.count < size_of_set(audit, read->key);
+    map_release(&found);
+    return lacks;
 }
 
 static void read_again(void *context, struct sched_event *event)

@@ -31,4 +31,20 @@ expect 0 ' 100(\.0+)?% ' -- workload "$scans" strict-serializable pass
 expect 1 '✗ always +strict' -- workload "$scans" strict-serializable "$forget"
 expect 1 '✗ always +no-lost-acked-write' -- client 'if op["id"] == 100: values.clear()' --set 'checks=[always: no-lost-acked-write]'
 
+# At-least-once delivery: an accepted duplicate hides no loss, and no missing final read.
+twice='if op["f"] in ("insert", "append") and op["id"] < 20: lists[op["key"]].append(op["value"])'
+lose='if op["f"] in ("insert", "append") and op["id"] > 80: lists[op["key"]].pop()'
+unread='if op["f"] in ("list", "dequeue") and op["id"] > 60: response.update(type="fail", error="temporarily-unavailable")'
+while read -r type check anomaly; do
+    known=(--set "knownDefects=[{signature: $check $anomaly, reason: at least once}]")
+    expect 0 -- workload "$type" "$check" "$twice" "${known[@]}"
+    expect_outcome 1 "signatures | sort == [\"$check\", \"$check $anomaly\"]" -- workload "$type" "$check" "$twice"$'\n'"$lose" "${known[@]}"
+    expect 3 -- workload "$type" "$check" "$twice"$'\n'"$unread" "${known[@]}"
+done <<'END'
+set set duplicate
+queue queue duplicate
+set sound-by-type repeated
+END
+expect 1 -- workload set set "$twice"
+expect 0 -- workload set set "$twice" --set 'knownDefects=[{signature: set, reason: the released signature}]'
 finish
