@@ -156,18 +156,29 @@ static bool is_default(struct shrink *shrink, const struct yaml_node *tree)
     return true;
 }
 
-/* Such a trial would end the search with a host error. */
-static bool lacks_program(const struct yaml_node *tree)
+/* Without one of its options, a container fails for other reasons, or runs a host's program. */
+static bool changes_program(const struct shrink *shrink, const struct yaml_node *tree)
 {
     return tree != NULL && spec_is_process_model(tree_edit_text(tree, "system.model")) &&
-           tree_edit_at(tree, "system.options.command") == NULL &&
-           tree_edit_at(tree, "system.options.image") == NULL;
+           (spec_has_image(spec_program_of(&shrink->original->groups[0]))
+                ? !keeps_programs(shrink, &tree, 1)
+                : tree_edit_at(tree, "system.options.command") == NULL);
 }
 
+/* A program that cannot start needs the setting, so that error does not end the search. */
 static bool is_needless(struct shrink *shrink, const struct yaml_node *tree)
 {
-    return !lacks_program(tree) &&
-           shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = SEEDS_FEW});
+    struct trials *trials = &shrink->trials;
+    if (trials->is_over || changes_program(shrink, tree)) {
+        return false;
+    }
+    const bool fails =
+        shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = SEEDS_FEW});
+    if (trials->err.code != ERR_NONE && trials->err.id == MISTAKE_RUN_NOT_POSSIBLE.id) {
+        trials->err = (struct err){0};
+        trials->is_over = trials->runs >= trials->runs_max;
+    }
+    return fails;
 }
 
 /* Without these options, a program fails for other reasons under the same name. */
