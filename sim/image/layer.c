@@ -29,6 +29,7 @@ struct reading {
     struct archive *decompressor;     /* NULL: the data is passed unchanged */
     struct archive *tar;
     const char *failure; /* of reading or decompressing */
+    bool is_empty;       /* the decompressor has no entry to read */
     bool is_padded;
     uint64_t plain_bytes;
     struct image_digest stored_hash;
@@ -69,7 +70,9 @@ static la_ssize_t read_plain(struct archive *reader, void *context, const void *
         size = read_stored(reader, reading, data);
     } else {
         *data = reading->plain;
-        size = libarchive.read_data(reading->decompressor, reading->plain, CHUNK_BYTES);
+        size = reading->is_empty
+                   ? 0
+                   : libarchive.read_data(reading->decompressor, reading->plain, CHUNK_BYTES);
         if (size < 0) {
             reading->failure = libarchive_error(reading->decompressor);
             return -1;
@@ -97,6 +100,7 @@ static void open_decompressor(struct reading *reading)
     if (result == ARCHIVE_OK) {
         result = libarchive.read_next_header(reading->decompressor, &entry);
     }
+    reading->is_empty = result == ARCHIVE_EOF;
     if (result != ARCHIVE_OK && result != ARCHIVE_EOF) {
         reading->failure = libarchive_error(reading->decompressor);
     }

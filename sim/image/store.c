@@ -182,6 +182,27 @@ static bool find_in_engines(struct lookup *lookup, const struct store_request *r
                          : "list a layout or archive that has the image in 'imagePath'");
 }
 
+/* Replaces the error for a pinned image that `imagePath` has under another digest. */
+static bool explain_digest(const struct store_request *request, struct err *err)
+{
+    char name[600];
+    (void)snprintf(name, sizeof(name), "%.*s", (int)strcspn(request->image, "@"), request->image);
+    for (uint32_t i = 0; i < request->path_count && image_name_digest(request->image) != NULL;
+         i++) {
+        struct err unread = {0};
+        struct lookup tagged = {.title = name, .name = name, .err = &unread};
+        if (look_in_path(&tagged, request->paths[i]) && tagged.is_found) {
+            pack_close(&tagged.pack);
+            return err_input(err, MISTAKE_MISSING_IMAGE,
+                             "'%.300s' has '%.200s' with another digest. `docker save` and `podman "
+                             "save` can lose the registry's digest. If this is the same image, set "
+                             "the group's option 'image' to '%.200s'",
+                             request->paths[i], name, name);
+        }
+    }
+    return false;
+}
+
 static bool find_by_name(struct lookup *lookup, const struct store_request *request)
 {
     if (!image_name_is_valid(request->image)) {
@@ -201,7 +222,8 @@ static bool find_by_name(struct lookup *lookup, const struct store_request *requ
             return err_wrap(lookup->err, "'%.300s' in imagePath", path);
         }
     }
-    return lookup->is_found || find_in_engines(lookup, request);
+    return lookup->is_found || find_in_engines(lookup, request) ||
+           explain_digest(request, lookup->err);
 }
 
 /* -------------------------------------------------------------------------------- open packs */

@@ -57,7 +57,7 @@ def digest(data):
 
 def zstd(data):
     """A frame of raw blocks (RFC 8878), which needs no compressor."""
-    blocks = [data[at:at + 1024] for at in range(0, len(data), 1024)]
+    blocks = [data[at:at + 1024] for at in range(0, len(data) or 1, 1024)]
     return b'\x28\xb5\x2f\xfd\x00\x00' + b''.join(
         (len(block) << 3 | (index == len(blocks) - 1)).to_bytes(3, 'little') + block
         for index, block in enumerate(blocks))

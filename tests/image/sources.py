@@ -91,6 +91,7 @@ def test_formats():
     gives('damaged-image', put('edited.tar', old.replace(b'"config": {}', b'"config":{ }')))
     gives('missing-image', './absent:1')
     gives('missing-image', './old.tar:app:2', 'app:1')
+    gives('missing-image', 'app:1@sha256:' + '1' * 64, 'old.tar', "'app:1'", imagePath=['./old.tar'])
 
 
 def test_layer_forms():
@@ -103,6 +104,10 @@ def test_layer_forms():
     files = read_pack(importer.packs()[image_id])[0]
     report.check(set(files) == {'', '/a', '/caf\udce9'} and files['/a'][4] == b'text'
                  and files[''][0] == stat.S_IFDIR | 0o750, f'{files}')
+    for compression in ('+gzip', '+zstd'):
+        layout = Layout()
+        image_id = layout.add('x', [layer('1'), b''], compression=compression)
+        finds(image_id, layout.write(work / compression))
 
 
 def test_platforms():
