@@ -237,6 +237,7 @@ static void say_baseline(struct answering *answering)
     const struct outcome_claim *worse = find_change(answering->outcome, "worse");
     const struct outcome_claim *unclear = find_change(answering->outcome, "unclear");
     const struct outcome_claim *better = find_change(answering->outcome, "better");
+    const struct outcome_claim *runs = find_change(answering->outcome, "runs");
     if (worse != NULL) {
         answer_say(answering, "%s%s got worse than in the baseline '%s', within the allowed limit",
                    answer_with(answering, worse->cell), worse->name, name);
@@ -248,6 +249,9 @@ static void say_baseline(struct answering *answering)
             answering, "%s%s may differ from the baseline '%s': about %s would tell",
             answer_with(answering, unclear->cell), unclear->name, name,
             judging_needed_text(answering->arena, unclear->needed, "seeds", unclear->boots_needed));
+    } else if (runs != NULL && runs->is_open) {
+        answer_say(answering, "the seeds are too few to compare metrics with the baseline '%s'",
+                   name);
     } else if (better != NULL) {
         answer_say(answering, "no regression from the baseline '%s' was found, and %s%s improved",
                    name, answer_with(answering, better->cell), better->name);

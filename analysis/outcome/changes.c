@@ -491,8 +491,9 @@ static void claim_pairs(const struct changes *changes)
     const bool tests_runs = pairs->seeds.count > 0 && !compares_only_downtime(changes);
     const bool is_few = tests_runs && seeds < SEEDS_MIN;
     const char *power =
-        is_few ? arena_printf(arena, "a comparison needs at least %d %s", SEEDS_MIN,
-                              pairs->block > 1 ? "boots" : "seeds")
+        is_few
+            ? arena_printf(arena, "Metrics were not compared, because that needs at least %d %s.",
+                           SEEDS_MIN, pairs->block > 1 ? "boots" : "seeds")
         : !tests_runs
             ? ""
             : arena_printf(
@@ -514,7 +515,8 @@ static void claim_pairs(const struct changes *changes)
             .interval = {NAN, NAN},
             .needed = is_few ? SEEDS_MIN * pairs->block : 0,
             .boots_needed = is_few && pairs->block > 1 ? SEEDS_MIN : 0,
-            .status = obstacles[0] != '\0' || is_few ? EXIT_UNKNOWN : EXIT_HELD,
+            .status =
+                obstacles[0] != '\0' || (is_few && changes->more > 0) ? EXIT_UNKNOWN : EXIT_HELD,
             .is_open = is_few,
             .message = power,
         });

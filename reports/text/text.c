@@ -615,7 +615,8 @@ static void print_baseline(const struct page *page)
         }
         runs = runs == NULL ? claim : runs;
     }
-    if (runs != NULL && !page->is_quiet && runs->status == EXIT_HELD && !is_worse) {
+    if (runs != NULL && !page->is_quiet && runs->status == EXIT_HELD && !runs->is_open &&
+        !is_worse) {
         fprintf(page->out, "    %s no regression\n", mark(page, MARK_GOOD));
     }
     if (runs != NULL && !page->is_quiet && runs->message[0] != '\0') {

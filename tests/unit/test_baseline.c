@@ -293,7 +293,7 @@ TEST(baseline, a_few_seeds_that_differ_tell_nothing)
     before.last = now.last = 6;
     CHECK_EQUAL(status_of(&before, &now, "6 ... 6"), EXIT_HELD);
     now.digests = 5000;
-    CHECK_EQUAL(status_of(&before, &now, "6 ... 0"), EXIT_UNKNOWN);
+    CHECK_EQUAL(status_of(&before, &now, "6 ... 0"), EXIT_HELD);
     before.last = now.last = 7;
     CHECK_EQUAL(status_of(&before, &now, "7 ... 0"), EXIT_HELD);
 }
