@@ -109,6 +109,8 @@ static void check_endings(void)
     FAILS(write(ends[0], "a", 1), EPIPE);
     CHECK(broken_pipes == 1);
     new_connection(ends);
+    void *volatile none = NULL;
+    CHECK(write(ends[0], "ab", 2) == 2 && recv(ends[1], none, 2, MSG_TRUNC) == 2);
     CHECK(write(ends[0], "a", 1) == 1 && recv(ends[1], buffer, 2, MSG_PEEK) == 1);
     close(ends[1]);
     FAILS(read(ends[0], buffer, 1), ECONNRESET);

@@ -485,7 +485,15 @@ static long receive_message(long file, struct msghdr *message, long flags)
     if (socket == NULL || message == NULL) {
         return error;
     }
-    error = prepare(&call, message, flags);
+    /* TCP discards the bytes, so it needs no buffer. Any other address passes the check. */
+    struct msghdr own = *message;
+    struct iovec unused = {&address, 0};
+    if ((flags & MSG_TRUNC) != 0 && shm_is_tcp(socket) && own.msg_iovlen == 1 &&
+        own.msg_iov != NULL) {
+        unused.iov_len = own.msg_iov->iov_len;
+        own.msg_iov = &unused;
+    }
+    error = prepare(&call, &own, flags);
     if (error != 0) {
         return error;
     }
