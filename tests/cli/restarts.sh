@@ -93,6 +93,8 @@ services "app: httpd -p 9000; mkdir /once || exec sleep 999 @ $always"
 fails 'status 0' --set system.groups.app.host.restart.policy=on-failure
 services "db: sleep 5; ${db#db: }" "app: sleep 2; wget -qO- db && $serve @ $always"
 expect_outcome 0 'claim("healed-exit: app, status 1").status == 0' -- run
+services "db: sleep 5; ${db#db: }" "app: sleep 2; wget -qO- db && $serve"
+expect 1 'after: \{db: ready\}' -- run
 services "db: sleep 2; ${db#db: }" "app: until wget -qO- db; do sleep 1; done; mkdir /once && exit 7; $serve @ $always"
 fails 'status 7'
 services "app: mkdir /once && exit 134; $serve @ $always"

@@ -9,7 +9,9 @@
 #include "sim/host/disk/disk_state.h"
 #include "sim/host/node.h"
 #include "sim/host/pod/pod.h"
+#include "sim/host/program/healing.h"
 #include "sim/host/program/operator.h"
+#include "sim/host/program/operator_ready.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/services.h"
 #include "sim/host/program/startup.h"
@@ -390,6 +392,24 @@ void lifecycle_on_early_loss(const struct node *node)
     }
 }
 
+/* A node of another group that has refused this one before any fault, and does not listen yet. */
+static const struct node *find_starting_refuser(const struct node *node)
+{
+    const struct world *world = node->world;
+    const struct healing *healing = services_healing(node);
+    const bool is_first = node->env.incarnation == 1 && fault_injections(world->faults) == 0 &&
+                          !node->group->host.restart.is_on && !pod_has(node);
+    for (uint32_t i = 0; i < world->node_count && is_first; i++) {
+        struct node *peer = &world->nodes[i];
+        const struct operator_ops *ops = operator_ops_of(peer);
+        if (node_set_has(&healing->refusers, i) && peer->group_index != node->group_index &&
+            peer->state == NODE_UP && ops != NULL && !ops->is_listening(&peer->env)) {
+            return peer;
+        }
+    }
+    return NULL;
+}
+
 const char *lifecycle_hint(struct sq_env *env)
 {
     const struct node *node = node_of(env);
@@ -403,6 +423,13 @@ const char *lifecycle_hint(struct sq_env *env)
     if (service.has_lost_young_files) {
         return " (a power loss hit it before the files of its first boot were written back; "
                "'system.settle: 40s' waits for that)";
+    }
+    const struct node *refuser = find_starting_refuser(node);
+    if (refuser != NULL) {
+        return arena_printf(
+            &node->world->arena,
+            " (%s was not yet listening; the option 'after: {%s: ready}' waits for its readiness)",
+            refuser->env.name, refuser->group->name);
     }
     const bool may_be_job = service.one_shot == SPEC_ONE_SHOT_AUTO && !service.has_listened &&
                             !service.was_healthy && !node->group->host.restart.is_always;

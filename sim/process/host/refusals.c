@@ -16,6 +16,7 @@
 #include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/resource.h>
 
 #ifdef __aarch64__
 #define BREAKPOINT_SIGNAL "SIGILL"
@@ -299,7 +300,14 @@ void note_input(struct process *process, const struct shm_record *record, const 
 void note_host_error(struct process *process, const char *what, const char *why)
 {
     char text[512];
-    (void)snprintf(text, sizeof(text), "%s: %s: %s", process->env->name, what, why);
+    struct rlimit addresses;
+    const bool is_limited = strcmp(why, strerror(ENOMEM)) == 0 &&
+                            getrlimit(RLIMIT_AS, &addresses) == 0 &&
+                            addresses.rlim_cur != RLIM_INFINITY;
+    (void)snprintf(text, sizeof(text), "%s: %s: %s%s", process->env->name, what, why,
+                   is_limited
+                       ? ". Raise `ulimit -v`, because each node reserves about 0.6 GB of addresses"
+                       : "");
     launch_stop(process);
     process->env->trace->host_error(process->env, text);
     abort();
