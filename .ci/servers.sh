@@ -99,6 +99,8 @@ from_conda conda etcd=3.4.16 bin/etcd etcd-3.4.16
 from_conda conda-consul consul bin/consul
 if [ "${2:-}" = all ]; then
     from_conda conda-mongodb mongodb=8 bin/mongod
+    rm -f bin/mysqld # MariaDB's former name
+    from_conda conda-mysql 'mysql-server>=8.4' bin/mysqld
     from_conda conda-minio minio-server=2025.01.20.14.49.07 bin/minio
     from_conda conda-dotnet dotnet lib/dotnet/dotnet
 fi

@@ -1,4 +1,4 @@
-"""A squall client (`protocol: client`) for MariaDB with Galera. Each operation is one transaction.
+"""A squall client (`protocol: client`) for MySQL, and for MariaDB with Galera. Each operation is one transaction.
 
 The copies of this client use different nodes. Each moves to the next node after an error.
 """

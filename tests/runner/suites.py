@@ -19,6 +19,7 @@ SOAK_ONLY = {'downtime-by-replica-count', 'pbs-disk', 'pbs-ymmr', 'pbs-wan', 'el
 # Heavy servers, and long scenarios whose features shorter ones have too. `make release-check` runs them.
 TOO_LONG = {
     'servers/galera', 'servers/galera-crash', 'servers/galera-unsynced-snapshot', 'servers/galera-find-bugs',
+    'servers/mysql', 'servers/mysql-unsynced-log',
     'servers/mongodb', 'servers/mongodb-rollback', 'servers/mongodb-find-bugs',
     'servers/rabbitmq', 'servers/rabbitmq-transient-messages', 'servers/rabbitmq-first-boot-power-loss',
     'servers/rabbitmq-find-bugs', 'servers/consul-find-bugs', 'servers/consul-corrupt-raft-log',
