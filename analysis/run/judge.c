@@ -26,6 +26,7 @@
 #include "analysis/run/fault_effects.h"
 #include "analysis/run/judge_state.h"
 #include "sim/base/base.h"
+#include "sim/base/secrets.h"
 #include "sim/base/text.h"
 #include "sim/spec/outage_test.h"
 
@@ -65,7 +66,8 @@ void judge_add_violation(struct judge *judge, const struct judge_finding *findin
         violation->operations[i] = place->operations[i];
     }
     result_copy_text(violation->check, sizeof(violation->check), finding->check);
-    result_copy_text(violation->message, sizeof(violation->message), finding->message);
+    result_copy_text(violation->message, sizeof(violation->message),
+                     secrets_mask(finding->message));
     violation->signature = finding->signature;
     if (place->node < judge->run.node_count) {
         result_copy_text(violation->node_name, sizeof(violation->node_name),
@@ -414,7 +416,7 @@ static void add_row(struct judge *judge, const struct check *check, struct run_r
     if ((check->unobserved & EVIDENCE_EXPIRY) != 0) {
         result_add_metric(result, EVIDENCE_METRIC_NO_EXPIRY, 1);
     }
-    result_copy_text(row->why, sizeof(row->why), check->why);
+    result_copy_text(row->why, sizeof(row->why), secrets_mask(check->why));
     row->is_unknown = check->is_unknown ||
                       (!check->is_violated && evidence_is_missing(&judge->evidence, check->evidence,
                                                                   row->why, sizeof(row->why)));

@@ -9,6 +9,7 @@
 #include "analysis/story/story.h"
 
 #include "sim/base/base.h"
+#include "sim/base/secrets.h"
 #include "sim/base/units.h"
 
 #include <stdlib.h>
@@ -101,6 +102,7 @@ void story_insert(struct story *story, const struct story_event *model, const ch
 
 void story_set_text(struct story *story, struct story_event *event, const char *text)
 {
+    text = secrets_mask(text);
     event->text = story->texts.length;
     text_add_bytes(&story->texts, text, strlen(text) + 1);
 }

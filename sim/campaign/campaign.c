@@ -22,6 +22,7 @@
 #include "sim/campaign/reuse_check.h"
 #include "sim/campaign/software.h"
 #include "sim/campaign/stopping.h"
+#include "sim/input/redaction.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
@@ -182,7 +183,9 @@ static bool register_plan(struct campaign *campaign, struct err *err)
 {
     struct plan *plan = campaign->plan;
     struct campaign_outcome *outcome = campaign->outcome;
-    struct results_scenario scenario = {plan->name, plan->canonical, 1};
+    struct results_scenario scenario = {
+        plan->name, redaction_apply(scenario_file(plan->scenario), plan->canonical, &plan->arena),
+        1};
     campaign->identities = identity_of_plan(plan);
     struct results_build build = {
         .version = build_version(),

@@ -16,6 +16,7 @@
 #include "sim/base/vec.h"
 #include "sim/host/plugin/plugin.h"
 #include "sim/input/estimator.h"
+#include "sim/input/redaction.h"
 #include "sim/input/scenario_overrides.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
@@ -360,13 +361,35 @@ int open_plan(struct opened *opened, const char *path, const struct plan_options
     return open_scenario(opened, options, &diag);
 }
 
+/* Loading the scenario file reads the secrets that a stored text refers to. */
+static bool find_secrets(const char *path, const char *yaml, struct diag *diag)
+{
+    struct arena arena;
+    struct diag unread;
+    arena_init(&arena);
+    diag_init(&unread);
+    if (redaction_undo(path, yaml, &arena) == NULL) {
+        scenario_free(scenario_load(path, catalog_get(), &unread));
+    }
+    const bool is_found = redaction_undo(path, yaml, &arena) != NULL;
+    diag_release(&unread);
+    arena_release(&arena);
+    return is_found ||
+           diag_error(
+               diag, (struct spec_place){path, 0, 0}, 1, MISTAKE_MISSING_VALUE,
+               "the results hold no values of Secrets and env files, and this scenario does not "
+               "have the same ones. Restore them, or pass the scenario file with --seed");
+}
+
 int open_stored_plan(struct opened *opened, const char *path, const char *yaml,
                      const struct plan_options *options)
 {
     struct diag diag;
     diag_init(&diag);
     diag.ignores_demands = true;
-    opened->scenario = scenario_parse(path, yaml, strlen(yaml), catalog_get(), &diag);
+    opened->scenario = find_secrets(path, yaml, &diag)
+                           ? scenario_parse(path, yaml, strlen(yaml), catalog_get(), &diag)
+                           : NULL;
     return open_scenario(opened, options, &diag);
 }
 

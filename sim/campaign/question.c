@@ -9,6 +9,7 @@
 #include "sim/base/base.h"
 #include "sim/base/host_view.h"
 #include "sim/campaign/stopping.h"
+#include "sim/input/redaction.h"
 #include "sim/worker/runner.h"
 
 const char *question_seeds(struct plan *plan)
@@ -58,8 +59,9 @@ static bool count_unneeded_seeds(struct plan *plan, const struct question_option
 
 static const char *text_to_store(struct plan *plan)
 {
-    return host_view_is_rooted() ? arena_printf(&plan->arena, HOST_VIEW_MARK "%s", plan->canonical)
-                                 : plan->canonical;
+    return host_view_is_rooted()
+               ? arena_printf(&plan->arena, HOST_VIEW_MARK "%s", plan->canonical)
+               : redaction_apply(scenario_file(plan->scenario), plan->canonical, &plan->arena);
 }
 
 bool question_of_plan(struct plan *plan, const struct question_options *options,

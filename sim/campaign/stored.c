@@ -10,6 +10,7 @@
 #include "sim/base/mistakes.h"
 #include "sim/base/vec.h"
 #include "sim/campaign/question.h"
+#include "sim/input/redaction.h"
 #include "sim/worker/catalog.h"
 
 #include <stdlib.h>
@@ -228,6 +229,9 @@ static bool select_runs(struct stored *stored, const struct memory *memory, bool
         return false;
     }
     stored->asked.file = arena_strdup(&plan->arena, memory->file);
+    if (redaction_is_applied(memory->yaml)) { /* the values may be unknown here */
+        stored->asked.yaml = arena_strdup(&plan->arena, memory->yaml);
+    }
     stored->asked.runs_min = memory->runs_min;
     stored->asked.end = is_all ? memory->end : ASKED_WHOLE;
     stored->vague = choice.vague;

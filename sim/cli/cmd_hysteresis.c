@@ -16,6 +16,7 @@
 #include "sim/base/units.h"
 #include "sim/campaign/staircase.h"
 #include "sim/cli/experiment.h"
+#include "sim/cli/private_file.h"
 #include "sim/input/base_paths.h"
 #include "sim/spec/program_paths.h"
 #include "sim/worker/runner.h"
@@ -415,7 +416,7 @@ static bool write_scenario(struct staircase *stairs, struct err *err)
     struct text text;
     text_init(&text);
     add_scenario(experiment, path, &text);
-    const bool is_written = outfile_write(path, OUTFILE_SCENARIO, text.data, text.length, err);
+    const bool is_written = private_file_write(path, OUTFILE_SCENARIO, &text, err);
     text_release(&text);
     if (!is_written) {
         return false;

@@ -3,6 +3,7 @@
  * squall shrink: the smallest scenario that still breaks the same check as a run. */
 #include "sim/base/file_type.h"
 #include "sim/base/diagnostics.h"
+#include "sim/base/secrets.h"
 #include "sim/campaign/recordings.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"
@@ -10,6 +11,7 @@
 
 #include "analysis/outcome/crossing.h"
 #include "sim/base/units.h"
+#include "sim/cli/private_file.h"
 #include "sim/search/episode_scenario.h"
 #include "sim/search/shrink.h"
 #include "sim/spec/program.h"
@@ -121,7 +123,14 @@ static int write_found(const struct arguments *arguments, const struct failure *
     text_init(&scenario);
     bundle_add_line(&scenario);
     text_add(&scenario, text_of(&found->scenario));
-    int status = failure_write(&arguments->failure, &scenario);
+    struct err err = {0};
+    int status = EXIT_HELD;
+    if (!secrets_exist()) {
+        status = failure_write(&arguments->failure, &scenario);
+    } else if (!private_file_write(file != NULL ? file : "/dev/stdout",
+                                   arguments->failure.output_kind, &scenario, &err)) {
+        status = fail(&err);
+    }
     text_release(&scenario);
     if (status == EXIT_HELD && spec_measures_cpu(&failure->cell->spec)) {
         status = write_recording(arguments, found);

@@ -5,6 +5,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/base/secrets.h"
 #include "sim/spec/interference.h"
 
 #include <stdio.h>
@@ -58,7 +59,7 @@ void notes_add(struct notes *notes, uint32_t kind, sq_node node, const char *sub
         struct notes_item *known = vec_at(&notes->items, (uint32_t)*index);
         known->count++;
         if (is_of_setup(known->text) && !is_of_setup(text)) {
-            (void)snprintf(known->text, sizeof(known->text), "%s", text);
+            (void)snprintf(known->text, sizeof(known->text), "%s", secrets_mask(text));
         }
         return;
     }
@@ -66,8 +67,8 @@ void notes_add(struct notes *notes, uint32_t kind, sq_node node, const char *sub
     notes->counts[kind]++;
     struct notes_item *note = vec_push(&notes->items);
     *note = (struct notes_item){.kind = kind, .node = node, .count = 1};
-    (void)snprintf(note->subject, sizeof(note->subject), "%s", subject);
-    (void)snprintf(note->text, sizeof(note->text), "%s", text);
+    (void)snprintf(note->subject, sizeof(note->subject), "%s", secrets_mask(subject));
+    (void)snprintf(note->text, sizeof(note->text), "%s", secrets_mask(text));
 }
 
 bool notes_has(const struct notes *notes, uint32_t kind, sq_node node, const char *subject)

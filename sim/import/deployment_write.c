@@ -6,6 +6,7 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/input/outages.h"
+#include "sim/input/redaction.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -65,12 +66,14 @@ static void put_protocol(const struct deployment *deployment, const struct servi
 {
     const struct store *store = &service->store;
     const uint16_t port = store->protocol != NULL ? store->port : service->ports[0];
+    const char *reference = store->password != NULL ? redaction_reference(store->password) : NULL;
     outline_put(options, "protocol", store->protocol != NULL ? store->protocol : "http", NULL);
     if (port != 0) {
         outline_put(options, "port", arena_printf(deployment->arena, "%u", port), NULL);
     }
     put_text(deployment, outline_at(options, "credentials"), "user", store->user);
-    put_text(deployment, outline_at(options, "credentials"), "password", store->password);
+    put_text(deployment, outline_at(options, "credentials"), "password",
+             reference != NULL ? reference : store->password);
     put_text(deployment, outline_at(options, "credentials"), "database", store->database);
 }
 

@@ -4,6 +4,7 @@
 #include "sim/import/project.h"
 
 #include "sim/import/curve.h"
+#include "sim/input/redaction.h"
 #include "sim/input/system_files.h"
 
 #include <libgen.h>
@@ -172,6 +173,18 @@ static void survey(struct import *import, const struct project *project,
     }
 }
 
+static void warn_of_password(struct import *import, const struct service *service)
+{
+    const char *password = service->store.password;
+    if (service->no_load == NULL && password != NULL && *password != '\0' &&
+        redaction_reference(password) == NULL) {
+        diag_warn(import->diag, (struct spec_place){import->path, 0, 0}, 1, MISTAKE_NOT_IMPORTED,
+                  "the scenario holds the password of '%s'. To keep it out, put it into a Secret "
+                  "or an env file, and import again",
+                  service->name);
+    }
+}
+
 void project_write_test(struct import *import, const struct project *project,
                         struct deployment *deployment, struct text *out)
 {
@@ -198,6 +211,7 @@ void project_write_test(struct import *import, const struct project *project,
     }
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         const struct service *service = &deployment->services[i];
+        warn_of_password(import, service);
         if (service->closed_port != 0) {
             diag_warn(import->diag, (struct spec_place){import->path, 0, 0}, 1,
                       MISTAKE_MISSING_LOAD,

@@ -16,6 +16,7 @@
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/hash.h"
+#include "sim/base/secrets.h"
 #include "sim/base/vec.h"
 
 #include <inttypes.h>
@@ -136,7 +137,7 @@ static struct diag_entry keep(struct diag *diag, struct diag_entry entry)
         entry.kind.suggestion = arena_strdup(&diag->arena, entry.kind.suggestion);
     }
     entry.width = entry.width == 0 ? 1 : entry.width;
-    entry.text = arena_strdup(&diag->arena, entry.text);
+    entry.text = arena_strdup(&diag->arena, secrets_mask(entry.text));
     return entry;
 }
 
@@ -451,7 +452,13 @@ static void print_entry(const struct diag *diag, const struct diag_entry *entry,
     if (source != NULL) {
         size_t size = 0;
         const char *line = find_line(source, entry->place.line, &size);
-        print_line(entry, line, size, out);
+        struct text copy;
+        text_init(&copy);
+        text_add_bytes(&copy, line, size);
+        if (secrets_mask(text_of(&copy)) == text_of(&copy)) {
+            print_line(entry, line, size, out);
+        }
+        text_release(&copy);
     }
 }
 

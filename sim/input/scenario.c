@@ -9,9 +9,11 @@
 #include "sim/input/scenario.h"
 
 #include "sim/base/base.h"
+#include "sim/base/secrets.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/input/about.h"
+#include "sim/input/redaction.h"
 #include "sim/input/scenario_overrides.h"
 #include "sim/input/scenario_private.h"
 #include "sim/input/table/access_log.h"
@@ -311,6 +313,7 @@ static struct scenario *scenario_new(const char *file, const struct catalog *cat
     scenario->file = arena_strdup(&scenario->arena, file);
     scenario->folder = folder_of(&scenario->arena, file);
     scenario->catalog = catalog;
+    secrets_select(file);
     return scenario;
 }
 
@@ -368,6 +371,12 @@ struct scenario *scenario_parse(const char *file, const char *text, size_t size,
     ASSERT(catalog != NULL);
     uint32_t before = diag->count;
     struct scenario *scenario = scenario_new(file, catalog);
+    const char *copy = arena_strndup(&scenario->arena, text, size);
+    const char *original = redaction_undo(file, copy, &scenario->arena);
+    if (original != NULL && original != copy) {
+        text = original;
+        size = strlen(original);
+    }
     const struct yaml_node *tree = yaml_parse(scenario->file, text, size, &scenario->arena, diag);
     return finish(scenario, tree, before, diag);
 }

@@ -5,6 +5,7 @@
 #include "sim/input/scenario_private.h"
 
 #include "sim/base/base.h"
+#include "sim/base/secrets.h"
 #include "sim/input/base_paths.h"
 #include "sim/input/build/build.h"
 #include "sim/input/case_memo.h"
@@ -152,6 +153,7 @@ static const struct yaml_node *apply(const struct scenario *scenario, const stru
                                      struct arena *arena, struct diag *diag)
 {
     ASSERT(scenario != NULL);
+    secrets_select(scenario->file);
     const struct yaml_node *written = scenario_with_written_system(scenario, tree, arena);
     const struct yaml_node *changed =
         apply_some(scenario, written, settings, count, true, arena, diag);

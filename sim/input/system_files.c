@@ -6,6 +6,7 @@
 #include "sim/input/compose/system.h"
 #include "sim/input/convert.h"
 #include "sim/input/kubernetes/system.h"
+#include "sim/input/redaction.h"
 #include "sim/spec/program_cost.h"
 
 #include <string.h>
@@ -38,7 +39,8 @@ const struct yaml_node *system_files_expand(const struct yaml_node *tree, const 
                    "'kubernetes' and 'compose' both describe the system: remove one of them");
         return NULL;
     }
-    return (key != NULL ? kubernetes_expand : compose_expand)(tree, directory, arena, diag);
+    tree = (key != NULL ? kubernetes_expand : compose_expand)(tree, directory, arena, diag);
+    return system_files_are_used(system) ? redaction_resolve(tree, arena, diag) : tree;
 }
 
 const struct yaml_node *system_files_without_services(const struct yaml_node *tree,

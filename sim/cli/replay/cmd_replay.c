@@ -4,6 +4,7 @@
  * remembers; it can be stopped at an instant or just before the failure, and traced. */
 #include "sim/base/outfile.h"
 #include "sim/base/diagnostics.h"
+#include "sim/cli/private_file.h"
 #include "sim/cli/replay/bisect.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"
@@ -350,7 +351,7 @@ static bool open_readers(struct readers *readers, const struct replay_arguments 
     trace->out = arguments->is_traced ? stdout : NULL;
     trace->from_ns = arguments->from_ns;
     if (arguments->record != NULL) {
-        if (!outfile_open(&readers->record, arguments->record, OUTFILE_OUTPUT, err)) {
+        if (!private_file_open(&readers->record, arguments->record, OUTFILE_OUTPUT, err)) {
             return false;
         }
         trace->records = readers->record.stream;

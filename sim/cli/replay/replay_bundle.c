@@ -11,6 +11,7 @@
 #include "sim/base/outfile.h"
 #include "sim/cache/cache.h"
 #include "sim/campaign/software.h"
+#include "sim/cli/private_file.h"
 #include "sim/core/engine.h"
 #include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
@@ -356,7 +357,7 @@ static bool publish(struct packing *packing)
 {
     struct outfile out;
     char chunk[16384];
-    if (!outfile_open(&out, destination, OUTFILE_OUTPUT, &packing->err)) {
+    if (!private_file_open(&out, destination, OUTFILE_OUTPUT, &packing->err)) {
         return false;
     }
     if (packing->contents.private_files.count > 0 && out.target.length > 0) {

@@ -6,6 +6,7 @@
 
 #include "sim/base/json.h"
 #include "sim/base/probe_name.h"
+#include "sim/base/secrets.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/host/program/program.h"
@@ -59,7 +60,14 @@ static void display(const char *value, char *text, size_t room)
 {
     text[0] = '\0';
     if (value != NULL && *value != 'n' && strncmp(value, "{}", 2) != 0) {
-        json_display(value, text, room);
+        char whole[4 * TEXT_SIZE]; /* a cut must not leave the start of a secret */
+        json_display(value, whole, sizeof(whole));
+        const char *masked = secrets_mask(whole);
+        if (masked == whole) {
+            json_display(value, text, room);
+        } else {
+            (void)snprintf(text, room, "%s", masked);
+        }
     }
 }
 
@@ -114,7 +122,7 @@ static const char *evaluate(struct sq_env *env, const char *assertion)
     char message[MESSAGE_SIZE];
     char escaped[PROGRAM_ESCAPED_SIZE(MESSAGE_SIZE)];
     char probe[PROBE_NAME_SIZE];
-    json_display(name, message, sizeof(message));
+    display(name, message, sizeof(message));
     program_escape(message, strlen(message), escaped);
     probe_name_make(SPEC_ANTITHESIS_PREFIX, escaped, probe);
     const bool is_probe = is_sometimes || json_is_true(must_hit);

@@ -3,6 +3,7 @@
  * Interpolates variables in Compose files, and reads env files. */
 #include "sim/base/host_view.h"
 #include "sim/input/compose/read.h"
+#include "sim/input/redaction.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -382,7 +383,7 @@ static void read_statement(struct env_file *file, bool is_raw)
     const char *name = trimmed(arena, file->at, length);
     if (is_raw ? strpbrk(name, BLANKS) != NULL : !is_valid_name(name)) {
         reading_fail(file->reading, &file->statement, MISTAKE_INVALID_NAME,
-                     "'%s' is not a variable name: write NAME=VALUE", name);
+                     "the line does not begin with a variable name: write NAME=VALUE");
         return;
     }
     file->at += length;
@@ -398,6 +399,8 @@ static void read_statement(struct env_file *file, bool is_raw)
         value = read_value(file);
     }
     if (value != NULL && name[0] != '\0') {
+        redaction_add(arena_printf(arena, "%s/%s", basename(file->statement.place.file), name),
+                      value, arena);
         collection_put_text(&file->scope->values, &file->statement, name, value);
     }
 }
@@ -423,7 +426,6 @@ void reading_load_variables(struct reading *reading, const struct yaml_node *pat
                                 .counted = text_of(&content),
                                 .statement = {.place = {path->text, 1, 1}, .width = 1}};
         reading->visit_count += content.length / 64;
-        diag_add_source(reading->diag, path->text, text_of(&content), content.length);
         while (!reading->has_failed && find_statement(&file) && reading_spend(reading, path)) {
             read_statement(&file, is_raw);
         }

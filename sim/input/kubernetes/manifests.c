@@ -8,6 +8,7 @@
 #include "sim/input/kubernetes/autoscalers.h"
 #include "sim/input/kubernetes/fields.h"
 #include "sim/input/kubernetes/value.h"
+#include "sim/input/redaction.h"
 #include "sim/input/source.h"
 #include "sim/input/yaml_manifests.h"
 
@@ -122,9 +123,32 @@ static void check_base64(struct reader *reader, const struct yaml_node *values)
     }
 }
 
+/* A volume's file may stand in a scenario as base64, without blanks. */
+static void add_secrets(struct arena *arena, const struct yaml_node *object, const char *key)
+{
+    const struct yaml_node *values = yaml_find(object, key);
+    const bool is_base64 = strcmp(key, "data") == 0;
+    for (uint32_t i = 0; values != NULL && values->kind == YAML_MAPPING && i < values->count; i++) {
+        const char *name = arena_printf(arena, "%s/%s", convert_text(object, "metadata.name"),
+                                        values->keys[i]->text);
+        const char *text = convert_text(values->items[i], "");
+        size_t size = 0;
+        const char *plain = is_base64 ? kubernetes_decode(arena, text, &size) : text;
+        redaction_add(name, plain != NULL ? plain : text, arena);
+        redaction_add(arena_printf(arena, "%s:base64", name),
+                      is_base64 ? kubernetes_without_blanks(arena, text)
+                                : kubernetes_encode(arena, text),
+                      arena);
+    }
+}
+
 static void add_applied(struct reader *reader, const struct yaml_node *object)
 {
     struct kubernetes_report *report = &reader->report;
+    if (kubernetes_is_kind(object, "Secret")) {
+        add_secrets(report->arena, object, "stringData");
+        add_secrets(report->arena, object, "data");
+    }
     check_rendered(reader, object);
     object = kubernetes_normalize(report, object);
     object = report->has_failed ? NULL : with_identity(reader, object);

@@ -73,12 +73,7 @@ static struct kubernetes_datum content_of(struct arena *arena, struct kubernetes
 {
     const char *text = datum.node->text;
     if (datum.is_base64) {
-        char *joined = arena_alloc(arena, strlen(text) + 1);
-        for (char *end = joined; *text != '\0'; text++) {
-            *end = *text;
-            *(end += strchr(" \t\r\n", *text) == NULL) = '\0';
-        }
-        text = joined;
+        text = kubernetes_without_blanks(arena, text);
     } else if (strstr(text, "{{") != NULL) {
         text = kubernetes_encode(arena, text);
         datum.is_base64 = true;

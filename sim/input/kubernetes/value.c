@@ -201,3 +201,13 @@ const char *kubernetes_encode(struct arena *arena, const char *text)
     ASSERT(length >= 0);
     return encoded;
 }
+
+const char *kubernetes_without_blanks(struct arena *arena, const char *text)
+{
+    char *joined = arena_alloc(arena, strlen(text) + 1);
+    for (char *end = joined; *text != '\0'; text++) {
+        *end = *text;
+        *(end += strchr(" \t\r\n", *text) == NULL) = '\0';
+    }
+    return joined;
+}

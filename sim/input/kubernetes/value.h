@@ -21,5 +21,6 @@ int64_t kubernetes_units_at(const struct yaml_node *node, const char *path);
 /* Returns the bytes with a final NUL, or NULL if the text is not base64. */
 const char *kubernetes_decode(struct arena *arena, const char *text, size_t *size);
 const char *kubernetes_encode(struct arena *arena, const char *text);
+const char *kubernetes_without_blanks(struct arena *arena, const char *text);
 
 #endif

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/deploy/log.h"
+#include "sim/base/secrets.h"
 #include "sim/process/deploy/fatal_line.h"
 #include "sim/process/deploy/log_checks.h"
 #include "sim/process/deploy/operate.h"
@@ -133,7 +134,7 @@ void log_split_abandon(struct process *process, struct log_splitter *splitter)
     }
     const char *line = escape(splitter->data, splitter->size);
     splitter->size = 0;
-    program_print(process->env, paths_restore(process, line));
+    program_print(process->env, secrets_mask(paths_restore(process, line)));
     if (splitter->is_checked && program_is_observed(process->env)) {
         process->has_ended_log = true;
         check_seam(process, splitter, line, false);
@@ -172,11 +173,12 @@ static void on_line(struct process *process, void *context, const char *line)
 {
     SHM_ASSERT(process->log != NULL);
     (void)context;
-    const char *shown = paths_restore(process, line);
+    const char *restored = paths_restore(process, line);
+    const char *shown = secrets_mask(restored);
     program_print(process->env, shown);
     if (line[0] != '\0') {
         keep_line(process->log, shown);
-        blame_on_line(process, shown);
+        blame_on_line(process, restored);
         fatal_line_read(&process->log->fatal, shown, program_now(process->env));
         uncaught_line_read(&process->log->uncaught, shown, program_now(process->env));
     }

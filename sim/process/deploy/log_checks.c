@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/deploy/log_checks.h"
+#include "sim/base/secrets.h"
 #include "sim/host/program/assertions.h"
 #include "sim/host/program/program.h"
 #include "sim/process/deploy/pattern.h"
@@ -42,7 +43,7 @@ static void read_text(struct process *process, const char *line, size_t split)
         char text[1024] = "";
         const bool is_match = matches(forbidden.items[i].text, line, split);
         if (is_match) {
-            (void)snprintf(text, sizeof(text), "%s logged: %.900s", env->name, line);
+            (void)snprintf(text, sizeof(text), "%s logged: %.900s", env->name, secrets_mask(line));
         }
         env->trace->always(env, !is_match, forbidden.items[i].name, text);
     }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/deploy/shell.h"
+#include "sim/base/secrets.h"
 #include "sim/base/units.h"
 #include "sim/process/deploy/fatal_line.h"
 #include "sim/process/deploy/log.h"
@@ -69,10 +70,11 @@ static void print_line(struct process *process, const struct shell *shell, const
 static void on_line(struct process *process, void *context, const char *line)
 {
     struct shell *shell = context;
-    const char *shown = paths_restore(process, line);
+    const char *restored = paths_restore(process, line);
+    const char *shown = secrets_mask(restored);
     if (line[0] != '\0') {
         keep_line(shell, shown);
-        blame_on_line(process, shown);
+        blame_on_line(process, restored);
         fatal_line_read(&shell->fatal, shown, program_now(process->env));
     }
     if (shell->options.label != NULL) {

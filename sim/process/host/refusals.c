@@ -3,6 +3,7 @@
  * Reports what the node's kernel saw a program do outside the simulation: refused calls and input
  * files. Also reports host errors and failed assertions. */
 #include "sim/base/bug.h"
+#include "sim/base/secrets.h"
 #include "sim/host/env_notes.h"
 #include "sim/process/arch/arch.h"
 #include "sim/process/host/blame.h"
@@ -309,7 +310,7 @@ void note_host_error(struct process *process, const char *what, const char *why)
                        ? ". Raise `ulimit -v`, because each node reserves about 0.6 GB of addresses"
                        : "");
     launch_stop(process);
-    process->env->trace->host_error(process->env, text);
+    process->env->trace->host_error(process->env, secrets_mask(text));
     abort();
 }
 

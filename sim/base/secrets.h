@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The values that this process has read from Secrets and env files (docs/reference/secrets.md). The
+ * list is global, because all outputs must mask them. No simulated event depends on it. */
+#ifndef SQUALL_BASE_SECRETS_H
+#define SQUALL_BASE_SECRETS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#define SECRETS_PREFIX     "<secret:" /* of a reference, which continues with a name and `>` */
+#define SECRETS_MASKED_MIN 8          /* a shorter value would match ordinary words */
+
+struct secret {
+    const char *reference;
+    const char *value;
+    size_t length; /* of the value; never 0 */
+};
+
+/* Selects the scenario file to which secrets_add and secrets_list refer. */
+void secrets_select(const char *file);
+/* Copies both. A second value of a name gets a numbered reference. */
+void secrets_add(const char *name, const char *value);
+/* In the order of their reading. The array is valid until the next secrets_add. */
+const struct secret *secrets_list(uint32_t *count);
+/* True if any scenario has some. */
+bool secrets_exist(void);
+/* Stops masking the values that are part of a text which every report shows, such as a name. */
+void secrets_publish(const char *text);
+
+/* Replaces each long enough line of any scenario's values with `***`. Returns `text`, or a copy
+ * that is valid until the next call. */
+const char *secrets_mask(const char *text);
+
+#endif
