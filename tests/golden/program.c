@@ -135,6 +135,8 @@ static void test_network(void)
 
 static void test_machine(void)
 {
+    const uint64_t cycles = __builtin_ia32_rdtsc();
+    keep_number((long)(__builtin_ia32_rdtsc() - cycles));
     static const char *const paths[] = {"/etc/hosts",    "/etc/passwd",       "/etc/machine-id",
                                         "/proc/cpuinfo", "/proc/meminfo",     "/proc/stat",
                                         "/proc/uptime",  "/proc/self/status", "/proc/self/stat",
