@@ -504,7 +504,9 @@ int64_t audit_end_ns(const struct audit *audit)
 
 bool audit_extend(struct audit *audit, bool is_recovering)
 {
-    const bool is_progressing = is_recovering || audit->progress_ns > audit->end_ns - PROGRESS_NS || restart_lost_nodes(audit);
+    const bool is_progressing = is_recovering ||
+                                audit->progress_ns > audit->end_ns - PROGRESS_NS ||
+                                restart_lost_nodes(audit);
     audit->end_ns += is_progressing ? AUDIT_NS : 0;
     return is_progressing;
 }

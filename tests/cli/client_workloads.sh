@@ -36,7 +36,7 @@ twice='if op["f"] in ("insert", "append") and op["id"] < 20: lists[op["key"]].ap
 lose='if op["f"] in ("insert", "append") and op["id"] > 80: lists[op["key"]].pop()'
 unread='if op["f"] in ("list", "dequeue") and op["id"] > 60: response.update(type="fail", error="temporarily-unavailable")'
 while read -r type check anomaly; do
-    known=(--set "knownDefects=[{signature: $check $anomaly, reason: at least once}]")
+    known=(--set "knownDefects=[{signature: $check $anomaly, reason: redelivery}]")
     expect 0 -- workload "$type" "$check" "$twice" "${known[@]}"
     expect_outcome 1 "signatures | sort == [\"$check\", \"$check $anomaly\"]" -- workload "$type" "$check" "$twice"$'\n'"$lose" "${known[@]}"
     expect 3 -- workload "$type" "$check" "$twice"$'\n'"$unread" "${known[@]}"

@@ -19,7 +19,7 @@ static const struct yaml_node *with_bound(struct kubernetes_report *report,
     }
     if (!kubernetes_integer(bound, &limit) || limit < 0) {
         kubernetes_fail(report, bound, MISTAKE_WRONG_TYPE,
-                        "an autoscaler's replicas must be a whole number without quotes");
+                        "an autoscaler's replicas must be an integer without quotes");
         return target;
     }
     if (replicas == 0 || sign * replicas >= sign * limit) {

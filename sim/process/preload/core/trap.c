@@ -282,7 +282,7 @@ static void on_sample(int signal, siginfo_t *info, void *argument)
 }
 
 /* The timestamp counter follows the node's monotonic clock. It also advances while that clock
- * stands still, because programs divide by the difference of two readings. */
+ * does not, because programs divide by the difference of two readings. */
 static void emulate_counter(mcontext_t *machine)
 {
     struct timespec now = {0, 0};
