@@ -95,11 +95,8 @@ static _Noreturn void run_twin(const struct fork_job *job, int socket)
     job->go_on(job->context, job->way, &result);
     vec_init(&encoded, 1, UINT32_MAX);
     result_encode(&result, &encoded);
-    bool is_sent = send_bytes(socket, &encoded);
-    for (uint32_t i = 0; i < ARRAY_COUNT(job->bytes); i++) {
-        is_sent = is_sent && (job->bytes[i] == NULL || send_bytes(socket, job->bytes[i]));
-    }
-    if (is_sent && job->account != NULL) {
+    if (send_bytes(socket, &encoded) && (job->bytes == NULL || send_bytes(socket, job->bytes)) &&
+        job->account != NULL) {
         socket_write(socket, job->account, sizeof(*job->account));
     }
     _exit(0);
@@ -110,13 +107,11 @@ static bool receive(const struct fork_job *job, int socket, struct run_result *r
     struct err err = {0};
     struct vec encoded;
     vec_init(&encoded, 1, UINT32_MAX);
-    bool is_fine = receive_bytes(socket, &encoded);
-    for (uint32_t i = 0; i < ARRAY_COUNT(job->bytes); i++) {
-        is_fine = is_fine && (job->bytes[i] == NULL || receive_bytes(socket, job->bytes[i]));
-    }
-    is_fine = is_fine &&
-              (job->account == NULL || socket_read(socket, job->account, sizeof(*job->account))) &&
-              result_decode(result, encoded.items, encoded.count, &err);
+    const bool is_fine =
+        receive_bytes(socket, &encoded) &&
+        (job->bytes == NULL || receive_bytes(socket, job->bytes)) &&
+        (job->account == NULL || socket_read(socket, job->account, sizeof(*job->account))) &&
+        result_decode(result, encoded.items, encoded.count, &err);
     vec_release(&encoded);
     return is_fine;
 }

@@ -26,7 +26,7 @@ struct fork_job {
     int64_t cpu_limit_ns;
     const struct snapshot *snapshot; /* with copies for this twin; NULL: no programs run */
     /* These get the contents that they have at the twin's end. Each may be NULL. */
-    struct vec *bytes[2];
+    struct vec *bytes;
     struct cpu_account *account;
 };
 

@@ -4,19 +4,32 @@
 #include "sim/base/hash.h"
 
 #include <stdatomic.h>
+#include <string.h>
 #include <sys/mman.h>
 
-#define SLOTS  65536
-#define PROBES 16
+#define SLOTS      65536
+#define PROBES     16
+#define PLACES     4096
+#define RING_BYTES (UINT32_C(32) << 20)
+
+/* A worker may be killed at any time, so a checksum takes the place of a lock. */
+struct place {
+    uint32_t offset;
+    uint32_t size;
+    uint64_t checksum; /* of the key and the bytes */
+};
 
 struct ledger {
     _Atomic uint64_t slots[SLOTS]; /* 0: free */
+    struct place places[PLACES];
+    _Atomic uint32_t written; /* bytes; it wraps with the ring */
+    uint8_t ring[RING_BYTES];
 };
 
 struct ledger *ledger_new(void)
 {
     void *memory = mmap(NULL, sizeof(struct ledger), PROT_READ | PROT_WRITE,
-                        MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+                        MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     return memory != MAP_FAILED ? memory : NULL;
 }
 
@@ -54,4 +67,31 @@ bool ledger_has(const struct ledger *ledger, enum ledger_fact fact, uint64_t key
         }
     }
     return false;
+}
+
+static uint64_t checksum_of(uint64_t key, const struct vec *bytes)
+{
+    return hash_mix(key, hash_bytes(bytes->items, bytes->count));
+}
+
+void ledger_put_bytes(struct ledger *ledger, uint64_t key, const struct vec *bytes)
+{
+    if (ledger != NULL && bytes->count <= RING_BYTES) {
+        uint32_t offset = atomic_fetch_add(&ledger->written, bytes->count) % RING_BYTES;
+        offset = offset + bytes->count <= RING_BYTES ? offset : RING_BYTES - bytes->count;
+        memcpy(ledger->ring + offset, bytes->items, bytes->count);
+        ledger->places[key % PLACES] =
+            (struct place){offset, bytes->count, checksum_of(key, bytes)};
+    }
+}
+
+bool ledger_get_bytes(const struct ledger *ledger, uint64_t key, struct vec *bytes)
+{
+    const struct place place = ledger != NULL ? ledger->places[key % PLACES] : (struct place){0};
+    if (place.size == 0 || place.offset + place.size > RING_BYTES) {
+        return false;
+    }
+    vec_clear(bytes);
+    vec_append_all(bytes, ledger->ring + place.offset, place.size);
+    return checksum_of(key, bytes) == place.checksum;
 }

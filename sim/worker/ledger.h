@@ -5,6 +5,8 @@
 #ifndef SQUALL_WORKER_LEDGER_H
 #define SQUALL_WORKER_LEDGER_H
 
+#include "sim/base/vec.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -21,5 +23,10 @@ void ledger_free(struct ledger *ledger);
 /* True if the key is new, and has been kept. */
 bool ledger_add(struct ledger *ledger, enum ledger_fact fact, uint64_t key);
 bool ledger_has(const struct ledger *ledger, enum ledger_fact fact, uint64_t key);
+
+/* A cache of byte strings, in which later ones overwrite the oldest. */
+void ledger_put_bytes(struct ledger *ledger, uint64_t key, const struct vec *bytes);
+/* Replaces `bytes`. False: the key is not there, and `bytes` is meaningless. */
+bool ledger_get_bytes(const struct ledger *ledger, uint64_t key, struct vec *bytes);
 
 #endif

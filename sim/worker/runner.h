@@ -16,7 +16,6 @@
 #define RUNNER_NO_DIGEST UINT64_C(0)
 
 struct runner {
-    struct vec references; /* bytes: the runs without faults that cases share (reference_run.h) */
     struct ledger *ledger; /* of the pool, or NULL */
     struct cpu_account account;
     enum cpu_purpose purpose; /* of the CPU time since `charged_ns` */

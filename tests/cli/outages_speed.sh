@@ -65,6 +65,9 @@ expect_outcome 1 -- site --out one --seed 7 --recheck 100% \
     --set $environment.LOST=60 --set outages.case=kill-site
 holds 'the story serves as recheck' test "$(spent repetitions)" = 1
 expect_json 0 'length > 0' -- query one 'SELECT 1 FROM story JOIN recheck USING (run_id)'
+expect_outcome 1 -- site --out both --seed 7 --set $environment.LOST=60 --set outages.powerLoss=site --set system.settle=40s
+holds 'two suspicious cases share their run without faults' test "$(spent 'runs without')" = 1
+expect_json 0 'map(select(.verdict == "fail")) | length == 2' -- runs both
 # A relapse within the 20 s keeps every seed running, and a slow recovery delays the end.
 expect_outcome 1 -- site --out early --seed 8 --set $environment.LOST=18 --set outages.case=kill-site
 expect_outcome 0 -- site --out slow --seed 8 --set $environment.LOST=0.1 --set $environment.BACK=30 --set outages.case=kill-site

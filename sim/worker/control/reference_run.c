@@ -15,8 +15,6 @@
 #include "sim/spec/verdict.h"
 #include "sim/worker/limit_note.h"
 
-#include <string.h>
-
 /* What is known about the run, or about a longer one. Flows without items are incomplete. */
 struct reference_run {
     struct runner *runner;
@@ -71,13 +69,6 @@ static void simulate_usual(struct runner *runner, int64_t until_ns, struct flows
     simulate(runner, spec, until_ns, flows);
 }
 
-/* In runner->references, it precedes encoded flows. All entries have the same boot. */
-struct shared_head {
-    uint64_t boot;
-    int64_t until_ns;
-    uint64_t end;
-};
-
 /* Cases that share their boot also share the run without faults. They end at different times, so
  * its length is the planned limit, or a multiple of half of that. */
 static void find_shared(struct runner *runner, int64_t until_ns, struct flows *flows)
@@ -85,27 +76,22 @@ static void find_shared(struct runner *runner, int64_t until_ns, struct flows *f
     const struct run_spec *spec = runner->world->spec;
     const int64_t planned_ns = spec->limit_ns - spec->outage->added_ns;
     const int64_t step_ns = until_ns <= planned_ns ? planned_ns : planned_ns / 2;
-    struct vec *bytes = &runner->references;
-    struct shared_head own = {hash_mix(runner->world->own_seed, (uintptr_t)spec->groups),
-                              (until_ns + step_ns - 1) / step_ns * step_ns, 0};
-    for (struct shared_head head = {0}; head.end < bytes->count;) {
-        const uint8_t *entry = vec_at(bytes, (uint32_t)head.end);
-        memcpy(&head, entry, sizeof(head));
-        if (head.boot != own.boot) {
-            vec_clear(bytes);
-        } else if (head.until_ns == own.until_ns) {
-            flows_decode(flows, entry + sizeof(head));
-            return;
+    const int64_t length_ns = (until_ns + step_ns - 1) / step_ns * step_ns;
+    const uint64_t key =
+        hash_mix(hash_mix(runner->world->own_seed, (uint64_t)length_ns), (uintptr_t)spec->groups);
+    struct vec bytes;
+    vec_init(&bytes, 1, UINT32_MAX);
+    if (ledger_get_bytes(runner->ledger, key, &bytes)) {
+        flows_decode(flows, bytes.items);
+    } else {
+        simulate_usual(runner, length_ns, flows);
+        vec_clear(&bytes);
+        flows_encode(flows, &bytes);
+        if (flows->count > 0) {
+            ledger_put_bytes(runner->ledger, key, &bytes);
         }
     }
-    simulate_usual(runner, own.until_ns, flows);
-    if (flows->count > 0) {
-        const uint32_t at = bytes->count;
-        vec_append_all(bytes, &own, sizeof(own));
-        flows_encode(flows, bytes);
-        own.end = bytes->count;
-        memcpy(vec_at(bytes, at), &own, sizeof(own));
-    }
+    vec_release(&bytes);
 }
 
 static const struct flows *usual_flows(void *context)
@@ -119,8 +105,8 @@ static const struct flows *usual_flows(void *context)
     const int64_t until_ns = reference->own->until_ns;
     struct flows *usual = &reference->usual;
     if (!reference->has_usual) {
-        const bool is_shared =
-            spec_case_start_ns(spec) > 0 && !spec_measures_cpu(spec) && until_ns >= spec->limit_ns;
+        const bool is_shared = spec_case_start_ns(spec) > 0 && spec->renewal.chance == 0 &&
+                               !spec_measures_cpu(spec) && until_ns >= spec->limit_ns;
         (is_shared ? find_shared : simulate_usual)(runner, until_ns, usual);
         usual->until_ns = min_i64(usual->until_ns, until_ns);
         reference->has_usual = true;
