@@ -1,6 +1,6 @@
 #!/bin/bash
 # Assertions of the Antithesis SDKs, patterns in a program's log, and what a campaign reached.
-# shellcheck source=tests/cli/lib.sh
+# shellcheck source=tests/cli/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
 source=$root/tests/plugins/asserts.c
