@@ -73,7 +73,7 @@ def measure(title, squall, directory, source):
                                      '--format', 'json=outcome.json'], directory)
         reap_orphans()
         cpu_s, wall_s = reaped_cpu_s() - before_s, time.monotonic() - began
-    outcome = json.loads((directory / 'outcome.json').read_text())['scenarios'][0]
+    outcome = json.loads((directory / 'outcome.json').read_text())['outcomes'][0]
     findings = [[row[key] for key in FINDINGS] for row in outcome['outages']]
     print(f'{title}: {cpu_s:.1f} CPU s, of which import {import_s:.1f}; first row after {first_row - began:.0f} s, '
           f'end after {wall_s:.0f} s')

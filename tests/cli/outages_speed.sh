@@ -3,7 +3,7 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-# After a restart, `site` lacks its page from LOST to BACK seconds.
+# After a restart, or ALWAYS, `site` lacks its page from LOST to BACK seconds.
 cat >site.yaml <<'END'
 squall: 2
 name: site
@@ -21,7 +21,8 @@ system:
           - sh
           - -c
           - >-
-            if [ -e index.html ]; then (busybox sleep $LOST; busybox rm index.html) & (busybox sleep $BACK; echo hi >index.html) & fi;
+            if [ -e index.html ] || [ $ALWAYS ]; then
+            (busybox sleep $LOST; busybox rm index.html) & (busybox sleep $BACK; echo hi >index.html) & fi;
             echo hi >index.html; exec busybox httpd -f -h .
     - {name: idle, model: process, nodes: 1, options: {protocol: none, command: [busybox, sleep, "9999"]}}
 client: {timeout: 1s, deadline: 1s, retry: {maxAttempts: 1}}
@@ -65,9 +66,8 @@ expect_outcome 1 -- site --out one --seed 7 --recheck 100% \
     --set $environment.LOST=60 --set outages.case=kill-site
 holds 'the story serves as recheck' test "$(spent repetitions)" = 1
 expect_json 0 'length > 0' -- query one 'SELECT 1 FROM story JOIN recheck USING (run_id)'
-expect_outcome 1 -- site --out both --seed 7 --set $environment.LOST=60 --set outages.powerLoss=site --set system.settle=40s
+expect_outcome 0 -- site --out both --seed 7 --set "$environment={ALWAYS: 1, LOST: 96, BACK: 104}" --set outages.kill=idle
 holds 'two suspicious cases share their run without faults' test "$(spent 'runs without')" = 1
-expect_json 0 'map(select(.verdict == "fail")) | length == 2' -- runs both
 # A relapse within the 20 s keeps every seed running, and a slow recovery delays the end.
 expect_outcome 1 -- site --out early --seed 8 --set $environment.LOST=18 --set outages.case=kill-site
 expect_outcome 0 -- site --out slow --seed 8 --set $environment.LOST=0.1 --set $environment.BACK=30 --set outages.case=kill-site

@@ -47,11 +47,11 @@ for case in '0:report, untouched' '3:reject, untouched' '3:reject, file'; do
         --set system.options.protocol=http --set system.options.port=8080 --set 'thresholds={success: [rate > 99%]}' \
         --set 'load={api: {rate: 50/s, arrivals: uniform, requests: [{path: /}]}}'
 done
-# One control clears a campaign whose programs ignore the figures.
+# One control clears a campaign whose programs only report the figures.
 scenario 'shed, report, untouched' 'port: 8080'
-expect_outcome 0 -- run --seeds 1..4 --set time.limit=2s --set system.options.protocol=http --set 'accept=[untested-request]' \
+expect_outcome 0 -- run -j1 --seeds 1..4 --set time.limit=2s --set system.options.protocol=http --set 'accept=[untested-request]' \
     --set 'load={api: {rate: 50/s, requests: [{path: /}, {name: other, path: /, success: [404]}]}}'
-holds 'four seeds need one control' grep -q 'control runs: 1$' "$log"
+holds 'four seeds need one control' test "$(sed -n 's/.*control runs: //p' "$log")" = 1
 # The errors of a fault neither hide those rejections nor count as such.
 for case in 0:report 3:reject; do
     scenario "shed, ${case#*:}, untouched" 'port: 8080'

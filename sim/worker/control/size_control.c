@@ -135,6 +135,17 @@ static uint64_t key_of(const struct cell *cell)
     return key;
 }
 
+/* The signature of the failure, or else the set of errors that requests got. */
+static uint64_t kind_of(const struct run_result *result)
+{
+    const struct result_violation *failure = result_first_violation(result);
+    uint64_t errors = 0;
+    for (uint32_t i = 0; i < STATUS_FAILURE_COUNT; i++) {
+        errors = hash_mix(errors, result->unanswered[i] > 0);
+    }
+    return failure != NULL ? hash_text(failure->signature.text) : errors;
+}
+
 void size_control(struct runner *runner, const struct cell *cell, struct run_result *result)
 {
     struct world *world = runner->world;
@@ -146,9 +157,9 @@ void size_control(struct runner *runner, const struct cell *cell, struct run_res
     }
     const struct result_violation *failure = result_first_violation(result);
     const uint64_t system = key_of(cell);
-    const uint64_t key =
-        failure != NULL ? hash_mix(system, hash_text(failure->signature.text)) : system;
-    if (ledger_has(runner->ledger, LEDGER_SIZES_INERT, key)) {
+    const uint64_t key = hash_mix(system, kind_of(result));
+    if (ledger_has(runner->ledger, LEDGER_SIZES_INERT, key) ||
+        (failure == NULL && ledger_has(runner->ledger, LEDGER_SIZES_INERT, system))) {
         return;
     }
     struct run_result control;
@@ -165,7 +176,7 @@ void size_control(struct runner *runner, const struct cell *cell, struct run_res
         ledger_add(runner->ledger, LEDGER_SIZES_INERT, system);
         ledger_add(runner->ledger, LEDGER_SIZES_INERT, key);
         ledger_add(runner->ledger, LEDGER_REPEATED, hash_mix(result->seed, result->digest));
-    } else if (failure != NULL &&
+    } else if (failure == NULL ||
                signature_is_among(&control.violations, &failure->signature, false)) {
         ledger_add(runner->ledger, LEDGER_SIZES_INERT, key);
     }
