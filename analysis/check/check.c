@@ -178,16 +178,22 @@ void check_conclude_elements(struct check *check,
     struct finding finding;
     finding_init(&finding);
     judge(check, &finding);
-    if (finding.verdict == FINDING_VIOLATED && finding_is_duplicate(finding.anomaly) &&
-        signature_names_duplicates(check->name)) {
-        finding.compared = 0;
+    if (finding.verdict == FINDING_VIOLATED && signature_names_duplicates(check->name)) {
+        const bool is_duplicate = finding_is_duplicate(finding.anomaly);
+        finding.compared = is_duplicate ? 0 : finding.compared;
         check_conclude(check, &finding);
-        check->is_violated = false;
         finding_release(&finding);
         finding_init(&finding);
-        finding.allows_duplicates = true;
+        finding.allows_duplicates = is_duplicate;
+        finding.allows_others = !is_duplicate;
         judge(check, &finding);
+        if (is_duplicate || finding.verdict == FINDING_VIOLATED) {
+            finding.compared = is_duplicate ? finding.compared : 0;
+            check->is_violated = false;
+            check_conclude(check, &finding);
+        }
+    } else {
+        check_conclude(check, &finding);
     }
-    check_conclude(check, &finding);
     finding_release(&finding);
 }

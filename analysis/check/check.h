@@ -122,8 +122,8 @@ void check_lacks_evidence(struct check *check, const char *format, ...)
 /* What a judge has found in the run's op_history: a violation as of the moment at which all its
  * operations had completed, a doubt, or nothing. */
 void check_conclude(struct check *check, const struct finding *finding);
-/* Lets `judge` fill a finding, and concludes. After a duplicate with its own signature, it does so
- * again without duplicates, so that a known one hides neither a loss nor missing evidence. */
+/* Lets `judge` fill a finding, and concludes. If duplicates have their own signature, a second pass
+ * looks for the other kind, so that neither a duplicate, a loss nor missing evidence is hidden. */
 void check_conclude_elements(struct check *check,
                              void (*judge)(const struct check *check, struct finding *finding));
 /* Judges the run's op_history by the promise of weak_consistency.h that has the check's name. */

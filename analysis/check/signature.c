@@ -1,44 +1,29 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/check/signature.h"
 
+#include "analysis/history/finding.h"
 #include "analysis/run/result.h"
-#include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/spec/judging.h"
 
+#include <stdio.h>
 #include <string.h>
 
-/* They were released with the check's name as their signature, which still matches them. */
-static const struct duplicate {
-    const char *check;
-    const char *message;
-    const char *signature;
-} duplicates[] = {{"queue", "duplicate:*", "queue duplicate"},
-                  {"set", "duplicate:*", "set duplicate"},
-                  {"sound-by-type", "repeated:*", "sound-by-type repeated"}};
-
-static const struct duplicate *duplicate_of(const char *check)
-{
-    for (uint32_t i = 0; i < ARRAY_COUNT(duplicates); i++) {
-        if (strcmp(check, duplicates[i].check) == 0) {
-            return &duplicates[i];
-        }
-    }
-    return NULL;
-}
-
+/* Their duplicates were released with the check's name as the signature, which still matches. */
 bool signature_names_duplicates(const char *check)
 {
-    return duplicate_of(check) != NULL;
+    return strcmp(check, "queue") == 0 || strcmp(check, "set") == 0 || strcmp(check, "log") == 0 ||
+           strcmp(check, "sound-by-type") == 0;
 }
 
 /* These checks start each message with the name of an anomaly and a colon. The other anomalies of
  * `bank` were released with the check's name as their signature. */
 static bool names_anomalies(const char *check, const char *message)
 {
-    const struct duplicate *duplicate = duplicate_of(check);
-    if (duplicate != NULL) {
-        return text_glob(duplicate->message, message);
+    if (signature_names_duplicates(check)) {
+        char anomaly[RESULT_NAME_SIZE];
+        (void)snprintf(anomaly, sizeof(anomaly), "%.*s", (int)strcspn(message, ":"), message);
+        return finding_is_duplicate(anomaly);
     }
     if (strcmp(check, "bank") == 0) {
         return strncmp(message, PHRASE_WRONG_BALANCE, strlen(PHRASE_WRONG_BALANCE)) == 0;
@@ -72,11 +57,20 @@ bool signature_has_room(const struct vec *violations, bool is_known)
     return violations->count + (is_known ? 1 : 0) < RESULT_VIOLATIONS_MAX;
 }
 
+/* An entry from an earlier release may quote the secret that the signature masks. */
+static bool is_unmasked(const char *text, const char *masked)
+{
+    /* glibc's own reports have such stars too. */
+    return text_glob(masked, text) && strstr(text, "***") == NULL;
+}
+
 bool signature_matches(const char *pattern, const char *signature)
 {
-    const struct duplicate *duplicate = duplicate_of(pattern);
+    const size_t length = strlen(pattern);
     return strcmp(pattern, signature) == 0 || text_glob(pattern, signature) ||
-           (duplicate != NULL && strcmp(duplicate->signature, signature) == 0);
+           (signature_names_duplicates(pattern) && strncmp(signature, pattern, length) == 0 &&
+            signature[length] == ' ') ||
+           (strstr(signature, "***") != NULL && is_unmasked(pattern, signature));
 }
 
 bool signature_is_consequence(const struct spec_known *known, const char *signature)

@@ -29,6 +29,7 @@ struct finding {
     uint64_t compared;      /* number of comparisons made; 0: the guarantee was not tested */
     uint64_t spent;         /* steps used of the budget */
     bool allows_duplicates; /* an input: finding_violate ignores them */
+    bool allows_others;     /* likewise for all other anomalies */
     struct text text;       /* the description, in a sentence or a few lines */
 };
 
@@ -47,9 +48,11 @@ static inline void finding_add(struct finding *finding, uint32_t operation)
         finding->operations[finding->operation_count++] = operation;
     }
 }
+/* poll-repeat and poll-skip are a record at a second offset of a log. */
 static inline bool finding_is_duplicate(const char *anomaly)
 {
-    return strcmp(anomaly, "duplicate") == 0 || strcmp(anomaly, "repeated") == 0;
+    return strcmp(anomaly, "duplicate") == 0 || strcmp(anomaly, "repeated") == 0 ||
+           text_glob("poll-*", anomaly);
 }
 /* Records a violation by one or two operations. `second` may be UINT32_MAX. Returns the text to
  * fill, or NULL if the finding already has a violation. */
@@ -57,7 +60,7 @@ static inline struct text *finding_violate(struct finding *finding, const char *
                                            uint32_t first, uint32_t second)
 {
     if (finding->verdict == FINDING_VIOLATED ||
-        (finding->allows_duplicates && finding_is_duplicate(anomaly))) {
+        (finding_is_duplicate(anomaly) ? finding->allows_duplicates : finding->allows_others)) {
         return NULL;
     }
     finding->verdict = FINDING_VIOLATED;

@@ -32,8 +32,8 @@ expect 1 '✗ always +strict' -- workload "$scans" strict-serializable "$forget"
 expect 1 '✗ always +no-lost-acked-write' -- client 'if op["id"] == 100: values.clear()' --set 'checks=[always: no-lost-acked-write]'
 
 # At-least-once delivery: an accepted duplicate hides no loss, and no missing final read.
-twice='if op["f"] in ("insert", "append") and op["id"] < 20: lists[op["key"]].append(op["value"])'
-lose='if op["f"] in ("insert", "append") and op["id"] > 80: lists[op["key"]].pop()'
+twice='if op["f"] in ("insert", "append", "send") and op["id"] < 20: lists[op["key"]].append(op["value"])'
+lose='if op["f"] in ("insert", "append", "send") and op["id"] > 80: lists[op["key"]].pop()'
 unread='if op["f"] in ("list", "dequeue") and op["id"] > 60: response.update(type="fail", error="temporarily-unavailable")'
 while read -r type check anomaly; do
     known=(--set "knownDefects=[{signature: $check $anomaly, reason: redelivery}]")
@@ -45,6 +45,9 @@ set set duplicate
 queue queue duplicate
 set sound-by-type repeated
 END
+known=(--set 'knownDefects=[{signature: log *, reason: redelivery}]')
+expect_outcome 0 'signatures | length > 0' -- workload log log "$twice" "${known[@]}"
+expect_outcome 1 'signatures | length == 2 and index("log") != null' -- workload log log "$twice"$'\n'"$lose" "${known[@]}"
 expect 1 -- workload set set "$twice"
 expect 0 -- workload set set "$twice" --set 'knownDefects=[{signature: set, reason: the released signature}]'
 finish

@@ -159,3 +159,10 @@ TEST(signature, any_message_gives_one_line_that_matches_itself)
         CHECK(signature_matches(signature, signature));
     }
 }
+
+TEST(signature, an_entry_may_quote_a_masked_secret)
+{
+    const char *masked = "process.runs exit:1 no database *** found";
+    CHECK(signature_matches("process.runs exit:1 no database production found", masked));
+    CHECK(!signature_matches("process.runs exit:1 no table production found", masked));
+}
