@@ -215,8 +215,9 @@ static bool load(FILE *in, struct spec_place place, size_t limit, struct text *c
                           "`squall replay`, `trace`, `run`, `shrink`, `pinpoint` and `doctor` take "
                           "a bundle");
     }
-    return content->length <= limit || diag_error(diag, place, 1, MISTAKE_FILE_TOO_LARGE,
-                                                  "the file has more than %zu bytes", limit);
+    return content->length <= limit ||
+           diag_error(diag, place, 1, MISTAKE_FILE_TOO_LARGE,
+                      "the file has more than %zu bytes: split it, or remove a part", limit);
 }
 
 bool source_load(const char *file, size_t limit, struct text *content, struct diag *diag)
@@ -252,7 +253,8 @@ bool source_read(const char *file, struct source *source, struct arena *arena, s
     if (source->size > SOURCE_BYTES_MAX) {
         const struct spec_place place = {file, 0, 1};
         return diag_error(diag, place, 1, MISTAKE_FILE_TOO_LARGE,
-                          "the file has %zu bytes, more than %zu", source->size, SOURCE_BYTES_MAX);
+                          "the file has %zu bytes, more than %zu: split it, or remove a part",
+                          source->size, SOURCE_BYTES_MAX);
     }
     if (!source_decode(file, source, arena, diag)) {
         return false;

@@ -347,6 +347,13 @@ static const struct yaml_node *refuse_count(struct loader *loader, yaml_mark_t m
                              limit));
 }
 
+static const struct yaml_node *refuse_depth(struct loader *loader, yaml_mark_t mark, uint32_t limit)
+{
+    return fail(loader, mark, MISTAKE_TOO_MANY,
+                arena_printf(loader->arena,
+                             "nested more than %" PRIu32 " levels deep: remove this part", limit));
+}
+
 /* The head of a manifest that is skipped. NULL: the mapping must be copied. */
 static const struct yaml_node *skipped_head(struct loader *loader, const yaml_node_t *from)
 {
@@ -379,7 +386,7 @@ static const struct yaml_node *copy_node(struct loader *loader, int id, uint32_t
     const yaml_node_t *from = yaml_document_get_node(&loader->document, id);
     ASSERT(from != NULL);
     if (depth > YAML_DEPTH_MAX) {
-        return fail(loader, from->start_mark, MISTAKE_TOO_MANY, "nested too deeply");
+        return refuse_depth(loader, from->start_mark, YAML_DEPTH_MAX);
     }
     if (loader->head_node_count > YAML_MANIFEST_NODES_MAX) {
         return refuse_count(loader, from->start_mark, YAML_MANIFEST_NODES_MAX);
@@ -471,7 +478,7 @@ static bool check_shape(struct loader *loader, const char *text, size_t size)
         const bool is_end =
             event.type == YAML_SEQUENCE_END_EVENT || event.type == YAML_MAPPING_END_EVENT;
         if (open >= depth_max && !is_end) {
-            fail(loader, event.start_mark, MISTAKE_TOO_MANY, "nested too deeply");
+            refuse_depth(loader, event.start_mark, depth_max);
         }
         count += event.type >= YAML_ALIAS_EVENT && !is_end ? 1 : 0;
         if (count > count_max) {
