@@ -4,9 +4,12 @@
  * the results of the cases that concern the whole system. */
 #include "analysis/outcome/outage_review.h"
 #include "analysis/outcome/outages.h"
+#include "sim/base/order.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/outage_test.h"
 #include "sim/spec/verdict.h"
+
+#include <inttypes.h>
 
 static const struct table_column columns[] = {
     [OUTAGE_NOTE_TOPIC] = {COLUMN_NAME, "topic", NULL, NULL, 0},
@@ -233,31 +236,37 @@ static void add_backoff(struct judging *judging, uint32_t cell)
     }
 }
 
-/* any cell, the shortest time, and the shortest among the longest of each case */
-static void take_observed(struct judging *judging, uint32_t cell, const struct results_row *row)
+static void add_observed(struct judging *judging, const struct spec_outage *outage)
 {
     struct arena *arena = &judging->outcome->arena;
-    const char *shortest = outage_seconds(arena, row->values[1].integer);
-    const char *each = outage_seconds(arena, row->values[2].integer);
-    (void)cell;
-    add_note(judging, "observed",
-             strcmp(shortest, each) == 0
-                 ? arena_printf(arena, "Recovery was observed for at least %s in each run.", each)
-                 : arena_printf(
-                       arena,
-                       "Recovery was observed for at least %s in each case, and %s in each run.",
-                       each, shortest));
-}
-
-static void add_observed(struct judging *judging)
-{
-    judging_ask(judging,
-                "SELECT min(cell_id), CAST(min(least) AS INTEGER), CAST(min(most) AS INTEGER) FROM "
-                "(SELECT r.cell_id, "
-                "min(m.value) AS least, max(m.value) AS most FROM run r CROSS JOIN metric m "
-                "USING(run_id) WHERE m.name GLOB '" OUTAGE_METRIC_PREFIX
-                "observed_ns:*' AND r.verdict='pass' GROUP BY r.cell_id) HAVING count(*)>0",
-                take_observed);
+    int64_t full_s = INT64_MAX;
+    int64_t other_s = INT64_MAX;
+    struct judging_rows row = judging_select(judging, OUTCOME_WHOLE,
+                                             "SELECT r.cell_id, r.seed='0x%016" PRIx64
+                                             "', CAST(min(m.value)/1e9 AS INTEGER) FROM run r "
+                                             "CROSS JOIN metric m USING(run_id) WHERE m.name GLOB "
+                                             "'%sobserved_ns:*' AND m.value>0 GROUP BY 1, 2",
+                                             outage->full_seed, OUTAGE_METRIC_PREFIX);
+    while (judging_next(&row)) {
+        int64_t *least_s = row.values[1].integer != 0 ? &full_s : &other_s;
+        *least_s = min_i64(*least_s, row.values[2].integer);
+    }
+    const bool has_full = full_s != INT64_MAX;
+    if (!has_full && other_s == INT64_MAX) {
+        return;
+    }
+    const bool is_cut =
+        outage->may_end_early && other_s < min_i64(full_s, outage->within_ns / NS_PER_S);
+    const char *rest = !is_cut    ? ""
+                       : has_full ? arena_printf(arena, ", and %" PRId64 "s with seed %" PRIu64,
+                                                 full_s, outage->full_seed)
+                                  : arena_printf(arena,
+                                                 ". To find later crashes, also run seed %" PRIu64
+                                                 " (outages.fullSeed)",
+                                                 outage->full_seed);
+    add_note(judging, is_cut && !has_full ? "observed-briefly" : "observed",
+             arena_printf(arena, "Recovery was observed for at least %" PRId64 "s in each run%s.",
+                          min_i64(full_s, other_s), rest));
 }
 
 static void load(struct judging *judging, uint32_t cell)
@@ -284,7 +293,7 @@ static void load(struct judging *judging, uint32_t cell)
         }
     }
     if (review.case_count > 0) {
-        add_observed(judging);
+        add_observed(judging, review.cases[0].spec->outage);
     }
 }
 

@@ -45,7 +45,7 @@ holds 'each seed boots once' test "$(spent shared)" = 2
 expect_json 0 'length == 6' 'all(if .seed == 7 then .s > 109 else .s > 44 and .s < 50 end)' -- runs all
 # A case that runs alone is not forked. Neither the choice of seeds nor that of cases changes its run.
 for case in kill-site kill-idle partition-site; do
-    expect_outcome 0 -- site --out alone --seed 8 --set outages.case=$case
+    expect_outcome 0 'any(.outage_notes[]; .topic == "observed-briefly")' -- site --out alone --seed 8 --set outages.case=$case
 done
 expect_json 0 ". == ($(runs all) | map(select(.seed == 8)))" -- runs alone
 metrics="SELECT label, name, value FROM metric JOIN run USING (run_id) JOIN cell USING (cell_id)
