@@ -293,6 +293,9 @@ bool results_set_outcome(struct results *results, const struct results_outcome *
 /* The exit status of the command, once its runs are judged. */
 bool results_set_exit_code(struct results *results, int64_t shard_id, int exit_code,
                            struct err *err);
+/* Divides further CPU time among the shard's runs. */
+bool results_spread_cost(struct results *results, int64_t shard_id, int64_t cpu_ns,
+                         struct err *err);
 
 /* ------------------------------------------------------------------------------------ questions */
 

@@ -397,6 +397,15 @@ static bool add_effects(struct results *results, int64_t run_id, const struct ru
     return is_fine;
 }
 
+bool results_spread_cost(struct results *results, int64_t shard_id, int64_t cpu_ns, struct err *err)
+{
+    const struct store_value row[] = {as_integer(shard_id), as_integer(cpu_ns)};
+    return store_put(results,
+                     "UPDATE run_cost SET cpu_ns=cpu_ns+?2/(SELECT count(*) FROM run_cost WHERE "
+                     "shard_id=?1) WHERE shard_id=?1",
+                     row, ARRAY_COUNT(row), err);
+}
+
 static bool add_cost(struct results *results, int64_t run_id, const struct run_result *result,
                      const struct results_cost *cost, struct err *err)
 {

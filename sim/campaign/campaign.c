@@ -14,6 +14,7 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/hash.h"
 #include "sim/base/mistakes.h"
+#include "sim/base/units.h"
 #include "sim/campaign/episode_work.h"
 #include "sim/campaign/identity.h"
 #include "sim/campaign/progress.h"
@@ -612,6 +613,26 @@ static bool are_all_estimates(const struct plan *plan)
     return are_all;
 }
 
+static int64_t children_cpu_ns(void)
+{
+    struct rusage usage = {0};
+    getrusage(RUSAGE_CHILDREN, &usage);
+    return ((usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) * NS_PER_S) +
+           ((usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) * 1000);
+}
+
+/* Workers see only a part of what real processes cost, but `squall plan` needs all of it. */
+static bool add_other_cost(struct campaign *campaign, int64_t all_ns, struct err *err)
+{
+    struct cpu_account *account = &campaign->outcome->account;
+    const int64_t other_ns = all_ns - cpu_account_total_ns(account);
+    if (other_ns <= 0 || !catalog_runs_programs(&campaign->plan->cells[0].spec)) {
+        return true;
+    }
+    account->ns[CPU_OTHER] = other_ns;
+    return results_spread_cost(campaign->results, campaign->shard_id, other_ns, err);
+}
+
 /* Alternates between the runs and the episodes that the next ones need. */
 static bool run_all(struct campaign *campaign, struct pool_options *pool, struct err *err)
 {
@@ -623,13 +644,15 @@ static bool run_all(struct campaign *campaign, struct pool_options *pool, struct
                                       .progress = &campaign->progress};
     pool->episode_caches = arena_alloc_array(&campaign->plan->arena, campaign->plan->cell_count,
                                              sizeof(struct episode_cache *));
+    const int64_t before_ns = children_cpu_ns();
     bool is_fine = pool_run(pool, err);
     while (is_fine && campaign->is_held && !is_cancelled(campaign)) {
         campaign->prepared_index = campaign->held.seed_index + 1;
         is_fine = episode_work_run(&work, campaign->held, err) && pool_run(pool, err);
     }
     episode_work_release(&work);
-    return is_fine;
+    return is_fine &&
+           (is_cancelled(campaign) || add_other_cost(campaign, children_cpu_ns() - before_ns, err));
 }
 
 bool campaign_run(struct results *results, struct plan *plan,

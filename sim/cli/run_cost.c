@@ -12,11 +12,16 @@ void run_cost_print(const struct cpu_account *account, const struct plan *plan, 
                                         [CPU_CONTROLS] = "control runs",
                                         [CPU_REPETITIONS] =
                                             "repetitions that confirm, recheck or explain"};
-    for (uint32_t i = 0; i < CPU_PURPOSES && catalog_runs_programs(&plan->cells[0].spec); i++) {
+    for (uint32_t i = 0; i < CPU_OTHER && catalog_runs_programs(&plan->cells[0].spec); i++) {
         if (account->counts[i] > 0) {
             (void)fprintf(out, "  CPU time %7.1f s  %s: %u\n", (double)account->ns[i] / 1e9,
                           names[i], account->counts[i]);
         }
+    }
+    if (account->ns[CPU_OTHER] > 0) {
+        (void)fprintf(
+            out, "  CPU time %7.1f s  other work: starts and exits of processes, setup, episodes\n",
+            (double)account->ns[CPU_OTHER] / 1e9);
     }
 }
 

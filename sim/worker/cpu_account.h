@@ -12,6 +12,7 @@ enum cpu_purpose {
     CPU_REFERENCES,  /* runs without faults, and longer runs */
     CPU_CONTROLS,    /* whether squall itself has caused a result */
     CPU_REPETITIONS, /* confirmations, rechecks and stories */
+    CPU_OTHER,       /* the rest of what the kernel has counted; it has no runs */
     CPU_PURPOSES
 };
 
