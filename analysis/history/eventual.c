@@ -307,7 +307,7 @@ static void find_lost(struct settled *settled)
             place->taken--;
             continue;
         }
-        if (settled->finding->verdict != FINDING_VIOLATED) {
+        if (settled->finding->verdict != FINDING_VIOLATED && !settled->finding->allows_others) {
             const uint32_t reader = who_missed(settled, item);
             struct text *text = finding_violate(settled->finding, "lost", item->adder, reader);
             text_printf(text, "#%" PRIu64 " added ", id_of(settled, item->adder));
