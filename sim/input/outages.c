@@ -392,6 +392,16 @@ int64_t outages_limit_ns(const struct yaml_node *tree, struct arena *arena)
     return length_ns(tree, away_ns);
 }
 
+static bool has_programs(const struct yaml_node *tree)
+{
+    const struct yaml_node *groups = groups_of(tree);
+    bool has_any = false;
+    for (uint32_t i = 0; groups != NULL && i < groups->count; i++) {
+        has_any |= strcmp(yaml_text_at(groups->items[i], "model"), "process") == 0;
+    }
+    return has_any;
+}
+
 /* A threshold is about the whole run, so a shorter run would change its figure. */
 const struct yaml_node *outages_with_full_seed(const struct yaml_node *tree, const char *seeds,
                                                struct arena *arena)
@@ -402,7 +412,7 @@ const struct yaml_node *outages_with_full_seed(const struct yaml_node *tree, con
     uint32_t range_count = 0;
     uint64_t count = 0;
     struct err err = {0};
-    if (outages == NULL || yaml_find(outages, "fullSeed") != NULL) {
+    if (outages == NULL || yaml_find(outages, "fullSeed") != NULL || !has_programs(tree)) {
         return tree;
     }
     const bool has_one = convert_at(tree, "time.limit") == NULL &&

@@ -355,6 +355,8 @@ static void apply_context(struct lint *lint, struct position *at)
         at->why = ": only built-in models and plugins are charged for operations";
     } else if (strcmp(at->path, "seedsPerBoot") == 0 && !spec_can_share_boots(spec)) {
         at->why = arena_printf(&lint->arena, ": %s", spec_boot_obstacle(spec));
+    } else if (strcmp(at->path, "outages.fullSeed") == 0 && !spec_has_programs(spec)) {
+        at->why = ": only the cases of real programs end early";
     } else if (strcmp(at->path, "swarm.quorum") == 0 && !has_coin(spec)) {
         at->why = ": no fault is enabled at random by 'swarm'";
     } else if (strcmp(at->path, "system.nodes") == 0 && (lint->campaign & RUNS) == 0 &&
