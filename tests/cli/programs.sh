@@ -70,7 +70,8 @@ int main(int count, char **words)
     unsigned long ticks;
     __asm__ volatile("mrs %0, cntvct_el0" : "=r"(ticks));
 #endif
-    MUST(ticks == now.tv_sec * 1000000000 + now.tv_nsec);
+    /* Each earlier reading at this instant, such as those of the dynamic loader, has added 1. */
+    MUST(ticks >= now.tv_sec * 1000000000 + now.tv_nsec && ticks < now.tv_sec * 1000000000 + now.tv_nsec + 16);
     MUST(timespec_get(&now, TIME_UTC) == TIME_UTC && now.tv_sec == time(NULL));
     signal(SIGSEGV, leap);
     if (sigsetjmp(place, 1) == 0) *(volatile int *)8 = 1;
