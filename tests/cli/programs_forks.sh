@@ -199,11 +199,13 @@ END
 # The recheck runs each arm from its beginning.
 expect_outcome 1 '.cells[0].arms.metastable == 1' -- counted run storm.yaml --recheck 100%
 forked_opens=$(cat opens)
-# These checks change what the programs do, and only one arm has checks, so no arm is forked.
-for check in '{command: "true", name: alive, every: 1s}' '{invariant: antithesis}'; do
-    expect_outcome 1 '.cells[0].arms.metastable == 1' -- counted run storm.yaml --recheck 100% --set "checks=[{always: $check}]"
-    holds 'forks save the starts of the doubled arm and of the probe' [ $((forked_opens + 2)) -le "$(cat opens)" ]
-done
+# A command changes what the programs do, and only one arm has checks, so no arm is forked.
+expect_outcome 1 '.cells[0].arms.metastable == 1' -- counted run storm.yaml --recheck 100% \
+    --set 'checks=[{always: {command: "true", name: alive, every: 1s}}]'
+holds 'forks save the starts of the doubled arm and of the probe' [ $((forked_opens + 2)) -le "$(cat opens)" ]
+# Every arm evaluates assertions, whether or not a check lists them.
+expect_outcome 1 '.cells[0].arms.metastable == 1' -- counted run storm.yaml --recheck 100% --set 'checks=[always: antithesis]'
+holds 'assertions prevent no fork' [ "$forked_opens" -eq "$(cat opens)" ]
 
 seed=$(rows crashes/results.sqlite "SELECT max(seed) FROM run WHERE verdict = 'fail'")
 pinpoint()
