@@ -13,9 +13,9 @@ snapshot key
 expect 0 " 1 .*'violations'.*'failures'" -- squall explain thresholds
 expect 0 '^client.retry.budget.capacity: integer' capacity -- squall explain --all client.retry
 expect 0 '^client.retry: mapping' '^  budget  +[A-Z]' '!capacity' -- in_terminal squall explain client.retry
-expect 0 '^  budget  +[A-Z]' '!capacity' -- squall explain client.retry
-expect 0 'journal' 'default: wal' 'batch' '^    workloads: register, .*bank' -- squall explain --all model.sqlite-single
-expect 0 '^signal flush$' ' 0 .* 99, .*value: 0' -- squall explain --all model.cache
+expect 0 '^client.retry.budget.capacity: integer' -- squall explain client.retry
+expect 0 'journal' 'default: wal' 'batch' '^    workloads: register, .*bank' -- squall explain model.sqlite-single
+expect 0 '^signal flush$' ' 0 .* 99, .*value: 0' -- squall explain model.cache
 expect 0 '^  thresholds  +[A-Z]' '^  .* faultMix outages( |$)' '^  .*metastability availability' -- in_terminal squall explain
 holds 'explain fits a screen' [ "$(in_terminal squall explain | wc -l)" -le 30 ]
 expect 0 '^squall: integer \(required\)' 'thresholds' -- in_terminal squall explain --all
@@ -26,12 +26,12 @@ for path in faults.nosuchkey faults.order 'faults[0].order' load.nosuchkey syste
     expect 2 @unknown-key "'${path##*.}'" -- squall explain "$path"
 done
 expect 0 '^faults.crash.at: duration' -- squall explain faults.crash.at
-expect 0 '^load.\*.rate: ' -- squall explain --all 'load.*'
+expect 0 '^load.\*.rate: ' -- squall explain 'load.*'
 expect 0 ' hello-raft .*/start/hello-raft.yaml' 'squall run hello-raft$' -- squall explain hello-raft
 expect 2 @unknown-model -- squall explain model.nothing
-expect 0 '^preset.aws-adaptive$' '^preset.resilience4j$' -- squall explain --all preset
+expect 0 '^preset.aws-adaptive$' '^preset.resilience4j$' -- squall explain preset
 expect 0 'source: .*circuit_breaker.proto' '^    client.limits.maxRequests: 1024$' -- squall explain preset.envoy
-expect 0 '^filesystem.posix' '^filesystem.ext4' ' 30 s: .*dirty_expire_centisecs' -- squall explain --all filesystem
+expect 0 '^filesystem.posix' '^filesystem.ext4' ' 30 s: .*dirty_expire_centisecs' -- squall explain filesystem
 expect 0 'fsync: .*ATC 2020' '!^filesystem.ext4' -- squall explain filesystem.btrfs
 expect 2 @unknown-value "'fat'" -- squall explain filesystem.fat
 expect 2 @unknown-value=naive -- squall explain preset.naiv

@@ -55,7 +55,7 @@ expect 0 'word80 \\x1b' '!^.{101}' -- squall explain scenarios/storage/long.yaml
 expect 0 '^  plain ' '!^  client.timeout ' -- squall explain wombat
 snapshot only-a-scenario
 for query in timeout Time-Outs TIMEOUT; do
-    expect 0 '^  client.timeout ' '^  primary-backup.leaseTimeout ' -- squall explain --all "$query"
+    expect 0 '^  client.timeout ' '^  primary-backup.leaseTimeout ' -- squall explain "$query"
 done
 expect 0 '^  client.timeout ' ' --all ' '!^.{101}' -- in_terminal squall explain timeout
 expect 0 '! --all ' -- in_terminal squall explain --all timeout
@@ -69,19 +69,19 @@ expect 2 @unknown-key=metastability -- squall explain metastabilty
 
 squall explain --all >all
 holds 'the keys of a distribution are printed once' [ "$(grep -c '^[^ ]*\.p99: ' all)" = 1 ]
-expect 0 '^    keys: .* disk.default.read$' -- squall explain --all disk
+expect 0 '^    keys: .* disk.default.read$' -- squall explain disk
 
 # The entry that was asked for comes first, and the answer fits a screen.
 for entry in client.timeout process.ready load.requests.operation faults.crashAt kill linearizable raft run; do
-    squall explain "${entry##*.}" >answer
+    in_terminal squall explain "${entry##*.}" >answer
     holds "$entry comes first" [ "$(awk 'NR == 2 { print $1 }' answer)" = "$entry" ]
 done
-expect 0 ' 500ms$' -- squall explain timeout
-expect 0 ' crashAt,' -- squall explain faults
-expect 0 ' healthcheck,' '!startInterval' -- squall explain model.process
+expect 0 ' 500ms$' -- in_terminal squall explain timeout
+expect 0 ' crashAt,' -- in_terminal squall explain faults
+expect 0 ' healthcheck,' '!startInterval' -- in_terminal squall explain model.process
 mapfile -t keys < <(sed -n 's/^\([a-zA-Z]*\): .*/\1/p' all)
 for query in "${keys[@]}" faults.action model.process model.raft preset filesystem timeout requests run; do
-    expect 0 . -- squall explain "$query"
+    expect 0 . -- in_terminal squall explain "$query"
     holds "$query is explained on one screen" [ "$(fold -w 100 "$log" | wc -l)" -le 40 ]
 done
 
@@ -92,7 +92,7 @@ while IFS="$(printf '\t')" read -r terms names; do
     echo "$terms" | tr '|' '\n' >terms
     while read -r term; do
         # The space keeps a term from being read as a top-level key.
-        squall explain --all "$term " | sed -n 's/^  \([^ {]*\).*/\1/p' >found
+        squall explain "$term " | sed -n 's/^  \([^ {]*\).*/\1/p' >found
         missing=$(echo "$names" | tr ' ' '\n' | sed 's/^[a-z]*://' | grep -vxFf found)
         holds "'$term' finds $missing" [ -z "$missing" ]
     done <terms

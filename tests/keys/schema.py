@@ -92,7 +92,7 @@ def option_keys(squall: str) -> list[Key]:
     for model in re.findall(r'^[a-z][a-z-]*', output('list', 'models'), re.M):
         keys.append(Key(f'model.{model}.{DISK}', None, [{'write': '1ms', 'fsync': '3ms'}]))
         for name, kind, text in re.findall(r'^options\.([\w.]+): (.*)\n((?: .*\n)*)',
-                                           output('explain', '--all', f'model.{model}'), re.M):
+                                           output('explain', f'model.{model}'), re.M):
             found = re.search(r'^ +default: (.*)', text, re.M)
             default = found[1] if found else ''
             if kind.startswith('one of '):

@@ -25,8 +25,8 @@ static const char doc[] =
     "Describes a scenario key, a model, a retry preset, a file system or a scenario. Any other "
     "WORD is searched, with its synonyms, in keys, faults, checks, metrics, models, options, "
     "presets, commands and example scenarios.\v"
-    "The answer fits one screen, unless you pass --all. The exit status is 2 if nothing "
-    "matches.\n\n"
+    "On a terminal, the answer fits one screen. With --all, or in a pipe, it is complete. The exit "
+    "status is 2 if nothing matches.\n\n"
     "Examples:\n"
     "  squall explain                 the most common keys\n"
     "  squall explain client.retry    a key and its subkeys\n"
@@ -232,9 +232,8 @@ static bool explain(const struct arguments *arguments, struct err *err)
         explain_runs();
         return true;
     }
-    /* `squall explain | grep WORD` searches all keys. */
-    const bool is_whole =
-        arguments->is_whole || (arguments->words.length == 0 && !isatty(STDOUT_FILENO));
+    /* Released scripts rely on the complete output. */
+    const bool is_whole = arguments->is_whole || !isatty(STDOUT_FILENO);
     return explain_words(text_of(&arguments->words), is_whole, err);
 }
 
