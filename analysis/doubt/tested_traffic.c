@@ -185,7 +185,7 @@ static void list_cached_reads(struct testing *testing, const struct run_spec *sp
             part.name = arena_printf(testing->arena, "%s/final-reads", group);
             part.gap = arena_printf(
                 testing->arena,
-                "the final reads did not reach '%s', so a cache may hide that it lost data", group);
+                "final reads did not reach '%s', so a cache may hide that it lost data", group);
             part.remedy =
                 "read with a request that bypasses the cache, or restart the cache after the store";
             testing_add(testing, part);

@@ -19,6 +19,8 @@
 #define SNAPSHOT_SYNCS 4              /* a cache may sync this often */
 #define SYNC_PERIOD_NS (2 * NS_PER_S) /* `appendfsync everysec` takes at most this long */
 
+enum path { PATH_REQUESTS, PATH_FINAL_READS, PATH_LATEST, PATH_WRITES, PATH_COUNT };
+
 /* The calls from one group to another. */
 struct link {
     uint32_t caller;
@@ -33,6 +35,8 @@ struct link {
 struct member {
     int64_t stop_ns;      /* when a node of the group last stopped; 0: never */
     uint64_t first_syncs; /* at the first success */
+    uint64_t stop_key;    /* the highest key of a record at that stop */
+    bool is_bypassed;     /* a cache has answered the final read of such a record */
     /* Of a Redis: */
     uint64_t syncs;   /* at the latest write */
     int64_t writes;   /* since the last of those */
@@ -51,6 +55,9 @@ struct reached {
     uint64_t success; /* their sum */
     uint32_t kind;    /* of the latest one */
     int64_t success_ns;
+    uint64_t success_mark; /* from reached_on_request */
+    uint64_t key;          /* the highest of a success */
+    bool *is_on_path;      /* by path and group */
 };
 
 struct reached *reached_new(struct world *world)
@@ -61,6 +68,8 @@ struct reached *reached_new(struct world *world)
             reached->world = world;
             reached->groups =
                 arena_alloc_array(&world->arena, world->spec->group_count, sizeof(struct member));
+            reached->is_on_path = arena_alloc_array(&world->arena, world->spec->group_count,
+                                                    PATH_COUNT * sizeof(bool));
             return reached;
         }
     }
@@ -125,6 +134,7 @@ void reached_on_stop(struct reached *reached, sq_node node)
     const struct node *stopped = &reached->world->nodes[node];
     struct member *member = &reached->groups[stopped->group_index];
     member->stop_ns = world_now(reached->world);
+    member->stop_key = reached->key;
     if (member->writes > 0 && member->stop_ns - member->write_ns > SYNC_PERIOD_NS &&
         syncs_of(reached->world, stopped->group_index) == member->syncs) {
         member->unsaved += member->writes;
@@ -177,6 +187,75 @@ uint64_t reached_on_request(struct sq_env *env)
     return traffic_reached(node_of(env)->world)->mark;
 }
 
+/* ---------------------------------------------------------------------------------------- paths */
+
+/* Behind a cache, few requests make a call, but they explain the link's traffic. Writes may travel
+ * at any later time. */
+static bool carries(const struct reached *reached, const struct link *link, enum path path)
+{
+    if (path == PATH_LATEST) {
+        return link->mark > reached->success_mark;
+    }
+    const bool has_reads = link->hits[FINAL_READS] * ONE_IN > reached->successes[FINAL_READS];
+    if (path != PATH_REQUESTS || has_reads) {
+        return path == PATH_WRITES || has_reads;
+    }
+    uint64_t sum = 0;
+    for (uint32_t kind = FINAL_READS + 1; kind < KINDS; kind++) {
+        if (link->hits[kind] * ONE_IN > reached->successes[kind]) {
+            return true;
+        }
+        sum += link->hits[kind];
+    }
+    return sum * ONE_IN > link->seconds;
+}
+
+static const bool *follow(const struct reached *reached, enum path path)
+{
+    const struct run_spec *spec = reached->world->spec;
+    bool *is_on_path = reached->is_on_path + ((size_t)path * spec->group_count);
+    memset(is_on_path, 0, spec->group_count * sizeof(bool));
+    for (const struct spec_load *load = spec->loads; load < spec->loads + spec->load_count;
+         load++) {
+        is_on_path[load->client.target_group] |=
+            load->requests != NULL && (path == PATH_REQUESTS || spec_load_writes(load));
+    }
+    for (uint32_t i = 0; i < reached->link_count * reached->link_count; i++) {
+        const struct link *link = &reached->links[i % reached->link_count];
+        is_on_path[link->callee] |= is_on_path[link->caller] && carries(reached, link, path);
+    }
+    return is_on_path;
+}
+
+static bool passes_on(const struct reached *reached, uint32_t group, enum path path)
+{
+    for (uint32_t i = 0; i < reached->link_count; i++) {
+        if (reached->links[i].caller == group && carries(reached, &reached->links[i], path)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* True if the reads of the path avoided the group, and their data may have stayed in memory since
+ * it stopped. A proxy passes the reads on, and a durable store syncs its disk. */
+static bool may_be_cached(const struct reached *reached, uint32_t group, enum path path)
+{
+    const bool *is_read = follow(reached, path);
+    bool has_survivor = false;
+    for (uint32_t i = 0; i < reached->world->spec->group_count; i++) {
+        if (is_read[i] &&
+            syncs_of(reached->world, i) > reached->groups[i].first_syncs + SNAPSHOT_SYNCS) {
+            return false;
+        }
+        has_survivor |= is_read[i] && !passes_on(reached, i, path) &&
+                        reached->groups[i].stop_ns < reached->groups[group].stop_ns;
+    }
+    return has_survivor && !is_read[group];
+}
+
+/* -------------------------------------------------------------------------------- observations */
+
 void reached_on_success(struct sq_env *env, const struct spec_http_wire *wire, uint64_t mark)
 {
     const struct world *world = node_of(env)->world;
@@ -196,69 +275,18 @@ void reached_on_success(struct sq_env *env, const struct spec_http_wire *wire, u
     reached->successes[reached->kind]++;
     reached->success++;
     reached->success_ns = world_now(world);
+    reached->success_mark = mark;
+    reached->key = max_u64(reached->key, wire->key);
+    for (uint32_t i = 0; is_own && i < world->spec->group_count; i++) {
+        struct member *member = &reached->groups[i];
+        member->is_bypassed |=
+            wire->key <= member->stop_key && may_be_cached(reached, i, PATH_LATEST);
+    }
     for (uint32_t i = 0; i < reached->link_count; i++) {
-        if (reached->links[i].mark > mark) {
+        if (carries(reached, &reached->links[i], PATH_LATEST)) {
             hit(reached, &reached->links[i]);
         }
     }
-}
-
-/* --------------------------------------------------------------------------------- observations */
-
-enum path { PATH_REQUESTS, PATH_FINAL_READS, PATH_WRITES };
-
-/* Behind a cache, few requests make a call, but they explain the link's traffic. Writes may travel
- * at any later time. */
-static bool carries(const struct reached *reached, const struct link *link, enum path path)
-{
-    const bool has_reads = link->hits[FINAL_READS] * ONE_IN > reached->successes[FINAL_READS];
-    if (path != PATH_REQUESTS || has_reads) {
-        return path == PATH_WRITES || has_reads;
-    }
-    uint64_t sum = 0;
-    for (uint32_t kind = FINAL_READS + 1; kind < KINDS; kind++) {
-        if (link->hits[kind] * ONE_IN > reached->successes[kind]) {
-            return true;
-        }
-        sum += link->hits[kind];
-    }
-    return sum * ONE_IN > link->seconds;
-}
-
-static const bool *follow(const struct reached *reached, enum path path)
-{
-    const struct run_spec *spec = reached->world->spec;
-    bool *is_on_path = arena_alloc_array(&reached->world->arena, spec->group_count, sizeof(bool));
-    for (const struct spec_load *load = spec->loads; load < spec->loads + spec->load_count;
-         load++) {
-        is_on_path[load->client.target_group] |=
-            load->requests != NULL && (path == PATH_REQUESTS || spec_load_writes(load));
-    }
-    for (uint32_t i = 0; i < reached->link_count * reached->link_count; i++) {
-        const struct link *link = &reached->links[i % reached->link_count];
-        is_on_path[link->callee] |= is_on_path[link->caller] && carries(reached, link, path);
-    }
-    return is_on_path;
-}
-
-/* True if the data that the final reads returned may have stayed in memory since that instant. A
- * proxy passes the reads on, and a durable store syncs its disk. */
-static bool may_be_cached(const struct reached *reached, const bool *is_read, int64_t since_ns)
-{
-    bool has_survivor = false;
-    for (uint32_t i = 0; i < reached->world->spec->group_count; i++) {
-        bool is_source = is_read[i];
-        for (const struct link *link = reached->links; link < reached->links + reached->link_count;
-             link++) {
-            is_source &= link->caller != i || !carries(reached, link, PATH_FINAL_READS);
-        }
-        if (is_read[i] &&
-            syncs_of(reached->world, i) > reached->groups[i].first_syncs + SNAPSHOT_SYNCS) {
-            return false;
-        }
-        has_survivor |= is_source && reached->groups[i].stop_ns < since_ns;
-    }
-    return has_survivor;
 }
 
 void reached_observe(const struct reached *reached, const struct part_observer *observer)
@@ -274,8 +302,10 @@ void reached_observe(const struct reached *reached, const struct part_observer *
         const struct member *member = &reached->groups[i];
         char name[PART_NAME_SIZE];
         observer->observe(observer->context, PART_UNTESTED_GROUP, group->name, is_reached[i]);
-        if (is_written[i] && !is_read[i] && reached->successes[FINAL_READS] > 0 &&
-            may_be_cached(reached, is_read, member->stop_ns)) {
+        /* One read is enough to hide a loss of the store that answers the others. */
+        if (is_read[i] ? member->is_bypassed && !passes_on(reached, i, PATH_FINAL_READS)
+                       : is_written[i] && reached->successes[FINAL_READS] > 0 &&
+                             may_be_cached(reached, i, PATH_FINAL_READS)) {
             (void)snprintf(name, sizeof(name), "%s" REACHED_UNREAD, group->name);
             observer->observe(observer->context, PART_UNTESTED_GROUP, name, 1);
         }
