@@ -7,6 +7,7 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/client/finder.h"
+#include "sim/client/usual_page.h"
 #include "sim/core/world.h"
 
 #include <inttypes.h>
@@ -16,6 +17,7 @@
 #define UNRESERVED   SPEC_CAPTURE_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZ-.~"
 
 enum escape { ESCAPE_NONE, ESCAPE_URL, ESCAPE_JSON };
+enum page { PAGE_OF_INSERT, PAGE_AFTER_REDIRECT, PAGE_OF_FIND, PAGE_COUNT };
 
 struct session {
     struct world *world;
@@ -30,6 +32,7 @@ struct session {
     struct map records;  /* likewise by key */
     uint64_t latest_key; /* 0: no insert has succeeded */
     struct finder finder;
+    struct usual_page usual[PAGE_COUNT];
     struct text cookies;
     struct text page, path, headers, body; /* of the latest request */
     struct text scratch;
@@ -58,6 +61,9 @@ struct session *session_new(struct world *world, uint32_t load)
     vec_init(&session->values, sizeof(const char *), UINT32_MAX);
     map_init(&session->records);
     finder_init(&session->finder, spec);
+    for (uint32_t i = 0; i < PAGE_COUNT; i++) {
+        usual_page_init(&session->usual[i]);
+    }
     each_text(session, text_init);
     return session;
 }
@@ -68,6 +74,9 @@ void session_free(struct session *session)
         vec_release(&session->values);
         map_release(&session->records);
         finder_release(&session->finder);
+        for (uint32_t i = 0; i < PAGE_COUNT; i++) {
+            usual_page_release(&session->usual[i]);
+        }
         each_text(session, text_release);
     }
 }
@@ -289,6 +298,10 @@ enum session_step session_next(struct session *session, struct session_turn *tur
         session->lease_end_ns = world_now(session->world) + min_i64(left_ns, LEASE_NS_MAX);
     }
     *request = turn->login_step > 0 ? spec->login[turn->login_step - 1] : *turn->asked;
+    if (turn->login_step == 0 && turn->redirect != NULL) {
+        *request = (struct spec_http_request){
+            .method = "GET", .path = turn->redirect, .headers = spec->find->headers};
+    }
     write_path(session, turn, request->path);
     write_headers(session, turn, request->headers);
     if (request->body != NULL) {
@@ -344,22 +357,29 @@ static bool is_same_page(const char *left, const char *right)
     return length == strcspn(right, "?;") && strncmp(left, right, length) == 0;
 }
 
+/* The path and query of a redirect, until the next request. NULL: the response is none. */
+static const char *redirect_of(struct session *session, const struct session_turn *turn,
+                               const struct capture_response *response)
+{
+    const char *headers = response->headers;
+    if (response->status / 100 != 3 || !capture_header(&headers, "location", &session->scratch)) {
+        return NULL;
+    }
+    text_clear(&session->path);
+    capture_add_target(&session->path, text_of(&session->scratch), turn->asked->path);
+    return text_of(&session->path);
+}
+
 /* The pages after the login's last form, and the list of records, are for users that are logged in.
  */
 static bool redirects_to_login(struct session *session, const struct session_turn *turn,
                                const struct capture_response *response)
 {
     const struct spec_http_session *spec = session->spec;
-    const char *headers = response->headers;
-    if (response->status / 100 != 3 || !capture_header(&headers, "location", &session->scratch)) {
-        return false;
-    }
-    text_clear(&session->path);
-    capture_add_target(&session->path, text_of(&session->scratch), turn->asked->path);
-    const char *target = text_of(&session->path);
+    const char *target = redirect_of(session, turn, response);
     bool is_named = false;
     bool is_login = false;
-    for (uint32_t i = 0; i < spec->login_count; i++) {
+    for (uint32_t i = 0; target != NULL && i < spec->login_count; i++) {
         is_named |= is_same_page(target, spec->login[i].path);
         is_login |= is_named && strcmp(spec->login[i].method, "GET") != 0;
     }
@@ -371,6 +391,57 @@ static bool may_need_login(uint32_t status)
 {
     return status / 100 == 3 || status == 400 || status == 401 || status == 403 || status == 419 ||
            status == 422;
+}
+
+static enum page_match compare(struct usual_page *usual, const struct session_turn *turn,
+                               uint32_t status, const char *text)
+{
+    if (!turn->is_sample) {
+        return usual_page_match(usual, status, text);
+    }
+    usual_page_learn(usual, status, text);
+    return PAGE_USUAL;
+}
+
+/* An error is a right answer about a missing record, or about a page past the end. */
+static bool is_failed_find(struct session *session, const struct session_turn *turn,
+                           const struct capture_response *response)
+{
+    const bool may_be_absent = is_final_read(turn) && (session->spec->shape == SPEC_FIND_RECORD ||
+                                                       session->finder.pages > 0);
+    return turn->is_find && !may_be_absent && turn->asked->contains_count == 0 &&
+           response->is_expected && response->status / 100 == 2 &&
+           compare(&session->usual[PAGE_OF_FIND], turn, response->status, response->body) ==
+               PAGE_ERROR;
+}
+
+static bool checks_body(const struct spec_http_request *request)
+{
+    bool has_check = request->contains_count > 0;
+    for (uint32_t i = 0; i < request->capture_count; i++) {
+        has_check |= request->captures[i].source == SPEC_CAPTURE_JSON;
+    }
+    return has_check;
+}
+
+/* Unless the scenario describes the acknowledgment, it is the usual page that a browser shows. */
+static enum session_result acknowledge(struct session *session, struct session_turn *turn,
+                                       const struct capture_response *response)
+{
+    if (!checks_body(turn->asked)) {
+        const char *target = redirect_of(session, turn, response);
+        const enum page page = turn->redirect != NULL ? PAGE_AFTER_REDIRECT : PAGE_OF_INSERT;
+        if (compare(&session->usual[page], turn, response->status,
+                    target != NULL ? target : response->body) != PAGE_USUAL) {
+            return SESSION_UNUSUAL;
+        }
+        if (target != NULL && page == PAGE_OF_INSERT) {
+            turn->redirect = arena_strdup(&session->world->arena, target);
+            return SESSION_CONTINUES;
+        }
+    }
+    session->latest_key = turn->wire.key;
+    return SESSION_SUCCEEDED;
 }
 
 enum session_result session_receive(struct session *session, struct session_turn *turn,
@@ -386,6 +457,12 @@ enum session_result session_receive(struct session *session, struct session_turn
     }
     if (turn->login_step > 0) {
         return take_login(session, response);
+    }
+    if (turn->redirect != NULL) {
+        return response->is_expected ? acknowledge(session, turn, response) : SESSION_FAILED;
+    }
+    if (is_failed_find(session, turn, response)) {
+        return SESSION_UNUSUAL;
     }
     const bool is_sent_away = redirects_to_login(session, turn, response);
     if (!is_sent_away && is_final_read(turn) &&
@@ -408,7 +485,7 @@ enum session_result session_receive(struct session *session, struct session_turn
     const enum session_result result = keep_captures(session, turn->asked, response, &first);
     if (result == SESSION_SUCCEEDED && turn->asked == session->spec->insert) {
         map_put(&session->records, turn->wire.key, first);
-        session->latest_key = turn->wire.key;
+        return acknowledge(session, turn, response);
     }
     return result;
 }

@@ -21,7 +21,9 @@ struct session_turn {
     uint32_t login_step; /* of the current exchange, from 1; 0: it is no part of the login */
     uint64_t generation; /* of the login, when that exchange began */
     uint64_t lease;
-    bool is_find; /* the session interprets the body */
+    const char *redirect; /* the page that tells how an insert ended; NULL: none */
+    bool is_find;         /* the session interprets the body */
+    bool is_sample;       /* the caller sets it for a response before the first fault */
     bool was_rejected;
     bool has_fetched;
 };
@@ -40,6 +42,7 @@ enum session_result {
     SESSION_SUCCEEDED,
     SESSION_FAILED,
     SESSION_UNCAPTURED, /* the response lacks a value of `capture` */
+    SESSION_UNUSUAL,    /* it seems to report an error, despite its status */
 };
 
 /* NULL: the load needs none. */

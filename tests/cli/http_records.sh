@@ -70,6 +70,24 @@ expect_outcome 0 "$kept" -- send "{$post, body: 'text={value}', success: [302], 
 # After the restart, the old session gets an empty list.
 expect_outcome 0 "$kept" -- send "{$post, $json, $bearer}, $find" "$login" "$web.LOGIN=200" --set load.app.duration=1s
 
+# ---------------------------------------------------------------------------------------------- errors in pages
+form="{$post, body: 'text={value}', success: [200, 302]}, {operation: find, path: '/notes?page={page}'}"
+hit_store=--set=faults.blow.selector.group=store
+for answer in 200 302; do
+    expect_outcome 0 "$kept" '.cells[0].unanswered["changed-content"] >= 8' -- send "$form" "$web.HIDES=$answer" "$hit_store" --recheck 100%
+    expect_outcome 1 "$lost" -- send "$form" "$web.HIDES=$answer" "$web.WIPES=1"
+done
+expect_outcome 1 "$lost" -- send "$form" "$web.HIDES=200" "$web.SWALLOWS=1" "$hit_store"
+# The scenario's own check replaces the comparison.
+expect_outcome 1 "$lost" -- send "${form/success/contains: a, success}" "$web.HIDES=200" "$hit_store"
+
+# ---------------------------------------------------------------------------------------------- caches
+# The cache has only a third of the records, but all that the store loses.
+by_key=("{operation: insert, method: POST, path: '/notes?id={key}', $json}, {operation: find, path: '/notes/{key}', weight: 0}"
+    "$hit_store" "$store={UNSYNCED: 1, KEYED: 1}" --set time.limit=12s)
+expect_outcome 1 "$lost" -- send "${by_key[@]}"
+expect_outcome 3 'any(.claims[]; .topic == "untested-request")' -- send "${by_key[@]}" "$web.FILLS=35"
+
 # ---------------------------------------------------------------------------------------------- mistakes
 expect 2 @missing-prerequisite -- send "$insert"
 expect 2 @missing-prerequisite -- send "$by_id, $insert"

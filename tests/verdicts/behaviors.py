@@ -561,6 +561,24 @@ def restarted_cache(system):
     system.hit('web', 'kill')
 
 
+@keeper
+def errors_in_pages(system):
+    """A failed form gets the status of a successful one."""
+    write_notes(system, *LISTS)
+    insert, find = system.load['requests']
+    del insert['capture']
+    insert.update(body='text={value}', success=[200, 302])
+    find['weight'] = 0  # it could take the message that is meant for a form
+    system.web.set(hides=system.pick(200, 302))
+    system.hit('store', 'kill', 'partition')
+
+
+@loss
+def swallows_errors(system):
+    errors_in_pages(system)
+    system.web.set(hides=200, swallows=1)
+
+
 @loss
 def wipes_at_start(system):
     durable_notes(system)

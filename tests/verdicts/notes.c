@@ -7,9 +7,13 @@
  *   WIPES        the application deletes all notes when it starts
  *   FLUSH_MS     it acknowledges a note at once, and stores it this much later
  *   CACHES       it serves this many of its latest notes from memory
+ *   FILLS        it serves this many of its first notes from memory
+ *   HIDES        it answers a form with this status, and reports errors only in a page's text
+ *   SWALLOWS     it acknowledges a note that the store did not take
  *   PING_MS      it calls the store with this period
  *   LOGIN        notes need a session, which a restart ends. Its absence gives this status.
  *   UNSYNCED     the store never syncs
+ *   KEYED        it finds a note by the {key} that belongs to its {value}
  *   VISIBLE_MS   it shows a note only after this time, like a durable queue with a slow worker */
 #include <fcntl.h>
 #include <netdb.h>
@@ -33,7 +37,7 @@ struct note {
 };
 
 static struct note notes[NOTES_MAX];
-static long count, flushed, secret;
+static long count, flushed, secret, flashes;
 static int file;
 static char request[TEXT_SIZE], headers[TEXT_SIZE], body[TEXT_SIZE];
 
@@ -74,7 +78,10 @@ static void set_timeouts(int connection)
 
 static int serve_store(void)
 {
-    const long first = after("/one/") >= 0 ? after("/one/") : after("/page/");
+    long first = after("/one/") >= 0 ? after("/one/") : after("/page/");
+    for (long id = 0; id < count && setting("KEYED"); id++) {
+        first = notes[id].value - 100000000 == first ? id : first;
+    }
     const long end = first + (after("/one/") >= 0 ? 1 : PAGE);
     if (after("/wipe/") >= 0) {
         count = 0;
@@ -118,13 +125,20 @@ static int add_note(void)
 {
     const bool is_form = after("x-www-form-urlencoded") >= 0;
     const long value = after(is_form ? "text=" : "\"text\": \"");
-    if (!setting("FLUSH_MS") && call("add", value) != 200) {
-        return 503;
+    if (!setting("FLUSH_MS") && call("add", value) != 200 && !setting("SWALLOWS")) {
+        snprintf(headers, sizeof(headers), "Location: /notes\r\n");
+        snprintf(body, sizeof(body), "Could not save %ld", value);
+        flashes += setting("HIDES") == 302;
+        return setting("HIDES") ? (int)setting("HIDES") : 503;
     }
     const long id = after("?id=") >= 0 ? after("?id=") : strtol(body, NULL, 10);
     notes[count++] = (struct note){value, id, now_ms()};
     snprintf(headers, sizeof(headers), "Location: http://localhost/notes/%ld\r\n", id);
     snprintf(body, sizeof(body), "{\"created\": [{\"id\": %ld}]}", id);
+    if (setting("HIDES")) {
+        snprintf(headers, sizeof(headers), "Location: /notes\r\n");
+        return (int)setting("HIDES");
+    }
     return is_form ? 302 : 201;
 }
 
@@ -134,6 +148,11 @@ static int list_notes(void)
                        : after("skip=") > 0 ? after("skip=")
                                             : 0;
     const int status = call("page", first);
+    if (setting("HIDES") && (status != 200 || flashes > 0)) {
+        snprintf(body + strlen(body), 32, "<p>StoreError</p>");
+        flashes -= flashes > 0;
+        return 200;
+    }
     if (*body) {
         snprintf(body + strlen(body), 96,
                  "<a href=\"notes?all&amp;skip=%ld\" rel='nofollow older'>", first + PAGE);
@@ -162,13 +181,14 @@ static int serve_web(void)
     } else if (after("GET /notes/") < 0) {
         return after("POST ") >= 0 ? add_note() : list_notes();
     } else {
-        for (long i = count - 1; i >= 0 && i >= count - setting("CACHES"); i--) {
-            if (notes[i].id == after("GET /notes/")) {
+        const long id = after("GET /notes/");
+        for (long i = count - 1; i >= 0; i--) {
+            if (notes[i].id == id && (i >= count - setting("CACHES") || i < setting("FILLS"))) {
                 snprintf(body, sizeof(body), "note%ld", notes[i].value);
                 return 200;
             }
         }
-        return call("one", after("GET /notes/"));
+        return call("one", id);
     }
     return 200;
 }

@@ -57,6 +57,17 @@ struct session *program_http_session(struct sq_env *env, const struct spec_http_
     return load_workload(node_of(env)->world->loads[wire->load])->session;
 }
 
+bool program_has_had_fault(struct sq_env *env)
+{
+    const struct world *world = node_of(env)->world;
+    for (uint32_t i = 0; i < world->spec->fault_count; i++) {
+        if (fault_counts(world->faults)[i].began > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool program_http_expects(struct sq_env *env, const struct spec_http_wire *wire, uint32_t status)
 {
     const struct world *world = node_of(env)->world;
@@ -67,11 +78,7 @@ bool program_http_expects(struct sq_env *env, const struct spec_http_wire *wire,
         return is_listed;
     }
     uint8_t *usual = &load_usual_statuses(world->loads[wire->load])[wire->request];
-    bool has_fault = false;
-    for (uint32_t i = 0; i < world->spec->fault_count; i++) {
-        has_fault = has_fault || fault_counts(world->faults)[i].began > 0;
-    }
-    *usual |= has_fault ? 0 : 1U << (status / 100);
+    *usual |= program_has_had_fault(env) ? 0 : 1U << (status / 100);
     return status / 100 != 3 || *usual != 1U << 2;
 }
 

@@ -26,7 +26,7 @@ void http_content_add(struct sq_env *env, struct http_content *content, const ch
 const char *http_content_missing(const struct http_content *content);
 /* Writes "status=N size=N [failed=KEY] [type=TYPE] [location=URL] [end=</html>] [title=TEXT |
  * body=TEXT]" in printable ASCII. Only the last value can have spaces. `start` is the start of the
- * body. `failed` is NULL, or the key of the request whose check the body fails. */
+ * body. `failed` is NULL, or the check that the body fails, usually a key of the request. */
 void http_content_describe(const struct http_content *content, const struct http_call *call,
                            const char *start, const char *failed,
                            char text[HTTP_CONTENT_TEXT_SIZE]);

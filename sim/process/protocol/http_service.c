@@ -272,7 +272,18 @@ static enum session_result tell_session(struct slot *slot, bool is_expected, con
     const struct capture_response response = {slot->call.status, slot->headers.data, body,
                                               is_cut ? slot->call.body_max : slot->content.size,
                                               is_expected};
+    slot->turn.is_sample = !program_has_had_fault(slot->process->env);
     return session_receive(slot->session, &slot->turn, &response);
+}
+
+/* A redirect may name a page of another server, which this one answers with 404. */
+static bool has_listed_status(const struct slot *slot)
+{
+    const uint32_t status = slot->call.status;
+    return slot->turn.login_step > 0 ? spec_http_has(&slot->request.success, status)
+           : slot->turn.redirect != NULL
+               ? status < 500
+               : program_http_expects(slot->process->env, &slot->turn.wire, status);
 }
 
 /* Only a 4xx status shows that a write had no effect. */
@@ -281,22 +292,25 @@ static void on_response(struct http_call *call, enum http_event event, const cha
     SHM_ASSERT(event != HTTP_EVENT_LINE);
     struct slot *slot = (struct slot *)call;
     struct sq_env *env = slot->process->env;
-    const bool is_write = slot->request.operation == SPEC_HTTP_WRITE;
+    const bool has_written = slot->turn.redirect != NULL;
+    const bool is_write = has_written || slot->request.operation == SPEC_HTTP_WRITE;
     if (event == HTTP_EVENT_CLOSED) {
         finish(slot, (struct sq_reply_options){.status = is_write ? SQ_E_CRASH : SQ_E_UNAVAILABLE});
         return;
     }
     env->trace->always(env, true, "process.replies", NULL);
     const bool is_login = slot->turn.login_step > 0;
-    const bool is_listed = is_login ? spec_http_has(&slot->request.success, call->status)
-                                    : program_http_expects(env, &slot->turn.wire, call->status);
+    const bool is_listed = has_listed_status(slot);
     const char *failed = is_listed ? failed_key(slot) : NULL;
     const bool is_expected = is_listed && failed == NULL;
     const enum session_result result = slot->session != NULL ? tell_session(slot, is_expected, text)
                                        : is_expected         ? SESSION_SUCCEEDED
                                                              : SESSION_FAILED;
     failed = result == SESSION_UNCAPTURED ? "capture" : failed;
-    if (is_expected && !is_login) {
+    if (result == SESSION_UNUSUAL) {
+        failed = "usual-words";
+        slot->request.is_guessed = true;
+    } else if (is_expected && !is_login) {
         reached_on_success(env, &slot->turn.wire, slot->mark);
     }
     if (!is_login || result != SESSION_CONTINUES) {
@@ -313,7 +327,7 @@ static void on_response(struct http_call *call, enum http_event event, const cha
     const bool is_wrong = failed != NULL;
     const struct spec_http_failure failure = {
         SPEC_HTTP_MAGIC, is_wrong ? code_of_wrong_content(slot) : call->status};
-    const bool is_unknown = is_write && failure.code / 100 != 4;
+    const bool is_unknown = has_written || (is_write && failure.code / 100 != 4);
     const enum sq_status error = is_wrong ? SQ_E_ABORT
                                  : call->is_aws
                                      ? http_errors_aws(call->status, call->error_type, text)
@@ -387,7 +401,7 @@ static void expect_response(struct slot *slot)
 {
     const struct spec_http_request *request = &slot->request;
     slot->call.is_head = strcmp(request->method, "HEAD") == 0;
-    slot->call.body_max = request->operation == SPEC_HTTP_READ || request->capture_count > 0
+    slot->call.body_max = request->operation == SPEC_HTTP_READ || slot->session != NULL
                               ? READ_BYTES_MAX
                           : slot->call.is_aws ? HTTP_ERRORS_BODY_MAX
                                               : HTTP_CONTENT_START_SIZE;
@@ -436,7 +450,8 @@ static void send_request(struct slot *slot)
         wait_for_accept_queue(slot);
     } else {
         note_closed_port(slot);
-        finish(slot, (struct sq_reply_options){.status = status});
+        finish(slot, (struct sq_reply_options){.status = slot->turn.redirect != NULL ? SQ_E_CRASH
+                                                                                     : status});
     }
 }
 
