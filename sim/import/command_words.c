@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * On Windows, two programs read a command: cmd removes the carets, and then the C runtime handles
- * quotes and backslashes. */
+ * For cmd, browsers add backslashes and then carets. This file undoes both, and does not imitate
+ * cmd, which misreads the commands of some versions. */
 #include "sim/import/command_words.h"
 
 #include "sim/base/json.h"
 #include "sim/base/text.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -160,42 +161,42 @@ static void split_bash(struct splitter *splitter)
 
 /* ----------------------------------------------------------------------------------------- cmd */
 
-/* A caret at the end of a line escapes the first character of the next one. */
-static const char *without_carets(struct splitter *splitter)
+/* Between plain quotes, a browser writes a caret only before punctuation or after a percent sign.
+ */
+static bool is_escape(const char *at, bool is_plain)
 {
-    struct text line;
-    bool is_quoted = false;
-    text_init(&line);
-    const char *at = splitter->at;
-    while (strchr(is_quoted ? "\n" : "\n&", *at) == NULL) {
-        if (*at == '^' && !is_quoted) {
-            at += at[1] == '\n' ? 2 : 1;
-        } else {
-            is_quoted ^= *at == '"';
-        }
-        text_add_bytes(&line, at, *at != '\0');
-        at += *at != '\0';
-    }
-    splitter->at = at;
-    return text_finish(&line, splitter->arena);
+    return *at == '^' && (!is_plain || at[-1] == '%' || at[-1] == '\\' ||
+                          (!isalnum((unsigned char)at[1]) && strchr(" \"", at[1]) == NULL));
+}
+
+/* A caret at the end of a line escapes the first character of the next one. */
+static const char *after_caret(const char *at, bool is_plain)
+{
+    return !is_escape(at, is_plain) ? at : at[1] == '\n' ? at + 2 : at + 1;
 }
 
 /* Browsers double each backslash, and not only those before a quote. */
 static void split_cmd(struct splitter *splitter)
 {
     bool is_quoted = false;
-    for (const char *at = without_carets(splitter); *at != '\0'; at++) {
-        if ((*at == '\\' && (at[1] == '\\' || at[1] == '"')) ||
+    bool is_plain = false;
+    while (strchr(is_quoted ? "\n" : "\n&", *splitter->at) == NULL) {
+        const char *at = after_caret(splitter->at, is_plain);
+        const char *next = *at != '\0' ? after_caret(at + 1, is_plain) : at;
+        if ((*at == '\\' && strspn(next, "\\\"$`") > 0) ||
             (is_quoted && strncmp(at, "\"\"", 2) == 0)) {
-            add(splitter, *++at);
+            at = next;
+            add(splitter, *at);
         } else if (*at == '"') {
             is_quoted = !is_quoted;
+            is_plain = is_quoted && at == splitter->at;
             splitter->has_word = true;
-        } else if (!is_quoted && (*at == ' ' || *at == '\t')) {
+        } else if (*at == '\0' || (!is_quoted && (*at == ' ' || *at == '\t'))) {
             end_word(splitter);
         } else {
             add(splitter, *at);
         }
+        splitter->at = at + (*at != '\0');
     }
     splitter->problem = is_quoted ? UNCLOSED : splitter->problem;
 }

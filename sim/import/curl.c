@@ -223,6 +223,14 @@ static const char *escaped_path(struct arena *arena, const char *text)
     return text_finish(&path, arena);
 }
 
+/* Some versions of Firefox escape each ampersand for cmd, even in a command for bash. */
+static const char *repaired_pairs(struct arena *arena, const char *text)
+{
+    return strchr(web_replace(arena, text, "^&", ""), '&') == NULL
+               ? web_replace(arena, text, "^&", "&")
+               : text;
+}
+
 static bool read_url(struct reader *reader)
 {
     struct arena *arena = reader->arena;
@@ -240,7 +248,7 @@ static bool read_url(struct reader *reader)
     if (*host == '\0' || text_glob("*:", host)) {
         return refuse(reader, "it has no HTTP URL");
     }
-    reader->request.path = escaped_path(arena, url + strlen(host));
+    reader->request.path = escaped_path(arena, repaired_pairs(arena, url + strlen(host)));
     return (at == NULL ||
             add_header(reader, arena_printf(
                                    arena, "Authorization: Basic %s",
@@ -248,6 +256,24 @@ static bool read_url(struct reader *reader)
                                        arena, arena_strndup(arena, host, (size_t)(at - host)))))) &&
            (*web_get(headers, "host") != '\0' ||
             add_header(reader, arena_printf(arena, "Host: %s", at != NULL ? at + 1 : host)));
+}
+
+/* cmd cannot quote CR. Firefox omits a file's content together with the end of its line. */
+static const char *repaired_parts(struct arena *arena, const char *body)
+{
+    body = strchr(body, '\r') == NULL ? web_replace(arena, body, "\n", "\r\n") : body;
+    const char *boundary = arena_strndup(arena, body, strcspn(body, "\r"));
+    struct text out;
+    text_init(&out);
+    for (const char *at = strstr(body, "; filename=");
+         at != NULL && (at = strstr(at, "\r\n\r\n")) != NULL; at = strstr(at, "; filename=")) {
+        at += strlen("\r\n\r\n");
+        text_printf(&out, "%.*s%s", (int)(at - body), body,
+                    strncmp(at, boundary, strlen(boundary)) == 0 ? "\r\n" : "");
+        body = at;
+    }
+    text_add(&out, body);
+    return text_finish(&out, arena);
 }
 
 static bool read_command(struct reader *reader, const char **word)
@@ -277,9 +303,10 @@ static bool read_command(struct reader *reader, const char **word)
     const bool is_form = request->body != NULL && text_glob("multipart/*", reader->type);
     if (is_form) {
         request->body = arena_printf(arena, "%s--" BOUNDARY "--\r\n", request->body);
-    } else if (request->body != NULL && web_matches(type, "multipart/*") &&
-               strchr(request->body, '\r') == NULL) {
-        request->body = web_replace(arena, request->body, "\n", "\r\n"); /* cmd cannot quote CR */
+    } else if (request->body != NULL && web_matches(type, "multipart/*")) {
+        request->body = repaired_parts(arena, request->body);
+    } else if (request->body != NULL && web_matches(type, "*urlencoded*")) {
+        request->body = repaired_pairs(arena, request->body);
     }
     return read_url(reader) && (request->body == NULL || (*type != '\0' && !is_form) ||
                                 set_header(reader, "Content-Type", reader->type));

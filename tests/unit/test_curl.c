@@ -40,6 +40,12 @@ static const char *const forms[] = {
     /* An older Firefox for cmd */
     "curl \"http://h:81/a?b[]=\"%\"20&c\" -X POST -H \"Content-Type: a/b\" -H \"Cookie: s=1\" "
     "--data-raw \"{\"\"t\"\":\"\"it's \\\\\"\"é!\"\"\"^\n\n\"}\"",
+    /* An older Chrome for cmd */
+    "curl \"http://h:81/a?b^\\[^\\]=^%^20&c\" ^\n  -H \"Content-Type: a/b\" ^\n  -H \"Cookie: "
+    "s=1\" ^\n  --data-raw ^\"^{^\\^\"t^\\^\":^\\^\"it's ^\\^\\^\\^\"^é^!^\\^\"^\n\n^}^\"",
+    /* Firefox for cmd */
+    "curl ^\"http://h:81/a?b^[^]=^%^20&c^\" ^\n  -H ^\"Content-Type: a/b^\" ^\n  -H ^\"Cookie: "
+    "s=1^\" ^\n  --data-raw ^\"{\\\"t\\\":\\\"it's \\\\\\\"^é^!\\\"^\n\n}^\"",
     /* Safari */
     "curl 'http://h:81/a?b[]=%20&c' \\\n-X 'POST' \\\n-H 'Content-Type: a/b' \\\n-H "
     "'Content-Length: 9' \\\n-H 'Host: h:81' \\\n-H 'Cookie: s=1' \\\n--data-binary "
@@ -63,6 +69,24 @@ TEST(curl, each_quoting_gives_the_same_request)
         CHECK_TEXT(web_get(&request->headers, "content-type"), "a/b");
         CHECK_EQUAL(request->headers.count, 3);
         CHECK_EQUAL(reading.warnings, 0);
+        arena_release(&reading.arena);
+    }
+}
+
+TEST(curl, the_body_is_what_firefox_has_sent)
+{
+    static const char *const texts[][2] = {
+        {"curl ^\"h^\" -d ^\"\\$a \\` \\\\\\$^\"", "$a ` \\$"},
+        {"curl h -H 'Content-Type: application/x-www-form-urlencoded' -d 'a=1^&b=2'", "a=1&b=2"},
+        {"curl h --json '\"^&\"'", "\"^&\""},
+        {"curl h -H 'Content-Type: multipart/form-data' -d $'--b\\r\\nA: a; "
+         "filename=\"\"\\r\\n\\r\\n--b--'",
+         "--b\r\nA: a; filename=\"\"\r\n\r\n\r\n--b--"}};
+    struct reading reading;
+    for (uint32_t i = 0; i < ARRAY_COUNT(texts); i++) {
+        const struct web_request *request = read_text(&reading, texts[i][0]);
+        REQUIRE(request != NULL);
+        CHECK_TEXT(request->body, texts[i][1]);
         arena_release(&reading.arena);
     }
 }
