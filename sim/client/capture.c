@@ -166,8 +166,7 @@ static void add_unescaped(struct text *value, const char *at, const char *end)
     }
 }
 
-/* Reads an attribute of an HTML tag, or a parameter of an entry in a Link header. */
-static bool read_attribute(const char *at, const char *name, struct text *value)
+bool capture_attribute(const char *at, const char *name, struct text *value)
 {
     text_clear(value);
     while (*at != '\0' && *at != '>' && *at != '<') {
@@ -195,7 +194,7 @@ static bool has_word(const char *tag, const char *attribute, const char *word)
     struct text words;
     bool is_found = false;
     text_init(&words);
-    (void)read_attribute(tag, attribute, &words);
+    (void)capture_attribute(tag, attribute, &words);
     for (const char *at = text_of(&words); *at != '\0'; at += strspn(at, SPACE)) {
         const size_t length = strcspn(at, SPACE);
         is_found |= length == strlen(word) && strncmp(at, word, length) == 0;
@@ -209,8 +208,8 @@ static void from_input(const char *body, const char *name, struct text *value)
 {
     for (const char *at = strchr(body, '<'); at != NULL && value->length == 0;
          at = strchr(at, '<')) {
-        if (has_word(++at, "name", name) && !read_attribute(at, "value", value)) {
-            (void)read_attribute(at, "content", value);
+        if (has_word(++at, "name", name) && !capture_attribute(at, "value", value)) {
+            (void)capture_attribute(at, "content", value);
         }
     }
 }
@@ -233,8 +232,17 @@ static void from_link(const struct capture_response *response, const char *relat
     for (const char *at = strchr(response->body, '<'); at != NULL && value->length == 0;
          at = strchr(at, '<')) {
         if (has_word(++at, "rel", relation)) {
-            (void)read_attribute(at, "href", value);
+            (void)capture_attribute(at, "href", value);
         }
+    }
+}
+
+static void from_text(const char *body, const char *prefix, struct text *value)
+{
+    const char *at = strstr(body, prefix);
+    if (at != NULL) {
+        at += strlen(prefix);
+        text_add_bytes(value, at, strspn(at, CAPTURE_WORD));
     }
 }
 
@@ -255,6 +263,9 @@ bool capture_value(const struct spec_http_capture *capture, const struct capture
         break;
     case SPEC_CAPTURE_INPUT:
         from_input(response->body, capture->selector, value);
+        break;
+    case SPEC_CAPTURE_AFTER:
+        from_text(response->body, capture->selector, value);
         break;
     case SPEC_CAPTURE_LINK:
         from_link(response, capture->selector, value);

@@ -91,6 +91,13 @@ bool finder_take(struct finder *finder, uint64_t value, const struct capture_res
     if (!response->is_expected && !is_past_end) {
         return false;
     }
+    const char *headers = response->headers;
+    if (!is_list && response->status / 100 == 3 &&
+        capture_header(&headers, "location", &finder->next)) { /* a short link */
+        const struct capture_response target = {.body = text_of(&finder->next),
+                                                .size = finder->next.length};
+        (void)scan(finder, value, &target, now_ns);
+    }
     /* An error may quote an id that is derived from the value. */
     const bool has_data = response->status / 100 == 2;
     const bool has_new = has_data && scan(finder, is_list ? 0 : value, response, now_ns);

@@ -22,6 +22,7 @@ enum spec_capture_source {
     SPEC_CAPTURE_COOKIE,
     SPEC_CAPTURE_INPUT,
     SPEC_CAPTURE_LINK,
+    SPEC_CAPTURE_AFTER,
 };
 
 struct spec_http_capture {

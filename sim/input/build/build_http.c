@@ -108,7 +108,8 @@ static const struct schema_key request_keys[] = {
      .type = SCHEMA_TEXT,
      .description =
          "Values that later requests can use as {NAME}, from the response to an insert or a login "
-         "step. Each is json:PATH, header:NAME, cookie:NAME, input:NAME or link:RELATION",
+         "step. Each is json:PATH, header:NAME, cookie:NAME, input:NAME, link:RELATION, or "
+         "after:TEXT for the word that follows TEXT in the body",
      .example = "{id: 'json:data.id'}"},
     {.name = "pages",
      .form = SCHEMA_OBJECT,

@@ -32,11 +32,10 @@ bool build_session_is(struct view request, const char *operation)
 static struct spec_http_capture read_source(struct build *build, struct view view, const char *key,
                                             const char *text)
 {
-    static const char *const prefixes[] = {[SPEC_CAPTURE_JSON] = "json:",
-                                           [SPEC_CAPTURE_HEADER] = "header:",
-                                           [SPEC_CAPTURE_COOKIE] = "cookie:",
-                                           [SPEC_CAPTURE_INPUT] = "input:",
-                                           [SPEC_CAPTURE_LINK] = "link:"};
+    static const char *const prefixes[] = {
+        [SPEC_CAPTURE_JSON] = "json:",     [SPEC_CAPTURE_HEADER] = "header:",
+        [SPEC_CAPTURE_COOKIE] = "cookie:", [SPEC_CAPTURE_INPUT] = "input:",
+        [SPEC_CAPTURE_LINK] = "link:",     [SPEC_CAPTURE_AFTER] = "after:"};
     for (enum spec_capture_source i = 0; text != NULL && i < ARRAY_COUNT(prefixes); i++) {
         const size_t length = strlen(prefixes[i]);
         if (strncmp(text, prefixes[i], length) == 0 &&
@@ -44,8 +43,9 @@ static struct spec_http_capture read_source(struct build *build, struct view vie
             return (struct spec_http_capture){.source = i, .selector = text + length};
         }
     }
-    build_complain(build, view, key, MISTAKE_INVALID_VALUE,
-                   "expected json:PATH, header:NAME, cookie:NAME, input:NAME or link:RELATION");
+    build_complain(
+        build, view, key, MISTAKE_INVALID_VALUE,
+        "expected json:PATH, header:NAME, cookie:NAME, input:NAME, link:RELATION or after:TEXT");
     return (struct spec_http_capture){.selector = ""};
 }
 
