@@ -24,6 +24,14 @@ static const char *const document_paths[] = {"/openapi.json",
                                              "/swagger/doc.json",
                                              "/api/schema/",
                                              "/api-docs/swagger-ui-init.js",
+                                             "/docs/swagger-ui-init.js",
+                                             "/api/docs/swagger-ui-init.js",
+                                             "/v1/docs/swagger-ui-init.js",
+                                             "/swagger/swagger-ui-init.js",
+                                             "/documentation/json",
+                                             "/docs/json",
+                                             "/apispec_1.json",
+                                             "/q/openapi",
                                              "/api-json",
                                              "/docs-json",
                                              "/v2/api-docs",
@@ -40,7 +48,6 @@ struct search {
     struct explore *explore;
     struct explore_site *site;
     struct arena *arena;
-    struct explore_paths links;
     struct explore_paths scripts;
     struct page {
         struct service_request request;
@@ -72,7 +79,7 @@ static bool is_fallback(const struct explore_site *site, const struct web_respon
 
 /* --------------------------------------------------------------------------------------- links */
 
-static void add_path(struct explore_paths *paths, const char *path)
+void explore_add_path(struct explore_paths *paths, const char *path)
 {
     bool is_new = paths->count < EXPLORE_PATHS_MAX;
     for (uint32_t i = 0; i < paths->count; i++) {
@@ -91,10 +98,10 @@ static void add_link(struct search *search, const char *path, bool is_call)
         return;
     }
     if (web_matches(bare, SCRIPTS)) {
-        add_path(&search->scripts, path);
+        explore_add_path(&search->scripts, path);
     } else if (strchr(strrchr(bare, '/'), '.') == NULL ||
                web_matches(bare, "*.php|*.html|*.jsp|*.cgi")) {
-        add_path(is_call ? &search->explore->calls : &search->links, path);
+        explore_add_path(is_call ? &search->explore->calls : &search->site->links, path);
     }
 }
 
@@ -165,6 +172,7 @@ static const char *try_page(struct search *search, const struct web_session *ses
         confirm(search, page, session);
     }
     if (is_page) {
+        add_link(search, path, false);
         scan(search, path, response.body);
         search->has_page = true;
         search->wanted &= web_matches(path, HEALTH) ? UINT64_MAX : ~page->reached;
@@ -335,10 +343,10 @@ static void adopt_document(struct search *search, struct explore_document *docum
     const struct service *owner = document->owner;
     const char *base = document->api->base;
     struct explore_paths prefixes = {{base}, 1};
-    add_path(&prefixes, "");
-    add_path(&prefixes, arena_printf(search->arena, "/api%s", base));
-    add_path(&prefixes,
-             arena_printf(search->arena, "/%s%s", owner != NULL ? owner->name : "api/v1", base));
+    explore_add_path(&prefixes, "");
+    explore_add_path(&prefixes, arena_printf(search->arena, "/api%s", base));
+    explore_add_path(&prefixes, arena_printf(search->arena, "/%s%s",
+                                             owner != NULL ? owner->name : "api/v1", base));
     uint32_t at = 0;
     while (at < prefixes.count && !serves(search, document, prefixes.items[at])) {
         at++;
@@ -400,8 +408,8 @@ static void explore_site(struct explore *explore, struct explore_site *site)
         scan(&search, search.scripts.items[i], fetch(site->session, search.scripts.items[i]).body);
     }
     try_calls(&search);
-    for (uint32_t i = 0; i < search.links.count && i < LINKS_MAX; i++) {
-        try_path(&search, search.links.items[i], NULL);
+    for (uint32_t i = 0; i < site->links.count && i < LINKS_MAX; i++) {
+        try_path(&search, site->links.items[i], NULL);
     }
     try_path(&search, service->health_port == service->ports[0] ? service->health_path : NULL,
              NULL);

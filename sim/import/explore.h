@@ -10,6 +10,7 @@
 #include "sim/import/openapi.h"
 
 #define EXPLORE_PATHS_MAX     48
+#define EXPLORE_LOGINS_MAX    14
 #define EXPLORE_DOCUMENTS_MAX 8
 /* A request to such a path may damage the application, or is no work of its users. */
 #define EXPLORE_AVOIDED                                                                            \
@@ -27,6 +28,7 @@ struct explore_site {
     struct service *service;
     struct web_session session;  /* it stays without cookies */
     struct web_response unknown; /* for a path that does not exist */
+    struct explore_paths links;  /* its pages, and the links on them */
     struct vec operations;       /* struct web_request: those of OpenAPI, with their whole paths */
 };
 
@@ -52,11 +54,45 @@ struct explore {
 
 /* Adds requests and journeys to the services that have not been explored yet. */
 void explore_run(struct explore *explore, struct survey_visit *visit);
+/* Ignores a known path, and any beyond the limit. */
+void explore_add_path(struct explore_paths *paths, const char *path);
 /* The path that the service gets from its Ingress. */
 const char *explore_inner_path(const struct service *service, const char *path);
 
 /* explore_journeys.c */
 void explore_commands(struct explore *explore, struct explore_site *site);
 void explore_operations(struct explore *explore, struct explore_site *site);
+
+/* explore_logins.c */
+struct explore_login {
+    struct web_request steps[JOURNEY_SAMPLES_MAX];
+    uint32_t count;
+    bool is_pasted;
+    bool keeps_credentials;
+};
+
+/* The logins to try. The caller may set `pasted`. */
+struct explore_logins {
+    struct explore_login pasted;
+    struct explore_login items[EXPLORE_LOGINS_MAX];
+    uint32_t count;
+    enum {
+        EXPLORE_LOGIN_PASTED,
+        EXPLORE_LOGIN_COMPLETED,
+        EXPLORE_LOGIN_DOCUMENTED,
+        EXPLORE_LOGIN_FORMS,
+        EXPLORE_LOGIN_GUESSED,
+        EXPLORE_LOGIN_END,
+    } next;          /* the source of further ones */
+    bool is_settled; /* the first one has worked, and is the only one for later requests */
+};
+
+/* Looks for further logins that the request may need. False: there are none. */
+bool explore_add_logins(const struct explore_site *site, struct explore_logins *logins,
+                        const struct web_request *request);
+/* Registers the account, and looks for its login. The path is NULL if there is none. */
+struct web_request explore_login_of(const struct explore_site *site,
+                                    const struct web_request *registration);
+bool explore_is_login(const struct web_request *request);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Chooses the samples of journeys, and their logins, from curl commands and from OpenAPI. */
+ * Chooses the samples of journeys from curl commands and from OpenAPI. */
 #include "sim/import/explore.h"
 
 #include "sim/base/order.h"
@@ -9,92 +9,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LOGINS_MAX   12
-#define READS_MAX    (CURL_COMMANDS_MAX + 6)
-#define WRITES_MAX   6 /* operations that are tried */
-#define SIGNUP_PATHS "*regist*|*sign*up*|*/join*"
-
-struct login {
-    struct web_request steps[JOURNEY_SAMPLES_MAX];
-    uint32_t count;
-    bool is_pasted;
-    bool keeps_credentials;
-};
-
-/* The first login that has worked is the only one for later requests. */
-struct logins {
-    struct login items[LOGINS_MAX];
-    uint32_t count;
-    bool is_settled;
-};
-
-static bool has_password(struct arena *arena, const struct web_request *request)
-{
-    struct web_fields fields = web_fields_of(arena, request);
-    return request->method != NULL && web_fields_find(&fields, WEB_PASSWORDS) != NULL;
-}
-
-static void add_login(struct logins *logins, const struct login *login)
-{
-    if (logins->count < LOGINS_MAX) {
-        logins->items[logins->count++] = *login;
-    }
-}
-
-static const struct web_request *operation_with_password(const struct explore_site *site,
-                                                         const char *paths)
-{
-    for (uint32_t i = 0; i < site->operations.count; i++) {
-        const struct web_request *request = vec_at(&site->operations, i);
-        if (web_matches(request->path, paths) && web_is_plain_path(request->path) &&
-            has_password(site->session.arena, request)) {
-            return request;
-        }
-    }
-    return NULL;
-}
-
-/* The form of OAuth 2 has a `username`, which may be the email address. */
-static void add_documented_logins(const struct explore_site *site, struct logins *logins)
-{
-    const struct web_request *enter = operation_with_password(site, JOURNEY_LOGIN_PATHS);
-    const struct web_request *join = operation_with_password(site, SIGNUP_PATHS);
-    join = join != NULL
-               ? join
-               : operation_with_password(site, "*/user|*/user?|*/users/|*/accounts*|*/users/open");
-    if (enter != NULL && enter->body != NULL && join != NULL) {
-        struct login login = {{*join, *enter}, .count = 2};
-        add_login(logins, &login);
-        login.steps[1].body =
-            web_replace(site->session.arena, enter->body, OPENAPI_USER, OPENAPI_EMAIL);
-        add_login(logins, &login);
-    }
-}
-
-/* A new installation has no account, and a registration works only once. So a single pasted step
- * may need the other one, whose path is usually next to its own. */
-static void add_pasted_logins(struct arena *arena, const struct login *pasted,
-                              struct logins *logins)
-{
-    static const char *const words[2][2] = {{"login", "signin"}, {"register", "signup"}};
-    const char *path = web_bare_path(arena, pasted->steps[0].path);
-    const bool is_login = web_matches(path, JOURNEY_LOGIN_PATHS);
-    if (pasted->count > 1 || is_login) {
-        add_login(logins, pasted);
-    }
-    const char *slash = text_glob("*?/", path) ? "/" : "";
-    path = arena_strndup(arena, path, strlen(path) - strlen(slash));
-    for (uint32_t i = 0; i < 4 && pasted->count == 1; i++) {
-        struct login both = {{pasted->steps[0], pasted->steps[0]}, .count = 2, .is_pasted = true};
-        both.steps[!is_login].path = arena_printf(
-            arena, "%.*s/%s%s", (int)(i < 2 ? (size_t)(strrchr(path, '/') - path) : strlen(path)),
-            path, words[is_login][i % 2], slash);
-        add_login(logins, &both);
-    }
-    if (pasted->count == 1 && !is_login) {
-        add_login(logins, pasted);
-    }
-}
+#define DOCUMENTED_MAX 6 /* reads of one write */
+#define READS_MAX      (CURL_COMMANDS_MAX + DOCUMENTED_MAX + 8)
+#define WRITES_MAX     6 /* operations that are tried */
+#define SETUP_PATHS    "*/init*|*/setup*|*/install*|*/migrat*|*/seed*|*create*table*|*create*db*"
+#define WRITE_PATHS                                                                                \
+    "*/add*=*|*/set?*=*|*/insert*=*|*/create*=*|*/save*=*|*/shorten*=*|*/add/?*|*/set/?*"
 
 /* Adds the documented reads below the write's path, or next to it. */
 static uint32_t add_reads(const struct explore_site *site, const char *path,
@@ -105,7 +25,7 @@ static uint32_t add_reads(const struct explore_site *site, const char *path,
     for (size_t i = 0; i < lengths[0]; i++) {
         lengths[1] = path[i] == '/' ? i : lengths[1];
     }
-    const uint32_t end = count + READS_MAX - CURL_COMMANDS_MAX;
+    const uint32_t end = count + DOCUMENTED_MAX;
     for (uint32_t i = 0; i < 2 * site->operations.count && count < end; i++) {
         const struct web_request *read = vec_at(&site->operations, i % site->operations.count);
         if (read->method == NULL && strncmp(read->path, path, lengths[1]) == 0 &&
@@ -123,17 +43,30 @@ static bool is_final(const struct journey *journey)
                                              journey_is_read(&journey->request));
 }
 
-/* `is_thorough`: any failure may be due to the login, as with a form that lacks its session. */
+/* With pasted credentials, any failure may be due to the login, as with a form that lacks its
+ * session. */
+static bool may_need_login(const struct journey *journey, const struct web_request *request)
+{
+    bool has_credentials = false;
+    for (uint32_t i = 0; i < request->headers.count; i++) {
+        has_credentials |= web_matches(request->headers.names[i], WEB_CREDENTIALS);
+    }
+    return !is_final(journey) &&
+           (journey->is_rejected || (has_credentials && journey->status != 201));
+}
+
 static struct journey try_logins(const struct explore_site *site, struct journey_samples samples,
-                                 struct logins *logins, bool is_thorough)
+                                 struct explore_logins *logins)
 {
     struct journey best = {.is_rejected = true};
     struct web_session session = site->session;
     const char *host = web_get(&samples.request->headers, "host");
     session.host = *host != '\0' ? host : session.host;
-    uint32_t chosen = 0;
-    for (uint32_t i = 0;
-         i < logins->count && (best.is_rejected || (is_thorough && !is_final(&best))); i++) {
+    struct explore_login chosen = {0};
+    for (uint32_t i = 0; may_need_login(&best, samples.request) &&
+                         (i < logins->count || (!logins->is_settled &&
+                                                explore_add_logins(site, logins, samples.request)));
+         i++) {
         samples.login = logins->items[i].steps;
         samples.login_count = logins->items[i].count;
         samples.keeps_credentials = logins->items[i].keeps_credentials;
@@ -142,11 +75,11 @@ static struct journey try_logins(const struct explore_site *site, struct journey
             (best.request.path == NULL &&
              (journey.request.path != NULL || (best.is_rejected && journey.reached != NULL)))) {
             best = journey;
-            chosen = i;
+            chosen = logins->items[i];
         }
     }
-    if (best.request.path != NULL && logins->items[chosen].count > 0) {
-        logins->items[0] = logins->items[chosen];
+    if (best.request.path != NULL && chosen.count > 0) {
+        logins->items[0] = chosen;
         logins->count = 1;
         logins->is_settled = true;
     }
@@ -207,6 +140,25 @@ static bool is_for(const struct explore *explore, const struct service *service,
     return is_best;
 }
 
+/* A request without data that precedes the others, such as GET /init. NULL: there is none. */
+static const struct web_request *setup_of(const struct explore *explore)
+{
+    const struct web_request *first = &explore->commands.items[0].request;
+    return explore->commands.count > 1 && (first->body == NULL || *first->body == '\0') &&
+                   web_matches(first->path, SETUP_PATHS)
+               ? first
+               : NULL;
+}
+
+/* A login that no command follows reads the account of a registration. */
+static bool is_read(const struct explore *explore, uint32_t index)
+{
+    const struct web_request *request = &explore->commands.items[index].request;
+    return journey_is_read(request) ||
+           (index > 0 && index + 1 == explore->commands.count && explore_is_login(request) &&
+            web_has_password(explore->deployment->arena, request));
+}
+
 /* A request that creates a user is a write, unless a later request needs that user. */
 static bool is_login_step(const struct explore *explore, uint32_t index)
 {
@@ -214,10 +166,10 @@ static bool is_login_step(const struct explore *explore, uint32_t index)
     const struct web_request *request = &commands->items[index].request;
     bool is_needed = index + 1 < commands->count && web_matches(request->path, JOURNEY_LOGIN_PATHS);
     for (uint32_t i = index + 1; i < commands->count; i++) {
-        is_needed |= !journey_is_read(&commands->items[i].request);
+        is_needed |= !is_read(explore, i);
     }
     return is_needed && !journey_is_read(request) &&
-           (has_password(explore->deployment->arena, request) ||
+           (web_has_password(explore->deployment->arena, request) ||
             web_matches(request->path, "*/login*|*/token"));
 }
 
@@ -245,27 +197,55 @@ static struct web_request command_for(const struct explore *explore,
 {
     struct web_request request = explore->commands.items[index].request;
     request.path = explore_inner_path(site->service, request.path);
+    if (request.body != NULL) { /* a selection of GraphQL is no placeholder */
+        request.body = web_replace(site->session.arena, request.body, "{id}", "{ id }");
+    }
     return request;
 }
 
+/* The pasted reads, the login of a pasted registration, and then documented reads and known pages.
+ */
+static void set_reads(const struct explore *explore, const struct explore_site *site,
+                      struct journey_samples *samples, struct web_request *reads, uint32_t *indexes)
+{
+    bool has_login = false;
+    for (uint32_t i = setup_of(explore) != NULL; i < explore->commands.count; i++) {
+        const struct web_request *read = &explore->commands.items[i].request;
+        if (is_read(explore, i) && is_for(explore, site->service, read)) {
+            has_login |= explore_is_login(read);
+            indexes[samples->pasted_count] = i;
+            reads[samples->pasted_count++] = command_for(explore, site, i);
+        }
+    }
+    if (!has_login && web_matches(samples->request->path, JOURNEY_SIGNUP_PATHS) &&
+        web_has_password(site->session.arena, samples->request)) {
+        reads[samples->pasted_count] = explore_login_of(site, samples->request);
+        samples->pasted_count += reads[samples->pasted_count].path != NULL;
+    }
+    samples->reads = reads;
+    samples->read_count = add_reads(site, samples->request->path, reads, samples->pasted_count);
+    for (uint32_t i = 0; i < site->links.count && samples->read_count < READS_MAX; i++) {
+        reads[samples->read_count++] = (struct web_request){.path = site->links.items[i]};
+    }
+}
+
 static void try_command(struct explore *explore, const struct explore_site *site, uint32_t index,
-                        struct logins *logins)
+                        struct explore_logins *logins)
 {
     const struct curl_commands *commands = &explore->commands;
     struct web_request reads[READS_MAX];
-    uint32_t indexes[CURL_COMMANDS_MAX] = {0};
-    const struct web_request request = command_for(explore, site, index);
-    struct journey_samples samples = {
-        .request = &request, .reads = reads, .serial = &explore->serial};
-    for (uint32_t i = 0; i < commands->count; i++) {
-        if (journey_is_read(&commands->items[i].request) &&
-            is_for(explore, site->service, &commands->items[i].request)) {
-            indexes[samples.pasted_count] = i;
-            reads[samples.pasted_count++] = command_for(explore, site, i);
-        }
+    uint32_t indexes[READS_MAX]; /* of their commands */
+    for (uint32_t i = 0; i < READS_MAX; i++) {
+        indexes[i] = index;
     }
-    samples.read_count = add_reads(site, samples.request->path, reads, samples.pasted_count);
-    struct journey journey = try_logins(site, samples, logins, true);
+    const struct web_request request = command_for(explore, site, index);
+    const struct web_request setup = command_for(explore, site, 0);
+    struct journey_samples samples = {.request = &request,
+                                      .setup = setup_of(explore) != NULL ? &setup : NULL,
+                                      .is_thorough = true,
+                                      .serial = &explore->serial};
+    set_reads(explore, site, &samples, reads, indexes);
+    struct journey journey = try_logins(site, samples, logins);
     journey.is_pasted = true;
     /* A front end that answers every path is not the server of the command. */
     if (journey.request.path != NULL && journey.find.path == NULL &&
@@ -281,6 +261,7 @@ static void try_command(struct explore *explore, const struct explore_site *site
     }
     if (journey.request.path != NULL) {
         keep(explore, site, &journey);
+        explore->uses[0].is_used |= samples.setup != NULL;
     }
     if (journey.find.path != NULL && journey.read != UINT32_MAX) {
         explore->uses[indexes[journey.read]] = (struct explore_use){.is_used = true};
@@ -290,9 +271,15 @@ static void try_command(struct explore *explore, const struct explore_site *site
 void explore_commands(struct explore *explore, struct explore_site *site)
 {
     const uint32_t count = explore->commands.count;
-    struct logins logins = {0};
-    struct login pasted = {.is_pasted = true};
+    struct explore_login pasted = {.is_pasted = true};
     uint32_t steps[JOURNEY_SAMPLES_MAX];
+    for (uint32_t i = 0; i < count; i++) { /* only a read has no method */
+        struct web_request *request = &explore->commands.items[i].request;
+        if (request->method == NULL && web_matches(request->path, WRITE_PATHS) &&
+            !web_matches(request->path, "*/addr*|*/sett*")) {
+            request->method = "GET";
+        }
+    }
     for (uint32_t i = 0; i < count && pasted.count < JOURNEY_SAMPLES_MAX; i++) {
         if (is_login_step(explore, i) &&
             is_for(explore, site->service, &explore->commands.items[i].request)) {
@@ -300,16 +287,12 @@ void explore_commands(struct explore *explore, struct explore_site *site)
             pasted.steps[pasted.count++] = command_for(explore, site, i);
         }
     }
-    if (pasted.count > 0) {
-        add_pasted_logins(site->session.arena, &pasted, &logins);
-    }
-    add_login(&logins, &(struct login){0});
-    add_documented_logins(site, &logins);
-    add_login(&logins, &(struct login){.keeps_credentials = true});
+    struct explore_logins logins = {.pasted = pasted};
     for (uint32_t i = 0; i < 2 * count; i++) { /* the writes take their reads first */
         const struct web_request *request = &explore->commands.items[i % count].request;
-        if (journey_is_read(request) == (i >= count) && !explore->uses[i % count].is_used &&
-            !is_login_step(explore, i % count) && is_for(explore, site->service, request)) {
+        if (is_read(explore, i % count) == (i >= count) && request != setup_of(explore) &&
+            !explore->uses[i % count].is_used && !is_login_step(explore, i % count) &&
+            is_for(explore, site->service, request)) {
             try_command(explore, site, i % count, &logins);
         }
     }
@@ -333,7 +316,7 @@ static int rank_of(struct arena *arena, const struct web_request *request)
     const bool has_id = strchr(request->path, '{') != NULL;
     return strcmp(request->method, "PUT") == 0 ? (has_id ? 2 : -1)
            : has_id                            ? 3
-                                               : has_password(arena, request);
+                                               : web_has_password(arena, request);
 }
 
 void explore_operations(struct explore *explore, struct explore_site *site)
@@ -348,8 +331,7 @@ void explore_operations(struct explore *explore, struct explore_site *site)
         has_insert |= kept->find.path != NULL;
         wanted &= kept->find.path != NULL ? ~reached_by(explore, site, kept) : UINT64_MAX;
     }
-    struct logins logins = {.count = 1};
-    add_documented_logins(site, &logins);
+    struct explore_logins logins = {0};
     for (uint32_t i = 0, tried = 0; i < 4 * count && tried < WRITES_MAX && !deployment->is_curve &&
                                     (wanted != 0 || !has_insert);
          i++) {
@@ -364,8 +346,8 @@ void explore_operations(struct explore *explore, struct explore_site *site)
         tried++;
         samples.read_count = add_reads(site, samples.request->path, reads, 0);
         samples.skips_lists =
-            has_insert || has_cut_list || has_password(deployment->arena, samples.request);
-        const struct journey journey = try_logins(site, samples, &logins, false);
+            has_insert || has_cut_list || web_has_password(deployment->arena, samples.request);
+        const struct journey journey = try_logins(site, samples, &logins);
         has_cut_list |= journey.has_cut_list;
         if (journey.find.path != NULL &&
             (!has_insert || (reached_by(explore, site, &journey) & wanted) != 0)) {

@@ -5,6 +5,7 @@
 #include "sim/import/journey.h"
 
 #include "sim/base/units.h"
+#include "sim/client/capture.h"
 #include "sim/import/openapi.h"
 #include "sim/import/web_fields.h"
 #include "sim/input/redaction.h"
@@ -16,14 +17,13 @@
 #define KEY_OFFSET        100000000U
 #define VARIANTS_MAX      8
 #define SEARCHES_MAX      2 /* accepted variants whose records are looked for */
-#define IDS_MAX           3
+#define THOROUGH_FACTOR   4 /* for these two limits */
+#define IDS_MAX           4
 #define LIST_RECORDS      260 /* the next usual limit of a list is 500 */
 #define PAGES_MAX         100
 #define DELAY_NS          (5 * NS_PER_S) /* of an asynchronous write */
-#define MARK              "sq{value}"
+#define PREFIX_BYTES_MAX  32
 #define MESSAGE_BYTES_MAX 128
-#define MARK_LENGTH       11
-#define UUID              "???????\?-???\?-???\?-???\?-????????????"
 
 struct trial {
     struct arena *arena;
@@ -32,7 +32,9 @@ struct trial {
     struct web_session writer;
     struct web_session reader;
     struct web_request write;
-    const char *key;                  /* the id that the write chooses, with {key}; NULL: none */
+    const struct journey_variant *variant;
+    const char *sources[IDS_MAX]; /* of the values that may be the id of a record */
+    uint32_t source_count;
     struct web_response responses[2]; /* to the first writes */
     uint32_t first;                   /* the value of the first one */
     uint32_t count;                   /* of the records */
@@ -47,83 +49,16 @@ bool journey_is_read(const struct web_request *request)
 
 /* -------------------------------------------------------------------------------------- writes */
 
-/* The start of a path's last segment, which may end with a slash. */
-static const char *last_segment(const char *path)
-{
-    const char *at = path + strcspn(path, "?") - 1;
-    while (at > path && at[-1] != '/') {
-        at--;
-    }
-    return at > path ? at : path + 1;
-}
-
-static const char *with_last_segment(struct arena *arena, const char *path, const char *text)
-{
-    const char *last = last_segment(path);
-    return arena_printf(arena, "%.*s%s%s", (int)(last - path), path, text,
-                        last + strcspn(last, "/?"));
-}
-
-static const char *key_like(struct arena *arena, const char *value)
-{
-    return text_glob(UUID, value) ? arena_printf(arena, "%.24saaa{key}", value) : "{key}";
-}
-
-static const char *marked(struct arena *arena, const struct web_field *field)
-{
-    const char *value = field->value;
-    const char *literal = strstr(value, "\\\"");
-    if (*value != '\0' && value[strspn(value, "0123456789.-")] == '\0') {
-        return "{value}";
-    }
-    if (web_matches(value, "mutation*") && literal != NULL) { /* GraphQL without variables */
-        return arena_printf(arena, "%.*s" MARK "x%s", (int)(literal + 2 - value), value,
-                            literal + 2);
-    }
-    return web_matches(value, "http*") ? arena_printf(arena, "%s/{value}", value)
-           : strlen(value) > MARK_LENGTH || web_matches(value, "*@*|*%40*")
-               ? arena_printf(arena, MARK "x%s", value)
-               : MARK;
-}
-
-/* Variant 0 puts the value into the fields that are usually free text or unique, and variant 1 into
- * all texts. Each further one takes a single field. False: the variant marks nothing. */
-static bool mark(struct trial *trial, uint32_t variant)
-{
-    struct arena *arena = trial->arena;
-    struct web_fields fields = web_fields_of(arena, &trial->write);
-    uint32_t single = 2;
-    bool has_value = false;
-    for (uint32_t i = 0; i < fields.count; i++) {
-        struct web_field *field = &fields.items[i];
-        if (web_matches(field->path, "id|_id|uuid|key") && *field->value != '\0' &&
-            strcmp(field->value, "0") != 0) {
-            trial->key = field->replacement = key_like(arena, field->value);
-        } else if (!web_is_id(field->name) &&
-                   !web_matches(field->name, WEB_CREDENTIALS "|_*|operationname") &&
-                   !web_matches(field->value, "???\?-?\?-??*|" UUID)) {
-            const bool is_marked = variant == 0   ? web_matches(field->name, WEB_TEXTS)
-                                   : variant == 1 ? !field->is_number && *field->value != '\0'
-                                                  : variant == single++;
-            field->replacement = is_marked ? marked(arena, field) : NULL;
-            has_value |= is_marked;
-        }
-    }
-    web_fields_apply(&fields, &trial->write);
-    const char *path = trial->write.path;
-    if (strstr(path, "{id}") != NULL ||
-        (strcmp(trial->write.method, "PUT") == 0 && last_segment(path) > path + 1)) {
-        trial->key = key_like(arena, last_segment(path));
-        trial->write.path = strstr(path, "{id}") != NULL
-                                ? web_replace(arena, path, "{id}", trial->key)
-                                : with_last_segment(arena, path, trial->key);
-    }
-    return has_value;
-}
-
 static const char *number(const struct trial *trial, uint32_t value)
 {
     return arena_printf(trial->arena, "%u", value);
+}
+
+/* "": there is none. */
+static const char *location_of(const struct trial *trial, const struct web_response *response)
+{
+    const char *url = web_header(trial->arena, response, "location");
+    return *url != '\0' ? web_resolve(trial->arena, url, trial->write.path) : "";
 }
 
 static bool write_record(struct trial *trial)
@@ -131,9 +66,16 @@ static bool write_record(struct trial *trial)
     const uint32_t value = VALUE_FIRST + (*trial->samples->serial)++;
     (void)web_set(&trial->writer.values, "value", number(trial, value));
     (void)web_set(&trial->writer.values, "key", number(trial, value + KEY_OFFSET));
-    const struct web_response response = web_send(&trial->writer, &trial->write);
+    struct web_response response = web_send(&trial->writer, &trial->write);
+    const char *moved = location_of(trial, &response);
+    if (trial->count == 0 && (response.status == 307 || response.status == 308) &&
+        web_is_plain_path(moved) &&
+        strchr(trial->write.path, '{') == NULL) { /* usually for a final slash */
+        trial->write.path = moved;
+        response = web_send(&trial->writer, &trial->write);
+    }
     const uint32_t status = response.status;
-    const bool redirects = status == 302 || status == 303;
+    const bool redirects = status >= 301 && status <= 303;
     trial->first = trial->count == 0 ? value : trial->first;
     if (trial->count < ARRAY_COUNT(trial->responses)) {
         trial->responses[trial->count] = response;
@@ -143,8 +85,8 @@ static bool write_record(struct trial *trial)
     trial->journey->reached = response.reached;
     trial->journey->is_rejected =
         status == 401 || status == 403 || status == 419 ||
-        (redirects &&
-         web_matches(web_header(trial->arena, &response, "location"), JOURNEY_LOGIN_PATHS));
+        (redirects && web_matches(location_of(trial, &response), JOURNEY_LOGIN_PATHS) &&
+         !web_matches(trial->write.path, JOURNEY_LOGIN_PATHS "|" JOURNEY_SIGNUP_PATHS));
     const bool is_accepted = !trial->journey->is_rejected && (status / 100 == 2 || redirects);
     trial->count += is_accepted;
     return is_accepted;
@@ -166,82 +108,166 @@ static bool has_record(const struct trial *trial, const struct web_response *res
            strstr(response->body, number(trial, trial->first + index)) != NULL;
 }
 
-/* A read that also returns the other record is a list. `source` may be NULL. */
-static bool finds_each(struct trial *trial, const struct web_request *find, const char *source)
+/* Sends the read of one record. A short link has its record in a redirect. */
+static struct web_response read_record(struct trial *trial, struct web_request *find,
+                                       const char *id)
 {
-    struct web_pairs *values = &trial->reader.values;
+    (void)web_set(&trial->reader.values, "id",
+                  *find->path == '{' ? web_resolve(trial->arena, id, trial->write.path) : id);
+    struct web_response response = web_send(&trial->reader, find);
+    if (response.status / 100 == 3) {
+        find->success = "[2xx, 3xx]";
+        response.body = web_header(trial->arena, &response, "location");
+        response.status = 200;
+    }
+    return response;
+}
+
+/* A read that also returns the other record is a list. `source` may be NULL. */
+static bool finds_each(struct trial *trial, struct web_request find, const char *source)
+{
+    const char *id = "-";
     for (uint32_t i = 0; i < 2; i++) {
-        const char *id =
-            source != NULL ? web_capture(&trial->writer, &trial->responses[i], source) : "-";
+        id = source != NULL ? web_capture(&trial->writer, &trial->responses[i], source) : id;
         if (*id == '\0') {
             return false;
         }
-        (void)web_set(values, "id", id);
-        (void)web_set(values, "key", number(trial, trial->first + i + KEY_OFFSET));
-        const struct web_response response = web_send(&trial->reader, find);
+        (void)web_set(&trial->reader.values, "key", number(trial, trial->first + i + KEY_OFFSET));
+        const struct web_response response = read_record(trial, &find, id);
         if (!has_record(trial, &response, i) || has_record(trial, &response, 1 - i)) {
             return false;
         }
     }
-    /* An id may contain the value, and a page may only echo it. */
-    (void)web_set(values, "id",
-                  web_replace(trial->arena, web_get(values, "id"), number(trial, trial->first + 1),
-                              number(trial, trial->first + LIST_RECORDS)));
-    const struct web_response echo = web_send(&trial->reader, find);
-    if (has_record(trial, &echo, LIST_RECORDS)) {
+    /* An id may contain the value, and a page may only echo it. A record that can be read only once
+     * would look lost. */
+    const struct web_response again = read_record(trial, &find, id);
+    const struct web_response echo =
+        read_record(trial, &find,
+                    web_replace(trial->arena, id, number(trial, trial->first + 1),
+                                number(trial, trial->first + LIST_RECORDS)));
+    if (!has_record(trial, &again, 1) || has_record(trial, &echo, LIST_RECORDS)) {
         return false;
     }
     trial->write.capture = source != NULL ? "id" : NULL;
     trial->write.source = source;
-    trial->journey->find = *find;
+    trial->journey->find = find;
     return true;
 }
 
-/* `find` has {id}. */
-static bool try_ids(struct trial *trial, struct web_request find)
+/* An id differs between records. In a response that lists several, it may be that of another one.
+ */
+static void add_source(struct trial *trial, const char *source)
 {
-    struct arena *arena = trial->arena;
-    const struct web_fields fields = web_fields_parse(arena, trial->responses[0].body);
-    for (uint32_t i = 0, tried = 0; i < fields.count && tried < IDS_MAX; i++) {
-        const struct web_field *field = &fields.items[i];
-        const char *source = arena_printf(arena, "json:%s", field->path);
-        if ((web_is_id(field->name) || fields.count == 1 ||
-             web_matches(field->name, "slug|key|*code|hash|short*")) &&
-            strcmp(field->value, web_capture(&trial->writer, &trial->responses[1], source)) != 0) {
-            tried++;
-            if (finds_each(trial, &find, source)) {
-                return true;
+    const char *id = web_capture(&trial->writer, &trial->responses[0], source);
+    if (trial->source_count < IDS_MAX && !has_record(trial, &trial->responses[1], 0) &&
+        strchr(id, ' ') == NULL &&
+        strcmp(id, web_capture(&trial->writer, &trial->responses[1], source)) != 0) {
+        trial->sources[trial->source_count++] = source;
+    }
+}
+
+/* Takes the words in which the two responses differ, if they end a path or follow a label. */
+static void add_word_sources(struct trial *trial)
+{
+    const char *first = trial->responses[0].body;
+    const char *second = trial->responses[1].body;
+    for (const char *start = first; *first != '\0' && *second != '\0';) {
+        const size_t length = strspn(first, CAPTURE_WORD);
+        const size_t other = strspn(second, CAPTURE_WORD);
+        const bool differs = length != other || strncmp(first, second, length) != 0;
+        start = first - start > PREFIX_BYTES_MAX ? first - PREFIX_BYTES_MAX : start;
+        if (differs) {
+            const char *source =
+                arena_printf(trial->arena, "after:%.*s", (int)(first - start), start);
+            if (web_matches(source, "*/|*#|*id=|*id |after:*: |*id:") &&
+                strstr(arena_strndup(trial->arena, first, length), number(trial, trial->first)) ==
+                    NULL) {
+                add_source(trial, source);
             }
         }
+        const bool is_end = differs || *first < ' ' || *first > '~';
+        first += length > 0 ? length : 1;
+        second += other > 0 ? other : 1;
+        start = is_end ? first : start;
     }
-    if (trial->key == NULL) {
+}
+
+/* Some servers exit at a malformed id, so the unlikely sources are tried after all other reads. */
+static void set_sources(struct trial *trial, bool are_likely)
+{
+    const struct web_fields fields = web_fields_parse(trial->arena, trial->responses[0].body);
+    trial->source_count = 0;
+    if (!are_likely) {
+        add_word_sources(trial);
+    }
+    for (uint32_t i = 0; i < fields.count; i++) {
+        const struct web_field *field = &fields.items[i];
+        const bool is_likely = web_is_id(field->name) || fields.count == 1 ||
+                               web_matches(field->name, "slug|key|*code|hash|short*|self|href");
+        if (is_likely == are_likely &&
+            !web_matches(field->name, "*count*|*total*|*time*|*ed*at|*date")) {
+            add_source(trial, arena_printf(trial->arena, "json:%s", field->path));
+        }
+    }
+}
+
+/* `find` has {id}. If that is its whole path, the id is a URL. */
+static bool try_ids(struct trial *trial, struct web_request find)
+{
+    const char *key = trial->variant->key;
+    for (uint32_t i = 0; i < trial->source_count; i++) {
+        const char *id = web_capture(&trial->writer, &trial->responses[0], trial->sources[i]);
+        if ((strchr(id, '/') != NULL) == (*find.path == '{') &&
+            finds_each(trial, find, trial->sources[i])) {
+            return true;
+        }
+    }
+    if (key == NULL || *find.path == '{') {
         return false;
     }
-    find.path = web_replace(arena, find.path, "{id}", trial->key);
-    find.body = find.body != NULL ? web_replace(arena, find.body, "{id}", trial->key) : NULL;
-    return finds_each(trial, &find, NULL);
+    find.path = web_replace(trial->arena, find.path, "{id}", key);
+    find.body = find.body != NULL ? web_replace(trial->arena, find.body, "{id}", key) : NULL;
+    return finds_each(trial, find, NULL);
+}
+
+/* The pasted read may name its record by a field of the write, as a login does. */
+static bool try_own_key(struct trial *trial, struct web_request find)
+{
+    const struct journey_variant *variant = trial->variant;
+    find.success = web_has_password(trial->arena, &find) ? "[2xx, 401]" : NULL;
+    return variant->old_key != NULL &&
+           web_fields_substitute(trial->arena, &find, variant->old_key, variant->key) &&
+           finds_each(trial, find, NULL);
+}
+
+/* The last segment that has a digit and is no version, or else the last one. */
+static const char *id_in(struct arena *arena, const char *path)
+{
+    const char *id = web_last_segment(arena, path);
+    for (char *rest = arena_strdup(arena, web_bare_path(arena, path)); rest != NULL;) {
+        const char *segment = strsep(&rest, "/");
+        id = strpbrk(segment, "0123456789") != NULL && !web_matches(segment, "v?|v?.?") ? segment
+                                                                                        : id;
+    }
+    return id;
 }
 
 /* The pasted id names a record of the user's own installation. */
 static bool try_replaced_id(struct trial *trial, struct web_request find)
 {
-    struct web_fields fields = web_fields_of(trial->arena, &find);
-    struct web_field *field = web_fields_find(&fields, "*id|key|slug");
+    struct arena *arena = trial->arena;
+    struct web_fields fields = web_fields_of(arena, &find);
+    struct web_field *field = web_fields_find(&fields, "*id|key|slug|*code");
     if (field != NULL) {
         field->replacement = "{id}";
         web_fields_apply(&fields, &find);
-    } else {
-        find.path = with_last_segment(trial->arena, find.path, "{id}");
+        return try_ids(trial, find);
     }
-    return try_ids(trial, find);
-}
-
-static bool try_appended_id(struct trial *trial, struct web_request find)
-{
-    const char *path = web_bare_path(trial->arena, find.path);
-    find.path = arena_printf(trial->arena, text_glob("*?/", path) ? "%s{id}/" : "%s/{id}",
-                             path[1] != '\0' ? path : "");
-    return try_ids(trial, find);
+    struct web_request inner = find;
+    find.path = web_with_last_segment(arena, find.path, "{id}");
+    return try_ids(trial, find) ||
+           (web_fields_substitute(arena, &inner, id_in(arena, inner.path), "{id}") &&
+            strcmp(inner.path, find.path) != 0 && try_ids(trial, inner));
 }
 
 /* --------------------------------------------------------------------------------------- lists */
@@ -253,20 +279,28 @@ struct paging {
     const char *next; /* the source of the next page's URL, instead of a parameter */
 };
 
+static struct web_request with_parameter(struct arena *arena, struct web_request find,
+                                         const char *name, const char *value)
+{
+    struct web_fields fields = web_fields_of(arena, &find);
+    for (uint32_t i = 0; i < fields.count; i++) {
+        if (strcmp(fields.items[i].name, name) == 0) {
+            fields.items[i].replacement = value;
+            web_fields_apply(&fields, &find);
+            return find;
+        }
+    }
+    find.path = arena_printf(arena, "%s%c%s=%s", find.path,
+                             strchr(find.path, '?') != NULL ? '&' : '?', name, value);
+    return find;
+}
+
 /* Sets the journey's find if the pages have all records. Each page must add one. */
 static bool try_pages(struct trial *trial, struct web_request find, struct paging paging)
 {
     struct arena *arena = trial->arena;
     if (paging.parameter != NULL) {
-        struct web_fields fields = web_fields_of(arena, &find);
-        struct web_field *field = web_fields_find(&fields, paging.parameter);
-        if (field != NULL) {
-            field->replacement = "{page}";
-            web_fields_apply(&fields, &find);
-        } else {
-            find.path = arena_printf(arena, "%s%c%s={page}", find.path,
-                                     strchr(find.path, '?') != NULL ? '&' : '?', paging.parameter);
-        }
+        find = with_parameter(arena, find, paging.parameter, "{page}");
     }
     bool is_seen[LIST_RECORDS] = {false};
     uint32_t seen = 0;
@@ -310,6 +344,10 @@ static bool try_list(struct trial *trial, const struct web_request *find)
         {"page", 0, 1, NULL},
         {"offset", 0, 0, NULL},
         {"skip", 0, 0, NULL},
+        {"pageNumber", 1, 1, NULL},
+        {"_page", 1, 1, NULL},
+        {"start", 0, 0, NULL},
+        {"p", 1, 1, NULL},
     };
     if (find->path[0] != '/' || strpbrk(find->path, "{ ") != NULL || trial->samples->skips_lists) {
         return false;
@@ -323,6 +361,9 @@ static bool try_list(struct trial *trial, const struct web_request *find)
     for (uint32_t i = 0; i < ARRAY_COUNT(pagings) && !trial->journey->is_list; i++) {
         trial->journey->is_list = try_pages(trial, *find, pagings[i]);
     }
+    trial->journey->is_list =
+        trial->journey->is_list ||
+        try_pages(trial, with_parameter(trial->arena, *find, "limit", "100000"), pagings[0]);
     trial->journey->has_cut_list = !trial->journey->is_list;
     return trial->journey->is_list;
 }
@@ -342,33 +383,64 @@ static struct web_request guess(const struct trial *trial, const char *path)
     return read;
 }
 
-static bool try_guesses(struct trial *trial)
+static bool try_guessed_ids(struct trial *trial)
 {
+    struct arena *arena = trial->arena;
     const struct journey_samples *samples = trial->samples;
-    const struct web_request own = guess(trial, web_bare_path(trial->arena, trial->write.path));
-    const struct web_request located = guess(trial, "{id}");
-    bool is_found = finds_each(trial, &located, "header:Location") || try_appended_id(trial, own) ||
-                    try_replaced_id(trial, own);
+    const char *own = web_bare_path(arena, trial->write.path);
+    const int length = (int)strlen(own) - text_glob("*/", own);
+    const char *paths[] = {"{id}", arena_printf(arena, "%.*s/{id}", length, own),
+                           arena_printf(arena, "%.*s/{id}/", length, own),
+                           web_with_last_segment(arena, own, "{id}"), "/{id}"};
+    bool is_found = finds_each(trial, guess(trial, "{id}"), "header:Location");
+    for (uint32_t i = 0; i < ARRAY_COUNT(paths) && !is_found; i++) {
+        is_found = strstr(paths[i], "{value}") == NULL && try_ids(trial, guess(trial, paths[i]));
+    }
     for (uint32_t i = samples->pasted_count; i < samples->read_count && !is_found; i++) {
         is_found = strstr(samples->reads[i].path, "{id}") != NULL &&
                    try_ids(trial, guess(trial, samples->reads[i].path));
     }
-    const char *parent =
-        arena_strndup(trial->arena, own.path, (size_t)(last_segment(own.path) - own.path - 1));
-    const char *lists[] = {own.path,
-                           web_path_of(web_header(trial->arena, &trial->responses[0], "location")),
+    return is_found;
+}
+
+static bool try_guessed_lists(struct trial *trial)
+{
+    struct arena *arena = trial->arena;
+    const struct journey_samples *samples = trial->samples;
+    const char *own = web_bare_path(arena, trial->write.path);
+    const char *parent = web_replace(arena, web_with_last_segment(arena, own, ""), "//", "/");
+    /* A GET of a path such as /add may create an empty record. */
+    const char *lists[] = {location_of(trial, &trial->responses[0]),
+                           strcmp(trial->write.method, "GET") != 0 ? own : "",
+                           arena_strndup(arena, parent, strlen(parent) - 1),
                            parent,
-                           arena_printf(trial->arena, "%ss", own.path),
-                           web_path_of(web_get(&own.headers, "referer")),
+                           arena_printf(arena, "%ss", own),
+                           web_path_of(web_get(&trial->write.headers, "referer")),
                            "/"};
-    for (uint32_t i = samples->pasted_count;
-         i < samples->read_count + ARRAY_COUNT(lists) && !is_found; i++) {
+    bool is_found = false;
+    for (uint32_t i = 0;
+         i < ARRAY_COUNT(lists) + samples->read_count - samples->pasted_count && !is_found; i++) {
         const struct web_request list =
-            guess(trial, i < samples->read_count ? samples->reads[i].path
-                                                 : lists[i - samples->read_count]);
+            guess(trial, i < ARRAY_COUNT(lists)
+                             ? lists[i]
+                             : samples->reads[samples->pasted_count + i - ARRAY_COUNT(lists)].path);
         is_found = try_list(trial, &list);
     }
     return is_found;
+}
+
+static bool try_reads(struct trial *trial, bool are_likely)
+{
+    set_sources(trial, are_likely);
+    for (uint32_t i = 0; i < trial->samples->pasted_count; i++) {
+        const struct web_request read = authorized(trial, &trial->samples->reads[i]);
+        if (try_own_key(trial, read) || try_replaced_id(trial, read) ||
+            (are_likely && try_list(trial, &read))) {
+            trial->journey->read = i;
+            return true;
+        }
+    }
+    return try_guessed_ids(trial) || (are_likely && try_guessed_lists(trial));
 }
 
 static bool find_records(struct trial *trial, const struct web_session *start)
@@ -378,14 +450,7 @@ static bool find_records(struct trial *trial, const struct web_session *start)
     for (uint32_t i = 0; i < trial->journey->login_count; i++) {
         (void)web_send(&trial->reader, &trial->journey->login[i]);
     }
-    for (uint32_t i = 0; i < trial->samples->pasted_count; i++) {
-        const struct web_request read = authorized(trial, &trial->samples->reads[i]);
-        if (try_replaced_id(trial, read) || try_list(trial, &read)) {
-            trial->journey->read = i;
-            return true;
-        }
-    }
-    return try_guesses(trial);
+    return try_reads(trial, true) || (trial->samples->is_thorough && try_reads(trial, false));
 }
 
 /* Many applications report a failed write with the status 200, which is then no acknowledgment.
@@ -413,6 +478,42 @@ static const char *acknowledgment_of(const struct trial *trial)
                : NULL;
 }
 
+static void try_variants(const struct trial *base, const struct web_session *start,
+                         const struct vec *variants)
+{
+    struct journey *journey = base->journey;
+    const uint32_t factor = base->samples->is_thorough ? THOROUGH_FACTOR : 1;
+    const bool *reached = NULL; /* by the request that is kept */
+    for (uint32_t i = 0, searches = 0;
+         i < variants->count && i < factor * VARIANTS_MAX && searches < factor * SEARCHES_MAX &&
+         !journey->is_rejected && !journey->has_cut_list;
+         i++) {
+        struct trial trial = *base;
+        trial.variant = vec_at(variants, i);
+        trial.write = trial.variant->write;
+        if (!write_records(&trial, 2)) {
+            continue;
+        }
+        if (find_records(&trial, start)) {
+            journey->request = trial.write;
+            journey->request.operation = "insert";
+            journey->request.contains = acknowledgment_of(&trial);
+            journey->find.operation = "find";
+            return;
+        }
+        if (searches++ == 0 || journey->has_cut_list) { /* only the keys of an insert are unique */
+            reached = journey->reached;
+            journey->request = trial.write;
+            journey->request.path = web_replace(trial.arena, trial.write.path, "{key}", "{value}");
+            journey->request.body =
+                trial.write.body != NULL
+                    ? web_replace(trial.arena, trial.write.body, "{key}", "{value}")
+                    : NULL;
+        }
+    }
+    journey->reached = reached != NULL ? reached : journey->reached;
+}
+
 struct journey journey_try(const struct web_session *start, const struct journey_samples *samples)
 {
     struct journey journey = {.read = UINT32_MAX};
@@ -426,29 +527,12 @@ struct journey journey_try(const struct web_session *start, const struct journey
     if (!samples->keeps_credentials) {
         journey_renew_csrf(&journey, &base.writer, &base.write);
     }
-    const uint32_t variants = journey_is_read(&base.write) ? 0 : VARIANTS_MAX;
-    for (uint32_t i = 0, searches = 0;
-         i < variants && searches < SEARCHES_MAX && !journey.is_rejected && !journey.has_cut_list;
-         i++) {
-        struct trial trial = base;
-        if (!mark(&trial, i) || !write_records(&trial, 2)) {
-            continue;
-        }
-        if (find_records(&trial, start)) {
-            journey.request = trial.write;
-            journey.request.operation = "insert";
-            journey.request.contains = acknowledgment_of(&trial);
-            journey.find.operation = "find";
-            return journey;
-        }
-        if (searches++ == 0) { /* only the keys of an insert are unique */
-            journey.request = trial.write;
-            journey.request.path = web_replace(trial.arena, trial.write.path, "{key}", "{value}");
-            journey.request.body =
-                trial.write.body != NULL
-                    ? web_replace(trial.arena, trial.write.body, "{key}", "{value}")
-                    : NULL;
-        }
+    if (!journey_is_read(&base.write)) {
+        struct vec variants;
+        vec_init(&variants, sizeof(struct journey_variant), UINT32_MAX);
+        journey_variants(base.arena, &base.write, samples, &variants);
+        try_variants(&base, start, &variants);
+        vec_release(&variants);
     }
     if (journey.request.path == NULL && !journey.is_rejected &&
         strchr(base.write.path, '{') == NULL && write_records(&base, 2)) {
@@ -467,7 +551,7 @@ static const char *hidden(struct arena *arena, const char *name, const char *val
     const char *token = strrchr(value, ' ') != NULL ? strrchr(value, ' ') + 1 : value;
     const char *reference = redaction_reference(token);
     if (!web_matches(name, WEB_CREDENTIALS) || strchr("{", *token) != NULL ||
-        strcmp(value, OPENAPI_PASSWORD) == 0) {
+        strcmp(web_decode(arena, value), OPENAPI_PASSWORD) == 0) {
         return value;
     }
     *exposed = reference == NULL ? name : *exposed;

@@ -5,13 +5,17 @@
 #ifndef SQUALL_IMPORT_JOURNEY_H
 #define SQUALL_IMPORT_JOURNEY_H
 
+#include "sim/base/vec.h"
 #include "sim/import/web.h"
 
 #define JOURNEY_SAMPLES_MAX 4 /* of a login */
 #define JOURNEY_STEPS_MAX                                                                          \
-    (2 * JOURNEY_SAMPLES_MAX + 1) /* each sample may need the page of its form */
+    (2 * JOURNEY_SAMPLES_MAX + 2) /* each sample may need the page of its form */
+#define JOURNEY_SIGNUP_PATHS "*regist*|*sign*up*|*/join*"
 #define JOURNEY_LOGIN_PATHS                                                                        \
     "*login*|*log-in*|*sign?in*|*signin*|*token*|*session*|*authenticate*|*jwt*|*/auth"
+/* The statuses of a step that works only once, and then fails in one of many ways. */
+#define JOURNEY_REPEATED "[2xx, 3xx, 4xx, 500]"
 
 struct journey {
     struct journey *next; /* of the same service */
@@ -31,13 +35,15 @@ struct journey {
 
 struct journey_samples {
     const struct web_request *request;
-    const struct web_request *login; /* the last one logs in */
+    const struct web_request *setup; /* creates the schema; may be NULL */
+    const struct web_request *login; /* the last one logs in, unless it has `success` */
     uint32_t login_count;
     const struct web_request *reads; /* that may return the record; a path may have {id} */
     uint32_t read_count;
     uint32_t pasted_count;  /* the first reads are the user's */
     bool keeps_credentials; /* otherwise, the login replaces pasted tokens and cookies */
     bool skips_lists;       /* their trial takes many writes */
+    bool is_thorough;       /* the user wants this request, so it gets more attempts */
     uint32_t *serial;       /* for unique values */
 };
 
@@ -47,6 +53,17 @@ struct journey journey_try(const struct web_session *start, const struct journey
 /* Adds `login` and `requests` to a load. Secrets of the deployment become references. Returns the
  * name of a pasted credential that remains, or NULL. */
 const char *journey_put(const struct journey *journey, struct outline *load);
+
+/* A write with {value}. */
+struct journey_variant {
+    struct web_request write;
+    const char *key;     /* the id that the write chooses, with {key}; NULL: none */
+    const char *old_key; /* that of the sample; NULL: none */
+};
+
+/* journey_variants.c. Appends the variants of a write. */
+void journey_variants(struct arena *arena, const struct web_request *write,
+                      const struct journey_samples *samples, struct vec *variants);
 
 /* journey_login.c. Appends the steps of the login, and sends them. False: it has failed. */
 bool journey_log_in(struct journey *journey, struct web_session *session,

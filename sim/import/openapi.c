@@ -109,6 +109,11 @@ static const char *sample_text(const struct sampler *sampler, const struct yaml_
                                                : "sample";
 }
 
+const char *openapi_sample(struct arena *arena, const char *name)
+{
+    return sample_text(&(struct sampler){.arena = arena}, NULL, name);
+}
+
 /* Many generators mark no member as required, although the database needs most. */
 static bool is_wanted(const struct yaml_node *object, const char *name,
                       const struct yaml_node *member)

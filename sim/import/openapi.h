@@ -21,5 +21,7 @@ struct openapi {
 /* Also finds the document in the script of swagger-ui-express. NULL: `diag` has the reason. */
 const struct openapi *openapi_parse(const char *file, const char *text, struct arena *arena,
                                     struct diag *diag);
+/* A value for a text field of which only the name is known. */
+const char *openapi_sample(struct arena *arena, const char *name);
 
 #endif

@@ -3,6 +3,7 @@
  * A response is complete when it gets here, so it is split in one pass. */
 #include "sim/import/web.h"
 
+#include "sim/base/json_writer.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/client/capture.h"
@@ -87,6 +88,28 @@ const char *web_bare_path(struct arena *arena, const char *path)
     return arena_strndup(arena, path, strcspn(path, "?"));
 }
 
+/* The start of a path's last segment, which may end with a slash. */
+static const char *last_segment(const char *path)
+{
+    const char *at = path + strcspn(path, "?") - 1;
+    while (at > path && at[-1] != '/') {
+        at--;
+    }
+    return at > path ? at : path + 1;
+}
+
+const char *web_last_segment(struct arena *arena, const char *path)
+{
+    return arena_strndup(arena, last_segment(path), strcspn(last_segment(path), "/?"));
+}
+
+const char *web_with_last_segment(struct arena *arena, const char *path, const char *text)
+{
+    const char *last = last_segment(path);
+    return arena_printf(arena, "%.*s%s%s", (int)(last - path), path, text,
+                        last + strcspn(last, "/?"));
+}
+
 const char *web_replace(struct arena *arena, const char *text, const char *old,
                         const char *replacement)
 {
@@ -108,6 +131,39 @@ const char *web_encode(struct arena *arena, const char *text)
         text_printf(&out, isalnum(*at) || strchr("-._~", *at) != NULL ? "%c" : "%%%02X", *at);
     }
     return text_finish(&out, arena);
+}
+
+const char *web_decode(struct arena *arena, const char *text)
+{
+    char *plain = arena_alloc(arena, strlen(text) + 1);
+    for (char *out = plain; *text != '\0'; out++, text++) {
+        *out = (char)(*text == '+' ? ' ' : *text);
+        if (*text == '%' && isxdigit((unsigned char)text[1]) && isxdigit((unsigned char)text[2])) {
+            *out = (char)strtol((const char[]){text[1], text[2], '\0'}, NULL, 16);
+            text += 2;
+        }
+    }
+    return plain;
+}
+
+void web_set_body(struct arena *arena, struct web_request *request, const struct web_pairs *fields,
+                  bool is_json)
+{
+    struct text body;
+    text_init(&body);
+    text_add(&body, is_json ? "{" : "");
+    for (uint32_t i = 0; i < fields->count; i++) {
+        if (is_json) {
+            json_add_string(&body, fields->names[i], fields->values[i]);
+        } else {
+            text_printf(&body, "%s%s=%s", i > 0 ? "&" : "", web_encode(arena, fields->names[i]),
+                        web_encode(arena, fields->values[i]));
+        }
+    }
+    text_add(&body, is_json ? "}" : "");
+    request->body = text_finish(&body, arena);
+    (void)web_set(&request->headers, "Content-Type",
+                  is_json ? "application/json" : "application/x-www-form-urlencoded");
 }
 
 /* ----------------------------------------------------------------------------------- responses */
@@ -173,6 +229,7 @@ const char *web_capture(const struct web_session *session, const struct web_resp
         .source = text_glob("header:*", source)   ? SPEC_CAPTURE_HEADER
                   : text_glob("cookie:*", source) ? SPEC_CAPTURE_COOKIE
                   : text_glob("input:*", source)  ? SPEC_CAPTURE_INPUT
+                  : text_glob("after:*", source)  ? SPEC_CAPTURE_AFTER
                   : text_glob("link:*", source)   ? SPEC_CAPTURE_LINK
                                                   : SPEC_CAPTURE_JSON,
         .selector = strchr(source, ':') + 1};
@@ -236,7 +293,7 @@ static const char *message_of(const struct web_session *session, const struct we
     text_init(&out);
     text_printf(&out, "%s %s HTTP/1.1\r\nConnection: close\r\n",
                 request->method != NULL ? request->method : "GET",
-                web_path_of(filled(session, request->path, request->path[0] == '/')));
+                filled(session, request->path, request->path[0] == '/'));
     for (uint32_t i = 0; i < headers.count; i++) {
         text_printf(&out, "%s: %s\r\n", headers.names[i],
                     filled(session, headers.values[i], false));

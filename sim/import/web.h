@@ -64,9 +64,16 @@ const char *web_path_of(const char *url);
 const char *web_resolve(struct arena *arena, const char *url, const char *base);
 /* The path without its query. */
 const char *web_bare_path(struct arena *arena, const char *path);
+/* Both ignore a final slash and the query. */
+const char *web_last_segment(struct arena *arena, const char *path);
+const char *web_with_last_segment(struct arena *arena, const char *path, const char *text);
 const char *web_replace(struct arena *arena, const char *text, const char *old,
                         const char *replacement);
 const char *web_encode(struct arena *arena, const char *text);
+const char *web_decode(struct arena *arena, const char *text);
+/* Sets the body and its type to JSON or to a form. */
+void web_set_body(struct arena *arena, struct web_request *request, const struct web_pairs *fields,
+                  bool is_json);
 
 struct web_response web_send(struct web_session *session, const struct web_request *request);
 /* "": there is none. */

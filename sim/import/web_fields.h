@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Finds and replaces the values in JSON, in a form, or in the query of a path. */
+ * Finds and replaces the values in JSON, GraphQL, a form, or the query of a path. */
 #ifndef SQUALL_IMPORT_WEB_FIELDS_H
 #define SQUALL_IMPORT_WEB_FIELDS_H
 
@@ -17,7 +17,7 @@
     "|authorization|cookie|*token*|*secret*|*api*key*|*-key|*jwt*|auth|*-auth*|*session*"
 #define WEB_TEXTS                                                                                  \
     "*name|*title|*mail|slug|sku|text|content|description|message|body|comment|note|value|task|"   \
-    "todo"
+    "todo|item|*url|link"
 
 struct web_field {
     const char *name;
@@ -43,6 +43,13 @@ struct web_fields web_fields_of(struct arena *arena, const struct web_request *r
 struct web_field *web_fields_find(struct web_fields *fields, const char *patterns);
 /* Writes the replacements into the request from which the fields come. */
 void web_fields_apply(const struct web_fields *fields, struct web_request *request);
+/* The field's value without its escapes. */
+const char *web_fields_text(const struct web_fields *fields, const struct web_field *field);
+/* Replaces the fields that equal `old`, or else such a segment of the path. False: there is none.
+ */
+bool web_fields_substitute(struct arena *arena, struct web_request *request, const char *old,
+                           const char *replacement);
+bool web_has_password(struct arena *arena, const struct web_request *request);
 bool web_is_id(const char *name);
 
 #endif

@@ -78,13 +78,29 @@ site='curl http://localhost:8080/v'
 write="$site/notes --json '{\"state\": \"open\", \"thought\": \"hi\"}'"
 stale="-H 'Authorization: Bearer ZqM-old' -b session=ZqM-old"
 expect_json 0 "$writes"'.requests | map(.operation) == ["insert", "find"]' 'tostring | test("ZqM") | not' -- imported '' --curl "$write $stale"
-expect 0 '!ZqM' '!web-writes' '^--curl:1:.* 401' -- imported 'LOGIN: 1' --curl "$write $stale"
+expect 0 '!ZqM' '!web-writes' '^--curl:1:.* 401' -- imported 'LOGIN: 1, CLOSED: 1' --curl "$write $stale"
 printf '%s\n' "$site/login --json '{\"password\": \"x\"}'" "$write $stale" "$site/notes/17 $stale" >commands
 expect 0 @not-imported '!@missing-load' '!ZqM' '!web-reads' '/v/register' 'Bearer .token.' 'web-writes' -- imported 'LOGIN: 1' --curl - <commands
 expect 0 'web-reads' '!@missing-load' -- imported '' --curl "$site/notes"
 echo '<input type="hidden" name="csrf" value="a+b">' >www/form
 expect_json 0 "$writes"'.login | map(.path) == ["/v/register", "/v/login", "/form"]' -- imported 'LOGIN: 1' \
     --curl "$site/register -d password=x" --curl "$site/notes -e http://localhost:8080/form -d 'csrf=old&text=hi' $stale"
+expect_outcome 0 "$kept" -- one kill-web
+expect_outcome 1 "$lost" -- one kill-web $wipes
+# Without a pasted login, an account comes from forms or from usual paths.
+echo '<form action=/search><input name=q></form><FORM action="v/register"><input type=email name=m><input type=password name=pass>
+    <select name=role><option value="">-<option value=b>B</select><input type=hidden name=csrf value=c></form>' >www/signup
+echo '<form action="/v/login"><input type=email name=m><input type=password name=pass></form>' >www/login
+expect_json 0 "$writes"'.login | map(.path) == ["/signup", "/v/register", "/v/login"] and (.[1].body | test("^m=.*%40.*&role=b&csrf=.csrf1.$"))' \
+    -- imported 'LOGIN: 1' --curl "$write $stale"
+rm www/signup www/login
+expect_json 0 "$writes"'.login | map(.body | fromjson | has("name")) == [true, false]' -- imported 'LOGIN: 1, STRICT: 1' --curl "$write $stale"
+expect_outcome 0 "$kept" -- one kill-db
+expect_json 0 "$writes"'.login | map(.path) == ["/initdb"]' '.load["web-reads"] == null' \
+    -- imported 'EMPTY: 1' --curl 'curl localhost:8080/initdb' --curl "$write"
+expect_outcome 0 "$kept" -- one kill-db
+# A short link is written by a GET, named in HTML and read as a redirect.
+expect_json 0 "$writes"'.requests[1].path == "/s/{id}"' -- imported '' --curl "$site/shorten?url=http://a.example" --curl 'curl localhost:8080/s/k7'
 expect_outcome 0 "$kept" -- one kill-web
 expect_outcome 1 "$lost" -- one kill-web $wipes
 echo KEY=ZqM-fixed >.env

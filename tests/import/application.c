@@ -5,6 +5,9 @@
  *
  *   WIPES   it deletes all notes when it starts
  *   LOGIN   notes need the token or the cookie of a registered user, and forms a CSRF token
+ *   CLOSED  nobody can register
+ *   STRICT  a registration needs a name, and a login refuses one
+ *   EMPTY   notes fail until a request for /initdb
  *   NO_IDS  it returns notes only as a list
  *   LIMIT   a list has this many notes
  *   PAGES   a list takes the parameter `page` */
@@ -97,10 +100,41 @@ static int serve_notes(void)
                 limit, "");
 }
 
+static int serve_links(void)
+{
+    static char location[128];
+    const bool is_write = has("url=");
+    if (call(is_write ? "add" : "get", after("/s/") - 1, 1,
+             is_write ? strstr(request, "url=") : "") != 200) {
+        return 503;
+    }
+    if (is_write) {
+        snprintf(body, sizeof(body), "<a href=\"/s/%ld\">", strtol(strrchr(body, ' '), NULL, 10));
+        return 200;
+    }
+    char url[NOTE_SIZE] = "/";
+    (void)sscanf(body, "notes url=%63s", url);
+    snprintf(location, sizeof(location), "Location: %s\r\n", url);
+    headers = location;
+    *body = '\0';
+    return 302;
+}
+
 static int serve_web(void)
 {
     static int registrations;
-    if (has("POST /v/register ")) {
+    static bool has_schema;
+    has_schema |= getenv("EMPTY") == NULL || has("GET /initdb ");
+    if (has("GET /initdb ") || (has(" /v/notes") && !has_schema)) {
+        return has_schema ? 200 : 500;
+    }
+    if (has("GET /v/shorten?url=") || has("GET /s/")) {
+        return serve_links();
+    }
+    if (getenv("STRICT") != NULL && has(has("\"name\"") ? "POST /v/login " : "POST /v/register ")) {
+        return 400;
+    }
+    if (has("POST /v/register ") && getenv("CLOSED") == NULL) {
         return registrations++ == 0 ? 201 : 409;
     }
     if (has("POST /v/login ") && registrations > 0) {

@@ -42,6 +42,8 @@ LAYERS = {
     'sim/debug/': [*CAMPAIGN, 'sim/debug/'],
     'sim/import/': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/import/'],
     'sim/import/web.c': ['sim/base/', 'sim/import/', 'sim/client/capture.h'],
+    'sim/import/web_form.c': ['sim/import/', 'sim/client/capture.h'],
+    'sim/import/journey.c': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/import/', 'sim/client/capture.h'],
     'sim/cli/': ['sim/', 'analysis/', 'reports/', 'models/models.h', 'sim/include/'],
     'models/': ['sim/include/squall.h', 'models/'],
     'models/example/': ['sim/include/'],
