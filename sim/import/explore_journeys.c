@@ -275,8 +275,10 @@ void explore_commands(struct explore *explore, struct explore_site *site)
     uint32_t steps[JOURNEY_SAMPLES_MAX];
     for (uint32_t i = 0; i < count; i++) { /* only a read has no method */
         struct web_request *request = &explore->commands.items[i].request;
-        if (request->method == NULL && web_matches(request->path, WRITE_PATHS) &&
-            !web_matches(request->path, "*/addr*|*/sett*")) {
+        if (request->method == NULL &&
+            (web_matches(request->path, "*passw*=*") ||
+             (web_matches(request->path, WRITE_PATHS) &&
+              !web_matches(request->path, "*/addr*|*/sett*|*/saved*")))) {
             request->method = "GET";
         }
     }

@@ -120,21 +120,23 @@ static struct web_request registration_like(struct arena *arena, struct web_requ
         "confirmPassword confirm_password password_confirmation",
         "name", "username email"};
     struct web_fields fields = web_fields_of(arena, &request);
-    struct web_pairs pairs = {0};
-    if (variant == ARRAY_COUNT(extras)) {
+    struct web_field *password = web_fields_find(&fields, WEB_PASSWORDS);
+    if (variant == ARRAY_COUNT(extras) || password == NULL || password->is_number ||
+        *fields.text == '-') {
         return request;
     }
+    /* The new fields follow the password, which may be in a nested object. */
+    password->replacement = password->value;
     for (char *rest = arena_strdup(arena, extras[variant]); rest != NULL;) {
         const char *name = strsep(&rest, " ");
-        (void)web_set(&pairs, name, openapi_sample(arena, name));
-        if (web_matches(name, WEB_PASSWORDS)) {
-            copy_field(&pairs, &fields, WEB_PASSWORDS, name);
+        if (web_fields_find(&fields, name) == NULL) {
+            password->replacement = arena_printf(
+                arena, *fields.text == '{' ? "%s\",\"%s\":\"%s" : "%s&%s=%s", password->replacement,
+                name,
+                web_matches(name, WEB_PASSWORDS) ? password->value : openapi_sample(arena, name));
         }
     }
-    for (uint32_t i = 0; i < fields.count; i++) {
-        (void)web_set(&pairs, fields.items[i].path, web_fields_text(&fields, &fields.items[i]));
-    }
-    web_set_body(arena, &request, &pairs, *fields.text == '{');
+    web_fields_apply(&fields, &request);
     return request;
 }
 

@@ -454,7 +454,7 @@ static bool find_records(struct trial *trial, const struct web_session *start)
 }
 
 /* Many applications report a failed write with the status 200, which is then no acknowledgment.
- * NULL: a capture tells them apart already, or nothing does. */
+ * NULL: a capture tells them apart, or the client compares the page with the usual one. */
 static const char *acknowledgment_of(const struct trial *trial)
 {
     const struct web_response *response = &trial->responses[0];
@@ -471,11 +471,7 @@ static const char *acknowledgment_of(const struct trial *trial)
     const bool is_constant = response->size <= MESSAGE_BYTES_MAX && *line != '\0' &&
                              strpbrk(response->body, "0123456789") == NULL &&
                              strcmp(response->body, trial->responses[1].body) == 0;
-    return is_constant ? response->body
-           : has_record(trial, &trial->responses[1], 1) &&
-                   !has_record(trial, &trial->responses[1], 0)
-               ? "{value}"
-               : NULL;
+    return is_constant ? response->body : NULL;
 }
 
 static void try_variants(const struct trial *base, const struct web_session *start,

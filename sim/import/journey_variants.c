@@ -94,6 +94,12 @@ static void add_variant(const struct marking *marking, struct choice choice)
         }
     }
     web_fields_apply(&fields, &variant.write);
+    for (uint32_t i = 0; i < variant.write.headers.count; i++) {
+        const char **value = &variant.write.headers.values[i];
+        *value = web_matches(variant.write.headers.names[i], "*idempoten*")
+                     ? similar(arena, *value, "value")
+                     : *value;
+    }
     bool is_useful = mark_path(arena, &variant, choice.segment) || has_value;
     for (uint32_t i = 0; i < marking->variants->count; i++) {
         const struct journey_variant *old = vec_at(marking->variants, i);

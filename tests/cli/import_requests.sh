@@ -87,6 +87,7 @@ expect_json 0 "$writes"'.login | map(.path) == ["/v/register", "/v/login", "/for
     --curl "$site/register -d password=x" --curl "$site/notes -e http://localhost:8080/form -d 'csrf=old&text=hi' $stale"
 expect_outcome 0 "$kept" -- one kill-web
 expect_outcome 1 "$lost" -- one kill-web $wipes
+expect_json 0 "$writes"'.login | map(.method) == ["GET"]' -- imported 'LOGIN: 1' --curl "$site/login?password=admin" --curl "$write $stale"
 # Without a pasted login, an account comes from forms or from usual paths.
 echo '<form action=/search><input name=q></form><FORM action="v/register"><input type=email name=m><input type=password name=pass>
     <select name=role><option value="">-<option value=b>B</select><input type=hidden name=csrf value=c></form>' >www/signup

