@@ -229,6 +229,14 @@ def test_edges() -> None:
     has(options_of(shared.replace('replicas: 2', ''))['web'], {'exclusiveClaims': 'c.default'})
     has(options_of(shared.replace('Once', 'Many'))['web'], {'exclusiveClaims': []})
     has(options_of(shared, '', '--set', 'system.kubernetes.ignore=accessModes')['web'], {'exclusiveClaims': []})
+    data = mount.replace('/v', '/var/lib/db')
+    for container, host in (data, 'path: /mnt/a/'), (mount, 'path: /mnt/a, type: DirectoryOrCreate'):
+        manifests = workload(container, f'volumes: [{{name: v, hostPath: {{{host}}}}}]')
+        check(list(options_of(manifests)['web']['mounts'].values()) == [['shared-claim:host_mnt_a']], host)
+        reports('unenforced-manifest-key', manifests, status=0)
+    for container, host in [(mount, 'path: /mnt/a'), (data, 'path: /var/lib/docker'), (data, 'path: /a, type: File'),
+                            (data.replace('}', ', readOnly: true}'), 'path: /mnt/a')]:
+        reports('unsupported-manifest-key', workload(container, f'volumes: [{{name: v, hostPath: {{{host}}}}}]'))
     confined = workload('securityContext: {capabilities: {drop: [ALL]}}', 'securityContext: {runAsNonRoot: yes}')
     has(options_of(confined)['web'], {'droppedCapabilities': 'ALL', 'runAsNonRoot': 'true'})
     has(options_of(confined, '', '--set', 'system.kubernetes.ignore=[drop, runAsNonRoot]')['web'],

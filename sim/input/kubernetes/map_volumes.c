@@ -6,6 +6,7 @@
 
 #include "sim/input/kubernetes/value.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -182,8 +183,63 @@ static struct volume shared_claim_of(struct mounts *mounts, const struct yaml_no
                            kubernetes_has(reference, "readOnly", "true")};
 }
 
+static bool matches_any(const char *const *patterns, const char *text)
+{
+    while (*patterns != NULL && !text_glob(*patterns, text)) {
+        patterns++;
+    }
+    return *patterns != NULL;
+}
+
+/* True for a directory that the pod fills itself. The replicas of a StatefulSet need one each. */
+static bool is_for_data(const struct mounts *mounts, const struct yaml_node *host,
+                        const struct yaml_node *mount)
+{
+    static const char *const system[] = {"//",
+                                         "/proc/*",
+                                         "/sys/*",
+                                         "/dev/*",
+                                         "/etc/*",
+                                         "/run/*",
+                                         "/var/run/*",
+                                         "/var/log/*",
+                                         "/var/lib/",
+                                         "/var/lib/docker/*",
+                                         "/var/lib/container*",
+                                         "/var/lib/kubelet/*",
+                                         NULL};
+    static const char *const data[] = {"/var/lib/*", "/bitnami/*",  "*data/*",
+                                       "*/db/*",     "*/uploads/*", NULL};
+    struct arena *arena = mounts->arena;
+    const struct yaml_node *object = mounts->subject->workload->object;
+    const char *source = convert_join(arena, "/", convert_text(host, "path"));
+    return !kubernetes_has(mount, "readOnly", "true") &&
+           !matches_any(system, arena_printf(arena, "%s/", source)) &&
+           (!kubernetes_is_kind(object, "StatefulSet") ||
+            kubernetes_has(object, "spec.replicas", "1")) &&
+           (kubernetes_has(host, "type", "DirectoryOrCreate") ||
+            (kubernetes_is_one_of(convert_text(host, "type"), "|Directory") &&
+             matches_any(data, arena_printf(arena, "%s/", convert_text(mount, "mountPath")))));
+}
+
+/* No claim of Kubernetes has an underscore in its name. */
+static struct volume host_path_of(struct mounts *mounts, const struct yaml_node *host)
+{
+    const struct yaml_node *path = yaml_find(host, "path");
+    diag_warn(
+        mounts->report->diag, path->place, path->width, MISTAKE_UNENFORCED_MANIFEST_KEY,
+        "this directory starts empty, and all pods see the same files, as in a cluster of one "
+        "machine. A pod that moves to another machine would lose them, so prefer a claim");
+    char *name = arena_strdup(mounts->arena, convert_join(mounts->arena, "/", path->text));
+    for (char *at = name; *at != '\0'; at++) {
+        *at = (char)(*at == '/' ? '_' : isalnum((unsigned char)*at) ? *at : '-');
+    }
+    return (struct volume){arena_printf(mounts->arena, "shared-claim:host%s", name), "", false};
+}
+
 /* A volume whose source the scenario ignores is empty. */
-static struct volume volume_of(struct mounts *mounts, const struct yaml_node *volume)
+static struct volume volume_of(struct mounts *mounts, const struct yaml_node *volume,
+                               const struct yaml_node *mount)
 {
     static const char *const keys[] = {"configMap", "secret", "downwardAPI", "projected", NULL};
     struct arena *arena = mounts->arena;
@@ -204,6 +260,14 @@ static struct volume volume_of(struct mounts *mounts, const struct yaml_node *vo
     if (yaml_find(volume, "persistentVolumeClaim") != NULL) {
         return shared_claim_of(mounts, yaml_find(volume, "persistentVolumeClaim"));
     }
+    const struct yaml_node *host = yaml_find(volume, "hostPath");
+    if (host != NULL && !convert_is_ignored(&mounts->report->ignored, "hostPath")) {
+        if (is_for_data(mounts, host, mount)) {
+            return host_path_of(mounts, host);
+        }
+        kubernetes_refuse(mounts->report, yaml_find_key(volume, "hostPath"), "hostPath",
+                          "A pod has no access to the files of its machine.");
+    }
     const struct yaml_node *claim = convert_at(volume, "ephemeral.volumeClaimTemplate");
     if (claim != NULL) {
         const char *size = size_of(arena, claim, "spec.resources.requests.storage");
@@ -222,8 +286,9 @@ static struct volume volume_of(struct mounts *mounts, const struct yaml_node *vo
 }
 
 /* A claim template replaces the volume of the same name. The source is NULL after a report. */
-static struct volume find_volume(struct mounts *mounts, const struct yaml_node *name)
+static struct volume find_volume(struct mounts *mounts, const struct yaml_node *mount)
 {
+    const struct yaml_node *name = yaml_find(mount, "name");
     const struct kubernetes_workload *workload = mounts->subject->workload;
     const struct yaml_node *templates =
         kubernetes_is_kind(workload->object, "StatefulSet")
@@ -244,7 +309,7 @@ static struct volume find_volume(struct mounts *mounts, const struct yaml_node *
                         "the pod has no volume named '%s'", name->text);
         return (struct volume){0};
     }
-    return volume_of(mounts, volume);
+    return volume_of(mounts, volume, mount);
 }
 
 /* -------------------------------------------------------------------------------------- mounts */
@@ -255,7 +320,7 @@ static void add_mount(struct mounts *mounts, const struct yaml_node *mount)
     const struct kubernetes_subject *subject = mounts->subject;
     const struct yaml_node *path = yaml_find(mount, "mountPath");
     path = convert_scalar(arena, path, convert_join(arena, "/", path->text));
-    const struct volume volume = find_volume(mounts, yaml_find(mount, "name"));
+    const struct volume volume = find_volume(mounts, mount);
     if (collection_find(&mounts->sources, path->text) != NULL) {
         kubernetes_fail(mounts->report, path, MISTAKE_DUPLICATE_NAME,
                         "the container already has a mount at '%s'", path->text);
