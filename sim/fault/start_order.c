@@ -5,6 +5,7 @@
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/fault/process.h"
+#include "sim/host/pod/pod.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/operator.h"
 #include "sim/spec/lifecycle.h"
@@ -59,7 +60,7 @@ bool start_order_defers(struct node *node)
 {
     const bool defers = node->world->spec->outage != NULL && !node->world->is_auditing &&
                         !node->group->host.restart.is_on && spec_runs_programs(node->group) &&
-                        !have_dependencies_returned(node);
+                        !pod_has(node) && !have_dependencies_returned(node);
     if (defers) {
         schedule(node);
     }

@@ -354,6 +354,8 @@ static void poll_pods(void *context, struct sched_event *fired)
         struct pod *pod = &world->pods->items[i];
         if (!is_settled(pod) && declines_readiness(pod) && !may_settle(world)) {
             admit_standbys(pod);
+        } else if (!is_settled(pod) && !is_job(pod) && pod->is_ready) {
+            startup_on_pod(pod->main); /* it may have opened its port */
         }
     }
     if (world->startup != NULL && may_settle(world)) {

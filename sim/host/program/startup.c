@@ -17,13 +17,16 @@
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
+#include "sim/host/program/operator.h"
 #include "sim/host/program/program.h"
 #include "sim/spec/program.h"
+#include "sim/spec/service.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #define SETUP_LIMIT_NS (600 * NS_PER_S)
+#define LISTEN_NS      (120 * NS_PER_S)
 #define REPORT_NS      NS_PER_S /* after a time limit, for the model to report its last output */
 
 struct startup {
@@ -160,6 +163,36 @@ void startup_release(struct node *node)
     }
 }
 
+static void note_port(void *context, uint16_t port)
+{
+    (void)port;
+    *(bool *)context = true;
+}
+
+/* A pod without a probe is ready before it listens, which is too early for those that await it. */
+static bool may_open_port(struct node *main)
+{
+    const struct spec_services *services = spec_services_of(main->world->spec);
+    const struct operator_ops *ops = operator_ops_of(main);
+    if (lifecycle_waiter(&main->env, SPEC_AFTER_READY) == NULL ||
+        !spec_runs_programs(main->group) ||
+        spec_program_of(main->group)->readiness_probe.count > 0 ||
+        world_now(main->world) - main->world->startup->started_ns[main->index] >= LISTEN_NS) {
+        return false;
+    }
+    bool is_selected = false;
+    for (uint32_t i = 0; i < services->count; i++) {
+        for (uint32_t k = 0; k < services->items[i].pod_count; k++) {
+            is_selected |= services->items[i].pods[k] == main->index;
+        }
+    }
+    bool listens = false;
+    if (main->state == NODE_UP && ops != NULL) {
+        ops->list_ports(&main->env, note_port, &listens);
+    }
+    return is_selected && !listens;
+}
+
 void startup_on_pod(struct node *main)
 {
     if (!startup_is_tracking(main)) {
@@ -167,7 +200,7 @@ void startup_on_pod(struct node *main)
     }
     const bool is_due = !lifecycle_must_complete(&main->env) ||
                         lifecycle_waiter(&main->env, SPEC_AFTER_READY) != NULL;
-    if (pod_is_ready(main) && is_due) {
+    if (pod_is_ready(main) && is_due && !may_open_port(main)) {
         set_ready(main->world->startup, main->index);
     } else {
         node_set_add(&main->world->startup->unready, main->index);
