@@ -462,7 +462,8 @@ static void conclude_service(struct outage_service *service, const struct spec_p
             is_called = is_called || outage->is_called[at->group];
             is_written = is_written || outage->is_written[at->group];
             is_doubtful = is_doubtful || fails_by_itself(outage);
-            is_store = is_store || kind == OUTAGE_POWER_LOSS || kind == OUTAGE_RECREATE;
+            is_store = is_store || kind == OUTAGE_POWER_LOSS || kind == OUTAGE_RECREATE ||
+                       kind == OUTAGE_DELETE;
             service->data = outage->data > service->data ? outage->data : service->data;
         }
     }
