@@ -105,6 +105,7 @@ struct deployment {
     struct survey survey; /* the latest; without nodes if there was none */
     bool will_survey;
     bool has_pods;
+    bool installs_stores_first;
     bool is_curve;
     bool has_new_stores; /* their loads must be planned again */
 };

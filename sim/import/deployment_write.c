@@ -5,6 +5,7 @@
 
 #include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/import/installation.h"
 #include "sim/input/outages.h"
 #include "sim/input/redaction.h"
 
@@ -119,6 +120,7 @@ static void put_system(const struct deployment *deployment, struct outline *scen
     if (restarts) {
         outline_put(system, "healedExits", "tolerate", "report exits that a restart policy heals");
     }
+    installation_put_order(deployment, scenario);
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         const struct service *service = &deployment->services[i];
         const struct yaml_node *options = yaml_find(service->group, "options");

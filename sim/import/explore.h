@@ -26,6 +26,7 @@ struct explore_paths {
 /* What one service offers to users. */
 struct explore_site {
     struct service *service;
+    bool skips_ingress;          /* curl commands keep their whole paths */
     struct web_session session;  /* it stays without cookies */
     struct web_response unknown; /* for a path that does not exist */
     struct explore_paths links;  /* its pages, and the links on them */

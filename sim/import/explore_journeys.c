@@ -108,7 +108,8 @@ static void keep(const struct explore *explore, const struct explore_site *site,
 
 /* ---------------------------------------------------------------------------------------- curl */
 
-/* The length of the route that leads the request to the service; 0: there is none. */
+/* The length of the route that leads the request to the service; 0: there is none. SIZE_MAX: the
+ * port is its own. Any other unusual port may be forwarded to the Ingress or to a Service. */
 static size_t route_length(const struct service *service, const struct web_request *request)
 {
     const char *host = web_get(&request->headers, "host");
@@ -117,10 +118,11 @@ static size_t route_length(const struct service *service, const struct web_reque
     size_t longest = 0;
     for (uint32_t i = 0; i < service->route_count && service->no_load == NULL; i++) {
         const struct service_route *route = &service->routes[i];
-        const char *path = route->path != NULL ? route->path : "/";
-        if (route->path == NULL
-                ? route->port == port
-                : route->host == NULL || strncmp(route->host, host, strlen(route->host)) == 0) {
+        const char *path = route->path;
+        if (path == NULL) {
+            longest = route->port == port ? SIZE_MAX : longest;
+        } else if (route->host == NULL ? port == 80
+                                       : strncmp(route->host, host, strlen(route->host)) == 0) {
             longest = max_u64(longest,
                               strncmp(request->path, path, strlen(path)) == 0 ? strlen(path) : 0);
         }
@@ -196,7 +198,9 @@ static struct web_request command_for(const struct explore *explore,
                                       const struct explore_site *site, uint32_t index)
 {
     struct web_request request = explore->commands.items[index].request;
-    request.path = explore_inner_path(site->service, request.path);
+    if (!site->skips_ingress && route_length(site->service, &request) != SIZE_MAX) {
+        request.path = explore_inner_path(site->service, request.path);
+    }
     if (request.body != NULL) { /* a selection of GraphQL is no placeholder */
         request.body = web_replace(site->session.arena, request.body, "{id}", "{ id }");
     }
@@ -268,7 +272,7 @@ static void try_command(struct explore *explore, const struct explore_site *site
     }
 }
 
-void explore_commands(struct explore *explore, struct explore_site *site)
+static void try_commands(struct explore *explore, struct explore_site *site)
 {
     const uint32_t count = explore->commands.count;
     struct explore_login pasted = {.is_pasted = true};
@@ -303,6 +307,20 @@ void explore_commands(struct explore *explore, struct explore_site *site)
         use->is_used |= logins.is_settled && logins.items[0].is_pasted;
         use->problem =
             use->is_used ? NULL : "this login failed, or no later command succeeded with it";
+    }
+}
+
+/* A forwarded port bypasses the Ingress, and only some controllers rewrite its paths. */
+void explore_commands(struct explore *explore, struct explore_site *site)
+{
+    try_commands(explore, site);
+    for (uint32_t i = 0; i < explore->commands.count && !site->skips_ingress; i++) {
+        site->skips_ingress =
+            !explore->uses[i].is_used && strcmp(command_for(explore, site, i).path,
+                                                explore->commands.items[i].request.path) != 0;
+    }
+    if (site->skips_ingress) {
+        try_commands(explore, site);
     }
 }
 

@@ -206,6 +206,12 @@ static bool publish(const struct manifests *manifests, const struct yaml_node *s
                 continue;
             }
             deployment_publish(deployment, target.group, target.port);
+            const uint16_t outer =
+                (uint16_t)strtoul(convert_text(ports->items[k], "nodePort"), NULL, 10);
+            if (outer != 0) {
+                deployment_add_route(deployment, target.group,
+                                     (struct service_route){.port = outer});
+            }
             for (uint32_t n = 0; n < manifests->objects->count; n++) {
                 if (kubernetes_is_kind(manifests->objects->items[n], "Ingress|HTTPRoute")) {
                     add_routes(manifests->objects->items[n], convert_text(service, "metadata.name"),
@@ -216,6 +222,21 @@ static bool publish(const struct manifests *manifests, const struct yaml_node *s
         }
     }
     return has_any;
+}
+
+/* `kubectl port-forward` usually keeps the number of the port. */
+static bool is_forwarded(const struct yaml_node *service, const struct curl_commands *commands)
+{
+    const struct yaml_node *ports = convert_at(service, "spec.ports");
+    bool is_found = false;
+    for (uint32_t i = 0; i < commands->count; i++) {
+        const char *colon = strrchr(web_get(&commands->items[i].request.headers, "host"), ':');
+        for (uint32_t k = 0; colon != NULL && k < kubernetes_count(ports); k++) {
+            is_found |= kubernetes_has(ports->items[k], "port", colon + 1) ||
+                        kubernetes_has(ports->items[k], "targetPort", colon + 1);
+        }
+    }
+    return is_found;
 }
 
 /* If only one of several pods has a Service of its own, that pod is the primary. */
@@ -283,6 +304,9 @@ static void write_test(struct import *import, const struct project *project,
             if (kubernetes_is_kind(object, "Service") &&
                 exposure_of(&manifests, object) == exposure) {
                 has_any |= publish(&manifests, object, &deployment);
+            } else if (kubernetes_is_kind(object, "Service") &&
+                       is_forwarded(object, project->commands)) {
+                (void)publish(&manifests, object, &deployment);
             }
         }
     }

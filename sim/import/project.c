@@ -5,6 +5,7 @@
 
 #include "sim/import/curve.h"
 #include "sim/import/explore.h"
+#include "sim/import/installation.h"
 #include "sim/import/store_route.h"
 #include "sim/input/redaction.h"
 #include "sim/input/system_files.h"
@@ -25,7 +26,12 @@ struct project project_of(struct import *import, const struct import_options *op
     for (uint32_t i = 0; i < count; i++) {
         files[i] = i == 0 ? import->path : options->further_paths[i - 1];
     }
-    return (struct project){.key = key, .files = files, .file_count = count, .options = options};
+    struct curl_commands *commands = arena_alloc(import->arena, sizeof(*commands));
+    for (uint32_t i = 0; i < options->curl_count; i++) {
+        (void)curl_read(options->curls[i], commands, import->arena, import->diag);
+    }
+    return (struct project){
+        .key = key, .files = files, .file_count = count, .options = options, .commands = commands};
 }
 
 static const char *quoted_path(struct import *import, const char *path)
@@ -184,9 +190,6 @@ static bool read_samples(struct import *import, const struct import_options *opt
                          struct explore *explore)
 {
     const char *path = options->openapi;
-    for (uint32_t i = 0; i < options->curl_count; i++) {
-        (void)curl_read(options->curls[i], &explore->commands, import->arena, import->diag);
-    }
     struct text content;
     text_init(&content);
     if (path != NULL && access(path, F_OK) != 0 && web_is_plain_path(web_path_of(path))) {
@@ -200,8 +203,9 @@ static bool read_samples(struct import *import, const struct import_options *opt
     return import->diag->count == 0;
 }
 
-/* A deployment that cannot run still gets its scenario, with the guesses. */
-static void survey(struct import *import, const struct project *project, struct explore *explore)
+/* Returns the failure of the last survey, or NULL. */
+static const char *test_guesses(struct import *import, const struct project *project,
+                                struct explore *explore)
 {
     struct deployment *deployment = explore->deployment;
     const struct survey_request request = {.seed = 1, .on_visit = on_visit, .context = explore};
@@ -213,7 +217,41 @@ static void survey(struct import *import, const struct project *project, struct 
         has_guesses = run_survey(import, project, scenario, request, &found) &&
                       deployment_learn(deployment, &found);
     }
-    const char *failure = found.failure;
+    return found.failure;
+}
+
+/* Many applications connect, or create their tables, only once. */
+static const char *test_installations(struct import *import, const struct project *project,
+                                      struct explore *explore)
+{
+    struct deployment *deployment = explore->deployment;
+    const struct installation_plan guessed = installation_save(explore);
+    const char *failure = test_guesses(import, project, explore);
+    const uint32_t count = installation_count_failures(explore);
+    if (count == 0) {
+        return failure;
+    }
+    const struct installation_plan simultaneous = installation_save(explore);
+    installation_restore(explore, &guessed);
+    dependencies_learn(deployment, &simultaneous.deployment.survey);
+    deployment->installs_stores_first = true;
+    if (test_guesses(import, project, explore) != NULL ||
+        installation_count_failures(explore) >= count) {
+        installation_restore(explore, &simultaneous);
+        return failure;
+    }
+    diag_warn(import->diag, (struct spec_place){import->path, 0, 0}, 1, MISTAKE_NOT_IMPORTED,
+              "the application stays broken if it starts together with its stores, so the test "
+              "installs those first. Let it retry, or wait in an init container");
+    return NULL;
+}
+
+/* A deployment that cannot run still gets its scenario, with the guesses. */
+static void survey(struct import *import, const struct project *project, struct explore *explore)
+{
+    struct deployment *deployment = explore->deployment;
+    const char *failure = test_installations(import, project, explore);
+    struct survey found = {0};
     /* Another seed shows the texts that each start chooses at random. */
     struct outline *pages = scenario_of(import, project, false);
     if (deployment_write_page_survey(deployment, pages)) {
@@ -346,7 +384,7 @@ static void warn_of_stores(struct import *import, const struct deployment *deplo
 void project_write_test(struct import *import, const struct project *project,
                         struct deployment *deployment, struct text *out)
 {
-    struct explore explore = {.deployment = deployment};
+    struct explore explore = {.deployment = deployment, .commands = *project->commands};
     if (!read_samples(import, project->options, &explore)) {
         return;
     }
@@ -371,6 +409,7 @@ void project_write_test(struct import *import, const struct project *project,
     struct outline *scenario = scenario_of(import, project, false);
     if (project->options->curve == NULL) {
         deployment_write_test(deployment, scenario);
+        installation_put_claims(import, deployment, scenario);
     } else if (!curve_write(import, project->options, deployment, scenario)) {
         return;
     }

@@ -5,6 +5,7 @@
 #ifndef SQUALL_IMPORT_PROJECT_H
 #define SQUALL_IMPORT_PROJECT_H
 
+#include "sim/import/curl.h"
 #include "sim/import/deployment.h"
 #include "sim/import/import.h"
 
@@ -15,9 +16,11 @@ struct project {
     const char **files; /* with room for one more */
     uint32_t file_count;
     const struct import_options *options;
+    const struct curl_commands *commands;
     const char *name; /* of a Compose project that has only the name of its directory; or NULL */
 };
 
+/* An unreadable curl command is an error in the import's diag. */
 struct project project_of(struct import *import, const struct import_options *options,
                           const char *key);
 /* The text of a scenario that has only the project's key. */
