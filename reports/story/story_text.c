@@ -3,6 +3,7 @@
  * A story as terminal lines or as a Mermaid diagram. Both list the events in order. */
 #include "reports/story/write_story.h"
 
+#include "analysis/story/rerun.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 
@@ -73,6 +74,25 @@ static void print_who(const struct story *story, const struct story_event *event
     }
 }
 
+/* Adds the lines that belong above the table, or those below it. */
+static void add_explanation(const struct story *story, bool is_above, struct text *out)
+{
+    struct text line;
+    bool has_heading = false;
+    text_init(&line);
+    for (const char *rest = text_of(&story->explanation); text_next_line(&rest, &line);) {
+        if (text_glob(STORY_RERUN_PREFIX "*", text_of(&line)) != is_above) {
+            continue;
+        }
+        const bool is_heading = line.length > 0 && line.data[line.length - 1] == ':';
+        text_add(out, is_above || (has_heading && !is_heading) ? "    " : "  ");
+        add_plain(out, text_of(&line));
+        text_add(out, "\n");
+        has_heading = has_heading || is_heading;
+    }
+    text_release(&line);
+}
+
 void story_write_text(const struct story *story, struct text *out)
 {
     struct text who;
@@ -83,6 +103,7 @@ void story_write_text(const struct story *story, struct text *out)
         width = who.length > width ? who.length : width;
     }
     width = width < WHO_WIDTH_MAX ? width : WHO_WIDTH_MAX;
+    add_explanation(story, true, out);
     if (story->events.count > 0) {
         text_printf(out, "    %-15s %-*s event (A > B is a message from A to B)\n", "time",
                     (int)width, "node/client");
@@ -103,14 +124,7 @@ void story_write_text(const struct story *story, struct text *out)
     if (who.length > 0) {
         text_printf(out, "    %s\n", text_of(&who));
     }
-    bool has_heading = false;
-    for (const char *rest = text_of(&story->explanation); text_next_line(&rest, &who);) {
-        const bool is_heading = who.length > 0 && who.data[who.length - 1] == ':';
-        text_add(out, has_heading && !is_heading ? "    " : "  ");
-        add_plain(out, text_of(&who));
-        text_add(out, "\n");
-        has_heading = has_heading || is_heading;
-    }
+    add_explanation(story, false, out);
     text_release(&who);
 }
 

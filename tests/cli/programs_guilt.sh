@@ -23,6 +23,10 @@ expect_outcome 1 -- run
 fifth=$(rows out/s/results.sqlite 'SELECT start_ns FROM fault ORDER BY 1 LIMIT 1 OFFSET 4')
 stored out/s "SELECT group_concat(start_ns) FROM story WHERE kind = 'fault' AND marked" "$fifth"
 guilt ".result == \"confirmed\" and .injections > 10 and .reruns <= 5 and [.faults[].time_ns] == [$fifth]"
+# Only the note on the rerun precedes the events.
+expect 1 -- squall replay s.yaml --allow-processes --seed 1
+sed '/GUILTY/q' "$log" >above
+stored out/s "SELECT count(*) FROM story WHERE kind = 'explanation' AND instr(CAST(readfile('above') AS TEXT), text)"
 guilt '.result == "open" and .reruns == 1 and .faults == []' --reruns 1
 guilt '.result == "none" and .faults == []' --set 'checks=[{always: {name: never, command: "false"}}]'
 # A check that does not run without the fault has not passed.

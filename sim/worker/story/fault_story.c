@@ -4,6 +4,7 @@
  * output of its check names only the data that the guilty fault has damaged. */
 #include "sim/worker/story/fault_story.h"
 
+#include "analysis/story/rerun.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/base/signature.h"
@@ -173,7 +174,9 @@ static void explain_reruns(const struct guilt *guilt, const struct scene *scene,
 {
     char when[UNITS_BYTES];
     if (guilt->failing < guilt->suspects.count) {
-        text_printf(out, "The events are those of a rerun in which no fault starts from %s on.\n",
+        text_printf(out,
+                    STORY_RERUN_PREFIX " in which no fault starts from %s on. Its values can "
+                                       "differ from the original failure.\n",
                     units_format_instant(guilt_at(guilt, guilt->failing)->fault->start_ns, when,
                                          sizeof(when)));
     }
