@@ -34,7 +34,15 @@ static const struct example {
     {"redis", true,
      BYTES("*3\r\n$4\r\nEVAL\r\n$73\r\nif redis.call('GET', 'a') then return redis.call('SET', "
            "'b', ARGV[1]) end\r\n$1\r\n0\r\n"),
-     "EVAL {GET a; SET b} 0"},
+     "EVAL {script with GET a; SET b} 0"},
+    {"redis", true,
+     BYTES("*2\r\n$4\r\nEVAL\r\n$77\r\nif redis.call('GET', 'lock:' .. f(a, b)) then "
+           "redis.call(unpack(ARGV, 2)) end\r\n"),
+     "EVAL {script with GET 'lock:' .. f(a, b); unpack(ARGV, 2)}"},
+    {"redis", true,
+     BYTES("*2\r\n$4\r\nEVAL\r\n$80\r\npcall(f) redis.log(1, 'x') redis.pcall('DEL', 'a,b)') "
+           "return redis.pcall('TIME')\r\n"),
+     "EVAL {script with DEL a,b); TIME}"},
     {"redis", false, BYTES("*3\r\n:4\r\n$-1\r\n+OK\r\n"), "4 (nil) OK"},
     {"redis", false, BYTES("-ERR no\r\n"), "-ERR no"},
     {"postgresql", true, BYTES("\0\0\0\10\0\3\0\0p\0\0\0\7pw\0Q\0\0\0\12BEGIN\0"), "BEGIN"},

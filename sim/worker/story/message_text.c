@@ -161,6 +161,33 @@ static struct message_bytes take_redis_value(struct message_bytes *rest)
     return strchr("*%~>|+:,#(", (int)type) != NULL ? value : line;
 }
 
+/* The end of the Lua string that starts at `at`, or else the next character. */
+static const char *skip_lua_token(const char *at)
+{
+    const char quote = *at++;
+    if (quote != '\'' && quote != '"') {
+        return at;
+    }
+    while (*at != '\0' && *at != quote) {
+        at += at[0] == '\\' && at[1] != '\0' ? 2 : 1;
+    }
+    return *at != '\0' ? at + 1 : at;
+}
+
+/* Adds one argument of a call and returns its end. Only a plain string loses its quotes. */
+static const char *add_lua_argument(struct text *out, const char *start)
+{
+    start += strspn(start, " \t\r\n");
+    const char *end = start;
+    for (int depth = 0; *end != '\0' && (depth > 0 || strchr(",)", *end) == NULL);) {
+        depth += (strchr("([{", *end) != NULL) - (strchr(")]}", *end) != NULL);
+        end = skip_lua_token(end);
+    }
+    const size_t quotes = end - start > 2 && skip_lua_token(start) == end ? 1 : 0;
+    text_add_bytes(out, start + quotes, (size_t)(end - start) - (2 * quotes));
+    return end;
+}
+
 /* A Lua script is too long for a line, so this lists its commands with their first arguments. */
 static void add_script(struct text *out, struct message_bytes script)
 {
@@ -169,16 +196,20 @@ static void add_script(struct text *out, struct message_bytes script)
     text_init(&whole);
     text_init(&calls);
     text_add_bytes(&whole, script.data, script.size);
-    for (const char *at = secrets_mask(text_of(&whole)); (at = strstr(at, "call(")) != NULL;) {
+    for (const char *at = secrets_mask(text_of(&whole)); (at = strstr(at, "redis.")) != NULL;) {
+        at += strlen("redis.");
+        at += *at == 'p' ? 1 : 0;
+        if (strncmp(at, "call(", strlen("call(")) != 0) {
+            continue;
+        }
         text_add(&calls, calls.length > 0 ? "; " : "");
-        at += strlen("call(");
-        for (uint32_t commas = 0; *at != '\0' && *at != ')' && commas < 2; at++) {
-            commas += *at == ',';
-            text_add_bytes(&calls, *at == ',' ? " " : at,
-                           *at == '\'' || *at == '"' || commas == 2 ? 0 : 1);
+        at = add_lua_argument(&calls, at + strlen("call("));
+        if (*at == ',') {
+            text_add(&calls, " ");
+            at = add_lua_argument(&calls, at + 1);
         }
     }
-    text_add(out, "{");
+    text_add(out, "{script with ");
     add_field(out, (struct message_bytes){text_of(&calls), calls.length}, STATEMENT_SIZE);
     text_add(out, "}");
     text_release(&calls);
@@ -191,7 +222,8 @@ static void add_redis(struct text *out, struct message_bytes rest)
         const bool is_alone = out->length == 0;
         const struct message_bytes value = take_redis_value(&rest);
         text_add(out, is_alone || value.size == 0 ? "" : " ");
-        if (!is_alone && value.size >= VALUE_SIZE && contains(value, "redis.call(")) {
+        if (!is_alone && value.size >= VALUE_SIZE &&
+            (contains(value, "redis.call(") || contains(value, "redis.pcall("))) {
             add_script(out, value);
         } else {
             add_field(out, value, is_alone ? LINE_SIZE : VALUE_SIZE);
