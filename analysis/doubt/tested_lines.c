@@ -218,8 +218,8 @@ static void describe_faults(struct testing *testing)
     add_line(testing, "faults", &listing);
     if (actions.has_race_search && judging->outcome->failing == 0) {
         judging_observation(judging, "pauses",
-                            "none in JIT code, system libraries or Go's standard library, except "
-                            "at locks, memcpy and map writes");
+                            "races inside JIT code, system libraries and Go's standard library "
+                            "were not tested, except at locks, memcpy and map writes");
     }
 }
 
