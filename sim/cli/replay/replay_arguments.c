@@ -17,7 +17,8 @@
 #include <string.h>
 
 static const char doc[] =
-    "Reruns one seed and evaluates its checks. The same seed always gives the same run.\v"
+    "Reruns one seed and evaluates its checks. The same seed gives the same run. A run with "
+    "measured CPU time also needs its recording.\v"
     "SCENARIO is a file or the name of an example. RESULTS is a results.sqlite, its directory, or "
     "the name of a scenario that was run. BUNDLE is a file from --pack.\n\n"
     "Exit status: 0 if the run passes its checks, even if it crosses a threshold; "
