@@ -109,3 +109,16 @@ bool filesystem_explain(const char *name, FILE *out, struct err *err)
     return is_known || err_input(err, MISTAKE_UNKNOWN_VALUE,
                                  "unknown file system '%s': use posix, ext4, xfs or btrfs", name);
 }
+
+void filesystem_page(FILE *out)
+{
+    fputs(
+        "\n## File systems\n\nThe table shows what each `filesystem` keeps after a power loss.\n\n"
+        "| File system | Failed fsync | Rename | New name | After 30 s |\n|---|---|---|---|---|\n",
+        out);
+    for (uint32_t index = 0; index < ARRAY_COUNT(filesystems); index++) {
+        const struct filesystem *it = &filesystems[index];
+        fprintf(out, "| `%s` | %s | %s | %s | %s |\n", it->name, it->failed_sync, it->rename,
+                it->new_name, it->old_data);
+    }
+}

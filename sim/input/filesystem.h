@@ -17,5 +17,7 @@
 void filesystem_apply(uint32_t index, struct spec_disk *disk);
 /* `squall explain filesystem` (name NULL: all of them) and `filesystem.NAME`. */
 bool filesystem_explain(const char *name, FILE *out, struct err *err);
+/* Prints the section of the reference, as Markdown. */
+void filesystem_page(FILE *out);
 
 #endif

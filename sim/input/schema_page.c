@@ -5,6 +5,7 @@
 #include "sim/input/schema.h"
 
 #include "sim/base/base.h"
+#include "sim/input/filesystem.h"
 #include "sim/input/preset.h"
 #include "sim/base/text.h"
 #include "sim/input/version.h"
@@ -213,13 +214,19 @@ static void add_presets(struct text *text)
 {
     text_add(text, "\n## Retry presets\n\n"
                    "These are the values of `retry.preset` in a [client](#client). `squall explain "
-                   "preset.NAME` prints all settings of a preset.\n\n"
-                   "| Preset | Behavior | Source |\n|---|---|---|\n");
+                   "preset.NAME` prints all settings of a preset. Without a list of statuses, a "
+                   "preset retries those whose [error](checks.md#http-errors) is in its `retryOn`. "
+                   "`maxAttempts` limits all retries.\n\n"
+                   "| Preset | Behavior | Retried HTTP statuses | Source |\n|---|---|---|---|\n");
     const struct preset *preset = NULL;
     for (uint32_t index = 0; (preset = preset_at(index)) != NULL; index++) {
         text_printf(text, "| `%s` | %c", preset->name, toupper((unsigned char)preset->rule[0]));
         text_add_escaped(text, preset->rule + 1, escapes);
-        text_add(text, ". | ");
+        const char *statuses = preset_http_statuses(preset);
+        text_printf(text, ". | %s | ",
+                    statuses == NULL    ? "By `retryOn`"
+                    : *statuses == '\0' ? "None"
+                                        : statuses);
         text_add_escaped(text, preset->source, escapes);
         text_add(text, " |\n");
     }
@@ -235,8 +242,8 @@ void schema_page(FILE *out)
     text_printf(&text,
                 "A scenario is a YAML file. This page lists every key of format version %d, "
                 "beginning with the [top-level keys](#scenario). It ends with the [retry "
-                "presets](#retry-presets) and the accepted [spellings of "
-                "values](#spellings-of-values).\n\n"
+                "presets](#retry-presets), the accepted [spellings of "
+                "values](#spellings-of-values) and the [file systems](#file-systems).\n\n"
                 "Model options are in [models.md](models.md). Checks, metrics, faults and "
                 "workloads are in [checks.md](checks.md). `squall explain KEY` prints one key, and "
                 "`squall check --schema` prints a JSON Schema for editors.\n",
@@ -248,6 +255,7 @@ void schema_page(FILE *out)
     add_presets(&text);
     add_spellings(&text);
     fputs(text_of(&text), out);
+    filesystem_page(out);
     text_release(&text);
 }
 

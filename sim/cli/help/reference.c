@@ -7,9 +7,11 @@
 
 #include "models/models.h"
 #include "sim/base/text.h"
+#include "sim/base/units.h"
 #include "sim/cli/help/doubts.h"
 #include "sim/cli/help/examples.h"
 #include "sim/cli/help/index.h"
+#include "sim/input/build/build_program.h"
 #include "sim/input/compose/system.h"
 #include "sim/input/kernel_settings.h"
 #include "sim/input/kubernetes/system.h"
@@ -210,6 +212,20 @@ static void print_properties(const struct sq_model *model)
     printf("\n");
 }
 
+static void print_kernel_costs(void)
+{
+    printf("\n## Kernel costs\n\nWith [measured CPU time](cpu-time.md#measured-cpu-time), these "
+           "options of the model `process` have other defaults.\n");
+    print_table_head("Option | Default");
+    for (int cost = 0; cost < COST_COUNT; cost++) {
+        char time[UNITS_BYTES];
+        if (build_program_kernel_ns[cost] > 0) {
+            printf("| `%s` | `%s` |\n", program_cost_name(cost),
+                   units_format_duration(build_program_kernel_ns[cost], time, sizeof(time)));
+        }
+    }
+}
+
 static bool print_models(struct err *err)
 {
     struct index index;
@@ -237,6 +253,7 @@ static bool print_models(struct err *err)
         print_options(model);
         print_signals(model);
     }
+    print_kernel_costs();
     return true;
 }
 
@@ -294,6 +311,44 @@ static void print_section(const struct index *index, const struct section *secti
     }
 }
 
+/* The unassigned status x99 stands for the rest of its class. */
+static void print_http_errors(void)
+{
+    printf("\n### HTTP errors\n\n[Client policies](clients.md#errors-and-retries) treat a failed "
+           "response as the error of the first matching row.\n");
+    print_table_head("Status | Error");
+    for (uint32_t code = 200; code < SPEC_HTTP_STATUS_END; code++) {
+        const uint32_t last = code - (code % 100) + 99;
+        const enum sq_status status = spec_http_error(code);
+        if (code == last) {
+            printf("| %uxx | `%s` |\n", code / 100, status_failure_name(status));
+        } else if (status != spec_http_error(last)) {
+            printf("| %u | `%s` |\n", code, status_failure_name(status));
+        }
+    }
+}
+
+static void print_server_error(const char *code, enum sq_status status, const char *meaning)
+{
+    printf("| `%s` | `%s` |", code, status_failure_name(status));
+    print_description_cell(meaning);
+    printf("\n");
+}
+
+static void print_server_errors(void)
+{
+#define SERVER_ERROR(code, status, meaning) print_server_error(code, status, meaning);
+    printf("\n### PostgreSQL errors\n\n[The client](clients.md#postgresql) has further rules, "
+           "such as for errors after a `COMMIT`.\n");
+    print_table_head("SQLSTATE or class | Error | Meaning");
+#include "sim/process/protocol/postgres_errors.def"
+    printf("\n### Redis errors\n\n[The client](clients.md#redis) has further rules for "
+           "redirections, `WAIT` and other replies.\n");
+    print_table_head("Reply | Error | Meaning");
+#include "sim/process/protocol/redis_errors.def"
+#undef SERVER_ERROR
+}
+
 static bool print_checks(struct err *err)
 {
     struct index index;
@@ -315,6 +370,8 @@ static bool print_checks(struct err *err)
         "\n\nSummaries call `crash` an unknown outcome. With [`protocol: http`](clients.md#http), "
         "`failures` also accepts `wrong-content`, `changed-content` and names such as "
         "`http-503`.\n");
+    print_http_errors();
+    print_server_errors();
     return true;
 }
 

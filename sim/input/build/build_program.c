@@ -508,12 +508,13 @@ static void check_sysctls(struct build *build, struct view view, const struct sp
 
 /* The kernel's work is simulated, so it cannot be measured. The defaults describe a machine with
  * cheap system calls. `squall calibrate` measures the host's. */
+const int64_t build_program_kernel_ns[COST_COUNT] = {
+    [COST_CALL] = 500, [COST_SEND] = 2500,       [COST_WAKEUP] = 5000,
+    [COST_KIB] = 70,   [COST_CONNECTION] = 5000,
+};
+
 static void read_cpu_time(struct view system, struct spec_program *program)
 {
-    static const int64_t kernel_ns[COST_COUNT] = {
-        [COST_CALL] = 500, [COST_SEND] = 2500,       [COST_WAKEUP] = 5000,
-        [COST_KIB] = 70,   [COST_CONNECTION] = 5000,
-    };
     if (view_number(system, "cpuTime", 0) == 0 || program->protocol == SPEC_PROTOCOL_CLIENT) {
         return;
     }
@@ -522,7 +523,7 @@ static void read_cpu_time(struct view system, struct spec_program *program)
     program->cpu_reference_ns = view_number(system, "cpuReference", 0);
     for (int cost = 0; cost < COST_COUNT; cost++) {
         program->cost_ns[cost] =
-            program->cost_ns[cost] > 0 ? program->cost_ns[cost] : kernel_ns[cost];
+            program->cost_ns[cost] > 0 ? program->cost_ns[cost] : build_program_kernel_ns[cost];
     }
 }
 

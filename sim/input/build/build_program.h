@@ -7,6 +7,9 @@
 #include "sim/input/build/build.h"
 #include "sim/spec/program.h"
 
+/* The default CPU costs with `cpuTime: measured`. */
+extern const int64_t build_program_kernel_ns[COST_COUNT];
+
 /* `options` is complete, and group->options has its single values. Sets group->program. */
 void build_program(struct build *build, const struct yaml_node *options, struct spec_group *group);
 /* Sets the kind and number of a map's entry from its name and text. The nodes give the places for

@@ -110,14 +110,9 @@ enum sq_status postgres_status_of(const char *code)
         const char *start;
         enum sq_status status;
     } rows[] = {
-        {"40001", SQ_E_CONFLICT},    /* serialization_failure */
-        {"40P01", SQ_E_CONFLICT},    /* deadlock_detected */
-        {"55P03", SQ_E_CONFLICT},    /* lock_not_available */
-        {"25006", SQ_E_NOT_LEADER},  /* read_only_sql_transaction */
-        {"53100", SQ_E_UNAVAILABLE}, /* disk_full */
-        {"53", SQ_E_OVERLOADED},     /* other insufficient resources, such as connections */
-        {"57", SQ_E_UNAVAILABLE},    /* operator intervention: a startup, shutdown or timeout */
-        {"08", SQ_E_UNAVAILABLE},    /* connection exception, which poolers send */
+#define SERVER_ERROR(code, status, meaning) {(code), (status)},
+#include "sim/process/protocol/postgres_errors.def"
+#undef SERVER_ERROR
     };
     for (size_t i = 0; i < ARRAY_COUNT(rows); i++) {
         if (is_code(code, rows[i].start)) {

@@ -126,19 +126,17 @@ static void report_mismatch(struct sq_env *env, const struct awaited *awaited,
     env->trace->always(env, false, "process.replies", text);
 }
 
-/* Maps the error code of a response to a status. UNBLOCKED ends a WAIT on a demoted primary.
- * Redis sends each of the other errors instead of executing the command, so they are definite. */
+/* Maps the error code of a response to a status. */
 static enum sq_status status_of(const struct resp_value *answer)
 {
     static const struct {
         const char *word;
         enum sq_status status;
-    } rows[] = {{"READONLY", SQ_E_NOT_LEADER},       {"LOADING", SQ_E_UNAVAILABLE},
-                {"MASTERDOWN", SQ_E_UNAVAILABLE},    {"NOREPLICAS", SQ_E_UNAVAILABLE},
-                {"BUSY", SQ_E_UNAVAILABLE},          {"CLUSTERDOWN", SQ_E_UNAVAILABLE},
-                {"MISCONF", SQ_E_UNAVAILABLE},       {"OOM", SQ_E_OVERLOADED},
-                {"TRYAGAIN", SQ_E_UNAVAILABLE},      {"CROSSSLOT", SQ_E_NOT_SUPPORTED},
-                {"PRECONDITION", SQ_E_PRECONDITION}, {"UNBLOCKED", SQ_E_TIMEOUT}};
+    } rows[] = {
+#define SERVER_ERROR(code, status, meaning) {(code), (status)},
+#include "sim/process/protocol/redis_errors.def"
+#undef SERVER_ERROR
+    };
     for (uint32_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         const size_t length = strlen(rows[i].word);
         if (memmem(answer->text, answer->size, rows[i].word, length) != NULL) {
