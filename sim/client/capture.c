@@ -40,6 +40,12 @@ void capture_add_target(struct text *target, const char *url, const char *base)
     while (*url != '?' && kept > 0 && base[kept - 1] != '/') {
         kept--;
     }
+    for (; strncmp(url, "./", 2) == 0 || strncmp(url, "../", 3) == 0; url = strchr(url, '/') + 1) {
+        kept -= url[1] == '.' && kept > 0;
+        while (kept > 0 && base[kept - 1] != '/') {
+            kept--;
+        }
+    }
     if (*url != '/') {
         text_add_bytes(target, kept > 0 ? base : "/", kept > 0 ? kept : 1);
     }
