@@ -98,6 +98,11 @@ static bool is_young(const struct node *node, int64_t age_ns)
            age_ns < disk->name_age_ns;
 }
 
+bool first_boot_is_at_risk(const struct node *node)
+{
+    return is_young(node, spec_program_of(node->group)->settle_ns);
+}
+
 /* Nearly every first boot leaves a log or a lock file unsynced. Random power losses therefore count
  * only if the node cannot start without the data. */
 void first_boot_on_power_loss(struct node *node, const struct spec_fault *fault)

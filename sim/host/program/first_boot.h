@@ -36,6 +36,8 @@ void first_boot_set_abrupt(bool is_abrupt);
 bool first_boot_is_wanted(const struct node *node);
 /* True if the node starts the run from a cached disk. */
 bool first_boot_is_cached(const struct node *node);
+/* False if the kernel writes back the files of a first boot before time 0. */
+bool first_boot_is_at_risk(const struct node *node);
 /* Records interference if a real first boot would still have had data at risk that matters. */
 void first_boot_on_power_loss(struct node *node, const struct spec_fault *fault);
 

@@ -146,7 +146,7 @@ uint64_t setup_run_key(const struct node *node)
     }
     key = hash_mix(hash_mix(key, spec_program_hash(program)), checkout_key(node, program));
     arena_release(&arena);
-    return key;
+    return hash_mix(key, setup_run_is_trial(node) && first_boot_is_at_risk(node));
 }
 
 /* PATH decides where programs are found, and a command may write those paths to its disk. Machines
@@ -431,7 +431,8 @@ static enum startup_unsynced find_unsynced(struct node *node, const struct run_s
 }
 
 /* Boots the node from the captured disk. Adds a failure unless that works and saves time. */
-static void try_second_boot(struct node *node, const struct run_spec *spec, struct failure *first)
+static void try_second_boot(struct node *node, const struct run_spec *spec, bool is_at_risk,
+                            struct failure *first)
 {
     static struct failure second;
     const bool is_demanded = first_boot_is_demanded(&node->env);
@@ -447,7 +448,7 @@ static void try_second_boot(struct node *node, const struct run_spec *spec, stru
         text_printf(&first->text, "in a second boot, %s", text_of(&second.text));
     } else if (!is_demanded && first->calls < TRIAL_CALLS_FACTOR * second.calls) {
         text_add(&first->text, "a second boot is not much faster");
-    } else {
+    } else if (is_at_risk) {
         whole.unsynced = find_unsynced(node, spec);
         captured = whole;
     }
@@ -458,6 +459,7 @@ static _Noreturn void run_child(struct node *node, const struct setup_draft *dra
     struct assert_context context = {print_context, &file, pass_host_error};
     struct world *world = node->world;
     const bool is_trial = setup_run_is_trial(node);
+    const bool is_at_risk = first_boot_is_at_risk(node);
     struct spec_group own = *node->group;
     struct failure failure;
     struct timespec began;
@@ -479,7 +481,7 @@ static _Noreturn void run_child(struct node *node, const struct setup_draft *dra
         captured.size = disk_image_write(&node->env, NULL);
     }
     if (is_trial && failure.text.length == 0) {
-        try_second_boot(node, spec, &failure);
+        try_second_boot(node, spec, is_at_risk, &failure);
     }
     if (is_trial && failure.text.length > 0) { /* each run's own first boot repeats them */
         vec_clear(&notes.items);
