@@ -19,6 +19,7 @@
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/program/program.h"
+#include "sim/spec/outage.h"
 #include "sim/spec/program.h"
 #include "sim/spec/service.h"
 
@@ -42,6 +43,8 @@ struct startup {
     int64_t deadline_ns;
     int64_t usage_due_ns; /* the world's values, which are suspended during the phase */
     uint32_t fault_events;
+    uint32_t install_polls;
+    bool is_installing; /* at the latest poll */
     bool is_hopeless;
     bool is_settling; /* `system.settle` has begun */
     bool has_settled;
@@ -96,10 +99,73 @@ static void wake_waiting(struct startup *startup)
     }
 }
 
+static void note_port(void *context, uint16_t port)
+{
+    (void)port;
+    *(bool *)context = true;
+}
+
+static bool listens(struct node *node)
+{
+    bool is_found = false;
+    const struct operator_ops *ops = operator_ops_of(node);
+    if (node->state == NODE_UP && ops != NULL) {
+        ops->list_ports(&node->env, note_port, &is_found);
+    }
+    return is_found;
+}
+
+static bool is_serving(struct world *world, const struct spec_group *group)
+{
+    bool is_found = !spec_runs_programs(group);
+    for (uint32_t i = 0; i < group->count; i++) {
+        is_found |= listens(&world->nodes[group->first + i]);
+    }
+    return is_found;
+}
+
+/* A fresh installation settles only briefly, and a server without a readiness condition may need
+ * longer for its first boot. The key `reaches` shows which servers the requests need. */
+static bool is_installing(struct world *world)
+{
+    const struct run_spec *spec = world->spec;
+    const bool is_fresh = spec->outage != NULL && spec->outage->kind == OUTAGE_FRESH;
+    bool is_found = false;
+    for (uint32_t i = 0; i < spec->load_count && is_fresh; i++) {
+        const struct spec_load *load = &spec->loads[i];
+        for (uint32_t k = 0; k < spec->group_count && load->must_reach != NULL; k++) {
+            is_found |= (load->must_reach[k] || k == load->client.target_group) &&
+                        !is_serving(world, &spec->groups[k]);
+        }
+    }
+    return is_found;
+}
+
+static void end_settling(void *context, struct sched_event *event);
+
+static void settle_for(struct startup *startup, int64_t ns)
+{
+    const int64_t end_ns = time_add(world_now(startup->world), ns);
+    struct sched_event *event = sched_push(&startup->world->sched, end_ns, NULL);
+    event->fire = end_settling;
+    event->context = startup;
+    startup->is_settling = true;
+    extend(startup, end_ns, startup->retry_ns);
+}
+
 static void end_settling(void *context, struct sched_event *event)
 {
+    struct startup *startup = context;
+    struct world *world = startup->world;
+    const bool was_installing = startup->is_installing;
     (void)event;
-    ((struct startup *)context)->has_settled = true;
+    startup->is_installing =
+        startup->install_polls++ < LISTEN_NS / NS_PER_S && is_installing(world);
+    if (startup->is_installing || was_installing) {
+        settle_for(startup, startup->is_installing ? NS_PER_S : spec_settle_ns(world->spec));
+    } else {
+        startup->has_settled = true;
+    }
 }
 
 /* An exit during that time does not prolong it, but the node must become ready again. */
@@ -109,12 +175,7 @@ static void settle_if_ready(struct startup *startup)
     if (startup->has_settled || startup->is_settling || !node_set_is_empty(&startup->unready)) {
         return;
     }
-    const int64_t end_ns = time_add(world_now(world), spec_settle_ns(world->spec));
-    struct sched_event *event = sched_push(&world->sched, end_ns, NULL);
-    event->fire = end_settling;
-    event->context = startup;
-    startup->is_settling = true;
-    extend(startup, end_ns, startup->retry_ns);
+    settle_for(startup, spec_settle_ns(world->spec));
 }
 
 static void set_ready(struct startup *startup, sq_node node)
@@ -163,17 +224,10 @@ void startup_release(struct node *node)
     }
 }
 
-static void note_port(void *context, uint16_t port)
-{
-    (void)port;
-    *(bool *)context = true;
-}
-
 /* A pod without a probe is ready before it listens, which is too early for those that await it. */
 static bool may_open_port(struct node *main)
 {
     const struct spec_services *services = spec_services_of(main->world->spec);
-    const struct operator_ops *ops = operator_ops_of(main);
     if (lifecycle_waiter(&main->env, SPEC_AFTER_READY) == NULL ||
         !spec_runs_programs(main->group) ||
         spec_program_of(main->group)->readiness_probe.count > 0 ||
@@ -186,11 +240,7 @@ static bool may_open_port(struct node *main)
             is_selected |= services->items[i].pods[k] == main->index;
         }
     }
-    bool listens = false;
-    if (main->state == NODE_UP && ops != NULL) {
-        ops->list_ports(&main->env, note_port, &listens);
-    }
-    return is_selected && !listens;
+    return is_selected && !listens(main);
 }
 
 void startup_on_pod(struct node *main)
