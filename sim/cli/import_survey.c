@@ -42,6 +42,8 @@ static void add_nodes(const struct world *world, struct arena *arena, struct sur
     for (sq_node i = 0; i < world->node_count; i++) {
         survey->nodes[i].group = arena_strdup(arena, spec_part_of(world->nodes[i].group, i)->name);
         survey->nodes[i].callees = arena_alloc_array(arena, world->node_count, sizeof(bool));
+        survey->nodes[i].refused_ports =
+            arena_alloc_array(arena, world->node_count, sizeof(uint16_t));
     }
 }
 

@@ -31,6 +31,7 @@ static void on_note(struct traffic_listener *listener, const struct traffic_note
     }
     if (note->kind == TRAFFIC_UNOPENED) {
         nodes[note->caller].refuser = nodes[note->callee].group;
+        nodes[note->caller].refused_ports[note->callee] = note->port;
     } else {
         nodes[note->caller].callees[note->callee] = true;
     }

@@ -18,6 +18,7 @@
 #define SENTINEL_PORT  26379
 #define HTTP_NOT_FOUND 404
 #define HTTP_PORT      80
+#define CONSOLES       "phpmyadmin|adminer|pgadmin4|pgweb|mongo-express|redis-commander|redisinsight"
 
 /* The usual ports of TLS, debuggers and other protocols than HTTP. */
 static const uint16_t other_ports[] = {
@@ -161,6 +162,25 @@ static bool shares_data(const struct deployment *deployment, const struct servic
            (service->pod != NULL && store->kind == STORE_REDIS && has_sentinel(deployment));
 }
 
+static bool is_console(const struct deployment *deployment, const struct service *service)
+{
+    return web_matches(store_image_name(yaml_find(service->group, "options"), deployment->arena),
+                       CONSOLES);
+}
+
+/* The requests of a database's console would reach it in place of the application's. */
+static bool is_beside_application(const struct deployment *deployment,
+                                  const struct service *service)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < deployment->service_count && is_console(deployment, service); i++) {
+        const struct service *other = &deployment->services[i];
+        is_found |=
+            other->port_count > 0 && !other->store.is_server && !is_console(deployment, other);
+    }
+    return is_found;
+}
+
 /* NULL: the service gets a load. */
 static const char *why_no_load(const struct deployment *deployment, const struct service *service)
 {
@@ -171,6 +191,9 @@ static const char *why_no_load(const struct deployment *deployment, const struct
                              : "only the outermost Services get one, such as those of an Ingress";
     if (service->is_job) {
         return "it is a job";
+    }
+    if (is_beside_application(deployment, service)) {
+        return "it is a console for administrators";
     }
     if (store->protocol == NULL && service->is_unreachable) {
         return "Docker publishes no port on an internal network";
@@ -559,11 +582,13 @@ static struct survey_node node_of(const struct survey *survey, const struct serv
 
 /* True if the request follows a redirect. */
 static bool learn_response(const struct service *service, struct service_request *request,
-                           const struct survey_load *load)
+                           const struct survey_load *load, struct arena *arena)
 {
     uint16_t port = 0;
-    const char *path =
-        load->location[0] == '/' ? load->location : path_of_url(service, load->location, &port);
+    const bool is_relative = load->location[0] != '\0' && !text_glob("//*", load->location) &&
+                             load->location[strcspn(load->location, ":/?")] != ':';
+    const char *path = is_relative ? web_resolve(arena, load->location, request->path)
+                                   : path_of_url(service, load->location, &port);
     if (load->status / 100 == 3 && path != NULL && web_is_plain_path(path) &&
         !matches(path, request->path) && request->redirects < SERVICE_REDIRECTS_MAX) {
         *request = (struct service_request){.path = path, .redirects = request->redirects + 1};
@@ -599,7 +624,7 @@ static bool learn_http(const struct deployment *deployment, struct service *serv
     for (uint32_t i = 0; i < service->request_count; i++) {
         const struct survey_load *load = load_of(deployment, service, i);
         has_response |= load->status != 0;
-        has_guesses |= learn_response(service, &service->requests[i], load);
+        has_guesses |= learn_response(service, &service->requests[i], load, deployment->arena);
     }
     service->is_confirmed = has_response && !has_guesses;
     if (service->is_confirmed && !service->is_published && service->request_count == 1 &&

@@ -82,6 +82,10 @@ struct service {
     uint64_t callees;            /* a set of dependencies.h */
     const char *refuser; /* it exited after this service refused its only connections; or NULL */
 
+    /* start_race.h sets these. */
+    uint64_t raced;      /* the stores for which it must wait, although its file does not */
+    uint16_t ready_port; /* of either party to a race; 0: none */
+
     /* explore.h sets these. */
     uint16_t asked_port; /* for an OpenAPI document */
     bool is_explored;
@@ -127,6 +131,13 @@ uint16_t deployment_http_port(const struct service *service, const struct survey
 static inline bool deployment_is_steady(uint32_t status)
 {
     return status == 401 || status == 403 || status == 404;
+}
+/* The same for a page of the service. Beside requests that work, any redirect or refusal will do.
+ */
+static inline bool deployment_accepts(const struct service *service, uint32_t status)
+{
+    return deployment_is_steady(status) ||
+           (service->journeys != NULL && status >= 300 && status < 429);
 }
 void deployment_guess(struct deployment *deployment);
 /* Corrects the plan. True: it has new guesses, which another survey should test. */

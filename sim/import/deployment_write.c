@@ -6,6 +6,7 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/import/installation.h"
+#include "sim/import/start_race.h"
 #include "sim/input/outages.h"
 #include "sim/input/redaction.h"
 
@@ -94,10 +95,12 @@ static bool has_unequal_members(const struct deployment *deployment, const struc
 static void put_readiness(const struct deployment *deployment, const struct service *service,
                           struct outline *scenario)
 {
-    if (service->awaited_port == 0 && !service->has_broken_health_check) {
+    if (service->awaited_port == 0 && !service->has_broken_health_check && service->raced == 0 &&
+        service->ready_port == 0) {
         return;
     }
     struct outline *options = outline_at(group_of(deployment, scenario, service->name), "options");
+    start_race_put(deployment, service, options);
     if (service->awaited_port != 0) {
         outline_put(options, "ready",
                     arena_printf(deployment->arena, "{port: %u}", service->awaited_port),
@@ -317,7 +320,7 @@ static void put_request(const struct deployment *deployment, const struct servic
 {
     struct outline *item = add_request(service, request, load);
     outline_put(item, "success", "[2xx]", NULL);
-    if (deployment_is_steady(request->status)) {
+    if (deployment_accepts(service, request->status)) {
         outline_put(item, "success", arena_printf(deployment->arena, "[2xx, %u]", request->status),
                     "its status without faults, which shows only that the server responds");
     } else if (request->status / 100 > 2) {
@@ -560,6 +563,15 @@ static void put_outages(const struct deployment *deployment, struct outline *sce
                     "a new container keeps only its volumes");
     }
     outline_put(outages, "freshPowerLoss", "true", "a power loss just after installation");
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct service *service = &deployment->services[i];
+        if (service->raced != 0) {
+            outline_put(
+                outline_at(outages, "startRaces"), quoted(deployment, service->name),
+                arena_printf(deployment->arena, "[%s]", start_race_stores(deployment, service)),
+                "in that case it does not wait, as in the Compose file");
+        }
+    }
     outline_put(outages, "within", "auto", "or the time in which requests must succeed again");
     outline_put(scenario, "faultMix", "{timeout: 6s}", "the last case has random faults");
 }

@@ -6,9 +6,11 @@
 #include "sim/import/curve.h"
 #include "sim/import/explore.h"
 #include "sim/import/installation.h"
+#include "sim/import/start_race.h"
 #include "sim/import/store_route.h"
 #include "sim/input/redaction.h"
 #include "sim/input/system_files.h"
+#include "sim/input/yaml_text.h"
 
 #include <libgen.h>
 #include <limits.h>
@@ -246,11 +248,33 @@ static const char *test_installations(struct import *import, const struct projec
     return NULL;
 }
 
+/* The same for Compose, whose file does state an order. A failure hides the races after it. */
+static const char *test_races(struct import *import, const struct project *project,
+                              struct explore *explore)
+{
+    const struct installation_plan guessed = installation_save(explore);
+    const char *first_failure = test_guesses(import, project, explore);
+    const struct installation_plan first = installation_save(explore);
+    const char *failure = NULL;
+    struct start_race *races = NULL;
+    while (start_race_find(explore, &races)) {
+        installation_restore(explore, &guessed);
+        start_race_order(explore->deployment, races);
+        failure = test_guesses(import, project, explore);
+    }
+    if (start_race_confirm(explore, races)) {
+        return failure;
+    }
+    installation_restore(explore, &first);
+    return first_failure;
+}
+
 /* A deployment that cannot run still gets its scenario, with the guesses. */
 static void survey(struct import *import, const struct project *project, struct explore *explore)
 {
     struct deployment *deployment = explore->deployment;
-    const char *failure = test_installations(import, project, explore);
+    const char *failure =
+        (deployment->has_pods ? test_installations : test_races)(import, project, explore);
     struct survey found = {0};
     /* Another seed shows the texts that each start chooses at random. */
     struct outline *pages = scenario_of(import, project, false);
@@ -280,6 +304,36 @@ static void warn_of_password(struct import *import, const struct service *servic
     }
 }
 
+/* Many projects leave the migration to a command in their README. */
+static void suggest_job(struct import *import, const struct explore *explore)
+{
+    const struct deployment *deployment = explore->deployment;
+    for (uint32_t i = 0; i < deployment->service_count && !deployment->has_pods; i++) {
+        const struct service *service = &deployment->services[i];
+        if ((service->callees & dependencies_stores(deployment)) != 0 &&
+            service->listening_port != 0 && !service->store.is_server &&
+            start_race_has_errors(explore, service)) {
+            const char *slash = strrchr(import->path, '/');
+            const char *image = yaml_text_at(yaml_find(service->group, "options"), "image");
+            import_note(import,
+                        "If %s needs a command first, such as a migration, put this job into a "
+                        "further file, and import both:",
+                        service->name);
+            import_note(import,
+                        "  services: {migrate: {command: COMMAND, extends: {file: %s, service: "
+                        "%s}, image: %s,",
+                        outline_quote(import->arena, *import->text == '\0' ? "FILE"
+                                                     : slash != NULL       ? slash + 1
+                                                                           : import->path),
+                        outline_quote(import->arena, service->name),
+                        outline_quote(import->arena, image));
+            import_note(import, "    restart: 'on-failure:9', ports: !reset [], container_name: "
+                                "!reset '', healthcheck: {disable: true}}}");
+            return;
+        }
+    }
+}
+
 static void warn_of_service(struct import *import, const struct service *service)
 {
     const struct spec_place place = {import->path, 0, 0};
@@ -299,7 +353,7 @@ static void warn_of_service(struct import *import, const struct service *service
     if (service->no_load == NULL && service->request_count == 1 && request->status / 100 > 2 &&
         (request->status >= 500 ||
          (service->found_count == 0 &&
-          (service->journeys == NULL || !deployment_is_steady(request->status))))) {
+          (service->journeys == NULL || !deployment_accepts(service, request->status))))) {
         diag_warn(import->diag, place, 1, MISTAKE_MISSING_LOAD,
                   "the service '%s' answers %s with the status %u even without faults. Give "
                   "its load a path that works",
@@ -371,6 +425,16 @@ static void warn_of_stores(struct import *import, const struct deployment *deplo
                   "squall found no request that reaches %s. Give it one with --curl or --openapi",
                   unreached);
     }
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct service *service = &deployment->services[i];
+        if (service->raced != 0) {
+            diag_warn(import->diag, place, 1, MISTAKE_NOT_IMPORTED,
+                      "the service '%s' breaks if it starts before %s is ready, so it waits in "
+                      "every case but fresh-power-loss. Let it retry, or give its dependency "
+                      "'condition: service_healthy'",
+                      service->name, start_race_stores(deployment, service));
+        }
+    }
     for (uint32_t i = 0; i < deployment->survey.lookup_count; i++) {
         if (dependencies_need_host(deployment, &deployment->survey.lookups[i])) {
             diag_warn(import->diag, place, 1, MISTAKE_NOT_IMPORTED,
@@ -402,6 +466,7 @@ void project_write_test(struct import *import, const struct project *project,
         survey(import, project, &explore);
         warn_of_samples(import, project->options, &explore);
         warn_of_stores(import, deployment);
+        suggest_job(import, &explore);
     } else {
         import_note(import, "'squall import --allow-processes' replaces the guesses by what a run "
                             "without faults shows.");

@@ -467,12 +467,17 @@ static bool checks_itself(const struct reader *reader, const char *client)
            (host == NULL || host[0] == '/' || is_listed(reader, " localhost 127.0.0.1 ", host));
 }
 
+const char *store_image_name(const struct yaml_node *options, struct arena *arena)
+{
+    const char *image = either(yaml_find_text(options, "image"), "");
+    image = base_name(arena_strndup(arena, image, strcspn(image, "@")));
+    return arena_strndup(arena, image, strcspn(image, ":"));
+}
+
 /* A server's image also runs clients and jobs, which have another command. */
 static bool runs_server(const struct reader *reader, const struct server *server)
 {
-    const char *image = either(yaml_find_text(reader->options, "image"), "");
-    image = base_name(arena_strndup(reader->arena, image, strcspn(image, "@")));
-    image = arena_strndup(reader->arena, image, strcspn(image, ":"));
+    const char *image = store_image_name(reader->options, reader->arena);
     const bool has_image = is_listed(reader, server->images, image);
     const char **words = reader->words;
     bool runs = has_image && (words[0] == NULL || words[0][0] == '-' ||

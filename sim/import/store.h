@@ -43,6 +43,8 @@ void store_learn_port(struct store *store, uint16_t port);
 const char *store_why_volatile(const char *policy, const char *log, const char *save);
 /* True for a shared volume or a directory of the host, which may hold data or only code. */
 bool store_has_writable_mount(const struct yaml_node *group);
+/* Without its registry, owner and tag. */
+const char *store_image_name(const struct yaml_node *options, struct arena *arena);
 /* The words of the group's entrypoint and command. NULL ends them. */
 const char **store_command(const struct yaml_node *group, struct arena *arena);
 /* The words of a scalar, or of all items of a sequence, split as a shell would. NULL ends them. */

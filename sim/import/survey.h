@@ -18,9 +18,10 @@ struct survey_node {
     int64_t calls;      /* their number */
     int64_t requests;   /* those of all groups and loads */
     bool has_completed;
-    bool *callees;       /* by node: it has connected to it */
-    const char *refuser; /* a group to which it could not connect; NULL: none */
-    bool has_failed;     /* it violated process.runs */
+    bool *callees;           /* by node: it has connected to it */
+    const char *refuser;     /* a group to which it could not connect; NULL: none */
+    uint16_t *refused_ports; /* by node: a port to which it could not connect; 0: none */
+    bool has_failed;         /* it violated process.runs */
     bool was_never_healthy;
     bool is_follower;
     bool has_rejected_login;

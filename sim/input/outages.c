@@ -561,6 +561,27 @@ static const struct yaml_node *placed(const struct yaml_node *node, struct spec_
     return copy;
 }
 
+static const struct yaml_node *with_races(const struct yaml_node *tree, struct arena *arena)
+{
+    const struct yaml_node *groups = groups_of(tree);
+    for (uint32_t i = 0; i < groups->count; i++) {
+        const struct yaml_node *group = groups->items[i];
+        const struct yaml_node *options = yaml_find(group, "options");
+        const struct yaml_node *names =
+            yaml_find(convert_at(tree, "outages.startRaces"), yaml_text_at(group, "name"));
+        for (uint32_t k = 0; names != NULL && k < max_u64(names->count, 1); k++) {
+            const char *name = convert_text(names->count > 0 ? names->items[k] : names, "");
+            const struct yaml_node *after = yaml_find(options, "after");
+            if (yaml_find(after, name) != NULL) {
+                options = with(arena, options, "after",
+                               with(arena, after, name, yaml_parse_own("started", arena)));
+                groups = yaml_with_item(arena, groups, i, with(arena, group, "options", options));
+            }
+        }
+    }
+    return with(arena, tree, "system", with(arena, yaml_find(tree, "system"), "groups", groups));
+}
+
 /* Leaves the files of the first boot unsynced until the fault. */
 static const struct yaml_node *with_fresh_disks(const struct yaml_node *tree, struct arena *arena)
 {
@@ -599,7 +620,7 @@ const struct yaml_node *outages_with_case(const struct yaml_node *tree,
     faults[0] = placed(fault_of(tree, outage, arena), yaml_find(tree, "outages")->place, arena);
     tree = with(arena, with(arena, tree, "faultMix", NULL), "swarm", NULL);
     tree = with(arena, tree, "faults", yaml_sequence_new(arena, faults[0]->place, faults, 1));
-    return outage->kind == OUTAGE_FRESH ? with_fresh_disks(tree, arena) : tree;
+    return outage->kind == OUTAGE_FRESH ? with_fresh_disks(with_races(tree, arena), arena) : tree;
 }
 
 const struct yaml_node *outages_keep_case(const struct yaml_node *before,

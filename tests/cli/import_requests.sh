@@ -139,6 +139,42 @@ echo "services: {queue: {image: app, command: [sh, -c, 'sleep 5; exec applicatio
     job: {image: app, depends_on: [queue], command: [sh, -c, 'until echo get | nc queue 3306; do sleep 1; done']}}" >compose.yaml
 expect_json 0 '.system.groups | map_values(.options.oneShot) == {worker: false, job: "setup"}' -- survey compose.yaml
 
+# ------------------------------------------------------------------------------------------------- races at the start
+# racing REACTION [LAST]: web runs that command if its store is not up yet.
+racing()
+{
+    echo "services: {db: {image: app, command: [sh, -c, 'sleep 2; exec application store'], volumes: [/data]},
+        web: {image: app, command: [sh, -c, 'echo get | nc db 3306 || $1; ${2:-exec application}'], depends_on: [db],
+        ports: ['8080:80'], environment: {DB_HOST: db}}}" >compose.yaml
+    survey compose.yaml --curl "$write"
+}
+for reaction in 'exit 1' 'sleep 9999'; do
+    expect_json 0 '.outages.startRaces == {web: ["db"]}' -- racing "$reaction"
+    expect_outcome 0 "$kept" '.outages[0].role == "single-point-of-failure"' -- one kill-db
+    expect_outcome 1 'claim("process.runs").result == "FAIL"' -- one fresh-power-loss
+done
+expect 0 -- one fresh-power-loss --set 'outages.startRaces.web=[]'
+expect 2 @inconsistent-values -- one fresh-power-loss --set outages.startRaces.db=web
+# It listens, but has given up on its store.
+expect_json 0 '.outages.startRaces == {web: ["db"]}' "$writes != null" -- racing 'DB_HOST=127.0.0.1'
+expect 3 -- one fresh-power-loss
+# The order does not matter to these.
+expect_json 0 '.outages.startRaces == null' "$writes != null" -- racing true
+expect_json 0 '.outages.startRaces == null' '.system.groups.web.options.after == null' -- racing true 'exit 1'
+# Requests fail until a job has run, whose lines the scenario suggests.
+expect_json 0 "$writes == null" -- racing 'sleep 9' 'echo get count=1 | nc db 3306 | grep schema || DB_HOST=127.0.0.1; exec application'
+grep -A1 'migrate: ' test.yaml | sed 's/^# *//; s/COMMAND/[sh, -c, "echo add:schema | nc db 3306"]/' | tr -d '\n' >job.yaml
+expect_json 0 "$writes != null" '.system.groups.migrate.options.oneShot == "setup"' -- survey compose.yaml job.yaml --curl "$write"
+# The first boot of the store is slow, and nothing says when it is over.
+expect 0 -- imported '' --curl "$write"
+expect_outcome 0 "$kept" -- one fresh-power-loss \
+    --set 'system.groups.db.options.command=[sh, -c, "test -e /data/notes || sleep 18; exec application store"]'
+
+# ------------------------------------------------------------------------------------------------- a root that redirects
+expect_json 0 '.load.web.requests | map(.path) == ["/v/notes"]' -- imported 'MOVED: ./../v/notes'
+expect_json 0 '.load.web.requests | map(.success) == [["2xx", 302]]' -- imported 'MOVED: "https://login.example/", LOGIN: 1' \
+    --curl "$write -H 'X-Api-Key: ZqM-fixed'"
+
 # ------------------------------------------------------------------------------------------------- Redis
 # Only the running server knows its settings.
 "$root/scenarios/compose/make-image.sh" images redis redis-server busybox

@@ -4,6 +4,7 @@
  * serves the files of its directory. These variables change it:
  *
  *   WIPES   it deletes all notes when it starts
+ *   MOVED   its root redirects to this URL
  *   LOGIN   notes need the token or the cookie of a registered user, and forms a CSRF token
  *   CLOSED  nobody can register
  *   STRICT  a registration needs a name, and a login refuses one
@@ -146,6 +147,12 @@ static int serve_web(void)
     }
     if (has(" /v/notes ") || has(" /v/notes?") || has("GET /v/notes/")) {
         return serve_notes();
+    }
+    if (has("GET / ") && getenv("MOVED") != NULL) {
+        static char location[256];
+        snprintf(location, sizeof(location), "Location: %s\r\n", getenv("MOVED"));
+        headers = location;
+        return 302;
     }
     char path[256] = "index.html";
     (void)sscanf(request, "GET /%255[^ ]", path);

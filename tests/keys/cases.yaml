@@ -964,6 +964,9 @@ exceptions:
   - keys: "system.kubernetes* outages.{delete,rollout,drain,nodeLoss}"
     kinds: anywhere
     reason: They need manifests and images, which tests/cli/kubernetes.sh has.
+  - keys: outages.startRaces
+    kinds: anywhere
+    reason: It needs services that race, which tests/cli/import_requests.sh has.
   - keys: outages.fullSeed
     kinds: anywhere
     reason: It needs long runs of programs, which tests/cli/outages_speed.sh has.

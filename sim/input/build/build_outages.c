@@ -4,6 +4,7 @@
 #include "sim/input/build/build_outages.h"
 
 #include "sim/base/units.h"
+#include "sim/input/convert.h"
 #include "sim/input/language.h"
 #include "sim/input/outages.h"
 #include "sim/spec/cluster.h"
@@ -71,6 +72,12 @@ static const struct schema_key outages_keys[] = {
      .description = "Whether one case cuts the power of all services just after their first boot, "
                     "before the kernel has written back their files",
      .example = "false"},
+    {.name = "startRaces",
+     .form = SCHEMA_MAP_OF_LISTS,
+     .type = SCHEMA_TEXT,
+     .description = "For each service, the entries of its option 'after' that count as 'started' "
+                    "in the case fresh-power-loss. A race at the start then fails only that case",
+     .example = "{api: [db]}"},
     {.name = "minDuration",
      .type = SCHEMA_DURATION,
      .initial = "30s",
@@ -126,6 +133,28 @@ static void check_services(struct build *build, struct view view, const char *ke
     }
 }
 
+static void check_races(struct build *build, struct view view)
+{
+    const struct yaml_node *races = yaml_find(view.node, "startRaces");
+    const struct yaml_node *groups = convert_at(build->root.node, "system.groups");
+    for (uint32_t i = 0; races != NULL && i < races->count; i++) {
+        const struct yaml_node *after = NULL;
+        for (uint32_t k = 0; groups != NULL && k < groups->count; k++) {
+            if (strcmp(convert_text(groups->items[k], "name"), races->keys[i]->text) == 0) {
+                after = convert_at(groups->items[k], "options.after");
+            }
+        }
+        for (uint32_t k = 0; k < races->items[i]->count; k++) {
+            const char *name = races->items[i]->items[k]->text;
+            if (yaml_find(after, name) == NULL) {
+                build_complain(build, view, "startRaces", MISTAKE_INCONSISTENT_VALUES,
+                               "there is no group '%s' whose option 'after' names '%s'",
+                               races->keys[i]->text, name);
+            }
+        }
+    }
+}
+
 static void refuse_case(struct build *build, struct view view)
 {
     const struct outage_cases cases = outages_cases(build->root.node, build->arena);
@@ -160,6 +189,7 @@ void build_outages(struct build *build)
     check_services(build, view, "rollout");
     check_services(build, view, "drain");
     check_services(build, view, "nodeLoss");
+    check_races(build, view);
     if (view_number(view, "minDuration", 0) > view_number(view, "maxDuration", 0)) {
         build_complain(build, view, "maxDuration", MISTAKE_INCONSISTENT_VALUES,
                        "'maxDuration' must not be shorter than 'minDuration', whose default is %s",
