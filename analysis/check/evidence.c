@@ -329,7 +329,7 @@ static bool lacks_update(const struct evidence *evidence, char *why, size_t size
     }
     bool lacks = has_only_failures(&evidence->updates, "updates", why, size);
     for (uint32_t kind = 0; kind < EVIDENCE_STEP_KINDS && !lacks; kind++) {
-        lacks = evidence->steps[kind].attempted >= VERDICT_STEP_FAILURES_MIN &&
+        lacks = evidence->steps[kind].attempted >= VERDICT_SAMPLE_MIN &&
                 has_only_failures(&evidence->steps[kind], nouns[kind], why, size);
     }
     return lacks;

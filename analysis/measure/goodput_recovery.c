@@ -356,8 +356,8 @@ struct goodput_recovery_question goodput_recovery_usual(const struct run_spec *s
         }
     }
     return (struct goodput_recovery_question){
-        .ratio_millionths = (int64_t)MILLION / 100 * VERDICT_HEALTHY_PERCENT,
-        .baseline_min = RNG_ALWAYS * VERDICT_HEALTHY_PERCENT / 100};
+        .ratio_millionths = MILLION - (MILLION / VERDICT_MILD_ONE_IN),
+        .baseline_min = RNG_ALWAYS * (VERDICT_MILD_ONE_IN - 1) / VERDICT_MILD_ONE_IN};
 }
 
 static bool is_ill(const struct search *search)

@@ -139,7 +139,7 @@ static bool is_unhealthy(const struct stream *stream)
     }
     return !stream->times->was_unlucky &&
            (baseline.good == 0 || usual_failures(stream) >= VERDICT_FAILURES_MIN) &&
-           100 * baseline.good < VERDICT_HEALTHY_PERCENT * baseline.judged;
+           !recovery_is_healthy(baseline);
 }
 
 /* -------------------------------------------------------------------------------------- series */

@@ -122,7 +122,7 @@ static bool review_load(const struct measure *measure, uint32_t load,
     const struct recovery_count before = {outage->before, outage->before - outage->before_failed};
     if (outage->recovery == RECOVERY_UNHEALTHY &&
         recovery_is_unlucky(&terms, load, before,
-                            (int64_t)UNITS_RATIO_ONE / 100 * VERDICT_HEALTHY_PERCENT,
+                            UNITS_RATIO_ONE - (UNITS_RATIO_ONE / VERDICT_MILD_ONE_IN),
                             VERDICT_ODDS_DEAD)) {
         struct outage_times excused = *times;
         excused.was_unlucky = true;

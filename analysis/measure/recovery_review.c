@@ -192,11 +192,6 @@ static struct recovery_question question_of(const struct recovery_terms *terms,
         .ratio_millionths = terms->ratio_millionths};
 }
 
-static bool is_healthy(struct recovery_count count)
-{
-    return 100 * count.good >= VERDICT_HEALTHY_PERCENT * count.judged;
-}
-
 /* A new or idle node must answer as well as its group did. Latency may recover late, because the
  * scenario's deadline concerns failures. */
 static struct recovery_answer ask(const struct recovery_terms *terms,
@@ -210,7 +205,7 @@ static struct recovery_answer ask(const struct recovery_terms *terms,
     }
     const bool may_be_late = terms->may_be_late || question.is_about_latency;
     if ((may_be_late && answer.state != RECOVERY_NEVER) ||
-        (is_node && !is_healthy(answer.reference))) {
+        (is_node && !recovery_is_healthy(answer.reference))) {
         return (struct recovery_answer){.reference = answer.reference, .after = answer.after};
     }
     if (terms->has_no_deadline && answer.state == RECOVERY_LATE) {
@@ -265,7 +260,6 @@ static struct recovery_finding compare(const struct recovery_terms *terms,
         /* Failures that the run without faults lacks entirely need a longer look if they are few.
          */
         if (answer->state == RECOVERY_IN_TIME && hint.state == RECOVERY_NEVER &&
-
             (terms->is_suspected || (terms->ratio_millionths == UNITS_RATIO_ONE &&
                                      hint.reference.good == hint.reference.judged)) &&
             recovery_is_worse(hint.outage, hint.reference, VERDICT_ODDS_ENDED)) {
@@ -472,7 +466,7 @@ static bool has_successor(const struct recovery_terms *terms, const struct reque
             const struct recovery_question question =
                 question_of(terms, other, (struct flow_filter){FLOW_NODE, group->first + k});
             const struct recovery_answer answer = recovery_rule(&question);
-            if (!is_healthy(answer.reference) &&
+            if (!recovery_is_healthy(answer.reference) &&
                 recovery_is_worse(answer.reference, answer.after, VERDICT_ODDS_ENDED)) {
                 return true;
             }

@@ -68,6 +68,11 @@ bool recovery_is_worse(struct recovery_count count, struct recovery_count other,
     return more >= limit;
 }
 
+bool recovery_is_healthy(struct recovery_count count)
+{
+    return VERDICT_MILD_ONE_IN * (count.judged - count.good) <= count.judged;
+}
+
 uint64_t recovery_odds(uint32_t odds, uint64_t seed)
 {
     const uint64_t rank = min_u64(max_u64(seed, 1), VERDICT_STRICTEST_SEED);

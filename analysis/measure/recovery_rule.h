@@ -39,6 +39,9 @@ static inline bool recovery_is_mostly_bad(struct recovery_count count)
     return 2 * count.good < count.judged;
 }
 
+/* True if the share of bad requests is mild. */
+bool recovery_is_healthy(struct recovery_count count);
+
 struct recovery_question {
     struct recovery_span reference; /* its failures before the first success do not count */
     struct recovery_span after;     /* from the end of the faults */

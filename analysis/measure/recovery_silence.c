@@ -78,7 +78,7 @@ static bool has_moved(const struct flows *flows, const struct flows *usual,
             const int64_t before = pulse_of(recovery_twin(usual, other), silence).messages;
             const int64_t after = pulse_of(other, silence).messages;
             gain += other == flow                                    ? after - (before - lost)
-                    : VERDICT_HEALTHY_PERCENT * after > 100 * before ? after - before
+                    : VERDICT_MILD_ONE_IN * (after - before) > after ? after - before
                                                                      : 0;
         }
     }

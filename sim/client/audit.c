@@ -456,7 +456,7 @@ static int64_t elements_within_ns(const struct run_spec *spec)
             within_ns = min_i64(within_ns, spec->checks[i].within_ns);
         }
     }
-    return within_ns != INT64_MAX ? within_ns : VERDICT_ELEMENTS_NS;
+    return within_ns != INT64_MAX ? within_ns : VERDICT_RETRY_NS;
 }
 
 struct audit *audit_start(struct world *world)

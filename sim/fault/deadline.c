@@ -129,7 +129,7 @@ static bool follow_node(struct watch *watch, struct node *node)
     own->backoff_ns += wait == SERVICES_BACKING_OFF ? POLL_NS : 0;
     outage->backoff_ns = max_i64(outage->backoff_ns, own->backoff_ns);
     const uint32_t upcoming = wait == SERVICES_STARTING ? 0 : 1;
-    return node->env.incarnation - own->incarnation + upcoming <= VERDICT_STARTS_MAX;
+    return node->env.incarnation - own->incarnation + upcoming <= VERDICT_LOOP_FAILURES;
 }
 
 /* True if a backlog has reached a new low. One that grows again therefore gains no time. */

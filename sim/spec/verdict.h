@@ -47,22 +47,18 @@
 #define VERDICT_DROP_DEVIATIONS 4
 /* The pings of Redis, AMQP, NATS, MQTT, HTTP/2 and SQL drivers are no larger, even with TLS. */
 #define VERDICT_KEEP_ALIVE_BYTES 64
-/* Traffic with a lower success rate before the faults cannot show a recovery. */
-#define VERDICT_HEALTHY_PERCENT 90
-/* A load hardly works if three quarters of its last requests fail. A third of this number is enough
- * to tell that from a usual error rate. */
-#define VERDICT_ENDING_REQUESTS 60
+/* This many attempts tell something that hardly works from a usual error rate, without a reference.
+ */
+#define VERDICT_SAMPLE_MIN 20
 /* Fewer requests are no baseline, and show no drop in goodput. */
 #define VERDICT_REQUESTS_MIN 10
 /* Fewer failures of one kind of request can all have met a fault at random. */
 #define VERDICT_KIND_FAILURES_MIN 5
-/* While other updates succeed, fewer failures of one kind of update can be bad luck. */
-#define VERDICT_STEP_FAILURES_MIN 20
-/* A correct system keeps serving if it loses one in this many packets, or this part of its timeout.
- * Any change of timing can affect this part of the requests. */
+/* The loss of up to one part in this many is mild, be it of packets, of a timeout or of requests.
+ * Any change of timing can cause it. Traffic that loses more without faults shows no recovery. */
 #define VERDICT_MILD_ONE_IN 10
-/* A service or container loops from this many failures on. The first may be a late effect of a
- * fault. */
+/* A service or container loops from this many failures on, and its further starts move no deadline.
+ * The first may be a late effect of a fault. */
 #define VERDICT_LOOP_FAILURES 2
 /* From this many on, a container's further starts are no progress. The kubelet's backoffs have then
  * given it over 2 minutes. */
@@ -79,19 +75,14 @@
 #define VERDICT_RECONNECT_NS (40 * NS_PER_S)
 /* Docker regards a start as successful after this time. */
 #define VERDICT_STABLE_NS (10 * NS_PER_S)
-/* A pod may loop for this long after the faults, while a program outside the pods recovers. It is
- * Docker's longest backoff. */
-#define VERDICT_DEPENDENCY_NS (60 * NS_PER_S)
+/* How long the end of a run awaits a retry in the background: Docker's restart of a program that a
+ * looping pod needs, or a queue's redelivery of a missing element. These take up to 60 and 30 s. */
+#define VERDICT_RETRY_NS (60 * NS_PER_S)
 /* A case may end once all has worked for this long. It covers two usual health checks. */
 #define VERDICT_HOLD_NS (2 * VERDICT_STABLE_NS)
-/* The restarts of a node that move a deadline. The first may still meet an effect of a fault. */
-#define VERDICT_STARTS_MAX 2
 /* The most that squall adds to a run. It covers a chain of three of the kubelet's longest backoffs,
  * with their starts. */
 #define VERDICT_PATIENCE_NS (1200 * NS_PER_S)
-/* For how long final reads await a set's missing elements by default. Job queues usually redeliver
- * after 30 s, and the job must then still run. */
-#define VERDICT_ELEMENTS_NS (60 * NS_PER_S)
 
 /* ----------------------------------------------------------------------- limits and thresholds */
 

@@ -206,7 +206,7 @@ static bool may_last(const struct observing *observing)
         client_view_span(&observing->runner->view, max_i64(all.last_down_ns, episode->at_ns),
                          episode->at_ns + episode->window_ns);
     return (observing->spec->fleet.episodes.is_window_automatic &&
-            2 * rest.asked < VERDICT_ENDING_REQUESTS) ||
+            2 * rest.asked < INT64_C(3) * VERDICT_SAMPLE_MIN) ||
            service_at_end(observing, quarter_ns) != EPISODE_UP ||
            (all.series > 1 && service_at_end(observing, late_ns) != EPISODE_UP);
 }

@@ -264,14 +264,15 @@ static void review_ending(struct review *review, const struct recovery_terms *te
 {
     const struct vec *requests = &review->flow->requests;
     struct recovery_count count = {0};
-    for (uint32_t i = requests->count; i > 0 && count.judged < VERDICT_ENDING_REQUESTS; i--) {
+    for (uint32_t i = requests->count; i > 0 && count.judged < INT64_C(3) * VERDICT_SAMPLE_MIN;
+         i--) {
         const struct flow_request *request = vec_at(requests, i - 1);
         if (request->start_ns >= terms->due_ns && request->end_ns < terms->flows->until_ns) {
             count.judged++;
             count.good += request->error == 0 ? 1 : 0;
         }
     }
-    if (3 * count.judged >= VERDICT_ENDING_REQUESTS && 4 * count.good <= count.judged &&
+    if (count.judged >= VERDICT_SAMPLE_MIN && 4 * count.good <= count.judged &&
         !is_checked(review, whole, true)) {
         struct text text;
         text_init(&text);

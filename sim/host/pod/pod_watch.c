@@ -324,10 +324,9 @@ static bool is_hopeless(const struct pod *pod)
     for (uint32_t i = 0; i < pod->container_count; i++) {
         const struct container *container = pod->containers[i];
         const struct container_failures *failures = &container->failures;
-        is_hopeless |=
-            is_looping(container) && is_repeating(failures) &&
-            failures->started_ns >= world->pods->progress_ns &&
-            failures->started_ns >= time_add(world->pods->watch_ns, VERDICT_DEPENDENCY_NS);
+        is_hopeless |= is_looping(container) && is_repeating(failures) &&
+                       failures->started_ns >= world->pods->progress_ns &&
+                       failures->started_ns >= time_add(world->pods->watch_ns, VERDICT_RETRY_NS);
         since_ns = max_i64(since_ns, time_add(container->start_ns, proof_ns(container)));
         since_ns =
             max_i64(since_ns, container_is_stopping(container) ? container->grace_end_ns : 0);
