@@ -20,6 +20,7 @@
 #include "analysis/recovery/mitigation_text.h"
 #include "analysis/recovery/trigger.h"
 #include "analysis/recovery/window_sum.h"
+#include "analysis/run/run_verdict.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/base/text.h"
@@ -678,10 +679,7 @@ static void violate(const struct run_spec *spec, const char *name, struct run_re
         result_copy_text(violation->message, sizeof(violation->message), text_of(&message));
         text_release(&message);
     }
-    if (result->verdict != VERDICT_FAIL) {
-        result->verdict = VERDICT_FAIL;
-        result_copy_text(result->reason, sizeof(result->reason), name);
-    }
+    run_verdict_worsen(result, VERDICT_FAIL, name);
 }
 
 /* Is the verdict one that the scenario allows? Without an expectation only `stable` is. */
@@ -733,9 +731,8 @@ void metastability_decide(const struct run_spec *spec, struct run_result *result
         result_copy_text(row->why, sizeof(row->why), text_of(&why));
         text_release(&why);
     }
-    if (is_open && result->verdict == VERDICT_PASS) {
-        result->verdict = VERDICT_UNKNOWN;
-        result_copy_text(result->reason, sizeof(result->reason), "undecided");
+    if (is_open) {
+        run_verdict_worsen(result, VERDICT_UNKNOWN, "undecided");
     } else if (is_violated) {
         violate(spec, name, result);
     }

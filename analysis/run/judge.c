@@ -25,6 +25,7 @@
 #include "analysis/recovery/trigger.h"
 #include "analysis/run/fault_effects.h"
 #include "analysis/run/judge_state.h"
+#include "analysis/run/run_verdict.h"
 #include "sim/base/base.h"
 #include "sim/base/secrets.h"
 #include "sim/base/text.h"
@@ -494,30 +495,6 @@ static void add_implied_rows(const struct judge *judge, struct run_result *resul
     }
 }
 
-static void decide(const struct judge *judge, const struct judge_end *end,
-                   struct run_result *result)
-{
-    const struct result_violation *first = judge_first_violation(judge);
-    bool has_unknown = false;
-    for (uint32_t i = 0; i < result->checks.count; i++) {
-        const struct result_check *row = vec_at(&result->checks, i);
-        has_unknown = has_unknown || row->is_unknown;
-    }
-    result->verdict = VERDICT_PASS;
-    const char *reason = "";
-    if (first != NULL) {
-        result->verdict = VERDICT_FAIL;
-        reason = first->check;
-    } else if (has_limit(end)) {
-        result->verdict = VERDICT_UNKNOWN;
-        reason = end->limit;
-    } else if (has_unknown) {
-        result->verdict = VERDICT_UNKNOWN;
-        reason = judge->undecided != NULL ? judge->undecided : EVIDENCE_REASON;
-    }
-    result_copy_text(result->reason, sizeof(result->reason), reason);
-}
-
 /* All but the series. */
 static void judge_rest(struct judge *judge, const struct judge_end *end, struct run_result *result)
 {
@@ -562,7 +539,9 @@ void judge_finish(struct judge *judge, const struct judge_end *end, struct run_r
         judge->run.faults.stalled_until_ns = end->stalled_until_ns;
         judge_rest(judge, end, result);
     }
-    decide(judge, end, result);
+    run_verdict_decide(result, (struct run_verdict_causes){judge_first_violation(judge),
+                                                           has_limit(end) ? end->limit : NULL,
+                                                           judge->undecided});
     bool is_wanted = judge->keep == JUDGE_WINDOWS_ALL ||
                      (judge->keep == JUDGE_WINDOWS_FAILING && result->verdict != VERDICT_PASS);
     if (is_wanted) {

@@ -5,6 +5,7 @@
 
 #include "analysis/check/signature.h"
 #include "analysis/fleet/episode_validation.h"
+#include "analysis/run/run_verdict.h"
 #include "sim/base/base.h"
 #include "sim/base/cpu_recording.h"
 #include "sim/base/hash.h"
@@ -146,10 +147,7 @@ static void violate(const struct session *session, uint32_t index, struct run_re
                 window, row->class_, (unsigned)row->number);
         }
     }
-    if (result->verdict == VERDICT_PASS || result->verdict == VERDICT_UNKNOWN) {
-        result->verdict = VERDICT_FAIL;
-        result_copy_text(result->reason, sizeof(result->reason), check);
-    }
+    run_verdict_worsen(result, VERDICT_FAIL, check);
 }
 
 /* Were clients served in most episodes as long as all machines were up? Else it is no transition
@@ -188,10 +186,7 @@ static bool has_failing_load(const struct run_spec *spec, const struct run_resul
 static void set_unknown(struct run_result *result, struct result_check *row)
 {
     row->is_unknown = true;
-    if (result->verdict == VERDICT_PASS) {
-        result->verdict = VERDICT_UNKNOWN;
-        result_copy_text(result->reason, sizeof(result->reason), row->name);
-    }
+    run_verdict_worsen(result, VERDICT_UNKNOWN, row->name);
 }
 
 /* `unsettled` episodes were served neither before the transition nor after it; 0: nothing was. */
@@ -379,10 +374,8 @@ static void adopt_violations(const struct run_result *from, const struct result_
                  "%.400s; replay it with --episode %s#%u", own->message, row->class_,
                  (unsigned)row->number);
         result_mark_violated(result);
-        if (!own->is_known &&
-            (result->verdict == VERDICT_PASS || result->verdict == VERDICT_UNKNOWN)) {
-            result->verdict = VERDICT_FAIL;
-            result_copy_text(result->reason, sizeof(result->reason), own->check);
+        if (!own->is_known) {
+            run_verdict_worsen(result, VERDICT_FAIL, own->check);
         }
     }
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/worker/control/list_control.h"
 
-#include "analysis/check/evidence.h"
 #include "analysis/recovery/trigger.h"
+#include "analysis/run/run_verdict.h"
 #include "sim/client/load.h"
 #include "sim/client/session.h"
 #include "sim/client/workload.h"
@@ -53,10 +53,8 @@ static void withdraw(struct run_result *result, const char *load, uint32_t lengt
                    "the find of the load '%s' lists only %u records, even without faults. If the "
                    "list has pages, give the find '{page}' or 'pages'",
                    load, length);
-    const struct result_violation *first = result_first_violation(result);
-    result->verdict = first != NULL ? VERDICT_FAIL : VERDICT_UNKNOWN;
-    result_copy_text(result->reason, sizeof(result->reason),
-                     first != NULL ? first->check : EVIDENCE_REASON);
+    run_verdict_decide(result,
+                       (struct run_verdict_causes){.failure = result_first_violation(result)});
 }
 
 void list_control(struct runner *runner, struct run_result *result)

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The verdict of one run. A failure outranks a doubt, and the first of each gives the reason. */
+#ifndef SQUALL_ANALYSIS_RUN_VERDICT_H
+#define SQUALL_ANALYSIS_RUN_VERDICT_H
+
+#include "analysis/run/result.h"
+
+/* Each member may be NULL. */
+struct run_verdict_causes {
+    const struct result_violation *failure;
+    const char *limit;     /* that cut the run short */
+    const char *undecided; /* the first unknown check that had its evidence */
+};
+
+/* Sets the verdict anew, from these causes and the rows of the checks. */
+void run_verdict_decide(struct run_result *result, struct run_verdict_causes causes);
+/* Adds a cause of VERDICT_FAIL or VERDICT_UNKNOWN. An error stays. */
+void run_verdict_worsen(struct run_result *result, enum verdict verdict, const char *reason);
+
+#endif
