@@ -74,8 +74,12 @@ static const char *doubted_by_requests(struct judging *judging, uint32_t cell,
 static const char *doubted_verdict(struct judging *judging, uint32_t cell,
                                    const struct interference *interference)
 {
-    switch (interference->is_harmless ? REACH_NONE
-                                      : interference_row_of(interference->kind)->reach) {
+    /* An ignored key makes a run easier. Other doubts may be the cause of an expected failure. */
+    if (interference->is_harmless ||
+        (interference->has_only_failures && interference->kind == INTERFERENCE_IGNORED_KEY)) {
+        return NULL;
+    }
+    switch (interference_row_of(interference->kind)->reach) {
     case REACH_NONE:
         return NULL;
     case REACH_PASSES:

@@ -10,7 +10,8 @@
 
 #include <string.h>
 
-/* cell, kind, subject, nodes, count, runs, seed, text, nodes that the fault `subject` affected */
+/* cell, kind, subject, nodes, count, runs, seed, text, nodes that the fault `subject` affected, and
+ * whether all of these runs have failed */
 static void take_note(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     const struct results_value *values = row->values;
@@ -40,10 +41,12 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
                             has_succeeded ? "succeeded at other times" : "never succeeded");
     }
     if (kind < INTERFERENCE_KIND_COUNT && !is_excused) {
-        judging_interference(
-            judging, cell,
-            &(struct interference){
-                .kind = kind, .subject = subject, .text = text, .seed = values[6].text});
+        judging_interference(judging, cell,
+                             &(struct interference){.kind = kind,
+                                                    .subject = subject,
+                                                    .text = text,
+                                                    .seed = values[6].text,
+                                                    .has_only_failures = values[9].integer != 0});
         if (kind == INTERFERENCE_REJECTED_TELL &&
             spec_accepts(judging->asked->cells[cell].spec, word, subject)) {
             judging_take_effect(judging, "fault", subject); /* accepted: it needs no effect */
@@ -67,19 +70,23 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
 
 void judge_notes(struct judging *judging)
 {
-    /* With min() as the only such aggregate, SQLite takes `text` from the row of that minimum. */
+    /* With min() as the only such aggregate, SQLite takes `text` from the row of that minimum.
+     * Failed runs come last. */
     judging_ask(
         judging,
-        "WITH n AS (SELECT r.cell_id, r.seed, t.* FROM note t CROSS JOIN run r USING(run_id) "
+        "WITH n AS (SELECT r.cell_id, r.seed, r.verdict, t.* FROM note t CROSS JOIN run r "
+        "USING(run_id) "
         "WHERE t.kind<>'" NOTE_HTTP_RESPONSE_WORD "'), "
         "nodes AS (SELECT cell_id, kind, subject, group_concat(node, ', ') AS names FROM (SELECT "
         "DISTINCT cell_id, kind, subject, node FROM n ORDER BY 1, 2, 3, length(node), node) "
         "GROUP BY 1, 2, 3) "
-        "SELECT cell_id, kind, subject, names, total, runs, substr(first, 1, 18), text, "
+        "SELECT cell_id, kind, subject, names, total, runs, substr(first, 2, 18), text, "
         "iif(kind='failed-command', (SELECT coalesce(sum(e.changed), 0) FROM fault_effect e CROSS "
-        "JOIN run r USING(run_id) WHERE r.cell_id=nodes.cell_id AND e.name=nodes.subject), 0) FROM "
+        "JOIN run r USING(run_id) WHERE r.cell_id=nodes.cell_id AND e.name=nodes.subject), 0), "
+        "first GLOB '1*' FROM "
         "(SELECT cell_id, kind, subject, sum(n) AS total, count(DISTINCT run_id) AS runs, "
-        "min(printf('%s%06d', seed, ord)) AS first, text FROM n GROUP BY 1, 2, 3) "
+        "min(printf('%d%s%06d', verdict='fail', seed, ord)) AS first, text FROM n GROUP BY 1, 2, "
+        "3) "
         "JOIN nodes USING(cell_id, kind, subject) ORDER BY 1, 2, 3",
         take_note);
 }

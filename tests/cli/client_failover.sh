@@ -39,4 +39,7 @@ alone=(--set 'system.groups.app.options.command=[python3, -S, ./failover.py, alo
 expect_outcome 3 'claim("ignored-key: faults.loss.duration").status == 3' -- run "${alone[@]}"
 expect 3 ignored-key -- squall replay s.yaml --allow-processes --seed 1 "${alone[@]}"
 expect 0 -- run "${alone[@]}" --set 'accept=["ignored-key: faults.loss.duration"]'
+# A loss despite that help is certain, so it meets an expectation.
+sed -i 's/value=store.get(op\["key"\])/value=None/' failover.py
+expect_outcome 0 'claim("ignored-key: faults.loss.duration").status == 0' -- run "${alone[@]}" --set expect.violated=no-lost-acked-write
 finish
