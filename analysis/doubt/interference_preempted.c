@@ -15,42 +15,7 @@
     "let the computation read the clock every 0.2 ms, so that other threads see its state"
 #define RERUN "run the scenario again with --restart"
 
-/* The stored values of one question in one cell. */
-struct answers {
-    const struct speed_question *question;
-    int64_t failures;  /* runs that fail by themselves */
-    int64_t cured;     /* of these, those that pass with preemption */
-    int64_t persisted; /* those that fail with it, or that had no overlap */
-    int64_t broken;    /* runs that fail only with preemption */
-    int64_t repeated;
-    double shift; /* the sum of the changes */
-};
-
-static struct answers load(struct judging *judging, uint32_t cell,
-                           const struct speed_question *question)
-{
-    struct answers answers = {.question = question};
-    struct judging_rows row = timing_claims_select(judging, cell, question);
-    while (judging_next(&row)) {
-        const struct results_value *values = row.values;
-        const bool passes = speed_passes(question, values[TIMING_OWN].real);
-        answers.failures += !passes;
-        answers.persisted += !passes && values[TIMING_HAS_OVERLAP].integer == 0;
-        if (values[TIMING_PREEMPTED].type != RESULTS_NULL) {
-            const bool passes_preempted = speed_passes(question, values[TIMING_PREEMPTED].real);
-            answers.repeated++;
-            answers.shift += values[TIMING_OWN].real < SPEED_NEVER
-                                 ? values[TIMING_PREEMPTED].real - values[TIMING_OWN].real
-                                 : 0;
-            answers.cured += !passes && passes_preempted;
-            answers.persisted += !passes && !passes_preempted;
-            answers.broken += passes && !passes_preempted;
-        }
-    }
-    return answers;
-}
-
-static bool is_broken(struct judging *judging, uint32_t cell, const struct answers *answers)
+static bool is_broken(struct judging *judging, uint32_t cell, const struct timing_answers *answers)
 {
     const struct spec_threshold *threshold = answers->question->threshold;
     if (threshold == NULL) {
@@ -62,7 +27,7 @@ static bool is_broken(struct judging *judging, uint32_t cell, const struct answe
 }
 
 /* The repetitions were cut, or the thresholds have been edited since. */
-static bool is_unconfirmed(const struct answers *answers, bool has_passed)
+static bool is_unconfirmed(const struct timing_answers *answers, bool has_passed)
 {
     return has_passed ? answers->repeated == 0
                       : answers->question->threshold != NULL && answers->persisted == 0 &&
@@ -74,7 +39,8 @@ static void judge_question(struct judging *judging, uint32_t cell,
                            const struct speed_question *question, struct interference *doubt)
 {
     struct arena *arena = &judging->outcome->arena;
-    const struct answers answers = load(judging, cell, question);
+    const struct timing_answers answers =
+        timing_claims_compare(judging, cell, question, SPEED_PREEMPTED);
     const char *passed = timing_claims_have_passed(judging, cell, question)
                              ? timing_claims_name(judging, question)
                              : NULL;

@@ -20,13 +20,8 @@
 struct answers {
     const struct speed_question *question;
     uint32_t cell;
-    int64_t failures; /* runs that fail by themselves */
-    int64_t faster;   /* of these, those with a value at double speed */
-    int64_t persisted;
-    double faster_value; /* of one that passes there */
-    int64_t slower;      /* runs with a value at half speed */
-    double shift;        /* the sum of their changes */
-    int64_t broken;      /* those of them that pass, but fail at half speed */
+    struct timing_answers slower;
+    struct timing_answers faster;
 };
 
 /* A verdict in doubt. */
@@ -35,31 +30,6 @@ struct doubt {
     const char *remedy;
     bool is_unconfirmed; /* the runs at another speed are missing */
 };
-
-static struct answers load(struct judging *judging, uint32_t cell,
-                           const struct speed_question *question)
-{
-    struct answers answers = {.question = question, .cell = cell};
-    struct judging_rows row = timing_claims_select(judging, cell, question);
-    while (judging_next(&row)) {
-        const struct results_value *values = row.values;
-        const bool passes = speed_passes(question, values[TIMING_OWN].real);
-        answers.failures += !passes;
-        if (values[TIMING_HALF].type != RESULTS_NULL && (passes || question->threshold != NULL)) {
-            answers.slower++;
-            answers.shift += values[TIMING_OWN].real < SPEED_NEVER
-                                 ? values[TIMING_HALF].real - values[TIMING_OWN].real
-                                 : 0;
-            answers.broken += passes && !speed_passes(question, values[TIMING_HALF].real);
-        }
-        if (values[TIMING_DOUBLE].type != RESULTS_NULL && !passes) {
-            answers.faster++;
-            answers.persisted += !speed_passes(question, values[TIMING_DOUBLE].real);
-            answers.faster_value = values[TIMING_DOUBLE].real;
-        }
-    }
-    return answers;
-}
 
 static struct doubt unconfirmed(struct judging *judging, const char *verdict, const char *speed)
 {
@@ -74,22 +44,24 @@ static struct doubt doubt_threshold(struct judging *judging, const struct answer
     const struct threshold *limit = &answers->question->threshold->limit;
     struct arena *arena = &judging->outcome->arena;
     const char *verdict = arena_printf(arena, "the threshold '%s'", claim->name);
-    const double shift = answers->slower > 0 ? answers->shift / (double)answers->slower : 0;
+    const double shift =
+        answers->slower.repeated > 0 ? answers->slower.shift / (double)answers->slower.repeated : 0;
     const bool is_crossed = claim->status == EXIT_THRESHOLD;
-    const double other = is_crossed ? answers->faster_value : claim->value + shift;
+    const double other = is_crossed ? answers->faster.cured_value : claim->value + shift;
     char text[64];
     if (claim->is_open || claim->is_expected) {
         return (struct doubt){0};
     }
-    if (is_crossed && answers->faster == 0) { /* the limit was edited, or the variant was cut */
+    if (is_crossed && answers->faster.cured + answers->faster.persisted == 0) {
+        /* The limit was edited, or the variant was cut. */
         return threshold_holds(limit, claim->value - shift)
                    ? unconfirmed(judging, verdict, "double")
                    : (struct doubt){0};
     }
-    if (!is_crossed && answers->slower == 0) {
+    if (!is_crossed && answers->slower.repeated == 0) {
         return unconfirmed(judging, verdict, "half");
     }
-    if (is_crossed ? answers->persisted > 0 : threshold_holds(limit, other)) {
+    if (is_crossed ? answers->faster.persisted > 0 : threshold_holds(limit, other)) {
         return (struct doubt){0};
     }
     threshold_format(limit, other > SPEED_NEVER / 1e9 ? (double)INFINITY : other, text,
@@ -112,8 +84,8 @@ static struct doubt doubt_check(struct judging *judging, const struct answers *a
     const char *verdict = timing_claims_name(judging, answers->question);
     const bool is_pass_wanted =
         timing_claims_have_passed(judging, answers->cell, answers->question);
-    if (answers->failures > 0 && (has_failed || !is_pass_wanted)) {
-        const bool is_changed = answers->faster > 0 && answers->persisted == 0;
+    if (answers->faster.failures > 0 && (has_failed || !is_pass_wanted)) {
+        const bool is_changed = answers->faster.cured > 0 && answers->faster.persisted == 0;
         return (struct doubt){
             .text = is_changed
                         ? arena_printf(arena, "%s fails, but passes at double CPU speed", verdict)
@@ -121,19 +93,23 @@ static struct doubt doubt_check(struct judging *judging, const struct answers *a
     }
     const bool is_failure_missed =
         has_failed && (check == NULL || expects_violation(asked->spec, check->name));
-    if (answers->broken > 0 && (is_pass_wanted || is_failure_missed)) {
+    if (answers->slower.broken > 0 && (is_pass_wanted || is_failure_missed)) {
         return (struct doubt){
             .text = arena_printf(arena, "%s passes, but fails at half CPU speed", verdict)};
     }
-    return is_pass_wanted && answers->slower == 0 ? unconfirmed(judging, verdict, "half")
-                                                  : (struct doubt){0};
+    const bool is_confirmed =
+        answers->slower.repeated > answers->slower.cured + answers->slower.persisted;
+    return is_pass_wanted && !is_confirmed ? unconfirmed(judging, verdict, "half")
+                                           : (struct doubt){0};
 }
 
 /* Also withdraws the failures that are in doubt, unless the scenario accepts that. */
 static struct doubt judge_question(struct judging *judging, uint32_t cell,
                                    const struct speed_question *question)
 {
-    const struct answers answers = load(judging, cell, question);
+    const struct answers answers = {question, cell,
+                                    timing_claims_compare(judging, cell, question, SPEED_HALF),
+                                    timing_claims_compare(judging, cell, question, SPEED_DOUBLE)};
     const struct outcome_claim *last = NULL;
     bool has_failed = false;
     struct outcome_claim *claim = NULL;

@@ -15,18 +15,34 @@ static const char *metric_of(struct judging *judging, const struct speed_questio
     return judging_sql_text(judging, name);
 }
 
-struct judging_rows timing_claims_select(struct judging *judging, uint32_t cell,
-                                         const struct speed_question *question)
+struct timing_answers timing_claims_compare(struct judging *judging, uint32_t cell,
+                                            const struct speed_question *question, enum speed speed)
 {
-    return judging_select(
+    struct timing_answers answers = {.question = question};
+    struct judging_rows row = judging_select(
         judging, cell,
-        "SELECT o.value, h.value, d.value, p.value, EXISTS (SELECT 1 FROM metric m WHERE "
+        "SELECT o.value, v.value, EXISTS (SELECT 1 FROM metric m WHERE "
         "m.run_id=r.run_id AND m.name='" SPEED_METRIC_OVERLAP "') FROM run r CROSS JOIN metric o "
-        "ON o.run_id=r.run_id AND o.name=%s LEFT JOIN metric h ON h.run_id=r.run_id AND h.name=%s "
-        "LEFT JOIN metric d ON d.run_id=r.run_id AND d.name=%s LEFT JOIN metric p ON "
-        "p.run_id=r.run_id AND p.name=%s WHERE r.cell_id=?1 ORDER BY r.seed",
-        metric_of(judging, question, SPEED_OWN), metric_of(judging, question, SPEED_HALF),
-        metric_of(judging, question, SPEED_DOUBLE), metric_of(judging, question, SPEED_PREEMPTED));
+        "ON o.run_id=r.run_id AND o.name=%s LEFT JOIN metric v ON v.run_id=r.run_id AND v.name=%s "
+        "WHERE r.cell_id=?1 ORDER BY r.seed",
+        metric_of(judging, question, SPEED_OWN), metric_of(judging, question, speed));
+    while (judging_next(&row)) {
+        const double own = row.values[0].real;
+        const bool passes = speed_passes(question, own);
+        answers.failures += !passes;
+        answers.persisted += !passes && speed == SPEED_PREEMPTED && row.values[2].integer == 0;
+        if (row.values[1].type != RESULTS_NULL) {
+            const double other = row.values[1].real;
+            const bool passes_there = speed_passes(question, other);
+            answers.repeated++;
+            answers.shift += own < SPEED_NEVER ? other - own : 0;
+            answers.cured += !passes && passes_there;
+            answers.cured_value = !passes && passes_there ? other : answers.cured_value;
+            answers.persisted += !passes && !passes_there;
+            answers.broken += passes && !passes_there;
+        }
+    }
+    return answers;
 }
 
 static bool has_safety_violation(const struct judging *judging, uint32_t cell)

@@ -9,11 +9,20 @@
 #include "analysis/doubt/speed_question.h"
 #include "analysis/outcome/judging.h"
 
-/* One row for each run that answers the question. Its columns are the run's own value, the values
- * of its repetitions (NULL: there was none), and whether its threads have overlapped. */
-enum { TIMING_OWN, TIMING_HALF, TIMING_DOUBLE, TIMING_PREEMPTED, TIMING_HAS_OVERLAP };
-struct judging_rows timing_claims_select(struct judging *judging, uint32_t cell,
-                                         const struct speed_question *question);
+/* How the runs of a cell answer one question, by themselves and in one variant. */
+struct timing_answers {
+    const struct speed_question *question;
+    int64_t failures;   /* runs that fail by themselves */
+    int64_t cured;      /* of these, those that pass in the variant */
+    double cured_value; /* of one of them there */
+    int64_t persisted;  /* those that fail there too, or have no overlap for preemption to change */
+    int64_t broken;     /* runs that fail only there */
+    int64_t repeated;
+    double shift; /* the sum of the changes */
+};
+struct timing_answers timing_claims_compare(struct judging *judging, uint32_t cell,
+                                            const struct speed_question *question,
+                                            enum speed speed);
 /* Visits the claims on the question, starting with NULL. */
 struct outcome_claim *timing_claims_next(const struct judging *judging, uint32_t cell,
                                          const struct speed_question *question,
