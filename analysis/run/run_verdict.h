@@ -13,7 +13,7 @@ struct run_verdict_causes {
     const char *undecided; /* the first unknown check that had its evidence */
 };
 
-/* Sets the verdict anew, from these causes and the rows of the checks. */
+/* Replaces the verdict with that of these causes and of the rows of the checks. */
 void run_verdict_decide(struct run_result *result, struct run_verdict_causes causes);
 /* Adds a cause of VERDICT_FAIL or VERDICT_UNKNOWN. An error stays. */
 void run_verdict_worsen(struct run_result *result, enum verdict verdict, const char *reason);
