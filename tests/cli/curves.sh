@@ -26,6 +26,12 @@ snapshot regression sed -n 3p
 expect_outcome 0 "$(change worse)" -- tiers 1 --set baseline.availability=0.1%
 expect_outcome 0 "$(change same)" -- tiers 2
 expect_outcome 0 "$(change better)" -- tiers 3
+# Without a fourth replica, the downtime rises by 0.94 or 1.06 millionths.
+for case in 0:same:99m 99:worse:103m; do
+    IFS=: read -r code word repair <<<"$case"
+    expect 0 -- squall run tiers.yaml --out old --restart --set system.groups.app.nodes=4 --set "availability.mttr=$repair"
+    expect_outcome "$code" "$(change "$word")" -- tiers 3 --set "availability.mttr=$repair"
+done
 
 # ------------------------------------------------------------------------------------------------- the default estimator
 ${CC:-cc} -o http-server "$root/tests/cli/http/server.c" || exit 2

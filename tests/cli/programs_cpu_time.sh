@@ -92,9 +92,9 @@ expect 0 -- squall gate a
 
 recovery=(b --set "$stall" --set 'metastability={within: 3s, for: 1s}' --set 'accept=[no-cpu-cost]')
 trusted "${recovery[@]}"
-store b peak_millionths=0.15
+store b peak_millionths=0.19
 trusted "${recovery[@]}"
-store b peak_millionths=0.25
+store b peak_millionths=0.2
 doubted "${recovery[@]}"
 for case in 99us:1 100us:0; do
     expect_outcome 0 "[claims(\"interference\") | select(.topic == \"no-cpu-cost\")] | length == ${case#*:}" -- \

@@ -235,6 +235,19 @@ TEST(goodput_recovery, a_drop_of_users_requests_within_the_noise_is_unknown)
     fixture_release(&f);
 }
 
+/* A second needs 90 responses, so 4 standard deviations are 37.9 of them. */
+TEST(goodput_recovery, a_drop_lacks_over_4_standard_deviations)
+{
+    for (int64_t responses = 52; responses <= 53; responses++) {
+        struct spec_load load;
+        start_closed(&load);
+        ask(3000, 7000 + (10 * responses), 10, 100);
+        ask(8000, 20000, 10, 100);
+        CHECK_EQUAL(fixture_finish_at(&f, 20000 * NS_PER_MS) == VERDICT_PASS, responses == 53);
+        fixture_release(&f);
+    }
+}
+
 TEST(goodput_recovery, fewer_users_ask_less)
 {
     static const struct spec_stage stages[] = {{2 * NS_PER_S, 10}, {NS_PER_S, 5}, {NS_PER_S, 5}};

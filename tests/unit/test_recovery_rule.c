@@ -106,6 +106,34 @@ TEST(recovery_rule, a_relapse_is_significant_at_one_in_a_million)
     CHECK_EQUAL(recovery_rule(&question).state, RECOVERY_LATE);
 }
 
+/* There are 969 ways to choose 3 of 19 requests, and 1,140 with 20. */
+TEST(recovery_rule, an_outright_outage_is_significant_at_one_in_a_thousand)
+{
+    start();
+    question.after.from_ns = 1997 * STEP;
+    question.reference.from_ns = 984 * STEP;
+    CHECK_EQUAL(fail((struct range){1997, COUNT, 1}), RECOVERY_UNDECIDED);
+    question.reference.from_ns = 983 * STEP;
+    CHECK_EQUAL(recovery_rule(&question).state, RECOVERY_NEVER);
+}
+
+/* The only success is the last of 101 requests, or of 99. */
+TEST(recovery_rule, the_end_of_an_outage_is_significant_at_one_in_a_hundred)
+{
+    start();
+    CHECK_EQUAL(fail((struct range){1901, 1999, 1}), RECOVERY_NEVER);
+    CHECK_EQUAL(fail((struct range){1899, 1999, 1}), RECOVERY_LATE);
+}
+
+TEST(recovery_rule, even_a_suspicion_needs_3_failures)
+{
+    start();
+    question.is_screening = true;
+    question.relapse_ns = 0;
+    CHECK_EQUAL(fail((struct range){1500, 1502, 1}), RECOVERY_IN_TIME);
+    CHECK_EQUAL(fail((struct range){1500, 1503, 1}), RECOVERY_LATE);
+}
+
 TEST(recovery_rule, a_request_hangs_after_3_s)
 {
     start();
