@@ -108,13 +108,20 @@ static bool has_record(const struct trial *trial, const struct web_response *res
            strstr(response->body, number(trial, trial->first + index)) != NULL;
 }
 
+/* The test sends only one of the tried reads, so none may rely on the cookies of another. */
+static struct web_response send_read(const struct trial *trial, const struct web_request *read)
+{
+    struct web_session session = trial->reader;
+    return web_send(&session, read);
+}
+
 /* Sends the read of one record. A short link has its record in a redirect. */
 static struct web_response read_record(struct trial *trial, struct web_request *find,
                                        const char *id)
 {
     (void)web_set(&trial->reader.values, "id",
                   *find->path == '{' ? web_resolve(trial->arena, id, trial->write.path) : id);
-    struct web_response response = web_send(&trial->reader, find);
+    struct web_response response = send_read(trial, find);
     if (response.status / 100 == 3) {
         find->success = "[2xx, 3xx]";
         response.body = web_header(trial->arena, &response, "location");
@@ -309,7 +316,7 @@ static bool try_pages(struct trial *trial, struct web_request find, struct pagin
         const uint32_t before = seen;
         (void)web_set(&trial->reader.values, "page",
                       number(trial, paging.first + page * paging.step));
-        const struct web_response response = web_send(&trial->reader, &request);
+        const struct web_response response = send_read(trial, &request);
         for (uint32_t i = 0; i < trial->count; i++) {
             if (!is_seen[i] && has_record(trial, &response, i)) {
                 is_seen[i] = true;
@@ -352,7 +359,7 @@ static bool try_list(struct trial *trial, const struct web_request *find)
     if (find->path[0] != '/' || strpbrk(find->path, "{ ") != NULL || trial->samples->skips_lists) {
         return false;
     }
-    const struct web_response response = web_send(&trial->reader, find);
+    const struct web_response response = send_read(trial, find);
     if (!has_record(trial, &response, 0) || !has_record(trial, &response, 1) ||
         !write_records(trial, LIST_RECORDS)) {
         return false;

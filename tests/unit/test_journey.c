@@ -111,6 +111,13 @@ static const char *secrets(struct application *self)
     return response;
 }
 
+static const char *members(struct application *self)
+{
+    return *self->request == 'P' || strstr(self->request, "in=1") != NULL ? links(self)
+           : text_glob("GET /enter *", self->request) ? "200\nSet-Cookie: in=1\n\n"
+                                                      : "403\n\n";
+}
+
 static const char *newest(struct application *self)
 {
     struct text list;
@@ -170,6 +177,7 @@ static const struct {
      "/notes/ n%5Bkind%5D=a&n%5Btext%5D=sq{value}", "after:Added with ID: ", "/n/{id}/edit"},
     {links, "curl h -d url=http://a -H Idempotency-Key:k1", "/ url=http://a/{value}", "json:result",
      "{id}"},
+    {members, "curl h -d text=a; curl h/enter", "/ text=sq{value}", "", ""},
     {secrets, "curl h -d text=a", "/ text=sq{value}", "", ""},
     {newest, "curl h -d 'text=a&phone=2025550123'", "/ text=sq{value}&phone=2{key}", "",
      "/?limit=100000"},
