@@ -273,6 +273,8 @@ static bool try_replaced_id(struct trial *trial, struct web_request find)
     struct web_request inner = find;
     find.path = web_with_last_segment(arena, find.path, "{id}");
     return try_ids(trial, find) ||
+           (text_glob("/{id}", find.path) &&
+            try_ids(trial, (struct web_request){.path = "{id}", .headers = find.headers})) ||
            (web_fields_substitute(arena, &inner, id_in(arena, inner.path), "{id}") &&
             strcmp(inner.path, find.path) != 0 && try_ids(trial, inner));
 }

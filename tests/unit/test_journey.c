@@ -175,8 +175,8 @@ static const struct {
      "/ {\"query\":\"{note(id: {id})}\"}"},
     {texts, "curl h/notes -d 'n%5Bkind%5D=a&n%5Btext%5D=b'; curl h/n/77/edit",
      "/notes/ n%5Bkind%5D=a&n%5Btext%5D=sq{value}", "after:Added with ID: ", "/n/{id}/edit"},
-    {links, "curl h -d url=http://a -H Idempotency-Key:k1", "/ url=http://a/{value}", "json:result",
-     "{id}"},
+    {links, "curl h -d url=http://a -H Idempotency-Key:k1; curl h/k7", "/ url=http://a/{value}",
+     "json:result", "{id}"},
     {members, "curl h -d text=a; curl h/enter", "/ text=sq{value}", "", ""},
     {secrets, "curl h -d text=a", "/ text=sq{value}", "", ""},
     {newest, "curl h -d 'text=a&phone=2025550123'", "/ text=sq{value}&phone=2{key}", "",
@@ -205,6 +205,7 @@ TEST(journey, each_kind_of_application_gets_its_insert_and_find)
         CHECK_TEXT(line_of(&self.arena, &journey.request), cases[i].insert);
         CHECK_TEXT(journey.request.source != NULL ? journey.request.source : "", cases[i].source);
         CHECK_TEXT(line_of(&self.arena, &journey.find), cases[i].find);
+        CHECK_EQUAL(journey.read == 0, commands.count > 1 && journey.find.path != NULL);
         diag_release(&diag);
         arena_release(&self.arena);
     }
