@@ -322,7 +322,7 @@ bool kubernetes_write(struct import *import, const struct import_options *option
                           "--variable needs a Compose file. Give a chart its values when you "
                           "render it");
     }
-    const struct project project = project_of(import, options, "kubernetes");
+    struct project project = project_of(import, options, "kubernetes");
     const struct yaml_node *tree = project_expand(import, &project, missed);
     if (tree != NULL && options->is_part) {
         project_write_part(import, &project, out);

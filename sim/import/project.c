@@ -70,7 +70,7 @@ static struct outline *scenario_of(struct import *import, const struct project *
     }
     struct outline *system = outline_at(scenario, "system");
     if (project->file_count + options->image_path_count + options->variable_count == 1 &&
-        project->name == NULL) {
+        project->name == NULL && !project->shares_claims) {
         outline_put(system, project->key, quoted_path(import, import->path),
                     "relative to this scenario");
         return scenario;
@@ -84,6 +84,9 @@ static struct outline *scenario_of(struct import *import, const struct project *
         const char *name = arena_strndup(arena, text, strcspn(text, "="));
         outline_put(outline_at(entry, "variables"), outline_quote(arena, name),
                     outline_quote(arena, text + strlen(name) + 1), NULL);
+    }
+    if (project->shares_claims) {
+        outline_put(entry, "ignore", "accessModes", "the pods of a claim must share a machine");
     }
     if (project->name != NULL) {
         outline_put(outline_at(entry, "variables"), PROJECT_NAME_VARIABLE,
@@ -133,16 +136,35 @@ const char *project_part(struct import *import, const struct project *project)
     return text_of_scenario(import, scenario_of(import, project, true));
 }
 
-const struct yaml_node *project_expand(struct import *import, const struct project *project,
-                                       uint32_t *missed)
+static const struct yaml_node *expand(struct import *import, const struct project *project,
+                                      struct diag *diag)
 {
     const char *part = project_part(import, project);
+    const struct yaml_node *written =
+        yaml_parse("the options of 'squall import'", part, strlen(part), import->arena, diag);
+    return written == NULL ? NULL : system_files_expand(written, ".", import->arena, diag);
+}
+
+const struct yaml_node *project_expand(struct import *import, struct project *project,
+                                       uint32_t *missed)
+{
     struct diag diag;
     diag_init(&diag);
-    const struct yaml_node *written =
-        yaml_parse("the options of 'squall import'", part, strlen(part), import->arena, &diag);
-    const struct yaml_node *tree =
-        written == NULL ? NULL : system_files_expand(written, ".", import->arena, &diag);
+    const struct yaml_node *tree = expand(import, project, &diag);
+    /* An availability curve would count the machines of these pods as independent. */
+    for (uint32_t i = 0; i < diag.kept && project->options->curve == NULL; i++) {
+        project->shares_claims |=
+            strcmp(diag.entries[i].kind.id, MISTAKE_UNSUPPORTED_MANIFEST_KEY.id) == 0 &&
+            strstr(diag.entries[i].text, "'accessModes'") != NULL;
+    }
+    if (project->shares_claims) {
+        diag_warn(import->diag, (struct spec_place){import->path, 0, 0}, 1, MISTAKE_NOT_IMPORTED,
+                  "several pods mount one ReadWriteOnce claim, which works only on one machine. "
+                  "The test runs them, but the loss of that machine would stop them all");
+        diag_release(&diag);
+        diag_init(&diag);
+        tree = expand(import, project, &diag);
+    }
     const bool is_fine = move_messages(import, &diag, missed);
     diag_release(&diag);
     return is_fine ? tree : NULL;

@@ -17,7 +17,8 @@ struct project {
     uint32_t file_count;
     const struct import_options *options;
     const struct curl_commands *commands;
-    const char *name; /* of a Compose project that has only the name of its directory; or NULL */
+    bool shares_claims; /* several pods mount a ReadWriteOnce claim */
+    const char *name;   /* of a Compose project that has only the name of its directory; or NULL */
 };
 
 /* An unreadable curl command is an error in the import's diag. */
@@ -27,7 +28,7 @@ struct project project_of(struct import *import, const struct import_options *op
 const char *project_part(struct import *import, const struct project *project);
 /* That scenario with its groups. Refused keys become notes, and count as missed. NULL: the project
  * has another error. */
-const struct yaml_node *project_expand(struct import *import, const struct project *project,
+const struct yaml_node *project_expand(struct import *import, struct project *project,
                                        uint32_t *missed);
 void project_write_part(struct import *import, const struct project *project, struct text *out);
 /* Surveys the deployment if the options allow it, and writes the whole scenario. A curve that is

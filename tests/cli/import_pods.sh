@@ -56,7 +56,9 @@ store 'persistentVolumeClaim: {claimName: c}'
 expect_json 0 '.accept == ["exclusive-claim: db"]' -- imported localhost/v/notes
 expect 0 -- one rollout-db
 sed -i '1s/spec: {/&strategy: {type: Recreate}, /' k8s/db.yaml
-expect_json 0 '.accept == null' -- imported localhost/v/notes
+expect_json 0 '.accept == null' '.system.kubernetes.ignore == null' -- imported localhost/v/notes
+workload web 'exec application' 'ports: [{port: 80}]' 'persistentVolumeClaim: {claimName: c}'
+expect_json 0 "$writes" '.system.kubernetes.ignore == "accessModes"' -- imported localhost/v/notes
 
 # ------------------------------------------------------------------------------------------------- the order of installation
 # The application tries its store only once. The order does not hide that after a power loss.
