@@ -162,7 +162,7 @@ static bool shares_data(const struct deployment *deployment, const struct servic
            (service->pod != NULL && store->kind == STORE_REDIS && has_sentinel(deployment));
 }
 
-static bool is_console(const struct deployment *deployment, const struct service *service)
+bool deployment_is_console(const struct deployment *deployment, const struct service *service)
 {
     return web_matches(store_image_name(yaml_find(service->group, "options"), deployment->arena),
                        CONSOLES);
@@ -173,10 +173,11 @@ static bool is_beside_application(const struct deployment *deployment,
                                   const struct service *service)
 {
     bool is_found = false;
-    for (uint32_t i = 0; i < deployment->service_count && is_console(deployment, service); i++) {
+    for (uint32_t i = 0;
+         i < deployment->service_count && deployment_is_console(deployment, service); i++) {
         const struct service *other = &deployment->services[i];
-        is_found |=
-            other->port_count > 0 && !other->store.is_server && !is_console(deployment, other);
+        is_found |= other->port_count > 0 && !other->store.is_server &&
+                    !deployment_is_console(deployment, other);
     }
     return is_found;
 }

@@ -125,6 +125,8 @@ void deployment_add_route(struct deployment *deployment, const char *name,
                           struct service_route route);
 /* NULL: there is none. */
 struct service *deployment_find(const struct deployment *deployment, const char *name);
+/* True for a database's console, such as pgAdmin. */
+bool deployment_is_console(const struct deployment *deployment, const struct service *service);
 /* The node's most likely HTTP port; 0: it has none. */
 uint16_t deployment_http_port(const struct service *service, const struct survey_node *node);
 /* True for an error that still shows a working server, if the request always gets it. */

@@ -190,7 +190,7 @@ static void add_routes(const struct yaml_node *object, const char *service, cons
     }
 }
 
-/* Publishes the ports to which a Service leads. False: there is none. */
+/* Publishes the ports to which a Service leads. False: there is none, or only a console. */
 static bool publish(const struct manifests *manifests, const struct yaml_node *service,
                     struct deployment *deployment)
 {
@@ -218,7 +218,8 @@ static bool publish(const struct manifests *manifests, const struct yaml_node *s
                                target.group, deployment);
                 }
             }
-            has_any = true;
+            const struct service *own = deployment_find(deployment, target.group);
+            has_any |= own == NULL || !deployment_is_console(deployment, own);
         }
     }
     return has_any;

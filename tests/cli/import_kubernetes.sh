@@ -85,6 +85,8 @@ expect_json 0 '.load.db.service == "db"' '.checks != null' -- imported db.yaml f
 expect_json 0 '.load == null' -- imported db.yaml first.yaml second.yaml
 expect_json 0 '.load | keys == ["front"] and .front.service == null' '.checks != null' \
     '.system.groups.front.options.credentials.password == "word"' -- imported db.yaml front.yaml
+stateful admin 'image: adminer' | sed 's/ports: .*/type: NodePort, ports: [{port: 8080}]}}/' >admin.yaml
+expect_json 0 '.load | keys == ["web"]' -- imported web.yaml admin.yaml
 printf 'apiVersion: v1\nkind: Secret\n---\napiVersion: a.example/v1\nkind: Database\n' >custom.yaml
 expect 2 "'Database'" -- squall import custom.yaml
 
