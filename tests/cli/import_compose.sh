@@ -50,6 +50,7 @@ networks: {n: {internal: true}}' '.load == null'
 guess '{A_b: {image: a, ports: [80]}, a-b: {image: a, ports: [80]}}' '.load | map(.target) == ["A_b", "a-b"]'
 guess '{a: {image: a, ports: [80]}, ui: {image: "dpage/pgadmin4:8", ports: [80]}}' '.load | keys == ["a"]'
 guess '{db: {image: mysql, ports: [3306]}, ui: {image: adminer, ports: [80]}}' '.load | keys == ["ui"]'
+guess '{a: {build: ., platform: linux/s390x, ports: [80]}}' '.load | keys == ["a"]'
 guess '{a: {image: a, restart: always}}' '.system.healedExits == "tolerate"'
 
 # ------------------------------------------------------------------------------------------------- stores

@@ -63,7 +63,9 @@ static const struct yaml_node *environment_of(struct compose_map *map,
 static const struct yaml_node *image_of(struct compose_map *map, const struct yaml_node *name,
                                         const struct yaml_node *service)
 {
-    if (!architecture_fits_platform(architecture_own(), convert_text(service, "platform"))) {
+    /* The user may have built the image for this host. Its own platform is checked later. */
+    if (convert_at(service, "build") == NULL &&
+        !architecture_fits_platform(architecture_own(), convert_text(service, "platform"))) {
         compose_refuse(map, convert_at(service, "platform"), "platform",
                        arena_printf(map->arena, "On this machine, images must be for linux/%s.",
                                     architecture_own()->image));
