@@ -18,7 +18,8 @@
 #define SENTINEL_PORT  26379
 #define HTTP_NOT_FOUND 404
 #define HTTP_PORT      80
-#define CONSOLES       "phpmyadmin|adminer|pgadmin4|pgweb|mongo-express|redis-commander|redisinsight"
+
+#define CONSOLES "phpmyadmin|adminer|pgadmin4|pgweb|mongo-express|redis-commander|redisinsight"
 
 /* The usual ports of TLS, debuggers and other protocols than HTTP. */
 static const uint16_t other_ports[] = {
@@ -169,8 +170,7 @@ bool deployment_is_console(const struct deployment *deployment, const struct ser
 }
 
 /* The requests of a database's console would reach it in place of the application's. */
-static bool is_beside_application(const struct deployment *deployment,
-                                  const struct service *service)
+static bool is_extra_console(const struct deployment *deployment, const struct service *service)
 {
     bool is_found = false;
     for (uint32_t i = 0;
@@ -193,7 +193,7 @@ static const char *why_no_load(const struct deployment *deployment, const struct
     if (service->is_job) {
         return "it is a job";
     }
-    if (is_beside_application(deployment, service)) {
+    if (is_extra_console(deployment, service)) {
         return "it is a console for administrators";
     }
     if (store->protocol == NULL && service->is_unreachable) {

@@ -134,7 +134,7 @@ static inline bool deployment_is_steady(uint32_t status)
 {
     return status == 401 || status == 403 || status == 404;
 }
-/* The same for a page of the service. Beside requests that work, any redirect or refusal will do.
+/* The same for a page of the service. If other requests work, any redirect or refusal will do.
  */
 static inline bool deployment_accepts(const struct service *service, uint32_t status)
 {
