@@ -5,7 +5,9 @@
 #include "sim/base/order.h"
 #include "sim/campaign/progress.h"
 #include "sim/cli/cli.h"
+#include "sim/base/secrets.h"
 #include "sim/cli/import_visit.h"
+#include "sim/import/web.h"
 #include "sim/host/node.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/operator.h"
@@ -96,6 +98,26 @@ static struct survey_load load_of(const struct result_call *call, const struct r
     return load;
 }
 
+/* A name from an env file is masked, so each host in those files could be meant. */
+static bool is_mail_server(const char *name)
+{
+    uint32_t count;
+    const struct secret *secrets = secrets_list(&count);
+    bool is_found = false;
+    for (uint32_t i = 0; i < count; i++) {
+        if (strcmp(secrets_mask(secrets[i].value), name) == 0 &&
+            web_matches(secrets[i].reference, "*/*host*|*/*server*|*/*addr*|*/*endpoint*") &&
+            !web_matches(secrets[i].value, "localhost|127.*|*/*|*@*")) {
+            if (!web_matches(strchr(secrets[i].reference, '/'), "*mail*|*smtp*")) {
+                return false;
+            }
+            is_found = true;
+        }
+    }
+    return is_found;
+}
+
+/* Any other name without a dot is probably a service that the deployment lacks. */
 static void add_lookup(struct survey *survey, const struct survey_node *node, const char *name,
                        struct arena *arena)
 {
@@ -103,7 +125,7 @@ static void add_lookup(struct survey *survey, const struct survey_node *node, co
     while (at < survey->lookup_count && strcmp(survey->lookups[at].name, name) != 0) {
         at++;
     }
-    if (strchr(name, '.') != NULL && at < LOOKUPS_MAX) {
+    if ((strchr(name, '.') != NULL || is_mail_server(name)) && at < LOOKUPS_MAX) {
         survey->lookup_count += at == survey->lookup_count;
         survey->lookups[at].name = arena_strdup(arena, name);
         survey->lookups[at].is_fatal |= node->has_failed;

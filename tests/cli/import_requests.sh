@@ -175,6 +175,15 @@ expect_json 0 '.load.web.requests | map(.path) == ["/v/notes"]' -- imported 'MOV
 expect_json 0 '.load.web.requests | map(.success) == [["2xx", 302]]' -- imported 'MOVED: "https://login.example/", LOGIN: 1' \
     --curl "$write -H 'X-Api-Key: ZqM-fixed'"
 
+# ------------------------------------------------------------------------------------------------- a host from an env file
+echo "services: {web: {image: app, ports: [80], command: [sh, -c, 'nc outside.example 25; exec application']}}" >compose.yaml
+echo SMTP_HOST=outside.example >.env
+expect_json 0 '.accept == ["refused-lookup: ***"]' -- survey compose.yaml
+expect 0 -- one kill-web
+echo DB_HOST=orders.example >>.env
+expect_json 0 '.accept == null' -- survey compose.yaml
+rm .env
+
 # ------------------------------------------------------------------------------------------------- Redis
 # Only the running server knows its settings.
 "$root/scenarios/compose/make-image.sh" images redis redis-server busybox
