@@ -116,8 +116,8 @@ static struct web_request registration_like(struct arena *arena, struct web_requ
                                             uint32_t variant)
 {
     static const char *const extras[BODIES - 1] = {
-        "name username email firstName lastName first_name last_name password1 password2 "
-        "confirmPassword confirm_password password_confirmation",
+        ("name username email firstName lastName first_name last_name password1 password2 "
+         "confirmPassword confirm_password password_confirmation"),
         "name", "username email"};
     struct web_fields fields = web_fields_of(arena, &request);
     struct web_field *password = web_fields_find(&fields, WEB_PASSWORDS);
