@@ -149,10 +149,12 @@ static bool is_named(const struct yaml_node *group, const char *name)
            strcmp(cluster_or_name(group), name) == 0;
 }
 
-/* True if the load writes values that may end up on the group's disks. The writes of an HTTP
- * service or of a client program can end up in any service. */
-static bool may_write_to(const struct yaml_node *load, const struct yaml_node *groups,
-                         const struct yaml_node *group)
+/* How a load's values may end up on a group's disks. The writes of an HTTP service or of a client
+ * program can end up in any service. */
+enum writes { WRITES_NONE, WRITES_INDIRECT, WRITES_DIRECT };
+
+static enum writes writes_of(const struct yaml_node *load, const struct yaml_node *groups,
+                             const struct yaml_node *group)
 {
     const char *name = yaml_text_at(load, "target");
     const struct yaml_node *target = groups->items[0];
@@ -161,11 +163,13 @@ static bool may_write_to(const struct yaml_node *load, const struct yaml_node *g
     }
     const char *protocol = option_of(target, "protocol");
     if (strcmp(yaml_text_at(yaml_find(load, "workload"), "readProportion"), "100%") == 0) {
-        return false;
+        return WRITES_NONE;
     }
     if (strcmp(protocol, "http") != 0) {
-        return strcmp(protocol, "client") == 0 ||
-               is_named(group, is_pod(target) ? pod_or_name(target) : cluster_or_name(target));
+        const char *service = is_pod(target) ? pod_or_name(target) : cluster_or_name(target);
+        return is_named(group, service)          ? WRITES_DIRECT
+               : strcmp(protocol, "client") == 0 ? WRITES_INDIRECT
+                                                 : WRITES_NONE;
     }
     const struct yaml_node *requests = yaml_find(load, "requests");
     bool writes = false;
@@ -173,17 +177,23 @@ static bool may_write_to(const struct yaml_node *load, const struct yaml_node *g
         const char *operation = yaml_text_at(requests->items[i], "operation");
         writes |= strcmp(operation, "write") == 0 || strcmp(operation, "insert") == 0;
     }
-    return writes;
+    return writes ? WRITES_INDIRECT : WRITES_NONE;
+}
+
+static enum writes writes_to(const struct yaml_node *tree, const struct yaml_node *group)
+{
+    const struct yaml_node *loads = yaml_find(tree, "load");
+    enum writes most = WRITES_NONE;
+    for (uint32_t i = 0; loads != NULL && i < loads->count; i++) {
+        const enum writes writes = writes_of(loads->items[i], groups_of(tree), group);
+        most = writes > most ? writes : most;
+    }
+    return most;
 }
 
 static bool is_store(const struct yaml_node *tree, const struct yaml_node *group)
 {
-    const struct yaml_node *loads = yaml_find(tree, "load");
-    bool is_found = false;
-    for (uint32_t i = 0; loads != NULL && i < loads->count; i++) {
-        is_found |= may_write_to(loads->items[i], groups_of(tree), group);
-    }
-    return is_found;
+    return writes_to(tree, group) != WRITES_NONE;
 }
 
 /* ------------------------------------------------------------------------------------- the cases
@@ -504,7 +514,8 @@ static const struct yaml_node *with_start(const struct yaml_node *fault,
     const struct yaml_node *when =
         yaml_parse_own("{event: acknowledged, again: true, ignoreFor: {min: 1s, max: 3s}}", arena);
     const char *protocol = option_of(store, "protocol");
-    if (*protocol != '\0' && strcmp(protocol, "none") != 0 && strcmp(protocol, "http") != 0) {
+    if (*protocol != '\0' && strcmp(protocol, "none") != 0 &&
+        writes_to(tree, store) == WRITES_DIRECT) {
         when = with(arena, when, "selector", yaml_find(fault, "selector"));
     }
     const char *end =

@@ -116,11 +116,16 @@ sed -i 's/case: kill-store, //' notes.yaml
 expect_outcome 1 '[.outages[].data] == ["kept", "lost"]' -- send "{$post, $json, $bearer}, $find" "$login" "$web.LOGIN=401" "$web.WIPES=1" \
     --set 'outages={partition: [], freshPowerLoss: false}' --set load.app.rate=3/s
 
-# An application that writes to Redis in the background.
 if ! command -v redis-server >/dev/null; then
     skip 'a store with a load of its own' 'Redis is not installed'
     finish
 fi
+# A cache whose own load only reads acknowledges no write, so its power loss follows those of the application.
+sed -i '/^    - name: web/i\    - {name: cache, model: process, nodes: 1, options: {protocol: redis, command: [redis-server, --protected-mode, "no"]}}' notes.yaml
+sed -i '/^load:/a\  reads: {target: cache, rate: 2/s, workload: {readProportion: 100%}}' notes.yaml
+expect_outcome 0 "$kept" -- send "$by_id" --set 'outages={powerLoss: [stores], case: power-loss-cache}' --set load.app.rate=3/s
+
+# An application that writes to Redis in the background.
 cat >orders.yaml <<'END'
 squall: 2
 name: orders
