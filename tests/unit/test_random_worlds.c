@@ -547,7 +547,13 @@ struct outcome {
 static struct outcome finish(struct world *world)
 {
     CHECK(world->end != WORLD_RUNNING);
-    CHECK(world_now(world) <= 62 * NS_PER_S);
+    /* The final reads get a second minute if they need a node that was lost forever. */
+    bool has_lost_node = false;
+    for (uint32_t i = 0; i < world->spec->fault_count; i++) {
+        const struct spec_fault *fault = &world->spec->faults[i];
+        has_lost_node |= fault->kind == SPEC_NODE_CHAOS && fault->has_no_end;
+    }
+    CHECK(world_now(world) <= (has_lost_node ? 122 : 62) * NS_PER_S);
     world_finish(world);
     return (struct outcome){world_digest(world), world_event(world), world->end};
 }
