@@ -67,7 +67,7 @@ for known in 'run file --format' 'trace file --output' 'replay file --record' 'r
 done
 
 # Options whose FILE is only read, as "COMMAND OPTION=" separated by '|'.
-readers="|$(printf '%s --cpu-recording=|' replay trace history diff pinpoint shrink)"
+readers="|$(printf '%s --cpu-recording=|' replay trace history diff pinpoint shrink)import --curl=|import --openapi=|"
 while read -r command kind option; do
     # shellcheck disable=SC2046
     set -- squall "$command" $(arguments_of "$command")
