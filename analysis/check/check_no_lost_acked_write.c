@@ -19,6 +19,7 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
+#include "sim/spec/http_session.h"
 
 #include <inttypes.h>
 
@@ -82,6 +83,16 @@ static bool is_unwritten(const struct lost_write *state, const struct sq_operati
            map_find(&state->written, hash_mix(read->key + 1, 0)) == NULL;
 }
 
+/* NULL: the operation concerns no record of an HTTP load. An imported history has no loads. */
+static const struct spec_load *load_of_record(const struct run_spec *spec, const struct sq_operation *operation)
+{
+    if (operation->key < SPEC_RECORD_KEYS || spec->load_count == 0) {
+        return NULL;
+    }
+    const struct spec_load *load = &spec->loads[operation->load % spec->load_count];
+    return load->session != NULL && load->session->insert != NULL ? load : NULL;
+}
+
 static void on_complete(struct check *check, const struct sq_operation *operation)
 {
     struct lost_write *state = check->state;
@@ -89,8 +100,8 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
     struct freshness_verdict verdict =
         freshness_on_complete(&state->freshness, history, operation->id);
     check->comparisons += verdict.is_judged;
+    const struct run_spec *spec = check->run->spec;
     if (operation->step_count > 0 && operation->outcome == SQ_OUTCOME_OK) {
-        const struct run_spec *spec = check->run->spec;
         const struct spec_load *load = &spec->loads[operation->load % spec->load_count];
         const bool is_unseen =
             load->workload != SPEC_WORKLOAD_REGISTER && load->update_proportion > 0;
@@ -111,6 +122,18 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
                                 .operation_count = ARRAY_COUNT(ids)};
     char acknowledged[32];
     char invoked[32];
+    (void)units_format_instant(update->completed, acknowledged, sizeof(acknowledged));
+    (void)units_format_instant(operation->invoked, invoked, sizeof(invoked));
+    const struct spec_load *load = load_of_record(spec, operation);
+    if (load != NULL) {
+        const struct spec_http_session *session = load->session;
+        check_violate(check, &place,
+                      "the load '%s' lost the record %" PRIu64 ": %s %.60s was acknowledged at %s, but "
+                      "%s %.60s did not return it after %s",
+                      load->name, update->value, session->insert->method, session->insert->path,
+                      acknowledged, session->find->method, session->find->path, invoked);
+        return;
+    }
     const char *remark = !verdict.is_stale  ? ", which no client wrote to that key"
                          : mine->value == 0 ? " (no such key)"
                                             : "";
@@ -119,8 +142,7 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
                   ") was acknowledged at %s, but read #%" PRIu64
                   ", invoked at %s, returned %s%" PRIu64 "%s",
                   operation->key, verdict.update, update->value,
-                  units_format_instant(update->completed, acknowledged, sizeof(acknowledged)),
-                  operation->id, units_format_instant(operation->invoked, invoked, sizeof(invoked)),
+acknowledged, operation->id, invoked,
                   verdict.is_stale ? "the older value " : "", mine->value, remark);
 }
 

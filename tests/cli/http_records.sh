@@ -42,6 +42,7 @@ for find in '"/notes/{id}"' '"{url}"' '"/notes?page={page}"' '"/notes?skip={page
     expect_outcome 0 "$kept" -- send "$insert, {operation: find, path: $find}"
     expect_outcome 1 "$lost" -- send "$insert, {operation: find, path: $find}" "$web.WIPES=1"
 done
+expect 1 "'app' .* 700000001" POST -- send "$by_id" "$web.WIPES=1"
 expect_outcome 3 '.cells[0].unanswered["wrong-content"] > 0' -- send "${by_id/created/absent}"
 # The first page is no evidence of a loss, unless it has room for the missing records.
 first_page="$insert, {operation: find, path: /notes}"
