@@ -289,12 +289,14 @@ static void say_placement(struct answering *answering, const struct run_spec *sp
     const struct spec_fleet *fleet = &spec->fleet;
     bool has_pinned = false;
     bool has_free = false;
+    bool has_replaced = false;
     for (uint32_t i = 0; i < spec->group_count; i++) {
         const struct spec_group *group = &spec->groups[i];
         const uint32_t owner = pinning_owner(spec, i);
         const bool is_free = owner == PINNING_NO_OWNER && pinning_group_fails(spec, i);
         has_pinned |= owner == i;
         has_free |= is_free;
+        has_replaced |= is_free && pinning_replacement_ns(spec, group) != INT64_MAX;
         if (owner == i) {
             answer_say(answering,
                        "The pods of '%s' are pinned to the machine '%s', and fail with it",
@@ -316,6 +318,9 @@ static void say_placement(struct answering *answering, const struct run_spec *sp
     if (has_free && spec_has_programs(spec) && fleet->machines + fleet->node_group_count > 1) {
         answer_say(answering, "Each %sreplica was assumed to have its own machine",
                    has_pinned ? "other " : "");
+    }
+    if (has_replaced) {
+        answer_say(answering, "A spare machine was assumed, so a Deployment awaits no repair");
     }
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/spec/pinning.h"
 
+#include "sim/base/time.h"
 #include "sim/spec/controller.h"
 
 #include <string.h>
@@ -44,4 +45,22 @@ bool pinning_group_fails(const struct run_spec *spec, uint32_t group)
 {
     return group == 0 || spec_find_node_group(&spec->fleet, group) != NULL ||
            pinning_owner(spec, group) != PINNING_NO_OWNER;
+}
+
+static bool has_exclusive_claim(const struct run_spec *spec, const struct spec_group *pod)
+{
+    bool is_found = false;
+    for (struct spec_parts at = {.spec = spec}; spec_next_container(&at, pod);) {
+        is_found |= spec_program_of(at.part)->exclusive_claims.count > 0;
+    }
+    return is_found;
+}
+
+int64_t pinning_replacement_ns(const struct run_spec *spec, const struct spec_group *group)
+{
+    const struct spec_controller controller = spec_controller_of(group);
+    return spec_is_pod(group) && controller.kind == SPEC_DEPLOYMENT &&
+                   !has_exclusive_claim(spec, group)
+               ? time_add(SPEC_MACHINE_GRACE_NS, controller.toleration_ns)
+               : INT64_MAX;
 }

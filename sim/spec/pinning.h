@@ -17,5 +17,8 @@ uint32_t pinning_owner(const struct run_spec *spec, uint32_t group);
 struct node_set pinning_nodes(const struct run_spec *spec, uint32_t owner);
 /* True if the estimate lets the group fail, at its own rates or at those of its machine. */
 bool pinning_group_fails(const struct run_spec *spec, uint32_t group);
+/* The time after which a Deployment replaces the pod of a lost machine; INT64_MAX: never, or the
+ * new pod waits for a claim that is attached to that machine. */
+int64_t pinning_replacement_ns(const struct run_spec *spec, const struct spec_group *group);
 
 #endif

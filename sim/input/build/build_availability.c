@@ -6,7 +6,6 @@
 
 #include "sim/base/order.h"
 #include "sim/base/text.h"
-#include "sim/base/time.h"
 #include "sim/input/language.h"
 #include "sim/input/predicate.h"
 #include "sim/spec/client_group.h"
@@ -309,32 +308,12 @@ static void read_services(struct build *build, struct view view, struct spec_fle
     }
 }
 
-static bool has_exclusive_claim(const struct run_spec *spec, const struct spec_group *pod)
-{
-    bool is_found = false;
-    for (struct spec_parts at = {.spec = spec}; spec_next_container(&at, pod);) {
-        is_found |= spec_program_of(at.part)->exclusive_claims.count > 0;
-    }
-    return is_found;
-}
-
-/* The time after which a Deployment replaces the pod of a lost machine; INT64_MAX: never, or the
- * new pod waits for a claim that is attached to that machine. */
-static int64_t replacement_ns(const struct run_spec *spec, const struct spec_group *group)
-{
-    const struct spec_controller controller = spec_controller_of(group);
-    return spec_is_pod(group) && controller.kind == SPEC_DEPLOYMENT &&
-                   !has_exclusive_claim(spec, group)
-               ? time_add(SPEC_MACHINE_GRACE_NS, controller.toleration_ns)
-               : INT64_MAX;
-}
-
 /* Such a replica is back after the repair or the replacement, whichever comes first. Only the mean
  * of that time matters for machines that are independent. */
 static void limit_repair(const struct run_spec *spec, const struct spec_group *group,
                          struct dist *repair)
 {
-    const int64_t limit_ns = replacement_ns(spec, group);
+    const int64_t limit_ns = pinning_replacement_ns(spec, group);
     struct rng rng = rng_stream(0, "repair", 0, "mean");
     int64_t mean_ns = 1;
     if (limit_ns == INT64_MAX) {
@@ -525,7 +504,7 @@ static void read_workload(struct build *build, struct view view, struct spec_fle
     } else if (view_has(view, key) && fleet->estimator != SPEC_ESTIMATOR_DECOMPOSE) {
         build_complain(build, view, "estimator", MISTAKE_UNSUPPORTED_ESTIMATOR,
                        "'%s' works only with the estimator decompose, which runs the pods", key);
-    } else if (replacement_ns(build->spec, group) != INT64_MAX && view_has(view, "each")) {
+    } else if (pinning_replacement_ns(build->spec, group) != INT64_MAX && view_has(view, "each")) {
         key = "each";
         build_complain(build, view, key, MISTAKE_CONFLICTING_KEYS,
                        "'%s' needs replicas that stay on their machines, but a Deployment moves "
