@@ -6,7 +6,7 @@ description: >
   Does MySQL keep committed transactions when the power fails? With the default
   innodb_flush_log_at_trx_commit=1 it does, because InnoDB syncs its log before each commit returns.
 labels: {class: durability, tier: server}
-time: {warmup: 0s, limit: 4s, cpuLimit: 3m}
+time: {warmup: 0s, limit: 8s, cpuLimit: 3m}
 
 system:
   groups:
@@ -48,7 +48,7 @@ system:
 
 load:
   # The client also supports the workloads compare-and-set, list-append and rw-register.
-  app: {rate: 20/s, target: app, duration: 1500ms, workload: {recordCount: 100, updateProportion: 80%}}
+  app: {rate: 20/s, target: app, workload: {recordCount: 100, updateProportion: 80%}}
 
 client: {timeout: 2s}  # longer than the driver's timeouts
 
