@@ -84,7 +84,8 @@ static bool is_unwritten(const struct lost_write *state, const struct sq_operati
 }
 
 /* NULL: the operation concerns no record of an HTTP load. An imported history has no loads. */
-static const struct spec_load *load_of_record(const struct run_spec *spec, const struct sq_operation *operation)
+static const struct spec_load *load_of_record(const struct run_spec *spec,
+                                              const struct sq_operation *operation)
 {
     if (operation->key < SPEC_RECORD_KEYS || spec->load_count == 0) {
         return NULL;
@@ -128,7 +129,8 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
     if (load != NULL) {
         const struct spec_http_session *session = load->session;
         check_violate(check, &place,
-                      "the load '%s' lost the record %" PRIu64 ": %s %.60s was acknowledged at %s, but "
+                      "the load '%s' lost the record %" PRIu64
+                      ": %s %.60s was acknowledged at %s, but "
                       "%s %.60s did not return it after %s",
                       load->name, update->value, session->insert->method, session->insert->path,
                       acknowledged, session->find->method, session->find->path, invoked);
@@ -141,9 +143,8 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
                   "key %" PRIu64 ": update #%" PRIu64 " (value %" PRIu64
                   ") was acknowledged at %s, but read #%" PRIu64
                   ", invoked at %s, returned %s%" PRIu64 "%s",
-                  operation->key, verdict.update, update->value,
-acknowledged, operation->id, invoked,
-                  verdict.is_stale ? "the older value " : "", mine->value, remark);
+                  operation->key, verdict.update, update->value, acknowledged, operation->id,
+                  invoked, verdict.is_stale ? "the older value " : "", mine->value, remark);
 }
 
 /* A check that finds the lost updates of the workload. The workload's own check may not. */
