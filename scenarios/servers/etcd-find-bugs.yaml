@@ -36,7 +36,7 @@ knownDefects:
     reason: etcd issue 20221, see etcd-20221-future-watch
   - signature: watch event-before-start
     library: [etcd 3.4.38..3.4.45, etcd 3.5.22..3.5.33, etcd 3.6.2..3.6.14, etcd 3.7.0..3.7.1]
-    reason: a new watch reports a later revision than its start, see docs/validation.md
+    reason: a new watch reports a later revision than its start, see docs/real-bugs.md
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
