@@ -5,6 +5,7 @@
 #ifndef SQUALL_SPEC_SERVICE_H
 #define SQUALL_SPEC_SERVICE_H
 
+#include "sim/base/units.h"
 #include "sim/spec/dns.h"
 #include "sim/spec/run.h"
 
@@ -12,6 +13,10 @@
 #define SPEC_SERVICE_PORTS_MAX 256
 #define SPEC_CLUSTER_DOMAIN    "cluster.local"
 #define SPEC_DEFAULT_NAMESPACE "default"
+
+/* The default of `endpointDelay`. */
+#define SPEC_ENDPOINT_DELAY_NS_MIN (100 * NS_PER_MS)
+#define SPEC_ENDPOINT_DELAY_NS_MAX (2 * NS_PER_S)
 
 /* The usual range 10.96.0.0/12 is among the later addresses of nodes (node_address.h). */
 #define SPEC_API_SERVER      0x0af70001U

@@ -86,6 +86,7 @@ spec:
   template:
     metadata: {labels: {app: web}}
     spec:
+      terminationGracePeriodSeconds: 1
       containers:
         - name: server
           image: box
@@ -104,6 +105,12 @@ seeds: 1
 END
 expect 0 -- run install.yaml
 expect 1 -- run install.yaml --set network.endpointDelay.min=9s
+
+# With the default delay, so does its replacement. A longer delay tests that race.
+sed '/^network:/d; s/limit: 1s/limit: 20s/' install.yaml >replace.yaml
+echo 'faults: [{name: gone, kind: NodeChaos, action: delete, mode: all, selector: {group: web}, at: 1s}]' >>replace.yaml
+expect 0 -- run replace.yaml --seeds 1..10
+expect 1 -- run replace.yaml --seeds 1..3 --set 'network.endpointDelay={min: 0s, max: 1m}'
 
 # The stored sweep must compile to the same configurations.
 cat >swept.yaml <<'END'

@@ -5,6 +5,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/host/pod/controller.h"
@@ -13,6 +14,7 @@
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/program/program_load.h"
+#include "sim/spec/controller.h"
 
 #define BUCKETS       1024
 #define CLOSES_KEPT   64
@@ -118,8 +120,7 @@ void endpoints_update(const struct node *main)
     member->latest = arena_memdup(&world->arena, &change, sizeof(change));
 }
 
-/* squall starts pods sooner than Kubernetes does. With a long delay, the next pod of an ordered
- * installation would therefore usually miss the previous one. */
+/* The installation is not under test, so it gets the shortest delay. */
 static int64_t delay_ns(const struct world *world)
 {
     const struct spec_services *spec = endpoints_of(world)->spec;
@@ -130,6 +131,30 @@ static int64_t delay_ns(const struct world *world)
     struct rng rng = rng_keyed(seed, 0, 0, hash_text("endpoint delay"));
     return spec->delay_ns_min +
            (int64_t)rng_below(&rng, (uint64_t)(spec->delay_ns_max - spec->delay_ns_min) + 1);
+}
+
+static bool is_selected(const struct node *main)
+{
+    const struct spec_services *spec = endpoints_of(main->world)->spec;
+    for (uint32_t i = 0; i < spec->count; i++) {
+        for (uint32_t j = 0; j < spec->items[i].pod_count; j++) {
+            if (spec->items[i].pods[j] == main->index) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* A StatefulSet creates a pod when another has become ready or has ended, and its programs rely on
+ * seeing that. Scheduling takes no time in squall, so the pod would usually start too soon.
+ * The limit lets a longer delay test that race. */
+int64_t endpoints_pending_ns(const struct node *main)
+{
+    if (spec_controller_of(main->group).kind != SPEC_STATEFUL_SET || !is_selected(main)) {
+        return 0;
+    }
+    return min_i64(delay_ns(main->world), SPEC_ENDPOINT_DELAY_NS_MAX);
 }
 
 const struct endpoint_state *endpoints_state(const struct world *world, sq_node main,

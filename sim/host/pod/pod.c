@@ -11,6 +11,7 @@
 #include "sim/base/units.h"
 #include "sim/fault/fault.h"
 #include "sim/host/fs/fs_shared.h"
+#include "sim/host/pod/endpoints.h"
 #include "sim/host/pod/pod_events.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/program/startup.h"
@@ -343,6 +344,9 @@ static void sync_active(struct pod *pod)
     if (!pod->has_sandbox && pod->outcome == POD_ABSENT) {
         if (program->restart_policy == SPEC_RESTART_NEVER && has_run(pod)) {
             pod->outcome = POD_FAILED;
+        } else if (pod_now(pod->main->world) < pod->scheduled_ns) {
+            pod_wake_at(pod, pod->scheduled_ns);
+            return;
         } else if (pod_claims_attach(pod)) {
             create_sandbox(pod);
         } else {
@@ -426,6 +430,7 @@ void pod_create(struct node *node)
     pod->is_due = true;
     pod->is_reported = false;
     pod->awaits_claim = false;
+    pod->scheduled_ns = pod_now(node->world) + endpoints_pending_ns(pod->main);
     pod->generation++;
     pod->sandbox_count = 0;
     pod->restart_count = 0;

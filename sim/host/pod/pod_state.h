@@ -83,8 +83,9 @@ struct pod {
     uint32_t generation;
     uint32_t sandbox_count; /* of this pod */
     uint32_t restart_count;
-    uint64_t announced; /* a summary of the state of the latest pod_events_on_change */
-    int64_t sandbox_ns; /* when the sandbox is set up; it is also the phase of the relists */
+    uint64_t announced;   /* a summary of the state of the latest pod_events_on_change */
+    int64_t scheduled_ns; /* it gets no sandbox before then */
+    int64_t sandbox_ns;   /* when the sandbox is set up; it is also the phase of the relists */
     int64_t grace_end_ns;
     int64_t wake_ns;
     sched_handle wake;

@@ -12,9 +12,7 @@
 #include <arpa/inet.h>
 #include <string.h>
 
-#define DELAY_NS_MIN (100 * NS_PER_MS)
-#define DELAY_NS_MAX (2 * NS_PER_S)
-#define NAME_SERVER  0x7f00000bU /* 127.0.0.11, as in /etc/resolv.conf */
+#define NAME_SERVER 0x7f00000bU /* 127.0.0.11, as in /etc/resolv.conf */
 
 static const struct schema_key delay_keys[] = {
     {.name = "min",
@@ -318,9 +316,9 @@ static void check_unique(const struct reader *reader, uint32_t index)
 static void read_delay(struct build *build, struct spec_services *services)
 {
     const struct view view = view_at(view_at(build->root, "network"), "endpointDelay");
-    services->delay_ns_max = view_number(view, "max", DELAY_NS_MAX);
-    services->delay_ns_min =
-        view_number(view, "min", view.node != NULL ? services->delay_ns_max : DELAY_NS_MIN);
+    services->delay_ns_max = view_number(view, "max", SPEC_ENDPOINT_DELAY_NS_MAX);
+    services->delay_ns_min = view_number(
+        view, "min", view.node != NULL ? services->delay_ns_max : SPEC_ENDPOINT_DELAY_NS_MIN);
     if (services->delay_ns_min > services->delay_ns_max) {
         build_complain(build, view, "min", MISTAKE_REVERSED_RANGE, "'min' must not exceed 'max'");
     }
