@@ -2,7 +2,7 @@
 #include "analysis/doubt/speed_question.h"
 
 #include "analysis/outcome/crossing.h"
-#include "analysis/recovery/metastability.h"
+#include "analysis/metastability/metastability.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/program.h"
 #include "sim/spec/verdict.h"

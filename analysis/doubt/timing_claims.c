@@ -2,7 +2,7 @@
 #include "analysis/doubt/timing_claims.h"
 
 #include "analysis/outcome/crossing.h"
-#include "analysis/recovery/metastability.h"
+#include "analysis/metastability/metastability.h"
 #include "sim/spec/program.h"
 
 #include <string.h>

@@ -5,7 +5,7 @@
 #include "analysis/outcome/answer.h"
 
 #include "analysis/measure/freshness.h"
-#include "analysis/recovery/metastability.h"
+#include "analysis/metastability/metastability.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/lifecycle.h"
 

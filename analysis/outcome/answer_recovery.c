@@ -4,7 +4,7 @@
  * without the trigger, and those that recovered. */
 #include "analysis/outcome/answer.h"
 
-#include "analysis/recovery/metastability.h"
+#include "analysis/metastability/metastability.h"
 #include "sim/base/base.h"
 
 #include <math.h>

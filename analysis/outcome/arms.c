@@ -7,8 +7,8 @@
 
 #include "analysis/check/evidence.h"
 #include "analysis/outcome/points.h"
-#include "analysis/recovery/metastability.h"
-#include "analysis/recovery/tally.h"
+#include "analysis/metastability/metastability.h"
+#include "analysis/metastability/tally.h"
 
 #include <math.h>
 #include <string.h>

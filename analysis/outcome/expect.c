@@ -4,7 +4,7 @@
  * of the four arms in enough of its runs. */
 #include "analysis/outcome/judging.h"
 
-#include "analysis/recovery/metastability.h"
+#include "analysis/metastability/metastability.h"
 #include "sim/base/text.h"
 
 #include <string.h>

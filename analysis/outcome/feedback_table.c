@@ -3,7 +3,7 @@
  * A figure is unknown unless more than half of the runs that did not recover have it. */
 #include "analysis/outcome/feedback_table.h"
 
-#include "analysis/recovery/feedback.h"
+#include "analysis/metastability/feedback.h"
 #include "analysis/outcome/judging.h"
 #include "sim/base/base.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The table `feedback`: each hop before and after the trigger, as means over the runs of a cell
- * that did not recover (analysis/recovery/feedback.h). The answer reads its rows. */
+ * that did not recover (analysis/metastability/feedback.h). The answer reads its rows. */
 #ifndef SQUALL_ANALYSIS_FEEDBACK_TABLE_H
 #define SQUALL_ANALYSIS_FEEDBACK_TABLE_H
 

@@ -4,7 +4,7 @@
  * sorted by the places of their seeds; one that is not there says nothing. */
 #include "analysis/outcome/gate.h"
 
-#include "analysis/recovery/tally.h"
+#include "analysis/metastability/tally.h"
 #include "analysis/results/cursor.h"
 #include "sim/base/base.h"
 #include "sim/base/vec.h"

@@ -105,7 +105,7 @@ enum {
     OUTCOME_VERDICT_COUNT
 };
 
-/* The four-arm results of a cell's runs (analysis/recovery/metastability.h). Means cover the time
+/* The four-arm results of a cell's runs (analysis/metastability/metastability.h). Means cover the time
  * after the trigger; NaN: no run has them. */
 struct outcome_arms {
     int64_t verdicts[OUTCOME_VERDICT_COUNT]; /* runs with each */

@@ -10,7 +10,7 @@
 #include "analysis/run/result.h"
 #include "analysis/results/boot_rows.h"
 #include "analysis/statistics/statistics.h"
-#include "analysis/recovery/tally.h"
+#include "analysis/metastability/tally.h"
 
 struct compare_question;
 struct decompose_report;

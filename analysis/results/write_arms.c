@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The verdict of the four arms, the runs behind it and their time series. */
-#include "analysis/recovery/metastability.h"
+#include "analysis/metastability/metastability.h"
 #include "analysis/results/store.h"
 #include "analysis/results/write_run.h"
-#include "analysis/recovery/tally.h"
+#include "analysis/metastability/tally.h"
 #include "sim/base/base.h"
 
 #include <inttypes.h>

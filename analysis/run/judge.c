@@ -22,7 +22,7 @@
 #include "analysis/check/signature.h"
 #include "analysis/measure/freshness.h"
 #include "analysis/measure/goodput_recovery.h"
-#include "analysis/recovery/trigger.h"
+#include "analysis/metastability/trigger.h"
 #include "analysis/run/fault_effects.h"
 #include "analysis/run/judge_state.h"
 #include "analysis/run/run_verdict.h"

@@ -128,7 +128,7 @@ struct result_window {
     bool is_up;
 };
 
-/* The four arms on one seed (analysis/recovery/metastability.h). */
+/* The four arms on one seed (analysis/metastability/metastability.h). */
 enum run_arm {
     ARM_TRIGGER, /* the run as the scenario has it */
     ARM_CONTROL, /* the trigger left out */

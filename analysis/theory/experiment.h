@@ -8,7 +8,7 @@
 #define SQUALL_ANALYSIS_EXPERIMENT_H
 
 #include "analysis/statistics/statistics.h"
-#include "analysis/recovery/tally.h"
+#include "analysis/metastability/tally.h"
 
 #include <stdbool.h>
 #include <stdint.h>

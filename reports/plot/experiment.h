@@ -6,7 +6,7 @@
 #ifndef SQUALL_REPORTS_EXPERIMENT_H
 #define SQUALL_REPORTS_EXPERIMENT_H
 
-#include "analysis/recovery/tally.h"
+#include "analysis/metastability/tally.h"
 #include "reports/data.h"
 
 struct report_axis {

@@ -4,7 +4,7 @@
 #include "reports/text/text.h"
 
 #include "analysis/fleet/episode.h"
-#include "analysis/recovery/metastability.h"
+#include "analysis/metastability/metastability.h"
 #include "analysis/outcome/answer.h"
 #include "analysis/outcome/baseline.h"
 #include "analysis/outcome/judging.h"

@@ -5,7 +5,7 @@
  * inconclusive run differs from every other, so its neighbours are run too. */
 #include "sim/campaign/edge.h"
 
-#include "analysis/recovery/tally.h"
+#include "analysis/metastability/tally.h"
 #include "analysis/theory/experiment.h"
 #include "sim/base/base.h"
 

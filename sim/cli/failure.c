@@ -4,7 +4,7 @@
  * changed or been deleted. */
 #include "sim/cli/failure.h"
 
-#include "analysis/recovery/metastability.h"
+#include "analysis/metastability/metastability.h"
 #include "analysis/fleet/episode_choice.h"
 #include "analysis/outcome/asked.h"
 #include "analysis/results/results.h"

@@ -12,7 +12,7 @@
 #include "sim/base/cpu_recording.h"
 #include "sim/base/units.h"
 #include "sim/worker/catalog.h"
-#include "analysis/recovery/window_sum.h"
+#include "analysis/metastability/window_sum.h"
 
 #include <inttypes.h>
 #include <string.h>

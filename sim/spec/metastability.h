@@ -6,7 +6,7 @@
 
 #include "sim/spec/place.h"
 
-/* The four-arm recovery test (analysis/recovery/metastability.h): whether a run that its trigger
+/* The four-arm recovery test (analysis/metastability/metastability.h): whether a run that its trigger
  * has overloaded recovers on its own. */
 enum spec_probe {
     SPEC_PROBE_RETRIES_OFF, /* clients send every operation once */

@@ -9,8 +9,8 @@
  * so a shared arm has the rows and the digest that a run of its own would have. */
 #include "sim/worker/arms.h"
 
-#include "analysis/recovery/feedback.h"
-#include "analysis/recovery/metastability.h"
+#include "analysis/metastability/feedback.h"
+#include "analysis/metastability/metastability.h"
 #include "analysis/run/result_flat.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Arms: the further runs that the verdict of analysis/recovery/metastability.h needs, in the same
+ * Arms: the further runs that the verdict of analysis/metastability/metastability.h needs, in the same
  * worker right after the run itself. */
 #ifndef SQUALL_CLI_ARMS_H
 #define SQUALL_CLI_ARMS_H

@@ -2,7 +2,7 @@
  *
  * Synthetic hops of a load, a service and a database: the feedback loop that they show, and
  * thresholds on them. The trigger lasts from 10 s to 20 s of 50 s. */
-#include "analysis/recovery/feedback.h"
+#include "analysis/metastability/feedback.h"
 #include "analysis/outcome/feedback_table.h"
 #include "analysis/run/usage_names.h"
 #include "sim/base/base.h"

@@ -4,7 +4,7 @@
  * randomness in each, and nothing but the relief in a probe), and the way of a verdict into the
  * results file. */
 #include "analysis/run/judge.h"
-#include "analysis/recovery/metastability.h"
+#include "analysis/metastability/metastability.h"
 #include "analysis/results/results.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"

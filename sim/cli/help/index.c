@@ -7,7 +7,7 @@
 #include "analysis/check/evidence.h"
 #include "analysis/check/names.h"
 #include "analysis/measure/threshold.h"
-#include "analysis/recovery/metastability.h"
+#include "analysis/metastability/metastability.h"
 #include "models/models.h"
 #include "sim/base/map.h"
 #include "sim/cli/cli.h"

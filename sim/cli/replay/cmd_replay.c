@@ -19,7 +19,7 @@
 #include "sim/cli/replay/replay_stories.h"
 #include "sim/cli/replay/replay_thresholds.h"
 
-#include "analysis/recovery/metastability.h"
+#include "analysis/metastability/metastability.h"
 #include "analysis/outcome/asked.h"
 #include "analysis/outcome/single_run.h"
 #include "analysis/results/results.h"

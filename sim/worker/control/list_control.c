@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/worker/control/list_control.h"
 
-#include "analysis/recovery/trigger.h"
+#include "analysis/metastability/trigger.h"
 #include "analysis/run/run_verdict.h"
 #include "sim/client/load.h"
 #include "sim/client/session.h"

@@ -4,7 +4,7 @@
 #include "sim/worker/control/reference_run.h"
 
 #include "analysis/measure/recovery_evident.h"
-#include "analysis/recovery/trigger.h"
+#include "analysis/metastability/trigger.h"
 #include "sim/base/hash.h"
 #include "sim/base/order.h"
 #include "sim/core/request_flows.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Counts a cell's runs by four-arm verdict (analysis/recovery/metastability.h), and estimates
+ * Counts a cell's runs by four-arm verdict (analysis/metastability/metastability.h), and estimates
  * P(stuck): the fraction of runs that a trigger puts into sustained overload.
  *
  * A run is STUCK if its control arm passed and goodput, whether zero or only reduced, recovered

@@ -2,9 +2,9 @@
  *
  * Only windows that lie entirely within a period count, so the trigger affects neither period
  * directly. */
-#include "analysis/recovery/feedback.h"
+#include "analysis/metastability/feedback.h"
 
-#include "analysis/recovery/trigger.h"
+#include "analysis/metastability/trigger.h"
 #include "analysis/run/usage_names.h"
 #include "sim/spec/verdict.h"
 

@@ -2,7 +2,7 @@
  *
  * The view v_metastability (analysis/results) counts by the same rule, in SQL; a test compares
  * them. */
-#include "analysis/recovery/tally.h"
+#include "analysis/metastability/tally.h"
 
 #include "sim/base/base.h"
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Sentences about the mitigation of a recovery test. */
-#include "analysis/recovery/mitigation_text.h"
+#include "analysis/metastability/mitigation_text.h"
 
 #include "analysis/measure/recovery_rule.h"
-#include "analysis/recovery/metastability.h"
+#include "analysis/metastability/metastability.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "analysis/recovery/trigger.h"
+#include "analysis/metastability/trigger.h"
 
 #include "analysis/measure/recovery_review.h"
 #include "sim/base/order.h"

@@ -13,13 +13,13 @@
  *
  * The trigger arm's windows are those of the run itself. Sums are integers, compared by products in
  * 128 bits: the verdict has no rounding. */
-#include "analysis/recovery/metastability.h"
+#include "analysis/metastability/metastability.h"
 
 #include "analysis/measure/metrics.h"
 #include "analysis/measure/recovery_rule.h"
-#include "analysis/recovery/mitigation_text.h"
-#include "analysis/recovery/trigger.h"
-#include "analysis/recovery/window_sum.h"
+#include "analysis/metastability/mitigation_text.h"
+#include "analysis/metastability/trigger.h"
+#include "analysis/metastability/window_sum.h"
 #include "analysis/run/run_verdict.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
