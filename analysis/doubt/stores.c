@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/doubt/stores.h"
 
-#include "analysis/measure/load_outage.h"
+#include "analysis/recovery/load_outage.h"
 #include "sim/base/order.h"
 #include "sim/spec/lifecycle.h"
 #include "sim/spec/outage_test.h"

@@ -5,7 +5,7 @@
 
 #include "analysis/check/evidence.h"
 #include "analysis/doubt/tested.h"
-#include "analysis/measure/recovery_review.h"
+#include "analysis/recovery/recovery_review.h"
 #include "analysis/outcome/answer.h"
 #include "sim/base/base.h"
 #include "sim/base/map.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/fleet/episode_judge.h"
 
-#include "analysis/measure/recovery_rule.h"
+#include "analysis/recovery/recovery_rule.h"
 #include "sim/base/order.h"
 #include "sim/spec/verdict.h"
 

@@ -24,7 +24,7 @@
 #define SQUALL_ANALYSIS_GOODPUT_RECOVERY_H
 
 #include "analysis/measure/metrics.h"
-#include "analysis/measure/recovery_review.h"
+#include "analysis/recovery/recovery_review.h"
 #include "sim/base/text.h"
 
 #include <stdbool.h>

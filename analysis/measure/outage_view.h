@@ -5,9 +5,9 @@
 #ifndef SQUALL_ANALYSIS_OUTAGE_VIEW_H
 #define SQUALL_ANALYSIS_OUTAGE_VIEW_H
 
-#include "analysis/measure/load_outage.h"
+#include "analysis/recovery/load_outage.h"
 #include "analysis/measure/measure.h"
-#include "analysis/measure/recovery_review.h"
+#include "analysis/recovery/recovery_review.h"
 
 /* Call these at the end of a run of an outage test, which ended at `now`. */
 

@@ -16,7 +16,7 @@
 #include "analysis/metastability/metastability.h"
 
 #include "analysis/measure/metrics.h"
-#include "analysis/measure/recovery_rule.h"
+#include "analysis/recovery/recovery_rule.h"
 #include "analysis/metastability/mitigation_text.h"
 #include "analysis/metastability/trigger.h"
 #include "analysis/metastability/window_sum.h"

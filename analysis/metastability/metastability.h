@@ -33,7 +33,7 @@
  * well (DEGRADED): it fell back. Such an inconclusive probe is rerun 4 and then 16 times as long.
  * Only the last one is kept.
  *
- * An arm has RECOVERED only if the rule for recovery holds (analysis/measure/recovery_review.h).
+ * An arm has RECOVERED only if the rule for recovery holds (analysis/recovery/recovery_review.h).
  * Otherwise it is DEGRADED. If that rule is undecided even in the doubled arm, the arm is CUT. A
  * stable run fails if it recovered later than the scenario's own `within`.
  *

@@ -3,7 +3,7 @@
  * Sentences about the mitigation of a recovery test. */
 #include "analysis/metastability/mitigation_text.h"
 
-#include "analysis/measure/recovery_rule.h"
+#include "analysis/recovery/recovery_rule.h"
 #include "analysis/metastability/metastability.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/metastability/trigger.h"
 
-#include "analysis/measure/recovery_review.h"
+#include "analysis/recovery/recovery_review.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 

@@ -7,7 +7,7 @@
 #ifndef SQUALL_ANALYSIS_OUTAGE_REVIEW_H
 #define SQUALL_ANALYSIS_OUTAGE_REVIEW_H
 
-#include "analysis/measure/load_outage.h"
+#include "analysis/recovery/load_outage.h"
 #include "analysis/outcome/judging.h"
 #include "sim/spec/outage.h"
 

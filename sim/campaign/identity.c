@@ -336,7 +336,7 @@ static int64_t analysis_version_of(const struct run_spec *spec)
     return (int64_t)(judge & INT64_MAX);
 }
 
-/* A check of recovery leaves out what `accept` lists (analysis/measure/recovery_review.h). An
+/* A check of recovery leaves out what `accept` lists (analysis/recovery/recovery_review.h). An
  * accepted lookup excuses no failure of a program (program_excuse_failure). */
 static uint64_t with_exemptions(const struct run_spec *spec, uint64_t hash)
 {

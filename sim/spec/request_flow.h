@@ -2,7 +2,7 @@
  *
  * The flows of a run: what became of each request of a load, and of each request between programs.
  * The engine records them (sim/core/request_flows.h), and the rule for recovery reads them
- * (analysis/measure/recovery_review.h). They are not stored, and do not enter the digest. */
+ * (analysis/recovery/recovery_review.h). They are not stored, and do not enter the digest. */
 #ifndef SQUALL_SPEC_REQUEST_FLOW_H
 #define SQUALL_SPEC_REQUEST_FLOW_H
 

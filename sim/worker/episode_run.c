@@ -3,7 +3,7 @@
  * The longer run of an episode has the same seed, so it is identical until the window ends. */
 #include "sim/worker/episode_run.h"
 
-#include "analysis/measure/recovery_rule.h"
+#include "analysis/recovery/recovery_rule.h"
 #include "sim/base/order.h"
 #include "sim/host/program/services.h"
 #include "sim/host/program/startup.h"

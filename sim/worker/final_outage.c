@@ -4,7 +4,7 @@
  * reference, so they also count between faults and in runs without any. */
 #include "sim/worker/final_outage.h"
 
-#include "analysis/measure/recovery_review.h"
+#include "analysis/recovery/recovery_review.h"
 #include "sim/base/order.h"
 #include "sim/client/audit.h"
 #include "sim/core/request_flows.h"

@@ -2,7 +2,7 @@
  *
  * The rules of an outage test, on a load of 5 requests per second. The service is away from 40 s to
  * 80 s, requests must succeed again by 140 s, and the load ends at 150 s. */
-#include "analysis/measure/load_outage.h"
+#include "analysis/recovery/load_outage.h"
 
 #include "sim/base/rng.h"
 #include "sim/base/units.h"

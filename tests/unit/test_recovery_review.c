@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The rule for recovery on the hop from two workers to a store. The faults last from 20 to 30 s. */
-#include "analysis/measure/recovery_review.h"
+#include "analysis/recovery/recovery_review.h"
 
 #include "sim/core/request_flows.h"
 #include "sim/spec/verdict.h"

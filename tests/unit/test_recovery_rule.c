@@ -2,7 +2,7 @@
  *
  * The rule for recovery, on 10 requests per second. The reference ends at 100 s, the faults at
  * 110 s and the run at 200 s. An outage must have ended at 140 s. */
-#include "analysis/measure/recovery_rule.h"
+#include "analysis/recovery/recovery_rule.h"
 
 #include "sim/base/rng.h"
 #include "sim/spec/operation_kind.h"

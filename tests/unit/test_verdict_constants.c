@@ -2,7 +2,7 @@
  *
  * Both sides of those constants of sim/spec/verdict.h that real programs reach only slowly or
  * inexactly. The tests set up the state that the programs would leave. */
-#include "analysis/measure/recovery_evident.h"
+#include "analysis/recovery/recovery_evident.h"
 #include "sim/fault/deadline.h"
 #include "sim/host/pod/pod_state.h"
 #include "sim/host/pod/pod_watch.h"

@@ -3,7 +3,7 @@
  * Measured CPU time of these runs stays in the recording, because the verdict depends on it. */
 #include "sim/worker/control/reference_run.h"
 
-#include "analysis/measure/recovery_evident.h"
+#include "analysis/recovery/recovery_evident.h"
 #include "analysis/metastability/trigger.h"
 #include "sim/base/hash.h"
 #include "sim/base/order.h"

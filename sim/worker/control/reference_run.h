@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Completes the flows of a run that has ended. If the rule for recovery asks for that, it simulates
- * the same seed without faults, or for a longer time (analysis/measure/recovery_review.h). */
+ * the same seed without faults, or for a longer time (analysis/recovery/recovery_review.h). */
 #ifndef SQUALL_WORKER_REFERENCE_RUN_H
 #define SQUALL_WORKER_REFERENCE_RUN_H
 

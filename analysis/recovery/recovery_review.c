@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "analysis/measure/recovery_review.h"
+#include "analysis/recovery/recovery_review.h"
 
 #include "sim/base/order.h"
 #include "sim/spec/operation_kind.h"

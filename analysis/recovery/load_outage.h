@@ -11,7 +11,7 @@
 #ifndef SQUALL_ANALYSIS_LOAD_OUTAGE_H
 #define SQUALL_ANALYSIS_LOAD_OUTAGE_H
 
-#include "analysis/measure/recovery_rule.h"
+#include "analysis/recovery/recovery_rule.h"
 
 /* In ascending order of severity. Results files store these values. */
 enum outage_impact {

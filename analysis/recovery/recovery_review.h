@@ -9,7 +9,7 @@
 #ifndef SQUALL_ANALYSIS_RECOVERY_REVIEW_H
 #define SQUALL_ANALYSIS_RECOVERY_REVIEW_H
 
-#include "analysis/measure/recovery_rule.h"
+#include "analysis/recovery/recovery_rule.h"
 #include "analysis/run/result.h"
 #include "sim/base/text.h"
 #include "sim/spec/run.h"

@@ -5,7 +5,7 @@
 #ifndef SQUALL_ANALYSIS_RECOVERY_EVIDENT_H
 #define SQUALL_ANALYSIS_RECOVERY_EVIDENT_H
 
-#include "analysis/measure/recovery_review.h"
+#include "analysis/recovery/recovery_review.h"
 
 /* True if no request was bad in the last VERDICT_HOLD_NS of the flows, each kind of request has
  * occurred in that time, and every hop has resumed. */

@@ -5,7 +5,7 @@
  *
  * Fisher's test uses only the basic operations of IEEE 754, one per statement where they could be
  * fused. Its result is therefore the same on every host. */
-#include "analysis/measure/recovery_rule.h"
+#include "analysis/recovery/recovery_rule.h"
 
 #include "sim/base/order.h"
 #include "sim/spec/verdict.h"

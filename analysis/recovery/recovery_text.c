@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Names and explains what did not recover (recovery_review.h). */
-#include "analysis/measure/recovery_review.h"
+#include "analysis/recovery/recovery_review.h"
 
 #include "sim/spec/cluster.h"
 #include "sim/spec/lifecycle.h"

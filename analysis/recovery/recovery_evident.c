@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "analysis/measure/recovery_evident.h"
+#include "analysis/recovery/recovery_evident.h"
 
 #include "sim/base/order.h"
 #include "sim/spec/verdict.h"

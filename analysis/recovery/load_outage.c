@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "analysis/measure/load_outage.h"
+#include "analysis/recovery/load_outage.h"
 
 #include "sim/base/order.h"
 #include "sim/base/units.h"

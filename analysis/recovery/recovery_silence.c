@@ -3,7 +3,7 @@
  * The rule for recovery on a hop: steady traffic must resume (recovery_review.h). It applies to the
  * whole hop and to each calling node. Keep-alives do not stand in for larger messages,
  * and neither does a part of the traffic for the whole. */
-#include "analysis/measure/recovery_review.h"
+#include "analysis/recovery/recovery_review.h"
 
 #include "sim/base/order.h"
 #include "sim/spec/verdict.h"
