@@ -14,7 +14,7 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/part.h"
 #include "sim/spec/verdict.h"
-#include "sim/worker/calm.h"
+#include "analysis/recovery/calm.h"
 #include "sim/worker/observations.h"
 
 struct review {

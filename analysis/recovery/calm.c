@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/calm.h"
+#include "analysis/recovery/calm.h"
 
 #include "sim/base/order.h"
 #include "sim/spec/cluster.h"
