@@ -5,7 +5,7 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/replay/replay_bundle.h"
 #include "sim/cli/replay/replay_recording.h"
-#include "sim/worker/control/stall_pace.h"
+#include "sim/worker/stall_pace.h"
 
 #include <string.h>
 

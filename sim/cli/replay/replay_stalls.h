@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Lets a replay with stalls keep the verdict of its original (sim/worker/control/stall_pace.h). */
+ * Lets a replay with stalls keep the verdict of its original (sim/worker/stall_pace.h). */
 #ifndef SQUALL_CLI_REPLAY_STALLS_H
 #define SQUALL_CLI_REPLAY_STALLS_H
 

@@ -69,7 +69,7 @@ const struct pause *pauses_find(struct world *world, uint64_t number);
 struct pause *pauses_find_open(struct sq_env *env, int32_t tid);
 
 /* The factor from the host's CPU time to that of a standard machine, out of PAUSES_PACE_ONE. It
- * belongs to the process, and affects no event of a run (sim/worker/control/stall_pace.h). */
+ * belongs to the process, and affects no event of a run (sim/worker/stall_pace.h). */
 void pauses_set_pace(int64_t factor);
 int64_t pauses_standard_ns(int64_t host_ns);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/control/stall_pace.h"
+#include "sim/worker/stall_pace.h"
 
 #include "sim/base/units.h"
 #include "sim/host/program/pauses.h"
