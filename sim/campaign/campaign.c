@@ -32,7 +32,7 @@
 #include "sim/worker/interrupt.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/pool.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <errno.h>
 #include <string.h>

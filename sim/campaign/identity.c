@@ -93,7 +93,7 @@ static bool is_key(const char *line, const char *key)
 }
 
 /* True if the top-level key at this line accepts a cause that otherwise voids a run
- * (sim/worker/limit_note.h). Such an `accept` does change the stored results. */
+ * (sim/worker/run/limit_note.h). Such an `accept` does change the stored results. */
 static bool accepts_voiding_cause(const char *line)
 {
     const char *end = strchr(line, '\n');

@@ -9,7 +9,7 @@
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/campaign/shard.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <stdlib.h>
 #include <string.h>

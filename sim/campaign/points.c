@@ -22,7 +22,7 @@
 #include "sim/base/units.h"
 #include "sim/campaign/folder.h"
 #include "sim/campaign/question.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -10,7 +10,7 @@
 #include "sim/base/host_view.h"
 #include "sim/campaign/stopping.h"
 #include "sim/input/redaction.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 const char *question_seeds(struct plan *plan)
 {

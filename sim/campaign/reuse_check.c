@@ -11,7 +11,7 @@
 #include "sim/base/hash.h"
 #include "sim/spec/program.h"
 #include "sim/worker/machine.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 #include "sim/worker/software/cpu_file.h"
 
 #include <inttypes.h>

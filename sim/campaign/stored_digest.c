@@ -14,7 +14,7 @@
 #include "sim/worker/catalog.h"
 #include "sim/worker/software/inputs.h"
 #include "sim/worker/machine.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -17,7 +17,7 @@
 #include "sim/base/units.h"
 #include "sim/debug/recording.h"
 #include "sim/worker/crash/crash.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <argp.h>
 #include <errno.h>

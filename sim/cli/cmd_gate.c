@@ -15,7 +15,7 @@
 #include "sim/campaign/shard_merge.h"
 #include "sim/campaign/stored.h"
 #include "sim/cli/cli.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 static const char doc[] =
     "Evaluates the stored results of a campaign without running anything.\v"

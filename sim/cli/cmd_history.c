@@ -14,7 +14,7 @@
 #include "sim/base/units.h"
 #include "sim/spec/coordination.h"
 #include "sim/worker/crash/crash.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

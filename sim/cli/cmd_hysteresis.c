@@ -19,7 +19,7 @@
 #include "sim/cli/private_file.h"
 #include "sim/input/base_paths.h"
 #include "sim/spec/program_paths.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <errno.h>
 #include <limits.h>

@@ -12,7 +12,7 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/outfile.h"
 #include "sim/input/schema.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <argp.h>
 #include <string.h>

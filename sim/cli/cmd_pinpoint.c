@@ -11,7 +11,7 @@
 #include "sim/search/pinpoint.h"
 #include "sim/worker/crash/crash.h"
 #include "sim/worker/interrupt.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <argp.h>
 

@@ -17,7 +17,7 @@
 #include "sim/spec/program.h"
 #include "sim/worker/episodes.h"
 #include "sim/worker/interrupt.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <argp.h>
 #include <stdlib.h>

@@ -10,7 +10,7 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/units.h"
 #include "sim/worker/crash/crash.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <argp.h>
 #include <stdlib.h>

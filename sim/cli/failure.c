@@ -18,9 +18,9 @@
 #include "sim/cli/open_bundle.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/crash/crash.h"
-#include "sim/worker/limit_note.h"
+#include "sim/worker/run/limit_note.h"
 #include "sim/worker/machine.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -15,7 +15,7 @@
 #include "sim/spec/cluster.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/note_field.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -11,7 +11,7 @@
 #include "sim/cli/given_recording.h"
 #include "sim/cli/open_bundle.h"
 #include "sim/worker/machine.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 #include "sim/worker/software/cpu_features.h"
 
 #include <inttypes.h>

@@ -8,7 +8,7 @@
 
 #include "analysis/theory/predict_text.h"
 #include "sim/campaign/open.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 struct stand {
     struct opened opened;

@@ -7,7 +7,7 @@
 #define SQUALL_DEBUG_BREAKPOINT_H
 
 #include "analysis/run/result.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 /* Identifies a record by its number and the count of later records that no digest covers. The two
  * are combined into one number. */

@@ -9,7 +9,7 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/lookup.h"
 #include "sim/worker/crash/crash.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <string.h>
 

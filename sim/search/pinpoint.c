@@ -11,7 +11,7 @@
 #include "analysis/statistics/statistics.h"
 #include "sim/base/base.h"
 #include "sim/worker/crash/crash.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -16,7 +16,7 @@
 #include "sim/search/ddmin.h"
 #include "sim/search/tree_edit.h"
 #include "sim/worker/crash/crash.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <inttypes.h>
 #include <string.h>

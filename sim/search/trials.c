@@ -10,7 +10,7 @@
 #include "sim/worker/capacity.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/interrupt.h"
-#include "sim/worker/limit_note.h"
+#include "sim/worker/run/limit_note.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/pool.h"
 

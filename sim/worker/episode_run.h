@@ -9,7 +9,7 @@
 #define SQUALL_WORKER_EPISODE_RUN_H
 
 #include "analysis/fleet/episode_judge.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 /* Runs a derived spec with the runner, by the caller's own means. */
 typedef void episodes_run_fn(void *context, const struct run_spec *spec, uint64_t seed,

@@ -15,7 +15,7 @@
 #include "sim/spec/part.h"
 #include "sim/spec/verdict.h"
 #include "analysis/recovery/calm.h"
-#include "sim/worker/observations.h"
+#include "sim/worker/run/observations.h"
 
 struct review {
     struct world *world;

@@ -31,7 +31,7 @@
 #include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/fork_point.h"
-#include "sim/worker/limit_note.h"
+#include "sim/worker/run/limit_note.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/order_queue.h"
 #include "sim/worker/patience.h"

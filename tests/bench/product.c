@@ -6,7 +6,7 @@
 #include "sim/campaign/open.h"
 #include "tests/bench/bench.h"
 
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -7,7 +7,7 @@
 
 #include "sim/base/text.h"
 #include "sim/campaign/open.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <stdio.h>
 #include <stdlib.h>

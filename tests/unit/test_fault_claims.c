@@ -8,7 +8,7 @@
 #include <ctype.h>
 
 #include "sim/base/base.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <math.h>
 #include <sqlite3.h>

@@ -5,7 +5,7 @@
 #include "sim/worker/fork_run.h"
 
 #include "sim/base/units.h"
-#include "sim/worker/arms.h"
+#include "sim/worker/run/arms.h"
 #include "sim/worker/pool.h"
 #include "tests/unit/planned.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"

@@ -11,8 +11,8 @@
 #include "sim/host/usage.h"
 #include "sim/spec/computation.h"
 #include "sim/spec/program.h"
-#include "sim/worker/control/size_control.h"
-#include "sim/worker/control/speed_variants.h"
+#include "sim/worker/run/control/size_control.h"
+#include "sim/worker/run/control/speed_variants.h"
 #include "sim/worker/episodes.h"
 #include "tests/unit/planned.h"
 

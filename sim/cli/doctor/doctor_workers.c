@@ -9,7 +9,7 @@
 #include "sim/base/hash.h"
 #include "sim/cli/cli.h"
 #include "sim/spec/computation.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <string.h>
 

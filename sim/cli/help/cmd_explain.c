@@ -15,7 +15,7 @@
 #include "sim/cli/help/search.h"
 #include "sim/cli/terminal.h"
 #include "sim/input/schema.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <argp.h>
 #include <string.h>

@@ -36,13 +36,13 @@
 #include "sim/debug/trace_text.h"
 #include "sim/fault/fault.h"
 #include "sim/spec/mix.h"
-#include "sim/worker/arms.h"
-#include "sim/worker/control/control_run.h"
+#include "sim/worker/run/arms.h"
+#include "sim/worker/run/control/control_run.h"
 #include "sim/worker/crash/crash.h"
 #include "sim/worker/episodes.h"
 #include "sim/worker/story/failure_trace.h"
-#include "sim/worker/limit_note.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/limit_note.h"
+#include "sim/worker/run/runner.h"
 #include "sim/worker/story/episode_story.h"
 
 #include <errno.h>

@@ -11,7 +11,7 @@
 #include "sim/cli/replay/replay_bundle.h"
 #include "sim/debug/disk_history.h"
 #include "sim/debug/log_lines.h"
-#include "sim/worker/arms.h"
+#include "sim/worker/run/arms.h"
 
 #include <argp.h>
 #include <string.h>

@@ -15,7 +15,7 @@
 #include "sim/host/node.h"
 #include "sim/spec/program.h"
 #include "sim/worker/crash/fatal_signal.h"
-#include "sim/worker/limit_note.h"
+#include "sim/worker/run/limit_note.h"
 #include "sim/worker/crash/stack_text.h"
 #include "sim/worker/crash/symbol.h"
 

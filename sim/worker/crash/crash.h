@@ -6,7 +6,7 @@
 #define SQUALL_CLI_CRASH_H
 
 #include "sim/base/outfile.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 /* From now on, whatever ends the process while `runner` has a run in progress is told on stdout as
  * the verdict of that run, with its place, and becomes EXIT_CHECK_FAILED (EXIT_INTERNAL when no

@@ -8,7 +8,7 @@
 #include "analysis/outcome/outcome.h"
 #include "analysis/story/story.h"
 #include "sim/worker/pool.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #define FAILURE_TRACE_EVENTS 32
 #define FAILURE_TRACE_TOLD   5  /* stories in a campaign */

@@ -13,7 +13,7 @@
 #include "sim/campaign/open.h"
 #include "sim/include/squall.h"
 #include "sim/worker/machine.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include <sqlite3.h>
 #include <stdio.h>

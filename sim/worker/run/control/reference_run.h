@@ -5,7 +5,7 @@
 #ifndef SQUALL_WORKER_REFERENCE_RUN_H
 #define SQUALL_WORKER_REFERENCE_RUN_H
 
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 /* Call after world_finish. The world's flows can ask for further runs until it is released. */
 struct reference_run *reference_run_new(struct runner *runner);

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/control/list_control.h"
+#include "sim/worker/run/control/list_control.h"
 
 #include "analysis/metastability/trigger.h"
 #include "analysis/run/run_verdict.h"
 #include "sim/client/load.h"
 #include "sim/client/session.h"
 #include "sim/client/workload.h"
-#include "sim/worker/control/control_run.h"
+#include "sim/worker/run/control/control_run.h"
 
 #include <stdio.h>
 #include <string.h>

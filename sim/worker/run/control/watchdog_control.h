@@ -6,7 +6,7 @@
 #ifndef SQUALL_WORKER_WATCHDOG_CONTROL_H
 #define SQUALL_WORKER_WATCHDOG_CONTROL_H
 
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 /* `result` is that of the run that `runner` has just finished. It gets the interference
  * `unpinged-watchdog` if the pings also stop in the repetition. */

@@ -2,7 +2,7 @@
  *
  * Also sets the assertion context: whatever fails inside a run names the scenario, the seed, the
  * instant and the command that repeats it. */
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #include "sim/host/program/startup.h"
 #include "analysis/fleet/estimate.h"
@@ -23,13 +23,13 @@
 #include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/computation_export.h"
-#include "sim/worker/control/reference_run.h"
+#include "sim/worker/run/control/reference_run.h"
 #include "sim/worker/stall_pace.h"
 #include "sim/worker/final_outage.h"
 #include "sim/worker/function_coverage.h"
-#include "sim/worker/limit_note.h"
+#include "sim/worker/run/limit_note.h"
 #include "sim/worker/machine.h"
-#include "sim/worker/observations.h"
+#include "sim/worker/run/observations.h"
 #include "sim/worker/setup/setup.h"
 #include "sim/worker/crash/stack_text.h"
 #include "sim/worker/startup_wait.h"

@@ -5,7 +5,7 @@
 #ifndef SQUALL_WORKER_BREAKPOINT_CONTROL_H
 #define SQUALL_WORKER_BREAKPOINT_CONTROL_H
 
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 /* `result` is that of the whole run that `runner` has just finished, and whose world stays as it
  * is. If only the breakpoints have made a program fail, the result becomes UNKNOWN. A run without

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/control/watchdog_control.h"
+#include "sim/worker/run/control/watchdog_control.h"
 
 #include "sim/base/order.h"
 #include "sim/base/units.h"
@@ -8,7 +8,7 @@
 #include "sim/host/program/operator.h"
 #include "sim/host/program/watchdog_pings.h"
 #include "sim/spec/interference.h"
-#include "sim/worker/control/control_run.h"
+#include "sim/worker/run/control/control_run.h"
 
 #include <stdio.h>
 

@@ -7,7 +7,7 @@
 #ifndef SQUALL_WORKER_SIZE_CONTROL_H
 #define SQUALL_WORKER_SIZE_CONTROL_H
 
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 /* `result` is that of the run that `runner` has just finished. It becomes UNKNOWN, with the
  * interference `estimated-memory`, if the repetition has another outcome. */

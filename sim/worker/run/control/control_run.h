@@ -6,7 +6,7 @@
 #define SQUALL_WORKER_CONTROL_RUN_H
 
 #include "sim/spec/interference.h"
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 /* Resets, runs and finishes `world`. */
 typedef void control_run_fn(const struct runner *runner, struct world *world, void *context);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/control/size_control.h"
+#include "sim/worker/run/control/size_control.h"
 
 #include "analysis/check/signature.h"
 #include "sim/base/hash.h"
@@ -8,8 +8,8 @@
 #include "sim/host/program/operator.h"
 #include "sim/input/outages.h"
 #include "sim/spec/verdict.h"
-#include "sim/worker/control/control_run.h"
-#include "sim/worker/limit_note.h"
+#include "sim/worker/run/control/control_run.h"
+#include "sim/worker/run/limit_note.h"
 
 #include <inttypes.h>
 #include <stdio.h>

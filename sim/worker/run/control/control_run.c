@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/control/control_run.h"
+#include "sim/worker/run/control/control_run.h"
 
 #include "sim/base/cpu_recording.h"
 #include "sim/host/node.h"
-#include "sim/worker/control/breakpoint_control.h"
-#include "sim/worker/control/list_control.h"
-#include "sim/worker/control/size_control.h"
-#include "sim/worker/control/watchdog_control.h"
+#include "sim/worker/run/control/breakpoint_control.h"
+#include "sim/worker/run/control/list_control.h"
+#include "sim/worker/run/control/size_control.h"
+#include "sim/worker/run/control/watchdog_control.h"
 
 bool control_run(struct runner *runner, control_run_fn *run, void *context)
 {

@@ -7,7 +7,7 @@
  * sizes of a trigger would run the same one again for each of them. The caller says by a key which
  * cells have the same; the last few are kept. What is kept is the result as a worker would send it,
  * so a shared arm has the rows and the digest that a run of its own would have. */
-#include "sim/worker/arms.h"
+#include "sim/worker/run/arms.h"
 
 #include "analysis/metastability/feedback.h"
 #include "analysis/metastability/metastability.h"
@@ -23,7 +23,7 @@
 #include "sim/spec/lookup.h"
 #include "sim/spec/program.h"
 #include "sim/worker/computation_export.h"
-#include "sim/worker/limit_note.h"
+#include "sim/worker/run/limit_note.h"
 
 #include <string.h>
 

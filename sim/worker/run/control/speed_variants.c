@@ -11,7 +11,7 @@
  *
  * An experiment looks for close verdicts, which the host's noise alone can change. Its points are
  * therefore repeated only with preemption, and at a speed that favors their own result. */
-#include "sim/worker/control/speed_variants.h"
+#include "sim/worker/run/control/speed_variants.h"
 
 #include "sim/base/cpu_recording.h"
 #include "sim/base/hash.h"

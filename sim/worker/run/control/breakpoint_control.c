@@ -2,12 +2,12 @@
  *
  * Two runs that differ only in their breakpoints are equal unless a program reads its code. A run
  * without pauses differs in more, so it is compared with one whose breakpoints never pause. */
-#include "sim/worker/control/breakpoint_control.h"
+#include "sim/worker/run/control/breakpoint_control.h"
 
 #include "sim/base/units.h"
 #include "sim/host/program/pauses.h"
-#include "sim/worker/control/control_run.h"
-#include "sim/worker/limit_note.h"
+#include "sim/worker/run/control/control_run.h"
+#include "sim/worker/run/limit_note.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/limit_note.h"
+#include "sim/worker/run/limit_note.h"
 
 #include "sim/base/units.h"
 #include "sim/client/load.h"

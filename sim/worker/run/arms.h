@@ -5,7 +5,7 @@
 #ifndef SQUALL_CLI_ARMS_H
 #define SQUALL_CLI_ARMS_H
 
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 #define ARMS_CONTROLS 32
 

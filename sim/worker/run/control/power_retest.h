@@ -6,7 +6,7 @@
 #ifndef SQUALL_WORKER_POWER_RETEST_H
 #define SQUALL_WORKER_POWER_RETEST_H
 
-#include "sim/worker/runner.h"
+#include "sim/worker/run/runner.h"
 
 typedef void power_retest_run_fn(void *context, const struct run_spec *spec,
                                  struct run_result *result);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/observations.h"
+#include "sim/worker/run/observations.h"
 
 #include "analysis/run/result.h"
 #include "sim/base/order.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Only one seed is retested, because a retest doubles the cost of a run. */
-#include "sim/worker/control/power_retest.h"
+#include "sim/worker/run/control/power_retest.h"
 
 #include "sim/fault/fault.h"
 #include "sim/spec/fault_power.h"

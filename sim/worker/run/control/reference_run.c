@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Measured CPU time of these runs stays in the recording, because the verdict depends on it. */
-#include "sim/worker/control/reference_run.h"
+#include "sim/worker/run/control/reference_run.h"
 
 #include "analysis/recovery/recovery_evident.h"
 #include "analysis/metastability/trigger.h"
@@ -13,7 +13,7 @@
 #include "sim/spec/outage_test.h"
 #include "sim/spec/program.h"
 #include "sim/spec/verdict.h"
-#include "sim/worker/limit_note.h"
+#include "sim/worker/run/limit_note.h"
 
 /* What is known about the run, or about a longer one. Flows without items are incomplete. */
 struct reference_run {
