@@ -2,9 +2,9 @@
  *
  * The verdicts of a scenario that may depend on the speed of the CPU. With measured CPU time, some
  * runs are repeated at half or double speed, or with preemption
- * (sim/worker/run/control/speed_variants.h). A run stores one value per question and speed as a metric,
- * and judge_speed and judge_preemption compare them. The values do not depend on the limits of
- * thresholds, so those can be edited. */
+ * (sim/worker/run/control/speed_variants.h). A run stores one value per question and speed as a
+ * metric, and judge_speed and judge_preemption compare them. The values do not depend on the limits
+ * of thresholds, so those can be edited. */
 #ifndef SQUALL_ANALYSIS_SPEED_QUESTION_H
 #define SQUALL_ANALYSIS_SPEED_QUESTION_H
 

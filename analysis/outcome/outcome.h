@@ -105,8 +105,8 @@ enum {
     OUTCOME_VERDICT_COUNT
 };
 
-/* The four-arm results of a cell's runs (analysis/metastability/metastability.h). Means cover the time
- * after the trigger; NaN: no run has them. */
+/* The four-arm results of a cell's runs (analysis/metastability/metastability.h). Means cover the
+ * time after the trigger; NaN: no run has them. */
 struct outcome_arms {
     int64_t verdicts[OUTCOME_VERDICT_COUNT]; /* runs with each */
     int64_t stuck;                           /* not recovered in twice the run time */

@@ -6,8 +6,8 @@
  * Each step lasts one dwell and is measured in its second half, so that what the step before left
  * behind has time to go. Goodput counts an operation at the instant at which it was meant to start,
  * and as good when it was answered within one time-out of its client, as the verdict of the four
- * arms does (analysis/metastability/metastability.h). Which load is to be judged a step up: Bronson et
- * al., "Metastable Failures in Distributed Systems", HotOS 2021, figure 2. */
+ * arms does (analysis/metastability/metastability.h). Which load is to be judged a step up: Bronson
+ * et al., "Metastable Failures in Distributed Systems", HotOS 2021, figure 2. */
 #ifndef SQUALL_ANALYSIS_HYSTERESIS_H
 #define SQUALL_ANALYSIS_HYSTERESIS_H
 

@@ -6,8 +6,8 @@
 
 #include "sim/spec/place.h"
 
-/* The four-arm recovery test (analysis/metastability/metastability.h): whether a run that its trigger
- * has overloaded recovers on its own. */
+/* The four-arm recovery test (analysis/metastability/metastability.h): whether a run that its
+ * trigger has overloaded recovers on its own. */
 enum spec_probe {
     SPEC_PROBE_RETRIES_OFF, /* clients send every operation once */
     SPEC_PROBE_SHED,        /* loads start only a fraction of their operations */

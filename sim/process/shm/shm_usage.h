@@ -28,7 +28,8 @@ struct shm_size_check {
 };
 
 struct shm_sizes {
-    bool are_of_host; /* in a control run (sim/worker/run/control/size_control.h), programs see host_kib
+    bool are_of_host; /* in a control run (sim/worker/run/control/size_control.h), programs see
+                       * host_kib
                        */
     /* The largest difference between a figure that a program has read and the host's. It depends on
      * the host, so it must never affect the run. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Arms: the further runs that the verdict of analysis/metastability/metastability.h needs, in the same
- * worker right after the run itself. */
+ * Arms: the further runs that the verdict of analysis/metastability/metastability.h needs, in the
+ * same worker right after the run itself. */
 #ifndef SQUALL_CLI_ARMS_H
 #define SQUALL_CLI_ARMS_H
 
@@ -22,7 +22,7 @@ struct arms {
     /* The last few control arms: cells that differ in nothing but their trigger share them. */
     struct arms_control controls[ARMS_CONTROLS];
     uint32_t next_control;
-    uint64_t control_key; /* of the cell to come; 0: its control arm is its own */
+    uint64_t control_key;             /* of the cell to come; 0: its control arm is its own */
     const struct run_result *control; /* of the order in progress; NULL: it is run when needed */
 };
 
