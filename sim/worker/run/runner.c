@@ -14,7 +14,6 @@
 #include "sim/core/net.h"
 #include "sim/fault/fault.h"
 #include "sim/fault/fleet.h"
-#include "sim/host/heap.h"
 #include "sim/host/node.h"
 #include "sim/host/program/first_boot.h"
 #include "sim/spec/first_boot.h"
@@ -32,6 +31,7 @@
 #include "sim/worker/run/observations.h"
 #include "sim/worker/setup/setup.h"
 #include "sim/worker/crash/stack_text.h"
+#include "sim/worker/run/control/control_run.h"
 #include "sim/worker/startup_wait.h"
 #include "sim/worker/usage_export.h"
 
@@ -269,21 +269,6 @@ static void add_notes(const struct world *world, struct run_result *result)
     }
 }
 
-struct world *runner_other_world(struct runner *runner)
-{
-    if (runner->world->spec->node_count > HEAP_PLACES / 2) {
-        return NULL;
-    }
-    if (runner->other == NULL) {
-        runner->other = world_new();
-        runner->other->heap_slot = runner->world->heap_slot + HEAP_PLACES / 64 / 2;
-        runner->other->cpu_clock_ns = runner->world->cpu_clock_ns;
-        runner->other->find_image = setup_find_image;
-        runner->other->has_recovered = runner->world->has_recovered;
-    }
-    return runner->other;
-}
-
 int64_t runner_cpu_ns(const struct runner *runner)
 {
     return real_cpu_ns() + runner->world->programs_cpu_ns_total +
@@ -312,12 +297,14 @@ static bool run_again(void *context, uint64_t order, const struct sq_observer *o
     struct runner *runner = context;
     struct run_spec spec = *runner->world->spec;
     spec.delivery_order ^= order;
-    if (runner_other_world(runner) == NULL) {
+    struct control_run run;
+    if (!control_run_open(&run, runner, CONTROL_RUN_ORDER)) {
         return false;
     }
-    world_reset(runner->other, &spec, runner->seed, observer);
-    const enum world_end end = world_run(runner->other, INT64_MAX, UINT64_MAX);
-    world_finish(runner->other);
+    world_reset(run.world, &spec, runner->seed, observer);
+    const enum world_end end = world_run(run.world, INT64_MAX, UINT64_MAX);
+    world_finish(run.world);
+    control_run_close(&run);
     return end == WORLD_TIME_LIMIT;
 }
 

@@ -50,8 +50,6 @@ void runner_run(struct runner *runner, const struct cell *cell, uint64_t seed,
 bool runner_estimate(const struct run_spec *spec, uint64_t seed, struct run_result *result);
 /* Ends a run that runner_begin began. */
 void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *result);
-/* A second world, for a variant of the current run. NULL: there is no room for both. */
-struct world *runner_other_world(struct runner *runner);
 /* Charges the CPU time so far. Further time goes to `purpose`. Returns the previous one. */
 enum cpu_purpose runner_charge(struct runner *runner, enum cpu_purpose purpose);
 /* The same, and counts one more run for that purpose. */

@@ -13,6 +13,7 @@
 #include "sim/spec/outage_test.h"
 #include "sim/spec/program.h"
 #include "sim/spec/verdict.h"
+#include "sim/worker/run/control/control_run.h"
 #include "sim/worker/run/limit_note.h"
 
 /* What is known about the run, or about a longer one. Flows without items are incomplete. */
@@ -30,11 +31,13 @@ static void simulate(struct runner *runner, struct run_spec spec, int64_t limit_
                      struct flows *flows)
 {
     struct arena *arena = &runner->world->arena;
-    struct world *world = runner_other_world(runner);
+    struct control_run run;
     flows->count = 0;
-    if (world == NULL || runner->world->end != WORLD_TIME_LIMIT) {
+    if (runner->world->end != WORLD_TIME_LIMIT ||
+        !control_run_open(&run, runner, CONTROL_RUN_REFERENCE)) {
         return;
     }
+    struct world *world = run.world;
     if (spec.outage != NULL) {
         struct spec_outage *outage = arena_memdup(arena, spec.outage, sizeof(*outage));
         outage->is_automatic = false;
@@ -43,7 +46,6 @@ static void simulate(struct runner *runner, struct run_spec spec, int64_t limit_
         spec.outage = outage;
     }
     spec.limit_ns = max_i64(spec.limit_ns, limit_ns);
-    const enum cpu_purpose purpose = runner_count(runner, CPU_REFERENCES);
     world->flows.is_wanted = true;
     world_reset(world, &spec, runner->world->own_seed, NULL);
     world_run(world, runner->world->limit_ns - 1, UINT64_MAX);
@@ -52,8 +54,7 @@ static void simulate(struct runner *runner, struct run_spec spec, int64_t limit_
     const bool is_complete =
         (end == WORLD_RUNNING || end == WORLD_TIME_LIMIT) && !limit_note_has_lost_program(world);
     world_finish(world);
-    world_stop(world);
-    runner_charge(runner, purpose);
+    control_run_close(&run);
     if (is_complete) { /* other controls reuse that world */
         flows_release(flows);
         *flows = world->flows;
