@@ -7,7 +7,7 @@
 #include "sim/cli/cli.h"
 #include "sim/base/secrets.h"
 #include "sim/cli/import_visit.h"
-#include "sim/import/web.h"
+#include "sim/import/web/web.h"
 #include "sim/host/node.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/operator.h"

@@ -5,11 +5,11 @@
 #include "sim/import/import.h"
 
 #include "sim/base/base.h"
-#include "sim/import/columns.h"
 #include "sim/import/document.h"
 #include "sim/import/draft.h"
 #include "sim/import/kinds.h"
 #include "sim/import/script.h"
+#include "sim/import/tools/columns.h"
 #include "sim/input/kubernetes/manifests.h"
 #include "sim/input/source.h"
 

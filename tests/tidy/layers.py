@@ -7,6 +7,9 @@ import subprocess
 WORKER = ['sim/base/', 'sim/spec/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/input/', 'sim/run.h',
           'sim/cache/', 'sim/image/', 'sim/worker/', 'analysis/', 'models/models.h', 'sim/include/']
 CAMPAIGN = [*WORKER, 'sim/campaign/', 'reports/report.h']
+IMPORT = ['sim/base/', 'sim/spec/', 'sim/input/',
+          *(f'sim/import/{name}.h' for name in ('account', 'document', 'draft', 'import', 'kinds', 'outline', 'script',
+                                                'survey', 'token'))]
 # Files (by prefix, the longest wins) and the prefixes of the files that they may include.
 LAYERS = {
     'sim/include/': ['sim/include/squall.h'],
@@ -40,10 +43,11 @@ LAYERS = {
     'sim/campaign/': CAMPAIGN,
     'sim/search/': [*CAMPAIGN, 'sim/search/'],
     'sim/debug/': [*CAMPAIGN, 'sim/debug/'],
-    'sim/import/': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/import/'],
-    'sim/import/web.c': ['sim/base/', 'sim/import/', 'sim/client/capture.h'],
-    'sim/import/web_form.c': ['sim/import/', 'sim/client/capture.h'],
-    'sim/import/journey.c': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/import/', 'sim/client/capture.h'],
+    'sim/import/': IMPORT,
+    'sim/import/import.c': [*IMPORT, 'sim/import/tools/columns.h'],  # to explain an unknown table
+    'sim/import/tools/': [*IMPORT, 'sim/import/tools/'],
+    'sim/import/web/': [*IMPORT, 'sim/import/web/', 'sim/client/capture.h'],
+    'sim/import/deployment/': [*IMPORT, 'sim/import/web/', 'sim/import/deployment/'],
     'sim/cli/': ['sim/', 'analysis/', 'reports/', 'models/models.h', 'sim/include/'],
     'models/': ['sim/include/squall.h', 'models/'],
     'models/example/': ['sim/include/'],
@@ -218,6 +222,8 @@ def check_checker():
         ('models/quorum/quorum.c', '<yaml.h>', False),
         ('models/quorum/quorum.c', '"../plant.h"', True),
         ('sim/base/text.c', '"sim/base/../host/node.h"', False),
+        ('sim/import/web/web.c', '"sim/import/deployment/explore.h"', False),
+        ('sim/import/tools/k6.c', '"sim/import/web/web.h"', False),
         (host, '"../deploy/log.h"', False),
         (host, '"sim/process/protocol/protocol.h"', False),
         (host, '"sim/host/program/program.h"', True),

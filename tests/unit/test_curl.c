@@ -3,8 +3,8 @@
  * The quoting and the options of pasted curl commands. */
 #include "tests/unit/harness.h"
 
-#include "sim/import/curl.h"
-#include "sim/import/web_fields.h"
+#include "sim/import/web/curl.h"
+#include "sim/import/web/web_fields.h"
 
 struct reading {
     struct arena arena;

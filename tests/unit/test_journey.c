@@ -3,8 +3,8 @@
  * Derives journeys from applications that are only functions. */
 #include "tests/unit/harness.h"
 
-#include "sim/import/curl.h"
-#include "sim/import/journey.h"
+#include "sim/import/web/curl.h"
+#include "sim/import/web/journey.h"
 
 #include <stdlib.h>
 

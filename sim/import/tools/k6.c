@@ -1,0 +1,397 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Imports k6 options, from JSON (--config, `k6 inspect`) or from a script (script.h). One iteration
+ * of k6 becomes one operation. Source paths in the comments refer to github.com/grafana/k6. */
+#include "sim/import/kinds.h"
+
+#include "sim/base/base.h"
+#include "sim/base/units.h"
+#include "sim/import/script.h"
+#include "sim/import/tools/k6_request.h"
+#include "sim/import/tools/k6_threshold.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#define USUAL_DURATION_NS (30 * NS_PER_S)
+#define TIMEOUT_NS        (60 * NS_PER_S)
+#define RUN_MAX_NS        (NS_PER_S * 86400 * 365)
+
+enum executor { CONSTANT_RATE, RAMPING_RATE, CONSTANT_VUS, RAMPING_VUS, SHARED, PER_VU };
+
+static const char executors[] = "constant-arrival-rate|ramping-arrival-rate|constant-vus|"
+                                "ramping-vus|shared-iterations|per-vu-iterations";
+
+struct k6 {
+    struct import *import;
+    const struct yaml_node *functions;
+    struct k6_traits traits;
+    bool is_single; /* there is one load */
+};
+
+/* One scenario of k6. */
+struct load {
+    struct import *import;
+    const struct yaml_node *from;
+    const struct yaml_node *actions; /* of its function */
+    struct outline *to;
+    struct outline *client;
+    bool is_shortcut; /* written as top-level options */
+    int64_t start_ns;
+    int64_t think_ns;
+};
+
+static bool has_options(const struct yaml_node *options)
+{
+    const struct yaml_node *scenarios = import_find(options, "scenarios");
+    const struct yaml_node *stages = import_find(options, "stages");
+    const struct yaml_node *thresholds = import_find(options, "thresholds");
+    const bool has_length =
+        *import_peek(options, "duration") != '\0' || *import_peek(options, "iterations") != '\0';
+    return (import_length(scenarios) > 0 && import_find(scenarios->items[0], "executor") != NULL) ||
+           (import_length(stages) > 0 && import_find(stages->items[0], "target") != NULL) ||
+           (import_length(thresholds) > 0 && thresholds->kind == YAML_MAPPING &&
+            thresholds->items[0]->kind == YAML_SEQUENCE && !import_find(options, "squall")) ||
+           *import_peek(options, "vus") != '\0' ||
+           (has_length && options->count <= 2 && import_find(options, "iterations") != NULL);
+}
+
+bool k6_fits(const struct yaml_node *document)
+{
+    const struct yaml_node *inner = import_find(document, "options");
+    return script_is_tree(document) || has_options(document) || has_options(inner);
+}
+
+/* -------------------------------------------------------------------------------------- values */
+
+/* The 10 of "__ENV.VUS || 10" or "a ? b : 10", converted; NULL: there is none. */
+static const char *last_operand(struct import *import, const struct yaml_node *node,
+                                enum import_form form)
+{
+    if (node == NULL || !node->is_bad) {
+        return NULL;
+    }
+    const char *at = node->text + strlen(node->text);
+    while (at > node->text && strchr("|?:", at[-1]) == NULL) {
+        at--;
+    }
+    const bool has_operator = at > node->text;
+    at += strspn(at, " '\"`");
+    const size_t length = strcspn(at, " '\"`),");
+    const bool is_last = at[length + strspn(at + length, " '\"`)")] == '\0';
+    return has_operator && is_last
+               ? import_convert(import, arena_strndup(import->arena, at, length), form)
+               : NULL;
+}
+
+/* Sets a key that the load needs: to the file's value, or else to a placeholder. Returns it. */
+static const char *put_required(struct import *import, const struct yaml_node *from,
+                                struct outline *to, struct import_field field, const char *usual)
+{
+    const struct yaml_node *node = import_find(from, field.from);
+    const char *guess = last_operand(import, node, field.form);
+    outline_put(to, field.to, guess != NULL ? guess : usual,
+                node == NULL ? "placeholder"
+                             : arena_printf(import->arena, "placeholder for line %" PRIu32,
+                                            node->place.line));
+    import_copy(import, to, field.to, node, field.form);
+    return outline_find(to, field.to)->value;
+}
+
+static void put_optional(const struct load *load, struct import_field field, const char *usual)
+{
+    if (import_find(load->from, field.from) != NULL) {
+        put_required(load->import, load->from, load->to, field, usual);
+    }
+}
+
+static int64_t ns_of(const char *duration)
+{
+    int64_t ns = 0;
+    return units_duration(duration, &ns, NULL) && ns > 0 && ns < RUN_MAX_NS ? ns : 0;
+}
+
+static void put_duration(const struct load *load)
+{
+    const struct import_field field = {"duration", "duration", IMPORT_MS};
+    const char *duration = put_required(load->import, load->from, load->to, field, "30s");
+    import_until(load->import, load->start_ns + ns_of(duration));
+}
+
+static void put_stages(const struct load *load)
+{
+    struct import *import = load->import;
+    const struct yaml_node *stages = import_list(import, load->from, "stages");
+    const struct import_field target = {"target", "target", IMPORT_COUNT};
+    const struct import_field duration = {"duration", "duration", IMPORT_MS};
+    int64_t end_ns = load->start_ns;
+    if (stages == NULL) {
+        (void)import_value(import, import_find(load->from, "stages"), IMPORT_COUNT);
+    }
+    for (uint32_t i = 0; i == 0 || i < import_length(stages); i++) {
+        const struct yaml_node *from = i < import_length(stages) ? stages->items[i] : NULL;
+        struct outline *stage = outline_item(outline_list(load->to, "stages"));
+        if (from != NULL && from->is_bad) {
+            (void)import_value(import, from, IMPORT_COUNT);
+        }
+        put_required(import, from, stage, target, "10");
+        end_ns += ns_of(put_required(import, from, stage, duration, "30s"));
+        end_ns = end_ns < RUN_MAX_NS ? end_ns : RUN_MAX_NS;
+    }
+    import_until(import, end_ns);
+}
+
+/* ----------------------------------------------------------------------------------- functions */
+
+static void put_think_time(struct load *load)
+{
+    struct import *import = load->import;
+    const struct yaml_node *sleeps = import_find(load->actions, "sleep");
+    bool is_known = true;
+    for (uint32_t i = 0; i < import_length(sleeps); i++) {
+        const int64_t ns = import_number(import, sleeps->items[i], IMPORT_DURATION);
+        const char *guess = last_operand(import, sleeps->items[i], IMPORT_DURATION);
+        is_known = is_known && ns >= 0;
+        load->think_ns += ns >= 0 ? ns : guess != NULL ? ns_of(guess) : NS_PER_S;
+        load->think_ns = load->think_ns < RUN_MAX_NS ? load->think_ns : RUN_MAX_NS;
+    }
+    if (sleeps != NULL) {
+        import_put(import, load->to, "thinkTime", import_format_ns(import, load->think_ns), sleeps)
+            ->remark = is_known ? "check this: the sum of the sleep() calls, each counted once"
+                                : "placeholder: the script computes the argument of sleep()";
+    }
+}
+
+static void read_actions(struct k6 *k6, struct load *load)
+{
+    struct import *import = load->import;
+    const struct yaml_node *requests = import_find(load->actions, "request");
+    const struct yaml_node *timeouts = import_find(load->actions, "timeout");
+    const struct yaml_node *calls = import_find(load->actions, "call");
+    const struct yaml_node *repetitions = import_find(load->actions, "repetition");
+    int64_t timeout_ns = -1;
+    import_miss(import, repetitions, "squall counts the contents of a loop or a batch once");
+    if (import_length(requests) > 1) {
+        import_miss(import, requests,
+                    "the function has %" PRIu32 " requests, but the scenario sends 1 per iteration",
+                    requests->count);
+    }
+    import_ignore(import, load->actions, "request");
+    if (import->is_http) {
+        k6_request_read(import, import_find(load->actions, "http"),
+                        load->to != NULL
+                            ? load->to
+                            : outline_at(outline_at(import->draft, "load"), "application"));
+    }
+    import_miss(import, calls, "squall does not read the sleeps and requests in other files");
+    if (import_length(requests) == 1 && import_length(timeouts) == 1) {
+        const struct outline *own =
+            import_copy(import, load->client, "timeout", timeouts->items[0], IMPORT_MS);
+        timeout_ns = own == NULL ? -1 : ns_of(own->value);
+    } else {
+        import_miss(import, timeouts, "squall cannot tell which requests have this timeout");
+    }
+    timeout_ns = timeout_ns > 0 ? timeout_ns : TIMEOUT_NS;
+    k6->traits.timeout_ns = timeout_ns > k6->traits.timeout_ns ? timeout_ns : k6->traits.timeout_ns;
+    k6->traits.has_long_iterations = k6->traits.has_long_iterations || calls != NULL ||
+                                     repetitions != NULL || import_length(requests) > 1 ||
+                                     import_find(load->actions, "sleep") != NULL;
+}
+
+/* ----------------------------------------------------------------------------------- executors */
+
+/* k6 drops an iteration when no VU is free (lib/executor/constant_arrival_rate.go). */
+static void read_arrivals(struct k6 *k6, const struct load *load, enum executor executor)
+{
+    struct import *import = load->import;
+    const bool has_most = import_find(load->from, "maxVUs") != NULL;
+    const struct import_field limit = {has_most ? "maxVUs" : "preAllocatedVUs", "maxConcurrency",
+                                       IMPORT_COUNT};
+    if (executor == CONSTANT_RATE) {
+        put_duration(load);
+        put_required(import, load->from, load->to,
+                     (struct import_field){"rate", "rate", IMPORT_COUNT}, "10");
+        outline_put(load->to, "timeUnit", "1s", NULL);
+    } else {
+        put_optional(load, (struct import_field){"startRate", "startRate", IMPORT_COUNT}, "0");
+        put_stages(load);
+    }
+    put_optional(load, (struct import_field){"timeUnit", "timeUnit", IMPORT_MS}, "1s");
+    if (import_find(load->from, limit.from) != NULL) {
+        put_required(import, load->from, load->client, limit, "100");
+        struct outline *own = outline_at(load->client, limit.to);
+        if (own->remark == NULL) {
+            own->remark = arena_printf(import->arena, "%s: k6 drops an iteration if no VU is free",
+                                       limit.from);
+        }
+        outline_put(load->client, "callers", "1", "all VUs share that limit");
+        k6->traits.can_drop = true;
+    }
+    import_miss(import, import_find(load->actions, "sleep"),
+                "with an arrival rate, a sleep occupies a VU in k6, but not in squall");
+}
+
+/* squall has no load that ends after a number of iterations, except for one per VU. */
+static void read_iterations(struct k6 *k6, struct load *load, enum executor executor)
+{
+    struct import *import = load->import;
+    const char *limit_key = load->is_shortcut ? "duration" : "maxDuration";
+    const struct yaml_node *count = import_find(load->from, "iterations");
+    const struct yaml_node *users = import_find(load->from, "vus");
+    const int64_t vus = users == NULL ? 1 : import_number(import, users, IMPORT_COUNT);
+    const int64_t usual = load->is_shortcut ? vus : 1;
+    const int64_t iterations = count == NULL ? usual : import_number(import, count, IMPORT_COUNT);
+    if (vus > 0 && iterations == (executor == SHARED ? vus : 1)) {
+        import_put(import, load->to, "operations", arena_printf(import->arena, "%" PRId64, vus),
+                   load->from)
+            ->remark = "each VU runs 1 iteration (lib/executor/execution_config_shortcuts.go)";
+        import_ignore(import, load->from, limit_key);
+        import_until(import, load->start_ns + NS_PER_S);
+        return;
+    }
+    outline_put(load->to, "vus", "1", NULL);
+    put_optional(load, (struct import_field){"vus", "vus", IMPORT_COUNT}, "10");
+    put_think_time(load);
+    const int64_t each = executor == SHARED && vus > 0 ? (iterations + vus - 1) / vus : iterations;
+    const __int128 paced_ns = (__int128)each * load->think_ns;
+    const int64_t limit_ns = import_number(import, import_find(load->from, limit_key), IMPORT_MS);
+    const int64_t most_ns = limit_ns > 0 ? limit_ns : 600 * NS_PER_S;
+    const __int128 guess_ns = paced_ns > 0 ? paced_ns : (__int128)USUAL_DURATION_NS;
+    const int64_t duration_ns = guess_ns < most_ns ? (int64_t)guess_ns : most_ns;
+    outline_put(load->to, "duration", import_format_ns(import, duration_ns),
+                arena_printf(import->arena, "placeholder: the time for the iterations, at most %s",
+                             import_format_ns(import, most_ns)));
+    import_miss(import, count, "a load ends after a duration, not after a number of iterations");
+    import_until(import, load->start_ns + duration_ns);
+    k6->traits.has_duration = true;
+}
+
+/* The executor that top-level options stand for (lib/executor/execution_config_shortcuts.go). */
+static enum executor shortcut_of(const struct yaml_node *options)
+{
+    if (import_find(options, "iterations") != NULL) {
+        return SHARED;
+    }
+    if (import_find(options, "duration") != NULL) {
+        return CONSTANT_VUS;
+    }
+    return import_find(options, "stages") != NULL ? RAMPING_VUS : SHARED;
+}
+
+static void read_executor(struct k6 *k6, struct load *load, enum executor executor)
+{
+    static const char *const names[] = {"constant-arrival-rate", "ramping-arrival-rate",
+                                        "constant-vus", "ramping-vus"};
+    if (executor <= RAMPING_VUS && (!load->is_shortcut || executor == RAMPING_VUS)) {
+        outline_put(load->to, "executor", names[executor], NULL);
+    }
+    k6->traits.has_duration = k6->traits.has_duration || executor <= RAMPING_VUS;
+    switch (executor) {
+    case CONSTANT_RATE:
+    case RAMPING_RATE:
+        read_arrivals(k6, load, executor);
+        return;
+    case CONSTANT_VUS:
+        outline_put(load->to, "vus", "1", "k6's default (lib/executor/constant_vus.go)");
+        put_optional(load, (struct import_field){"vus", "vus", IMPORT_COUNT}, "10");
+        put_duration(load);
+        put_think_time(load);
+        return;
+    case RAMPING_VUS:
+        put_optional(
+            load,
+            (struct import_field){load->is_shortcut ? "vus" : "startVUs", "startVUs", IMPORT_COUNT},
+            "1");
+        put_stages(load);
+        put_think_time(load);
+        return;
+    case SHARED:
+    case PER_VU:
+        read_iterations(k6, load, executor);
+        return;
+    }
+    UNREACHABLE();
+}
+
+static void read_load(struct k6 *k6, const struct yaml_node *from, const char *name)
+{
+    struct import *import = k6->import;
+    struct load load = {.import = import, .from = from, .is_shortcut = name == NULL};
+    const int32_t executor = name == NULL
+                                 ? (int32_t)shortcut_of(from)
+                                 : import_choice(import, import_find(from, "executor"), executors);
+    if (executor < 0) {
+        import_miss(import, from,
+                    from->is_bad ? "the script computes this scenario when it runs"
+                                 : "the scenario has no executor that squall imports");
+        return;
+    }
+    const struct yaml_node *exec = import_find(from, "exec");
+    load.actions = yaml_find(k6->functions, exec == NULL ? "default" : import_peek(from, "exec"));
+    if (load.actions == NULL) {
+        import_miss(import, exec, "squall found no requests or sleeps in this function");
+    }
+    load.to = outline_at(outline_at(import->draft, "load"),
+                         import_name(import, name == NULL ? "users" : name, "load"));
+    load.to->origin = from;
+    load.client = outline_at(k6->is_single ? import->draft : load.to, "client");
+    if (import_find(from, "startTime") != NULL) {
+        const struct import_field start = {"startTime", "startTime", IMPORT_MS};
+        load.start_ns = ns_of(put_required(import, from, load.to, start, "0s"));
+    }
+    read_executor(k6, &load, (enum executor)executor);
+    read_actions(k6, &load);
+    import_ignore(import, from, "exec|tags|env|preAllocatedVUs|gracefulStop|gracefulRampDown");
+}
+
+/* ------------------------------------------------------------------------------------- options */
+
+static void put_defaults(struct import *import)
+{
+    struct outline *client = outline_at(import->draft, "client");
+    import->is_stateless = true;
+    outline_put(outline_at(import->draft, "time"), "warmup", "0s",
+                "k6 measures from the first request");
+    outline_put(client, "timeout", "60s", "k6's default (js/modules/k6/http/request.go)");
+    outline_put(client, "deadline", "none", NULL);
+    outline_put(outline_at(client, "retry"), "maxAttempts", "1", "k6 does not retry");
+}
+
+void k6_read(struct import *import, const struct yaml_node *documents)
+{
+    const struct yaml_node *document = documents->items[0];
+    const struct yaml_node *inner = import_mapping(import, document, "options");
+    const struct yaml_node *options = inner == NULL ? document : inner;
+    const struct yaml_node *scenarios = import_mapping(import, options, "scenarios");
+    const struct yaml_node *thresholds = import_find(options, "thresholds");
+    struct k6 k6 = {.import = import,
+                    .functions = inner == NULL ? NULL : import_find(document, "functions"),
+                    .is_single = import_length(scenarios) <= 1};
+    put_defaults(import);
+    for (uint32_t i = 0; i < import_length(scenarios); i++) {
+        read_load(&k6, scenarios->items[i], scenarios->keys[i]->text);
+    }
+    if (scenarios == NULL && import_find(options, "scenarios") != NULL) {
+        (void)import_value(import, import_find(options, "scenarios"), IMPORT_COUNT);
+    } else if (import_length(scenarios) == 0 &&
+               (shortcut_of(options) != SHARED || import_find(options, "vus") != NULL ||
+                import_find(options, "iterations") != NULL)) {
+        read_load(&k6, options, NULL);
+    } else if (import_length(scenarios) == 0) {
+        import_note(import,
+                    "The options define no load. k6 would run 1 iteration, or take the load "
+                    "from its command line.");
+    }
+    if (outline_is_empty(outline_at(import->draft, "load"))) {
+        struct load placeholder = {.import = import,
+                                   .actions = yaml_find(k6.functions, "default"),
+                                   .client = outline_at(import->draft, "client")};
+        read_actions(&k6, &placeholder);
+        k6.traits.has_duration = true;
+    }
+    k6_threshold_read(import, thresholds, &k6.traits);
+    import_miss(import, inner == NULL ? NULL : import_find(document, "assignment"),
+                "the script changes its options when it runs");
+    import_ignore(import, k6.functions, "setup|teardown|handleSummary");
+    import_ignore(import, options, "ext|cloud|tags|summaryTrendStats|summaryTimeUnit|systemTags");
+}

@@ -1,0 +1,359 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * An unknown option is an error, because it may change the request or take the next word. */
+#include "sim/import/web/curl.h"
+
+#include "sim/import/web/command_words.h"
+#include "sim/input/kubernetes/value.h"
+
+#include <string.h>
+
+#define FILE_BYTES_MAX ((size_t)256 << 10)
+#define BOUNDARY       "squall-boundary"
+#define CAPITALS       "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+/* They concern the connection or the browser's cache, or describe the browser. */
+#define DROPPED_HEADERS                                                                            \
+    "accept-encoding|connection|content-length|transfer-encoding|expect|te|priority|pragma|cache-" \
+    "control|if-none-match|if-modified-since|sec-*|dnt|upgrade-insecure-requests"
+
+enum effect {
+    EFFECT_NONE, /* the server gets the same request */
+    EFFECT_IGNORED,
+    EFFECT_GET,
+    /* The rest take a value. */
+    EFFECT_IGNORED_VALUE,
+    EFFECT_URL,
+    EFFECT_METHOD,
+    EFFECT_HEADER,
+    EFFECT_COOKIE,
+    EFFECT_USER,
+    EFFECT_RAW,
+    EFFECT_DATA,
+    EFFECT_JSON,
+    EFFECT_ENCODED,
+    EFFECT_FORM,
+};
+
+static const struct option {
+    const char *names;
+    enum effect effect;
+    const char *prefix; /* of a header's value */
+} options[] = {
+    {"--compressed|-g|--globoff|-s|--silent|-S|--show-error|-v|--verbose|-i|--include|-f|--fail|--"
+     "http1.1|--path-as-is|--basic",
+     EFFECT_NONE, ""},
+    {"-L|--location|-k|--insecure|--http2|--http3|-0|--http1.0", EFFECT_IGNORED, ""},
+    {"-G|--get", EFFECT_GET, ""},
+    {"-o|--output|-w|--write-out|-m|--max-time|--connect-timeout|--retry|-c|--cookie-jar|-x|--"
+     "proxy|--resolve|--cacert",
+     EFFECT_IGNORED_VALUE, ""},
+    {"--url", EFFECT_URL, ""},
+    {"-X|--request", EFFECT_METHOD, ""},
+    {"-H|--header", EFFECT_HEADER, ""},
+    {"-A|--user-agent", EFFECT_HEADER, "User-Agent: "},
+    {"-e|--referer", EFFECT_HEADER, "Referer: "},
+    {"--oauth2-bearer", EFFECT_HEADER, "Authorization: Bearer "},
+    {"-b|--cookie", EFFECT_COOKIE, "Cookie: "},
+    {"-u|--user", EFFECT_USER, "Authorization: Basic "},
+    {"--data-raw", EFFECT_RAW, ""},
+    {"-d|--data|--data-binary|--data-ascii", EFFECT_DATA, ""},
+    {"--json", EFFECT_JSON, ""},
+    {"--data-urlencode", EFFECT_ENCODED, ""},
+    {"-F|--form", EFFECT_FORM, ""},
+};
+
+struct reader {
+    struct arena *arena;
+    struct diag *diag;
+    struct spec_place place;
+    struct web_request request;
+    const char *url;
+    const char *type; /* of the body, unless a header gives it */
+    bool is_get;
+};
+
+static bool refuse(const struct reader *reader, const char *reason)
+{
+    return diag_error(reader->diag, reader->place, 1, MISTAKE_INVALID_VALUE,
+                      "cannot import the curl command, because %s", reason);
+}
+
+static bool set_header(struct reader *reader, const char *name, const char *value)
+{
+    return web_set(&reader->request.headers, name, value) ||
+           refuse(reader, "it has too many headers");
+}
+
+/* "Name:" removes a header, and "Name;" sends an empty one. */
+static bool add_header(struct reader *reader, const char *line)
+{
+    const size_t length = strspn(line, CAPITALS "abcdefghijklmnopqrstuvwxyz0123456789-_.");
+    if (length == 0 || strspn(line + length, ":;") == 0 || strpbrk(line, "\r\n") != NULL) {
+        return refuse(reader, "a header is not one line of the form 'Name: value'");
+    }
+    const char *name = arena_strndup(reader->arena, line, length);
+    const char *value = line + length + 1 + strspn(line + length + 1, " ");
+    const char *old = web_get(&reader->request.headers, name);
+    if (*old != '\0' && *value != '\0') {
+        value = arena_printf(reader->arena, "%s%c %s", old, web_matches(name, "cookie") ? ';' : ',',
+                             value);
+    }
+    return web_matches(name, DROPPED_HEADERS) ||
+           set_header(reader, name, *value != '\0' || line[length] == ';' ? value : NULL);
+}
+
+static bool add_data(struct reader *reader, enum effect effect, const char *data)
+{
+    struct arena *arena = reader->arena;
+    const char *old = reader->request.body;
+    const char *value = strchr(data, '=') != NULL ? strchr(data, '=') + 1 : data;
+    const bool is_file = effect == EFFECT_FORM      ? value == data || strspn(value, "@<") > 0
+                         : effect == EFFECT_ENCODED ? value == data && strchr(data, '@') != NULL
+                                                    : effect != EFFECT_RAW && *data == '@';
+    const char *type = effect == EFFECT_FORM   ? "multipart/form-data; boundary=" BOUNDARY
+                       : effect == EFFECT_JSON ? "application/json"
+                                               : "application/x-www-form-urlencoded";
+    if (is_file || (old != NULL && strcmp(type, reader->type) != 0)) {
+        return refuse(reader, is_file ? "it reads its data from a file. Write the data itself"
+                                      : "it mixes several kinds of data");
+    }
+    if (effect == EFFECT_ENCODED) {
+        data = arena_printf(arena, "%.*s%s", *data == '=' ? 0 : (int)(value - data), data,
+                            web_encode(arena, value));
+    } else if (effect == EFFECT_FORM) {
+        data = arena_printf(
+            arena, "--" BOUNDARY "\r\nContent-Disposition: form-data; name=\"%.*s\"\r\n\r\n%s\r\n",
+            (int)(value - data - 1), data, value);
+    }
+    reader->type = type;
+    reader->request.body =
+        old == NULL ? data
+                    : arena_printf(arena, "%s%s%s", old,
+                                   effect == EFFECT_FORM || effect == EFFECT_JSON ? "" : "&", data);
+    return effect != EFFECT_JSON || *web_get(&reader->request.headers, "accept") != '\0' ||
+           set_header(reader, "Accept", type);
+}
+
+static bool set_url(struct reader *reader, const char *url)
+{
+    const bool is_first = reader->url == NULL;
+    reader->url = url;
+    return is_first || refuse(reader, "it has several URLs. Check its quotes");
+}
+
+static bool apply(struct reader *reader, const struct option *option, const char *name,
+                  const char *value)
+{
+    const bool is_jar = option->effect == EFFECT_COOKIE && strchr(value, '=') == NULL;
+    switch (is_jar ? EFFECT_IGNORED_VALUE : option->effect) {
+    case EFFECT_NONE:
+        break;
+    case EFFECT_IGNORED:
+    case EFFECT_IGNORED_VALUE:
+        return diag_warn(reader->diag, reader->place, 1, MISTAKE_NO_EFFECT,
+                         "curl's option '%s' has no effect on the test", name);
+    case EFFECT_GET:
+        reader->is_get = true;
+        break;
+    case EFFECT_URL:
+        return set_url(reader, value);
+    case EFFECT_METHOD:
+        reader->request.method = value;
+        return kubernetes_is_one_of(value, "GET|POST|PUT|PATCH|DELETE") ||
+               refuse(reader, "its method is not GET, POST, PUT, PATCH or DELETE");
+    case EFFECT_HEADER:
+    case EFFECT_COOKIE:
+    case EFFECT_USER:
+        return add_header(reader, arena_printf(reader->arena, "%s%s", option->prefix,
+                                               option->effect == EFFECT_USER
+                                                   ? kubernetes_encode(reader->arena, value)
+                                                   : value));
+    case EFFECT_RAW:
+    case EFFECT_DATA:
+    case EFFECT_JSON:
+    case EFFECT_ENCODED:
+    case EFFECT_FORM:
+        return add_data(reader, option->effect, value);
+    }
+    return true;
+}
+
+/* Reads a word such as --header, -sS or -XPOST, and moves `*word` to the last one that it uses. */
+static bool read_options(struct reader *reader, const char ***word)
+{
+    const bool is_long = (**word)[1] == '-';
+    bool is_fine = true;
+    for (const char *rest = **word + 1; *rest != '\0' && is_fine;) {
+        const char *name =
+            arena_printf(reader->arena, "-%.*s", is_long ? (int)strcspn(rest, "=") : 1, rest);
+        const struct option *option = options;
+        while (option < options + ARRAY_COUNT(options) &&
+               !kubernetes_is_one_of(name, option->names)) {
+            option++;
+        }
+        if (option == options + ARRAY_COUNT(options)) {
+            return refuse(reader,
+                          arena_printf(reader->arena,
+                                       "squall does not support its option '%.40s'. Remove it",
+                                       name));
+        }
+        rest += strlen(name) - 1;
+        if (option->effect >= EFFECT_IGNORED_VALUE) {
+            const char *value = *rest != '\0' ? rest + is_long : *++*word;
+            return value != NULL ? apply(reader, option, name, value)
+                                 : refuse(reader, "its last option has no value");
+        }
+        is_fine = apply(reader, option, name, "");
+    }
+    return is_fine;
+}
+
+/* Browsers put a backslash before the brackets that curl would expand. */
+static const char *escaped_path(struct arena *arena, const char *text)
+{
+    struct text path;
+    text_init(&path);
+    text_add(&path, *text == '/' ? "" : "/");
+    for (; *text != '\0' && *text != '#'; text++) {
+        text += *text == '\\' && strspn(text + 1, "[]{}") > 0;
+        const unsigned char byte = (unsigned char)*text;
+        text_printf(
+            &path, byte <= ' ' || byte > '~' || byte == '{' || byte == '}' ? "%%%02X" : "%c", byte);
+    }
+    return text_finish(&path, arena);
+}
+
+/* Some versions of Firefox escape each ampersand for cmd, even in a command for bash. */
+static const char *repaired_pairs(struct arena *arena, const char *text)
+{
+    return strchr(web_replace(arena, text, "^&", ""), '&') == NULL
+               ? web_replace(arena, text, "^&", "&")
+               : text;
+}
+
+static bool read_url(struct reader *reader)
+{
+    struct arena *arena = reader->arena;
+    struct web_pairs *headers = &reader->request.headers;
+    const char *url = reader->url != NULL ? reader->url : "";
+    if (web_matches(url, "https://*")) {
+        diag_warn(reader->diag, reader->place, 1, MISTAKE_NO_EFFECT,
+                  "squall sends this request without TLS");
+        const char *origin = web_replace(arena, web_get(headers, "origin"), "https:", "http:");
+        (void)web_set(headers, "Origin", *origin != '\0' ? origin : NULL);
+    }
+    url = web_matches(url, "http://*|https://*") ? strchr(url, '/') + 2 : url;
+    const char *host = arena_strndup(arena, url, strcspn(url, "/?#"));
+    const char *at = strrchr(host, '@');
+    if (*host == '\0' || text_glob("*:", host)) {
+        return refuse(reader, "it has no HTTP URL");
+    }
+    reader->request.path = escaped_path(arena, repaired_pairs(arena, url + strlen(host)));
+    return (at == NULL ||
+            add_header(reader, arena_printf(
+                                   arena, "Authorization: Basic %s",
+                                   kubernetes_encode(
+                                       arena, arena_strndup(arena, host, (size_t)(at - host)))))) &&
+           (*web_get(headers, "host") != '\0' ||
+            add_header(reader, arena_printf(arena, "Host: %s", at != NULL ? at + 1 : host)));
+}
+
+/* cmd cannot quote CR. Firefox omits a file's content together with the end of its line. */
+static const char *repaired_parts(struct arena *arena, const char *body)
+{
+    body = strchr(body, '\r') == NULL ? web_replace(arena, body, "\n", "\r\n") : body;
+    const char *boundary = arena_strndup(arena, body, strcspn(body, "\r"));
+    struct text out;
+    text_init(&out);
+    for (const char *at = strstr(body, "; filename=");
+         at != NULL && (at = strstr(at, "\r\n\r\n")) != NULL; at = strstr(at, "; filename=")) {
+        at += strlen("\r\n\r\n");
+        text_printf(&out, "%.*s%s", (int)(at - body), body,
+                    strncmp(at, boundary, strlen(boundary)) == 0 ? "\r\n" : "");
+        body = at;
+    }
+    text_add(&out, body);
+    return text_finish(&out, arena);
+}
+
+static bool read_command(struct reader *reader, const char **word)
+{
+    struct arena *arena = reader->arena;
+    struct web_request *request = &reader->request;
+    word += strcmp(*word, "$") == 0 && word[1] != NULL; /* a prompt */
+    if (!web_matches(*word, "curl|curl.exe")) {
+        return refuse(reader,
+                      "it does not start with 'curl'. In the browser, choose 'Copy as cURL'");
+    }
+    while (*++word != NULL) {
+        if (!(**word == '-' ? read_options(reader, &word) : set_url(reader, *word))) {
+            return false;
+        }
+    }
+    if (reader->is_get && request->body != NULL && reader->url != NULL) {
+        reader->url = arena_printf(arena, "%s%c%s", reader->url,
+                                   strchr(reader->url, '?') != NULL ? '&' : '?', request->body);
+        request->body = NULL;
+    }
+    const char *method = request->method != NULL ? request->method
+                         : request->body != NULL ? "POST"
+                                                 : "GET";
+    request->method = strcmp(method, "GET") != 0 ? method : NULL;
+    const char *type = web_get(&request->headers, "content-type");
+    const bool is_form = request->body != NULL && text_glob("multipart/*", reader->type);
+    if (is_form) {
+        request->body = arena_printf(arena, "%s--" BOUNDARY "--\r\n", request->body);
+    } else if (request->body != NULL && web_matches(type, "multipart/*")) {
+        request->body = repaired_parts(arena, request->body);
+    } else if (request->body != NULL && web_matches(type, "*urlencoded*")) {
+        request->body = repaired_pairs(arena, request->body);
+    }
+    return read_url(reader) && (request->body == NULL || (*type != '\0' && !is_form) ||
+                                set_header(reader, "Content-Type", reader->type));
+}
+
+static bool read_text(struct reader start, const char *text, struct curl_commands *commands)
+{
+    const uint32_t before = commands->count;
+    bool is_fine = true;
+    struct vec words;
+    vec_init(&words, sizeof(const char *), UINT32_MAX);
+    while (is_fine && *text != '\0') {
+        struct reader reader = start;
+        const char *at = text;
+        vec_clear(&words);
+        const char *problem = command_words_next(&text, &words, reader.arena);
+        for (; at < text; at++) {
+            start.place.line += *at == '\n';
+        }
+        if (problem != NULL || (words.count > 0 && commands->count == CURL_COMMANDS_MAX)) {
+            is_fine = refuse(&reader, problem != NULL
+                                          ? problem
+                                          : "there are too many. Keep a login, a write and a read");
+        } else if (words.count > 0) {
+            (void)vec_push(&words);
+            is_fine = read_command(&reader, (const char **)words.items);
+            commands->items[commands->count++] =
+                (struct curl_command){reader.request, reader.place};
+        }
+    }
+    vec_release(&words);
+    return is_fine && (commands->count > before || refuse(&start, "the file has none"));
+}
+
+bool curl_read(const char *argument, struct curl_commands *commands, struct arena *arena,
+               struct diag *diag)
+{
+    const bool is_text = web_matches(argument, "*curl *|*curl.exe *|*://*");
+    const char *file = is_text ? "--curl" : strcmp(argument, "-") == 0 ? "/dev/stdin" : argument;
+    const struct reader start = {.arena = arena, .diag = diag, .place = {file, 1, 1}, .type = ""};
+    struct text content;
+    text_init(&content);
+    const bool is_fine =
+        (is_text || source_load(file, FILE_BYTES_MAX, &content, diag)) &&
+        (strlen(text_of(&content)) == content.length || refuse(&start, "the file is not text")) &&
+        read_text(start, web_replace(arena, is_text ? argument : text_of(&content), "\r\n", "\n"),
+                  commands);
+    text_release(&content);
+    return is_fine;
+}
