@@ -133,9 +133,10 @@ static int64_t delay_ns(const struct world *world)
            (int64_t)rng_below(&rng, (uint64_t)(spec->delay_ns_max - spec->delay_ns_min) + 1);
 }
 
-static bool is_selected(const struct node *main)
+bool endpoints_is_selected(const struct node *main)
 {
-    const struct spec_services *spec = endpoints_of(main->world)->spec;
+    const struct spec_services *spec = spec_services_of(main->world->spec);
+    ASSERT(spec != NULL);
     for (uint32_t i = 0; i < spec->count; i++) {
         for (uint32_t j = 0; j < spec->items[i].pod_count; j++) {
             if (spec->items[i].pods[j] == main->index) {
@@ -151,7 +152,7 @@ static bool is_selected(const struct node *main)
  * The limit lets a longer delay test that race. */
 int64_t endpoints_pending_ns(const struct node *main)
 {
-    if (spec_controller_of(main->group).kind != SPEC_STATEFUL_SET || !is_selected(main)) {
+    if (spec_controller_of(main->group).kind != SPEC_STATEFUL_SET || !endpoints_is_selected(main)) {
         return 0;
     }
     return min_i64(delay_ns(main->world), SPEC_ENDPOINT_DELAY_NS_MAX);

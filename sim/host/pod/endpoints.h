@@ -52,6 +52,8 @@ void endpoints_on_final_response(struct sq_env *env);
 struct endpoints *endpoints_new(struct world *world);
 /* How long a new pod waits for its sandbox, so that Services show the changes before it. */
 int64_t endpoints_pending_ns(const struct node *main);
+/* Does any Service select the pod? */
+bool endpoints_is_selected(const struct node *main);
 /* The pod has got an address. */
 void endpoints_on_sandbox(const struct node *main);
 /* Records the API server's current view of the pod. */

@@ -12,6 +12,7 @@
 #include "sim/core/rewind.h"
 #include "sim/host/disk/disk_state.h"
 #include "sim/host/fs/fs_shared.h"
+#include "sim/host/pod/endpoints.h"
 #include "sim/host/pod/pod.h"
 #include "sim/host/pod/pod_watch.h"
 #include "sim/host/program/first_boot.h"
@@ -21,7 +22,6 @@
 #include "sim/host/program/program.h"
 #include "sim/spec/outage.h"
 #include "sim/spec/program.h"
-#include "sim/spec/service.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -227,20 +227,13 @@ void startup_release(struct node *node)
 /* A pod without a probe is ready before it listens, which is too early for those that await it. */
 static bool may_open_port(struct node *main)
 {
-    const struct spec_services *services = spec_services_of(main->world->spec);
     if (lifecycle_waiter(&main->env, SPEC_AFTER_READY) == NULL ||
         !spec_runs_programs(main->group) ||
         spec_program_of(main->group)->readiness_probe.count > 0 ||
         world_now(main->world) - main->world->startup->started_ns[main->index] >= LISTEN_NS) {
         return false;
     }
-    bool is_selected = false;
-    for (uint32_t i = 0; i < services->count; i++) {
-        for (uint32_t k = 0; k < services->items[i].pod_count; k++) {
-            is_selected |= services->items[i].pods[k] == main->index;
-        }
-    }
-    return is_selected && !listens(main);
+    return endpoints_is_selected(main) && !listens(main);
 }
 
 void startup_on_pod(struct node *main)
