@@ -56,8 +56,6 @@ long syscall_wrote(const struct iovec *parts, long result);
 
 /* The class of one value of a FLAG_VALUES set. A value without a row is CLASS_REFUSED. */
 enum call_class flag_class(enum flag_set set, long value);
-/* The name of a value that has a row. */
-const char *flag_name(enum flag_set set, long value);
 /* Returns 0 if the value, or each bit of it in a FLAG_BITS set, is simulated or harmless. Otherwise
  * it reports the refusal by name and returns the -errno of the set. */
 long flag_check(enum flag_set set, long value);

@@ -105,13 +105,6 @@ enum call_class flag_class(enum flag_set set, long value)
     return flag != NULL ? flag->class : CLASS_REFUSED;
 }
 
-const char *flag_name(enum flag_set set, long value)
-{
-    const struct flag *flag = find_value(set, (uint32_t)value);
-    SHM_ASSERT(flag != NULL);
-    return flag->name;
-}
-
 static long refuse_unknown(enum flag_set set, uint32_t value)
 {
     char text[SHM_NAME];
