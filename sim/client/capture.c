@@ -29,31 +29,6 @@ bool capture_header(const char **headers, const char *name, struct text *value)
     return false;
 }
 
-void capture_add_target(struct text *target, const char *url, const char *base)
-{
-    const char *slash = url + strcspn(url, "/?#");
-    size_t kept = strcspn(base, "?");
-    if (strncmp(slash, "//", 2) == 0) {
-        url = slash + 2 + strcspn(slash + 2, "/?#");
-        kept = 0;
-    }
-    while (*url != '?' && kept > 0 && base[kept - 1] != '/') {
-        kept--;
-    }
-    for (; strncmp(url, "./", 2) == 0 || strncmp(url, "../", 3) == 0; url = strchr(url, '/') + 1) {
-        kept -= url[1] == '.' && kept > 0;
-        while (kept > 0 && base[kept - 1] != '/') {
-            kept--;
-        }
-    }
-    if (*url != '/') {
-        text_add_bytes(target, kept > 0 ? base : "/", kept > 0 ? kept : 1);
-    }
-    for (; *url != '\0' && *url != '#'; url++) {
-        text_add_bytes(target, *url == ' ' ? "%20" : url, *url == ' ' ? 3 : 1);
-    }
-}
-
 /* ------------------------------------------------------------------------------------- cookies */
 
 /* The pair whose name is the first `length` bytes of `name`, or else the end of the text. */

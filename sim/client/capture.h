@@ -30,7 +30,5 @@ bool capture_value(const struct spec_http_capture *capture, const struct capture
 void capture_set_cookie(struct text *cookies, const char *pair);
 /* Applies the Set-Cookie headers. Of their attributes, only a Max-Age that deletes counts. */
 void capture_cookies(struct text *cookies, const struct capture_response *response);
-/* Appends the path and query of a URL, which may be relative to the path `base`. */
-void capture_add_target(struct text *target, const char *url, const char *base);
 
 #endif

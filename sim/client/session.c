@@ -6,6 +6,7 @@
 
 #include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/base/url.h"
 #include "sim/client/finder.h"
 #include "sim/client/usual_page.h"
 #include "sim/core/world.h"
@@ -195,13 +196,13 @@ static void write_path(struct session *session, const struct session_turn *turn,
     }
     text_clear(first);
     if (url != NULL) {
-        capture_add_target(first, url, turn->is_find ? spec->insert->path : "/");
+        url_add_target(first, url, turn->is_find ? spec->insert->path : "/");
         path = strchr(path, '}') + 1;
     }
     fill(session, turn, path, ESCAPE_URL, first);
     text_clear(&session->path);
     if (spec->shape == SPEC_FIND_LINKED && pages > 0) {
-        capture_add_target(&session->path, text_of(&session->page), text_of(first));
+        url_add_target(&session->path, text_of(&session->page), text_of(first));
     } else {
         text_add(&session->path, text_of(first));
     }
@@ -366,7 +367,7 @@ static const char *redirect_of(struct session *session, const struct session_tur
         return NULL;
     }
     text_clear(&session->path);
-    capture_add_target(&session->path, text_of(&session->scratch), turn->asked->path);
+    url_add_target(&session->path, text_of(&session->scratch), turn->asked->path);
     return text_of(&session->path);
 }
 

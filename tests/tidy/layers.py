@@ -80,7 +80,7 @@ LIBRARIES = {
     'raft/': ['models/raft/'],
     'xxhash.h': ['sim/base/', 'sim/process/preload/core/dispatch.c'],
     'sha2.h': ['sim/base/'],
-    'http_parser.h': ['sim/process/protocol/http.c'],
+    'http_parser.h': ['sim/process/protocol/http.c', 'sim/import/web/web.c'],
     'archive': ['sim/image/'],
     'elfutils/': ['sim/process/host/stack/elfutils.h'],
     'nettle/': ['sim/image/digest.', 'sim/process/protocol/postgres_login.c'],

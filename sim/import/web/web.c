@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A response is complete when it gets here, so it is split in one pass. */
+ * libhttp-parser reads the responses, as it does for a load. Each arrives in one piece. */
 #include "sim/import/web/web.h"
 
 #include "sim/base/json_writer.h"
-#include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/base/url.h"
 #include "sim/client/capture.h"
 
 #include <ctype.h>
+#include <http_parser.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -168,40 +169,77 @@ void web_set_body(struct arena *arena, struct web_request *request, const struct
 
 /* ----------------------------------------------------------------------------------- responses */
 
-static void join_chunks(struct web_response *response, struct arena *arena)
+struct reading {
+    uint32_t status; /* 0: the headers of the final response have not ended */
+    struct text headers;
+    struct text body;
+};
+
+static int on_header_name(http_parser *parser, const char *data, size_t size)
 {
-    const char *end = response->body + response->size;
-    char *joined = arena_alloc(arena, response->size + 1);
-    response->size = 0;
-    for (const char *at = response->body; at < end && strchr(at, '\n') != NULL;) {
-        const char *data = strchr(at, '\n') + 1;
-        const size_t size = min_u64(strtoull(at, NULL, 16), (uint64_t)(end - data));
-        memcpy(joined + response->size, data, size);
-        response->size += size;
-        at = size > 0 ? data + size + strspn(data + size, "\r\n") : end;
-    }
-    response->body = joined;
+    struct reading *reading = parser->data;
+    text_printf(&reading->headers, "\n%.*s:", (int)size, data);
+    return 0;
 }
 
+static int on_header_value(http_parser *parser, const char *data, size_t size)
+{
+    struct reading *reading = parser->data;
+    text_add_bytes(&reading->headers, data, size);
+    return 0;
+}
+
+/* Returns 1 if no body follows. */
+static int on_headers(http_parser *parser)
+{
+    struct reading *reading = parser->data;
+    const bool is_interim = parser->status_code / 100 == 1 && parser->status_code != 101;
+    if (is_interim) {
+        text_clear(&reading->headers);
+    } else {
+        reading->status = parser->status_code;
+    }
+    return is_interim;
+}
+
+static int on_body(http_parser *parser, const char *data, size_t size)
+{
+    struct reading *reading = parser->data;
+    text_add_bytes(&reading->body, data, size);
+    return 0;
+}
+
+static int on_complete(http_parser *parser)
+{
+    const struct reading *reading = parser->data;
+    const bool is_final = reading->status != 0;
+    http_parser_pause(parser, is_final);
+    return 0;
+}
+
+/* An incomplete body still counts, because a survey cuts long replies. */
 static struct web_response parse(const struct survey_reply *reply, struct arena *arena)
 {
-    struct web_response response = {.headers = "", .body = reply->data, .reached = reply->reached};
-    while (response.status < 200 && web_matches(response.body, "http/1.? ???*")) {
-        response.status = (uint32_t)strtoul(response.body + strlen("HTTP/1.1 "), NULL, 10);
-        struct text line;
-        struct text headers;
-        text_init(&line);
-        text_init(&headers);
-        while (text_next_line(&response.body, &line) && strcspn(text_of(&line), "\r") > 0) {
-            text_printf(&headers, "%.*s\n", (int)strcspn(text_of(&line), "\r"), text_of(&line));
-        }
-        text_release(&line);
-        response.headers = text_finish(&headers, arena);
-    }
-    response.size = reply->size - (size_t)(response.body - reply->data);
-    if (web_matches(web_header(arena, &response, "transfer-encoding"), "chunked")) {
-        join_chunks(&response, arena);
-    }
+    static const http_parser_settings settings = {.on_header_field = on_header_name,
+                                                  .on_header_value = on_header_value,
+                                                  .on_headers_complete = on_headers,
+                                                  .on_body = on_body,
+                                                  .on_message_complete = on_complete};
+    struct reading reading = {0};
+    text_init(&reading.headers);
+    text_init(&reading.body);
+    http_parser parser = {.data = &reading};
+    http_parser_set_max_header_size(UINT32_MAX); /* the size of a reply is limited already */
+    http_parser_init(&parser, HTTP_RESPONSE);
+    (void)http_parser_execute(&parser, &settings, reply->data, reply->size);
+    const struct web_response response = {
+        .status = reading.status,
+        .headers = reading.status != 0 ? arena_strdup(arena, text_of(&reading.headers)) : "",
+        .body = arena_memdup(arena, text_of(&reading.body), reading.body.length + 1),
+        .size = reading.body.length,
+        .reached = reply->reached};
+    text_release(&reading.headers);
+    text_release(&reading.body);
     return response;
 }
 
@@ -249,7 +287,7 @@ const char *web_resolve(struct arena *arena, const char *url, const char *base)
 {
     struct text path;
     text_init(&path);
-    capture_add_target(&path, url, base);
+    url_add_target(&path, url, base);
     return text_finish(&path, arena);
 }
 

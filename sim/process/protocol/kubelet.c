@@ -3,6 +3,7 @@
  * Requests have the headers of Kubernetes' pkg/probe/http/request.go, and a connection each. */
 #include "sim/process/protocol/kubelet.h"
 
+#include "sim/base/url.h"
 #include "sim/host/pod/pod_action.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
@@ -202,39 +203,19 @@ enum redirection {
     REDIRECTION_UNSUPPORTED, /* the kubelet would follow it */
 };
 
-/* Removes the segments `.` and `..` from an absolute path (RFC 3986, 5.2.4). */
-static void remove_dot_segments(char *path)
+/* Resolves the response's location against its request. False: a buffer was too short for that. */
+static bool resolve(const struct run *run, bool has_host, char path[PATH_SIZE])
 {
-    char *end = path;
-    const char *at = path;
-    while (*at == '/') {
-        const size_t length = 1 + strcspn(at + 1, "/?#");
-        const bool is_dots = (length == 2 || length == 3) && strncmp(at, "/..", length) == 0;
-        if (!is_dots) {
-            memmove(end, at, length);
-            end += length;
-        } else if (length == 3) {
-            while (end > path && *--end != '/') {
-            }
-        }
-        at += length;
-        if (is_dots && *at != '/') {
-            *end++ = '/';
-        }
-    }
-    memmove(end, at, strlen(at) + 1);
-}
-
-/* Resolves a reference without a host against the latest request. False: it is too long. */
-static bool resolve(const struct run *run, const char *reference, char path[PATH_SIZE])
-{
-    size_t kept = reference[0] == '/' ? 0 : strcspn(run->path, reference[0] == '#' ? "#" : "?#");
-    while (kept > 0 && strchr("?#", reference[0]) == NULL && run->path[kept - 1] != '/') {
-        kept--;
-    }
-    const int length = snprintf(path, PATH_SIZE, "%.*s%s", (int)kept, run->path, reference);
-    remove_dot_segments(path);
-    return length < PATH_SIZE && (kept == 0 || strlen(run->path) + 1 < PATH_SIZE);
+    const char *location = run->call.location;
+    const bool is_location_whole = strlen(location) + 1 < sizeof(run->call.location);
+    const bool is_base_whole = strlen(run->path) + 1 < sizeof(run->path);
+    const bool needs_base = !has_host && location[0] != '/';
+    struct text target;
+    text_init(&target);
+    url_add_target(&target, location, run->path);
+    const bool fits = snprintf(path, PATH_SIZE, "%s", text_of(&target)) < PATH_SIZE;
+    text_release(&target);
+    return fits && is_location_whole && (is_base_whole || !needs_base);
 }
 
 /* Writes the path of a redirection that is followed. */
@@ -247,13 +228,11 @@ static enum redirection redirection_of(const struct run *run, char path[PATH_SIZ
     if (!redirects || location[0] == '\0') {
         return REDIRECTION_NONE;
     }
-    const bool is_whole = strlen(location) + 1 < sizeof(call->location);
     const size_t first = strcspn(location, ":/?#");
     const char *rest = location[first] == ':' ? location + first + 1 : location;
     if (strncmp(rest, "//", 2) != 0) {
-        return is_whole && rest == location && resolve(run, location, path)
-                   ? REDIRECTION_FOLLOWED
-                   : REDIRECTION_UNSUPPORTED;
+        return rest == location && resolve(run, false, path) ? REDIRECTION_FOLLOWED
+                                                             : REDIRECTION_UNSUPPORTED;
     }
     char origin[32];
     write_origin(run, origin, sizeof(origin));
@@ -266,11 +245,9 @@ static enum redirection redirection_of(const struct run *run, char path[PATH_SIZ
         return REDIRECTION_NONE;
     }
     const int64_t port = host + length + 1 < tail ? strtol(host + length + 1, NULL, 10) : 80;
-    (void)snprintf(path, PATH_SIZE, "%s%s", *tail == '/' ? "" : "/", tail);
-    remove_dot_segments(path);
-    return is_whole && user_end == NULL &&
-                   (rest == location || strncasecmp(location, "http:", 5) == 0) &&
-                   port == spec_probe_number(run->action->handler, SPEC_PROBE_PORT)
+    const bool is_http = rest == location || strncasecmp(location, "http:", 5) == 0;
+    const bool is_same_port = port == spec_probe_number(run->action->handler, SPEC_PROBE_PORT);
+    return is_http && is_same_port && user_end == NULL && resolve(run, true, path)
                ? REDIRECTION_FOLLOWED
                : REDIRECTION_UNSUPPORTED;
 }
