@@ -122,58 +122,17 @@ const char *answer_with_all(struct answering *answering, const bool *is_member)
 
 const char *answer_action_noun(const char *action)
 {
-    static const char *const nouns[][2] = {
-        {"kill", "process kill"},
-        {"pause", "process pause"},
-        {"suspend", "host suspension"},
-        {"restart", "restart"},
-        {"power-loss", "power loss"},
-        {"wipe", "disk wipe"},
-        {"upgrade", "upgrade"},
-        {"downgrade", "downgrade"},
-        {"join", "node join"},
-        {"leave", "node removal"},
-        {"delete", "pod deletion"},
-        {"rollout", "rollout"},
-        {"drain", "node drain"},
-        {"node-loss", "node loss"},
-        {"stall", "thread stall"},
-        {"short-io", "short socket I/O"},
-        {"partition", "network partition"},
-        {"clog", "network stall"},
-        {"delay", "network delay"},
-        {"loss", "message loss"},
-        {"corrupt", "message corruption"},
-        {"duplicate", "message duplication"},
-        {"bandwidth", "bandwidth limit"},
-        {"reset", "connection reset"},
-        {"idle-drop", "idle connection drop"},
-        {"latency", "disk latency"},
-        {"fault", "disk error"},
-        {"shortWrite", "short write"},
-        {"lostFsync", "lost fsync"},
-        {"bitRot", "bit rot"},
-        {"clock", "clock skew"},
-        {"strobe", "clock strobe"},
-        {"stop", "clock stop"},
-        {"cpu", "CPU slowdown"},
-        {"signal", "operator command"},
-        {"capacity", "CPU capacity change"},
-        {"connections", "connection limit"},
-        {"malloc", "allocation failure"},
-        {"memory", "memory shortage"},
-        {"oom-kill", "out-of-memory kill"},
-        {"scale", "load change"},
-        {"policy", "client policy change"},
-        {"error", "DNS error"},
-        {"random", "wrong DNS answer"},
-        {"slow", "DNS delay"},
-        {"drop", "DNS timeout"},
-        {"stale", "stale DNS answer"},
+    static const char *const words[] = {
+#define FAULT(action, kind, word, ...) [SPEC_ACTION_##action] = (word),
+#include "sim/spec/fault.def"
+    };
+    static const char *const nouns[] = {
+#define FAULT_HOOKS(action, reader, meter, noun) [SPEC_ACTION_##action] = (noun),
+#include "sim/spec/fault.def"
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(nouns); i++) {
-        if (strcmp(nouns[i][0], action) == 0) {
-            return nouns[i][1];
+        if (strcmp(words[i], action) == 0) {
+            return nouns[i];
         }
     }
     return NULL;

@@ -149,9 +149,8 @@ static double share_meant(const struct spec_fault *fault)
 /* Faults on processes and connections act instantly. All other faults need a duration. */
 static bool has_no_length(const struct spec_fault *fault)
 {
-    const bool is_instant = fault->kind == SPEC_NODE_CHAOS || fault->kind == SPEC_APP_CHAOS ||
-                            fault->action == SPEC_ACTION_RESET ||
-                            fault->action == SPEC_ACTION_OOM_KILL;
+    const bool is_instant = fault_traits[fault->action].life != FAULT_LIFE_NONE ||
+                            fault_traits[fault->action].duration != FAULT_DURATION_NEEDED;
     return !is_instant && !fault->has_no_end && fault->duration.kind == DIST_CONSTANT &&
            fault->duration.a == 0;
 }

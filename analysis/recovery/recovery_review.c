@@ -24,8 +24,7 @@ static bool is_changed(const struct run_spec *spec, bool allows_removal)
 {
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
-        const bool is_allowed = fault->action == SPEC_ACTION_KILL ||
-                                fault->action == SPEC_ACTION_POWER_LOSS ||
+        const bool is_allowed = spec_removes_node(fault->action) ||
                                 (fault->action == SPEC_ACTION_DELAY &&
                                  dist_mean(&fault->delay) <= VERDICT_SLOW_NS / VERDICT_MILD_ONE_IN);
         const bool continues = spec->metastability.is_asked && !fault->is_trigger;

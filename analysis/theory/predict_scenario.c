@@ -144,7 +144,7 @@ static void read_trigger(const struct run_spec *spec, double load_per_s,
     struct fluid_trigger *trigger = &request->trigger;
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
-        bool is_pause = fault->action == SPEC_ACTION_PAUSE || fault->action == SPEC_ACTION_SUSPEND;
+        bool is_pause = fault_traits[fault->action].life == FAULT_LIFE_FREEZE;
         if (fault->action == SPEC_ACTION_CAPACITY || fault->action == SPEC_ACTION_SCALE) {
             const double factor = (double)fault->factor / 1e6;
             const bool is_load = fault->action == SPEC_ACTION_SCALE;

@@ -565,10 +565,7 @@ struct stub *stub_new(struct world *world, const struct stub_caller *caller,
         .policy = policy,
         .caller = *caller,
         .count = &caller->counts[index],
-        .applies_repeats = spec_reaches_protocol(world->spec, group, SPEC_PROTOCOL_CLIENT) ||
-                           spec_reaches_protocol(world->spec, group, SPEC_PROTOCOL_HTTP) ||
-                           spec_reaches_protocol(world->spec, group, SPEC_PROTOCOL_POSTGRES) ||
-                           spec_reaches_protocol(world->spec, group, SPEC_PROTOCOL_ETCD),
+        .applies_repeats = spec_applies_repeats(world->spec, group),
         .jitter = rng_stream(world->seed, caller->name, caller->incarnation, "jitter"),
     };
     balance_init(&stub->balance, group, policy,

@@ -32,13 +32,16 @@ static void replace(struct dns_answer *answer, ns_rcode rcode)
     answer->is_injected = true;
 }
 
-static bool fail(const struct spec_fault *fault, struct dns_answer *answer)
+static bool fail(struct fault_process *process, const struct dns_question *question,
+                 struct dns_answer *answer)
 {
+    (void)question;
+    const struct spec_fault *fault = process->fault;
     static const ns_rcode rcodes[] = {[SPEC_DNS_SERVFAIL] = ns_r_servfail,
                                       [SPEC_DNS_NXDOMAIN] = ns_r_nxdomain,
                                       [SPEC_DNS_REFUSED] = ns_r_refused};
     ASSERT((uint64_t)fault->dns_rcode < ARRAY_COUNT(rcodes));
-    const bool differs = answer->rcode != rcodes[fault->dns_rcode];
+    const bool differs = !answer->is_injected && answer->rcode != rcodes[fault->dns_rcode];
     if (differs) {
         replace(answer, rcodes[fault->dns_rcode]);
     }
@@ -46,10 +49,12 @@ static bool fail(const struct spec_fault *fault, struct dns_answer *answer)
 }
 
 /* An AAAA answer becomes empty, so that the program must use the random IPv4 address. */
-static bool randomize(struct fault_process *process, uint16_t type, struct dns_answer *answer)
+static bool randomize(struct fault_process *process, const struct dns_question *question,
+                      struct dns_answer *answer)
 {
+    const uint16_t type = question->type;
     const bool was_empty = answer->rcode == ns_r_noerror && answer->count == 0;
-    if (type != ns_t_a && (type != ns_t_aaaa || was_empty)) {
+    if (answer->is_injected || (type != ns_t_a && (type != ns_t_aaaa || was_empty))) {
         return false;
     }
     replace(answer, ns_r_noerror);
@@ -61,31 +66,42 @@ static bool randomize(struct fault_process *process, uint16_t type, struct dns_a
     return true;
 }
 
+static bool drop(struct fault_process *process, const struct dns_question *question,
+                 struct dns_answer *answer)
+{
+    (void)process;
+    (void)question;
+    answer->is_dropped = true;
+    return true;
+}
+
+static bool slow_down(struct fault_process *process, const struct dns_question *question,
+                      struct dns_answer *answer)
+{
+    (void)question;
+    const int64_t delay_ns = dist_sample(&process->fault->delay, &process->what);
+    answer->delay_ns = time_add(answer->delay_ns, delay_ns);
+    return delay_ns > 0;
+}
+
+static bool make_stale(struct fault_process *process, const struct dns_question *question,
+                       struct dns_answer *answer)
+{
+    return !answer->is_injected &&
+           dns_zone_rewind(process->set->world->dns, question, process->began_ns, answer);
+}
+
 /* Returns true if the fault has changed the answer. */
 static bool change(struct fault_process *process, const struct dns_question *question,
                    struct dns_answer *answer)
 {
-    const struct spec_fault *fault = process->fault;
-    if (answer->is_dropped) {
-        return false;
-    }
-    if (fault->action == SPEC_ACTION_DNS_DROP) {
-        answer->is_dropped = true;
-        return true;
-    }
-    if (fault->action == SPEC_ACTION_DNS_SLOW) {
-        const int64_t delay_ns = dist_sample(&fault->delay, &process->what);
-        answer->delay_ns = time_add(answer->delay_ns, delay_ns);
-        return delay_ns > 0;
-    }
-    if (answer->is_injected) {
-        return false;
-    }
-    if (fault->action == SPEC_ACTION_DNS_STALE) {
-        return dns_zone_rewind(process->set->world->dns, question, process->began_ns, answer);
-    }
-    return fault->action == SPEC_ACTION_DNS_ERROR ? fail(fault, answer)
-                                                  : randomize(process, question->type, answer);
+    static bool (*const changes[])(struct fault_process *, const struct dns_question *,
+                                   struct dns_answer *) = {
+#define FAULT_LOOKUP(action, function) [SPEC_ACTION_##action] = (function),
+#include "sim/spec/fault.def"
+    };
+    ASSERT(process->fault->kind == SPEC_DNS_CHAOS);
+    return !answer->is_dropped && changes[process->fault->action](process, question, answer);
 }
 
 void fault_change_answer(struct fault_set *set, sq_node node, const struct dns_question *question,

@@ -131,8 +131,7 @@ int64_t fault_isolation_ns(const struct fault_set *set, int64_t window_ns)
     for (uint32_t i = 0; i < set->count; i++) {
         const struct fault_process *process = &set->processes[i];
         const struct spec_fault *fault = process->fault;
-        if (fault->has_new_address || fault->action == SPEC_ACTION_JOIN ||
-            fault->action == SPEC_ACTION_LEAVE) {
+        if (fault->has_new_address || spec_changes_members(fault->action)) {
             return 0; /* all nodes learn the new addresses immediately */
         }
         if (fault->when.kind != SPEC_EVENT_NONE && !spares_other_nodes(fault) &&

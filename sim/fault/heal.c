@@ -90,7 +90,7 @@ void fault_heal(struct fault_set *set)
 static void end_temporary(struct fault_process *process)
 {
     const struct spec_fault *fault = process->fault;
-    const bool stops = fault->action == SPEC_ACTION_KILL || fault_is_power(fault);
+    const bool stops = fault_traits[fault->action].life == FAULT_LIFE_KILL || fault_is_power(fault);
     if (!stops || !fault->has_no_end || process->set->world->spec->fleet.is_asked) {
         fault_end_instance(process);
     }

@@ -11,7 +11,7 @@
 
 /* A clock jump affects only reads of the wall clock. A changed speed affects every use of the
  * clock. */
-static void read_clock(const struct fault_process *process, const struct node *node,
+static void read_clock(const struct fault_process *process, struct node *node,
                        struct fault_count *sum)
 {
     const struct clock *clock = &node->clock;
@@ -31,7 +31,7 @@ static bool is_first(const struct fault_process *process, const struct node *nod
     return node_set_first(&all) == node->index;
 }
 
-static void read_cpu(const struct fault_process *process, const struct node *node,
+static void read_cpu(const struct fault_process *process, struct node *node,
                      struct fault_count *sum)
 {
     const struct cpu *cpu = &node->host->cpu;
@@ -42,9 +42,43 @@ static void read_cpu(const struct fault_process *process, const struct node *nod
     }
 }
 
-static void read_short_io(const struct spec_fault *fault, const struct short_io *io,
+static void read_connections(const struct fault_process *process, struct node *node,
+                             struct fault_count *sum)
+{
+    (void)process;
+    sum->passed += node->acceptor.asked;
+    sum->changed += node->acceptor.refused;
+}
+
+static void read_malloc(const struct fault_process *process, struct node *node,
+                        struct fault_count *sum)
+{
+    (void)process;
+    sum->passed += node->scarcity.asked;
+    sum->changed += node->scarcity.failed;
+}
+
+static void read_memory(const struct fault_process *process, struct node *node,
+                        struct fault_count *sum)
+{
+    (void)process;
+    sum->passed += operator_memory(node)->allocations;
+    sum->changed += operator_memory(node)->exceeded;
+}
+
+static void read_stalls(const struct fault_process *process, struct node *node,
+                        struct fault_count *sum)
+{
+    (void)process;
+    sum->passed += operator_stalls(node)->calls;
+    sum->changed += operator_stalls(node)->stalled;
+}
+
+static void read_short_io(const struct fault_process *process, struct node *node,
                           struct fault_count *sum)
 {
+    const struct spec_fault *fault = process->fault;
+    const struct short_io *io = operator_short_io(node);
     if ((fault->methods & SPEC_IO_READ) != 0) {
         sum->passed += io->reads.calls;
         sum->changed += io->reads.shortened;
@@ -55,8 +89,10 @@ static void read_short_io(const struct spec_fault *fault, const struct short_io 
     }
 }
 
-static void read_loads(const struct fault_process *process, struct fault_count *sum)
+static void read_loads(const struct fault_process *process, struct node *node,
+                       struct fault_count *sum)
 {
+    ASSERT(node == NULL);
     const struct world *world = process->set->world;
     for (uint32_t i = 0; i < world->load_count; i++) {
         if (process->fault->loads[i]) {
@@ -76,8 +112,10 @@ static void read_calls(const struct world *world, uint32_t caller, struct fault_
     }
 }
 
-static void read_callers(const struct fault_process *process, struct fault_count *sum)
+static void read_callers(const struct fault_process *process, struct node *node,
+                         struct fault_count *sum)
 {
+    ASSERT(node == NULL);
     const struct world *world = process->set->world;
     const struct run_spec *spec = world->spec;
     for (uint32_t i = 0; i < spec->load_count; i++) {
@@ -92,38 +130,27 @@ static void read_callers(const struct fault_process *process, struct fault_count
     }
 }
 
+/* The node is NULL for a fault that targets callers. */
+static void (*const meters[])(const struct fault_process *process, struct node *node,
+                              struct fault_count *sum) = {
+#define FAULT_HOOKS(action, reader, meter, noun) [SPEC_ACTION_##action] = (meter),
+#include "sim/spec/fault.def"
+};
+
 void fault_read_meter(const struct fault_process *process, struct fault_count *sum)
 {
     const struct world *world = process->set->world;
     const enum spec_fault_action action = process->fault->action;
-    if (action == SPEC_ACTION_SCALE) {
-        read_loads(process, sum);
-    } else if (action == SPEC_ACTION_POLICY) {
-        read_callers(process, sum);
+    if (meters[action] == NULL) {
+        return;
+    }
+    if (fault_traits[action].scope == FAULT_SCOPE_CALLERS) {
+        meters[action](process, NULL, sum);
+        return;
     }
     for (sq_node i = 0; i < world->node_count; i++) {
-        if (!node_set_has(&process->struck, i)) {
-            continue;
-        }
-        if (action == SPEC_ACTION_CONNECTIONS) {
-            sum->passed += world->nodes[i].acceptor.asked;
-            sum->changed += world->nodes[i].acceptor.refused;
-        } else if (action == SPEC_ACTION_MALLOC) {
-            sum->passed += world->nodes[i].scarcity.asked;
-            sum->changed += world->nodes[i].scarcity.failed;
-        } else if (action == SPEC_ACTION_MEMORY) {
-            sum->passed += operator_memory(&world->nodes[i])->allocations;
-            sum->changed += operator_memory(&world->nodes[i])->exceeded;
-        } else if (action == SPEC_ACTION_STALL) {
-            const struct operator_stalls *stalls = operator_stalls(&world->nodes[i]);
-            sum->passed += stalls->calls;
-            sum->changed += stalls->stalled;
-        } else if (action == SPEC_ACTION_SHORT_IO) {
-            read_short_io(process->fault, operator_short_io(&world->nodes[i]), sum);
-        } else if (process->fault->kind == SPEC_TIME_CHAOS) {
-            read_clock(process, &world->nodes[i], sum);
-        } else if (action == SPEC_ACTION_CPU || action == SPEC_ACTION_CAPACITY) {
-            read_cpu(process, &world->nodes[i], sum);
+        if (node_set_has(&process->struck, i)) {
+            meters[action](process, &world->nodes[i], sum);
         }
     }
 }

@@ -378,16 +378,10 @@ static bool has_link(const struct fault_process *process, endpoint struck, endpo
            !are_neighbours(process, struck, other);
 }
 
-/* Faults that drop messages come first, because no other fault can change a lost message. */
 static const struct net_filter effects[] = {
-    [SPEC_ACTION_PARTITION] = {.apply = cut, .rank = 0},
-    [SPEC_ACTION_LOSS] = {.apply = lose, .rank = 1},
-    [SPEC_ACTION_CORRUPT] = {.apply = lose, .rank = 1},
-    [SPEC_ACTION_IDLE_DROP] = {.apply = drop_idle, .rank = 2},
-    [SPEC_ACTION_CLOG] = {.apply = hold_until_open, .rank = 3},
-    [SPEC_ACTION_DELAY] = {.apply = add_delay, .rank = 3},
-    [SPEC_ACTION_DUPLICATE] = {.apply = copy, .rank = 3},
-    [SPEC_ACTION_BANDWIDTH] = {.apply = limit_bandwidth, .rank = 3},
+#define FAULT_FILTER(action, apply_, rank_)                                                        \
+    [SPEC_ACTION_##action] = {.apply = (apply_), .rank = (rank_)},
+#include "sim/spec/fault.def"
 };
 
 /* The filter of a fault with `ports`. */

@@ -80,7 +80,7 @@ static bool is_held(const struct fault_set *set, sq_node node)
         const struct fault_process *process = &set->processes[i];
         const bool was_told =
             process->fault->action == SPEC_ACTION_SIGNAL && set->world->nodes[node].has_left;
-        bool holds = process->fault->action == SPEC_ACTION_KILL ||
+        bool holds = fault_traits[process->fault->action].life == FAULT_LIFE_KILL ||
                      fault_is_by_host(process->fault) || was_told;
         is_held = process->is_active && holds && node_set_has(&process->struck, node);
     }
@@ -116,7 +116,7 @@ bool fault_can_strike_node(const struct fault_process *process, const struct nod
     if (spec_changes_members(fault->action)) {
         return membership_can_change(process->set, node);
     }
-    if (spec_is_pod_operation(fault->action) || fault->action == SPEC_ACTION_NODE_LOSS) {
+    if (fault_traits[fault->action].needs == FAULT_NEEDS_PODS) {
         return pods_can_inject(fault, node);
     }
     if (fault_is_power(fault)) {

@@ -49,9 +49,7 @@ bool pods_can_inject(const struct spec_fault *fault, const struct node *node)
 /* The network connects pods and not containers, so its faults need no widening. */
 static bool affects_all_containers(const struct spec_fault *fault)
 {
-    return fault->kind == SPEC_IO_CHAOS || fault->kind == SPEC_TIME_CHAOS ||
-           fault->kind == SPEC_DNS_CHAOS || fault->action == SPEC_ACTION_PAUSE ||
-           fault->action == SPEC_ACTION_CPU || fault->action == SPEC_ACTION_CAPACITY;
+    return fault_traits[fault->action].scope == FAULT_SCOPE_POD;
 }
 
 void pods_widen(struct fault_process *process)

@@ -42,6 +42,18 @@ static inline bool spec_reaches_protocol(const struct run_spec *spec,
                : spec_search_protocol(spec, group, protocol, &(struct node_set){{0}});
 }
 
+/* Can a request to the group reach a program that would apply a repeated update again? */
+static inline bool spec_applies_repeats(const struct run_spec *spec, const struct spec_group *group)
+{
+    for (uint32_t i = 0; i < protocol_traits_count; i++) {
+        if (protocol_traits[i].applies_repeats &&
+            spec_reaches_protocol(spec, group, (enum spec_protocol)i)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static inline struct node_set spec_client_nodes(const struct run_spec *spec)
 {
     struct node_set nodes = {{0}};

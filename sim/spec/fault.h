@@ -8,6 +8,7 @@
 #include "sim/base/dist.h"
 #include "sim/base/node_set.h"
 #include "sim/spec/client.h"
+#include "sim/spec/fault_traits.h"
 #include "squall.h"
 
 enum spec_fault_kind {
@@ -23,26 +24,32 @@ enum spec_fault_action {
 /* True for the actions that stop a process and start it again without a duration. */
 static inline bool spec_is_restart(enum spec_fault_action action)
 {
-    return action == SPEC_ACTION_RESTART || action == SPEC_ACTION_UPGRADE ||
-           action == SPEC_ACTION_DOWNGRADE;
+    return fault_traits[action].life == FAULT_LIFE_RESTART;
 }
 
 static inline bool spec_changes_members(enum spec_fault_action action)
 {
-    return action == SPEC_ACTION_JOIN || action == SPEC_ACTION_LEAVE;
+    return fault_traits[action].life == FAULT_LIFE_MEMBERSHIP;
 }
 
 /* True for the actions that go through the API server, and last until Kubernetes has done them. */
 static inline bool spec_is_pod_operation(enum spec_fault_action action)
 {
-    return action == SPEC_ACTION_DELETE || action == SPEC_ACTION_ROLLOUT ||
-           action == SPEC_ACTION_DRAIN;
+    return fault_traits[action].life == FAULT_LIFE_POD;
 }
 
 /* True for the actions that discard unsynced data, and keep the rest of the disk. */
 static inline bool spec_is_power_loss(enum spec_fault_action action)
 {
-    return action == SPEC_ACTION_POWER_LOSS || action == SPEC_ACTION_NODE_LOSS;
+    return fault_traits[action].life == FAULT_LIFE_POWER_LOSS;
+}
+
+/* True for the actions that take a node away with its synced data, and leave it without a
+ * replacement. */
+static inline bool spec_removes_node(enum spec_fault_action action)
+{
+    const bool stops = fault_traits[action].life == FAULT_LIFE_KILL || spec_is_power_loss(action);
+    return stops && fault_traits[action].needs != FAULT_NEEDS_PODS;
 }
 
 /* The values of the key `to`. */

@@ -6,10 +6,6 @@
 
 #include "sim/spec/program.h"
 
-#define SPEC_REDIS_PORT    6379
-#define SPEC_ETCD_PORT     2379
-#define SPEC_POSTGRES_PORT 5432
-
 /* True if the key `ports` is absent or includes the port. Port 0 means that there is no port. */
 static inline bool spec_fault_has_port(const struct spec_fault *fault, uint16_t port)
 {
@@ -24,7 +20,8 @@ static inline bool spec_fault_has_port(const struct spec_fault *fault, uint16_t 
 /* True if the nodes of the group communicate over sockets. Maelstrom nodes use pipes. */
 static inline bool spec_has_sockets(const struct spec_group *group)
 {
-    return spec_runs_programs(group) && spec_program_of(group)->protocol != SPEC_PROTOCOL_MAELSTROM;
+    return spec_runs_programs(group) &&
+           protocol_traits[spec_program_of(group)->protocol].has_sockets;
 }
 
 /* The port that simulated clients connect to; 0: their requests use no port. */
@@ -32,11 +29,7 @@ static inline uint16_t spec_client_port(const struct spec_group *group)
 {
     const enum spec_protocol protocol = spec_program_of(group)->protocol;
     const uint16_t port = (uint16_t)spec_program_of(group)->port;
-    const uint16_t usual = protocol == SPEC_PROTOCOL_REDIS      ? SPEC_REDIS_PORT
-                           : protocol == SPEC_PROTOCOL_ETCD     ? SPEC_ETCD_PORT
-                           : protocol == SPEC_PROTOCOL_HTTP     ? SPEC_HTTP_PORT
-                           : protocol == SPEC_PROTOCOL_POSTGRES ? SPEC_POSTGRES_PORT
-                                                                : 0;
+    const uint16_t usual = protocol_traits[protocol].port;
     return port != 0 && usual != 0 ? port : usual;
 }
 

@@ -23,9 +23,10 @@ static inline bool spec_has_several_services(const struct run_spec *spec)
 /* True if the fault stops a program wherever it is. */
 static inline bool spec_is_sudden_stop(const struct spec_fault *fault)
 {
-    return fault->grace_ns == 0 &&
-           (fault->action == SPEC_ACTION_KILL || fault->action == SPEC_ACTION_PAUSE ||
-            fault->action == SPEC_ACTION_POWER_LOSS);
+    const struct fault_traits *traits = &fault_traits[fault->action];
+    const bool pauses_process =
+        traits->life == FAULT_LIFE_FREEZE && traits->scope != FAULT_SCOPE_HOST;
+    return fault->grace_ns == 0 && (spec_removes_node(fault->action) || pauses_process);
 }
 
 static inline bool spec_awaits_steps(const struct spec_fault *fault)

@@ -10,10 +10,17 @@
 
 /* "|first|second|...": the choices begin after the first bar. */
 static const char protocol_names[] =
-#define PROTOCOL(id, name) "|" #name
+#define PROTOCOL(id, name, ...) "|" #name
 #include "sim/spec/protocols.def"
     ;
 #define PROTOCOL_CHOICES (&protocol_names[1])
+
+const struct protocol_traits protocol_traits[] = {
+#define PROTOCOL(id, name, port, repeats, roles, sockets, pods, coordinates)                       \
+    {port, repeats, roles, sockets, pods, coordinates},
+#include "sim/spec/protocols.def"
+};
+const uint32_t protocol_traits_count = ARRAY_COUNT(protocol_traits);
 
 #define PLUGIN_TYPE(name, member, plugin) PLUGIN_##name = (plugin),
 enum { SPEC_OPTION_TYPES(PLUGIN_TYPE) };

@@ -14,9 +14,23 @@
 
 /* ---------------------------------------------------------------------------- values of options */
 
+/* The columns of protocols.def. */
+struct protocol_traits {
+    uint16_t port;        /* the default for simulated clients; 0: their requests use no port */
+    bool applies_repeats; /* the server would apply a repeated update again */
+    bool has_roles;       /* squall learns from it which node is the leader */
+    bool has_sockets;     /* the nodes have addresses; otherwise they are fixed, and use pipes */
+    bool runs_in_pods;
+    bool coordinates; /* it has the operations of watches, leases and locks */
+};
+
+/* By enum spec_protocol. */
+extern const struct protocol_traits protocol_traits[];
+extern const uint32_t protocol_traits_count;
+
 /* These enums have the order of their option's choices. */
 enum spec_protocol {
-#define PROTOCOL(id, name) SPEC_PROTOCOL_##id,
+#define PROTOCOL(id, name, ...) SPEC_PROTOCOL_##id,
 #include "sim/spec/protocols.def"
 };
 enum spec_cpu_model { SPEC_CPU_VIRTUAL, SPEC_CPU_HOST };

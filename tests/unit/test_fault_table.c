@@ -51,14 +51,9 @@ static void add_keys(struct text *text, const char *keys)
 /* The fault of a scenario that asks for the row and writes no more keys than it must. */
 static void check_row(const struct fault_row *row)
 {
-    const bool needs_programs =
-        row->kind == SPEC_DNS_CHAOS || row->action == SPEC_ACTION_UPGRADE ||
-        row->action == SPEC_ACTION_DOWNGRADE || row->action == SPEC_ACTION_IDLE_DROP ||
-        spec_changes_members(row->action) || row->action == SPEC_ACTION_STALL ||
-        row->action == SPEC_ACTION_MEMORY || row->action == SPEC_ACTION_OOM_KILL ||
-        row->action == SPEC_ACTION_SHORT_IO;
-    const bool needs_pods =
-        spec_is_pod_operation(row->action) || row->action == SPEC_ACTION_NODE_LOSS;
+    const struct fault_traits *traits = &fault_traits[row->action];
+    const bool needs_programs = traits->needs != FAULT_NEEDS_ANY;
+    const bool needs_pods = traits->needs == FAULT_NEEDS_PODS;
     struct text text;
     text_init(&text);
     text_printf(&text,
@@ -69,9 +64,7 @@ static void check_row(const struct fault_row *row)
                 : needs_programs                ? "process, options: {upgrade: [new]}"
                                                 : "raft",
                 kinds[row->kind].name, row->word);
-    const bool is_instant = spec_is_restart(row->action) || spec_changes_members(row->action) ||
-                            spec_is_pod_operation(row->action) ||
-                            row->action == SPEC_ACTION_RESET || row->action == SPEC_ACTION_OOM_KILL;
+    const bool is_instant = traits->duration == FAULT_DURATION_NONE;
     text_add(&text, is_instant ? "" : ", duration: 1h");
     add_keys(&text, row->action == SPEC_ACTION_CLOCK ? row->allowed : row->needed);
     text_add(&text, "}\n");

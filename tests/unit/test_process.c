@@ -86,6 +86,6 @@ TEST(process, only_threads_that_can_run_get_a_turn_and_all_of_them_do)
 
 TEST(process, each_protocol_has_the_name_of_its_row)
 {
-#define PROTOCOL(id, row) CHECK(strcmp(protocol_##row.name, #row) == 0);
+#define PROTOCOL(id, row, ...) CHECK(strcmp(protocol_##row.name, #row) == 0);
 #include "sim/spec/protocols.def"
 }

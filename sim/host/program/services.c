@@ -173,10 +173,7 @@ static bool had_resource_fault(const struct node *node)
     const struct world *world = node->world;
     for (uint32_t i = 0; i < world->spec->fault_count; i++) {
         const struct spec_fault *fault = &world->spec->faults[i];
-        const bool is_memory = fault->action == SPEC_ACTION_MEMORY ||
-                               fault->action == SPEC_ACTION_MALLOC ||
-                               fault->action == SPEC_ACTION_OOM_KILL;
-        if ((fault->kind == SPEC_IO_CHAOS || is_memory) &&
+        if (fault_traits[fault->action].strains != FAULT_STRAINS_NOTHING &&
             node_set_has(&fault->selector.nodes, node->index) &&
             fault_counts(world->faults)[i].began > 0) {
             return true;

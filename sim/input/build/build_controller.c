@@ -412,7 +412,7 @@ static void select_pods(struct build *build, struct view view, struct spec_fault
 
 void build_pod_fault(struct build *build, struct view view, struct spec_fault *fault)
 {
-    if (spec_is_pod_operation(fault->action) || fault->action == SPEC_ACTION_NODE_LOSS) {
+    if (fault_traits[fault->action].needs == FAULT_NEEDS_PODS) {
         select_pods(build, view, fault);
     }
     if (fault->action == SPEC_ACTION_DELETE && !view_has(view, "gracePeriod")) {

@@ -230,8 +230,7 @@ static void check_target(struct build *build, struct view view, const struct spe
 static void check_protocol(struct build *build, struct view view, const struct spec_load *load)
 {
     const struct spec_group *group = &build->spec->groups[load->client.target_group];
-    if (group->program != NULL && !spec_is_client_group(group) &&
-        !spec_has_protocol(group, SPEC_PROTOCOL_ETCD)) {
+    if (group->program != NULL && !protocol_traits[spec_program_of(group)->protocol].coordinates) {
         build_complain(build, view, "type", MISTAKE_UNSUPPORTED_WORKLOAD,
                        "the protocol '%s' does not support the type %s: use the protocol 'client' "
                        "or 'etcd'",

@@ -33,7 +33,6 @@ struct kind_row {
     bool is_usual; /* its first action is meant where none is written */
 };
 
-
 static const struct action_row action_rows[] = {
 #define FAULT(action, kind, word, needed, allowed, strike, revert)                                 \
     {SPEC_##kind, SPEC_ACTION_##action, (word), (needed), (allowed)},
@@ -336,14 +335,9 @@ static void read_when(struct build *build, struct view view, const struct action
     if (!fault->has_no_end) {
         build_law(build, view, "duration", 0, &fault->duration);
     }
-    const bool is_reset =
-        row != NULL && (row->action == SPEC_ACTION_RESET || row->action == SPEC_ACTION_OOM_KILL);
     const bool is_drain = row != NULL && row->action == SPEC_ACTION_DRAIN;
-    bool is_instant =
-        is_reset ||
-        (row != NULL && (spec_is_restart(row->action) || spec_changes_members(row->action) ||
-                         (spec_is_pod_operation(row->action) && !is_drain)));
-    bool may_last = row == NULL || (row->action != SPEC_ACTION_SIGNAL && !is_drain);
+    bool is_instant = row != NULL && fault_traits[row->action].duration == FAULT_DURATION_NONE;
+    bool may_last = row == NULL || fault_traits[row->action].duration == FAULT_DURATION_NEEDED;
     if (is_instant && (duration != NULL || is_span(view))) {
         build_complain(build, view, duration != NULL ? "duration" : "between",
                        MISTAKE_INAPPLICABLE_KEY, "the action '%s' has no duration: %s", row->name,
@@ -352,7 +346,7 @@ static void read_when(struct build *build, struct view view, const struct action
     } else if (is_drain && is_span(view)) {
         build_complain(build, view, "between", MISTAKE_INAPPLICABLE_KEY,
                        "a drain cannot fill a time range: write 'at' or 'every'");
-    } else if (!is_instant && may_last && duration == NULL && !is_span(view)) {
+    } else if (may_last && duration == NULL && !is_span(view)) {
         build_complain(
             build, view, NULL, MISTAKE_MISSING_KEY,
             "the fault has no duration: write for example 'duration: 10s', or 'duration: forever'");
@@ -456,9 +450,7 @@ static void read_network(struct build *build, struct view view, struct spec_faul
             build, view, "duration", MISTAKE_ENDLESS_FAULT,
             "a clog that never ends is a partition: write a duration, or 'action: partition'");
     }
-    const bool is_both = fault->action == SPEC_ACTION_PARTITION ||
-                         fault->action == SPEC_ACTION_RESET ||
-                         fault->action == SPEC_ACTION_IDLE_DROP;
+    const bool is_both = fault_traits[fault->action].scope == FAULT_SCOPE_BOTH_WAYS;
     const enum spec_direction usual = is_both ? SPEC_DIRECTION_BOTH : SPEC_DIRECTION_TO;
     fault->direction = (enum spec_direction)view_number(view, "direction", usual);
     fault->bandwidth = view_number(view_at(view, "bandwidth"), "rate", 0);
@@ -473,8 +465,9 @@ static const uint32_t fixed_methods[ARRAY_COUNT(action_rows)] = {
 #include "sim/spec/fault.def"
 };
 
-static void read_disk(struct view view, struct spec_fault *fault)
+static void read_disk(struct build *build, struct view view, struct spec_fault *fault)
 {
+    (void)build;
     static const uint32_t methods[] = {SPEC_IO_READ, SPEC_IO_WRITE, SPEC_IO_SYNC, SPEC_IO_OPEN,
                                        SPEC_IO_DIRECTORY};
     fault->error = view_number(view, "errno", 0) == 0 ? SQ_E_IO : SQ_E_NOSPC;
@@ -573,10 +566,7 @@ static void read_signal(struct build *build, struct view view, struct spec_fault
 static void read_program_fault(struct build *build, struct view view, struct spec_fault *fault)
 {
     const bool is_upgrade = spec_is_restart(fault->action) && fault->action != SPEC_ACTION_RESTART;
-    const bool needs_program = is_upgrade || fault->action == SPEC_ACTION_STALL ||
-                               fault->action == SPEC_ACTION_MEMORY ||
-                               fault->action == SPEC_ACTION_SHORT_IO ||
-                               fault->action == SPEC_ACTION_OOM_KILL;
+    const bool needs_program = fault_traits[fault->action].needs == FAULT_NEEDS_PROGRAMS;
     const char *key = needs_program ? "action" : "gracePeriod";
     if (is_upgrade && !view_has(view, "gracePeriod")) {
         fault->grace_ns = SPEC_GRACE_OF_NODE;
@@ -608,7 +598,7 @@ static void read_program_fault(struct build *build, struct view view, struct spe
 static void read_short_io(struct build *build, struct view view, struct spec_fault *fault)
 {
     const uint32_t both = SPEC_IO_READ | SPEC_IO_WRITE;
-    read_disk(view, fault);
+    read_disk(build, view, fault);
     if (view_has(view, "methods") && (fault->methods & ~both) != 0) {
         build_complain(build, view, "methods", MISTAKE_INVALID_VALUE,
                        "the action 'short-io' has only the methods 'read' and 'write'");
@@ -616,29 +606,27 @@ static void read_short_io(struct build *build, struct view view, struct spec_fau
     fault->methods &= both;
 }
 
-static void read_others(struct build *build, struct view view, struct spec_fault *fault)
+static void check_capacity(struct build *build, struct view view, struct spec_fault *fault)
+{
+    if (fault->factor > UNITS_RATIO_ONE) {
+        build_complain(build, view, "factor", MISTAKE_TOO_LARGE,
+                       "the remaining capacity must be at most 100%%");
+    }
+}
+
+static void (*const readers[])(struct build *build, struct view view, struct spec_fault *fault) = {
+#define FAULT_HOOKS(action, reader, meter, noun) [SPEC_ACTION_##action] = (reader),
+#include "sim/spec/fault.def"
+};
+
+static void read_effect(struct build *build, struct view view, struct spec_fault *fault)
 {
     fault->factor = (uint32_t)view_number(view, "factor", UNITS_RATIO_ONE);
     read_program_fault(build, view, fault);
     build_pod_fault(build, view, fault);
     build_membership_fault(build, view, fault);
-    if (fault->kind == SPEC_TIME_CHAOS || fault->action == SPEC_ACTION_CPU) {
-        build_host_fault(build, view, fault);
-    } else if (fault->action == SPEC_ACTION_SIGNAL) {
-        read_signal(build, view, fault);
-    } else if (fault->action == SPEC_ACTION_MEMORY) {
-        build_memory_fault(build, view, fault);
-    } else if (fault->action == SPEC_ACTION_STALL) {
-        build_stall_fault(build, view, fault);
-    } else if (fault->action == SPEC_ACTION_SHORT_IO) {
-        read_short_io(build, view, fault);
-    } else if (fault->action == SPEC_ACTION_SCALE) {
-        build_scale(build, view, fault);
-    } else if (fault->action == SPEC_ACTION_POLICY) {
-        build_policy(build, view, fault);
-    } else if (fault->action == SPEC_ACTION_CAPACITY && fault->factor > UNITS_RATIO_ONE) {
-        build_complain(build, view, "factor", MISTAKE_TOO_LARGE,
-                       "the remaining capacity must be at most 100%%");
+    if (readers[fault->action] != NULL) {
+        readers[fault->action](build, view, fault);
     }
 }
 
@@ -682,14 +670,8 @@ void build_fault(struct build *build, struct view view, struct spec_fault *fault
     }
     read_when(build, view, row, fault);
     read_rolling(build, view, fault);
-    if (row != NULL && row->kind == SPEC_NETWORK_CHAOS) {
-        read_network(build, view, fault);
-    } else if (row != NULL && row->kind == SPEC_IO_CHAOS) {
-        read_disk(view, fault);
-    } else if (row != NULL && row->kind == SPEC_DNS_CHAOS) {
-        build_dns_fault(build, view, fault);
-    } else if (row != NULL) {
-        read_others(build, view, fault);
+    if (row != NULL) {
+        read_effect(build, view, fault);
     }
     build_delayed(build, view, fault);
     build_steps(build, view, fault);

@@ -34,7 +34,7 @@ static bool check_group(struct build *build, struct view view, const char *key,
                        key, view_text(view, key), group->model_name, advice);
         return false;
     }
-    if (spec_has_protocol(group, SPEC_PROTOCOL_MAELSTROM)) {
+    if (!protocol_traits[spec_program_of(group)->protocol].has_sockets) {
         build_complain(build, view, key, MISTAKE_UNSUPPORTED_BY_MODEL,
                        "'%s: %s' does not apply to 'protocol: maelstrom', whose nodes are fixed "
                        "and have no addresses: remove it%s",

@@ -341,9 +341,7 @@ static bool tolerates(const struct mixer *mixer, uint32_t entry, const struct ro
 static bool has_leader(const struct spec_group *group)
 {
     if (spec_runs_programs(group)) {
-        bool has_roles = spec_has_protocol(group, SPEC_PROTOCOL_ETCD) ||
-                         spec_has_protocol(group, SPEC_PROTOCOL_POSTGRES) ||
-                         spec_has_protocol(group, SPEC_PROTOCOL_REDIS);
+        bool has_roles = protocol_traits[spec_program_of(group)->protocol].has_roles;
         for (uint32_t i = 0; i < spec_part_count(group); i++) {
             has_roles |= spec_program_of(spec_part(group, i))->roles.count > 0 ||
                          spec_program_of(spec_part(group, i))->role_command[0] != '\0';

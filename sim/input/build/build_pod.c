@@ -254,8 +254,7 @@ static void check_container(struct build *build, struct view view, struct view o
             "cacheFirstBoot: the first boot of a pod cannot be cached; remove the option");
     }
     if (yaml_find(view.node, "copies") != NULL || group->nodes_per_host != 1 ||
-        group->client_count > 0 || program->protocol == SPEC_PROTOCOL_CLIENT ||
-        program->protocol == SPEC_PROTOCOL_MAELSTROM) {
+        group->client_count > 0 || !protocol_traits[program->protocol].runs_in_pods) {
         build_complain(build, options, "pod", MISTAKE_CONFLICTING_KEYS,
                        "pod: a group of pods cannot have 'copies', 'nodesPerHost', 'client', or "
                        "the protocols 'client' and 'maelstrom'");

@@ -321,7 +321,8 @@ static const char *why_unused_by_faults(const struct run_spec *spec, const char 
         const struct spec_fault *fault = &spec->faults[i];
         has_upgrade |=
             fault->action == SPEC_ACTION_UPGRADE || fault->rollout_version == SPEC_ROLLOUT_UPGRADE;
-        has_kill |= fault->action == SPEC_ACTION_KILL || spec_is_restart(fault->action);
+        has_kill |=
+            fault_traits[fault->action].life == FAULT_LIFE_KILL || spec_is_restart(fault->action);
         has_grace_period |= fault->grace_ns > 0 || spec_is_pod_operation(fault->action);
     }
     if ((strcmp(key, "upgrade") == 0 || strcmp(key, "upgradeImage") == 0) && !has_upgrade) {

@@ -4,7 +4,7 @@
 #include "sim/process/protocol/protocol.h"
 
 static const struct protocol_ops *const protocols[] = {
-#define PROTOCOL(id, name) &protocol_##name,
+#define PROTOCOL(id, name, ...) &protocol_##name,
 #include "sim/spec/protocols.def"
 };
 

@@ -49,7 +49,7 @@ struct protocol_ops {
     void (*read_log)(struct process *process, const char *line);
 };
 
-#define PROTOCOL(id, name) extern const struct protocol_ops protocol_##name;
+#define PROTOCOL(id, name, ...) extern const struct protocol_ops protocol_##name;
 #include "sim/spec/protocols.def"
 
 /* ---------------------------------------------------------------------------------- protocol.c */
