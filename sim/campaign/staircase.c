@@ -31,14 +31,10 @@ static void add(struct sets *sets, const char *text)
     }
 }
 
-static bool is_surge(const struct run_spec *spec, const struct spec_load *load)
-{
-    return load->start_ns > 0 && load->duration_ns < spec->limit_ns - load->start_ns;
-}
-
 static bool is_trigger(const struct run_spec *spec, const struct spec_load *load)
 {
-    return load->is_trigger || (!spec->metastability.is_asked && is_surge(spec, load));
+    return load->is_trigger ||
+           (!spec->metastability.is_asked && spec_load_is_temporary(spec, load));
 }
 
 const struct spec_load *staircase_load(const struct run_spec *spec)

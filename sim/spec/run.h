@@ -380,13 +380,16 @@ struct run_spec {
     uint32_t accepted_count;
 };
 
-/* Is the load one that begins and ends within the run, as a trigger does? One of no duration is
- * left out of this arm. */
+/* Does the load begin and end within the run, beside other loads? Then it can be a trigger. */
+static inline bool spec_load_is_temporary(const struct run_spec *spec, const struct spec_load *load)
+{
+    return spec->load_count > 1 && load->start_ns > 0 && spec_load_end(load) < spec->limit_ns;
+}
+
+/* A surge is a temporary load that takes place. One of no duration is left out of this arm. */
 static inline bool spec_load_is_surge(const struct run_spec *spec, uint32_t load)
 {
-    const struct spec_load *one = &spec->loads[load];
-    return spec->load_count > 1 && one->duration_ns > 0 && one->start_ns > 0 &&
-           spec_load_end(one) < spec->limit_ns;
+    return spec_load_is_temporary(spec, &spec->loads[load]) && spec->loads[load].duration_ns > 0;
 }
 
 static inline bool spec_shares_boots(const struct run_spec *spec)

@@ -407,20 +407,13 @@ static void read_known(struct build *build)
 
 /* ------------------------------------------------------------------------------- four arms */
 
-/* Does the load begin in the run and end in it, beside others? Then it can be a trigger. */
-static bool is_surge(const struct run_spec *spec, const struct spec_load *load)
-{
-    return spec->load_count > 1 && load->start_ns > 0 &&
-           load->duration_ns < spec->limit_ns - load->start_ns;
-}
-
 static void mark_all(struct run_spec *spec)
 {
     for (uint32_t index = 0; index < spec->fault_count; index++) {
         spec->faults[index].is_trigger = true;
     }
     for (uint32_t index = 0; index < spec->load_count; index++) {
-        spec->loads[index].is_trigger = is_surge(spec, &spec->loads[index]);
+        spec->loads[index].is_trigger = spec_load_is_temporary(spec, &spec->loads[index]);
     }
 }
 
@@ -443,7 +436,7 @@ static void mark_named(struct build *build, const struct yaml_node *node)
             continue;
         }
         load->is_trigger = true;
-        if (!is_surge(spec, load)) {
+        if (!spec_load_is_temporary(spec, load)) {
             diag_error(build->diag, node->place, node->width, MISTAKE_INVALID_TRIGGER,
                        "the load '%s' cannot be a trigger: a trigger starts during the run, on top "
                        "of another load, and ends before the run does",
@@ -502,8 +495,8 @@ static int64_t trigger_end(const struct run_spec *spec)
     }
     for (uint32_t index = 0; index < spec->load_count; index++) {
         const struct spec_load *load = &spec->loads[index];
-        if (load->is_trigger && is_surge(spec, load)) {
-            int64_t until_ns = load->start_ns + load->duration_ns;
+        if (load->is_trigger && spec_load_is_temporary(spec, load)) {
+            int64_t until_ns = spec_load_end(load);
             end_ns = until_ns > end_ns ? until_ns : end_ns;
         }
     }
