@@ -57,7 +57,7 @@ void check_doubt(struct check *check, const char *format, ...)
 sq_time check_calm_since(const struct check_run *run, uint32_t group)
 {
     const int64_t *stalled = run->faults.stalled_until_ns;
-    sq_time since = run->faults.last_end;
+    sq_time since = run->faults.span.end_ns;
     for (sq_node node = 0; stalled != NULL && node < run->node_count; node++) {
         const bool is_meant = group == CHECK_ALL_GROUPS || run->nodes[node].group == group;
         since = is_meant && stalled[node] > since ? stalled[node] : since;

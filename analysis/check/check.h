@@ -15,6 +15,7 @@
 #include "analysis/history/finding.h"
 #include "analysis/history/op_history.h"
 #include "analysis/measure/kv_history.h"
+#include "analysis/recovery/fault_span.h"
 #include "analysis/run/result.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/run.h"
@@ -25,9 +26,7 @@
 
 /* Faults so far; what heals only because the load is over never ends here. */
 struct check_faults {
-    uint32_t count;
-    uint32_t open;    /* those that are still there, and will end */
-    sq_time last_end; /* one without an end counts as over once it has struck */
+    struct fault_span span;
     /* For finish, by node: TCP backoff prolonged the last fault until then. NULL: for no node. */
     const int64_t *stalled_until_ns;
 };

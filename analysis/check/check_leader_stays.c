@@ -119,7 +119,8 @@ static void judge_group(struct check *check, const struct reign *reign, uint32_t
     if (is_led && run->end - reign->since >= needed_ns) {
         return;
     }
-    if (run->faults.open > 0 || run->end - check_calm_since(run, group) < 2 * needed_ns) {
+    if (run->faults.span.open_count > 0 ||
+        run->end - check_calm_since(run, group) < 2 * needed_ns) {
         check_doubt(
             check,
             "the load ended too soon after the last fault, or after the TCP backoff that it "

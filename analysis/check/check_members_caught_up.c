@@ -94,7 +94,7 @@ static void finish(struct check *check)
 {
     const struct caught_up *state = check->state;
     const struct check_run *run = check->run;
-    if (run->end < 0 || run->faults.count == 0) {
+    if (run->end < 0 || run->faults.span.count == 0) {
         return;
     }
     for (sq_node node = 0; node < run->node_count; node++) {
@@ -108,7 +108,8 @@ static void finish(struct check *check)
             continue;
         }
         const int64_t *stalled = run->faults.stalled_until_ns;
-        if (run->faults.open > 0 || (stalled != NULL && stalled[node] >= run->spec->limit_ns)) {
+        if (run->faults.span.open_count > 0 ||
+            (stalled != NULL && stalled[node] >= run->spec->limit_ns)) {
             check_doubt(check, "a fault was still active at the end of the run, or TCP connections "
                                "had not recovered from it");
             continue;

@@ -53,10 +53,10 @@ static void finish(struct check *check)
     const sq_time calm = max_i64(check_calm_since(run, CHECK_ALL_GROUPS), 0);
     const sq_time middle = calm + max_i64(state->last - calm, 0) / 2;
     check->comparisons++;
-    if (run->faults.open == 0 && state->acknowledged >= middle) {
+    if (run->faults.span.open_count == 0 && state->acknowledged >= middle) {
         return;
     }
-    bool is_decided = run->faults.open == 0 && middle - calm >= VERDICT_RELAPSE_NS / 2;
+    bool is_decided = run->faults.span.open_count == 0 && middle - calm >= VERDICT_RELAPSE_NS / 2;
     for (uint32_t i = 0; i < VERDICT_KIND_FAILURES_MIN; i++) {
         is_decided = is_decided && state->failed[i] >= middle;
     }

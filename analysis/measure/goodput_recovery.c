@@ -10,11 +10,11 @@
  * Users that a permanent fault adds to or removes from a closed load are not accounted for. */
 #include "analysis/measure/goodput_recovery.h"
 
+#include "analysis/recovery/fault_span.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/spec/judging.h"
-#include "sim/spec/lookup.h"
 #include "sim/spec/verdict.h"
 
 #include <inttypes.h>
@@ -207,41 +207,17 @@ static bool is_lost(struct search *search, int64_t at, int64_t *since)
 
 /* ------------------------------------------------------------------------------- the last fault */
 
-struct fault_span {
-    int64_t first_start;
-    int64_t last_end;
-    bool is_over;
-    const char *first_name;
-    const char *last_name; /* of one that is still active, if there is any */
-};
-
-static struct fault_span span_of_faults(const struct metrics *metrics)
-{
-    struct fault_span span = {.first_start = INT64_MAX, .last_end = 0, .is_over = true};
-    for (uint32_t i = 0; i < metrics->faults.count; i++) {
-        const struct result_fault *fault = vec_at(&metrics->faults, i);
-        const bool is_endless = *(const bool *)vec_at(&metrics->endless, i);
-        const bool is_active = fault->end_ns == INT64_MAX;
-        const int64_t end_ns = is_active || is_endless ? fault->start_ns : fault->end_ns;
-        span.first_name = fault->start_ns < span.first_start ? fault->name : span.first_name;
-        if ((is_active && !is_endless) || (span.is_over && end_ns >= span.last_end)) {
-            span.last_name = fault->name;
-        }
-        span.is_over = span.is_over && (!is_active || is_endless);
-        span.first_start = min_i64(span.first_start, fault->start_ns);
-        span.last_end = max_i64(span.last_end, end_ns);
-    }
-    return span;
-}
-
 /* True if squall chooses when the fault starts, or with `or_ends` when it ends. */
-static bool is_random(const struct run_spec *spec, const char *name, bool or_ends)
+static bool is_random(const struct spec_fault *fault, bool or_ends)
 {
-    const struct spec_fault *fault = spec_find_fault(spec, name);
-    return fault != NULL &&
-           ((fault->mixed != NULL && (!or_ends || !fault->has_at)) ||
-            (!fault->has_at && (fault->is_swarm || fault->every.kind != DIST_CONSTANT)) ||
-            (or_ends && fault->duration.kind != DIST_CONSTANT));
+    if (fault == NULL) {
+        return false;
+    }
+    const bool is_timed_by_mix = fault->mixed != NULL && (!or_ends || !fault->has_at);
+    const bool has_random_start =
+        !fault->has_at && (fault->is_swarm || fault->every.kind != DIST_CONSTANT);
+    const bool has_random_length = fault->duration.kind != DIST_CONSTANT;
+    return is_timed_by_mix || has_random_start || (or_ends && has_random_length);
 }
 
 static uint32_t per_mille(uint64_t part, uint64_t whole)
@@ -371,18 +347,17 @@ static bool is_ill(const struct search *search)
                                  VERDICT_ODDS_DEAD));
 }
 
-/* The baseline is the time from `from_ns` to `quiet_ns`. */
 static struct goodput_recovery judge_against(const struct metrics *metrics,
                                              const struct flows *flows,
                                              const struct goodput_recovery_question *question,
-                                             int64_t from_ns, int64_t quiet_ns)
+                                             const struct fault_span *faults,
+                                             struct fault_gap baseline)
 {
     struct goodput_recovery recovery = {
         .state = GOODPUT_RECOVERY_NO_FAULT, .baseline_per_1000s = -1, .back_after_ns = -1};
     const int64_t window_ns = metrics->window_ns;
-    const struct fault_span faults = span_of_faults(metrics);
-    const int64_t first = (from_ns + window_ns - 1) / window_ns;
-    const int64_t quiet = quiet_ns / window_ns;
+    const int64_t first = (baseline.from_ns + window_ns - 1) / window_ns;
+    const int64_t quiet = baseline.until_ns / window_ns;
     const int64_t hold_ns = question->hold_ns > 0 ? question->hold_ns : metrics->availability_ns;
     struct span before = {.from = first, .until = first};
     struct search search = {.metrics = metrics,
@@ -399,15 +374,15 @@ static struct goodput_recovery judge_against(const struct metrics *metrics,
     search.before = before.sum;
     search.users_before = users_in(metrics, first, quiet);
     search.last = search.end_ns / window_ns;
-    if (metrics->fault_total == 0) {
+    if (faults->count == 0) {
         return recovery;
     }
-    recovery.ends_ns = faults.last_end;
+    recovery.ends_ns = faults->end_ns;
     recovery.terms = (struct recovery_terms){.spec = metrics->spec,
                                              .flows = flows,
-                                             .start_ns = faults.first_start,
-                                             .end_ns = faults.last_end,
-                                             .due_ns = faults.last_end + question->within_ns,
+                                             .start_ns = faults->start_ns,
+                                             .end_ns = faults->end_ns,
+                                             .due_ns = faults->end_ns + question->within_ns,
                                              .relapse_ns = hold_ns,
                                              .ratio_millionths = question->ratio_millionths,
                                              .is_measurement = question->within_ns == 0,
@@ -416,7 +391,7 @@ static struct goodput_recovery judge_against(const struct metrics *metrics,
         recovery.state = GOODPUT_RECOVERY_NO_BASELINE;
     } else if (before.sum.ok == 0 || is_ill(&search)) {
         recovery.state = GOODPUT_RECOVERY_ILL;
-    } else if (!faults.is_over || metrics->fault_total > metrics->faults.count) {
+    } else if (!fault_span_is_over(faults)) {
         recovery.state = GOODPUT_RECOVERY_FAULTY;
     } else {
         judge_return(&search, &recovery);
@@ -466,23 +441,27 @@ struct goodput_recovery goodput_recovery_judge(const struct metrics *metrics,
     ASSERT(question->within_ns >= 0);
     ASSERT(question->hold_ns >= 0);
     const struct run_spec *spec = metrics->spec;
-    const struct fault_span faults = span_of_faults(metrics);
-    const int64_t quiet_ns = metrics->fault_total == 0 ? metrics->end_ns : faults.first_start;
-    struct goodput_recovery recovery =
-        judge_against(metrics, flows, question, spec->warmup_ns, quiet_ns);
-    if (lacks_baseline(&recovery) && is_random(spec, faults.first_name, false)) {
+    const struct fault_span_options options = {.spec = spec, .selection = FAULT_SPAN_TESTED};
+    const struct fault_span faults =
+        fault_span_of(&options, &metrics->faults, metrics->fault_total);
+    const int64_t quiet_ns = faults.count == 0 ? metrics->end_ns : faults.start_ns;
+    struct goodput_recovery recovery = judge_against(metrics, flows, question, &faults,
+                                                     (struct fault_gap){spec->warmup_ns, quiet_ns});
+    if (lacks_baseline(&recovery) && is_random(faults.first, false)) {
         const int64_t safe_ns = quiet_ns - longest_timeout_ns(spec);
         const bool is_scant =
             safe_ns <= spec->warmup_ns || recovery.before.asked < VERDICT_REQUESTS_MIN;
+        const struct fault_gap baseline = {spec->warmup_ns / 2,
+                                           max_i64(safe_ns, min_i64(spec->warmup_ns, quiet_ns))};
         const struct goodput_recovery wider =
-            judge_against(metrics, flows, question, spec->warmup_ns / 2,
-                          max_i64(safe_ns, min_i64(spec->warmup_ns, quiet_ns)));
+            judge_against(metrics, flows, question, &faults, baseline);
         recovery.is_early_by_chance = is_scant;
         recovery = lacks_baseline(&wider) ? recovery : wider;
     }
     if (recovery.state == GOODPUT_RECOVERY_ILL) { /* slow requests may have met the fault */
+        const struct fault_gap baseline = {spec->warmup_ns, quiet_ns - VERDICT_GRACE_NS};
         const struct goodput_recovery earlier =
-            judge_against(metrics, flows, question, spec->warmup_ns, quiet_ns - VERDICT_GRACE_NS);
+            judge_against(metrics, flows, question, &faults, baseline);
         const bool is_usable = !lacks_baseline(&earlier) && quiet_ns > 2 * VERDICT_GRACE_NS;
         recovery = is_usable ? earlier : recovery;
     }
@@ -490,11 +469,10 @@ struct goodput_recovery goodput_recovery_judge(const struct metrics *metrics,
         (recovery.state == GOODPUT_RECOVERY_LATE && question->within_ns == 0)) {
         apply_rule(metrics, &recovery);
     }
-    recovery.is_late_by_chance =
-        (!faults.is_over ||
-         load_end(metrics) - faults.last_end <
-             max_i64(question->within_ns, question->hold_ns + metrics->availability_ns)) &&
-        is_random(spec, faults.last_name, true);
+    const int64_t needed_ns =
+        max_i64(question->within_ns, question->hold_ns + metrics->availability_ns);
+    const bool lacks_time = faults.open_count > 0 || load_end(metrics) - faults.end_ns < needed_ns;
+    recovery.is_late_by_chance = lacks_time && is_random(faults.last, true);
     return recovery;
 }
 

@@ -61,7 +61,6 @@ void metrics_init(struct metrics *metrics)
     vec_init(&metrics->latencies, sizeof(int64_t), LATENCIES_MAX);
     vec_init(&metrics->availability, sizeof(struct availability_window), 2 * RESULT_WINDOWS_MAX);
     vec_init(&metrics->faults, sizeof(struct result_fault), RESULT_FAULTS_MAX);
-    vec_init(&metrics->endless, sizeof(bool), RESULT_FAULTS_MAX);
     vec_init(&metrics->closing, sizeof(struct closing_operation), CLOSING_MAX);
     cut_off_init(&metrics->cut_off);
 }
@@ -73,7 +72,6 @@ void metrics_release(struct metrics *metrics)
     vec_release(&metrics->latencies);
     vec_release(&metrics->availability);
     vec_release(&metrics->faults);
-    vec_release(&metrics->endless);
     vec_release(&metrics->closing);
     cut_off_release(&metrics->cut_off);
 }
@@ -126,7 +124,6 @@ void metrics_begin(struct metrics *metrics, const struct run_spec *spec, uint32_
     vec_clear(&metrics->latencies);
     vec_clear(&metrics->availability);
     vec_clear(&metrics->faults);
-    vec_clear(&metrics->endless);
     vec_clear(&metrics->closing);
     cut_off_begin(&metrics->cut_off, spec);
 }
@@ -379,9 +376,6 @@ void metrics_on_fault(struct metrics *metrics, const struct sq_fault_event *faul
     result_copy_text(made->target, sizeof(made->target), fault->target);
     made->start_ns = fault->start;
     made->end_ns = fault->end;
-    bool is_endless =
-        fault->fault < metrics->spec->fault_count && metrics->spec->faults[fault->fault].has_no_end;
-    vec_append(&metrics->endless, &is_endless);
 }
 
 bool metrics_are_served(const struct metrics *metrics, int64_t from_ns, int64_t until_ns,

@@ -46,7 +46,6 @@ struct metrics {
     bool has_quantiles;      /* they are wanted */
     struct vec availability; /* struct availability_window (metrics.c) */
     struct vec faults;       /* struct result_fault */
-    struct vec endless;      /* bool for each fault: the scenario never ends it */
     uint64_t fault_total;
     struct vec closing; /* struct closing_operation (metrics.c): given up at closing_ns */
     int64_t closing_ns;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/measure/outage_view.h"
 
+#include "analysis/recovery/fault_span.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/spec/outage.h"
@@ -10,37 +11,24 @@
 #include <stdio.h>
 
 struct outage_view {
-    int64_t start_ns; /* of the first fault; -1: none so far */
-    int64_t end_ns;
-    uint32_t active_count;
+    struct fault_span faults;
     struct node_set replaced; /* by a recreation or a deletion */
+    int64_t replaced_ns;      /* when the last of those started */
 };
 
 static bool begin(struct measure *measure)
 {
     struct outage_view *view = measure->state;
-    *view = (struct outage_view){.start_ns = -1};
+    *view = (struct outage_view){0};
     return measure->run->spec->outage != NULL;
 }
 
-/* A fault that the scenario never ends counts as over once it is injected. */
 static void on_fault(struct measure *measure, const struct sq_fault_event *fault)
 {
     struct outage_view *view = measure->state;
-    const struct run_spec *spec = measure->run->spec;
-    if (fault->fault >= spec->fault_count) {
-        return; /* a load that comes and goes */
-    }
-    const bool has_end = !spec->faults[fault->fault].has_no_end;
-    if (fault->end == INT64_MAX) {
-        view->start_ns = view->start_ns < 0 ? fault->start : view->start_ns;
-        view->end_ns = max_i64(view->end_ns, fault->start);
-        view->active_count += has_end ? 1 : 0;
-    } else if (has_end) {
-        ASSERT(view->active_count > 0);
-        view->end_ns = max_i64(view->end_ns, fault->end);
-        view->active_count--;
-    }
+    const struct fault_span_options options = {.spec = measure->run->spec,
+                                               .selection = FAULT_SPAN_OUTAGES};
+    (void)fault_span_observe(&view->faults, &options, fault, fault->end == INT64_MAX);
 }
 
 /* An old container may use its grace period beyond the end of the fault. */
@@ -48,12 +36,14 @@ static void on_life(struct measure *measure, const struct sq_life_event *life)
 {
     struct outage_view *view = measure->state;
     const struct run_spec *spec = measure->run->spec;
-    if ((spec->outage->kind == OUTAGE_RECREATE || spec->outage->kind == OUTAGE_DELETE) &&
-        view->start_ns >= 0 && life->what == SQ_LIFE_BOOT &&
-        node_set_has(&spec->faults[0].selector.nodes, life->node) &&
+    const bool replaces =
+        spec->outage->kind == OUTAGE_RECREATE || spec->outage->kind == OUTAGE_DELETE;
+    const bool is_victim =
+        view->faults.count > 0 && node_set_has(&spec->faults[0].selector.nodes, life->node);
+    if (replaces && is_victim && life->what == SQ_LIFE_BOOT &&
         !node_set_has(&view->replaced, life->node)) {
         node_set_add(&view->replaced, life->node);
-        view->end_ns = max_i64(view->end_ns, life->time);
+        view->replaced_ns = life->time;
     }
 }
 
@@ -62,14 +52,16 @@ static bool times_of(const struct measure *measure, sq_time now, struct outage_t
     const struct outage_view *view = measure->state;
     const struct run_spec *spec = measure->run->spec;
     const int64_t limit_ns = min_i64(now, spec->limit_ns);
-    const int64_t end_ns = view->active_count > 0 ? limit_ns : min_i64(view->end_ns, limit_ns);
+    const int64_t back_ns = max_i64(view->faults.end_ns, view->replaced_ns);
+    const int64_t end_ns =
+        fault_span_is_over(&view->faults) ? min_i64(back_ns, limit_ns) : limit_ns;
     *times = (struct outage_times){
-        .start_ns = view->start_ns,
+        .start_ns = view->faults.start_ns,
         .end_ns = end_ns,
         .due_ns = max_i64(end_ns + spec->outage->within_ns, spec->outage->due_ns),
         .limit_ns = limit_ns,
         .may_be_early = spec->outage->kind == OUTAGE_FRESH || spec->outage->kind == OUTAGE_RANDOM};
-    return view->start_ns >= 0 && view->start_ns < limit_ns;
+    return view->faults.count > 0 && view->faults.start_ns < limit_ns;
 }
 
 struct recovery_terms outage_view_terms(const struct measure_run *run,

@@ -339,11 +339,11 @@ static void judge_recovery(const struct run_spec *spec, const struct run_result 
                            struct result_arm *arm)
 {
     const struct spec_metastability *asked = &spec->metastability;
-    struct trigger trigger = trigger_of(spec, run);
+    struct fault_span trigger = trigger_of(spec, run);
     int64_t horizon_ns = (int64_t)series->count * series->window_ns;
     bool is_probe = arm->arm == ARM_PROBE;
     arm->since_ns = is_probe ? probe_end(spec) : trigger.end_ns;
-    if (!trigger.has_begun || !trigger.is_over || arm->since_ns >= horizon_ns) {
+    if (trigger.count == 0 || !fault_span_is_over(&trigger) || arm->since_ns >= horizon_ns) {
         arm->outcome = ARM_CUT;
         return;
     }

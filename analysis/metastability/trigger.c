@@ -5,8 +5,6 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 
-#include <string.h>
-
 void trigger_leave_out(const struct run_spec *spec, struct arena *arena, struct run_spec *derived)
 {
     const bool is_marked = spec->metastability.is_asked;
@@ -30,42 +28,10 @@ void trigger_leave_out(const struct run_spec *spec, struct arena *arena, struct 
     }
 }
 
-static bool is_trigger(const struct run_spec *spec, const char *name, bool *is_endless)
+struct fault_span trigger_of(const struct run_spec *spec, const struct run_result *run)
 {
-    *is_endless = false;
-    for (uint32_t i = 0; i < spec->fault_count; i++) {
-        if (strncmp(spec->faults[i].name, name, RESULT_NAME_SIZE - 1) == 0 &&
-            spec->faults[i].is_trigger) {
-            *is_endless = spec->faults[i].has_no_end;
-            return true;
-        }
-    }
-    for (uint32_t i = 0; i < spec->load_count; i++) {
-        if (strncmp(spec->loads[i].name, name, RESULT_NAME_SIZE - 1) == 0 &&
-            spec->loads[i].is_trigger) {
-            return true;
-        }
-    }
-    return false;
-}
-
-struct trigger trigger_of(const struct run_spec *spec, const struct run_result *run)
-{
-    struct trigger trigger = {0, 0, false, run->fault_total <= run->faults.count};
-    for (uint32_t i = 0; i < run->faults.count; i++) {
-        const struct result_fault *fault = vec_at(&run->faults, i);
-        bool is_endless;
-        if (!is_trigger(spec, fault->name, &is_endless)) {
-            continue;
-        }
-        bool is_active = fault->end_ns == INT64_MAX;
-        int64_t end_ns = is_endless || is_active ? fault->start_ns : fault->end_ns;
-        trigger.start_ns = trigger.has_begun ? trigger.start_ns : fault->start_ns;
-        trigger.has_begun = true;
-        trigger.is_over = trigger.is_over && (is_endless || !is_active);
-        trigger.end_ns = end_ns > trigger.end_ns ? end_ns : trigger.end_ns;
-    }
-    return trigger;
+    const struct fault_span_options options = {.spec = spec, .selection = FAULT_SPAN_TRIGGERS};
+    return fault_span_of(&options, &run->faults, run->fault_total);
 }
 
 /* A load that is still overloaded needs no reference, and explains all other failures. */
@@ -74,10 +40,10 @@ void trigger_review(const struct metrics *metrics, const struct flows *flows,
 {
     const struct run_spec *spec = metrics->spec;
     const struct spec_metastability *asked = &spec->metastability;
-    const struct trigger trigger = trigger_of(spec, run);
+    const struct fault_span trigger = trigger_of(spec, run);
     const int64_t since_ns = max_i64(trigger.end_ns, spec->relief.until_ns);
     const int64_t last_ns = max_i64(metrics->end_ns - (2 * asked->hold_ns), since_ns);
-    if (!trigger.has_begun || !trigger.is_over) {
+    if (trigger.count == 0 || !fault_span_is_over(&trigger)) {
         return;
     }
     const struct recovery_terms terms = {

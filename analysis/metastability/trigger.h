@@ -5,18 +5,12 @@
 #define SQUALL_ANALYSIS_TRIGGER_H
 
 #include "analysis/measure/metrics.h"
+#include "analysis/recovery/fault_span.h"
 #include "sim/base/arena.h"
 #include "sim/spec/request_flow.h"
 
 /* When the trigger was active in this run. */
-struct trigger {
-    int64_t start_ns;
-    int64_t end_ns;
-    bool has_begun;
-    bool is_over;
-};
-
-struct trigger trigger_of(const struct run_spec *spec, const struct run_result *run);
+struct fault_span trigger_of(const struct run_spec *spec, const struct run_result *run);
 /* The spec without its checks and its trigger. Without a recovery test, the trigger is every load
  * spike, and every fault that does not last for the whole measured time. */
 void trigger_leave_out(const struct run_spec *spec, struct arena *arena, struct run_spec *derived);

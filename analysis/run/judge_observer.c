@@ -144,17 +144,11 @@ static void on_life(void *context, const struct sq_life_event *life)
 static void tell_fault(struct judge *judge, const struct sq_fault_event *fault, bool is_new)
 {
     const struct run_spec *spec = judge->run.spec;
-    struct check_faults *faults = &judge->run.faults;
-    const bool has_end =
-        fault->fault >= spec->fault_count || !spec->faults[fault->fault].has_no_end;
-    const bool is_over = fault->end != INT64_MAX;
-    if (is_over && (fault->end >= spec->limit_ns || !has_end)) {
+    const struct fault_span_options options = {
+        .spec = spec, .selection = FAULT_SPAN_TESTED, .healed_ns = spec->limit_ns};
+    if (!fault_span_observe(&judge->run.faults.span, &options, fault, is_new)) {
         return;
     }
-    faults->count += is_new ? 1 : 0;
-    faults->open += is_new && has_end ? 1 : 0;
-    faults->open -= is_over ? 1 : 0;
-    faults->last_end = is_over ? fault->end : fault->start;
     judge->run.fault = fault;
     for (uint32_t i = 0; i < judge->active_count; i++) {
         struct check *check = judge->active[i];

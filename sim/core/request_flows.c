@@ -129,15 +129,3 @@ bool flows_continue(const struct flows *later, const struct flows *flows)
     return later->until_ns > flows->until_ns &&
            digest_until(later, flows->until_ns) == digest_until(flows, flows->until_ns);
 }
-
-int64_t flows_success_ns(const struct request_flow *flow, struct flow_filter filter)
-{
-    const struct flow_request *requests = flow->requests.items;
-    int64_t success_ns = 0;
-    for (uint32_t i = 0; i < flow->requests.count; i++) {
-        if (flow_matches(filter, &requests[i]) && flow_is_success(&requests[i])) {
-            success_ns = max_i64(success_ns, requests[i].end_ns);
-        }
-    }
-    return success_ns;
-}

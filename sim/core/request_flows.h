@@ -20,13 +20,5 @@ void flows_encode(const struct flows *flows, struct vec *bytes);
 void flows_decode(struct flows *flows, const uint8_t *bytes);
 /* True if `later` ends later, and has the same requests and messages until then. */
 bool flows_continue(const struct flows *later, const struct flows *flows);
-/* The end of the latest success; 0: there is none. */
-int64_t flows_success_ns(const struct request_flow *flow, struct flow_filter filter);
-
-/* NULL: the run does not record this flow. */
-static inline struct request_flow *flows_at(const struct flows *flows, uint32_t index)
-{
-    return index < flows->count ? vec_at(&flows->items, index) : NULL;
-}
 
 #endif

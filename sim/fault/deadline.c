@@ -12,6 +12,7 @@
 #include "sim/host/program/startup.h"
 #include "sim/host/traffic/traffic.h"
 #include "sim/host/usage.h"
+#include "sim/spec/fault_background.h"
 #include "sim/spec/verdict.h"
 
 #define POLL_NS     NS_PER_S
@@ -97,10 +98,14 @@ static bool follow_faults(struct watch *watch)
 {
     const struct fault_set *set = watch->world->faults;
     uint32_t active = 0;
+    uint64_t injections = fault_injections(set);
     for (uint32_t i = 0; i < set->count; i++) {
-        active += set->processes[i].is_active && !set->processes[i].fault->has_no_end;
+        const struct fault_process *process = &set->processes[i];
+        const bool is_background = !spec_fault_is_tested(watch->world->spec, process->fault);
+        active += process->is_active && !process->fault->has_no_end;
+        injections -= process->is_active && is_background;
     }
-    const uint64_t changes = (2 * (uint64_t)fault_injections(set)) - active;
+    const uint64_t changes = (2 * injections) - active;
     if (changes != watch->fault_changes) {
         watch->fault_changes = changes;
         memset(watch->nodes, 0, watch->world->node_count * sizeof(*watch->nodes));

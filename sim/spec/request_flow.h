@@ -6,6 +6,7 @@
 #ifndef SQUALL_SPEC_REQUEST_FLOW_H
 #define SQUALL_SPEC_REQUEST_FLOW_H
 
+#include "sim/base/order.h"
 #include "sim/base/vec.h"
 
 #include <stdint.h>
@@ -80,6 +81,25 @@ static inline bool flow_matches(struct flow_filter filter, const struct flow_req
 static inline bool flow_is_success(const struct flow_request *request)
 {
     return request->error == 0 && request->end_ns != FLOW_NEVER;
+}
+
+/* The end of the latest success; 0: there is none. */
+static inline int64_t flows_success_ns(const struct request_flow *flow, struct flow_filter filter)
+{
+    const struct flow_request *requests = flow->requests.items;
+    int64_t success_ns = 0;
+    for (uint32_t i = 0; i < flow->requests.count; i++) {
+        if (flow_matches(filter, &requests[i]) && flow_is_success(&requests[i])) {
+            success_ns = max_i64(success_ns, requests[i].end_ns);
+        }
+    }
+    return success_ns;
+}
+
+/* NULL: the run does not record this flow. */
+static inline struct request_flow *flows_at(const struct flows *flows, uint32_t index)
+{
+    return index < flows->count ? vec_at(&flows->items, index) : NULL;
 }
 
 #endif

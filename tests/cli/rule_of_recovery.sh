@@ -75,4 +75,26 @@ backlog=("${server[@]}" "${check[@]}" --set system.options.serviceLaw=determinis
 expect 0 -- flaky "${backlog[@]}"
 expect 0 -- flaky "${backlog[@]}" --set load.users.rate=97/s
 expect 1 -- flaky "${backlog[@]}" --set load.users.rate=100/s
+
+# A lasting delay is a part of the system. It leaves a baseline, and the control run of a recovery test has it too.
+cat >far.yaml <<'END'
+squall: 2
+name: far
+time: {limit: 60s}
+system: {model: server, nodes: 1, options: {serviceTime: 1ms}}
+load: {web: {rate: 50/s}}
+faults:
+  - {name: pause, kind: NodeChaos, action: pause, at: 20s, duration: 2s}
+  - {name: far, kind: NetworkChaos, action: delay, delay: 1ms, clients: true, at: 0s, duration: forever}
+checks: [eventually: {predicate: "goodput >= 0.9 * baseline", within: 10s}]
+seeds: 1
+END
+expect 0 -- squall run far.yaml
+expect 1 -- squall run far.yaml --set faults.pause.duration=forever
+expect 3 -- squall run far.yaml --set faults.pause=null
+recovery_test=(--set checks=null --set 'metastability={within: 10s}')
+expect 0 -- squall run far.yaml "${recovery_test[@]}" --set faults.far.delay=20ms --set 'load={web: {executor: constant-vus, vus: 1}}'
+# A ramp that ends with its stages is a trigger.
+expect 0 -- squall run far.yaml "${recovery_test[@]}" --set faults.pause=null --set metastability.trigger=spike \
+    --set 'load={web: {rate: 50/s}, spike: {executor: ramping-arrival-rate, startTime: 20s, stages: [{duration: 2s, target: 1500/s}]}}'
 finish

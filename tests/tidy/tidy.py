@@ -57,7 +57,7 @@ def files():
 
 def check_protocols(texts):
     """Outside sim/process/protocol/, the model names no client protocol and includes only the interface."""
-    protocols = re.findall(r'^PROTOCOL\(\w+, (\w+)\)', open(PROTOCOLS, encoding='utf-8').read(), re.M)
+    protocols = re.findall(r'^PROTOCOL\(\w+, +(\w+),', open(PROTOCOLS, encoding='utf-8').read(), re.M)
     if not protocols:
         yield f'{PROTOCOLS}: no protocol found'
     # "none" and "client" are also ordinary words, and redis-server is a program.

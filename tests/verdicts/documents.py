@@ -5,6 +5,9 @@ GRACE_S = 60  # of a service that drains slowly
 HTTP_PROBE = {'httpGet': {'path': '/health', 'port': 80}}
 DURABILITY = [{'always': {'invariant': 'no-lost-acked-write'}}]
 TCP_PROBE = {'tcpSocket': {'port': 80}}
+LASTING_DELAY = {'name': 'far', 'kind': 'NetworkChaos', 'action': 'delay', 'delay': '1ms', 'mode': 'all',
+                 'clients': True, 'at': '0s', 'duration': 'forever'}
+WRITTEN_FAULTS = ('kill', 'partition', 'power-loss')  # the cases of an outage test that `fault` can write
 
 
 def upstreams(service):
@@ -141,3 +144,13 @@ def outage_test(system, imported):
     if system.load:
         imported['load'][system.front].update(system.load)
     return imported
+
+
+def with_written_fault(system, test):
+    """Only the case `faults` of an outage test has the scenario's own faults."""
+    others = {key: value for key, value in test.items() if key != 'faultMix'}
+    return {**others, 'outages': {**test['outages'], 'case': 'faults'}, 'faults': [fault(system)]}
+
+
+def with_lasting_delay(scenario):
+    return {**scenario, 'faults': [LASTING_DELAY, *scenario.get('faults', [])]}

@@ -38,6 +38,7 @@ class Result:
     status: int
     replay: int = None
     has_shown: bool = True  # the replay's log has the behavior's event
+    delayed: int = None  # the status under a lasting delay
 
     def must_fail(self):
         behavior = self.system.behavior
@@ -51,6 +52,7 @@ class Result:
                  'undecided': self.must_fail() and self.status == UNKNOWN,
                  'false-alarm': not is_defect and self.status != PASS,
                  'replay-differs': self.replay not in (None, PASS if self.status == CROSSED else self.status),
+                 'delay-differs': self.delayed not in (None, self.status),
                  'not-shown': not self.has_shown}
         return [name for name, holds in found.items() if holds]
 
@@ -69,6 +71,8 @@ def parse_arguments():
                                  in behaviors.DEFECTS + behaviors.QUIRKS + behaviors.LOSSES + behaviors.KEEPERS])
     parser.add_argument('--mode', action='append', choices=behaviors.MODES, help='only this one; may be repeated')
     parser.add_argument('--no-replay', action='store_true', help='also skips the check that each behavior shows')
+    parser.add_argument('--lasting-delay', action='store_true',
+                        help='instead of a replay, run again with a delay of 1 ms that must not change the verdict')
     parser.add_argument('--keep', metavar='DIR', help="keep each system's files, commands and output in DIR/NUMBER")
     parser.add_argument('--list', action='store_true', help='print the systems, and run nothing')
     return parser.parse_args()
@@ -117,6 +121,10 @@ def examine(system, directory, arguments):
             print(done.stderr, end='')
         return done
 
+    def run(name, document):
+        write(directory / name, {**document, 'seeds': f'{system.number}..{system.number}'})
+        return squall('run', name, '--jobs=1', '--recheck=0%').returncode
+
     shutil.rmtree(directory, ignore_errors=True)
     directory.mkdir()
     is_estimate = system.mode == behaviors.ESTIMATE
@@ -128,10 +136,13 @@ def examine(system, directory, arguments):
         if imported.returncode:
             return Result(system, ERROR)
         scenario = documents.outage_test(system, yaml.safe_load(imported.stdout))
+        if arguments.lasting_delay and system.fault in documents.WRITTEN_FAULTS:
+            scenario = documents.with_written_fault(system, scenario)
     else:
         scenario = documents.estimate(system) if is_estimate else documents.written_scenario(system)
-    write(directory / 'scenario.yaml', {**scenario, 'seeds': f'{system.number}..{system.number}'})
-    status = squall('run', 'scenario.yaml', '--jobs=1', '--recheck=0%').returncode
+    status = run('scenario.yaml', scenario)
+    if arguments.lasting_delay:
+        return Result(system, status, delayed=run('delayed.yaml', documents.with_lasting_delay(scenario)))
     if arguments.no_replay or status not in VERDICTS:
         return Result(system, status)
     event = system.behavior.event
@@ -180,6 +191,8 @@ def check_limits(results):
           {'wrong-pass', 'undecided'}, 100 - DECIDED_PERCENT_MIN)
     limit('correct systems did not pass', correct, {'false-alarm'}, FALSE_ALARM_PERCENT_MAX)
     limit('replays disagree with their run', replayed, {'replay-differs'})
+    limit('verdicts changed under a lasting delay', [result for result in results if result.delayed is not None],
+          {'delay-differs'})
     # A rare quirk can miss one run by chance.
     shown = {result.system.behavior.name for result in replayed if result.has_shown}
     missing = sorted({result.system.behavior.name for result in replayed} - shown)
@@ -207,7 +220,8 @@ def main():
             result = examine(system, work / str(system.number), arguments)
             results.append(result)
             replay = '' if result.replay is None else f' replay {result.replay}'
-            print(f'{describe(system)} run {result.status:<2}{replay}', *result.mistakes(), flush=True)
+            delayed = '' if result.delayed is None else f' delayed {result.delayed}'
+            print(f'{describe(system)} run {result.status:<2}{replay}{delayed}', *result.mistakes(), flush=True)
     print_matrix(results)
     check_limits(results)
     return report.finish()

@@ -10,6 +10,7 @@
 
 #include "sim/input/language.h"
 #include "sim/input/predicate.h"
+#include "sim/spec/fault_background.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/versions.h"
 #include "sim/spec/outage_test.h"
@@ -410,7 +411,7 @@ static void read_known(struct build *build)
 static void mark_all(struct run_spec *spec)
 {
     for (uint32_t index = 0; index < spec->fault_count; index++) {
-        spec->faults[index].is_trigger = true;
+        spec->faults[index].is_trigger = spec_fault_is_tested(spec, &spec->faults[index]);
     }
     for (uint32_t index = 0; index < spec->load_count; index++) {
         spec->loads[index].is_trigger = spec_load_is_temporary(spec, &spec->loads[index]);

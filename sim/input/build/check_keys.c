@@ -284,7 +284,8 @@ static const struct schema_key metastability_keys[] = {
      .description = "Names of the faults and loads (streams of client requests) that temporarily "
                     "disturb the system. Together they are called the trigger. Recovery is "
                     "measured against a control run without the triggering faults and loads. By "
-                    "default, the trigger includes every fault. It also includes every temporary "
+                    "default, the trigger includes every fault, except for a background that lasts "
+                    "for the whole run. It also includes every temporary "
                     "load, meaning one that starts and ends within the run",
      .example = "[spike, leader-stall]"},
     {.name = "probe",

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/worker/run/observations.h"
 
+#include "analysis/recovery/recovery_unchecked.h"
 #include "analysis/run/result.h"
 #include "sim/base/order.h"
+#include "sim/client/audit.h"
 #include "sim/core/request_flows.h"
 #include "sim/core/world.h"
 #include "sim/fault/aim.h"
+#include "sim/host/node.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/services.h"
 #include "sim/host/program/templates.h"
@@ -14,8 +17,8 @@
 static_assert(PART_METRIC_SIZE == RESULT_METRIC_SIZE, "an observation is a metric");
 static_assert(PART_NAME_SIZE == RESULT_TARGET_SIZE, "the name of a part is the subject of a note");
 
-void observations_set(struct run_result *result, enum part_kind kind, const char *name,
-                      int64_t value)
+static void observations_set(struct run_result *result, enum part_kind kind, const char *name,
+                             int64_t value)
 {
     char metric[PART_METRIC_SIZE];
     part_metric(kind, name, metric);
@@ -68,6 +71,27 @@ static void add_step_metric(void *context, const char *metric, uint64_t value)
     (value > 0 ? result_set_metric : result_add_metric)(context, name, (double)value);
 }
 
+static void add_note(void *context, enum part_kind kind, const char *name, const char *text)
+{
+    notes_add(context, interference_note(part_interference(kind)), SQ_NODE_NONE, name, text);
+}
+
+static void observe_recovery(struct world *world, struct run_result *result)
+{
+    struct recovery_unchecked run = {.spec = world->spec,
+                                     .flows = &world->flows,
+                                     .has_final_reads = audit_is_wanted(world->spec),
+                                     .observer = {observe, result},
+                                     .note = add_note,
+                                     .note_context = &world->notes};
+    for (sq_node i = 0; i < world->node_count; i++) {
+        if (!node_is_member(&world->nodes[i]) || lifecycle_has_completed(&world->nodes[i])) {
+            node_set_add(&run.retired, i);
+        }
+    }
+    recovery_unchecked_review(&run, result);
+}
+
 void observations_export(struct world *world, struct run_result *result)
 {
     const struct part_observer observer = {observe, result};
@@ -81,4 +105,5 @@ void observations_export(struct world *world, struct run_result *result)
         reached_observe(traffic_reached(world), &observer);
         templates_observe(world, &observer);
     }
+    observe_recovery(world, result);
 }

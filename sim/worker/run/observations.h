@@ -9,10 +9,8 @@
 struct run_result;
 struct world;
 
-/* Adds the observations to the result's metrics. */
+/* Adds the observations to the result's metrics, including what the run has left broken. `result`
+ * must have its verdict and its hops. */
 void observations_export(struct world *world, struct run_result *result);
-/* Adds or replaces one observation. */
-void observations_set(struct run_result *result, enum part_kind kind, const char *name,
-                      int64_t value);
 
 #endif

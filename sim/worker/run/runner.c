@@ -24,7 +24,6 @@
 #include "sim/worker/computation_export.h"
 #include "sim/worker/run/control/reference_run.h"
 #include "sim/worker/stall_pace.h"
-#include "sim/worker/final_outage.h"
 #include "sim/worker/function_coverage.h"
 #include "sim/worker/run/limit_note.h"
 #include "sim/worker/machine.h"
@@ -362,7 +361,6 @@ void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *res
     add_calls(world, result);
     usage_export(world, result);
     observations_export(world, result);
-    final_outage_observe(world, result);
     reference_run_free(reference);
     add_notes(world, result);
     add_first_boots(world, result);

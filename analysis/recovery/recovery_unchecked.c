@@ -2,29 +2,24 @@
  *
  * The rule for recovery needs faults that have ended. Requests that have stopped altogether need no
  * reference, so they also count between faults and in runs without any. */
-#include "sim/worker/final_outage.h"
+#include "analysis/recovery/recovery_unchecked.h"
 
-#include "analysis/recovery/recovery_review.h"
-#include "sim/base/order.h"
-#include "sim/client/audit.h"
-#include "sim/core/request_flows.h"
-#include "sim/core/world.h"
-#include "sim/host/node.h"
-#include "sim/host/program/lifecycle.h"
-#include "sim/spec/judging.h"
-#include "sim/spec/part.h"
-#include "sim/spec/verdict.h"
 #include "analysis/recovery/calm.h"
-#include "sim/worker/run/observations.h"
+#include "analysis/recovery/recovery_review.h"
+#include "sim/base/base.h"
+#include "sim/base/order.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/lookup.h"
+#include "sim/spec/verdict.h"
 
 struct review {
-    struct world *world;
+    const struct recovery_unchecked *run;
     struct run_result *result;
     int64_t grace_ns;
     int64_t success_ns; /* the latest of any load */
     bool has_check;     /* of recovery */
     bool is_explained;  /* a load has not recovered, which explains failures behind it */
-    struct flows flows; /* the world's, up to the end of the time that the rule judges */
+    struct flows flows; /* the run's, up to the end of the time that the rule judges */
     /* Of the current load: */
     const struct spec_load *load;
     const struct request_flow *flow;
@@ -39,29 +34,38 @@ static const struct flow_filter whole = {FLOW_WHOLE, 0};
 
 static void observe(struct review *review, enum part_outage outage, int64_t value)
 {
-    const char *name =
-        arena_printf(&review->world->arena, "%s%s", review->load->name, part_outage_suffix(outage));
-    observations_set(review->result, PART_UNTESTED_LOAD, name, value);
+    const struct part_observer *observer = &review->run->observer;
+    struct text name;
+    text_init(&name);
+    text_printf(&name, "%s%s", review->load->name, part_outage_suffix(outage));
+    observer->observe(observer->context, PART_UNTESTED_LOAD, text_of(&name), value);
+    text_release(&name);
     review->observed |= 1U << outage;
+}
+
+static bool has_observed(const struct review *review, enum part_outage outage)
+{
+    return (review->observed & 1U << outage) != 0;
 }
 
 static void note(const struct review *review, const struct recovery_finding *finding,
                  struct text *text)
 {
-    const struct recovery_subject subject = recovery_subject_of(review->world->spec, finding);
-    notes_add(&review->world->notes, interference_note(part_interference(subject.kind)),
-              SQ_NODE_NONE, subject.name, text_of(text));
+    const struct recovery_unchecked *run = review->run;
+    const struct recovery_subject subject = recovery_subject_of(run->spec, finding);
+    run->note(run->note_context, subject.kind, subject.name, text_of(text));
     if (subject.kind == PART_UNTESTED_SERVICE) {
-        observations_set(review->result, PART_UNTESTED_SERVICE, subject.name, SERVICE_BROKEN);
+        run->observer.observe(run->observer.context, PART_UNTESTED_SERVICE, subject.name,
+                              SERVICE_BROKEN);
     }
     text_release(text);
 }
 
 /* ---------------------------------------------------------------------- requests that stopped */
 
-static int64_t calm_in(const struct review *review, struct calm_span gap, int64_t success_ns)
+static int64_t calm_in(const struct review *review, struct fault_gap gap, int64_t success_ns)
 {
-    gap.until_ns = min_i64(gap.until_ns, review->world->flows.until_ns);
+    gap.until_ns = min_i64(gap.until_ns, review->run->flows->until_ns);
     return calm_ns(&review->calm, gap, success_ns);
 }
 
@@ -69,7 +73,7 @@ static int64_t calm_in(const struct review *review, struct calm_span gap, int64_
  * run. Raises `ended_ns` to their longest earlier gap. */
 static int64_t final_gap_ns(struct review *review, struct flow_filter filter, int64_t success_ns)
 {
-    struct calm_span series = {FLOW_NEVER, 0};
+    struct fault_gap series = {FLOW_NEVER, 0};
     int64_t failures = 0;
     int64_t waited_ns = 0;
     int64_t gap_from_ns = FLOW_NEVER;
@@ -81,18 +85,20 @@ static int64_t final_gap_ns(struct review *review, struct flow_filter filter, in
         }
         gap_from_ns = min_i64(gap_from_ns, max_i64(request->start_ns, served_ns));
         if (flow_is_success(request)) {
-            const struct calm_span gap = {gap_from_ns, request->end_ns};
-            if (gap.until_ns - gap.from_ns > max_i64(review->ended_ns, review->grace_ns / 2)) {
+            const struct fault_gap gap = {gap_from_ns, request->end_ns};
+            const bool may_be_longest =
+                gap.until_ns - gap.from_ns > max_i64(review->ended_ns, review->grace_ns / 2);
+            if (may_be_longest) {
                 review->ended_ns = max_i64(review->ended_ns, calm_in(review, gap, 0));
             }
             served_ns = max_i64(served_ns, request->end_ns);
             gap_from_ns = FLOW_NEVER;
         } else if (request->end_ns >= success_ns) {
-            const struct calm_span own = {max_i64(request->start_ns, success_ns), request->end_ns};
+            const struct fault_gap own = {max_i64(request->start_ns, success_ns), request->end_ns};
             waited_ns = waited_ns < review->grace_ns
                             ? max_i64(waited_ns, calm_in(review, own, success_ns))
                             : waited_ns;
-            series = (struct calm_span){min_i64(series.from_ns, own.from_ns),
+            series = (struct fault_gap){min_i64(series.from_ns, own.from_ns),
                                         max_i64(series.until_ns, own.until_ns)};
             failures += request->end_ns != FLOW_NEVER ? 1 : 0;
         }
@@ -104,7 +110,7 @@ static int64_t final_gap_ns(struct review *review, struct flow_filter filter, in
 static bool is_checked(const struct review *review, struct flow_filter filter,
                        bool have_all_stopped)
 {
-    const struct run_spec *spec = review->world->spec;
+    const struct run_spec *spec = review->run->spec;
     const struct spec_load *load = review->load;
     bool has_keys = load->requests == NULL;
     for (uint32_t i = 0; load->requests != NULL && i < load->request_count; i++) {
@@ -114,15 +120,15 @@ static bool is_checked(const struct review *review, struct flow_filter filter,
         filter.label == FLOW_PART &&
         (load->requests != NULL ? load->requests[filter.value].operation == SPEC_HTTP_READ
                                 : filter.value == SQ_KV_READ - 1);
-    return has_keys && (spec_has_check(spec, "stays-writable") ||
-                        (audit_is_wanted(spec) && (reads || have_all_stopped)));
+    const bool is_read_again = review->run->has_final_reads && (reads || have_all_stopped);
+    return has_keys && (spec_has_check(spec, "stays-writable") || is_read_again);
 }
 
 /* Notes the requests if they have stopped, and the scenario has no check for that. Other
  * requests that succeed can hide them from a criterion on all requests. True: they have stopped. */
 static bool review_stop(struct review *review, struct flow_filter filter)
 {
-    const struct run_spec *spec = review->world->spec;
+    const struct run_spec *spec = review->run->spec;
     const int64_t success_ns = flows_success_ns(review->flow, filter);
     const int64_t gap_ns = final_gap_ns(review, filter, success_ns);
     const bool is_hidden = review->success_ns - success_ns >= VERDICT_GRACE_NS;
@@ -132,7 +138,7 @@ static bool review_stop(struct review *review, struct flow_filter filter)
                                is_checked(review, filter, have_all_stopped);
     const enum part_outage outage = is_hidden ? PART_OUTAGE_HIDDEN : PART_OUTAGE_VISIBLE;
     const bool has_stopped = gap_ns >= review->grace_ns && part_outlasts(gap_ns, review->ended_ns);
-    if (has_stopped && !has_criterion && (review->observed & 1U << outage) == 0) {
+    if (has_stopped && !has_criterion && !has_observed(review, outage)) {
         const struct recovery_finding finding = {.flow = review->flow, .filter = filter};
         char since[UNITS_BYTES];
         struct text text;
@@ -152,14 +158,14 @@ static bool review_stop(struct review *review, struct flow_filter filter)
 /* The nodes of an HTTP target are interchangeable, so each must serve. */
 static bool review_stops(struct review *review)
 {
-    const struct spec_group *target = &review->world->spec->groups[review->flow->callee];
-    const bool has_parts = part_has_user_code(review->world->spec);
+    const struct spec_group *target = &review->run->spec->groups[review->flow->callee];
+    const bool has_parts = part_has_user_code(review->run->spec);
     bool has_stopped = review_stop(review, whole);
     for (uint32_t i = 0; has_parts && i < part_request_count(review->load); i++) {
         has_stopped |= review_stop(review, (struct flow_filter){FLOW_PART, i});
     }
     for (uint32_t i = 0; review->load->requests != NULL && i < target->count; i++) {
-        if (review->world->flows.up_since_ns[target->first + i] != FLOW_NEVER) {
+        if (review->run->flows->up_since_ns[target->first + i] != FLOW_NEVER) {
             has_stopped |= review_stop(review, (struct flow_filter){FLOW_NODE, target->first + i});
         }
     }
@@ -171,11 +177,12 @@ static bool review_stops(struct review *review)
 /* A node that nothing has restarted is a fault that lasts. The rules for services judge it. */
 static bool lacks_node(const struct review *review)
 {
-    const struct world *world = review->world;
-    for (uint32_t i = 0; i < world->node_count; i++) {
-        const struct node *node = &world->nodes[i];
-        if (world->flows.up_since_ns[i] == FLOW_NEVER && node_is_member(node) &&
-            node_set_has(&review->calm.reach, i) && !lifecycle_has_completed(node)) {
+    const struct recovery_unchecked *run = review->run;
+    for (sq_node i = 0; i < run->spec->node_count; i++) {
+        const bool is_down = run->flows->up_since_ns[i] == FLOW_NEVER;
+        const bool is_needed =
+            node_set_has(&review->calm.reach, i) && !node_set_has(&run->retired, i);
+        if (is_down && is_needed) {
             return true;
         }
     }
@@ -183,12 +190,12 @@ static bool lacks_node(const struct review *review)
 }
 
 /* A load spike lasts until its clients have stopped retrying. */
-static int64_t spikes_end_ns(const struct world *world)
+static int64_t spikes_end_ns(const struct recovery_unchecked *run)
 {
     int64_t end_ns = 0;
-    for (uint32_t i = 0; i < world->spec->load_count; i++) {
-        const struct vec *requests = &flows_at(&world->flows, i)->requests;
-        for (uint32_t k = 0; spec_load_is_surge(world->spec, i) && k < requests->count; k++) {
+    for (uint32_t i = 0; i < run->spec->load_count; i++) {
+        const struct vec *requests = &flows_at(run->flows, i)->requests;
+        for (uint32_t k = 0; spec_load_is_surge(run->spec, i) && k < requests->count; k++) {
             const struct flow_request *request = vec_at(requests, k);
             end_ns = max_i64(end_ns, request->end_ns != FLOW_NEVER ? request->end_ns : 0);
         }
@@ -198,22 +205,27 @@ static int64_t spikes_end_ns(const struct world *world)
 
 /* If the last fault leaves no time, the last pause before it is evaluated. False: there is none, or
  * a check or a violation speaks for the run. */
-static bool find_terms(struct review *review, struct recovery_terms *terms)
+static bool find_terms_after(struct review *review, const struct fault_span *faults,
+                             struct recovery_terms *terms)
 {
-    const struct calm_faults faults = calm_faults_of(&review->calm);
-    struct calm_span span = {max_i64(faults.end_ns, spikes_end_ns(review->world)),
-                             review->world->flows.until_ns};
-    span = span.from_ns < span.until_ns - review->grace_ns ? span : faults.pause;
-    if (review->has_check || review->result->violations.count > 0 || span.until_ns == 0 ||
-        (lacks_node(review) && !faults.has_removal)) {
+    const struct fault_gap rest = {max_i64(faults->end_ns, spikes_end_ns(review->run)),
+                                   review->run->flows->until_ns};
+    const bool leaves_time =
+        fault_span_is_over(faults) && rest.until_ns - rest.from_ns > review->grace_ns;
+    const struct fault_gap span = leaves_time ? rest : faults->pause;
+    const bool is_judged_elsewhere = review->has_check || review->result->violations.count > 0;
+    const bool has_calm_time = span.until_ns > 0;
+    const bool has_removal = faults->has_endless;
+    if (is_judged_elsewhere || !has_calm_time || (lacks_node(review) && !has_removal)) {
         return false;
     }
-    review->flows = review->world->flows;
+    ASSERT(faults->start_ns <= span.from_ns && span.from_ns < span.until_ns);
+    review->flows = *review->run->flows;
     review->flows.longer = span.until_ns == review->flows.until_ns ? review->flows.longer : NULL;
     review->flows.until_ns = span.until_ns;
-    *terms = (struct recovery_terms){.spec = review->world->spec,
+    *terms = (struct recovery_terms){.spec = review->run->spec,
                                      .flows = &review->flows,
-                                     .start_ns = faults.start_ns,
+                                     .start_ns = faults->start_ns,
                                      .end_ns = span.from_ns,
                                      .due_ns = span.from_ns + review->grace_ns,
                                      .relapse_ns = review->grace_ns,
@@ -222,11 +234,22 @@ static bool find_terms(struct review *review, struct recovery_terms *terms)
     return true;
 }
 
+static bool find_terms(struct review *review, struct recovery_terms *terms)
+{
+    const struct fault_span faults = calm_excuses(&review->calm, FAULT_SPAN_ENDLESS_LASTS);
+    return find_terms_after(review, &faults, terms);
+}
+
+static bool has_faults(const struct recovery_terms *terms)
+{
+    return terms->end_ns > 0;
+}
+
 static void note_finding(const struct review *review, const struct recovery_finding *finding)
 {
     struct text text;
     text_init(&text);
-    recovery_explain(review->world->spec, finding, &text);
+    recovery_explain(review->run->spec, finding, &text);
     note(review, finding, &text);
 }
 
@@ -240,6 +263,7 @@ static void observe_finding(struct review *review, const struct recovery_finding
         observe(review, recovery_is_mostly_bad(outage) ? PART_OUTAGE_MOSTLY_SLOW : PART_OUTAGE_SLOW,
                 answer->waited_ns);
     } else if (answer->state == RECOVERY_NEVER) {
+        ASSERT(outage.judged > 0);
         observe(review, PART_OUTAGE_LASTING,
                 (outage.judged - outage.good) * UNITS_RATIO_ONE / outage.judged);
     } else {
@@ -252,8 +276,9 @@ static void observe_finding(struct review *review, const struct recovery_finding
 static void review_lasting_stop(struct review *review, uint32_t index)
 {
     struct recovery_terms terms;
-    if ((review->observed & 1U << PART_OUTAGE_VISIBLE) != 0 &&
-        part_has_user_code(review->world->spec) && find_terms(review, &terms) && terms.end_ns > 0 &&
+    const bool has_user_code_stopped =
+        has_observed(review, PART_OUTAGE_VISIBLE) && part_has_user_code(review->run->spec);
+    if (has_user_code_stopped && find_terms(review, &terms) && has_faults(&terms) &&
         recovery_of_load(&terms, index).answer.state == RECOVERY_NEVER) {
         observe(review, PART_OUTAGE_LASTING, UNITS_RATIO_ONE);
     }
@@ -272,8 +297,8 @@ static void review_ending(struct review *review, const struct recovery_terms *te
             count.good += request->error == 0 ? 1 : 0;
         }
     }
-    if (count.judged >= VERDICT_SAMPLE_MIN && 4 * count.good <= count.judged &&
-        !is_checked(review, whole, true)) {
+    const bool hardly_works = count.judged >= VERDICT_SAMPLE_MIN && 4 * count.good <= count.judged;
+    if (hardly_works && !is_checked(review, whole, true)) {
         struct text text;
         text_init(&text);
         text_printf(
@@ -287,23 +312,23 @@ static void review_ending(struct review *review, const struct recovery_terms *te
 
 static void review_recovery(struct review *review, uint32_t index)
 {
-    const struct run_spec *spec = review->world->spec;
+    const struct run_spec *spec = review->run->spec;
     struct recovery_terms terms;
     if (!find_terms(review, &terms)) {
         return;
     }
     const struct recovery_finding finding =
-        terms.end_ns > 0 ? recovery_of_load(&terms, index) : (struct recovery_finding){0};
+        has_faults(&terms) ? recovery_of_load(&terms, index) : (struct recovery_finding){0};
     if (finding.answer.state != RECOVERY_IN_TIME) {
-        terms.flows = &review->world->flows; /* it may have recovered after that pause */
-        if (review->flows.until_ns < terms.flows->until_ns &&
-            recovery_of_load(&terms, index).answer.state == RECOVERY_IN_TIME) {
+        terms.flows = review->run->flows; /* it may have recovered after that pause */
+        const bool was_pause = review->flows.until_ns < terms.flows->until_ns;
+        if (was_pause && recovery_of_load(&terms, index).answer.state == RECOVERY_IN_TIME) {
             return;
         }
         observe_finding(review, &finding);
         return;
     }
-    if (terms.end_ns > 0) {
+    if (has_faults(&terms)) {
         recovery_add_unseen(&terms, index, review->result);
     }
     if (part_has_user_code(spec)) {
@@ -315,11 +340,18 @@ static void review_recovery(struct review *review, uint32_t index)
  * under a check of safety. Otherwise the other nodes must take over. */
 static void review_removal(struct review *review, uint32_t index)
 {
-    const struct run_spec *spec = review->world->spec;
+    const struct run_spec *spec = review->run->spec;
+    const bool must_take_over = spec->check_count == 0 && part_has_user_code(spec);
+    if (!must_take_over || review->observed != 0) {
+        return;
+    }
+    const struct fault_span faults = calm_excuses(&review->calm, FAULT_SPAN_REMOVAL_IS_OVER);
     struct recovery_terms terms;
-    review->calm.ends_removals = spec->check_count == 0 && part_has_user_code(spec);
-    if (review->observed == 0 && calm_faults_of(&review->calm).has_removal &&
-        find_terms(review, &terms) && review->load_success_ns > terms.due_ns) {
+    if (!faults.has_endless || !find_terms_after(review, &faults, &terms)) {
+        return;
+    }
+    const bool is_total_outage = review->load_success_ns <= terms.due_ns;
+    if (!is_total_outage) {
         const struct recovery_finding finding = recovery_of_load(&terms, index);
         if (finding.answer.state == RECOVERY_NEVER) {
             observe_finding(review, &finding);
@@ -329,9 +361,10 @@ static void review_removal(struct review *review, uint32_t index)
 
 static void review_load(struct review *review, uint32_t index)
 {
-    const struct run_spec *spec = review->world->spec;
+    const struct run_spec *spec = review->run->spec;
     review->load = &spec->loads[index];
-    review->flow = flows_at(&review->world->flows, index);
+    review->flow = flows_at(review->run->flows, index);
+    ASSERT(review->flow != NULL && review->flow->role == FLOW_LOAD);
     review->calm = calm_of(spec, review->result, review->load);
     review->load_success_ns = flows_success_ns(review->flow, whole);
     review->observed = 0;
@@ -351,16 +384,16 @@ static void review_load(struct review *review, uint32_t index)
 
 static void review_nodes(struct review *review)
 {
-    const struct world *world = review->world;
+    const struct recovery_unchecked *run = review->run;
     struct recovery_terms terms;
-    review->calm = calm_of(world->spec, review->result, NULL);
-    if (review->is_explained || !find_terms(review, &terms) || terms.end_ns == 0) {
+    review->calm = calm_of(run->spec, review->result, NULL);
+    if (review->is_explained || !find_terms(review, &terms) || !has_faults(&terms)) {
         return;
     }
     struct recovery_terms to_the_end = terms;
-    to_the_end.flows = &world->flows;
-    for (uint32_t i = world->spec->load_count; i < world->flows.count; i++) {
-        const struct request_flow *flow = flows_at(&world->flows, i);
+    to_the_end.flows = run->flows;
+    for (uint32_t i = run->spec->load_count; i < run->flows->count; i++) {
+        const struct request_flow *flow = flows_at(run->flows, i);
         const struct recovery_finding finding = recovery_of_nodes(&terms, flow);
         if (finding.answer.state == RECOVERY_IN_TIME ||
             recovery_of_nodes(&to_the_end, flow).answer.state == RECOVERY_IN_TIME) {
@@ -368,7 +401,7 @@ static void review_nodes(struct review *review)
         }
         note_finding(review, &finding);
         if (flow->role == FLOW_ATTEMPTS) {
-            review->load = &world->spec->loads[flow->caller];
+            review->load = &run->spec->loads[flow->caller];
             observe(review, PART_OUTAGE_RETRIED, PART_LOAD_DEGRADED);
         }
     }
@@ -377,12 +410,12 @@ static void review_nodes(struct review *review)
 /* An episode in which all nodes have returned gets the margin of `availability.up`. */
 static void review_episode(struct review *review)
 {
-    const struct run_spec *spec = review->world->spec;
+    const struct run_spec *spec = review->run->spec;
     const int64_t ratio_millionths =
         (int64_t)((spec->availability.success_min * UNITS_RATIO_ONE) >> 32);
     struct recovery_terms terms;
     review->calm = calm_of(spec, review->result, NULL);
-    if (find_terms(review, &terms) && terms.end_ns > 0) {
+    if (find_terms(review, &terms) && has_faults(&terms)) {
         terms.is_check = true;
         if (ratio_millionths < UNITS_RATIO_ONE - VERDICT_MARGIN_MILLIONTHS) {
             terms.ratio_millionths = ratio_millionths;
@@ -395,15 +428,16 @@ static void review_episode(struct review *review)
     }
 }
 
-void final_outage_observe(struct world *world, struct run_result *result)
+void recovery_unchecked_review(const struct recovery_unchecked *run, struct run_result *result)
 {
-    const struct run_spec *spec = world->spec;
-    struct review review = {world, result, VERDICT_GRACE_NS,
-                            .has_check = part_checks_recovery(spec)};
+    ASSERT(run->observer.observe != NULL && run->note != NULL);
+    ASSERT(run->flows->count == 0 || run->flows->up_since_ns != NULL);
+    const struct run_spec *spec = run->spec;
+    struct review review = {run, result, VERDICT_GRACE_NS, .has_check = part_checks_recovery(spec)};
     if (spec->fleet.episodes.checks_return) {
         review_episode(&review);
     }
-    if (world->flows.count == 0 || spec->fleet.is_asked) {
+    if (run->flows->count == 0 || spec->fleet.is_asked) {
         return;
     }
     for (uint32_t i = 0; i < spec->fault_count; i++) {
@@ -411,7 +445,7 @@ void final_outage_observe(struct world *world, struct run_result *result)
     }
     for (uint32_t i = 0; i < spec->load_count; i++) {
         review.success_ns =
-            max_i64(review.success_ns, flows_success_ns(flows_at(&world->flows, i), whole));
+            max_i64(review.success_ns, flows_success_ns(flows_at(run->flows, i), whole));
     }
     for (uint32_t i = 0; i < spec->load_count; i++) {
         if (recovery_judges_load(spec, i)) {

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/spec/fault_background.h"
+
+#include "sim/base/base.h"
+#include "sim/base/order.h"
+#include "sim/spec/verdict.h"
+
+int64_t spec_shortest_timeout_ns(const struct run_spec *spec)
+{
+    int64_t timeout_ns = spec->load_count > 0 ? INT64_MAX : 0;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        timeout_ns = min_i64(timeout_ns, spec->loads[i].client.timeout_ns);
+    }
+    return timeout_ns;
+}
+
+bool spec_fault_can_block(const struct spec_fault *fault, int64_t timeout_ns)
+{
+    ASSERT(timeout_ns >= 0);
+    switch (fault_traits[fault->action].blocks) {
+    case FAULT_BLOCKS_ALWAYS:
+        return true;
+    case FAULT_BLOCKS_NEVER:
+        return false;
+    case FAULT_BLOCKS_BY_DELAY:
+        return dist_mean(&fault->delay) > timeout_ns / VERDICT_MILD_ONE_IN;
+    case FAULT_BLOCKS_BY_LOSS:
+        return fault->probability > RNG_ALWAYS / VERDICT_MILD_ONE_IN || fault->bursts.loss_bad > 0;
+    case FAULT_BLOCKS_BY_SLOWDOWN:
+        return fault->slowdown_milli > 1000 * VERDICT_UNUSUAL_FACTOR;
+    }
+    UNREACHABLE();
+}
+
+bool spec_fault_is_background(const struct run_spec *spec, const struct spec_fault *fault,
+                              int64_t timeout_ns)
+{
+    return spec_fault_is_permanent(fault, spec->warmup_ns) &&
+           (fault->at_ns == 0 || !spec_fault_can_block(fault, timeout_ns));
+}
+
+bool spec_fault_is_tested(const struct run_spec *spec, const struct spec_fault *fault)
+{
+    const int64_t timeout_ns = spec_shortest_timeout_ns(spec);
+    if (!spec_fault_is_background(spec, fault, timeout_ns)) {
+        return true;
+    }
+    bool has_disturbance = false;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        has_disturbance |= !spec_fault_is_background(spec, &spec->faults[i], timeout_ns);
+    }
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        has_disturbance |= spec_load_is_surge(spec, i);
+    }
+    return !has_disturbance;
+}

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Tells the faults that disturb a system from those that describe it, such as a distant client. */
+#ifndef SQUALL_SPEC_FAULT_BACKGROUND_H
+#define SQUALL_SPEC_FAULT_BACKGROUND_H
+
+#include "sim/spec/run.h"
+
+/* Of the loads; 0: there is none. */
+int64_t spec_shortest_timeout_ns(const struct run_spec *spec);
+/* False for a mild fault, under which a correct system keeps serving requests with this timeout. */
+bool spec_fault_can_block(const struct spec_fault *fault, int64_t timeout_ns);
+/* True for a fault that is a part of the system. It never ends, and begins at time 0, or during the
+ * warm-up if it is mild. */
+bool spec_fault_is_background(const struct run_spec *spec, const struct spec_fault *fault,
+                              int64_t timeout_ns);
+/* True if a check of recovery asks about the fault. It asks about the background only in a scenario
+ * without any other fault or surge, where it can mean nothing else. */
+bool spec_fault_is_tested(const struct run_spec *spec, const struct spec_fault *fault);
+
+#endif
