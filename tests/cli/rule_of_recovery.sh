@@ -29,13 +29,16 @@ crash='{name: crash, kind: NodeChaos, action: kill, at: 10s, duration: 1s}'
 again="faults=[$crash, {name: again, kind: NodeChaos, action: kill, at: 38s, duration: 1s}]"
 expect 3 -- flaky --set "$again"
 expect 0 -- flaky --set "$again" --set system.options.later=0
-expect 3 -- flaky --set "faults=[$crash, {name: lag, kind: NetworkChaos, action: delay, delay: {latency: 1ms}, clients: true, at: 12s, duration: forever}]"
+lag="faults=[$crash, {name: lag, kind: NetworkChaos, action: delay, delay: {latency: 1ms}, clients: true, at: 12s, duration: forever}]"
+expect 3 -- flaky --set "$lag"
 
 # Retries hide a dead replica from every threshold. Only `accept` tolerates it, and it needs a new run under a check.
 hidden=(--set system.nodes=2 --set system.options.later=1000
     --set 'client={route: round-robin, retry: {maxAttempts: 3, elsewhere: true, retryOn: [overloaded, connection-refused, timeout]}}')
 check=(--set 'checks=[eventually: {predicate: goodput >= 0.9 * baseline}]')
 expect 3 -- flaky "${hidden[@]}" --set 'thresholds={success: ["rate > 50%"]}'
+expect 3 -- flaky "${hidden[@]}" --set "$lag"
+expect 0 -- flaky "${hidden[@]}" --set "$lag" --set system.options.later=0
 expect 0 -- flaky "${hidden[@]}" "${check[@]}" --set 'accept=["untested-load: users"]'
 expect 1 -- flaky "${hidden[@]}" "${check[@]}"
 # A node gets 8 s.
