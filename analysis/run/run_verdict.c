@@ -2,6 +2,9 @@
 #include "analysis/run/run_verdict.h"
 
 #include "analysis/check/evidence.h"
+#include "sim/base/base.h"
+
+#include <string.h>
 
 void run_verdict_worsen(struct run_result *result, enum verdict verdict, const char *reason)
 {
@@ -28,4 +31,30 @@ void run_verdict_decide(struct run_result *result, struct run_verdict_causes cau
                                causes.undecided != NULL ? causes.undecided : EVIDENCE_REASON);
         }
     }
+}
+
+void run_verdict_void(struct run_result *result, uint64_t seed, const char *reason)
+{
+    result_set_error(result, seed, reason);
+    result->verdict = VERDICT_UNKNOWN;
+    result->is_cut = true;
+}
+
+void run_verdict_withdraw(struct run_result *result, const char *check, const char *why)
+{
+    struct result_violation *violations = result->violations.items;
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < result->violations.count; i++) {
+        if (strcmp(violations[i].check, check) != 0) {
+            violations[kept++] = violations[i];
+        }
+    }
+    ASSERT(kept < result->violations.count);
+    result->violations.count = kept;
+    struct result_check *row = result_check_row(result, check);
+    row->is_violated = row->is_known = false;
+    row->is_unknown = true;
+    result_copy_text(row->why, sizeof(row->why), why);
+    run_verdict_decide(result,
+                       (struct run_verdict_causes){.failure = result_first_violation(result)});
 }

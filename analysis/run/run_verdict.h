@@ -17,5 +17,9 @@ struct run_verdict_causes {
 void run_verdict_decide(struct run_result *result, struct run_verdict_causes causes);
 /* Adds a cause of VERDICT_FAIL or VERDICT_UNKNOWN. An error stays. */
 void run_verdict_worsen(struct run_result *result, enum verdict verdict, const char *reason);
+/* Empties the result of a run that says nothing about the system, and makes it VERDICT_UNKNOWN. */
+void run_verdict_void(struct run_result *result, uint64_t seed, const char *reason);
+/* Turns the violations of a check into a lack of evidence, and decides the verdict again. */
+void run_verdict_withdraw(struct run_result *result, const char *check, const char *why);
 
 #endif

@@ -16,8 +16,7 @@
 #include "sim/base/map.h"
 #include "sim/base/units.h"
 #include "sim/debug/recording.h"
-#include "sim/worker/crash/crash.h"
-#include "sim/worker/run/runner.h"
+#include "sim/worker/run/rerun.h"
 
 #include <argp.h>
 #include <errno.h>
@@ -204,23 +203,18 @@ static void on_record(struct trace_sink *sink, uint64_t number, const struct tra
 
 /* Makes the run of a side for a reader of its first `count` records; returns the last of them, and
  * its event. */
-static struct trace_record make_run(struct side *side, struct trace_text *reader, uint64_t count)
+static struct trace_record read_run(struct side *side, struct trace_text *reader, uint64_t count)
 {
     struct runner runner;
-    struct run_result result;
     struct gate gate = {.sink = {.on_record = on_record}, .reader = reader, .left = count};
-    result_init(&result);
-    runner_init(&runner, NULL, 0);
-    runner.world->cpu_clock_ns = NULL;
+    runner_init_watched(&runner, NULL, 0, RUNNER_CLOCK_OFF);
     reader->world = runner.world;
     trace_sink_add(&runner.world->trace, &gate.sink);
-    crash_watch(&runner, side->failure.cell->spec.cpu_limit_ns);
-    (void)cpu_recording_load(side->cpu_recording.items, side->cpu_recording.count, NULL);
-    runner_run(&runner, side->failure.cell, side->failure.seed, &result);
+    struct seed_request request = runner_request(&runner, side->failure.cell, side->failure.seed);
+    request.recording = &side->cpu_recording;
+    rerun(&request);
     cpu_recording_save(&side->cpu_recording);
-    crash_unwatch();
     trace_sink_remove(&runner.world->trace, &gate.sink);
-    result_release(&result);
     runner_release(&runner);
     side->event = gate.event;
     return gate.last;
@@ -239,7 +233,7 @@ static bool record_side(struct side *side, struct err *err)
     }
     trace_text_init(&writer, NULL);
     writer.records = side->records;
-    make_run(side, &writer, UINT64_MAX);
+    read_run(side, &writer, UINT64_MAX);
     trace_text_release(&writer);
     const bool is_written = fflush(side->records) == 0 && !ferror(side->records);
     rewind(side->records);
@@ -257,7 +251,7 @@ static void find_words(struct side *side, const struct trace_record *parted, uin
         return;
     }
     side->lines.keeps_last = true;
-    const struct trace_record last = make_run(side, &side->lines, number);
+    const struct trace_record last = read_run(side, &side->lines, number);
     side->is_told = memcmp(&last, parted, sizeof(last)) == 0;
 }
 

@@ -13,8 +13,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/spec/coordination.h"
-#include "sim/worker/crash/crash.h"
-#include "sim/worker/run/runner.h"
+#include "sim/worker/run/rerun.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -152,30 +151,15 @@ static int write_history(const struct arguments *arguments, const struct runner 
 }
 
 struct history_run {
-    struct runner *runner;
+    struct seed_request request;
     const struct failure *failure;
 };
-
-/* Leaves the operations in the runner's world. */
-static uint64_t make_run(const void *context)
-{
-    const struct history_run *run = context;
-    const struct cell *cell = run->failure->cell;
-    struct run_result result;
-    result_init(&result);
-    crash_watch(run->runner, cell->spec.cpu_limit_ns);
-    runner_run(run->runner, cell, run->failure->seed, &result);
-    crash_unwatch();
-    const uint64_t digest = result.digest;
-    result_release(&result);
-    return digest;
-}
 
 /* Another run is accepted if the build, the code or its inputs have changed. */
 static int report_mismatch(const struct history_run *run, const struct stored_digest *stored,
                            uint64_t digest, struct mismatch *mismatch)
 {
-    mismatch_decide(mismatch, digest, (struct mismatch_rerun){make_run, run});
+    mismatch_decide(mismatch, digest, mismatch_rerun_of(&run->request));
     const bool is_accepted = mismatch->cause == MISMATCH_CHANGE ||
                              (mismatch->cause == MISMATCH_UNKNOWN && !stored->is_ours);
     (is_accepted ? diagnostics_warn : diagnostics_error)(
@@ -216,10 +200,9 @@ static int run_again(const struct arguments *arguments, const struct failure *fa
 {
     ASSERT(failure->cell != NULL);
     struct runner runner;
-    const struct history_run run = {&runner, failure};
-    runner_init(&runner, NULL, 0);
-    runner.world->cpu_clock_ns = NULL; /* time.cpuLimit is for campaigns */
-    int status = check_digest(&run, path, make_run(&run));
+    const struct history_run run = {runner_request(&runner, failure->cell, failure->seed), failure};
+    runner_init_watched(&runner, NULL, 0, RUNNER_CLOCK_OFF);
+    int status = check_digest(&run, path, rerun(&run.request));
     if (status == EXIT_HELD) {
         status = write_history(arguments, &runner);
     }

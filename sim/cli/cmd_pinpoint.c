@@ -9,9 +9,8 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/units.h"
 #include "sim/search/pinpoint.h"
-#include "sim/worker/crash/crash.h"
 #include "sim/worker/interrupt.h"
-#include "sim/worker/run/runner.h"
+#include "sim/worker/run/rerun.h"
 
 #include <argp.h>
 
@@ -79,18 +78,15 @@ static void print_events(const struct failure *failure, const struct pinpoint_fo
     const struct pinpoint_point *earlier = vec_at(&found->points, found->step);
     const struct pinpoint_point *later = vec_at(&found->points, found->step + 1);
     struct runner runner;
-    struct run_result result;
     struct trace_text trace;
     char when[32];
-    result_init(&result);
-    runner_init(&runner, NULL, 0);
-    runner.world->cpu_clock_ns = NULL;
+    runner_init_watched(&runner, NULL, 0, RUNNER_CLOCK_OFF);
     trace_text_init(&trace, runner.world);
     trace.keeps_last = true;
     trace.is_brief = true;
     trace_sink_add(&runner.world->trace, &trace.sink);
-    crash_watch(&runner, failure->cell->spec.cpu_limit_ns);
-    runner_begin(&runner, failure->cell, failure->seed);
+    const struct seed_request request = runner_request(&runner, failure->cell, failure->seed);
+    rerun_begin(&request);
     world_run(runner.world, later->at_ns - 1, UINT64_MAX);
     printf("  The failure was decided at %s: later continuations fail more often.\n"
            "  The last events up to that time (columns: time, event number, node or client, kind, "
@@ -98,9 +94,7 @@ static void print_events(const struct failure *failure, const struct pinpoint_fo
            units_format_instant(earlier->at_ns, when, sizeof(when)));
     trace_text_print_last(&trace, stdout);
     trace.keeps_last = false;
-    runner_finish(&runner, 0, &result);
-    crash_unwatch();
-    result_release(&result);
+    rerun_stop(&request);
     runner_release(&runner);
     trace_text_release(&trace);
 }

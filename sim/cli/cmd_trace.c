@@ -10,7 +10,8 @@
 #include "reports/story/write_story.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
-#include "sim/worker/crash/crash.h"
+#include "sim/worker/run/rerun.h"
+#include "sim/worker/run/seed_run.h"
 #include "sim/worker/story/request_story.h"
 #include "sim/worker/story/recorder.h"
 
@@ -113,34 +114,35 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 /* --------------------------------------------------------------------------------- the story */
 
 /* Records all events in the window. */
-static void record(const struct failure_trace *telling, const struct arguments *arguments,
+static void record(const struct seed_request *telling, const struct arguments *arguments,
                    struct story *story)
 {
     struct world *world = telling->runner->world;
     struct recorder recorder;
-    telling->runner->cell = telling->cell;
-    telling->runner->seed = telling->seed;
-    world_reset(world, telling->spec, telling->seed, NULL);
+    rerun_begin(telling);
     recorder_begin(&recorder, world, story, NULL);
     recorder.from_ns = arguments->from_ns;
     recorder.until_ns = arguments->until_ns;
     world_run(world, INT64_MAX, UINT64_MAX); /* the recorder ends it */
     recorder_end(&recorder, world);
-    telling->runner->cell = NULL;
+    rerun_stop(telling);
 }
 
 /* Finds the events that led to the violation of --check, or else to the first violation.
  * Without one, the story is about a crossed threshold. Returns false if there is neither. */
-static bool tell(const struct failure_trace *telling, const struct arguments *arguments,
+static bool tell(const struct seed_request *telling, const struct arguments *arguments,
                  const char *threshold, struct story *story)
 {
     struct run_result result;
     result_init(&result);
-    runner_run(telling->runner, telling->cell, telling->seed, &result);
+    seed_run(telling, (struct seed_options){.extent = SEED_FINAL}, &result);
     const struct result_violation *first = result_find_violation(&result, arguments->failure.check);
     const char *check = arguments->failure.check;
     const struct spec_threshold *crossed =
         crossing_find(telling->spec, &result, check != NULL ? check : threshold);
+    if (result.arms.count > 0 && (first != NULL || crossed != NULL)) {
+        rerun(telling); /* the other arms have replaced the run */
+    }
     if (first != NULL) {
         failure_trace_make(telling, first,
                            (struct cause_search){.reruns_max = arguments->reruns,
@@ -193,13 +195,12 @@ static int trace(const struct arguments *arguments, const struct failure *failur
     struct story shown;
     struct text text;
     const bool is_drawn = arguments->form <= FORM_SVG;
-    runner_init(&runner, arguments->failure.sets, arguments->failure.set_count);
-    runner.world->cpu_clock_ns = NULL; /* tracing is slow, and time.cpuLimit is for campaigns */
+    runner_init_watched(&runner, arguments->failure.sets, arguments->failure.set_count,
+                        RUNNER_CLOCK_OFF);
     story_init(&whole);
     story_init(&shown);
     text_init(&text);
-    crash_watch(&runner, cell->spec.cpu_limit_ns * 2);
-    const struct failure_trace telling = {&runner, cell, &cell->spec, failure->seed};
+    const struct seed_request telling = runner_request(&runner, cell, failure->seed);
     int status = EXIT_HELD;
     if (!is_drawn || arguments->has_window) {
         record(&telling, arguments, &whole);
@@ -213,7 +214,6 @@ static int trace(const struct arguments *arguments, const struct failure *failur
                          (unsigned long long)failure->seed);
         status = EXIT_UNKNOWN;
     }
-    crash_unwatch();
     if (status == EXIT_HELD) {
         write_form(arguments, is_drawn ? &shown : &whole, &text);
         status = failure_write(&arguments->failure, &text);

@@ -6,11 +6,9 @@
 
 #include "reports/text/time_chart.h"
 #include "reports/text/text.h"
-#include "sim/base/cpu_recording.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/units.h"
-#include "sim/worker/crash/crash.h"
-#include "sim/worker/run/runner.h"
+#include "sim/worker/run/seed_run.h"
 
 #include <argp.h>
 #include <stdlib.h>
@@ -143,12 +141,12 @@ static int run_side(struct arguments *arguments, const struct settings *side,
     }
     if (status == EXIT_HELD) {
         struct runner runner;
-        runner_init(&runner, (const char *const *)side->sets, side->count);
+        runner_init_watched(&runner, (const char *const *)side->sets, side->count, RUNNER_CLOCK_ON);
         judge_keep_windows(runner.judge, JUDGE_WINDOWS_ALL);
-        crash_watch(&runner, opened.plan.cells[cell].spec.cpu_limit_ns);
-        cpu_recording_truncate(0);
-        runner_run(&runner, &opened.plan.cells[cell], arguments->seed, result);
-        crash_unwatch();
+        struct seed_request request =
+            runner_request(&runner, &opened.plan.cells[cell], arguments->seed);
+        request.recording = &runner_empty_recording;
+        seed_run(&request, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, result);
         runner_release(&runner);
     }
     if (status == EXIT_HELD && result->windows.count == 0) {

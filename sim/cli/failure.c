@@ -4,7 +4,6 @@
  * changed or been deleted. */
 #include "sim/cli/failure.h"
 
-#include "analysis/metastability/metastability.h"
 #include "analysis/fleet/episode_choice.h"
 #include "analysis/outcome/asked.h"
 #include "analysis/results/results.h"
@@ -17,10 +16,10 @@
 #include "sim/cli/mismatch.h"
 #include "sim/cli/open_bundle.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/crash/crash.h"
 #include "sim/worker/run/limit_note.h"
 #include "sim/worker/machine.h"
-#include "sim/worker/run/runner.h"
+#include "sim/worker/run/rerun.h"
+#include "sim/worker/run/seed_run.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -463,35 +462,15 @@ static void tell_choice(const struct failure *failure)
                      is_sweep ? failure->cell->label : "");
 }
 
-static void make_run(const struct cell *cell, uint64_t seed, struct run_result *result)
-{
-    struct run_spec spec = cell->spec;
-    struct runner runner;
-    struct arena arena;
-    arena_init(&arena);
-    if (spec.metastability.is_asked) {
-        metastability_derive(&cell->spec, ARM_TRIGGER, &arena, &spec);
-    }
-    runner_init(&runner, NULL, 0);
-    runner.world->cpu_clock_ns = NULL;
-    crash_watch(&runner, spec.cpu_limit_ns);
-    runner_begin_spec(&runner, cell, &spec, seed);
-    world_run(runner.world, INT64_MAX, UINT64_MAX);
-    runner_finish(&runner, 0, result);
-    crash_unwatch();
-    runner_release(&runner);
-    arena_release(&arena);
-}
-
 /* `context` is a struct stored_question. */
 static uint64_t find_digest(const void *context)
 {
     const struct stored_question *run = context;
-    struct run_result result;
-    result_init(&result);
-    make_run(run->cell, run->seed, &result);
-    const uint64_t digest = result.digest;
-    result_release(&result);
+    struct runner runner;
+    runner_init_watched(&runner, NULL, 0, RUNNER_CLOCK_OFF);
+    const struct seed_request request = runner_request(&runner, run->cell, run->seed);
+    const uint64_t digest = rerun(&request);
+    runner_release(&runner);
     return digest;
 }
 
@@ -526,8 +505,12 @@ void failure_explain_digest(const struct failure *failure, const struct failure_
 static int check_files(const struct cell *cell, uint64_t seed, uint64_t *digest)
 {
     struct run_result result;
+    struct runner runner;
     result_init(&result);
-    make_run(cell, seed, &result);
+    runner_init_watched(&runner, NULL, 0, RUNNER_CLOCK_OFF);
+    const struct seed_request request = runner_request(&runner, cell, seed);
+    seed_run(&request, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, &result);
+    runner_release(&runner);
     const char *lacking = limit_note_lacking(&result);
     const int status = lacking != NULL ? EXIT_UNKNOWN : EXIT_HELD;
     if (lacking != NULL) {

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/cli/import_survey.h"
 
-#include "sim/base/cpu_recording.h"
 #include "sim/base/order.h"
 #include "sim/campaign/progress.h"
 #include "sim/cli/cli.h"
@@ -15,7 +14,7 @@
 #include "sim/spec/cluster.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/note_field.h"
-#include "sim/worker/run/runner.h"
+#include "sim/worker/run/seed_run.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -241,15 +240,18 @@ bool import_survey(const struct survey_request *request, struct arena *arena, st
     const int64_t started_ns = real_cpu_ns();
     runner_init(&runner, NULL, 0);
     result_init(&result);
-    cpu_recording_truncate(0);
-    runner_begin(&runner, &opened.plan.cells[0], request->seed);
+    struct seed_request run = runner_request(&runner, &opened.plan.cells[0], request->seed);
+    run.recording = &runner_empty_recording;
+    seed_run_begin(&run);
     add_nodes(runner.world, arena, survey);
     struct import_visit visit;
     import_visit_init(&visit, runner.world, survey, arena);
     run_visibly(runner.world);
     add_states(runner.world, survey);
     import_visit_run(&visit, request);
-    runner_finish(&runner, real_cpu_ns() - started_ns, &result);
+    const struct seed_options options = {.extent = SEED_WITHOUT_CONTROLS,
+                                         .cpu_ns = real_cpu_ns() - started_ns};
+    seed_run_end(&run, options, &result);
     add_result(&result, arena, survey);
     add_notes(runner.world, &result, arena, survey);
     add_callers(runner.world, &result, arena, survey);

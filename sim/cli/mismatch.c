@@ -11,6 +11,7 @@
 #include "sim/cli/given_recording.h"
 #include "sim/cli/open_bundle.h"
 #include "sim/worker/machine.h"
+#include "sim/worker/run/rerun.h"
 #include "sim/worker/run/runner.h"
 #include "sim/worker/software/cpu_features.h"
 
@@ -302,4 +303,14 @@ void mismatch_add_json(const struct mismatch *mismatch, struct text *out)
         text_add(out, "}");
     }
     text_add(out, "]");
+}
+
+static uint64_t repeat_request(const void *request)
+{
+    return rerun(request);
+}
+
+struct mismatch_rerun mismatch_rerun_of(const struct seed_request *request)
+{
+    return (struct mismatch_rerun){repeat_request, request};
 }

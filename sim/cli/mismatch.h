@@ -52,4 +52,8 @@ void mismatch_print(const struct mismatch *mismatch, FILE *out);
 /* Adds the members `nondeterministic`, `cause`, `second_digest` and `differences`. */
 void mismatch_add_json(const struct mismatch *mismatch, struct text *out);
 
+struct seed_request;
+/* Repeats the request, which must stay valid. */
+struct mismatch_rerun mismatch_rerun_of(const struct seed_request *request);
+
 #endif

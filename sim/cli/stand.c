@@ -9,10 +9,11 @@
 #include "sim/cli/stand.h"
 
 #include "sim/base/base.h"
-#include "sim/base/cpu_recording.h"
 #include "sim/base/units.h"
 #include "sim/worker/catalog.h"
 #include "analysis/metastability/window_sum.h"
+#include "analysis/outcome/asked.h"
+#include "sim/worker/run/seed_run.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -205,6 +206,15 @@ static void set_loads(struct stand *stand, const struct stand_run *run, int64_t 
     }
 }
 
+static bool measure(struct stand *stand, const struct run_spec *spec, uint64_t seed)
+{
+    const struct seed_request request = {&stand->runner, stand->cell, spec, seed,
+                                         &runner_empty_recording};
+    stand->runs++;
+    seed_run(&request, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, &stand->result);
+    return !stand->result.is_cut;
+}
+
 bool stand_run(struct stand *stand, const struct stand_run *run)
 {
     const struct run_spec *base = &stand->cell->spec;
@@ -230,20 +240,13 @@ bool stand_run(struct stand *stand, const struct stand_run *run)
     }
     struct run_spec *kept = arena_alloc(&stand->arena, sizeof(*kept));
     *kept = spec;
-    stand->runs++;
-    cpu_recording_truncate(0);
-    runner_begin_spec(&stand->runner, stand->cell, kept, run->seed);
-    world_run(stand->runner.world, INT64_MAX, UINT64_MAX);
-    runner_finish(&stand->runner, 0, &stand->result);
-    return !stand->result.is_cut;
+    kept->fleet.is_asked &= !asked_is_estimate(base); /* an estimate would run no code */
+    return measure(stand, kept, run->seed);
 }
 
 bool stand_run_as_is(struct stand *stand, uint64_t seed)
 {
-    stand->runs++;
-    cpu_recording_truncate(0);
-    runner_run(&stand->runner, stand->cell, seed, &stand->result);
-    return !stand->result.is_cut;
+    return measure(stand, &stand->cell->spec, seed);
 }
 
 /* --------------------------------------------------------------------------------- its series */

@@ -33,7 +33,7 @@ struct breakpoint_search {
     bool has_answer;    /* the record is that of the response that shows the violation */
 };
 
-/* Searches a run that runner_begin_spec has begun, until breakpoint_search_end. */
+/* Searches the runner's next run, until breakpoint_search_end. */
 void breakpoint_search_begin(struct breakpoint_search *search, struct runner *runner);
 void breakpoint_search_end(struct breakpoint_search *search, struct runner *runner);
 

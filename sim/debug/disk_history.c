@@ -17,6 +17,7 @@
 #include "sim/host/disk/disk_inode.h"
 #include "sim/host/node.h"
 #include "sim/worker/interrupt.h"
+#include "sim/worker/run/seed_run.h"
 #include "sim/worker/trace_format.h"
 
 #include <dirent.h>
@@ -344,7 +345,7 @@ static void release_branch(struct branch *branch)
 }
 
 /* Begins the run. The listeners are attached first, because the nodes boot immediately. */
-static void listen(struct export *export, const struct failure_trace *run)
+static void listen(struct export *export, const struct seed_request *run)
 {
     struct world *world = export->world;
     const uint32_t count = run->spec->node_count;
@@ -363,7 +364,7 @@ static void listen(struct export *export, const struct failure_trace *run)
     }
     export->sink.on_record = on_record;
     trace_sink_add(&world->trace, &export->sink);
-    runner_begin_spec(run->runner, run->cell, run->spec, run->seed);
+    seed_run_begin(run);
     for (uint32_t i = 0; i < count; i++) {
         disk_filter_add(world->nodes[i].disk, &export->nodes[i].filter);
     }
@@ -463,7 +464,7 @@ bool disk_history_is_free(const char *folder, struct err *err)
                                    folder); /* `.` and `..` */
 }
 
-bool disk_history_write(const struct failure_trace *run, const struct disk_history_order *order,
+bool disk_history_write(const struct seed_request *run, const struct disk_history_order *order,
                         struct err *err)
 {
     char unfinished[PATH_MAX];
@@ -479,9 +480,9 @@ bool disk_history_write(const struct failure_trace *run, const struct disk_histo
     export->order = order;
     export->err = err;
     struct interrupt interrupt;
-    interrupt_heed(&interrupt);
     void (*const on_pipe)(int) = signal(SIGPIPE, SIG_IGN);
     listen(export, run);
+    interrupt_heed(&interrupt); /* it replaces the handler that the run has just set */
     bool is_fine =
         make_repositories(export, unfinished) && run_all(export) && copy_own(export, unfinished);
     struct err ending = {0};

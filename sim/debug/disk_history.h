@@ -32,7 +32,7 @@ struct disk_history_order {
 /* Runs up to `until` and writes the repositories. runner_finish ends the run. On failure no
  * repository is written, and the run may have stopped anywhere. Failure without an error means an
  * interrupt. */
-bool disk_history_write(const struct failure_trace *run, const struct disk_history_order *order,
+bool disk_history_write(const struct seed_request *run, const struct disk_history_order *order,
                         struct err *err);
 
 #endif

@@ -8,8 +8,7 @@
 #include "sim/search/tree_edit.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/lookup.h"
-#include "sim/worker/crash/crash.h"
-#include "sim/worker/run/runner.h"
+#include "sim/worker/run/seed_run.h"
 
 #include <string.h>
 
@@ -128,14 +127,11 @@ bool episode_scenario_open(struct episode_scenario *scenario, const struct cell 
     struct client_view view;
     arena_init(&scenario->arena);
     episode_derive(&cell->spec, episode, &scenario->arena, &derived);
-    runner_init(&runner, NULL, 0);
-    runner.world->cpu_clock_ns = NULL;
+    runner_init_watched(&runner, NULL, 0, RUNNER_CLOCK_OFF);
     result_init(&result);
-    crash_watch(&runner, derived.cpu_limit_ns);
-    runner_begin_spec(&runner, cell, &derived, episode->seed);
-    world_run(runner.world, INT64_MAX, UINT64_MAX);
-    runner_finish(&runner, 0, &result);
-    crash_unwatch();
+    const struct seed_request request = {
+        .runner = &runner, .cell = cell, .spec = &derived, .seed = episode->seed};
+    seed_run(&request, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, &result);
     client_view_init(&view);
     client_view_read(&view, &derived, runner.world->history.operations.items,
                      runner.world->history.operations.count, result.sim_ns);

@@ -10,8 +10,7 @@
 
 #include "analysis/statistics/statistics.h"
 #include "sim/base/base.h"
-#include "sim/worker/crash/crash.h"
-#include "sim/worker/run/runner.h"
+#include "sim/worker/run/seed_run.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -65,6 +64,18 @@ static uint32_t find_instant(const struct pinpoint *pinpoint, int64_t time_ns)
     return low;
 }
 
+struct listener {
+    struct world *world;
+    struct trace_sink *sink;
+};
+
+static void stop_listening(void *context, struct run_result *result)
+{
+    const struct listener *listener = context;
+    (void)result;
+    trace_sink_remove(&listener->world->trace, listener->sink);
+}
+
 /* Makes the original run, and records its instants. Returns false if it violates no check. */
 static bool run_once(struct pinpoint *pinpoint)
 {
@@ -72,13 +83,12 @@ static bool run_once(struct pinpoint *pinpoint)
     struct runner runner;
     struct run_result result;
     result_init(&result);
-    runner_init(&runner, NULL, 0);
-    runner.world->cpu_clock_ns = NULL;
-    trace_sink_add(&runner.world->trace, &pinpoint->instants.sink);
-    crash_watch(&runner, options->cell->spec.cpu_limit_ns);
-    runner_run(&runner, options->cell, options->seed, &result);
-    crash_unwatch();
-    trace_sink_remove(&runner.world->trace, &pinpoint->instants.sink);
+    runner_init_watched(&runner, NULL, 0, RUNNER_CLOCK_OFF);
+    const struct seed_request request = runner_request(&runner, options->cell, options->seed);
+    struct listener listener = {runner.world, &pinpoint->instants.sink};
+    trace_sink_add(&runner.world->trace, listener.sink);
+    seed_run(&request, (struct seed_options){.on_judged = stop_listening, .context = &listener},
+             &result);
     const struct result_violation *violation =
         trials_violation(options->check != NULL ? options->check : "", &result);
     if (violation != NULL) {
@@ -99,6 +109,7 @@ static bool add_point(struct pinpoint *pinpoint, uint32_t instant)
     for (uint32_t i = 0; i < options->continuations; i++) {
         pinpoint->cells[i] = *options->cell;
         pinpoint->cells[i].spec.renewal = (struct spec_renewal){point.at_ns, i + 1};
+        pinpoint->cells[i].control_key = 0; /* the renewal changes the control arm too */
     }
     if (!trials_each(&pinpoint->trials, pinpoint->cells, options->continuations, options->seed,
                      pinpoint->breaks)) {

@@ -9,14 +9,12 @@
 #include "sim/search/shrink_pauses.h"
 
 #include "sim/base/base.h"
-#include "sim/base/cpu_recording.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/host/program/pauses.h"
 #include "sim/search/ddmin.h"
 #include "sim/search/tree_edit.h"
-#include "sim/worker/crash/crash.h"
-#include "sim/worker/run/runner.h"
+#include "sim/worker/run/rerun.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -99,20 +97,16 @@ static void list_pauses(struct stall *stall)
     struct shrink *shrink = stall->shrink;
     struct trials_plan opened;
     struct runner runner;
-    struct run_result result;
     stall->at_ns = duration_of(stall, "at", -1);
     stall->count = 0;
     if (shrink->trials.is_over || !trials_open(shrink->trials.file, shrink->tree, &opened, NULL)) {
         return;
     }
-    result_init(&result);
-    runner_init(&runner, NULL, 0);
-    crash_watch(&runner, opened.plan.cells[0].spec.cpu_limit_ns);
-    (void)cpu_recording_load(shrink->run.recording.items, shrink->run.recording.count, NULL);
-    runner_run(&runner, &opened.plan.cells[0], shrink->run.seed, &result);
-    crash_unwatch();
+    runner_init_watched(&runner, NULL, 0, RUNNER_CLOCK_ON);
+    struct seed_request request = runner_request(&runner, &opened.plan.cells[0], shrink->run.seed);
+    request.recording = &shrink->run.recording;
+    rerun(&request);
     keep_pauses(stall, pauses_log(runner.world)->latest);
-    result_release(&result);
     runner_release(&runner);
     trials_close(&opened);
 }

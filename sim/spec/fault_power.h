@@ -13,7 +13,7 @@
 #define POWER_METRIC_UNSYNCED  "power_loss.unsynced."
 #define POWER_METRIC_DISCARDED "power_loss.discarded."
 /* 1 if the run passed again with power losses that keep nothing, or 0
- * (sim/worker/run/control/power_retest.h).
+ * (sim/worker/run/control/power_control.c).
  */
 #define POWER_METRIC_RETEST "power_loss.retest"
 

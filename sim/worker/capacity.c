@@ -12,6 +12,7 @@
 
 #include "analysis/doubt/interference.h"
 #include "analysis/outcome/asked.h"
+#include "analysis/run/run_verdict.h"
 #include "sim/base/base.h"
 #include "sim/base/map.h"
 #include "sim/base/units.h"
@@ -154,7 +155,7 @@ static bool is_stack(const struct run_spec *spec)
 }
 
 /* Runs in the child. result->ok is the capacity per 1000 s. On failure it is 0, and the verdict is
- * unknown if goodput never stops growing, or fail otherwise. */
+ * unknown if goodput never stops growing. */
 static void search(void *context, uint32_t load, struct run_result *result)
 {
     struct arena arena;
@@ -168,7 +169,6 @@ static void search(void *context, uint32_t load, struct run_result *result)
     const uint32_t users_min = is_fragile ? 0 : USERS_MIN;
     world->cpu_clock_ns = real_cpu_ns;
     world->find_image = setup_find_image;
-    result->verdict = VERDICT_FAIL;
     for (uint32_t users = 1; users <= USERS_MAX && (users <= users_min || flat < 2); users *= 2) {
         spec.loads[0].vus = users;
         const uint64_t goodput =
@@ -183,7 +183,7 @@ static void search(void *context, uint32_t load, struct run_result *result)
         best = goodput > best ? goodput : best;
     }
     if (flat == 0) {
-        result->verdict = VERDICT_UNKNOWN;
+        run_verdict_worsen(result, VERDICT_UNKNOWN, "unbounded");
     } else if (best > 0) {
         /* If a full queue rejects most users, their requests can use up the trial's events. */
         for (uint32_t users = plateau_users; users > 0 && result->ok == 0 && !result->is_cut;

@@ -11,9 +11,9 @@
 #include "sim/spec/interference.h"
 #include "sim/spec/verdict.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/crash/crash.h"
 #include "sim/worker/episodes.h"
 #include "sim/worker/machine.h"
+#include "sim/worker/run/seed_run.h"
 
 #include <string.h>
 
@@ -292,14 +292,14 @@ static void run_watched(void *context, const struct run_spec *spec, uint64_t see
                         struct run_result *result)
 {
     struct finding *finding = context;
-    crash_watch(&finding->runner, spec->cpu_limit_ns);
-    runner_begin_spec(&finding->runner, finding->cell, spec, seed);
+    const struct seed_request request = {
+        .runner = &finding->runner, .cell = finding->cell, .spec = spec, .seed = seed};
+    seed_run_begin(&request);
     if (spec->check_count == 0 && !catalog_runs_programs(spec)) {
         judge_series_only(finding->runner.judge);
     }
     world_run(finding->runner.world, INT64_MAX, UINT64_MAX);
-    runner_finish(&finding->runner, 0, result);
-    crash_unwatch();
+    seed_run_end(&request, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, result);
 }
 
 struct episode episode_find(const struct cell *cell, const struct episode_id *id)
@@ -312,8 +312,7 @@ struct episode episode_find(const struct cell *cell, const struct episode_id *id
         struct episode_runner runner = {&finding.runner, run_watched, .context = &finding};
         struct run_result record;
         result_init(&record);
-        runner_init(&finding.runner, NULL, 0);
-        finding.runner.world->cpu_clock_ns = NULL;
+        runner_init_watched(&finding.runner, NULL, 0, RUNNER_CLOCK_OFF);
         episode_runner_init(&runner);
         episode = episode_observe(&runner, &cell->spec, id, &record);
         runner_release(&finding.runner);

@@ -142,7 +142,7 @@ bool fork_run(const struct fork_job *job, struct run_result *result)
         }
     }
     if (!is_answered && WIFEXITED(status) && WEXITSTATUS(status) == MACHINE_REFUSED) {
-        result->verdict = VERDICT_ERROR;
+        result_set_error(result, result->seed, "refused");
     }
     return is_answered;
 }

@@ -6,7 +6,7 @@
 #include "sim/campaign/open.h"
 #include "tests/bench/bench.h"
 
-#include "sim/worker/run/runner.h"
+#include "sim/worker/run/seed_run.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,10 +30,13 @@ static struct measured run_seeds(const char *path, uint64_t seeds)
     struct measured measured = {.seeds = seeds};
     runner_init(&runner, NULL, 0);
     result_init(&result);
-    runner_run(&runner, &opened.plan.cells[0], 1, &result); /* memory warm */
+    const struct seed_options options = {.extent = SEED_WITHOUT_CONTROLS};
+    struct seed_request request = runner_request(&runner, &opened.plan.cells[0], 1);
+    seed_run(&request, options, &result); /* memory warm */
     int64_t started = bench_cpu_ns();
     for (uint64_t seed = 1; seed <= seeds; seed++) {
-        runner_run(&runner, &opened.plan.cells[0], seed, &result);
+        request.seed = seed;
+        seed_run(&request, options, &result);
         measured.events += result.events;
         measured.commits += result.ok;
         if (result.verdict != VERDICT_PASS) {

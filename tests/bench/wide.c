@@ -7,7 +7,7 @@
 
 #include "sim/base/text.h"
 #include "sim/campaign/open.h"
-#include "sim/worker/run/runner.h"
+#include "sim/worker/run/seed_run.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -99,7 +99,8 @@ static double run(const struct crowd *crowd, uint32_t nodes, double *bytes)
     runner_init(&runner, NULL, 0);
     result_init(&result);
     const int64_t started = bench_cpu_ns();
-    runner_run(&runner, &opened.plan.cells[0], 1, &result);
+    const struct seed_request request = runner_request(&runner, &opened.plan.cells[0], 1);
+    seed_run(&request, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, &result);
     const double ns = (double)(bench_cpu_ns() - started) / (double)result.events;
     *bytes = (double)(bench_resident_bytes() - before) / nodes;
     if (result.verdict != VERDICT_PASS) {

@@ -3,13 +3,7 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-cp "$root"/tests/cli/interference/* .
-${CC:-cc} -o helper helper.c || exit 2
-${CC:-cc} -pthread -fno-asynchronous-unwind-tables -fno-unwind-tables -o bare "$root/tests/process/pauses.c" -ldl || exit 2
-${CC:-cc} -pthread -o deadlocks "$root/tests/process/deadlocks.c" || exit 2
-${CC:-cc} -pthread -o locks "$root/tests/process/locks.c" || exit 2
-${CC:-cc} -o http-server "$root/tests/cli/http/server.c" || exit 2
-sh "$root/scenarios/compose/make-image.sh" oci box busybox >/dev/null || exit 2
+interference_files
 
 # run WORD [OPTION...]: editing `accept` or the thresholds reuses the stored runs.
 run()

@@ -377,6 +377,18 @@ typed()
     sh -c "${1:?} \"\$@\"" sh "${@:2}"
 }
 
+# interference_files: copies the scenarios of tests/cli/interference, and builds their programs.
+interference_files()
+{
+    cp "$root"/tests/cli/interference/* .
+    ${CC:-cc} -o helper helper.c || exit 2
+    ${CC:-cc} -pthread -fno-asynchronous-unwind-tables -fno-unwind-tables -o bare "$root/tests/process/pauses.c" -ldl || exit 2
+    ${CC:-cc} -pthread -o deadlocks "$root/tests/process/deadlocks.c" || exit 2
+    ${CC:-cc} -pthread -o locks "$root/tests/process/locks.c" || exit 2
+    ${CC:-cc} -o http-server "$root/tests/cli/http/server.c" || exit 2
+    sh "$root/scenarios/compose/make-image.sh" oci box busybox >/dev/null || exit 2
+}
+
 # broken_plugin: builds broken.so for broken.yaml.
 broken_plugin()
 {

@@ -130,6 +130,18 @@ LAYERS[PROCESS + 'omitted.c'].append('sim/image/run_bundle.h')  # it stands in f
 CALLBACKS = re.compile(r'sys_\w+|\w+_ops|shm_assert_failed|loader_main')
 CPU_SPECIFIC = re.compile(r'\bREG_[RE][A-Z0-9]{1,2}\b|\bgregs\b|\b(?:EM|AUDIT_ARCH)_X86_64\b|'
                           r'__asm__(?: volatile)?\("[^"]')
+# The path from a seed to its verdict: code, the only places that may have it, and what other code does instead.
+RUN = 'sim/worker/run/'
+RESERVED = [
+    # Setup, calibration and the capacity search use a world, but run no seed of the scenario.
+    (r'\bworld_reset\b', (RUN, 'sim/run.', 'sim/worker/setup/', 'sim/worker/calibrate/', 'sim/worker/capacity.c'),
+     'call seed_run or rerun'),
+    (r'\b(?:runner_begin\w*|runner_finish\w*|controls_apply)\b', (RUN,), 'call seed_run or rerun'),
+    (r'\bcrash_(?:un)?watch\b', (RUN, 'sim/worker/crash/'), 'call runner_init_watched'),
+    # Other structs have a member `verdict` too, so the value or the variable's name must show that this is a run's.
+    (r'(?:\.|->)verdict\s*=(?!=)[^;,]*(?<!verdict_name\()\bVERDICT_(?:PASS|FAIL|UNKNOWN|ERROR)\b|'
+     r'result(?:\.|->)verdict\s*=(?!=)', ('analysis/run/',), 'call a function of analysis/run/run_verdict.h'),
+]
 
 
 def layer_of(name, table):
@@ -166,6 +178,14 @@ def check_cpu(name, text):
         for number, line in enumerate(text.split('\n'), 1):
             if CPU_SPECIFIC.search(line):
                 yield f'{name}:{number}: registers and assembly belong in {PROCESS}arch/'
+
+
+def check_reserved(name, text):
+    code = re.sub(r'"(?:\\.|[^"\\\n])*"|/\*.*?\*/', lambda skipped: '\n' * skipped[0].count('\n'), text, flags=re.S)
+    for pattern, places, remedy in RESERVED:
+        for match in () if name.startswith(places) else re.finditer(pattern, code):
+            number = code.count('\n', 0, match.start()) + 1
+            yield f'{name}:{number}: `{match[0]}` belongs in {places[0]}: {remedy}'
 
 
 def check_order(parts):
@@ -240,6 +260,18 @@ def check_checker():
         ('a cycle of parts', check_order({'a/': ['b/'], 'b/': ['a/']}), False),
         ('a register outside arch/', check_cpu(tcp, 'machine->gregs[REG_RAX] = 0;'), False),
     ]
+    cases += [(f'{name} with {code}', check_reserved(name, code), is_allowed) for name, code, is_allowed in [
+        ('sim/cli/cmd_trace.c', 'world_reset(world, spec, 1, NULL);', False),
+        ('sim/cli/cmd_trace.c', '/* after world_reset */', True),
+        ('sim/cli/cmd_trace.c', 'crash_watch(&runner, 1);', False),
+        ('sim/worker/work.c', 'runner_begin_unjudged(&request);', False),
+        ('sim/worker/capacity.c', 'runner_finish(runner, 0, result);', False),
+        (RUN + 'seed_run.c', 'runner_finish(runner, 0, result);', True),
+        (RUN + 'seed_run.c', 'own.verdict =\n is_cut ? VERDICT_UNKNOWN : other;', False),
+        (RUN + 'seed_run.c', 'result->verdict = other;', False),
+        (RUN + 'seed_run.c', 'return result->verdict == VERDICT_PASS;', True),
+        ('analysis/run/judge.c', 'result->verdict = VERDICT_FAIL;', True),
+    ]]
     for title, found, is_allowed in cases:
         if bool(list(found)) == is_allowed:
             yield f'tests/tidy/layers.py: {"rejects" if is_allowed else "accepts"} {title}'

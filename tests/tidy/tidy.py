@@ -168,6 +168,7 @@ def main():
     checks = {
         'layers': lambda: [found for name in names for found in layers.check_includes(name, texts[name])] +
         [found for name in names for found in layers.check_cpu(name, texts[name])] + list(check_protocols(texts)) +
+        [found for name in names for found in layers.check_reserved(name, texts[name])] +
         [found for name in names for found in check_program_options(name, texts[name])],
         'layer-checker': lambda: list(layers.check_checker()),
         'cycles': lambda: list(layers.check_cycles(build, names)),

@@ -8,7 +8,7 @@
 #include <ctype.h>
 
 #include "sim/base/base.h"
-#include "sim/worker/run/runner.h"
+#include "sim/worker/run/seed_run.h"
 
 #include <math.h>
 #include <sqlite3.h>
@@ -36,7 +36,10 @@ static bool run_judged(struct judged *judged, const char *yaml)
     runner_init(&runner, NULL, 0);
     for (uint32_t cell = 0; cell < judged->asked.cell_count; cell++) {
         for (uint64_t i = 0; i < judged->planned.plan.seed_count; i++) {
-            runner_run(&runner, &judged->planned.plan.cells[cell], i + 1, &judged->run);
+            const struct seed_request request =
+                runner_request(&runner, &judged->planned.plan.cells[cell], i + 1);
+            seed_run(&request, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS},
+                     &judged->run);
             add_run(judged, cell, &judged->run);
         }
     }

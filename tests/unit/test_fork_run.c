@@ -78,7 +78,7 @@ static void run_alone(void *context, enum run_arm arm, const struct run_spec *sp
 {
     struct runner *runner = context;
     (void)arm;
-    runner_begin_spec(runner, NULL, spec, 3);
+    runner_begin(&(struct seed_request){runner, NULL, spec, 3, NULL});
     world_run(runner->world, INT64_MAX, UINT64_MAX);
     runner_finish(runner, 0, result);
 }
@@ -194,7 +194,7 @@ TEST(fork_run, a_run_that_has_come_back_does_not_part)
     arms_init(&arms);
     for (uint32_t i = 0; i < 2; i++) {
         const struct run_spec *spec = &planned.plan.cells[i].spec;
-        runner_begin_spec(&runner, &planned.plan.cells[i], spec, 3);
+        runner_begin(&(struct seed_request){&runner, &planned.plan.cells[i], spec, 3, NULL});
         world_run(runner.world, spec->limit_ns - 1, UINT64_MAX);
         CHECK_EQUAL(arms_may_part(&arms, spec, &runner), i == 1);
     }

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/run/runner.h"
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
+#include "sim/worker/run/seed_run.h"
 #include "tests/unit/planned.h"
 
 /* Nothing is lost and nobody is slow: each tier answers all that it is asked. */
@@ -42,7 +42,8 @@ TEST(runner, counts_the_requests_of_each_caller_to_each_group)
     REQUIRE(planned_open(&planned, tiers, NULL, &planned_catalog));
     result_init(&result);
     runner_init(&runner, NULL, 0);
-    runner_run(&runner, &planned.plan.cells[0], 1, &result);
+    const struct seed_request request = runner_request(&runner, &planned.plan.cells[0], 1);
+    seed_run(&request, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, &result);
     REQUIRE(result.calls.count == 3);
     check_call(&result, 0, &(struct result_call){true, "web", "web", 0, 150, 150});
     check_call(&result, 1, &(struct result_call){true, "late", "store", 0, 1, 1});

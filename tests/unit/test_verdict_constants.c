@@ -11,9 +11,10 @@
 #include "sim/host/usage.h"
 #include "sim/spec/computation.h"
 #include "sim/spec/program.h"
-#include "sim/worker/run/control/size_control.h"
+#include "sim/worker/run/control/controls.h"
 #include "sim/worker/run/control/speed_variants.h"
 #include "sim/worker/episodes.h"
+#include "sim/worker/run/seed_run.h"
 #include "tests/unit/planned.h"
 
 #define SERVER                                                                                     \
@@ -106,10 +107,12 @@ TEST(verdict_constants, an_error_of_64_mib_gets_a_control_run)
         planned_open(&planned, SERVER "system: {model: server, nodes: 1}", NULL, &planned_catalog));
     result_init(&result);
     runner_init(&runner, NULL, 0);
-    runner_run(&runner, planned.plan.cells, 1, &result);
+    const struct seed_request request = runner_request(&runner, planned.plan.cells, 1);
+    seed_run(&request, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, &result);
     for (int64_t kib = 65535; kib <= 65536; kib++) {
         operator_memory(runner.world->nodes)->size_error_kib = kib;
-        size_control(&runner, planned.plan.cells, &result);
+        const struct control_subject subject = {&runner, request.cell, &result, NULL, NULL};
+        controls_apply(&subject, &result);
         CHECK_EQUAL(runner.account.counts[CPU_CONTROLS], kib == 65536);
     }
     runner_release(&runner);

@@ -36,13 +36,12 @@
 #include "sim/debug/trace_text.h"
 #include "sim/fault/fault.h"
 #include "sim/spec/mix.h"
-#include "sim/worker/run/arms.h"
-#include "sim/worker/run/control/control_run.h"
 #include "sim/worker/crash/crash.h"
 #include "sim/worker/episodes.h"
 #include "sim/worker/story/failure_trace.h"
 #include "sim/worker/run/limit_note.h"
-#include "sim/worker/run/runner.h"
+#include "sim/worker/run/rerun.h"
+#include "sim/worker/run/seed_run.h"
 #include "sim/worker/story/episode_story.h"
 
 #include <errno.h>
@@ -50,7 +49,7 @@
 #include <string.h>
 
 /* What became of the episode. */
-static void tell_episode(const struct failure_trace *run, const struct episode *episode,
+static void tell_episode(const struct seed_request *run, const struct episode *episode,
                          const struct run_result *result, bool has_story, struct text *out)
 {
     const struct world *world = run->runner->world;
@@ -172,28 +171,17 @@ static void compare_crash(void *user, const char *reason)
                                             .is_whole = true});
 }
 
-/* The printed replay command expects the digest of the whole run, and users add --until to it. */
-static uint64_t find_whole_digest(const struct failure_trace *run)
-{
-    struct run_result result;
-    result_init(&result);
-    replay_run_whole(run, &result);
-    const uint64_t digest = result.digest;
-    result_release(&result);
-    return digest;
-}
-
 /* Looks for the failure, when somebody wants to know where it is; lets the run end before it, when
  * that is asked for. */
-static void look_ahead(const struct failure_trace *run, struct replay_arguments *arguments,
+static void look_ahead(const struct seed_request *run, struct replay_arguments *arguments,
                        bool is_whole)
 {
     struct result_violation *failure = &arguments->failure;
     if (arguments->is_stopping) {
-        arguments->is_stopping = replay_find_stop(run, arguments->check, failure);
+        arguments->is_stopping = replay_find_stop(run, arguments, failure);
         arguments->has_failure = arguments->is_stopping;
     } else if (arguments->git != NULL && is_whole) {
-        arguments->has_failure = replay_find_failure(run, NULL, failure);
+        arguments->has_failure = replay_find_failure(run, arguments, failure);
     }
     if (arguments->is_stopping) {
         const struct disk_history_place end = replay_place_before(failure);
@@ -203,7 +191,7 @@ static void look_ahead(const struct failure_trace *run, struct replay_arguments 
 }
 
 /* The run, up to where it is to end. False: its disks could not be written. */
-static bool run_to_end(const struct failure_trace *run, struct replay_arguments *arguments,
+static bool run_to_end(const struct seed_request *run, struct replay_arguments *arguments,
                        struct err *err)
 {
     const struct disk_history_place until = {arguments->until_ns, arguments->until_event};
@@ -212,7 +200,7 @@ static bool run_to_end(const struct failure_trace *run, struct replay_arguments 
         return true;
     }
     if (arguments->git == NULL) {
-        runner_begin_spec(run->runner, run->cell, run->spec, run->seed);
+        seed_run_begin(run);
         world_run(run->runner->world, until.ns, until.event);
         return true;
     }
@@ -232,27 +220,11 @@ static bool run_to_end(const struct failure_trace *run, struct replay_arguments 
     return is_written;
 }
 
-/* A run of runner.h's kind, for arms_run. */
-static void run_arm(void *context, enum run_arm arm, const struct run_spec *spec,
-                    struct run_result *result)
-{
-    struct runner *runner = context;
-    (void)arm;
-    runner_begin_spec(runner, runner->cell, spec, runner->seed);
-    judge_series_only(runner->judge);
-    world_run(runner->world, INT64_MAX, UINT64_MAX);
-    const struct cell *cell = runner->cell;
-    runner_finish(runner, 0, result);
-    runner->cell = cell;
-}
-
 /* The other arms, and the verdict. */
-static void judge_arms(struct runner *runner, struct arms *arms, const struct cell *cell,
-                       struct run_result *result)
+static void judge_arms(const struct seed_request *run, struct run_result *result)
 {
-    runner->cell = cell;
-    arms_run(arms, &cell->spec, result, run_arm, runner);
-    runner->cell = NULL;
+    const struct cell *cell = run->cell;
+    seed_run_add_arms(run, result);
     for (uint32_t i = 0; i < result->arms.count; i++) {
         const struct result_arm *arm = vec_at(&result->arms, i);
         printf("  arm %-8s %-10s success rate %5.1f%%, %.2f attempts per request, digest %016llx\n",
@@ -267,20 +239,9 @@ static void judge_arms(struct runner *runner, struct arms *arms, const struct ce
     printf("  verdict %s\n", metastability_name(result->metastability));
 }
 
-/* The CPU time that all arms may take, including an extended probe. */
-static int64_t cpu_limit_of_arms(const struct run_spec *spec)
-{
-    const struct spec_metastability *asked = &spec->metastability;
-    const int64_t probes_ns = 2 * METASTABILITY_PROBE_FACTOR_MAX * asked->probe_ns +
-                              3 * (asked->within_ns + 2 * asked->hold_ns);
-    const int64_t runs = 12 + probes_ns / spec->limit_ns;
-    return spec->cpu_limit_ns < INT64_MAX / 4 / runs ? spec->cpu_limit_ns * runs : INT64_MAX / 4;
-}
-
 static void open_runner(struct runner *runner, const struct replay_arguments *arguments)
 {
-    runner_init(runner, arguments->sets, arguments->set_count);
-    runner->world->cpu_clock_ns = NULL; /* tracing is slow: time.cpuLimit is for campaigns */
+    runner_init_watched(runner, arguments->sets, arguments->set_count, RUNNER_CLOCK_OFF);
     runner->world->wants_stacks = true;
     runner->world->heap_slot = arguments->heap_slot;
     runner->world->heap_fill = arguments->heap_fill;
@@ -290,22 +251,14 @@ static void open_runner(struct runner *runner, const struct replay_arguments *ar
 static int64_t find_probe_ns(const struct replay_arguments *arguments, const struct cell *cell)
 {
     struct runner runner;
-    struct arms arms;
     struct run_result result;
     open_runner(&runner, arguments);
-    arms_init(&arms);
     result_init(&result);
-    judge_keep_windows(runner.judge, JUDGE_WINDOWS_ALL);
-    crash_watch(&runner, cpu_limit_of_arms(&cell->spec));
-    replay_run_whole(&(struct failure_trace){&runner, cell, &cell->spec, arguments->seed}, &result);
-    runner.cell = cell;
-    arms_run(&arms, &cell->spec, &result, run_arm, &runner);
-    runner.cell = NULL;
-    crash_unwatch();
+    const struct seed_request run = runner_request(&runner, cell, arguments->seed);
+    seed_run(&run, (struct seed_options){.extent = SEED_FINAL}, &result);
     const int64_t probe_ns = metastability_probe_ns(&cell->spec, &result);
     result_release(&result);
     runner_release(&runner);
-    arms_release(&arms);
     return probe_ns > 0 ? probe_ns : cell->spec.metastability.probe_ns;
 }
 
@@ -390,7 +343,7 @@ static int end_trace(struct readers *readers, int status)
 }
 
 struct repetition {
-    const struct failure_trace *run;
+    const struct seed_request *run;
     struct trace_text *trace;
 };
 
@@ -398,13 +351,11 @@ struct repetition {
 static uint64_t repeat_run(const void *context)
 {
     const struct repetition *repetition = context;
-    const struct failure_trace *run = repetition->run;
+    const struct seed_request *run = repetition->run;
     struct trace_text *trace = repetition->trace;
     FILE *records = trace->records;
     trace->records = trace->out = NULL;
-    crash_watch(run->runner, run->spec->cpu_limit_ns);
-    const uint64_t digest = find_whole_digest(run);
-    crash_unwatch();
+    const uint64_t digest = rerun(run);
     trace->records = records;
     return digest;
 }
@@ -499,12 +450,20 @@ static void print_mix(const struct run_spec *spec, uint64_t seed, FILE *out)
     fflush(out);
 }
 
-/* Initializes `stacks` with the stack traces of the run. */
-static void finish_run(struct runner *runner, struct replay_arguments *arguments,
-                       struct readers *readers, struct run_result *result, struct text *stacks)
+struct ending {
+    const struct seed_request *run;
+    struct replay_arguments *arguments;
+    struct readers *readers;
+    struct text *stacks; /* is initialized with the stack traces of the run */
+};
+
+static void on_judged(void *context, struct run_result *result)
 {
-    replay_stacks_collect(runner->world, arguments->wants_stacks);
-    runner_finish(runner, 0, result);
+    const struct ending *ending = context;
+    const struct runner *runner = ending->run->runner;
+    struct replay_arguments *arguments = ending->arguments;
+    struct readers *readers = ending->readers;
+    struct text *stacks = ending->stacks;
     replay_recording_review(arguments, runner->world, result);
     log_lines_end(&readers->log, runner->world); /* the end of the run prints incomplete lines */
     text_init(stacks);
@@ -519,15 +478,27 @@ static bool has_stories(const struct replay_arguments *arguments)
     return !arguments->is_traced && arguments->record == NULL;
 }
 
-/* Appends the stories of a whole run. `arms` is NULL unless the other arms are to be run. */
-static void explain_run(const struct failure_trace *run, struct replay_arguments *arguments,
-                        struct arms *arms, struct run_result *result, struct text *story)
+/* The arms follow later, because the stories need the run in the world. */
+static void finish_run(struct ending ending, bool is_whole, struct run_result *result)
+{
+    const bool has_controls = is_whole && replay_extent(ending.arguments) != SEED_WITHOUT_CONTROLS;
+    const struct seed_options options = {
+        .extent = has_controls ? SEED_WITHOUT_ARMS : SEED_WITHOUT_CONTROLS,
+        .on_judged = on_judged,
+        .context = &ending};
+    replay_stacks_collect(ending.run->runner->world, ending.arguments->wants_stacks);
+    seed_run_end(ending.run, options, result);
+}
+
+/* Appends the stories of a whole run. */
+static void explain_run(const struct seed_request *run, struct replay_arguments *arguments,
+                        bool has_arms, struct run_result *result, struct text *story)
 {
     if (has_stories(arguments)) {
         replay_stories_write(run, result, arguments, story);
     }
-    if (arms != NULL) {
-        judge_arms(run->runner, arms, run->cell, result);
+    if (has_arms) {
+        judge_arms(run, result);
     }
     if (arguments->arm == ARM_TRIGGER) {
         replay_thresholds_list(&run->cell->spec, result, arguments);
@@ -549,30 +520,26 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     }
     struct runner runner;
     open_runner(&runner, arguments);
-    struct arms arms;
-    arms_init(&arms);
     struct readers readers;
     trace_text_init(&readers.trace, runner.world);
     bool is_whole = arguments->until_ns == INT64_MAX && arguments->until_event == UINT64_MAX;
     bool is_judged = spec->metastability.is_asked && !arguments->has_arm &&
                      !arguments->has_episode && is_whole && !arguments->is_stopping &&
                      !arguments->is_traced && arguments->record == NULL && arguments->git == NULL;
-    const struct failure_trace run = {&runner, cell, &derived, seed};
+    const struct seed_request run = {&runner, cell, &derived, seed, NULL};
     judge_keep_windows(runner.judge, is_judged ? JUDGE_WINDOWS_ALL : JUDGE_WINDOWS_NONE);
-    crash_watch(&runner, is_judged ? cpu_limit_of_arms(spec) : derived.cpu_limit_ns);
     if (arguments->is_debugged && arguments->halt == 0) {
         return replay_gdb(&run, arguments);
     }
     print_mix(&derived, seed, arguments->is_traced ? stderr : stdout);
     look_ahead(&run, arguments, is_whole);
     is_whole = is_whole && !arguments->is_stopping;
+    /* The printed replay command expects the whole run's digest, and users add --until to it. */
     const uint64_t whole_digest =
-        !is_whole && arguments->expected != NULL ? find_whole_digest(&run) : RUNNER_NO_DIGEST;
+        !is_whole && arguments->expected != NULL ? rerun(&run) : RUNNER_NO_DIGEST;
     struct err err = {0};
     if (!open_readers(&readers, arguments, runner.world, &err)) {
-        crash_unwatch();
         runner_release(&runner);
-        arms_release(&arms);
         return fail(&err);
     }
     struct run_result result;
@@ -584,16 +551,12 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     stop_trace(&readers.trace, arguments, is_whole);
     const uint64_t digest = world_digest(runner.world);
     struct text story;
-    finish_run(&runner, arguments, &readers, &result, &story);
+    finish_run((struct ending){&run, arguments, &readers, &story}, is_whole, &result);
     if (is_whole && arguments->has_episode) {
         tell_episode(&run, &episode, &result, has_stories(arguments), &story);
     } else if (is_whole) {
-        if (!arguments->is_debugged) {
-            control_run_all(&runner, cell, &result);
-        }
-        explain_run(&run, arguments, is_judged ? &arms : NULL, &result, &story);
+        explain_run(&run, arguments, is_judged, &result, &story);
     }
-    crash_unwatch();
     const struct repetition again = {&run, &readers.trace};
     const struct replayed ended = {
         .is_whole = is_whole, .whole_digest = whole_digest, .result = &result};
@@ -607,7 +570,6 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     result_release(&result);
     runner_release(&runner);
     trace_text_release(&readers.trace);
-    arms_release(&arms);
     return status;
 }
 
@@ -616,22 +578,6 @@ static bool record_estimate(const char *path, const struct run_result *result, s
 {
     const struct trace_record record = {.word = result->digest, .extra = result->events};
     return outfile_write(path, OUTFILE_OUTPUT, &record, sizeof(record), err);
-}
-
-struct estimate_run {
-    const struct run_spec *spec;
-    uint64_t seed;
-};
-
-static uint64_t repeat_estimate(const void *context)
-{
-    const struct estimate_run *run = context;
-    struct run_result result;
-    result_init(&result);
-    runner_estimate(run->spec, run->seed, &result);
-    const uint64_t digest = result.digest;
-    result_release(&result);
-    return digest;
 }
 
 static int replay_estimate(const struct replay_arguments *arguments, struct opened *opened)
@@ -657,9 +603,9 @@ static int replay_estimate(const struct replay_arguments *arguments, struct open
     for (uint32_t i = 0; i < result.estimates.count; i++) {
         replay_print_estimate(cell, vec_at(&result.estimates, i));
     }
-    const struct estimate_run again = {&cell->spec, arguments->seed};
+    const struct seed_request again = runner_request(NULL, cell, arguments->seed);
     int status = tell(arguments, opened, (struct replayed){.is_whole = true, .result = &result},
-                      (struct mismatch_rerun){repeat_estimate, &again});
+                      mismatch_rerun_of(&again));
     struct err err = {0};
     if (arguments->record != NULL && !record_estimate(arguments->record, &result, &err)) {
         status = fail(&err);

@@ -5,19 +5,15 @@
 
 #include <string.h>
 
-void replay_run_whole(const struct failure_trace *run, struct run_result *result)
+enum seed_extent replay_extent(const struct replay_arguments *arguments)
 {
-    runner_begin_spec(run->runner, run->cell, run->spec, run->seed);
-    world_run(run->runner->world, INT64_MAX, UINT64_MAX);
-    runner_finish(run->runner, 0, result);
-}
-
-void replay_rerun(const struct failure_trace *run)
-{
-    struct run_result result;
-    result_init(&result);
-    replay_run_whole(run, &result);
-    result_release(&result);
+    /* An episode is a measurement, and gdb would stop at its breakpoints in further runs. */
+    const bool is_under_gdb = arguments->is_debugged && arguments->halt != 0;
+    if (arguments->has_episode || is_under_gdb) {
+        return SEED_WITHOUT_CONTROLS;
+    }
+    /* No line of code violates a recovery test, so --gdb has no use for its verdict. */
+    return arguments->has_arm || arguments->is_debugged ? SEED_WITHOUT_ARMS : SEED_FINAL;
 }
 
 static bool has_check(const struct run_result *result, const char *check)
@@ -45,33 +41,34 @@ void replay_print_stop(const struct run_result *result, const char *check)
     }
 }
 
-static bool find(const struct failure_trace *run, const char *check,
-                 struct result_violation *violation, bool prints)
+static bool find(const struct seed_request *run, const struct replay_arguments *arguments,
+                 struct result_violation *violation, bool is_stop)
 {
+    const char *check = is_stop ? arguments->check : NULL;
     struct run_result result;
     result_init(&result);
-    replay_run_whole(run, &result);
+    seed_run(run, (struct seed_options){.extent = replay_extent(arguments)}, &result);
     const struct result_violation *found = result_find_violation(&result, check);
     if (found != NULL) {
         *violation = *found;
     }
-    if (prints) {
+    if (is_stop) {
         replay_print_stop(&result, check);
     }
     result_release(&result);
     return found != NULL;
 }
 
-bool replay_find_failure(const struct failure_trace *run, const char *check,
+bool replay_find_failure(const struct seed_request *run, const struct replay_arguments *arguments,
                          struct result_violation *violation)
 {
-    return find(run, check, violation, false);
+    return find(run, arguments, violation, false);
 }
 
-bool replay_find_stop(const struct failure_trace *run, const char *check,
+bool replay_find_stop(const struct seed_request *run, const struct replay_arguments *arguments,
                       struct result_violation *violation)
 {
-    return find(run, check, violation, true);
+    return find(run, arguments, violation, true);
 }
 
 struct disk_history_place replay_place_before(const struct result_violation *violation)

@@ -4,17 +4,18 @@
 #ifndef SQUALL_CLI_REPLAY_FAILURE_H
 #define SQUALL_CLI_REPLAY_FAILURE_H
 
+#include "sim/cli/replay/replay_arguments.h"
 #include "sim/debug/disk_history.h"
-#include "sim/worker/story/failure_trace.h"
+#include "sim/worker/run/seed_run.h"
 
-void replay_run_whole(const struct failure_trace *run, struct run_result *result);
-/* Puts the whole run into the world again, after a story or another arm has replaced it. */
-void replay_rerun(const struct failure_trace *run);
-/* Finds the violation of this check, or the first one if `check` is NULL. False: there is none. */
-bool replay_find_failure(const struct failure_trace *run, const char *check,
+/* The stages that the whole run of these arguments has. */
+enum seed_extent replay_extent(const struct replay_arguments *arguments);
+/* Finds the first violation. False: there is none. */
+bool replay_find_failure(const struct seed_request *run, const struct replay_arguments *arguments,
                          struct result_violation *violation);
-/* The same, and it prints the violation or the reason why there is none. */
-bool replay_find_stop(const struct failure_trace *run, const char *check,
+/* The same for the check that the arguments name, if any. It prints the violation or the reason why
+ * there is none. */
+bool replay_find_stop(const struct seed_request *run, const struct replay_arguments *arguments,
                       struct result_violation *violation);
 /* Only prints that, for a run that has ended. */
 void replay_print_stop(const struct run_result *result, const char *check);

@@ -10,7 +10,6 @@
 #include "sim/debug/breakpoint.h"
 #include "sim/host/program/pauses.h"
 #include "sim/spec/node_names.h"
-#include "sim/worker/crash/crash.h"
 
 #include <string.h>
 
@@ -143,16 +142,16 @@ static bool find_node(const struct run_spec *spec, const char *wanted, sq_node *
 /* --------------------------------------------------------------------------------------- search */
 
 /* Runs the seed without gdb, and finds its digest, violation, crashes and hang. */
-static void survey(const struct failure_trace *run, struct replay_arguments *arguments,
+static void survey(const struct seed_request *run, struct replay_arguments *arguments,
                    struct findings *found)
 {
     struct run_result result;
     result_init(&result);
     debugger_begin_survey(run->runner->world, arguments->gdb.process);
-    runner_begin_spec(run->runner, run->cell, run->spec, run->seed);
+    seed_run_begin(run);
     world_run(run->runner->world, INT64_MAX, UINT64_MAX);
     debugger_end_survey();
-    runner_finish(run->runner, 0, &result);
+    seed_run_end(run, (struct seed_options){.extent = replay_extent(arguments)}, &result);
     const struct result_violation *violation = result_find_violation(&result, arguments->check);
     found->has_violation = violation != NULL;
     if (violation != NULL) {
@@ -166,7 +165,7 @@ static void survey(const struct failure_trace *run, struct replay_arguments *arg
 }
 
 /* Finds the last code that runs before the violation, or the first after --until. */
-static void search(const struct failure_trace *run, const struct replay_arguments *arguments,
+static void search(const struct seed_request *run, const struct replay_arguments *arguments,
                    struct findings *found)
 {
     struct run_result result;
@@ -177,7 +176,7 @@ static void search(const struct failure_trace *run, const struct replay_argument
         .only = found->named};
     result_init(&result);
     breakpoint_search_begin(&found->search, run->runner);
-    replay_run_whole(run, &result);
+    seed_run(run, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, &result);
     breakpoint_search_end(&found->search, run->runner);
     result_release(&result);
     if (found->search.record == 0) {
@@ -197,7 +196,7 @@ static bool is_crash(const struct replay_arguments *arguments, const struct find
 
 /* Sets the order's node and trigger for a violation. A client notices a wrong response only after
  * the program has sent it, so the moment is then that of the request. */
-static void aim_at_violation(const struct failure_trace *run, struct replay_arguments *arguments,
+static void aim_at_violation(const struct seed_request *run, struct replay_arguments *arguments,
                              struct findings *found)
 {
     struct replay_gdb *gdb = &arguments->gdb;
@@ -215,7 +214,7 @@ static void aim_at_violation(const struct failure_trace *run, struct replay_argu
     }
 }
 
-static void aim_at_place(const struct failure_trace *run, struct replay_arguments *arguments,
+static void aim_at_place(const struct seed_request *run, struct replay_arguments *arguments,
                          struct findings *found)
 {
     struct replay_gdb *gdb = &arguments->gdb;
@@ -233,7 +232,7 @@ static void aim_at_place(const struct failure_trace *run, struct replay_argument
 }
 
 /* The thread is paused when the event in which it reached the place has ended. */
-static bool aim_at_pause(const struct failure_trace *run, struct replay_arguments *arguments,
+static bool aim_at_pause(const struct seed_request *run, struct replay_arguments *arguments,
                          struct findings *found, struct err *err)
 {
     struct replay_gdb *gdb = &arguments->gdb;
@@ -254,7 +253,7 @@ static bool aim_at_pause(const struct failure_trace *run, struct replay_argument
 }
 
 /* False: the run has no failure, and no moment was given. */
-static bool aim(const struct failure_trace *run, struct replay_arguments *arguments,
+static bool aim(const struct seed_request *run, struct replay_arguments *arguments,
                 struct findings *found)
 {
     struct debugger_order *order = &arguments->gdb.order;
@@ -262,7 +261,7 @@ static bool aim(const struct failure_trace *run, struct replay_arguments *argume
     if (has_programs) {
         survey(run, arguments, found);
     } else if (!found->has_place) {
-        found->has_violation = replay_find_stop(run, arguments->check, &found->violation);
+        found->has_violation = replay_find_stop(run, arguments, &found->violation);
     }
     if (found->has_place) {
         aim_at_place(run, arguments, found);
@@ -320,7 +319,7 @@ static bool prepare(struct replay_arguments *arguments, const struct findings *f
     return true;
 }
 
-int replay_gdb(const struct failure_trace *run, struct replay_arguments *arguments)
+int replay_gdb(const struct seed_request *run, struct replay_arguments *arguments)
 {
     struct findings found = {.has_place = arguments->until_ns != INT64_MAX ||
                                           arguments->until_event != UINT64_MAX};
@@ -328,7 +327,6 @@ int replay_gdb(const struct failure_trace *run, struct replay_arguments *argumen
     const bool is_aimed = find_node(run->spec, arguments->node, &found.named, &err) &&
                           (arguments->gdb.pause != 0 ? aim_at_pause(run, arguments, &found, &err)
                                                      : aim(run, arguments, &found));
-    crash_unwatch();
     runner_release(run->runner); /* it also ends the processes of real programs */
     if (is_aimed && runs_programs(run->spec, arguments->gdb.order.node)) {
         (void)prepare(arguments, &found, &err);
@@ -338,11 +336,11 @@ int replay_gdb(const struct failure_trace *run, struct replay_arguments *argumen
     return err.code == ERR_NONE ? EXIT_HELD : fail(&err);
 }
 
-void replay_gdb_run(const struct failure_trace *run, struct replay_gdb *gdb)
+void replay_gdb_run(const struct seed_request *run, struct replay_gdb *gdb)
 {
     struct world *world = run->runner->world;
     debugger_begin(world, &gdb->order);
-    runner_begin_spec(run->runner, run->cell, run->spec, run->seed);
+    seed_run_begin(run);
     if (gdb->order.trigger == DEBUGGER_AT_CALL) {
         world_run(world, gdb->moment.ns, gdb->moment.event);
         debugger_stop();

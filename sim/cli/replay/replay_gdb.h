@@ -35,9 +35,9 @@ extern const struct argp replay_gdb_argp;
 /* Finds where gdb is to stop, and releases the runner. For a real program, it sets `is_prepared`,
  * and the caller must replay again. Otherwise it replaces this process with gdb, or returns the
  * exit status. */
-int replay_gdb(const struct failure_trace *run, struct replay_arguments *arguments);
+int replay_gdb(const struct seed_request *run, struct replay_arguments *arguments);
 /* Begins the prepared run, and runs it to its end. */
-void replay_gdb_run(const struct failure_trace *run, struct replay_gdb *gdb);
+void replay_gdb_run(const struct seed_request *run, struct replay_gdb *gdb);
 /* Prints whether the prepared run is still the original one, and returns an exit status. */
 int replay_gdb_compare(const struct replay_gdb *gdb, const struct run_result *result);
 /* Waits until gdb exits. `status` is the replay's exit status, and it returns the new one. */

@@ -15,7 +15,7 @@
 #include "sim/host/node.h"
 #include "sim/spec/node_names.h"
 #include "sim/spec/program.h"
-#include "sim/worker/crash/crash.h"
+#include "sim/worker/run/rerun.h"
 
 #include "sim/cli/cli.h" /* last, because sim/spec/program.h would shadow its `commands` */
 
@@ -336,14 +336,13 @@ static bool copy(struct world *world, const struct replay_inspection *inspection
 }
 
 /* Returns EXIT_HELD if the rerun has reached the same point. */
-static int rerun(const struct failure_trace *run, const struct replay_arguments *arguments,
-                 uint64_t digest)
+static int reach_point(const struct seed_request *run, const struct replay_arguments *arguments,
+                       uint64_t digest)
 {
     struct world *world = run->runner->world;
-    crash_watch(run->runner, run->spec->cpu_limit_ns);
-    runner_begin_spec(run->runner, run->cell, run->spec, run->seed);
+    rerun_begin(run);
     world_run(world, arguments->until_ns, arguments->until_event);
-    crash_unwatch();
+    rerun_stop(run);
     if (world->is_cpu_spent || (world->is_spinning && arguments->inspection.directory == NULL)) {
         diagnostics_error(MISTAKE_NO_MATCH,
                           "the run hangs or exceeds time.cpuLimit before %s can act. Stop it "
@@ -361,7 +360,7 @@ static int rerun(const struct failure_trace *run, const struct replay_arguments 
     return EXIT_HELD;
 }
 
-int replay_inspect(const struct failure_trace *run, const struct replay_arguments *arguments,
+int replay_inspect(const struct seed_request *run, const struct replay_arguments *arguments,
                    uint64_t digest, int status)
 {
     const struct replay_inspection *inspection = &arguments->inspection;
@@ -380,7 +379,7 @@ int replay_inspect(const struct failure_trace *run, const struct replay_argument
                           inspection->option);
         return EXIT_USAGE;
     }
-    const int rerun_status = rerun(run, arguments, digest);
+    const int rerun_status = reach_point(run, arguments, digest);
     if (rerun_status != EXIT_HELD) {
         return rerun_status;
     }

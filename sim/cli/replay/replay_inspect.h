@@ -29,7 +29,7 @@ int replay_inspect_prepare(struct replay_arguments *arguments, const struct run_
                            bool is_estimate);
 /* `digest` is the world's digest where the replay stopped, and `status` the replay's exit status.
  * Returns the new exit status. The runner cannot be used afterwards, except to release it. */
-int replay_inspect(const struct failure_trace *run, const struct replay_arguments *arguments,
+int replay_inspect(const struct seed_request *run, const struct replay_arguments *arguments,
                    uint64_t digest, int status);
 
 #endif

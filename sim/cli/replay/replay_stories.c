@@ -4,7 +4,7 @@
 #include "reports/story/write_story.h"
 #include "sim/base/units.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/replay/replay_failure.h"
+#include "sim/worker/run/rerun.h"
 
 #include <string.h>
 
@@ -13,7 +13,7 @@ uint32_t replay_stories_parse_reruns(struct argp_state *state, const char *text)
     return strcmp(text, "0") == 0 ? 0 : (uint32_t)parse_count(state, text, UINT16_MAX);
 }
 
-static void add_story(const struct failure_trace *telling, const struct result_violation *violation,
+static void add_story(const struct seed_request *telling, const struct result_violation *violation,
                       struct cause_search search, struct text *out)
 {
     struct story story;
@@ -32,9 +32,9 @@ static void add_story(const struct failure_trace *telling, const struct result_v
         later.event = RESULT_EVENT_NONE;
         later.time_ns += 10 * NS_PER_MS;
         story_init(&story);
-        failure_trace_make(
-            &(struct failure_trace){telling->runner, telling->cell, &other, telling->seed}, &later,
-            search, &story);
+        struct seed_request reordered = *telling;
+        reordered.spec = &other;
+        failure_trace_make(&reordered, &later, search, &story);
         text_printf(out, "  the same events in delivery order %llu (--order)\n",
                     (unsigned long long)other.delivery_order);
         story_write_text(&story, out);
@@ -42,7 +42,7 @@ static void add_story(const struct failure_trace *telling, const struct result_v
     }
 }
 
-void replay_stories_write(const struct failure_trace *telling, const struct run_result *result,
+void replay_stories_write(const struct seed_request *telling, const struct run_result *result,
                           struct replay_arguments *arguments, struct text *out)
 {
     const struct result_violation *first = result_first_violation(result);
@@ -60,7 +60,7 @@ void replay_stories_write(const struct failure_trace *telling, const struct run_
     }
     if (first != NULL) {
         if (later.length > 0 && failure_trace_is_command(telling->spec, first->check)) {
-            replay_rerun(telling);
+            rerun(telling);
         }
         story_init(&of_fault);
         search.faults = first->other_order == 0 ? &result->faults : NULL;

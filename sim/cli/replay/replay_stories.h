@@ -11,7 +11,7 @@
 
 /* Appends the stories of the first violation, and of the first one that clients saw. Each story
  * repeats the run, and so does the search for its cause on disk. */
-void replay_stories_write(const struct failure_trace *telling, const struct run_result *result,
+void replay_stories_write(const struct seed_request *telling, const struct run_result *result,
                           struct replay_arguments *arguments, struct text *out);
 
 /* The value of --reruns. */

@@ -4,7 +4,7 @@
 #include "analysis/outcome/crossing.h"
 #include "reports/story/write_story.h"
 #include "sim/base/json_writer.h"
-#include "sim/cli/replay/replay_failure.h"
+#include "sim/worker/run/rerun.h"
 #include "sim/worker/story/request_story.h"
 
 #include <string.h>
@@ -51,7 +51,7 @@ static bool is_told(const struct spec_threshold *const *told, uint32_t count,
     return i < count;
 }
 
-void replay_thresholds_write_stories(const struct failure_trace *run,
+void replay_thresholds_write_stories(const struct seed_request *run,
                                      const struct run_result *result,
                                      const struct replay_arguments *arguments, struct text *out)
 {
@@ -70,7 +70,7 @@ void replay_thresholds_write_stories(const struct failure_trace *run,
     for (uint32_t i = 0; i < count; i++) {
         struct story story;
         if (i > 0 || result->arms.count > 0) {
-            replay_rerun(run);
+            rerun(run);
         }
         story_init(&story);
         request_story_of_threshold(run, result, told[i], &story);

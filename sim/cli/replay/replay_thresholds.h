@@ -12,7 +12,7 @@
 void replay_thresholds_list(const struct run_spec *spec, const struct run_result *result,
                             struct replay_arguments *arguments);
 /* Appends the stories of the first few crossed thresholds. Each repeats the run. */
-void replay_thresholds_write_stories(const struct failure_trace *run,
+void replay_thresholds_write_stories(const struct seed_request *run,
                                      const struct run_result *result,
                                      const struct replay_arguments *arguments, struct text *out);
 

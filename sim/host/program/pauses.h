@@ -37,7 +37,7 @@ struct pause {
     struct pause_thread others[PAUSES_OTHERS];
 };
 
-/* A control run (sim/worker/run/control/breakpoint_control.h). None of them measures coverage. */
+/* A control run (sim/worker/run/control/breakpoint_control.c). None of them measures coverage. */
 enum pauses_control {
     PAUSES_NO_CONTROL,
     PAUSES_NO_COVERAGE,

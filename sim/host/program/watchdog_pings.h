@@ -27,7 +27,7 @@ struct watchdog_series {
 };
 
 /* A series that ended when a fault began. Only a run without that fault shows whether it would have
- * continued (sim/worker/run/control/watchdog_control.h). These times are those of the world. */
+ * continued (sim/worker/run/control/watchdog_control.c). These times are those of the world. */
 struct watchdog_cut {
     struct watchdog_length length;
     int64_t fault_ns;

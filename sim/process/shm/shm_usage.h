@@ -28,7 +28,7 @@ struct shm_size_check {
 };
 
 struct shm_sizes {
-    bool are_of_host; /* in a control run (sim/worker/run/control/size_control.h), programs see
+    bool are_of_host; /* in a control run (sim/worker/run/control/size_control.c), programs see
                        * host_kib
                        */
     /* The largest difference between a figure that a program has read and the host's. It depends on

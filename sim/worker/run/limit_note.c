@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/worker/run/limit_note.h"
 
+#include "analysis/run/run_verdict.h"
 #include "sim/base/units.h"
 #include "sim/client/load.h"
 #include "sim/core/request_flows.h"
@@ -195,9 +196,7 @@ void limit_note_void(struct run_result *result, enum interference_kind cause)
     ASSERT(interference_row_of(cause)->reach >= REACH_VOID);
     struct run_result whole = *result;
     result_init(result);
-    result_set_error(result, whole.seed, interference_row_of(cause)->word);
-    result->verdict = VERDICT_UNKNOWN;
-    result->is_cut = true;
+    run_verdict_void(result, whole.seed, interference_row_of(cause)->word);
     result->digest = whole.digest;
     result->events = whole.events;
     result->sim_ns = whole.sim_ns;
@@ -220,8 +219,6 @@ void limit_note_adopt(const struct run_result *from, struct run_result *result)
 void limit_note_set_killed(struct run_result *result, const struct run_spec *spec, uint64_t seed)
 {
     const struct result_note note = cpu_note(spec, "");
-    result_set_error(result, seed, interference_row_of(INTERFERENCE_CPU_LIMIT)->word);
-    result->verdict = VERDICT_UNKNOWN;
-    result->is_cut = true;
+    run_verdict_void(result, seed, interference_row_of(INTERFERENCE_CPU_LIMIT)->word);
     result_add_note(result, &note);
 }

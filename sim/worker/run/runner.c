@@ -9,6 +9,7 @@
 #include "analysis/history/ordering.h"
 #include "analysis/outcome/asked.h"
 #include "sim/base/base.h"
+#include "sim/base/cpu_recording.h"
 #include "sim/base/host_view.h"
 #include "sim/base/units.h"
 #include "sim/core/net.h"
@@ -22,6 +23,7 @@
 #include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/computation_export.h"
+#include "sim/worker/crash/crash.h"
 #include "sim/worker/run/control/reference_run.h"
 #include "sim/worker/stall_pace.h"
 #include "sim/worker/function_coverage.h"
@@ -153,9 +155,20 @@ void runner_init(struct runner *runner, const char *const *sets, uint32_t set_co
     runner->world->find_image = setup_find_image;
     runner->world->has_recovered = reference_run_has_recovered;
     runner->world->on_startup_wait = startup_wait_post;
+    arena_init(&runner->retest_arena);
     static struct assert_context context;
     context = (struct assert_context){print_context, runner, pass_refusal};
     runner->outer = assert_context_set(&context);
+}
+
+void runner_init_watched(struct runner *runner, const char *const *sets, uint32_t set_count,
+                         enum runner_clock clock)
+{
+    runner_init(runner, sets, set_count);
+    runner->is_watched = true;
+    if (clock == RUNNER_CLOCK_OFF) {
+        runner->world->cpu_clock_ns = NULL;
+    }
 }
 
 void runner_release(struct runner *runner)
@@ -167,28 +180,63 @@ void runner_release(struct runner *runner)
     if (runner->other != NULL) {
         world_free(runner->other);
     }
+    arena_release(&runner->retest_arena);
 }
 
-void runner_begin(struct runner *runner, const struct cell *cell, uint64_t seed)
+const struct vec runner_empty_recording = {0};
+
+struct seed_request runner_request(struct runner *runner, const struct cell *cell, uint64_t seed)
 {
-    runner_begin_spec(runner, cell, &cell->spec, seed);
+    return (struct seed_request){.runner = runner, .cell = cell, .spec = &cell->spec, .seed = seed};
 }
 
-void runner_begin_spec(struct runner *runner, const struct cell *cell, const struct run_spec *spec,
-                       uint64_t seed)
+static void prepare(const struct seed_request *request)
 {
+    struct runner *runner = request->runner;
+    const struct run_spec *spec = request->spec;
     /* A calculated estimate is opened without the permission to run its programs. */
     ASSERT(!asked_is_estimate(spec) || !catalog_runs_programs(spec) || catalog_allows_programs());
-    runner->cell = cell;
-    runner->seed = seed;
+    runner->cell = request->cell;
+    runner->seed = request->seed;
+    if (runner->is_watched) {
+        crash_watch(runner, spec->cpu_limit_ns);
+    }
+    if (request->recording != NULL) {
+        (void)cpu_recording_load(request->recording->items, request->recording->count, NULL);
+    }
     (void)host_view_take_lacking(); /* it concerns no node of this run */
     function_coverage_begin();
     if (spec_measures_cpu(spec)) {
         (void)cpu_reference_recent(); /* `system.cpuReference` needs the host's speed */
     }
     stall_pace_prepare(spec);
-    judge_begin(runner->judge, world_adopt_spec(runner->world, spec), seed);
-    world_reset(runner->world, spec, seed, judge_observer(runner->judge));
+}
+
+void runner_begin(const struct seed_request *request)
+{
+    struct runner *runner = request->runner;
+    prepare(request);
+    judge_begin(runner->judge, world_adopt_spec(runner->world, request->spec), request->seed);
+    world_reset(runner->world, request->spec, request->seed, judge_observer(runner->judge));
+}
+
+void runner_begin_unjudged(const struct seed_request *request)
+{
+    prepare(request);
+    world_reset(request->runner->world, request->spec, request->seed, NULL);
+}
+
+void runner_finish_unjudged(struct runner *runner)
+{
+    if (runner->is_watched) {
+        crash_unwatch();
+    }
+    runner->cell = NULL;
+}
+
+uint64_t runner_digest(const struct runner *runner)
+{
+    return runner->world->end == WORLD_CPU_LIMIT ? RUNNER_NO_DIGEST : world_digest(runner->world);
 }
 
 void runner_set_seed(struct runner *runner, uint64_t seed)
@@ -340,7 +388,7 @@ void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *res
     world_finish(world);
     struct reference_run *reference = reference_run_new(runner);
     struct judge_end end = {
-        .digest = world->end == WORLD_CPU_LIMIT ? RUNNER_NO_DIGEST : world_digest(world),
+        .digest = runner_digest(runner),
         .events = world->sched.stats.fired,
         .sim_ns = world_now(world),
         .cpu_ns = cpu_ns,
@@ -372,7 +420,7 @@ void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *res
     function_coverage_export(result);
     computation_export(world, result);
     limit_note_discard(world, result);
-    runner->cell = NULL;
+    runner_finish_unjudged(runner);
 }
 
 void print_violations(const struct vec *violations)
@@ -412,16 +460,4 @@ bool runner_estimate(const struct run_spec *spec, uint64_t seed, struct run_resu
     }
     result->cpu_ns = real_cpu_ns() - started_ns;
     return true;
-}
-
-void runner_run(struct runner *runner, const struct cell *cell, uint64_t seed,
-                struct run_result *result)
-{
-    int64_t started = real_cpu_ns();
-    if (runner_estimate(&cell->spec, seed, result)) {
-        return;
-    }
-    runner_begin(runner, cell, seed);
-    world_run(runner->world, INT64_MAX, UINT64_MAX);
-    runner_finish(runner, real_cpu_ns() - started, result);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Runner: one world and one judge, run after run. What every command that runs a seed goes
- * through. */
+ * Runner: one world and one judge, run after run. Code outside this directory starts its runs
+ * through seed_run.h or rerun.h. */
 #ifndef SQUALL_CLI_RUNNER_H
 #define SQUALL_CLI_RUNNER_H
 
@@ -30,21 +30,45 @@ struct runner {
     const char *episode; /* of the seed `episode_of`, in progress: "leader-lost:5-4#2"; or NULL */
     uint64_t episode_of;
     struct assert_context *outer; /* that of the caller, which hears what the machine refuses */
+    bool is_watched;              /* see runner_init_watched */
+    struct arena retest_arena;    /* for the spec of a retest, to which the world refers */
+};
+
+/* The run that seed_run or rerun is to make. */
+struct seed_request {
+    struct runner *runner;
+    const struct cell *cell;
+    const struct run_spec *spec; /* the cell's or a derived one; the world keeps referring to it */
+    uint64_t seed;
+    /* The stored form of the measured CPU time to follow. NULL: this process's recording stays. */
+    const struct vec *recording;
+};
+
+/* The recording for a run that must measure all its CPU time again. */
+extern const struct vec runner_empty_recording;
+
+enum runner_clock {
+    RUNNER_CLOCK_ON,
+    RUNNER_CLOCK_OFF, /* time.cpuLimit omits squall's own CPU time, because tracing is slow */
 };
 
 void runner_init(struct runner *runner, const char *const *sets, uint32_t set_count);
+/* For a command that runs seeds in its own process, where no pool notices a crash or hang of the
+ * code under test. Each run is then under crash_watch. */
+void runner_init_watched(struct runner *runner, const char *const *sets, uint32_t set_count,
+                         enum runner_clock clock);
 void runner_release(struct runner *runner);
-/* Starts a run without running it: `replay` goes on by itself. */
-void runner_begin(struct runner *runner, const struct cell *cell, uint64_t seed);
-/* The same with a spec derived from the cell's: an arm. `spec` must stay until the end of the run.
- * / */
-void runner_begin_spec(struct runner *runner, const struct cell *cell, const struct run_spec *spec,
-                       uint64_t seed);
+/* The request for a seed with the cell's own spec. */
+struct seed_request runner_request(struct runner *runner, const struct cell *cell, uint64_t seed);
+/* Starts a run without running it. */
+void runner_begin(const struct seed_request *request);
+/* The same without the judge, and the end of such a run. */
+void runner_begin_unjudged(const struct seed_request *request);
+void runner_finish_unjudged(struct runner *runner);
 /* After world_boot: the run continues as another seed of the same boot. */
 void runner_set_seed(struct runner *runner, uint64_t seed);
-/* Runs to the end and judges; `result` is initialised. */
-void runner_run(struct runner *runner, const struct cell *cell, uint64_t seed,
-                struct run_result *result);
+/* Of the run that the world has finished. */
+uint64_t runner_digest(const struct runner *runner);
 /* A run that estimates the availability of the fleet by its clocks, and runs no code at all. False:
  * the spec does not ask for one. */
 bool runner_estimate(const struct run_spec *spec, uint64_t seed, struct run_result *result);

@@ -17,6 +17,7 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/worker/machine.h"
+#include "sim/worker/run/seed_run.h"
 
 #include <stdlib.h>
 
@@ -24,7 +25,7 @@
 #define INTERRUPTED_MAX 6
 
 struct search {
-    const struct failure_trace *telling;
+    const struct seed_request *telling;
     const struct symptom *symptom;
     const struct disk_survey *survey;
     struct disk_causes *causes;
@@ -53,21 +54,21 @@ static bool may_rerun(struct search *search)
 static void run(struct search *search, const struct survey_repair *repair, uint32_t cut,
                 struct disk_survey *survey, struct run_result *result)
 {
-    const struct failure_trace *telling = search->telling;
+    const struct seed_request *telling = search->telling;
     struct world *world = telling->runner->world;
     const int64_t started_ns = real_cpu_ns();
-    runner_begin_spec(telling->runner, telling->cell, telling->spec, telling->seed);
+    seed_run_begin(telling);
     disk_survey_begin(survey, world, repair);
     survey->cut = cut;
     world_run(world, repair == NULL ? INT64_MAX : symptom_until_ns(search->symptom), UINT64_MAX);
     disk_survey_end(survey);
-    runner_finish(telling->runner, 0, result);
+    seed_run_end(telling, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, result);
     search->causes->reruns++;
     search->cpu_ns += real_cpu_ns() - started_ns + world->programs_cpu_ns;
 }
 
 /* Runs with search->repair, and then clears it. */
-static enum symptom_outcome rerun(struct search *search)
+static enum symptom_outcome run_repaired(struct search *search)
 {
     enum symptom_outcome outcome = SYMPTOM_UNTESTED;
     if (may_rerun(search)) {
@@ -241,7 +242,7 @@ static enum symptom_outcome try_prefix(struct search *search, uint32_t count)
     for (uint32_t i = 0; i < count; i++) {
         add_remedy(search, item_at(search, i));
     }
-    return rerun(search);
+    return run_repaired(search);
 }
 
 /* A change of a name needs the earlier ones of its disk. Returns how many these are. */
@@ -266,7 +267,7 @@ static enum symptom_outcome try_reverted(struct search *search, const struct sur
 {
     search->repair.reverted = damage->call.first;
     search->repair.life = damage->life;
-    return rerun(search);
+    return run_repaired(search);
 }
 
 /* The first `count` operations cure the symptom. */
@@ -287,7 +288,8 @@ static struct disk_cause narrow(struct search *search, uint32_t count)
     if (count > 1) {
         const uint32_t companions = add_alone(search, count - 1);
         /* With companions, only the shorter prefix shows that the operation itself is needed. */
-        if (rerun(search) == SYMPTOM_CURED && (companions == 0 || before == SYMPTOM_PERSISTS)) {
+        if (run_repaired(search) == SYMPTOM_CURED &&
+            (companions == 0 || before == SYMPTOM_PERSISTS)) {
             cause.outcome = SYMPTOM_CURED;
             cause.companions = companions;
         }
@@ -356,7 +358,7 @@ static struct disk_cause test_incident(struct search *search, uint32_t count)
     } else if (outcome == SYMPTOM_DIVERGED && count > 1 && was_relied_on(search, cause.damage)) {
         /* A smaller repair disturbs the run less. */
         const bool is_alone = add_alone(search, guessed) == 0;
-        cause.outcome = rerun(search) == SYMPTOM_CURED && is_alone ? SYMPTOM_CURED : outcome;
+        cause.outcome = run_repaired(search) == SYMPTOM_CURED && is_alone ? SYMPTOM_CURED : outcome;
     }
     cause.others = search->items.count - 1;
     cause.has_succeeded = must_succeed(search, cause.damage);
@@ -495,7 +497,7 @@ static bool has_candidate(const struct search *search)
     return false;
 }
 
-void disk_causes_find(const struct failure_trace *telling, const struct symptom *symptom,
+void disk_causes_find(const struct seed_request *telling, const struct symptom *symptom,
                       uint32_t reruns_max, struct disk_causes *causes)
 {
     struct search search = {.telling = telling,

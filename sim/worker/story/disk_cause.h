@@ -32,7 +32,7 @@ struct disk_causes {
 };
 
 /* The reruns use the world of `telling`. */
-void disk_causes_find(const struct failure_trace *telling, const struct symptom *symptom,
+void disk_causes_find(const struct seed_request *telling, const struct symptom *symptom,
                       uint32_t reruns_max, struct disk_causes *causes);
 void disk_causes_release(struct disk_causes *causes);
 

@@ -4,7 +4,7 @@
 #include "analysis/fleet/episode_judge.h"
 #include "sim/worker/story/request_story.h"
 
-void episode_story_make(const struct failure_trace *run, const struct episode *episode,
+void episode_story_make(const struct seed_request *run, const struct episode *episode,
                         const struct run_result *result, struct story *story)
 {
     const struct result_violation *violation = result_first_violation(result);

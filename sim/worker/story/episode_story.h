@@ -9,7 +9,7 @@
 
 /* Fills an initialised story. `run` has the derived spec and the seed of the episode, and the world
  * must hold that whole run, whose result is `result`. Afterwards it may hold a part of it. */
-void episode_story_make(const struct failure_trace *run, const struct episode *episode,
+void episode_story_make(const struct seed_request *run, const struct episode *episode,
                         const struct run_result *result, struct story *story);
 
 #endif

@@ -16,6 +16,7 @@
 #include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/episodes.h"
+#include "sim/worker/run/rerun.h"
 #include "sim/worker/software/cpu_file.h"
 #include "sim/worker/story/disk_cause_text.h"
 #include "sim/worker/story/fault_story.h"
@@ -41,9 +42,9 @@ uint32_t failure_trace_affordable_reruns(const struct run_spec *spec, uint64_t e
 }
 
 /* True if the disk has a cause. */
-static bool add_causes(const struct failure_trace *telling,
-                       const struct result_violation *violation, const struct disk_survey *survey,
-                       struct cause_search search, struct story *story)
+static bool add_causes(const struct seed_request *telling, const struct result_violation *violation,
+                       const struct disk_survey *survey, struct cause_search search,
+                       struct story *story)
 {
     struct symptom symptom;
     struct disk_causes causes;
@@ -75,7 +76,7 @@ static void record(struct recorder *recorder, struct world *world, bool continue
 }
 
 /* True if the story has a cause on disk. */
-static bool trace_violation(const struct failure_trace *telling,
+static bool trace_violation(const struct seed_request *telling,
                             const struct result_violation *violation, struct cause_search search,
                             struct story *story)
 {
@@ -92,9 +93,7 @@ static bool trace_violation(const struct failure_trace *telling,
     focus_init(&focus, world, violation);
     pause_story_choose(&pauses, world, &focus);
     story_init(&whole);
-    telling->runner->cell = telling->cell; /* identifies a failure during the rerun */
-    telling->runner->seed = telling->seed;
-    world_reset(world, telling->spec, telling->seed, NULL);
+    rerun_begin(telling);
     recorder_begin(&recorder, world, &whole, &focus);
     role_lines_begin(&lines, world, &focus);
     pause_story_begin(&pauses, world);
@@ -114,15 +113,15 @@ static bool trace_violation(const struct failure_trace *telling,
     if (is_surveyed) {
         disk_survey_end(&survey);
     }
-    if (search.digest != NULL && world_run(world, INT64_MAX, UINT64_MAX) != WORLD_CPU_LIMIT) {
-        world_finish(world);
-        *search.digest = world_digest(world);
+    if (search.digest != NULL) {
+        *search.digest = rerun_complete(telling);
+    } else {
+        rerun_stop(telling);
     }
     const bool has_cause = is_surveyed && add_causes(telling, violation, &survey, search, &whole);
     if (is_surveyed) {
         disk_survey_release(&survey);
     }
-    telling->runner->cell = NULL;
     const uint32_t who = violation->node < world->node_count ? violation->node : STORY_NOBODY;
     struct story_event *finding = story_add(&whole, STORY_FINDING, who, violation->time_ns);
     if (finding != NULL) {
@@ -148,7 +147,7 @@ bool failure_trace_is_command(const struct run_spec *spec, const char *check)
 }
 
 /* The events of a request's story are already in order, so it gets only the explanation. */
-static void explain_pauses(const struct failure_trace *telling, const struct pause_story *pauses,
+static void explain_pauses(const struct seed_request *telling, const struct pause_story *pauses,
                            int64_t until_ns, struct story *story)
 {
     struct world *world = telling->runner->world;
@@ -157,18 +156,17 @@ static void explain_pauses(const struct failure_trace *telling, const struct pau
         return;
     }
     story_init(&own);
-    telling->runner->cell = telling->cell;
-    world_reset(world, telling->spec, telling->seed, NULL);
+    rerun_begin(telling);
     surroundings_add_lanes(world, &own);
     pause_story_begin(pauses, world);
     world_run(world, until_ns, UINT64_MAX);
-    telling->runner->cell = NULL;
+    rerun_stop(telling);
     pause_story_end(pauses, world, &own);
     text_add(&story->explanation, text_of(&own.explanation));
     story_release(&own);
 }
 
-static void find_guilt(struct guilt *guilt, const struct failure_trace *telling,
+static void find_guilt(struct guilt *guilt, const struct seed_request *telling,
                        const struct result_violation *violation, struct cause_search search)
 {
     guilt_init(guilt, telling, violation, search);
@@ -177,7 +175,7 @@ static void find_guilt(struct guilt *guilt, const struct failure_trace *telling,
     }
 }
 
-void failure_trace_make(const struct failure_trace *telling,
+void failure_trace_make(const struct seed_request *telling,
                         const struct result_violation *violation, struct cause_search search,
                         struct story *story)
 {

@@ -16,13 +16,6 @@
 /* A run with more events takes over a second or two, so it gets a story only in a long campaign. */
 #define FAILURE_TRACE_RUN_EVENTS 2000000
 
-struct failure_trace {
-    struct runner *runner; /* its world has just made the run */
-    const struct cell *cell;
-    const struct run_spec *spec; /* the cell's spec, or a derived one */
-    uint64_t seed;
-};
-
 /* The search for a violation's cause on disk, and for its guilty fault. */
 struct cause_search {
     uint32_t reruns_max;
@@ -43,8 +36,9 @@ uint32_t failure_trace_affordable_reruns(const struct run_spec *spec, uint64_t e
 /* True if the check runs a command. Its story is that of a fault, or else of a request. */
 bool failure_trace_is_command(const struct run_spec *spec, const char *check);
 
-/* Fills an initialised story. Afterwards the world may hold another run. */
-void failure_trace_make(const struct failure_trace *telling,
+/* Fills an initialised story. The runner's world must have just made the run. Afterwards it may
+ * hold another run. */
+void failure_trace_make(const struct seed_request *telling,
                         const struct result_violation *violation, struct cause_search search,
                         struct story *story);
 

@@ -9,6 +9,7 @@
 #include "sim/base/order.h"
 #include "sim/base/signature.h"
 #include "sim/base/units.h"
+#include "sim/worker/run/rerun.h"
 #include "sim/worker/story/scene.h"
 #include "sim/worker/story/surroundings.h"
 
@@ -72,13 +73,11 @@ static void on_record(struct trace_sink *sink, uint64_t number, const struct tra
 
 static void record(struct recording *recording, struct guilt *guilt)
 {
-    const struct failure_trace *run = guilt->run;
+    const struct seed_request *run = guilt->run;
     const struct result_fault *fault = guilt_fault(guilt);
     struct world *world = run->runner->world;
     *recording = (struct recording){.sink = {.on_record = on_record}, .guilt = guilt};
-    run->runner->cell = run->cell; /* identifies a failure during the rerun */
-    run->runner->seed = run->seed;
-    world_reset(world, run->spec, run->seed, NULL);
+    rerun_begin(run);
     guilt_shorten(guilt);
     story_init(&recording->output);
     surroundings_add_lanes(world, &recording->output);
@@ -94,7 +93,7 @@ static void record(struct recording *recording, struct guilt *guilt)
     exchanges_end(&recording->exchanges);
     surroundings_end(&recording->surroundings);
     fault_set_veto(world->faults, NULL);
-    run->runner->cell = NULL;
+    rerun_stop(run);
 }
 
 static bool is_event_of(const struct story *all, const struct story_event *event,

@@ -13,6 +13,7 @@
 #include "sim/base/units.h"
 #include "sim/spec/mix.h"
 #include "sim/spec/program.h"
+#include "sim/worker/run/seed_run.h"
 #include "sim/worker/trace_format.h"
 
 #include <string.h>
@@ -104,14 +105,14 @@ static enum rerun_outcome outcome_of(const struct guilt *guilt, struct run_resul
                                                                        : RERUN_UNDECIDED;
 }
 
-static enum rerun_outcome rerun(struct guilt *guilt, struct run_result *result)
+static enum rerun_outcome run_with_veto(struct guilt *guilt, struct run_result *result)
 {
     struct runner *runner = guilt->run->runner;
     struct world *world = runner->world;
     guilt->reruns++;
     runner->account.counts[CPU_REPETITIONS]++;
     result_clear(result);
-    runner_begin_spec(runner, guilt->run->cell, guilt->run->spec, guilt->run->seed);
+    seed_run_begin(guilt->run);
     fault_set_veto(world->faults, &guilt->veto);
     if (guilt->recording != NULL) {
         exchanges_begin(guilt->recording, world);
@@ -124,7 +125,7 @@ static enum rerun_outcome rerun(struct guilt *guilt, struct run_result *result)
         guilt->recording = NULL;
     }
     fault_set_veto(world->faults, NULL);
-    runner_finish(runner, 0, result);
+    seed_run_end(guilt->run, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, result);
     return outcome_of(guilt, result);
 }
 
@@ -135,7 +136,7 @@ static void bisect(struct guilt *guilt, uint32_t reruns_max, struct run_result *
         struct exchanges exchanges;
         guilt->kept = guilt->cleared + ((guilt->failing - guilt->cleared) / 2);
         guilt->recording = &exchanges;
-        const enum rerun_outcome outcome = rerun(guilt, result);
+        const enum rerun_outcome outcome = run_with_veto(guilt, result);
         if (outcome == RERUN_FAILS) {
             guilt->failing = guilt->kept;
             guilt->violation = *result_find_violation(result, guilt->violation.check);
@@ -162,12 +163,12 @@ static void find_needed(struct guilt *guilt, uint32_t reruns_max, struct run_res
             break;
         }
         guilt->omitted = i - 1;
-        earlier->is_needed = rerun(guilt, result) == RERUN_PASSES;
+        earlier->is_needed = run_with_veto(guilt, result) == RERUN_PASSES;
     }
     guilt->omitted = UINT32_MAX;
 }
 
-void guilt_init(struct guilt *guilt, const struct failure_trace *run,
+void guilt_init(struct guilt *guilt, const struct seed_request *run,
                 const struct result_violation *violation, struct cause_search search)
 {
     struct run_result result;

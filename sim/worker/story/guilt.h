@@ -25,7 +25,7 @@ struct guilt_suspect {
 
 struct guilt {
     struct fault_veto veto;
-    const struct failure_trace *run;
+    const struct seed_request *run;
     bool is_command;
     struct vec suspects; /* struct guilt_suspect: the injections before the violation, in order */
     uint32_t kept;       /* a rerun has this many of them, */
@@ -41,7 +41,7 @@ struct guilt {
 };
 
 /* Lists the suspects, and makes at most `search.fault_reruns_max` reruns. One suspect gets none. */
-void guilt_init(struct guilt *guilt, const struct failure_trace *run,
+void guilt_init(struct guilt *guilt, const struct seed_request *run,
                 const struct result_violation *violation, struct cause_search search);
 void guilt_release(struct guilt *guilt);
 /* The guilty or suspected injection, or NULL. */

@@ -11,6 +11,7 @@
 #include "sim/host/node.h"
 #include "sim/spec/service.h"
 #include "sim/spec/status.h"
+#include "sim/worker/run/rerun.h"
 #include "sim/worker/story/request_path.h"
 #include "sim/worker/story/surroundings.h"
 #include "sim/worker/trace_format.h"
@@ -430,7 +431,7 @@ static void write_subject(const struct choice *choice, const struct exchanges *e
     }
 }
 
-void request_story_make(const struct failure_trace *run, const struct request_question *question,
+void request_story_make(const struct seed_request *run, const struct request_question *question,
                         struct story *story)
 {
     struct world *world = run->runner->world;
@@ -442,9 +443,7 @@ void request_story_make(const struct failure_trace *run, const struct request_qu
     if (question->threshold == NULL || question->threshold->hop.to == NULL) {
         choose_operation(&choice);
     }
-    run->runner->cell = run->cell; /* identifies a failure during the rerun */
-    run->runner->seed = run->seed;
-    world_reset(world, run->spec, run->seed, NULL);
+    rerun_begin(run);
     exchanges_begin(&exchanges, world);
     surroundings_begin(&surroundings, world);
     exchanges.from_ns = question->from_ns;
@@ -458,7 +457,7 @@ void request_story_make(const struct failure_trace *run, const struct request_qu
     world_run(world, INT64_MAX, UINT64_MAX);
     exchanges_end(&exchanges);
     surroundings_end(&surroundings);
-    run->runner->cell = NULL;
+    rerun_stop(run);
     story_init(&whole);
     surroundings_add_lanes(world, &whole);
     write_subject(&choice, &exchanges, &surroundings, &whole);
@@ -477,7 +476,7 @@ void request_story_make(const struct failure_trace *run, const struct request_qu
     exchanges_release(&exchanges);
 }
 
-void request_story_of_threshold(const struct failure_trace *run, const struct run_result *result,
+void request_story_of_threshold(const struct seed_request *run, const struct run_result *result,
                                 const struct spec_threshold *threshold, struct story *story)
 {
     const bool is_recovery =

@@ -21,10 +21,10 @@ struct request_question {
 
 /* Fills an initialised story, whose explanation stands alone. The world must hold the whole run
  * with all its operations. The run is repeated once, and the world then holds a part of it. */
-void request_story_make(const struct failure_trace *run, const struct request_question *question,
+void request_story_make(const struct seed_request *run, const struct request_question *question,
                         struct story *story);
 /* The same for a threshold that the run crosses. */
-void request_story_of_threshold(const struct failure_trace *run, const struct run_result *result,
+void request_story_of_threshold(const struct seed_request *run, const struct run_result *result,
                                 const struct spec_threshold *threshold, struct story *story);
 /* True if both thresholds select the same request in any run. */
 bool request_story_is_shared(const struct spec_threshold *one, const struct spec_threshold *other);

@@ -13,7 +13,7 @@
 #include "sim/campaign/open.h"
 #include "sim/include/squall.h"
 #include "sim/worker/machine.h"
-#include "sim/worker/run/runner.h"
+#include "sim/worker/run/seed_run.h"
 
 #include <sqlite3.h>
 #include <stdio.h>
@@ -829,7 +829,8 @@ int main(int argc, char **argv)
     int64_t least_ns = INT64_MAX;
     for (long i = 0; i < times; i++) {
         const int64_t started_ns = real_cpu_ns();
-        runner_run(&runner, &opened.plan.cells[0], seed, &result);
+        const struct seed_request request = runner_request(&runner, &opened.plan.cells[0], seed);
+        seed_run(&request, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, &result);
         const int64_t took_ns = real_cpu_ns() - started_ns;
         least_ns = took_ns < least_ns ? took_ns : least_ns;
     }

@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
+ * Pauses and coverage put breakpoints into a program's code. A program that verifies a checksum of
+ * its code sees them, and may give up. Control runs tell that from a failure of its own.
+ *
  * Two runs that differ only in their breakpoints are equal unless a program reads its code. A run
  * without pauses differs in more, so it is compared with one whose breakpoints never pause. */
-#include "sim/worker/run/control/breakpoint_control.h"
+#include "sim/worker/run/control/controls.h"
 
 #include "sim/base/units.h"
 #include "sim/host/program/pauses.h"
 #include "sim/worker/run/control/control_run.h"
-#include "sim/worker/run/limit_note.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -58,29 +60,36 @@ static enum answer run_control(struct runner *runner, const struct result_violat
     return control.has_failed ? ANSWER_FAILS : control.is_whole ? ANSWER_HOLDS : ANSWER_NONE;
 }
 
-void breakpoint_control(struct runner *runner, struct run_result *result)
+static bool is_needed(const struct control_subject *subject)
 {
+    const struct result_violation *failure = result_first_violation(subject->result);
+    return subject->runner->world->pauses != NULL && failure != NULL &&
+           strcmp(failure->check, "process.runs") == 0;
+}
+
+static bool compare(const struct control_subject *subject, struct control_finding *finding)
+{
+    struct runner *runner = subject->runner;
     const struct pause_log *log = runner->world->pauses;
-    const struct result_violation *failure = result_first_violation(result);
-    if (log == NULL || failure == NULL || strcmp(failure->check, "process.runs") != 0) {
-        return;
-    }
+    const struct result_violation *failure = result_first_violation(subject->result);
     const bool is_of_coverage =
         log->has_coverage && run_control(runner, failure, PAUSES_NO_COVERAGE) == ANSWER_HOLDS;
-    if (!is_of_coverage &&
-        !(log->has_pause_points && run_control(runner, failure, PAUSES_INERT) == ANSWER_FAILS &&
-          run_control(runner, failure, PAUSES_NO_BREAKPOINTS) == ANSWER_HOLDS)) {
-        return;
+    const bool is_of_pauses = !is_of_coverage && log->has_pause_points &&
+                              run_control(runner, failure, PAUSES_INERT) == ANSWER_FAILS &&
+                              run_control(runner, failure, PAUSES_NO_BREAKPOINTS) == ANSWER_HOLDS;
+    if (!is_of_coverage && !is_of_pauses) {
+        return false;
     }
-    struct result_note note = {.kind = interference_note(INTERFERENCE_VISIBLE_BREAKPOINTS),
-                               .count = 1};
-    result_copy_text(note.node, sizeof(note.node), failure->node_name);
-    (void)snprintf(note.text, sizeof(note.text),
+    struct result_note *note = &finding->note;
+    *note = (struct result_note){.kind = interference_note(INTERFERENCE_VISIBLE_BREAKPOINTS),
+                                 .count = 1};
+    result_copy_text(note->node, sizeof(note->node), failure->node_name);
+    (void)snprintf(note->text, sizeof(note->text),
                    "%.64s failed only with the breakpoints of %s, so a program reads its own code",
-                   note.node, is_of_coverage ? "--coverage" : "pauses");
-    limit_note_void(result, INTERFERENCE_VISIBLE_BREAKPOINTS);
-    result_add_note(result, &note);
-    if (is_of_coverage) { /* earlier runs decide which functions still have a breakpoint */
-        result->digest = RUNNER_NO_DIGEST;
-    }
+                   failure->node_name, is_of_coverage ? "--coverage" : "pauses");
+    /* Earlier runs decide which functions still have a breakpoint. */
+    finding->voids_digest = is_of_coverage;
+    return true;
 }
+
+const struct control_ops breakpoint_control = {is_needed, compare};

@@ -3,11 +3,6 @@
 
 #include "sim/base/cpu_recording.h"
 #include "sim/host/heap.h"
-#include "sim/host/node.h"
-#include "sim/worker/run/control/breakpoint_control.h"
-#include "sim/worker/run/control/list_control.h"
-#include "sim/worker/run/control/size_control.h"
-#include "sim/worker/run/control/watchdog_control.h"
 
 static struct world *new_world_beside(const struct world *first)
 {
@@ -58,20 +53,4 @@ bool control_run(struct runner *runner, control_run_fn *run, void *context)
     run(runner, second.world, context);
     control_run_close(&second);
     return true;
-}
-
-struct result_note control_run_note(enum interference_kind kind, const struct node *node)
-{
-    struct result_note note = {.kind = interference_note(kind), .count = 1};
-    result_copy_text(note.node, sizeof(note.node), node->env.name);
-    result_copy_text(note.subject, sizeof(note.subject), node->group->name);
-    return note;
-}
-
-void control_run_all(struct runner *runner, const struct cell *cell, struct run_result *result)
-{
-    breakpoint_control(runner, result);
-    list_control(runner, result);
-    size_control(runner, cell, result);
-    watchdog_control(runner, result);
 }

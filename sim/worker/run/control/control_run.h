@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A control run repeats the runner's last run in its other world, with one difference. It shows
- * whether squall itself has caused a result. */
+ * The runner's second world, which repeats a run with one change while the first world keeps the
+ * original. */
 #ifndef SQUALL_WORKER_CONTROL_RUN_H
 #define SQUALL_WORKER_CONTROL_RUN_H
 
-#include "sim/spec/interference.h"
 #include "sim/worker/run/runner.h"
 
 enum control_run_use {
@@ -30,12 +29,7 @@ void control_run_close(struct control_run *run);
 /* Resets, runs and finishes `world`. */
 typedef void control_run_fn(const struct runner *runner, struct world *world, void *context);
 
-/* False: there is no room for a second world. */
+/* Calls `run` with the world of a CONTROL_RUN_CONTROL. False: there is no room for it. */
 bool control_run(struct runner *runner, control_run_fn *run, void *context);
-/* A note of what a control has found about a node, without its text. */
-struct result_note control_run_note(enum interference_kind kind, const struct node *node);
-/* Makes the controls that `result` needs. It is that of the run of `cell` that has just finished.
- */
-void control_run_all(struct runner *runner, const struct cell *cell, struct run_result *result);
 
 #endif

@@ -1,15 +1,16 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/run/control/list_control.h"
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * An application may answer a find with only one page of its records, which looks like lost data.
+ */
+#include "sim/worker/run/control/controls.h"
 
 #include "analysis/metastability/trigger.h"
-#include "analysis/run/run_verdict.h"
 #include "sim/client/load.h"
 #include "sim/client/session.h"
 #include "sim/client/workload.h"
 #include "sim/worker/run/control/control_run.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #define CHECK_NAME "no-lost-acked-write"
 
@@ -36,36 +37,29 @@ static void repeat(const struct runner *runner, struct world *world, void *conte
     world_finish(world);
 }
 
-static void withdraw(struct run_result *result, const char *load, uint32_t length)
+static bool is_needed(const struct control_subject *subject)
 {
-    struct result_violation *violations = result->violations.items;
-    uint32_t kept = 0;
-    for (uint32_t i = 0; i < result->violations.count; i++) {
-        if (strcmp(violations[i].check, CHECK_NAME) != 0) {
-            violations[kept++] = violations[i];
-        }
-    }
-    result->violations.count = kept;
-    struct result_check *row = result_check_row(result, CHECK_NAME);
-    row->is_violated = row->is_known = false;
-    row->is_unknown = true;
-    (void)snprintf(row->why, sizeof(row->why),
-                   "the find of the load '%s' lists only %u records, even without faults. If the "
-                   "list has pages, give the find '{page}' or 'pages'",
-                   load, length);
-    run_verdict_decide(result,
-                       (struct run_verdict_causes){.failure = result_first_violation(result)});
+    return result_find_violation(subject->result, CHECK_NAME) != NULL;
 }
 
-void list_control(struct runner *runner, struct run_result *result)
+static bool compare(const struct control_subject *subject, struct control_finding *finding)
 {
-    const struct world *world = runner->world;
-    for (uint32_t i = 0; i < world->load_count && result_find_violation(result, CHECK_NAME) != NULL;
-         i++) {
+    const struct world *world = subject->runner->world;
+    for (uint32_t i = 0; i < world->load_count; i++) {
         struct control control = {.load = i};
         const uint32_t length = length_in(world, i);
-        if (length > 0 && control_run(runner, repeat, &control) && control.length == length) {
-            withdraw(result, world->spec->loads[i].name, length);
+        const bool may_be_page = length > 0;
+        if (may_be_page && control_run(subject->runner, repeat, &control) &&
+            control.length == length) {
+            finding->name = CHECK_NAME;
+            (void)snprintf(finding->note.text, sizeof(finding->note.text),
+                           "the find of the load '%s' lists only %u records, even without faults. "
+                           "If the list has pages, give the find '{page}' or 'pages'",
+                           world->spec->loads[i].name, length);
+            return true;
         }
     }
+    return false;
 }
+
+const struct control_ops list_control = {is_needed, compare};

@@ -1,5 +1,10 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/run/control/size_control.h"
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The resident sizes and the free memory that programs read are estimates, because the real figures
+ * depend on the host. Most programs only report them. To find those that act on them, a run with a
+ * poor estimate is repeated with the host's figures. A campaign needs one such control that changes
+ * no event, and one that reproduces each kind of failure. */
+#include "sim/worker/run/control/controls.h"
 
 #include "analysis/check/signature.h"
 #include "sim/base/hash.h"
@@ -9,7 +14,6 @@
 #include "sim/input/outages.h"
 #include "sim/spec/verdict.h"
 #include "sim/worker/run/control/control_run.h"
-#include "sim/worker/run/limit_note.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -144,32 +148,41 @@ static uint64_t kind_of(const struct run_result *result)
     return failure != NULL ? hash_text(failure->signature.text) : errors;
 }
 
-void size_control(struct runner *runner, const struct cell *cell, struct run_result *result)
+static bool is_needed(const struct control_subject *subject)
 {
-    struct world *world = runner->world;
+    const struct run_result *result = subject->result;
+    struct world *world = subject->runner->world;
     const bool has_verdict = result->verdict == VERDICT_PASS || result->verdict == VERDICT_FAIL;
-    struct node *node =
-        has_verdict && world->operator_state != NULL ? find_suspect(world, result) : NULL;
-    if (node == NULL) {
-        return;
+    if (!has_verdict || world->operator_state == NULL || find_suspect(world, result) == NULL) {
+        return false;
     }
+    const struct ledger *ledger = subject->runner->ledger;
+    const uint64_t system = key_of(subject->cell);
+    const bool is_kind_cleared =
+        ledger_has(ledger, LEDGER_SIZES_INERT, hash_mix(system, kind_of(result)));
+    const bool is_system_cleared =
+        result_first_violation(result) == NULL && ledger_has(ledger, LEDGER_SIZES_INERT, system);
+    return !is_kind_cleared && !is_system_cleared;
+}
+
+static bool compare(const struct control_subject *subject, struct control_finding *finding)
+{
+    struct runner *runner = subject->runner;
+    const struct run_result *result = subject->result;
     const struct result_violation *failure = result_first_violation(result);
-    const uint64_t system = key_of(cell);
+    const uint64_t system = key_of(subject->cell);
     const uint64_t key = hash_mix(system, kind_of(result));
-    if (ledger_has(runner->ledger, LEDGER_SIZES_INERT, key) ||
-        (failure == NULL && ledger_has(runner->ledger, LEDGER_SIZES_INERT, system))) {
-        return;
-    }
     struct run_result control;
     result_init(&control);
-    if (!control_run(runner, repeat, &control) || differs(result, &control)) {
-        struct result_note note = control_run_note(INTERFERENCE_ESTIMATED_MEMORY, node);
-        (void)snprintf(note.text, sizeof(note.text),
+    const bool may_depend = !control_run(runner, repeat, &control) || differs(result, &control);
+    if (may_depend) {
+        struct node *node = find_suspect(runner->world, result);
+        ASSERT(node != NULL);
+        finding->note = controls_note(INTERFERENCE_ESTIMATED_MEMORY, node);
+        (void)snprintf(finding->note.text, sizeof(finding->note.text),
                        "the outcome depends on squall's estimate of the memory in use, which was "
                        "off by %" PRId64 " MiB on %.64s",
-                       (error_kib_of(node) + 1023) / 1024, note.node);
-        limit_note_void(result, INTERFERENCE_ESTIMATED_MEMORY);
-        result_add_note(result, &note);
+                       (error_kib_of(node) + 1023) / 1024, node->env.name);
     } else if (control.digest == result->digest) {
         ledger_add(runner->ledger, LEDGER_SIZES_INERT, system);
         ledger_add(runner->ledger, LEDGER_SIZES_INERT, key);
@@ -179,4 +192,7 @@ void size_control(struct runner *runner, const struct cell *cell, struct run_res
         ledger_add(runner->ledger, LEDGER_SIZES_INERT, key);
     }
     result_release(&control);
+    return may_depend;
 }
+
+const struct control_ops size_control = {is_needed, compare};

@@ -1,5 +1,9 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/run/control/watchdog_control.h"
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A program may stop pinging its watchdog just before a fault begins, which then seems to explain
+ * the reset. To find such a program, the run is repeated, and gets no faults from that moment on.
+ */
+#include "sim/worker/run/control/controls.h"
 
 #include "sim/base/order.h"
 #include "sim/base/units.h"
@@ -83,20 +87,38 @@ static const char *find_doubt(struct runner *runner, sq_node node, const struct 
     return NULL;
 }
 
-void watchdog_control(struct runner *runner, struct run_result *result)
+/* The reset that only a fault seems to explain, or NULL. */
+static const struct watchdog_cut *cut_of(struct node *node)
 {
-    struct world *world = runner->world;
-    for (sq_node i = 0; result->verdict == VERDICT_PASS && i < world->node_count; i++) {
-        struct node *node = &world->nodes[i];
-        const struct watchdog_cut *cut =
-            operator_ops_of(node) != NULL ? watchdog_doubtful_cut(node) : NULL;
-        const char *doubt = cut != NULL ? find_doubt(runner, i, cut) : NULL;
-        if (doubt != NULL) {
-            struct result_note note = control_run_note(INTERFERENCE_UNPINGED_WATCHDOG, node);
-            (void)snprintf(note.text, sizeof(note.text),
-                           "a watchdog reset %.64s during a fault, but %s", note.node, doubt);
-            result_add_note(result, &note);
-            return;
+    return operator_ops_of(node) != NULL ? watchdog_doubtful_cut(node) : NULL;
+}
+
+static bool is_needed(const struct control_subject *subject)
+{
+    struct world *world = subject->runner->world;
+    for (sq_node i = 0; subject->result->verdict == VERDICT_PASS && i < world->node_count; i++) {
+        if (cut_of(&world->nodes[i]) != NULL) {
+            return true;
         }
     }
+    return false;
 }
+
+static bool compare(const struct control_subject *subject, struct control_finding *finding)
+{
+    struct world *world = subject->runner->world;
+    for (sq_node i = 0; i < world->node_count; i++) {
+        struct node *node = &world->nodes[i];
+        const struct watchdog_cut *cut = cut_of(node);
+        const char *doubt = cut != NULL ? find_doubt(subject->runner, i, cut) : NULL;
+        if (doubt != NULL) {
+            finding->note = controls_note(INTERFERENCE_UNPINGED_WATCHDOG, node);
+            (void)snprintf(finding->note.text, sizeof(finding->note.text),
+                           "a watchdog reset %.64s during a fault, but %s", node->env.name, doubt);
+            return true;
+        }
+    }
+    return false;
+}
+
+const struct control_ops watchdog_control = {is_needed, compare};

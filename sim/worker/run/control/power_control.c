@@ -1,7 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Only one seed is retested, because a retest doubles the cost of a run. */
-#include "sim/worker/run/control/power_retest.h"
+ * A power loss keeps all unsynced data in at least a third of the cases, so a few seeds may never
+ * test fsync. If that happens to seed 1, with which most campaigns begin, the run is repeated with
+ * power losses that keep nothing. A system whose unsynced data is harmless passes that too.
+ *
+ * Only one seed is retested, because a retest doubles the cost of a run. It takes the runner's own
+ * world, because its checks may need the second one for a reference run. */
+#include "sim/worker/run/control/controls.h"
 
 #include "sim/fault/fault.h"
 #include "sim/spec/fault_power.h"
@@ -33,13 +38,18 @@ static bool was_lucky(const struct world *world)
     return unsynced > 0 && discarded == 0;
 }
 
-void power_retest(const struct runner *runner, struct arena *arena, struct run_result *result,
-                  power_retest_run_fn *run, void *context)
+static bool is_needed(const struct control_subject *subject)
 {
-    if (result->seed != RETEST_SEED || result->verdict != VERDICT_PASS ||
-        !can_retest(runner->world->spec) || !was_lucky(runner->world)) {
-        return;
-    }
+    const struct world *world = subject->runner->world;
+    return subject->retest != NULL && subject->result->seed == RETEST_SEED &&
+           subject->result->verdict == VERDICT_PASS && can_retest(world->spec) && was_lucky(world);
+}
+
+static bool compare(const struct control_subject *subject, struct control_finding *finding)
+{
+    struct runner *runner = subject->runner;
+    struct arena *arena = &runner->retest_arena;
+    arena_reset(arena);
     struct run_spec *spec = arena_memdup(arena, runner->world->spec, sizeof(*spec));
     struct spec_fault *faults =
         arena_memdup(arena, spec->faults, spec->fault_count * sizeof(*faults));
@@ -51,9 +61,14 @@ void power_retest(const struct runner *runner, struct arena *arena, struct run_r
     spec->faults = faults;
     struct run_result retest;
     result_init(&retest);
-    run(context, spec, &retest);
-    if (retest.verdict == VERDICT_PASS || retest.verdict == VERDICT_FAIL) {
-        result_add_metric(result, POWER_METRIC_RETEST, retest.verdict == VERDICT_PASS);
-    }
+    const enum cpu_purpose purpose = runner_count(runner, CPU_CONTROLS);
+    subject->retest(subject->context, spec, &retest);
+    runner_charge(runner, purpose);
+    const bool has_verdict = retest.verdict == VERDICT_PASS || retest.verdict == VERDICT_FAIL;
+    finding->name = POWER_METRIC_RETEST;
+    finding->value = retest.verdict == VERDICT_PASS;
     result_release(&retest);
+    return has_verdict;
 }
+
+const struct control_ops power_control = {is_needed, compare};
