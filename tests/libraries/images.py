@@ -121,7 +121,7 @@ def add_conda(root, packages):
     obtain('micromamba', 'create', '-y', '-q', '-p', prefix, '--relocate-prefix', '/usr/local', '-c', 'conda-forge',
            *packages)
     shutil.rmtree(prefix / 'include', ignore_errors=True)
-    for path in prefix.glob('lib/*.a'):
+    for path in (*prefix.glob('lib/*.a'), *prefix.glob('bin/mongos')):  # large and unused
         path.unlink()
     return dict(path.name.rsplit('-', 2)[:2] for path in prefix.glob('conda-meta/*.json'))
 

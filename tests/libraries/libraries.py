@@ -88,7 +88,7 @@ def import_project(options, project, trees):
 
 def names_hop(program, outcome):
     """Returns whether an entry of NOT TESTED names the broken hop."""
-    hop = re.compile(rf'\b{program.caller} (->|to) {program.callee}\b')
+    hop = re.compile(rf'\b{program.caller}(/| -> | to ){program.callee}\b')
     return any(claim['kind'] == 'untested' and hop.search(f'{claim["name"]} {claim["observed"]}')
                for claim in outcome['claims'])
 

@@ -22,6 +22,7 @@ LASTING_S = 40  # work has resumed only if some falls into this last part of the
 PROBE_INTERVAL_S = 0.5
 CLONE_NEWNET = 0x40000000
 ENTER = '''mount -t tmpfs tmpfs dev; mkdir -m 1777 dev/shm; cp -a /dev/null /dev/zero /dev/random /dev/urandom dev
+           mount -t sysfs -o ro sysfs sys
            exec unshare --pid --fork --kill-child --root=. --mount-proc "$@"'''
 
 
@@ -111,7 +112,7 @@ def measure(program, project, trees, is_twin):
             cleanup.callback(service.kill)
             images.link_tree(trees[service.settings['image']] / 'root', service.root)
             shutil.copytree(project / 'src', service.root / 'src')
-            for name in ('dev', 'proc'):
+            for name in ('dev', 'proc', 'sys'):
                 (service.root / name).mkdir(exist_ok=True)
             (service.root / 'etc/hosts').write_text(hosts)
             service.start()

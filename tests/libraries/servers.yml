@@ -20,7 +20,7 @@ sentinel:
       command: [redis-server, --protected-mode, "no", --save, "", --replica-announce-ip, 172.30.0.12, --port, "6380",
                 --replicaof, 172.30.0.11, "6379"]
       networks: {default: {ipv4_address: 172.30.0.12}}
-      healthcheck: {<<: *health, test: [CMD, sh, -c, "redis-cli -p 6380 role | grep -x connected"]}
+      healthcheck: {<<: *health, test: [CMD, sh, -c, "redis-cli -p 6380 role | grep -xE 'connected|master'"]}
     sentinel:
       command:
         - sh

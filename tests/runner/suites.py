@@ -42,6 +42,7 @@ FORKED = {name: f'scenarios/servers/{name}.yaml' for name in (
 BROKEN_IN_CI = {'redis-fork-fails', 'workload'}
 LONG_SCENARIO_S = 2  # a scenario with this time in times.txt is in the tier `extra`; cli/check validates it
 SAMPLED_KEYS = ('time.*', 'outages.*', 'metastability.*')
+SAMPLED_LIBRARIES = ('go-redis-subscriber', 'redis-py-idle', 'requests-token')
 SLOW_TIDY = {'headers', 'lints'}
 # Pods, rollouts, and the readers of images, Compose files, manifests, bundles and HTTP also run as sanitized/NAME.
 SANITIZED = {'compose/read', 'kubernetes/read', 'kubernetes/fields', 'cli/pods', 'cli/controllers',
@@ -180,6 +181,7 @@ def extra_items(build, squall, extra):
     yield script('verdicts/data', 'tests/verdicts/verdicts.py', squall, '100001..100024', source='')
     yield script('verdicts/estimates', 'tests/verdicts/estimates.py', squall, 'balanced-3', 'overloaded-3', 'raft-5')
     yield script('verdicts/all-estimates', 'tests/verdicts/estimates.py', squall, source='')
+    yield script('libraries/sample', 'tests/libraries/libraries.py', '--squall', squall, *SAMPLED_LIBRARIES)
     yield script('machines', 'tests/platform/machines.sh', squall)
     yield script('guests', 'tests/platform/guests.sh', squall, f'{build}/mine.so')
     yield script('package', 'tests/platform/package.sh', squall)
@@ -212,6 +214,8 @@ def soak_items(build, squall):
     minio = 'scenarios/compose/minio/minio.yml'
     yield script('soak/compose-minio', 'tests/scenarios/soak.sh', squall, minio, source=minio, is_too_long=True)
     yield script('soak/guests', 'tests/platform/guests.sh', squall, f'{build}/mine.so', 'all', source='')
+    yield script('soak/libraries', 'tests/libraries/libraries.py', '--squall', squall, '--seeds=2', source='',
+                 is_before_release=True)
     yield script('soak/sensitive', 'tests/process/sensitive_sites.py', targets=())
     yield script('soak/image/large', 'tests/image/large.py', squall)
     yield script('soak/golden', 'tests/golden/golden.sh', 'check', 'build/plain/squall', targets=('build-plain',))

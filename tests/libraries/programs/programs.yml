@@ -27,3 +27,118 @@ pq-listen.go:
   server: postgres
   hop: worker -> db
   defect: its new listener lacks LISTEN
+
+nats-subscriber.go:
+  debian: [golang-github-nats-io-go-nats-dev]
+  library: golang-github-nats-io-go-nats-dev
+  server: nats
+  hop: worker -> db
+  parsed: false
+  defect: the subscriber gives up after 2 attempts to reconnect
+
+go-mysql-job.go:
+  debian: [golang-github-go-sql-driver-mysql-dev]
+  library: golang-github-go-sql-driver-mysql-dev
+  server: mariadb
+  roles: [app]
+  hop: app -> db
+  defect: the job keeps its dead connection
+
+celery-events.py:
+  debian: [python3-celery, python3-redis, python3-waitress]
+  library: python3-celery
+  server: redis
+  roles: [app, worker, monitor]
+  hop: monitor -> db
+  defect: the thread that receives events dies
+
+redis-py-sentinel.py:
+  debian: [python3-redis, python3-waitress]
+  library: python3-redis
+  server: sentinel
+  hop: worker -> db
+  defect: the job asks Sentinel only once, and then writes to a replica
+
+redis-py-idle.py:
+  debian: [python3-redis, python3-waitress]
+  library: python3-redis
+  server: redis
+  hop: worker -> db
+  probe: /announce
+  defect: it resets the subscriber, which forgets its channel
+
+psycopg2-tls.py:
+  debian: [python3-psycopg2, python3-waitress]
+  library: python3-psycopg2
+  server: postgres-tls
+  hop: worker -> db
+  parsed: false
+  defect: the job leaks a broken connection, which exhausts its pool
+
+requests-token.py:
+  debian: [python3-requests, python3-waitress]
+  library: python3-requests
+  roles: [collector, app]
+  hop: app -> collector
+  defect: it keeps a stale token, and gets 401
+
+pika-consumer.py:
+  debian: [python3-pika, python3-waitress]
+  library: python3-pika
+  server: rabbitmq
+  hop: worker -> db
+  parsed: false
+  defect: it reconnects and sends heartbeats, but does not consume again
+
+bullmq-worker.js:
+  npm: [bullmq@5.58.0, ioredis@5.7.0]
+  library: bullmq
+  server: redis
+  hop: worker -> db
+  defect: an error pauses the worker, and nothing resumes it
+
+postgres-js-pool.js:
+  npm: [postgres@3.4.7]
+  library: postgres
+  server: postgres
+  roles: [app]
+  hop: app -> db
+  defect: the job is not scheduled again after an error
+
+ioredis-large.js:
+  npm: [ioredis@6.0.0]
+  library: ioredis
+  server: redis
+  roles: [app]
+  hop: app -> db
+  defect: it stops reconnecting, so clients get 503
+
+mongodb-poller.js:
+  npm: [mongodb@6.20.0]
+  library: mongodb
+  server: mongodb
+  hop: worker -> db
+  parsed: false
+  defect: the worker stops polling after an error
+
+grpc-stream.js:
+  npm: ["@grpc/grpc-js@1.14.7"]
+  library: "@grpc/grpc-js"
+  roles: [prices, app]
+  hop: app -> prices
+  parsed: false
+  defect: it does not open the stream again
+
+sidekiq-worker.rb:
+  debian: [ruby-sidekiq]
+  library: ruby-sidekiq
+  server: redis
+  hop: worker -> db
+  defect: its error handler quiets the process
+
+redis-rb-queues.rb:
+  debian: [ruby-redis]
+  library: ruby-redis
+  server: redis
+  hop: worker -> db
+  defect: one of six consumers dies
