@@ -19,15 +19,21 @@ violates()
 # is_clean SCENARIO [OPTION...]: leaves the outcome in run.json.
 is_clean()
 {
-    local seed=("$1" --allow-processes --seed 1 "${@:2}") option
+    local seed=("$1" --allow-processes --seed 1 "${@:2}") option doubts
     rm -rf out run.json
     squall run "${seed[@]}" -j1 --recheck 0% --format json=run.json >"$log" 2>&1
     check_json "run $*" outcome run.json '.cells[0] | .runs == 1 and .fail == 0'
-    for option in '' --stop-before-failure; do
+    for option in --stop-before-failure ''; do
         rm -f replay.json
         squall replay "${seed[@]}" ${option:+"$option"} --format json=replay.json >"$log" 2>&1
         check_json "replay $option $*" . replay.json '.verdict == "pass" or .verdict == "unknown"'
     done
+    # A passing replay names the campaign's doubts, except those that need episodes or other CPU speeds.
+    if ! grep -Eq '^availability|cpuTime: measured' "$1"; then
+        doubts=$(jq -c '[.outcomes[0].claims[] | select(.kind == "interference" and (.expected | not) or
+            (.kind == "unmet" or .kind == "untested") and .status == 3).name] | sort' run.json)
+        check_json "the doubts of $*" . replay.json ".verdict == \"unknown\" or (.warnings | sort) == $doubts"
+    fi
     # A calculated estimate has no events, so the other commands refuse it.
     if grep -q '^availability' "$1" && ! grep -q decompose "$1"; then return; fi
     expect 3 @no-failure -- squall trace "${seed[@]}"
@@ -83,5 +89,8 @@ holds "each of the controls ($rows) needs a case" [ "$rows" = "${controls[*]}" ]
 for file in "$root"/tests/cli/interference/*.yaml; do
     is_clean "${file##*/}"
 done
+expect_replay 0 '.warnings == ["unsynced-data-survived"]' -- squall replay unsynced-data-survived.yaml --allow-processes --seed 3
+expect_replay 0 '.warnings == ["fault idle"]' -- squall replay tiny.yaml --seed 1 \
+    --set 'faults=[{name: idle, kind: NetworkChaos, action: loss, loss: 50%, at: 1s, duration: 100ms}]'
 
 finish

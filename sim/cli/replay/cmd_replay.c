@@ -93,6 +93,35 @@ static void print_and_release(struct text *text)
     text_release(text);
 }
 
+static bool has_stories(const struct replay_arguments *arguments)
+{
+    return !arguments->is_traced && arguments->record == NULL;
+}
+
+/* True if a whole replay makes all the further runs that a campaign makes for its seed. */
+static bool has_all_stages(const struct replay_arguments *arguments)
+{
+    return !arguments->has_arm && !arguments->has_episode && has_stories(arguments) &&
+           arguments->git == NULL;
+}
+
+struct doubts {
+    struct single_run judged;
+    struct text lines;
+    struct text warnings; /* the items of a JSON array */
+};
+
+static bool find_doubts(const struct replay_arguments *arguments, const struct run_spec *spec,
+                        const struct run_result *result, struct doubts *doubts, struct err *err)
+{
+    if (!single_run_judge(spec, result, &doubts->judged, &doubts->lines, err)) {
+        return false;
+    }
+    const bool passes = result->verdict == VERDICT_PASS && doubts->judged.doubt[0] == '\0';
+    return !passes || !has_all_stages(arguments) ||
+           single_run_warn(spec, result, &doubts->lines, &doubts->warnings, err);
+}
+
 /* The caller sets the result and the extent of `replayed`. */
 static int tell(const struct replay_arguments *arguments, struct opened *opened,
                 struct replayed replayed, struct mismatch_rerun rerun)
@@ -103,15 +132,16 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
     char until[32];
     snprintf(hex, sizeof(hex), "%016llx", (unsigned long long)result->digest);
     bool is_arm = arguments->has_arm;
-    struct single_run judged = {0};
     struct err err = {0};
-    struct text doubts;
-    text_init(&doubts);
-    if (is_whole && !single_run_judge(&opened->plan.cells[arguments->cell].spec, result, &judged,
-                                      &doubts, &err)) {
-        text_release(&doubts);
+    struct doubts doubts = {0};
+    text_init(&doubts.lines);
+    text_init(&doubts.warnings);
+    if (is_whole &&
+        !find_doubts(arguments, &opened->plan.cells[arguments->cell].spec, result, &doubts, &err)) {
+        text_release(&doubts.lines);
         return fail(&err);
     }
+    struct single_run judged = doubts.judged;
     if (result->verdict == VERDICT_PASS && judged.has_crossing && arguments->crossed.length > 0) {
         judged.doubt[0] = '\0'; /* as in `run`, a crossed threshold outranks a doubt */
     }
@@ -142,17 +172,19 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
     }
     print_violations(&result->violations);
     fputs(text_of(&arguments->crossed), stdout);
-    print_and_release(&doubts);
+    print_and_release(&doubts.lines);
     if (limit_note_lacking(result) != NULL) {
         diagnostics_warn(MISTAKE_INCOMPLETE_BUNDLE, "%s", limit_note_lacking(result));
     }
     replayed.rerun = arguments->is_debugged ? (struct mismatch_rerun){0} : rerun;
     replayed.verdict = verdict;
     replayed.reason = reason;
+    replayed.warnings = text_of(&doubts.warnings);
     replayed.digest = result->digest;
     replayed.status = !is_whole || decided == VERDICT_PASS ? EXIT_HELD
                       : decided == VERDICT_UNKNOWN ? EXIT_UNKNOWN : EXIT_CHECK_FAILED;
     const int status = exit_worse(compared, replay_compare(arguments, &opened->plan, &replayed));
+    text_release(&doubts.warnings);
     return is_crossed && arguments->is_bisecting ? exit_worse(status, EXIT_CHECK_FAILED) : status;
 }
 
@@ -473,9 +505,15 @@ static void on_judged(void *context, struct run_result *result)
     }
 }
 
-static bool has_stories(const struct replay_arguments *arguments)
+static void retest(void *context, const struct run_spec *spec, struct run_result *result)
 {
-    return !arguments->is_traced && arguments->record == NULL;
+    const struct ending *ending = context;
+    struct seed_request changed = *ending->run;
+    changed.spec = spec;
+    seed_run(&changed, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, result);
+    if (spec->threshold_count > 0) {
+        rerun(ending->run); /* the story of a threshold reads the world */
+    }
 }
 
 /* The arms follow later, because the stories need the run in the world. */
@@ -485,6 +523,7 @@ static void finish_run(struct ending ending, bool is_whole, struct run_result *r
     const struct seed_options options = {
         .extent = has_controls ? SEED_WITHOUT_ARMS : SEED_WITHOUT_CONTROLS,
         .on_judged = on_judged,
+        .retest = has_all_stages(ending.arguments) ? retest : NULL,
         .context = &ending};
     replay_stacks_collect(ending.run->runner->world, ending.arguments->wants_stacks);
     seed_run_end(ending.run, options, result);
@@ -523,9 +562,8 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     struct readers readers;
     trace_text_init(&readers.trace, runner.world);
     bool is_whole = arguments->until_ns == INT64_MAX && arguments->until_event == UINT64_MAX;
-    bool is_judged = spec->metastability.is_asked && !arguments->has_arm &&
-                     !arguments->has_episode && is_whole && !arguments->is_stopping &&
-                     !arguments->is_traced && arguments->record == NULL && arguments->git == NULL;
+    bool is_judged = spec->metastability.is_asked && has_all_stages(arguments) && is_whole &&
+                     !arguments->is_stopping;
     const struct seed_request run = {&runner, cell, &derived, seed, NULL};
     judge_keep_windows(runner.judge, is_judged ? JUDGE_WINDOWS_ALL : JUDGE_WINDOWS_NONE);
     if (arguments->is_debugged && arguments->halt == 0) {

@@ -270,6 +270,9 @@ static int write_json(const struct comparison *comparison, const struct plan *pl
     json_add_line(&out, "guilty_fault", guilty[0] != '\0' ? guilty : "null");
     json_add_line(&out, "crossed_thresholds", "[");
     text_printf(&out, "%s]", text_of(&arguments->crossed_json));
+    const char *warnings = comparison->replayed->warnings;
+    json_add_line(&out, "warnings", "[");
+    text_printf(&out, "%s]", warnings != NULL ? warnings : "");
     json_add_line(&out, "stacks", "[");
     text_printf(&out, "%s]}\n", text_of(&arguments->stacks));
     if (arguments->json_stream != NULL) {

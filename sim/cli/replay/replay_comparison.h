@@ -11,8 +11,9 @@
 struct replayed {
     const char *verdict; /* "pass", "fail", "unknown", "error" or "stopped" */
     const char *reason;
-    uint64_t digest; /* RUNNER_NO_DIGEST: the code under test has crashed */
-    int status;      /* the exit status without the comparison */
+    const char *warnings; /* the items of a JSON array, or NULL */
+    uint64_t digest;      /* RUNNER_NO_DIGEST: the code under test has crashed */
+    int status;           /* the exit status without the comparison */
     bool is_whole;
     /* The digest that a stopped replay would have had at its end. --expect-hash accepts both. */
     uint64_t whole_digest;
