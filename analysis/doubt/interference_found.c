@@ -7,6 +7,7 @@
 #include "analysis/run/usage_names.h"
 #include "sim/base/units.h"
 #include "sim/spec/cluster.h"
+#include "sim/spec/computation.h"
 #include "sim/spec/fault_power.h"
 #include "sim/spec/first_boot.h"
 #include "sim/spec/part.h"
@@ -160,6 +161,22 @@ static bool has_bottleneck(const struct outcome *outcome)
     return false;
 }
 
+/* True if every run with a verdict has measured its programs' real CPU time. The rule for ignored
+ * CPU time (interference_cpu.c) then decides. The results of early releases lack that figure. */
+static bool knows_cpu_use(struct judging *judging, uint32_t cell)
+{
+    bool is_known = false;
+    struct judging_rows row = judging_select(
+        judging, cell,
+        "SELECT count(*) FROM run r WHERE r.cell_id=?1 AND r.verdict IN ('pass', 'fail') AND "
+        "NOT EXISTS (SELECT 1 FROM computation c WHERE c.run_id=r.run_id AND c.figure='%s')",
+        computation_figure_name(COMPUTATION_PEAK));
+    while (judging_next(&row)) {
+        is_known = row.values[0].integer == 0;
+    }
+    return is_known;
+}
+
 static void find_free_programs(struct judging *judging, uint32_t cell)
 {
     const struct run_spec *spec = judging->asked->cells[cell].spec;
@@ -182,7 +199,8 @@ static void find_free_programs(struct judging *judging, uint32_t cell)
         &(struct interference){
             .kind = INTERFERENCE_NO_CPU_COST,
             .text = "no program has a CPU cost, and no load can overload a CPU that costs nothing",
-            .is_harmless = programs < spec->group_count || has_bottleneck(judging->outcome)});
+            .is_harmless = programs < spec->group_count || has_bottleneck(judging->outcome) ||
+                           knows_cpu_use(judging, cell)});
 }
 
 /* ---------------------------------------------------------------------------------- power losses

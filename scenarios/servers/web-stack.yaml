@@ -86,9 +86,5 @@ faults:
 # Goodput must return within 10 s. If it does not, the load is reduced to 10% for 10 s.
 metastability: {trigger: stall, within: 10s, probe: {kind: shed, to: 10%, for: 10s}}
 
-# The connection pool limits the throughput. If CPU time limits yours, remove this line and run
-# `squall calibrate`.
-accept: [no-cpu-cost]
-
 expect: {verdicts: {metastable: all}}  # remove this line to require recovery
 seeds: 1..3

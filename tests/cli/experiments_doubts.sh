@@ -6,33 +6,39 @@
 cp "$root"/tests/cli/interference/{no-cpu-cost.yaml,helper.c} .
 ${CC:-cc} -o helper helper.c || exit 2
 
+# A server that only waits passes without a CPU cost. One that computes as much as its CPU limit allows does not.
+expect 0 no-cpu-cost -- squall map no-cpu-cost.yaml --allow-processes --load 10/s --trigger 1s
+sed 's|protocol: client.*]|protocol: http, port: 8080, command: [./helper, http, 0, 2], cpuQuota: 1ms|' no-cpu-cost.yaml >busy.yaml
+expect_outcome 3 '.claims[.answer.claim].topic == "ignored-cpu"' -- squall run busy.yaml --allow-processes
+replays_doubt ignored-cpu
+
 # experiment COMMAND [OPTION...]
 experiment()
 {
-    squall "$1" no-cpu-cost.yaml --allow-processes --jobs 1 --quiet --out "$1" "${@:2}"
+    squall "$1" busy.yaml --allow-processes --jobs 1 --quiet --out "$1" "${@:2}"
 }
 figures="SELECT count(*) FROM experiment_value WHERE series IN ('median', 'up', 'down', 'area', 'censored')"
 stable="SELECT count(*) FROM experiment_value WHERE series = 'region' AND note = 'stable'"
-accept='accept=[no-cpu-cost]'
+accept='accept=[ignored-cpu]'
 
 set -- --load 10/s,20/s --trigger 500ms,1s
-expect 3 no-cpu-cost cpuPerRequest -- experiment map "$@"
+expect 3 ignored-cpu cpuPerRequest -- experiment map "$@"
 stored map "$stable" 0
 expect 0 -- squall report map
 expect 0 cpuPerRequest -- cat map/report/index.html
 holds 'the chart shows a doubted point' [ "$(cut -d, -f9 map/report/data/map.csv | grep -cx 1)" = 4 ]
 expect 0 -- experiment map "$@" --set "$accept"
 stored map "$stable" 2
-expect 3 no-cpu-cost -- experiment map --load 10/s --trigger 500ms..1s/3 --points edge
+expect 3 ignored-cpu -- experiment map --load 10/s --trigger 500ms..1s/3 --points edge
 stored map "SELECT count(*) FROM experiment_value WHERE series = 'alike'" 0
 
-expect 3 no-cpu-cost -- experiment tip --trigger 500ms..1s
+expect 3 ignored-cpu -- experiment tip --trigger 500ms..1s
 stored tip "$figures" 0
-expect 3 no-cpu-cost -- experiment recovery --load 10/s
+expect 3 ignored-cpu -- experiment recovery --load 10/s
 stored recovery "$figures" 0
 expect 0 -- experiment recovery --load 10/s --set "$accept"
 stored recovery "$figures" 1
-expect 3 no-cpu-cost -- experiment hysteresis --load 5/s,10/s --dwell 4s
+expect 3 ignored-cpu -- experiment hysteresis --load 5/s,10/s --dwell 4s
 stored hysteresis "$figures" 0
 expect 0 -- experiment hysteresis --load 5/s,10/s --dwell 4s --set "$accept"
 
@@ -44,7 +50,7 @@ expect 3 untested-load -- experiment recovery "$@"
 stored recovery "$figures" 0
 
 # The scenario's `expect` is about its own load, so it excuses no point.
-expect 3 no-cpu-cost -- experiment map --load 10/s --trigger 1s --set 'expect={verdicts: {metastable: all}}'
+expect 3 ignored-cpu -- experiment map --load 10/s --trigger 1s --set 'expect={verdicts: {metastable: all}}'
 
 scenario lossy.yaml <<'END'
 time: {warmup: 0s, limit: 8s}

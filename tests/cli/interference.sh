@@ -39,6 +39,7 @@ while read -r word family scope reach key <&3; do
     [ "$word" != recording-limit ] || continue # recordings.sh tests it
     [[ $word != noisy-host && $word != other-machine ]] || continue # cpu_speed.sh tests them
     [ ! -e "$root/tests/cli/tested/$word.yaml" ] || continue # tested.sh tests it
+    [ "$word" != no-cpu-cost ] || reach=NONE # programs_cpu_time.sh tests results without the CPU use
     if [ "$reach" = NONE ]; then
         expect_outcome 0 "$(warns "$word")" "$(found "$word") | .message | contains(\"$key\")" -- run "$word"
         shows "^  warning: .*$key"
@@ -103,7 +104,7 @@ expect_outcome 0 "$(found busy-clients) | numbers_in(.observed)[0] == 64" -- \
 # A request that only waits for a process is hidden from the system too.
 expect_outcome 3 "$(found busy-clients) | .status == 3" -- \
     run no-cpu-cost --set system.options.copies=1 --set 'system.options.command=[./helper, client, 1]' \
-    --set client.timeout=2s --set 'accept=[no-cpu-cost]' --out waits
+    --set client.timeout=2s --out waits
 # The final reads start no process, and are repeated without a warning.
 cat >final.yaml <<'END'
 squall: 2

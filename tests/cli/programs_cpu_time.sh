@@ -90,12 +90,14 @@ expect_outcome 3 'claim("ignored-locks: main").status == 3' -- limits web 'succe
 sql a 'DROP TABLE computation' # as in the results of earlier releases
 expect 0 -- squall gate a
 
-recovery=(b --set "$stall" --set 'metastability={within: 3s, for: 1s}' --set 'accept=[no-cpu-cost]')
+recovery=(b --set "$stall" --set 'metastability={within: 3s, for: 1s}')
 trusted "${recovery[@]}"
 store b peak_millionths=0.19
 trusted "${recovery[@]}"
 store b peak_millionths=0.2
 doubted "${recovery[@]}"
+sql b 'DROP TABLE computation'
+expect_outcome 3 'claim("no-cpu-cost").status == 3' -- squall gate b
 for case in 99us:1 100us:0; do
     expect_outcome 0 "[claims(\"interference\") | select(.topic == \"no-cpu-cost\")] | length == ${case#*:}" -- \
         web "cost-${case%:*}" "${recovery[@]:1}" --set "system.host.cpu.perMessage=${case%:*}"
