@@ -51,6 +51,8 @@ faults: [{name: stall, kind: NodeChaos, action: pause, at: 3s, duration: 4s}]
 metastability: {within: 8s, for: 2s, probe: {kind: shed, to: 10%, for: 200s}}
 END
 violates metastable storm.yaml
+expect_replay 1 '.reason == "metastable"' -- squall replay storm.yaml --seed 1 --git disks
+expect 0 ' --record' -- squall replay storm.yaml --seed 1 --record events
 
 if ! has_programs; then
     skip 'the controls' 'the build omits the model process'

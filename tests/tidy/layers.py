@@ -68,8 +68,8 @@ LAYERS = {
                  'analysis/outcome/outcome.h', 'analysis/outcome/downtime.h', 'analysis/outcome/tally_load.h',
                  'analysis/outcome/findings.h', 'analysis/outcome/reach.h', 'analysis/doubt/tested.h',
                  'analysis/results/boot_rows.h', 'analysis/outcome/outages.h',
-                 'analysis/story/', 'analysis/metastability/tally.h', 'analysis/run/usage_names.h', 'sim/spec/program.h',
-                 'reports/'],
+                 'analysis/story/', 'analysis/metastability/tally.h', 'analysis/run/usage_names.h',
+                 'sim/spec/program.h', 'reports/'],
 }
 # Headers of libraries, and the only places that may include them.
 LIBRARIES = {

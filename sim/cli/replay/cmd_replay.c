@@ -101,8 +101,7 @@ static bool has_stories(const struct replay_arguments *arguments)
 /* True if a whole replay makes all the further runs that a campaign makes for its seed. */
 static bool has_all_stages(const struct replay_arguments *arguments)
 {
-    return !arguments->has_arm && !arguments->has_episode && has_stories(arguments) &&
-           arguments->git == NULL;
+    return !arguments->has_arm && !arguments->has_episode && has_stories(arguments);
 }
 
 struct doubts {
@@ -167,8 +166,11 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
     }
     putchar('\n');
     const int compared = replay_gdb_compare(&arguments->gdb, result);
-    if (is_arm && is_whole) {
-        puts("  This verdict covers only the checks. For the verdict on recovery, omit --arm.");
+    const bool lacks_arms = opened->plan.cells[arguments->cell].spec.metastability.is_asked &&
+                            !has_stories(arguments) && !arguments->has_episode;
+    if ((is_arm || lacks_arms) && is_whole) {
+        printf("  This verdict covers only the checks. For the verdict on recovery, omit %s.\n",
+               is_arm ? "--arm" : "--trace and --record");
     }
     print_violations(&result->violations);
     fputs(text_of(&arguments->crossed), stdout);
