@@ -242,12 +242,6 @@ const char *spec_option_text(const struct spec_group *group, uint32_t option, ui
     return text;
 }
 
-struct spec_program *spec_program_expand(const struct spec_program *program,
-                                         const struct placeholder_scope *scope, struct arena *arena)
-{
-    return spec_program_expand_in_pod(program, scope, NULL, arena);
-}
-
 struct spec_program *spec_program_expand_in_pod(const struct spec_program *program,
                                                 const struct placeholder_scope *scope,
                                                 const struct placeholder_pod *pod,

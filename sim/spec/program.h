@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The options of a group of the model `process`, as sim/input/build/build_program.c has parsed
- * them. Their texts still have placeholders, until spec_program_expand makes a node's own copy. */
+ * them. Their texts still have placeholders, until a node gets its own copy (program_pod.h). */
 #ifndef SQUALL_SPEC_PROGRAM_H
 #define SQUALL_SPEC_PROGRAM_H
 
@@ -255,10 +255,6 @@ bool spec_program_has(const struct spec_program *program, uint32_t option);
  * names count too. NULL: there are no more. */
 const char *spec_option_text(const struct spec_group *group, uint32_t option, uint32_t index);
 
-/* Returns a copy whose texts have their placeholders expanded. */
-struct spec_program *spec_program_expand(const struct spec_program *program,
-                                         const struct placeholder_scope *scope,
-                                         struct arena *arena);
 /* Returns a copy without the options that its `setup`, or else its first boot, cannot depend on. */
 struct spec_program *spec_program_for_setup(const struct spec_program *program,
                                             struct arena *arena);

@@ -7,7 +7,7 @@
 #include "sim/base/placeholder_pod.h"
 #include "sim/spec/program.h"
 
-/* As spec_program_expand. `pod` may be NULL. */
+/* Returns a copy whose texts have their placeholders expanded. `pod` may be NULL. */
 struct spec_program *spec_program_expand_in_pod(const struct spec_program *program,
                                                 const struct placeholder_scope *scope,
                                                 const struct placeholder_pod *pod,
