@@ -68,6 +68,17 @@ void deadline_set_case(struct deadline *deadline, const struct run_spec *spec)
     deadline->spec.canonical = spec->canonical;
 }
 
+int64_t deadline_duration_ns(const struct world *world, const struct spec_fault *fault,
+                             struct rng *rng)
+{
+    const struct spec_outage *outage = world->spec->outage;
+    const int64_t drawn_ns = dist_sample(&fault->duration, rng);
+    const bool is_longest = outage != NULL && world->own_seed == outage->full_seed &&
+                            (outage->kind == OUTAGE_KILL || outage->kind == OUTAGE_PARTITION ||
+                             outage->kind == OUTAGE_NODE_LOSS);
+    return is_longest && fault->duration.kind == DIST_UNIFORM ? fault->duration.b : drawn_ns;
+}
+
 void deadline_set_limit(struct deadline *deadline, struct world *world, int64_t limit_ns)
 {
     deadline->outage.added_ns += limit_ns - deadline->spec.limit_ns;

@@ -21,6 +21,10 @@ const struct run_spec *deadline_init(struct deadline *deadline, const struct run
 void deadline_start(struct deadline *deadline, struct world *world);
 /* Replaces the fault and the renewal, and keeps the times. */
 void deadline_set_case(struct deadline *deadline, const struct run_spec *spec);
+/* Draws the duration of a fault. The seed that runs to its full length gets the longest outage,
+ * because only it can show that a rare caller has given up. */
+int64_t deadline_duration_ns(const struct world *world, const struct spec_fault *fault,
+                             struct rng *rng);
 /* Moves the time limit of the run. */
 void deadline_set_limit(struct deadline *deadline, struct world *world, int64_t limit_ns);
 
