@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/metastability/trigger.h"
 
+#include "analysis/recovery/call_notes.h"
 #include "analysis/recovery/recovery_review.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
@@ -68,5 +69,7 @@ void trigger_review(const struct metrics *metrics, const struct flows *flows,
     }
     if (finding.answer.state != RECOVERY_IN_TIME) {
         recovery_describe_lag(spec, &finding, &run->lag);
+    } else {
+        call_notes_add(&terms, run);
     }
 }

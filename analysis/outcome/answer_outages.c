@@ -8,6 +8,7 @@
 #include "analysis/check/names.h"
 #include "analysis/outcome/outage_review.h"
 #include "sim/spec/outage_test.h"
+#include "sim/spec/verdict.h"
 
 static bool has_lost_data(const struct outage_case *outage)
 {
@@ -172,6 +173,29 @@ static void say_survival(struct answering *answering, const struct outage_review
     }
 }
 
+static bool has_lost_redundancy(const struct outage_case *outage)
+{
+    return outage->has_lost_redundancy;
+}
+
+static void say_background(struct answering *answering, const struct outage_review *review)
+{
+    const struct outage_case *latest = review->cases;
+    const char *unused = list_cases(answering, review, has_lost_redundancy);
+    for (uint32_t i = 0; i < review->case_count; i++) {
+        latest =
+            review->cases[i].late_calls_ns > latest->late_calls_ns ? &review->cases[i] : latest;
+    }
+    if (latest->late_calls_ns > VERDICT_LONG_GRACE_NS) {
+        answer_say(answering, "in the case %s, %s resumed only after %s",
+                   latest->spec->outage->name, latest->late_calls,
+                   outage_seconds(answering->arena, latest->late_calls_ns));
+    }
+    if (unused != NULL) {
+        answer_say(answering, "a member was not used again after %s", unused);
+    }
+}
+
 static void say_single_points(struct answering *answering, const struct outage_review *review)
 {
     struct vec names;
@@ -218,6 +242,7 @@ bool answer_outages(struct answering *answering)
     cite_failures(answering, failed != NULL);
     say_dropped_requests(answering, &review);
     say_survival(answering, &review);
+    say_background(answering, &review);
     say_single_points(answering, &review);
     if (answering->outcome->status == EXIT_HELD) {
         answer_about(answering, OUTCOME_ASKS_RECOVERY, OUTCOME_WHOLE, NULL);

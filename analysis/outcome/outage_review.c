@@ -6,10 +6,12 @@
 #include "analysis/doubt/stores.h"
 #include "analysis/measure/goodput_recovery.h"
 #include "analysis/outcome/label.h"
+#include "analysis/recovery/call_notes.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/spec/outage_test.h"
 #include "sim/spec/reached.h"
+#include "sim/spec/verdict.h"
 
 #define PROMPT_NS (5 * NS_PER_S) /* failures that begin this soon are due to the fault */
 
@@ -286,6 +288,28 @@ static void find_slowest(const struct check_row *check, struct outage_case *outa
     }
 }
 
+static void review_background(struct judging *judging, uint32_t cell, struct outage_case *outage)
+{
+    struct judging_rows row = judging_select(judging, cell,
+                                             "SELECT m.name, CAST(m.value AS INTEGER) FROM run r "
+                                             "CROSS JOIN metric m USING(run_id) WHERE "
+                                             "r.cell_id=?1 AND m.name GLOB '" CALL_METRIC_RESUMED
+                                             "*' ORDER BY 2 DESC, 1 LIMIT 1");
+    while (judging_next(&row)) {
+        const struct outage_load *load = outage->slowest;
+        if (load != NULL && load->worst.recovery == RECOVERY_IN_TIME &&
+            row.values[1].integer > load->worst.recovery_ns + VERDICT_RELAPSE_NS) {
+            outage->late_calls =
+                judging_text(judging, row.values[0].text + strlen(CALL_METRIC_RESUMED));
+            outage->late_calls_ns = row.values[1].integer;
+        }
+    }
+    outage->has_lost_redundancy =
+        judging_sum(judging_select(judging, cell,
+                                   "SELECT count(*) FROM run r CROSS JOIN note n USING(run_id) "
+                                   "WHERE r.cell_id=?1 AND n.kind='lost-redundancy'")) > 0;
+}
+
 static struct outage_case *load_cases(struct judging *judging)
 {
     struct arena *arena = &judging->outcome->arena;
@@ -328,6 +352,7 @@ static struct outage_case *load_cases(struct judging *judging)
         follow_loads(&cases[cell]);
         review_checks(judging, cell, &cases[cell]);
         find_slowest(judging_find_row(judging, cell, SPEC_OUTAGE_CHECK), &cases[cell]);
+        review_background(judging, cell, &cases[cell]);
     }
     return cases;
 }

@@ -44,10 +44,14 @@ struct outage_case {
     enum spec_outage_kind kind;
     bool is_of_job;
     bool has_broken_service;   /* at the end of a run, even if all requests succeeded */
+    bool has_lost_redundancy;  /* a member got none of its earlier calls */
     const char *setting;       /* its label without the case: "nodes=3" or "" */
     struct outage_load *loads; /* as in the spec */
     /* To recover; NULL: no load was measured. Without a `spec`, it stands for a node or a hop. */
     const struct outage_load *slowest;
+    /* The calls between programs that resumed last, if that was well after the loads; else NULL. */
+    const char *late_calls;
+    int64_t late_calls_ns; /* from the end of the faults */
     enum outage_data data;
     const char *other_failure; /* a failed check that is about neither recovery nor data; or NULL */
     bool *calls;               /* by calling and called group */

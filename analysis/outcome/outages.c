@@ -5,6 +5,7 @@
 #include "analysis/outcome/outages.h"
 
 #include "analysis/outcome/outage_review.h"
+#include "sim/base/order.h"
 #include "sim/base/units.h"
 
 #include <math.h>
@@ -131,6 +132,33 @@ static const struct outage_load *slowest_of(const struct outage_service *service
     return slowest != NULL ? slowest->slowest : NULL;
 }
 
+/* The time until the loads and the calls between programs had recovered; -1: they did not. */
+static int64_t recovery_ns_of(const struct outage_service *service)
+{
+    const struct outage_load *slowest = slowest_of(service);
+    int64_t recovery_ns = slowest != NULL ? slowest->worst.recovery_ns : -1;
+    for (uint32_t kind = 0; kind < OUTAGE_FRESH && recovery_ns >= 0; kind++) {
+        if (service->cases[kind] != NULL) {
+            recovery_ns = max_i64(recovery_ns, service->cases[kind]->late_calls_ns);
+        }
+    }
+    return recovery_ns;
+}
+
+/* For a service whose loads have recovered. */
+static const char *background_text(struct arena *arena, const struct outage_service *service,
+                                   const struct outage_load *slowest)
+{
+    const int64_t recovery_ns = recovery_ns_of(service);
+    for (uint32_t kind = 0; kind < OUTAGE_FRESH; kind++) {
+        if (service->cases[kind] != NULL && service->cases[kind]->has_lost_redundancy) {
+            return "redundancy lost";
+        }
+    }
+    return recovery_ns > slowest->worst.recovery_ns ? outage_seconds(arena, recovery_ns)
+                                                    : outage_recovery_phrase(arena, slowest);
+}
+
 static const char *recovery_text(struct arena *arena, const struct outage_service *service)
 {
     const struct outage_load *slowest = slowest_of(service);
@@ -145,7 +173,8 @@ static const char *recovery_text(struct arena *arena, const struct outage_servic
                                   1U << kind);
             }
         }
-        return text;
+        const bool has_recovered = slowest != NULL && slowest->worst.recovery == RECOVERY_IN_TIME;
+        return has_recovered ? background_text(arena, service, slowest) : text;
     }
     uint32_t kinds = 0;
     for (uint32_t kind = 0; kind < OUTAGE_FRESH; kind++) {
@@ -184,7 +213,7 @@ static void add_service(struct judging *judging, const struct outage_service *se
         {.text = away_text(arena, service, OUTAGE_PARTITION)},
         {.text = loads_text(arena, service)},
         {.text = outage_recovery_word(slowest)},
-        seconds_of(slowest != NULL ? slowest->worst.recovery_ns : -1),
+        seconds_of(recovery_ns_of(service)),
         {.text = recovery_text(arena, service)},
         {.text = outage_data_word(service->data)},
         {.text = kinds != 0 ? with_cases(arena, data, kinds) : data},

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/recovery/recovery_evident.h"
 
+#include "analysis/recovery/call_review.h"
 #include "sim/base/order.h"
 #include "sim/spec/verdict.h"
 
@@ -34,37 +35,18 @@ static bool is_good(const struct recovery_terms *terms, const struct request_flo
     return recent >= least || all == 0 || flow->role != FLOW_LOAD;
 }
 
-static const struct flows *refuse_reference(void *context)
-{
-    *(bool *)context = false;
-    return NULL;
-}
-
 bool recovery_is_evident(const struct recovery_terms *terms)
 {
     bool is_evident = true;
-    struct flows flows = *terms->flows;
-    struct recovery_terms own = *terms;
-    flows.reference = refuse_reference;
-    flows.context = &is_evident;
-    own.flows = &flows;
-    for (uint32_t i = 0; i < flows.count && is_evident; i++) {
-        const struct request_flow *flow = vec_at(&flows.items, i);
-        const struct flow_filter whole = {FLOW_WHOLE, 0};
-        is_evident = is_good(&own, flow, whole, VERDICT_REQUESTS_MIN);
-        if (flow->role == FLOW_LOAD) {
-            for (uint32_t k = 0; k < recovery_kind_count(&own.spec->loads[flow->caller]); k++) {
-                is_evident =
-                    is_evident && is_good(&own, flow, (struct flow_filter){FLOW_KIND, k}, 1);
-            }
-        } else if (flow->role == FLOW_HOP) {
-            /* Each suspicion of silence asks for the reference. */
-            const struct spec_group *caller = &own.spec->groups[flow->caller];
-            (void)recovery_of_silence(&own, flow, whole);
-            for (uint32_t k = 0; k < caller->count && caller->count > 1; k++) {
-                (void)recovery_of_silence(&own, flow,
-                                          (struct flow_filter){FLOW_NODE, caller->first + k});
-            }
+    for (uint32_t i = 0; i < terms->flows->count && is_evident; i++) {
+        const struct request_flow *flow = vec_at(&terms->flows->items, i);
+        const uint32_t kind_count =
+            flow->role == FLOW_LOAD ? recovery_kind_count(&terms->spec->loads[flow->caller]) : 0;
+        is_evident =
+            is_good(terms, flow, (struct flow_filter){FLOW_WHOLE, 0}, VERDICT_REQUESTS_MIN) &&
+            (flow->role != FLOW_HOP || call_review_has_resumed(terms, flow));
+        for (uint32_t k = 0; k < kind_count && is_evident; k++) {
+            is_evident = is_good(terms, flow, (struct flow_filter){FLOW_KIND, k}, 1);
         }
     }
     return is_evident;

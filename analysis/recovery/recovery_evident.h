@@ -8,7 +8,7 @@
 #include "analysis/recovery/recovery_review.h"
 
 /* True if no request was bad in the last VERDICT_HOLD_NS of the flows, each kind of request has
- * occurred in that time, and every hop has resumed. */
+ * occurred in that time, and each kind of call between programs has been seen again. */
 bool recovery_is_evident(const struct recovery_terms *terms);
 
 #endif

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/recovery/recovery_review.h"
 
+#include "analysis/recovery/call_review.h"
 #include "sim/base/order.h"
 #include "sim/spec/operation_kind.h"
+#include "sim/spec/outage.h"
 #include "sim/spec/part.h"
 #include "sim/spec/verdict.h"
 
@@ -36,6 +38,11 @@ static bool is_changed(const struct run_spec *spec, bool allows_removal)
     return false;
 }
 
+bool recovery_has_lasting_fault(const struct run_spec *spec)
+{
+    return is_changed(spec, false);
+}
+
 /* True if the offered load changes by plan, so that earlier requests are no reference for later
  * ones. */
 static bool has_varying_load(const struct run_spec *spec)
@@ -63,7 +70,8 @@ const struct request_flow *recovery_twin(const struct flows *flows, const struct
     return &none;
 }
 
-static bool is_accepted(const struct recovery_terms *terms, const struct recovery_finding *finding)
+bool recovery_is_accepted(const struct recovery_terms *terms,
+                          const struct recovery_finding *finding)
 {
     const struct recovery_subject subject = recovery_subject_of(terms->spec, finding);
     const char *word = interference_row_of(part_interference(subject.kind))->word;
@@ -131,11 +139,70 @@ bool recovery_is_draining(const struct recovery_terms *terms)
            VERDICT_UNUSUAL_FACTOR * later_ms > earlier_ms;
 }
 
+static bool has_written_limit(const struct run_spec *spec)
+{
+    if (spec->outage != NULL) {
+        return !spec->outage->is_automatic;
+    }
+    if (spec->metastability.is_asked) {
+        return spec->metastability.is_within_required;
+    }
+    return spec->fleet.episodes.checks_return || part_checks_recovery(spec);
+}
+
+/* A cold cache, a backoff or a backlog may explain a finding until then. `is_visible`: clients see
+ * failures. */
+static bool has_waited(const struct recovery_terms *terms, int64_t until_ns, bool is_visible)
+{
+    const int64_t least_ns =
+        is_visible || has_written_limit(terms->spec) ? VERDICT_WITHIN_NS : VERDICT_PROOF_NS;
+    return until_ns - terms->end_ns >= least_ns && until_ns >= terms->due_ns &&
+           !recovery_is_draining(terms);
+}
+
+bool recovery_has_waited(const struct recovery_terms *terms, int64_t until_ns)
+{
+    return has_waited(terms, until_ns, false);
+}
+
+/* An observation that ended before the run did so with its load, so there is nothing more to see.
+ */
+const struct flows *recovery_prolong(const struct recovery_terms *terms, int64_t until_ns)
+{
+    const struct flows *flows = terms->flows;
+    const int64_t observed_ns = until_ns - terms->end_ns;
+    const int64_t wanted_ns = observed_ns < VERDICT_WITHIN_NS
+                                  ? VERDICT_WITHIN_NS + VERDICT_STABLE_NS
+                                  : VERDICT_LONGER_FACTOR * observed_ns;
+    const int64_t limit_ns =
+        min_i64(terms->end_ns + wanted_ns, terms->spec->limit_ns + VERDICT_PATIENCE_NS);
+    const bool is_possible = !terms->is_measurement && flows->longer != NULL &&
+                             until_ns >= flows->until_ns && limit_ns > until_ns;
+    return is_possible ? flows->longer(flows->context, limit_ns) : NULL;
+}
+
+/* True if the share of slow requests is falling, as it does while a cache refills. */
+static bool is_warming(const struct recovery_finding *finding, int64_t until_ns)
+{
+    const struct recovery_answer *answer = &finding->answer;
+    struct recovery_count halves[2] = {0};
+    for (uint32_t i = 0; answer->slow_ns > 0 && i < finding->flow->requests.count; i++) {
+        const struct flow_request *request = vec_at(&finding->flow->requests, i);
+        if (request->start_ns >= answer->from_ns && request->start_ns < until_ns &&
+            flow_is_success(request) && flow_matches(finding->filter, request)) {
+            struct recovery_count *half =
+                &halves[request->start_ns > (answer->from_ns + until_ns) / 2];
+            half->judged++;
+            half->good += request->end_ns - request->start_ns <= answer->slow_ns;
+        }
+    }
+    return recovery_is_worse(halves[0], halves[1], VERDICT_ODDS_DEAD);
+}
+
 typedef struct recovery_finding review_fn(const struct recovery_terms *terms,
                                           const struct request_flow *flow);
 
 /* The scenario sets a deadline only for the failures of a load, and only if it checks the recovery.
- * A cold cache, a backoff or a backlog may explain any other finding until squall's own has passed.
  * Longer runs decide what is still open, as long as there is traffic to observe. */
 static struct recovery_finding observe(struct recovery_terms terms, const struct request_flow *flow,
                                        review_fn *review)
@@ -146,29 +213,23 @@ static struct recovery_finding observe(struct recovery_terms terms, const struct
         struct recovery_answer *answer = &finding.answer;
         const struct flows *flows = terms.flows;
         const int64_t until_ns =
-            finding.is_silent ? answer->until_ns + NS_PER_S
-            : is_load ? min_i64(spec_load_end(&terms.spec->loads[flow->caller]), flows->until_ns)
-                      : recovery_loads_end_ns(&terms);
-        const int64_t observed_ns = until_ns - terms.end_ns;
+            is_load ? min_i64(spec_load_end(&terms.spec->loads[flow->caller]), flows->until_ns)
+                    : recovery_loads_end_ns(&terms);
         /* Requests that are still in flight may only be slow. */
         const bool has_deadline = is_load && !terms.may_be_late && answer->slow_ns == 0 &&
                                   (answer->until_ns < flows->until_ns ||
                                    answer->until_ns - answer->from_ns >
                                        terms.spec->loads[flow->caller].client.timeout_ns);
+        const bool is_visible = is_load && answer->slow_ns == 0;
         if (answer->state == RECOVERY_NEVER && !has_deadline &&
-            (observed_ns < VERDICT_WITHIN_NS || until_ns < terms.due_ns ||
-             recovery_is_draining(&terms))) {
+            (!has_waited(&terms, until_ns, is_visible) || is_warming(&finding, until_ns))) {
             answer->state = RECOVERY_UNDECIDED;
         }
         if ((answer->state != RECOVERY_UNDECIDED && !finding.is_tentative) ||
-            terms.is_measurement || flows->longer == NULL || until_ns < flows->until_ns ||
             (has_deadline && until_ns < terms.due_ns)) {
             return finding;
         }
-        terms.flows = flows->longer(flows->context,
-                                    terms.end_ns + (observed_ns < VERDICT_WITHIN_NS
-                                                        ? VERDICT_WITHIN_NS + VERDICT_STABLE_NS
-                                                        : VERDICT_LONGER_FACTOR * observed_ns));
+        terms.flows = recovery_prolong(&terms, until_ns);
         if (terms.flows == NULL) {
             return finding;
         }
@@ -205,7 +266,8 @@ static struct recovery_answer ask(const struct recovery_terms *terms,
     const bool may_be_late = terms->may_be_late || question.is_about_latency;
     if ((may_be_late && answer.state != RECOVERY_NEVER) ||
         (is_node && !recovery_is_healthy(answer.reference))) {
-        return (struct recovery_answer){.reference = answer.reference, .after = answer.after};
+        return (struct recovery_answer){
+            .reference = answer.reference, .after = answer.after, .excused_ns = answer.until_ns};
     }
     if (terms->has_no_deadline && answer.state == RECOVERY_LATE) {
         answer.state = RECOVERY_IN_TIME;
@@ -237,10 +299,13 @@ static struct recovery_finding compare(const struct recovery_terms *terms,
     struct recovery_question screening = question;
     screening.is_screening = true;
     const bool is_varying = has_varying_load(terms->spec);
+    /* The short time before the faults may show only the worst part of a slowdown that has ended.
+     */
+    const bool needs_end = question.is_about_latency && answer->excused_ns > terms->due_ns;
     const bool is_clear =
         terms->is_measurement || answer->after.good == answer->after.judged ||
         (answer->state == RECOVERY_IN_TIME
-             ? ask(terms, screening).state == RECOVERY_IN_TIME
+             ? !needs_end && ask(terms, screening).state == RECOVERY_IN_TIME
              : answer->is_outright && !is_varying &&
                    recovery_is_worse(answer->outage, answer->reference,
                                      recovery_odds(VERDICT_ODDS_DEAD, terms->flows->seed)));
@@ -319,7 +384,7 @@ static struct recovery_finding compare_kinds(const struct recovery_terms *terms,
             continue;
         }
         const struct recovery_finding own = compare(terms, flow, question);
-        if (own.answer.state != RECOVERY_IN_TIME && is_accepted(terms, &own)) {
+        if (own.answer.state != RECOVERY_IN_TIME && recovery_is_accepted(terms, &own)) {
             all.answer = (struct recovery_answer){0}; /* it includes this kind */
             continue;
         }
@@ -346,17 +411,19 @@ static struct recovery_finding review_load(const struct recovery_terms *terms,
     const uint32_t kind_count =
         signs.has_kinds ? recovery_kind_count(&spec->loads[flow->caller]) : 0;
     struct recovery_question question = question_of(terms, flow, whole);
-    if (is_accepted(terms, &finding)) {
+    if (recovery_is_accepted(terms, &finding)) {
         return finding;
     }
     if (signs.has_failed) {
         finding = compare_kinds(terms, flow, question, kind_count);
     }
     if (signs.has_waited && finding.answer.state == RECOVERY_IN_TIME && !terms->is_measurement &&
-        !is_changed(spec, false)) {
+        !recovery_has_lasting_fault(spec)) {
         question.is_about_latency = true;
         question.relapse_ns = max_i64(question.relapse_ns, VERDICT_LONG_GRACE_NS);
-        keep_worse(&finding, compare_kinds(terms, flow, question, kind_count));
+        const struct recovery_finding latency = compare_kinds(terms, flow, question, kind_count);
+        keep_worse(&finding, latency);
+        finding.slow_until_ns = latency.answer.excused_ns;
     }
     return finding;
 }
@@ -498,7 +565,7 @@ static struct recovery_finding review_node(const struct recovery_terms *terms,
 static void keep_hidden(const struct recovery_terms *terms, struct recovery_finding *worst,
                         struct recovery_finding finding)
 {
-    if (finding.answer.state != RECOVERY_IN_TIME && !is_accepted(terms, &finding)) {
+    if (finding.answer.state != RECOVERY_IN_TIME && !recovery_is_accepted(terms, &finding)) {
         keep_worse(worst, finding);
     }
 }
@@ -512,31 +579,40 @@ static struct recovery_finding review_ends(const struct recovery_terms *terms,
     for (uint32_t i = 0; i < callee->count && has_failed; i++) {
         keep_hidden(terms, &worst, review_node(terms, flow, callee->first + i));
     }
-    if (flow->role == FLOW_HOP) {
-        const struct spec_group *caller = &terms->spec->groups[flow->caller];
-        keep_hidden(terms, &worst, recovery_of_silence(terms, flow, whole));
-        for (uint32_t i = 0; i < caller->count && caller->count > 1; i++) {
-            keep_hidden(terms, &worst,
-                        recovery_of_silence(terms, flow,
-                                            (struct flow_filter){FLOW_NODE, caller->first + i}));
-        }
-    }
     return worst;
 }
 
+const struct request_flow *recovery_next_flow(const struct recovery_terms *terms, uint32_t *at)
+{
+    const struct flows *own = terms->flows;
+    if (own == NULL || terms->is_measurement || is_changed(terms->spec, true)) {
+        return NULL;
+    }
+    while (*at < own->count) {
+        const struct request_flow *flow = vec_at(&own->items, (*at)++);
+        if (flow->role == FLOW_HOP ||
+            (flow->role == FLOW_ATTEMPTS && recovery_judges_load(terms->spec, flow->caller))) {
+            return flow;
+        }
+    }
+    const struct flows *usual = call_review_reference(terms);
+    while (usual != NULL && *at - own->count < usual->count) {
+        const struct request_flow *flow = vec_at(&usual->items, (*at)++ - own->count);
+        if (flow->role == FLOW_HOP && recovery_twin(own, flow)->role != FLOW_HOP) {
+            return flow;
+        }
+    }
+    return NULL;
+}
+
+/* A callee that fails explains the missing calls, and answers for them. */
 struct recovery_finding recovery_of_nodes(const struct recovery_terms *terms,
                                           const struct request_flow *flow)
 {
-    struct recovery_finding worst = {0};
-    if (terms->flows == NULL || terms->is_measurement || is_changed(terms->spec, true)) {
-        return worst;
-    }
-    for (uint32_t i = terms->spec->load_count; i < terms->flows->count; i++) {
-        const struct request_flow *own = vec_at(&terms->flows->items, i);
-        if ((flow == NULL || own == flow) &&
-            (own->role == FLOW_HOP || recovery_judges_load(terms->spec, own->caller))) {
-            keep_worse(&worst, observe(*terms, own, review_ends));
-        }
+    ASSERT(flow->role != FLOW_LOAD);
+    struct recovery_finding worst = observe(*terms, flow, review_ends);
+    if (flow->role == FLOW_HOP && worst.answer.state != RECOVERY_NEVER) {
+        keep_worse(&worst, call_review_of(terms, flow).finding);
     }
     return worst;
 }
@@ -549,8 +625,10 @@ struct recovery_finding recovery_of_run(const struct recovery_terms *terms, uint
             keep_worse(&worst, recovery_of_load(terms, i));
         }
     }
-    if (worst.answer.state == RECOVERY_IN_TIME && region == 0) {
-        keep_worse(&worst, recovery_of_nodes(terms, NULL));
+    const bool is_fine_for_clients = worst.answer.state == RECOVERY_IN_TIME && region == 0;
+    const struct request_flow *flow = NULL;
+    for (uint32_t at = 0; is_fine_for_clients && (flow = recovery_next_flow(terms, &at)) != NULL;) {
+        keep_worse(&worst, recovery_of_nodes(terms, flow));
     }
     return worst;
 }

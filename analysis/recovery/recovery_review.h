@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Applies the rule for recovery (recovery_rule.h) to a run: to each kind of request of each load,
- * to each node, and to each steady hop. Every mode calls these functions with its own terms.
+ * and to each node. call_review.h adds the calls between programs. Every mode calls these functions
+ * with its own terms.
  *
  * The reference is the time before the first fault. If that leaves a suspicion, the whole run of
  * the same seed without faults replaces it. If the run ends before the answer is clear, a longer
@@ -9,6 +10,7 @@
 #ifndef SQUALL_ANALYSIS_RECOVERY_REVIEW_H
 #define SQUALL_ANALYSIS_RECOVERY_REVIEW_H
 
+#include "analysis/recovery/call_rule.h"
 #include "analysis/recovery/recovery_rule.h"
 #include "analysis/run/result.h"
 #include "sim/base/text.h"
@@ -36,9 +38,11 @@ struct recovery_finding {
     struct recovery_answer answer; /* RECOVERY_IN_TIME: nothing was found */
     const struct request_flow *flow;
     struct flow_filter filter;
-    bool is_silent;        /* the hop has had no traffic since answer.from_ns */
-    bool is_partial;       /* apart from keep-alives or other commands */
-    bool is_reduced;       /* or far less: answer.outage counts its usual and its own messages */
+    /* For missing calls on a hop, whose `filter` selects the caller. NULL: requests have failed. */
+    const struct call_kind *kind;
+    struct call_answer calls;
+    const char *error;     /* of the latest of those calls, or "" */
+    int64_t slow_until_ns; /* of a load whose latency has recovered late; else 0 */
     bool is_without_fault; /* the reference is the run without faults */
     bool is_tentative;     /* it lasts, but is not yet significant at the level of its seed */
 };
@@ -50,7 +54,10 @@ uint32_t recovery_kind_count(const struct spec_load *load);
 
 /* The worst finding among the kinds of request of a load. */
 struct recovery_finding recovery_of_load(const struct recovery_terms *terms, uint32_t load);
-/* The same for a node or a hop of one flow, or of all flows if it is NULL. Clients may not notice
+/* The flows whose nodes and calls are checked, including hops that only the run without faults has.
+ * `*at` starts at 0. NULL: there is no further one. */
+const struct request_flow *recovery_next_flow(const struct recovery_terms *terms, uint32_t *at);
+/* The worst finding among the nodes and calls of such a flow. Clients may not notice
  * these, so they may recover late. */
 struct recovery_finding recovery_of_nodes(const struct recovery_terms *terms,
                                           const struct request_flow *flow);
@@ -73,12 +80,14 @@ const struct request_flow *recovery_twin(const struct flows *flows,
 /* The end of the loads, or of the run if none follows the faults. */
 int64_t recovery_loads_end_ns(const struct recovery_terms *terms);
 
-/* recovery_silence.c */
-
-/* Whether the traffic of a hop has resumed, from one calling node or from any. */
-struct recovery_finding recovery_of_silence(const struct recovery_terms *terms,
-                                            const struct request_flow *flow,
-                                            struct flow_filter caller);
+/* True if the scenario leaves the system in another state than it began in. */
+bool recovery_has_lasting_fault(const struct run_spec *spec);
+bool recovery_is_accepted(const struct recovery_terms *terms,
+                          const struct recovery_finding *finding);
+/* True if a finding that no client sees counts, once it has lasted until that instant. */
+bool recovery_has_waited(const struct recovery_terms *terms, int64_t until_ns);
+/* A longer run, for something that was observed until that instant. NULL: none is possible. */
+const struct flows *recovery_prolong(const struct recovery_terms *terms, int64_t until_ns);
 
 /* recovery_text.c */
 
@@ -92,6 +101,8 @@ struct recovery_subject recovery_subject_of(const struct run_spec *spec,
 /* "writes of the load 'users'", "requests from proxy to web-2" */
 void recovery_name(const struct run_spec *spec, const struct recovery_finding *finding,
                    struct text *text);
+/* "the calls 'BRPOP jobs'", "the messages on 'events'" */
+void recovery_name_kind(const struct call_kind *kind, struct text *text);
 /* A sentence with the name and the figures, without a full stop. */
 void recovery_explain(const struct run_spec *spec, const struct recovery_finding *finding,
                       struct text *text);

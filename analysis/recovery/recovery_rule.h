@@ -57,7 +57,8 @@ struct recovery_answer {
     enum recovery_state state;
     struct recovery_count reference;
     struct recovery_count after;
-    int64_t slow_ns; /* if the question is about latency: the longest good one; else 0 */
+    int64_t slow_ns;    /* if the question is about latency: the longest good one; else 0 */
+    int64_t excused_ns; /* recovery_review.h: the end of an outage that was allowed to be late */
     /* The last outage. All members are 0 if there is none. */
     struct recovery_count outage;
     int64_t from_ns;

@@ -392,8 +392,8 @@ static void review_nodes(struct review *review)
     }
     struct recovery_terms to_the_end = terms;
     to_the_end.flows = run->flows;
-    for (uint32_t i = run->spec->load_count; i < run->flows->count; i++) {
-        const struct request_flow *flow = flows_at(run->flows, i);
+    const struct request_flow *flow = NULL;
+    for (uint32_t at = 0; (flow = recovery_next_flow(&terms, &at)) != NULL;) {
         const struct recovery_finding finding = recovery_of_nodes(&terms, flow);
         if (finding.answer.state == RECOVERY_IN_TIME ||
             recovery_of_nodes(&to_the_end, flow).answer.state == RECOVERY_IN_TIME) {

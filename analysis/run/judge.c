@@ -23,6 +23,7 @@
 #include "analysis/measure/freshness.h"
 #include "analysis/measure/goodput_recovery.h"
 #include "analysis/metastability/trigger.h"
+#include "analysis/recovery/call_notes.h"
 #include "analysis/run/fault_effects.h"
 #include "analysis/run/judge_state.h"
 #include "analysis/run/run_verdict.h"
@@ -464,6 +465,9 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
             const bool has_recovered = recovery.state == GOODPUT_RECOVERY_REACHED;
             for (uint32_t load = 0; load < spec->load_count && has_recovered; load++) {
                 recovery_add_unseen(&recovery.terms, load, result);
+            }
+            if (has_recovered) {
+                call_notes_add(&recovery.terms, result);
             }
             is_late = is_late || recovery.is_late_by_chance;
             late_count += recovery.is_late_by_chance && (recovery.state == GOODPUT_RECOVERY_SHORT ||

@@ -3,6 +3,7 @@
  * The check of an outage test. Each load must succeed before the faults, and again in time after
  * them. Every load, node or hop that does not recover is a violation with its own signature. */
 #include "analysis/measure/outage_view.h"
+#include "analysis/recovery/call_notes.h"
 #include "analysis/run/judge_state.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
@@ -40,10 +41,14 @@ static void violate(struct judge *judge, const struct verdict_on_load *load)
         text_printf(&message, ". The last fault ended at %s",
                     format_time(load->times->end_ns, time, sizeof(time)));
     }
-    text_printf(
-        &message, "; the limit is %s",
-        units_format_duration((load->times->due_ns - load->times->end_ns) / NS_PER_MS * NS_PER_MS,
-                              within, sizeof(within)));
+    /* squall's own limit does not apply to what clients cannot see, because it watches for longer.
+     */
+    if (load->outage.recovery >= RECOVERY_LATE || !judge->run.spec->outage->is_automatic) {
+        text_printf(&message, "; the limit is %s",
+                    units_format_duration((load->times->due_ns - load->times->end_ns) / NS_PER_MS *
+                                              NS_PER_MS,
+                                          within, sizeof(within)));
+    }
     const struct check_place place = {.time = min_i64(load->times->due_ns, load->times->limit_ns),
                                       .event = RESULT_EVENT_NONE,
                                       .node = SQ_NODE_NONE};
@@ -96,9 +101,9 @@ static bool judge_nodes(struct judge *judge, const struct outage_times *times, s
 {
     const struct recovery_terms terms = outage_view_terms(&judge->measures.run, times);
     bool is_violated = false;
-    for (uint32_t i = 0; terms.flows != NULL && i < terms.flows->count; i++) {
-        const struct recovery_finding finding =
-            recovery_of_nodes(&terms, vec_at(&terms.flows->items, i));
+    const struct request_flow *flow = NULL;
+    for (uint32_t at = 0; (flow = recovery_next_flow(&terms, &at)) != NULL;) {
+        const struct recovery_finding finding = recovery_of_nodes(&terms, flow);
         if (finding.answer.state == RECOVERY_NEVER) {
             const struct recovery_subject subject = recovery_subject_of(terms.spec, &finding);
             violate(judge, &(struct verdict_on_load){subject.name, times, .finding = finding});
@@ -134,6 +139,7 @@ bool judge_outage(struct judge *judge, const struct judge_end *end, struct run_r
         if (recovery == RECOVERY_IN_TIME) {
             row->comparisons++;
             recovery_add_unseen(&terms, i, result);
+            call_notes_add_latency(&terms, &load.finding, result);
         } else if (end->has_lost_program) {
             text_add(&why, why.length == 0
                                ? "squall refused a call of a program, or its login was rejected"
@@ -154,6 +160,7 @@ bool judge_outage(struct judge *judge, const struct judge_end *end, struct run_r
     }
     if (!is_violated && why.length == 0 && !end->has_lost_program && judge->violations.count == 0) {
         is_violated = judge_nodes(judge, &times, &why);
+        call_notes_add(&terms, result);
     }
     row->is_unknown = why.length > 0 && !is_violated;
     if (row->is_unknown) {

@@ -41,8 +41,10 @@ static void print_entry(const struct outcome *outcome, const struct outcome_clai
         text_printf(&text, " (also in %llu other %s)", (unsigned long long)cell_count - 1,
                     cell_count == 2 ? "configuration" : "configurations");
     }
+    const bool is_remark =
+        claim->kind == OUTCOME_UNTESTED && claim->status == EXIT_HELD && !claim->is_expected;
     const char *const lines[] = {claim->observed, claim->status == EXIT_HELD ? "" : claim->message,
-                                 claim->replay};
+                                 is_remark ? "" : claim->replay};
     for (uint32_t i = 0; i < ARRAY_COUNT(lines); i++) {
         text_add(&text, lines[i][0] == '\0' ? "" : "\n      ");
         text_add_escaped(&text, lines[i], escapes);

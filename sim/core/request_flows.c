@@ -2,6 +2,7 @@
 #include "sim/core/request_flows.h"
 
 #include "sim/base/order.h"
+#include "sim/spec/hop_call.h"
 #include "sim/spec/part.h"
 
 void flows_init(struct flows *flows)
@@ -16,7 +17,8 @@ void flows_release(struct flows *flows)
     for (uint32_t i = 0; i < flows->items.count; i++) {
         struct request_flow *flow = vec_at(&flows->items, i);
         vec_release(&flow->requests);
-        vec_release(&flow->messages);
+        vec_release(&flow->calls);
+        vec_release(&flow->kinds);
     }
     vec_release(&flows->items);
     vec_release(&flows->backlog);
@@ -27,13 +29,15 @@ uint32_t flows_add(struct flows *flows, const struct request_flow *ends)
     if (flows->count == flows->items.count) {
         struct request_flow *added = vec_push(&flows->items);
         vec_init(&added->requests, sizeof(struct flow_request), UINT32_MAX);
-        vec_init(&added->messages, sizeof(struct flow_message), UINT32_MAX);
+        vec_init(&added->calls, sizeof(struct hop_call), UINT32_MAX);
+        vec_init(&added->kinds, sizeof(struct call_kind), CALL_KINDS_MAX);
     }
     struct request_flow *flow = vec_at(&flows->items, flows->count);
-    *flow = (struct request_flow){ends->role, ends->caller,   ends->callee,
-                                  ends->port, flow->requests, flow->messages};
+    *flow = (struct request_flow){ends->role,     ends->caller, ends->callee, ends->port,
+                                  flow->requests, flow->calls,  flow->kinds};
     vec_clear(&flow->requests);
-    vec_clear(&flow->messages);
+    vec_clear(&flow->calls);
+    vec_clear(&flow->kinds);
     return flows->count++;
 }
 
@@ -85,7 +89,8 @@ void flows_encode(const struct flows *flows, struct vec *bytes)
         const struct request_flow *flow = flows_at(flows, i);
         vec_append_all(bytes, flow, sizeof(*flow));
         put_items(bytes, &flow->requests);
-        put_items(bytes, &flow->messages);
+        put_items(bytes, &flow->calls);
+        put_items(bytes, &flow->kinds);
     }
 }
 
@@ -101,7 +106,8 @@ void flows_decode(struct flows *flows, const uint8_t *bytes)
         const uint32_t index = flows_add(flows, &ends);
         struct request_flow *flow = vec_at(&flows->items, index);
         bytes = take_items(&flow->requests, &ends.requests, bytes + sizeof(ends));
-        bytes = take_items(&flow->messages, &ends.messages, bytes);
+        bytes = take_items(&flow->calls, &ends.calls, bytes);
+        bytes = take_items(&flow->kinds, &ends.kinds, bytes);
     }
 }
 
@@ -116,9 +122,9 @@ static uint64_t digest_until(const struct flows *flows, int64_t until_ns)
                           ? (uint64_t)request->end_ns
                           : 0;
         }
-        for (uint32_t k = 0; k < flow->messages.count; k++) {
-            const struct flow_message *message = vec_at(&flow->messages, k);
-            digest += message->second < until_ns / NS_PER_S ? message->size : 0;
+        for (uint32_t k = 0; k < flow->calls.count; k++) {
+            const struct hop_call *call = vec_at(&flow->calls, k);
+            digest += call->at_ns < until_ns ? (uint64_t)call->at_ns : 0;
         }
     }
     return digest;

@@ -18,7 +18,7 @@ uint32_t flows_add(struct flows *flows, const struct request_flow *ends);
 /* Appends the recorded part to `bytes`, and reads that into empty flows. */
 void flows_encode(const struct flows *flows, struct vec *bytes);
 void flows_decode(struct flows *flows, const uint8_t *bytes);
-/* True if `later` ends later, and has the same requests and messages until then. */
+/* True if `later` ends later, and has the same requests and calls until then. */
 bool flows_continue(const struct flows *later, const struct flows *flows);
 
 #endif

@@ -40,20 +40,14 @@ enum flow_role {
     FLOW_HOP,      /* likewise, from one group of programs to a port of another */
 };
 
-struct flow_message {
-    uint32_t second;
-    uint16_t caller; /* the node that opened the connection */
-    uint16_t size;   /* at most UINT16_MAX. A response has the size of its request. */
-    uint32_t verb;   /* the last four letters of that request's command or method; 0: unknown */
-};
-
 struct request_flow {
     enum flow_role role;
     uint32_t caller; /* the index of a load, or of a hop's group */
     uint32_t callee; /* the index of a group */
     uint32_t port;
     struct vec requests; /* struct flow_request. A hop has none if its protocol is unknown. */
-    struct vec messages; /* of a hop: struct flow_message */
+    struct vec calls;    /* of a hop: struct hop_call (hop_call.h), in order of time */
+    struct vec kinds;    /* struct call_kind, each after its parent */
 };
 
 struct flows {

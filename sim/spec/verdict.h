@@ -71,6 +71,9 @@
 /* A longer run multiplies the time since the faults by this. A dead connection in a pool of 20 is
  * then significant at 2 requests per second. */
 #define VERDICT_LONGER_FACTOR 4
+/* Unless the user wrote a limit, a failure that no client sees must last this long. Workers that
+ * back off rarely wait for more than 5 minutes. */
+#define VERDICT_PROOF_NS (VERDICT_LONGER_FACTOR * VERDICT_WITHIN_NS)
 /* The time for recovery after the last node has started. Usual clients retry within 30 s. */
 #define VERDICT_RECONNECT_NS (40 * NS_PER_S)
 /* Docker regards a start as successful after this time. */

@@ -23,7 +23,7 @@ AREAS = {
     'area/verdicts': ('breaks', 'bugs', 'matrix', 'scenario', 'server', 'theory', 'cli/interference', 'cli/durability',
                       'cli/*recovery', 'cli/metastability*', 'cli/services', 'cli/restarts', 'cli/utilization*',
                       'cli/*downtime*', 'cli/import_compose', 'cli/kubernetes', 'verdicts/sample', 'verdicts/data',
-                      'verdicts/delayed', 'cli/waits', 'cli/pod_limits', 'cli/service_or_pod', 'libraries'),
+                      'verdicts/delayed', 'cli/waits', 'cli/pod_limits', 'cli/service_or_pod', 'cli/calls', 'libraries'),
     'area/engine': ('golden', 'unit', 'scenario', 'replay', 'forks', 'theory', 'calibration/partition', 'cli/client*',
                     'cli/fault_mix*', 'cli/network_faults', 'cli/debug*'),
     'area/kernel': ('server', 'forks', 'docker', 'guests', 'calibration/transport', 'cli/programs*', 'cli/measured*',

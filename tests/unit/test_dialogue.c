@@ -7,15 +7,18 @@
 #include "sim/host/traffic/dialogue.h"
 #include "tests/unit/harness.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define TURNS_MAX  24
-#define TURN_SIZE  512
+#define TURN_SIZE  4096
 #define EVENTS_MAX 4096
-#define LONG_TEXT                                                                                  \
+#define TEXT_160                                                                                   \
     "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"             \
     "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
+#define LONG_TEXT TEXT_160 TEXT_160 TEXT_160 TEXT_160 TEXT_160 TEXT_160 TEXT_160
+static_assert(sizeof(LONG_TEXT) > DIALOGUE_HEAD_SIZE, "the parsers must not keep all of it");
 
 /* A turn starts with '>' for the caller or '<' for the callee. The turns ">." and "<." close the
  * connection. In binary protocols, %XX is a byte, and the test adds the lengths:
@@ -73,7 +76,7 @@ static const struct conversation conversations[] = {
     {"", "RU", false, {">get memcached\r\n", "<END\r\n"}},
 
     {"redis", "RRRRRSSESS", true, {
-        ">PING\r\n\r\nget a\n*3\r\n$3\r\nSET\r\n$0\r\n\r\n$160\r\n" LONG_TEXT "\r\n", PING, PING,
+        ">PING\r\n\r\nget a\n*3\r\n$3\r\nSET\r\n$0\r\n\r\n$1120\r\n" LONG_TEXT "\r\n", PING, PING,
         "<+PONG\r\n$-1\r\n-ERR no\r\n*2\r\n*1\r\n-ERR inner\r\n*0\r\n$7\r\n+\r\n-\r\n:\r\n"}},
     {"redis", "RS", true, {">CLUSTER SLOTS\r\n", "<*0\r\n"}},
     {"redis", "RRRSSE", true, {PING, PING, PING,
@@ -108,7 +111,7 @@ static const struct conversation conversations[] = {
     {"postgresql", "", false, {">{%04%d2%16%2f}", "<S", ">%16%03%01"}},
 
     {"mysql", "RSRERS", true, {MY_CLASSIC, ">[0%03select]",
-        "<[1%02][2def][3def][4" MY_EOF "[5%00%fb][6%a0" LONG_TEXT "][7" MY_EOF, ">[0%03bad]",
+        "<[1%02][2def][3def][4" MY_EOF "[5%00%fb][6%fc%60%04" LONG_TEXT "][7" MY_EOF, ">[0%03bad]",
         "<[1%ff%28%04#42000]", ">[0%0e]", "<[1" MY_OK, ">[0%01]", ">."}},
     {"mysql", "RE", true, {MY_MODERN, ">[0%03call]",
         "<[1%01%01][2def][3%011][4%fe%00%00%0a%00%00%00][5%ff%ff%ffprogress]",
@@ -126,6 +129,39 @@ static const struct conversation conversations[] = {
         "<[2%feswitch]", ">[3secret]", "<[4%ff%15%04denied]"}},
     {"mysql", "", false, {GREETING("%ff%01", "%00"), LOGIN("%00%0a", "%00%00", "%00"), ">%16%03"}},
     {"mysql", "", false, {GREETING("%ff%01", "%00"), LOGIN("%20%02", "%00%00", "%00")}},
+};
+
+/* Here, `events` lists the answered calls, each with its error. `~` is upkeep, `?` an empty reply
+ * and `!` a failure. `>` is a push, and `+` and `-` begin and end a subscription. */
+#define STATUS(code)     "<HTTP/1.1 " code " X\r\nContent-Length: 0\r\n\r\n"
+#define PG_EXECUTE(name) ">B{%00" name "%00%00%00}E{%00%00%00%00%00}S{}", "<2{}C{.}Z{I}"
+#define PG_QUERY(text)   ">Q{" text "%00}", "<C{.}Z{I}"
+#define MY_PREPARED(id)  "<[1%00" id "%00%00%00%00%00%00%00]"
+static const struct conversation namings[] = {
+    {.events = "POST /orders/17|GET /!HTTP 401|GET /?HTTP 404|GET /|", .turns = {
+        ">POST /orders/17?token=x HTTP/1.1\r\n\r\n", OK, GET, STATUS("401"), GET, STATUS("404"),
+        GET, STATUS("304")}},
+    {.events = "~|GET flags|BRPOP high?an empty reply|BRPOP high|EVAL lock!NOSCRIPT|EVAL|", .turns = {
+        ">AUTH secret\r\n*2\r\n$3\r\nget\r\n$5\r\nflags\r\nBRPOP low high 5\r\nBRPOP high low 5\r\n",
+        ">EVALSHA abc 1 lock\r\nEVAL script 0 value\r\n",
+        "<+OK\r\n$-1\r\n*-1\r\n*1\r\n:1\r\n-NOSCRIPT No\r\n:1\r\n"}},
+    {.events = "XREADGROUP orders?an empty reply|", .turns = {
+        ">XREADGROUP GROUP g worker7 STREAMS orders >\r\n", "<_\r\n"}},
+    {.events = "+SUBSCRIBE a*|~|>message a*|~|-SUBSCRIBE a*|~|", .turns = {
+        ">PSUBSCRIBE a*\r\n", "<*3\r\n$10\r\npsubscribe\r\n$2\r\na*\r\n:1\r\n", PING,
+        "<*4\r\n$8\r\npmessage\r\n$2\r\na*\r\n$2\r\nab\r\n$1\r\nx\r\n*2\r\n$4\r\npong\r\n$0\r\n\r\n",
+        ">PUNSUBSCRIBE\r\n", "<*3\r\n$12\r\npunsubscribe\r\n$2\r\na*\r\n:0\r\n"}},
+    {.events = "~|SELECT items|DELETE jobs|UPDATE t!SQLSTATE 25006|", .turns = {PG_START, PG_READY,
+        ">P{x7%00select a" TEXT_160 " from items%00}P{k2%00delete from jobs%00}S{}", "<1{}1{}Z{I}",
+        PG_EXECUTE("x7"), PG_EXECUTE("k2"), ">Q{update t%00}", "<E{SERROR%00C25006%00%00}Z{I}"}},
+    {.events = "~|~|SELECT expire|INSERT log|", .turns = {PG_START, PG_READY, PG_QUERY("SELECT 1"),
+        PG_QUERY("-- ping"), PG_QUERY("select expire()"), PG_QUERY("BEGIN; INSERT INTO log")}},
+    {.events = "+LISTEN a|+LISTEN b|~|>message b|-LISTEN a|-|~|", .turns = {PG_START, PG_READY,
+        PG_QUERY("LISTEN a; listen \"b\""), "<A{1234b%00text%00}",
+        PG_QUERY("UNLISTEN a; UNLISTEN *")}},
+    {.events = "~|~|UPDATE a|UPDATE b!error 1290|~|", .turns = {MY_CLASSIC,
+        ">[0%16update a][0%16update b]", MY_PREPARED("1111"), MY_PREPARED("2222"),
+        ">[0%171111]", "<[1" MY_OK, ">[0%17%ff%ff%ff%ff]", "<[1%ff%0a%05]", ">[0%0e]", "<[1" MY_OK}},
 };
 /* clang-format on */
 /* NOLINTEND(bugprone-suspicious-missing-comma) */
@@ -148,6 +184,7 @@ struct played {
     uint32_t count;
     int64_t pending; /* requests without an end, after both sides have closed */
     char events[EVENTS_MAX + 1];
+    char calls[TURN_SIZE]; /* as in `namings` */
 };
 
 static void compile_turn(const char *text, struct turn *turn)
@@ -163,8 +200,10 @@ static void compile_turn(const char *text, struct turn *turn)
             turn->data[start + 3] = *at == '[' ? (uint8_t)(*++at - '0') : 0;
         } else if (*at == '}') {
             turn->data[start + 3] = (uint8_t)(turn->size - start);
+            turn->data[start + 2] = (uint8_t)((turn->size - start) >> 8);
         } else if (*at == ']') {
             turn->data[start] = (uint8_t)(turn->size - start - 4);
+            turn->data[start + 1] = (uint8_t)((turn->size - start - 4) >> 8);
         } else if (*at == '%') {
             turn->data[turn->size++] = (uint8_t)strtoul((char[]){at[1], at[2], '\0'}, NULL, 16);
             at += 2;
@@ -181,11 +220,35 @@ static void compile(const struct conversation *conversation, struct script *scri
     }
 }
 
+static void add_texts(struct played *played, const char *first, const char *second,
+                      const char *third)
+{
+    const size_t used = strlen(played->calls);
+    (void)snprintf(played->calls + used, sizeof(played->calls) - used, "%s%s%s|", first, second,
+                   third);
+}
+
+static void on_notice(struct dialogue *dialogue, enum dialogue_notice notice,
+                      const struct call_name *name)
+{
+    add_texts(dialogue->origin.owner, (char[]){">+-"[notice], '\0'}, name != NULL ? name->text : "",
+              "");
+}
+
 static void on_event(struct dialogue *dialogue, enum dialogue_event event,
                      const struct dialogue_origin *origin)
 {
     struct played *played = origin->owner;
-    (void)dialogue;
+    if (event == DIALOGUE_SUCCESS || event == DIALOGUE_ERROR) {
+        const struct call_name *name = &origin->name;
+        const bool has_failed = event == DIALOGUE_ERROR || dialogue->reply == CALL_FAILED;
+        add_texts(played,
+                  name->purpose == PURPOSE_UPKEEP || name->is_preparation ? "~" : name->text,
+                  has_failed                      ? "!"
+                  : dialogue->reply == CALL_EMPTY ? "?"
+                                                  : "",
+                  dialogue->error);
+    }
     played->pending += event == DIALOGUE_REQUEST ? 1 : event == DIALOGUE_REJECTED ? 0 : -1;
     if (played->count < EVENTS_MAX) {
         played->events[played->count++] = "RSEBAUJ"[event];
@@ -196,7 +259,7 @@ static void on_event(struct dialogue *dialogue, enum dialogue_event event,
 static void play(const struct script *script, struct rng *rng, struct played *played)
 {
     struct arena arena;
-    struct dialogue_pool pool = {.arena = &arena, .on_event = on_event};
+    struct dialogue_pool pool = {.arena = &arena, .on_event = on_event, .on_notice = on_notice};
     struct dialogue dialogue;
     const uint64_t piece_max = rng != NULL ? 1 + rng_below(rng, 40) : 0;
     *played = (struct played){0};
@@ -229,7 +292,8 @@ static bool is_same_in_pieces(const struct script *script, struct rng *rng)
     play(script, NULL, &whole);
     play(script, rng, &split);
     return strcmp(whole.events, split.events) == 0 && whole.unparsed == split.unparsed &&
-           strcmp(whole.protocol, split.protocol) == 0 && whole.pending == 0;
+           strcmp(whole.protocol, split.protocol) == 0 && whole.pending == 0 &&
+           strcmp(whole.calls, split.calls) == 0;
 }
 
 TEST(dialogue, conversations_have_their_events_in_any_split)
@@ -246,6 +310,19 @@ TEST(dialogue, conversations_have_their_events_in_any_split)
         for (uint32_t k = 0; k < 50; k++) {
             REQUIRE(is_same_in_pieces(&script, &rng));
         }
+    }
+}
+
+TEST(dialogue, calls_have_their_names_and_replies_in_any_split)
+{
+    struct rng rng = rng_keyed(1, 0, 0, 0);
+    struct script script;
+    struct played played;
+    for (uint32_t i = 0; i < ARRAY_COUNT(namings); i++) {
+        compile(&namings[i], &script);
+        play(&script, NULL, &played);
+        CHECK_TEXT(played.calls, namings[i].events);
+        CHECK(is_same_in_pieces(&script, &rng));
     }
 }
 
@@ -277,7 +354,10 @@ TEST(dialogue, damaged_conversations_end_each_request_once_in_any_split)
     struct script script;
     for (uint64_t seed = 0; seed < 20000; seed++) {
         struct rng rng = rng_keyed(seed, 0, 0, 0);
-        compile(&conversations[seed % ARRAY_COUNT(conversations)], &script);
+        const size_t index = seed % (ARRAY_COUNT(conversations) + ARRAY_COUNT(namings));
+        compile(index < ARRAY_COUNT(namings) ? &namings[index]
+                                             : &conversations[index - ARRAY_COUNT(namings)],
+                &script);
         for (uint64_t left = 1 + rng_below(&rng, 4); left > 0; left--) {
             damage(&script, &rng);
         }
@@ -318,7 +398,7 @@ TEST(dialogue, a_mysql_packet_of_16_mib_continues_in_the_next)
 TEST(dialogue, a_full_pool_stops_the_parser)
 {
     struct arena arena;
-    struct dialogue_pool pool = {&arena, on_event, NULL, DIALOGUE_PENDING_MAX - 2};
+    struct dialogue_pool pool = {&arena, on_event, .count = DIALOGUE_PENDING_MAX - 2};
     struct dialogue dialogue;
     struct played played = {0};
     arena_init(&arena);

@@ -4,12 +4,15 @@
 #include "sim/host/traffic/dialogue.h"
 
 #include "sim/base/base.h"
+#include "sim/base/hash.h"
 #include "sim/host/traffic/parser.h"
 
+#include <stdio.h>
 #include <string.h>
 
-#define GREETING_SIZE 4
-#define DIGITS_MAX    15
+#define GREETING_SIZE  4
+#define DIGITS_MAX     15
+#define STATEMENTS_MAX 1024 /* of a connection; the caches of drivers are smaller */
 
 void dialogue_init(struct dialogue *dialogue, struct dialogue_pool *pool)
 {
@@ -18,20 +21,91 @@ void dialogue_init(struct dialogue *dialogue, struct dialogue_pool *pool)
     parser_read_bytes(&dialogue->readers[DIALOGUE_CALLEE], 0, GREETING_SIZE);
 }
 
+/* NULL: the pool is exhausted, which stops the parser. */
+static struct dialogue_pending *take_entry(struct dialogue *dialogue)
+{
+    struct dialogue_pool *pool = dialogue->pool;
+    struct dialogue_pending *entry = pool->unused;
+    if (entry != NULL) {
+        pool->unused = entry->next;
+    } else if (pool->count < DIALOGUE_PENDING_MAX) {
+        entry = arena_alloc(pool->arena, sizeof(*entry));
+        pool->count++;
+    } else {
+        parser_stop(dialogue, DIALOGUE_OPAQUE);
+    }
+    return entry;
+}
+
+/* Moves the entry at `link` to the front of a list. */
+static void move_entry(struct dialogue_pending **link, struct dialogue_pending **list)
+{
+    struct dialogue_pending *entry = *link;
+    *link = entry->next;
+    entry->next = *list;
+    *list = entry;
+}
+
+void dialogue_release(struct dialogue *dialogue)
+{
+    ASSERT(dialogue->first == NULL);
+    while (dialogue->statements != NULL) {
+        move_entry(&dialogue->statements, &dialogue->pool->unused);
+    }
+}
+
 /* --------------------------------------------------------------------------------- for parsers */
+
+/* NULL: it is unknown. That also makes room for it. */
+static struct dialogue_pending *find_statement(struct dialogue *dialogue, uint32_t tag)
+{
+    struct dialogue_pending **link = &dialogue->statements;
+    for (uint32_t count = 1; *link != NULL; link = &(*link)->next, count++) {
+        if ((*link)->tag == tag) {
+            move_entry(link, &dialogue->statements);
+            return dialogue->statements;
+        }
+        if (count == STATEMENTS_MAX) {
+            move_entry(link, &dialogue->pool->unused);
+            break;
+        }
+    }
+    return NULL;
+}
+
+void parser_prepare(struct dialogue *dialogue, struct sq_buffer id, struct call_name name)
+{
+    const uint32_t tag = (uint32_t)hash_bytes(id.data, id.size);
+    if (find_statement(dialogue, tag) == NULL) {
+        struct dialogue_pending *added = take_entry(dialogue);
+        if (added == NULL) {
+            return;
+        }
+        *added = (struct dialogue_pending){.next = dialogue->statements, .tag = tag};
+        dialogue->statements = added;
+    }
+    dialogue->statements->origin.name = name;
+}
+
+struct call_name parser_statement(struct dialogue *dialogue, struct sq_buffer id)
+{
+    const struct dialogue_pending *statement =
+        find_statement(dialogue, (uint32_t)hash_bytes(id.data, id.size));
+    return statement != NULL ? statement->origin.name : call_name_of("EXECUTE", "");
+}
+
+void parser_set_error(struct dialogue *dialogue, const char *label, const char *code)
+{
+    const size_t length = strspn(code, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789");
+    (void)snprintf(dialogue->error, sizeof(dialogue->error), "%s%.*s", label, (int)length, code);
+}
 
 void parser_push(struct dialogue *dialogue, uint32_t tag, bool is_request)
 {
     struct dialogue_pool *pool = dialogue->pool;
-    struct dialogue_pending *pending = pool->unused;
+    struct dialogue_pending *pending = take_entry(dialogue);
     ASSERT(tag != PARSER_NO_TAG);
-    if (pending != NULL) {
-        pool->unused = pending->next;
-    } else if (pool->count < DIALOGUE_PENDING_MAX) {
-        pending = arena_alloc(pool->arena, sizeof(*pending));
-        pool->count++;
-    } else {
-        parser_stop(dialogue, DIALOGUE_OPAQUE);
+    if (pending == NULL) {
         return;
     }
     *pending = (struct dialogue_pending){NULL, dialogue->origin, tag, is_request};
@@ -46,15 +120,14 @@ void parser_pop(struct dialogue *dialogue, enum dialogue_event event)
 {
     struct dialogue_pending *pending = dialogue->first;
     dialogue->partial = DIALOGUE_ABANDONED;
-    if (pending == NULL) {
-        return;
+    if (pending != NULL) {
+        if (pending->is_request) {
+            dialogue->pool->on_event(dialogue, event, &pending->origin);
+        }
+        move_entry(&dialogue->first, &dialogue->pool->unused);
     }
-    if (pending->is_request) {
-        dialogue->pool->on_event(dialogue, event, &pending->origin);
-    }
-    dialogue->first = pending->next;
-    pending->next = dialogue->pool->unused;
-    dialogue->pool->unused = pending;
+    dialogue->reply = CALL_GOOD;
+    dialogue->error[0] = '\0';
 }
 
 static void pop_all(struct dialogue *dialogue, enum dialogue_event event)
@@ -74,6 +147,7 @@ void parser_stop(struct dialogue *dialogue, enum dialogue_mode mode)
 void parser_reject(struct dialogue *dialogue)
 {
     dialogue->pool->on_event(dialogue, DIALOGUE_REJECTED, &dialogue->origin);
+    dialogue->is_rejected = true;
     pop_all(dialogue, DIALOGUE_BROKEN);
     parser_stop(dialogue, DIALOGUE_STREAMING);
 }

@@ -4,17 +4,19 @@
  * protocol from the first bytes. The events do not depend on how the streams are split into pieces.
  * Any input is allowed: a parser that cannot follow it stops, and later bytes count as unparsed.
  *
- * The parsers use constant memory. Each request that awaits its response takes one pool entry. */
+ * The parsers use constant memory. Each request that awaits its response takes one pool entry, and
+ * so does each prepared statement. */
 #ifndef SQUALL_SIM_DIALOGUE_H
 #define SQUALL_SIM_DIALOGUE_H
 
 #include "sim/base/arena.h"
+#include "sim/host/traffic/call_name.h"
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
-#define DIALOGUE_HEAD_SIZE   128
+#define DIALOGUE_HEAD_SIZE   1024 /* an ORM lists many columns before the table */
 #define DIALOGUE_TAIL_SIZE   12
 #define DIALOGUE_PENDING_MAX (1U << 20) /* entries of a pool */
 
@@ -32,11 +34,19 @@ enum dialogue_event {
     DIALOGUE_EVENT_COUNT
 };
 
-/* The owner's data about a request. The dialogue only copies it. */
+/* Events that are neither requests nor responses. */
+enum dialogue_notice {
+    DIALOGUE_PUSHED,
+    DIALOGUE_SUBSCRIBED,
+    DIALOGUE_UNSUBSCRIBED, /* without a name: from all channels */
+};
+
+/* A request. The parser sets its name, and only copies the owner's other data. */
 struct dialogue_origin {
     void *owner;
     int64_t sent_ns;
     int64_t deadline_ns;
+    struct call_name name;
 };
 
 struct dialogue_pending {
@@ -53,6 +63,8 @@ struct dialogue_pool {
     struct arena *arena;
     void (*on_event)(struct dialogue *dialogue, enum dialogue_event event,
                      const struct dialogue_origin *origin);
+    void (*on_notice)(struct dialogue *dialogue, enum dialogue_notice notice,
+                      const struct call_name *name);
     struct dialogue_pending *unused;
     uint32_t count;
 };
@@ -87,6 +99,11 @@ struct dialogue {
     void (*parse)(struct dialogue *dialogue, enum dialogue_side side); /* NULL: not chosen yet */
     struct dialogue_pending *first;
     struct dialogue_pending *last;
+    struct dialogue_pending *statements; /* the latest used first. A tag is the hash of an id. */
+    struct call_name channel;            /* of the Redis message that is being read */
+    enum call_class reply;               /* refines the next DIALOGUE_SUCCESS */
+    char error[CALL_ERROR_SIZE];         /* of the next response, such as "NOSCRIPT" */
+    bool is_rejected;
     /* The result if the caller closes now, during a response; DIALOGUE_ABANDONED: none has begun.
      */
     enum dialogue_event partial;
@@ -97,6 +114,8 @@ struct dialogue {
 };
 
 void dialogue_init(struct dialogue *dialogue, struct dialogue_pool *pool);
+/* No request may be pending. */
+void dialogue_release(struct dialogue *dialogue);
 /* Returns the number of bytes that turned out to be unparsed, which may include earlier ones. */
 uint64_t dialogue_feed(struct dialogue *dialogue, enum dialogue_side side, const void *data,
                        size_t size);

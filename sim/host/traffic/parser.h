@@ -6,6 +6,7 @@
 #define SQUALL_SIM_DIALOGUE_PARSER_H
 
 #include "sim/host/traffic/dialogue.h"
+#include "squall.h"
 
 #define PARSER_NO_TAG 0 /* nothing is pending */
 
@@ -28,13 +29,24 @@ static inline uint32_t parser_byte(const struct dialogue_reader *reader, uint64_
     return at < reader->length && at < DIALOGUE_HEAD_SIZE ? (uint8_t)reader->head[at] : 0;
 }
 
+/* The text from an offset of the unit on; "" beyond the part that was kept. */
+static inline const char *parser_text(const struct dialogue_reader *reader, uint64_t at)
+{
+    return at < reader->length && at < DIALOGUE_HEAD_SIZE ? reader->head + at : "";
+}
+
 /* The tag of the oldest pending entry. */
 static inline uint32_t parser_tag(const struct dialogue *dialogue)
 {
     return dialogue->first != NULL ? dialogue->first->tag : PARSER_NO_TAG;
 }
 
-/* Adds a pending request, or a marker. */
+/* Keeps the name of a prepared statement under its id, and finds it again. */
+void parser_prepare(struct dialogue *dialogue, struct sq_buffer id, struct call_name name);
+struct call_name parser_statement(struct dialogue *dialogue, struct sq_buffer id);
+/* Names the error of the next response: a label, and the capitals and digits that begin `code`. */
+void parser_set_error(struct dialogue *dialogue, const char *label, const char *code);
+/* Adds a pending request with the name in `origin`, or a marker. */
 void parser_push(struct dialogue *dialogue, uint32_t tag, bool is_request);
 /* Ends the oldest pending entry, if there is one. */
 void parser_pop(struct dialogue *dialogue, enum dialogue_event event);

@@ -4,6 +4,7 @@
  * may respond before it has read the body. */
 #include "sim/host/traffic/parser.h"
 
+#include <stdio.h>
 #include <string.h>
 
 enum state { START_LINE, HEADER, BODY, CHUNK_SIZE, CHUNK_DATA, CHUNK_END, TRAILER };
@@ -22,8 +23,9 @@ static bool is_request_line(const struct dialogue_reader *reader)
            reader->head[0] >= 'A' && reader->head[0] <= 'Z';
 }
 
-static bool read_start_line(struct dialogue_reader *reader, enum dialogue_side side)
+static bool read_start_line(struct dialogue *dialogue, enum dialogue_side side)
 {
+    struct dialogue_reader *reader = &dialogue->readers[side];
     uint64_t status = 0;
     reader->flags = 0;
     reader->count = 0;
@@ -32,6 +34,7 @@ static bool read_start_line(struct dialogue_reader *reader, enum dialogue_side s
         reader->kind = parser_skip(reader->head, "head ") != NULL      ? TAG_HEAD
                        : parser_skip(reader->head, "connect ") != NULL ? TAG_CONNECT
                                                                        : TAG_PLAIN;
+        dialogue->origin.name = call_name_of_http(reader->head);
         return is_request_line(reader);
     }
     const char *rest = parser_skip(reader->head, "http/1.");
@@ -73,6 +76,17 @@ static void end_message(struct dialogue *dialogue, enum dialogue_side side)
     }
 }
 
+/* A missing resource and a lost race for one are regular answers of a healthy service. */
+static enum call_class class_of(uint32_t status)
+{
+    const bool is_missing = status == 404 || status == 410;
+    const bool is_contended = status == 409 || status == 412 || status == 423;
+    if (status < 300 || status == 304) {
+        return CALL_GOOD;
+    }
+    return status < 400 || is_missing || is_contended ? CALL_EMPTY : CALL_FAILED;
+}
+
 /* Returns false if the response has no body. A response without a request, such as a 408 on an idle
  * connection, has no event. */
 static bool begin_response(struct dialogue *dialogue)
@@ -88,6 +102,10 @@ static bool begin_response(struct dialogue *dialogue)
     }
     if (status >= 200 && tag != PARSER_NO_TAG) {
         dialogue->partial = status >= 500 || status == 429 ? DIALOGUE_ERROR : DIALOGUE_SUCCESS;
+        dialogue->reply = class_of(status);
+        if (dialogue->reply != CALL_GOOD) {
+            (void)snprintf(dialogue->error, sizeof(dialogue->error), "HTTP %u", status);
+        }
     }
     return status >= 200 && status != 204 && status != 304 && tag != TAG_HEAD;
 }
@@ -130,7 +148,7 @@ static void parse(struct dialogue *dialogue, enum dialogue_side side)
     bool is_valid = true;
     switch ((enum state)reader->state) {
     case START_LINE:
-        is_valid = is_empty || read_start_line(reader, side);
+        is_valid = is_empty || read_start_line(dialogue, side);
         break;
     case HEADER:
         if (is_empty) {

@@ -4,6 +4,7 @@
  * request. The capabilities that both sides announce decide the form of a result set. */
 #include "sim/host/traffic/parser.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #define HEAD_SIZE        4
@@ -97,6 +98,36 @@ static uint32_t tag_of(uint32_t command)
     }
 }
 
+/* In MariaDB, this id stands for the statement that was prepared last. */
+static const struct sq_buffer latest_id = {"\xff\xff\xff\xff", 4};
+
+/* The id that follows the first byte of a packet. */
+static struct sq_buffer statement_id(const struct dialogue_reader *reader)
+{
+    return (struct sq_buffer){reader->head + 1, reader->length > 4 ? 4 : 0};
+}
+
+static struct call_name name_of(struct dialogue *dialogue, const struct dialogue_reader *reader)
+{
+    const bool has_empty_attributes = parser_byte(reader, 1) == 0;
+    struct call_name name = {0};
+    switch (parser_byte(reader, 0)) {
+    case 0x03: /* COM_QUERY */
+        return call_name_of_sql(parser_text(reader, has_empty_attributes ? 3 : 1));
+    case 0x17: /* COM_STMT_EXECUTE */
+    case 0xfa: /* COM_STMT_BULK_EXECUTE */
+        return parser_statement(dialogue, statement_id(reader));
+    case 0x16: /* COM_STMT_PREPARE */
+        name = call_name_of_sql(parser_text(reader, 1));
+        parser_prepare(dialogue, latest_id, name);
+        name.is_preparation = true;
+        return name;
+    default:
+        name.purpose = PURPOSE_UPKEEP;
+        return name;
+    }
+}
+
 static bool on_caller_packet(struct dialogue *dialogue, struct dialogue_reader *reader)
 {
     switch ((enum caller_phase)reader->kind) {
@@ -110,6 +141,7 @@ static bool on_caller_packet(struct dialogue *dialogue, struct dialogue_reader *
         break;
     case CALLER_COMMANDS: /* later packets of an exchange belong to an authentication */
         if (reader->index == 0 && tag_of(parser_byte(reader, 0)) != PARSER_NO_TAG) {
+            dialogue->origin.name = name_of(dialogue, reader);
             parser_push(dialogue, tag_of(parser_byte(reader, 0)), true);
         }
         break;
@@ -200,6 +232,13 @@ static void begin_result(struct dialogue *dialogue, struct dialogue_reader *read
     }
 }
 
+static void keep_statement(struct dialogue *dialogue, const struct dialogue_reader *reader)
+{
+    struct call_name name = dialogue->first->origin.name;
+    name.is_preparation = false;
+    parser_prepare(dialogue, statement_id(reader), name);
+}
+
 static bool begin_response(struct dialogue *dialogue, struct dialogue_reader *reader)
 {
     const uint64_t columns = integer_at(reader, 5, 2);
@@ -217,6 +256,7 @@ static bool begin_response(struct dialogue *dialogue, struct dialogue_reader *re
         begin_result(dialogue, reader);
         break;
     case TAG_PREPARE:
+        keep_statement(dialogue, reader);
         expect_definitions(dialogue, reader, columns + parameters + eofs);
         break;
     case TAG_ROWS:
@@ -241,6 +281,8 @@ static bool on_callee_packet(struct dialogue *dialogue, struct dialogue_reader *
         if (reader->kind <= CALLEE_LOGIN) {
             parser_reject(dialogue);
         } else if (integer_at(reader, 1, 2) != ERROR_PROGRESS) {
+            (void)snprintf(dialogue->error, sizeof(dialogue->error), "error %u",
+                           (uint16_t)integer_at(reader, 1, 2));
             end_response(dialogue, DIALOGUE_ERROR);
         }
         return true;

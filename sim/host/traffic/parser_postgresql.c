@@ -63,8 +63,58 @@ static bool read_startup(struct dialogue *dialogue, struct dialogue_reader *read
     return true;
 }
 
+static void follow_channel(struct dialogue *dialogue, const struct call_name *name)
+{
+    const char *ended = parser_skip(name->text, "unlisten ");
+    if (parser_skip(name->text, "listen ") != NULL) {
+        dialogue->pool->on_notice(dialogue, DIALOGUE_SUBSCRIBED, name);
+    } else if (ended != NULL) {
+        const struct call_name subscription = call_name_of("LISTEN", ended);
+        dialogue->pool->on_notice(dialogue, DIALOGUE_UNSUBSCRIBED, &subscription);
+    } else if (strcmp(name->text, "UNLISTEN") == 0) {
+        dialogue->pool->on_notice(dialogue, DIALOGUE_UNSUBSCRIBED, NULL);
+    }
+}
+
+/* A driver may restore all its subscriptions in one query. */
+static void read_query(struct dialogue *dialogue, const char *query)
+{
+    struct call_name name = dialogue->origin.name = call_name_of_sql(query);
+    while (name.purpose == PURPOSE_UPKEEP) {
+        follow_channel(dialogue, &name);
+        query = strchr(query, ';');
+        if (query == NULL) {
+            return;
+        }
+        name = call_name_of_sql(++query);
+    }
+}
+
+/* Parse begins with a statement's id and its text, and Bind with a portal and that id. Drivers
+ * execute the portal that they have bound last. */
+static void name_request(struct dialogue *dialogue, uint32_t type)
+{
+    const struct dialogue_reader *reader = &dialogue->readers[DIALOGUE_CALLER];
+    const struct sq_buffer first = {reader->head, strlen(reader->head)};
+    const char *second = parser_text(reader, first.size + 1);
+    struct call_name *name = &dialogue->origin.name;
+    if (type == 'Q') {
+        read_query(dialogue, reader->head);
+    } else if (type == 'F') {
+        *name = call_name_of("CALL", "");
+    } else if (type == 'P') {
+        parser_prepare(dialogue, first, call_name_of_sql(second));
+        *name = (struct call_name){.purpose = PURPOSE_UPKEEP};
+    } else if (type == 'B') {
+        *name = parser_statement(dialogue, (struct sq_buffer){second, strlen(second)});
+    } else if (type == 'E') {
+        follow_channel(dialogue, name);
+    }
+}
+
 static void on_caller_message(struct dialogue *dialogue, uint32_t type)
 {
+    name_request(dialogue, type);
     if (type == 'Q' || type == 'F') {
         parser_push(dialogue, TAG_QUERY, true);
     } else if (type == 'P') {
@@ -104,15 +154,30 @@ static void on_ready(struct dialogue *dialogue)
     clear(dialogue, HAS_ERROR);
 }
 
+/* Each field of an ErrorResponse is a letter and a string. */
+static const char *find_sqlstate(const struct dialogue_reader *reader)
+{
+    uint64_t at = 0;
+    while (parser_byte(reader, at) != 0 && parser_byte(reader, at) != 'C') {
+        at += strlen(parser_text(reader, at)) + 1;
+    }
+    return parser_text(reader, at + 1);
+}
+
 static void on_callee_message(struct dialogue *dialogue, uint32_t type)
 {
+    const struct dialogue_reader *reader = &dialogue->readers[DIALOGUE_CALLEE];
     if (type == 'Z') {
         on_ready(dialogue);
     } else if (type == 'E' && !has(dialogue, IS_READY)) {
         parser_reject(dialogue);
     } else if (type == 'E') {
         dialogue->session |= HAS_ERROR;
+        parser_set_error(dialogue, "SQLSTATE ", find_sqlstate(reader));
         end_execute(dialogue, DIALOGUE_ERROR);
+    } else if (type == 'A') { /* a notification has a process ID, and then its channel */
+        const struct call_name name = call_name_of(CALL_VERB_PUSH, parser_text(reader, 4));
+        dialogue->pool->on_notice(dialogue, DIALOGUE_PUSHED, &name);
     } else if (type == 'C' || type == 'I' || type == 's') {
         end_execute(dialogue, DIALOGUE_SUCCESS);
     } else if (type == 'G') {

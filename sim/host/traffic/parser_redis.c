@@ -83,8 +83,10 @@ static bool read_inline(struct dialogue *dialogue, const char *line)
 {
     uint32_t words = 0;
     for (const char *at = line + strspn(line, " "); *at != '\0'; at += strspn(at, " ")) {
+        const char *word = at;
         at += strcspn(at, " ");
-        words++;
+        call_name_add_redis(&dialogue->origin.name,
+                            (struct call_argument){word, words++, *at == '\0'});
     }
     if (words > 0) {
         parser_push(dialogue, (words - 1) << KIND_BITS | kind_of(line), true);
@@ -119,6 +121,8 @@ static bool read_command(struct dialogue *dialogue, struct dialogue_reader *read
         (reader->index == 1 && reader->kind == KIND_CLIENT && is_word(reader->head, "reply"))) {
         return false;
     }
+    call_name_add_redis(&dialogue->origin.name,
+                        (struct call_argument){reader->head, reader->index, reader->count == 1});
     reader->kind = reader->index++ == 0 ? kind_of(reader->head) : reader->kind;
     parser_read_line(reader, --reader->count > 0 ? ELEMENT : FIRST_LINE);
     if (reader->count == 0) {
@@ -146,6 +150,9 @@ static void end_reply(struct dialogue *dialogue, struct dialogue_reader *reader)
     const bool is_error = (reader->flags & IS_ERROR) != 0;
     dialogue->protocol = "redis";
     if (is_subscription(reader->kind)) {
+        dialogue->pool->on_notice(
+            dialogue, reader->kind == KIND_SUBSCRIBE ? DIALOGUE_SUBSCRIBED : DIALOGUE_UNSUBSCRIBED,
+            &dialogue->channel);
         reader->flags =
             strcmp(reader->head, ":0") != 0 && (reader->flags & IS_PUSH) == 0 ? IS_SUBSCRIBED : 0;
         if (dialogue->session > 0) {
@@ -154,18 +161,36 @@ static void end_reply(struct dialogue *dialogue, struct dialogue_reader *reader)
             dialogue->session = arguments > 0 ? arguments - 1 : 0;
             parser_pop(dialogue, DIALOGUE_SUCCESS);
         }
-    } else if (reader->kind != KIND_MESSAGE && (reader->flags & IS_PUSH) == 0) {
-        reader->flags = pending_kind(dialogue) == KIND_RESET ? 0 : reader->flags;
+    } else if (reader->kind == KIND_MESSAGE) {
+        dialogue->pool->on_notice(dialogue, DIALOGUE_PUSHED, &dialogue->channel);
+    } else if ((reader->flags & IS_PUSH) == 0) {
+        if (pending_kind(dialogue) == KIND_RESET) {
+            reader->flags = 0;
+            dialogue->pool->on_notice(dialogue, DIALOGUE_UNSUBSCRIBED, NULL);
+        }
         parser_pop(dialogue, is_error ? DIALOGUE_ERROR : DIALOGUE_SUCCESS);
     }
 }
 
-static void begin_reply(const struct dialogue *dialogue, struct dialogue_reader *reader)
+/* For other commands, a nil can be as good as a value: a cache need not regain a key. */
+static bool finds_empty_queue(const struct dialogue *dialogue, const char *line)
+{
+    const enum call_purpose purpose =
+        dialogue->first != NULL ? dialogue->first->origin.name.purpose : PURPOSE_WORK;
+    return (purpose == PURPOSE_TAKE || purpose == PURPOSE_WAIT) &&
+           (line[0] == '_' || strcmp(line + 1, "-1") == 0 || strcmp(line, "*0") == 0);
+}
+
+static void begin_reply(struct dialogue *dialogue, struct dialogue_reader *reader)
 {
     const char type = reader->head[0];
     reader->flags &= IS_SUBSCRIBED;
     if (type == '-' || type == '!') {
         reader->flags |= IS_ERROR;
+        parser_set_error(dialogue, "", type == '-' ? reader->head + 1 : "ERR");
+    } else if (finds_empty_queue(dialogue, reader->head)) {
+        dialogue->reply = CALL_EMPTY;
+        parser_set_error(dialogue, "an empty reply", "");
     } else if (type == '>') {
         reader->flags |= IS_PUSH | MAY_BE_PUBSUB;
     } else if (type == '*' && (reader->flags != 0 || dialogue->session > 0 ||
@@ -221,6 +246,9 @@ static bool read_reply(struct dialogue *dialogue, struct dialogue_reader *reader
         }
         if (reader->index == 1 && (reader->flags & MAY_BE_PUBSUB) != 0) {
             reader->kind = kind_of(reader->head);
+        } else if (reader->index == 2 && reader->kind != KIND_PLAIN) { /* a channel or pattern */
+            dialogue->channel = call_name_of(
+                reader->kind == KIND_MESSAGE ? CALL_VERB_PUSH : "SUBSCRIBE", reader->head);
         }
     } else if (!read_element(reader)) {
         return false;

@@ -10,7 +10,6 @@
 #include "sim/spec/traffic.h"
 
 #include <stdio.h>
-#include <strings.h>
 
 #define KINDS          64             /* of request that are told apart */
 #define FINAL_READS    0              /* the first kind */
@@ -90,39 +89,20 @@ static uint64_t syncs_of(const struct world *world, uint32_t group)
 
 /* ----------------------------------------------------------------------------- writes to Redis */
 
-static bool is_one_of(const char *word, size_t length, const char *list)
+void reached_on_call(struct reached *reached, sq_node callee, const struct call_name *name)
 {
-    for (; *list != '\0'; list += strcspn(list, " ") + 1) {
-        if (strcspn(list, " ") == length && strncasecmp(list, word, length) == 0) {
-            return true;
-        }
+    if (reached == NULL || reached->world->startup != NULL ||
+        reached->world->nodes[callee].state != NODE_UP) {
+        return;
     }
-    return false;
-}
-
-/* A command is the lines "*COUNT", "$LENGTH" and its name. A SET with options may expire. */
-static void count_writes(struct reached *reached, uint32_t group, const char *at, const char *end)
-{
+    const uint32_t group = reached->world->nodes[callee].group_index;
     struct member *member = &reached->groups[group];
-    const char *lines[3] = {"", "", ""};
-    for (const char *stop; (stop = memchr(at, '\n', (size_t)(end - at))) != NULL; at = stop + 1) {
-        lines[0] = lines[1];
-        lines[1] = lines[2];
-        lines[2] = at;
-        if (*lines[0] != '*' || *lines[1] != '$' || stop == at) {
-            continue;
-        }
-        const size_t length = (size_t)(stop - at) - 1;
-        member->has_expiries |= is_one_of(at, length, "expire pexpire expireat pexpireat ");
-        if (is_one_of(at, length,
-                      "mset setnx append incr incrby hset hmset hincrby lpush rpush sadd zadd "
-                      "zincrby xadd ") ||
-            (is_one_of(at, length, "set ") && lines[0][1] == '3')) {
-            const uint64_t syncs = syncs_of(reached->world, group);
-            member->writes = syncs == member->syncs ? member->writes + 1 : 1;
-            member->write_ns = member->writes == 1 ? world_now(reached->world) : member->write_ns;
-            member->syncs = syncs;
-        }
+    member->has_expiries |= name->storage == STORAGE_EXPIRES;
+    if (name->storage == STORAGE_WRITES) {
+        const uint64_t syncs = syncs_of(reached->world, group);
+        member->writes = syncs == member->syncs ? member->writes + 1 : 1;
+        member->write_ns = member->writes == 1 ? world_now(reached->world) : member->write_ns;
+        member->syncs = syncs;
     }
 }
 
@@ -150,15 +130,14 @@ static void hit(const struct reached *reached, struct link *link)
     link->success = reached->success;
 }
 
-void reached_on_message(struct reached *reached, const struct reached_message *message)
+void reached_on_message(struct reached *reached, sq_node sender, sq_node receiver)
 {
-    if (reached == NULL || reached->world->startup != NULL || message->size == 0) {
+    if (reached == NULL || reached->world->startup != NULL) {
         return;
     }
     const int64_t now_ns = world_now(reached->world);
-    const uint32_t caller = reached->world->nodes[message->caller].group_index;
-    const uint32_t callee = reached->world->nodes[message->callee].group_index;
-    const char *data = message->data;
+    const uint32_t caller = reached->world->nodes[sender].group_index;
+    const uint32_t callee = reached->world->nodes[receiver].group_index;
     uint32_t at = 0;
     while (at < reached->link_count &&
            (reached->links[at].caller != caller || reached->links[at].callee != callee)) {
@@ -176,9 +155,6 @@ void reached_on_message(struct reached *reached, const struct reached_message *m
     link->second = 1 + now_ns / NS_PER_S;
     if (now_ns - reached->success_ns <= AFTERMATH_NS && reached->kind != FINAL_READS) {
         hit(reached, link);
-    }
-    if (*data == '*' && reached->world->nodes[message->callee].state == NODE_UP) {
-        count_writes(reached, callee, data, data + message->size);
     }
 }
 

@@ -78,31 +78,10 @@ static void name_redis(char *name, const char *text)
     }
 }
 
-/* The object is the first table before any string literal. */
 static void name_sql(char *name, const char *text)
 {
-    static const char *const keywords[] = {"from", "into", "update"};
-    text += strspn(text, BLANKS "(");
-    while (parser_skip(text, "/*") != NULL || parser_skip(text, "--") != NULL) {
-        const char *close = *text == '/' ? "*/" : "\n";
-        const char *end = strstr(text, close);
-        text = end != NULL ? end + strlen(close) : "";
-        text += strspn(text, BLANKS "(");
-    }
-    take_verb(name, text);
-    bool is_table = false;
-    while (name[0] != '\0' && *text != '\0' && *text != '\'') {
-        const size_t length = strspn(text, LETTERS DIGITS "_");
-        const bool is_schema = text[length + strspn(text + length, "\"`")] == '.';
-        if (is_table && !is_schema) {
-            append(name, " ", text, length);
-            return;
-        }
-        for (uint32_t i = 0; i < ARRAY_COUNT(keywords); i++) {
-            is_table |= parser_skip(text, keywords[i]) == text + length;
-        }
-        text += length + strcspn(text + length, LETTERS "_'");
-    }
+    const struct call_name call = call_name_of_table(text);
+    append(name, "", call.text, strlen(call.text));
 }
 
 /* A Bind of the unnamed statement belongs to the Parse before it. */

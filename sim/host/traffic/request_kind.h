@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Names the kind of a request from its first bytes: a verb and its object, without the values that
- * differ between requests. Examples are "POST /orders/{}/pay", "INSERT orders" and "SET lock". */
+ * differ between requests. Examples are "POST /orders/{}/pay", "INSERT orders" and "SET lock".
+ *
+ * Steps need this name before the request is sent, when no parser has seen it. They also need few
+ * names, so these are coarser than those of call_name.h. */
 #ifndef SQUALL_SIM_REQUEST_KIND_H
 #define SQUALL_SIM_REQUEST_KIND_H
 

@@ -11,6 +11,7 @@
 #include "sim/core/request_flows.h"
 #include "sim/fault/aim.h"
 #include "sim/host/program/operator.h"
+#include "sim/host/traffic/call_log.h"
 #include "sim/host/traffic/listener.h"
 #include "sim/host/traffic/reached.h"
 #include "sim/host/traffic/steps.h"
@@ -20,10 +21,9 @@
 
 #include <string.h>
 
-#define BUCKETS        4096
-#define VERB_BYTES_MAX 24
-#define NO_SENDER      UINT32_MAX
-#define NEVER          INT64_MAX
+#define BUCKETS   4096
+#define NO_SENDER UINT32_MAX
+#define NEVER     INT64_MAX
 
 struct hop {
     struct traffic_hop out;
@@ -52,14 +52,13 @@ struct traffic_tap {
     bool has_callee;
     bool is_listed; /* in a bucket, where the callee finds it */
     bool is_established;
-    bool is_ended;     /* by the callee */
-    bool is_named;     /* the hop knows the protocol of this connection */
-    int64_t held;      /* abandoned requests that the callee may still work on */
-    size_t asked_size; /* of the caller's latest request, which may take several writes */
-    uint32_t verb;
+    bool is_ended; /* by the callee */
+    bool is_named; /* the hop knows the protocol of this connection */
+    int64_t held;  /* abandoned requests that the callee may still work on */
     bool is_answered;
     bool must_reset[2];     /* by `is_callee` */
     struct step_kind *kind; /* of the latest request; NULL: it has no steps */
+    struct call_log calls;
     struct dialogue dialogue;
 };
 
@@ -179,27 +178,6 @@ static void count_response(struct hop *hop, int64_t latency_ns, bool is_error)
     histogram_record(&hop->latency, (uint64_t)latency_ns);
 }
 
-/* NULL: the hop has none, or the scenario's time has not begun. */
-static struct request_flow *flow_of(const struct traffic_tap *tap)
-{
-    const struct world *world = tap->traffic->world;
-    return tap->hop != NULL && world->startup == NULL ? flows_at(&world->flows, tap->hop->flow)
-                                                      : NULL;
-}
-
-static void record_request(const struct traffic_tap *tap, const struct dialogue_origin *origin,
-                           bool has_succeeded)
-{
-    const struct world *world = tap->traffic->world;
-    struct request_flow *flow = flow_of(tap);
-    if (flow != NULL) {
-        vec_append(&flow->requests,
-                   &(struct flow_request){origin->sent_ns - world->startup_ns, world_now(world),
-                                          has_succeeded ? SQ_OK : SQ_E_UNAVAILABLE,
-                                          .labels[FLOW_NODE] = (uint16_t)tap->callee});
-    }
-}
-
 uint32_t traffic_backlog(const struct world *world)
 {
     const struct traffic *traffic = world->usage->traffic;
@@ -232,6 +210,9 @@ static void on_event(struct dialogue *dialogue, enum dialogue_event event,
     struct traffic_counts *counts = &hop->open;
     record_backlog(tap->traffic->world);
     if (event == DIALOGUE_REQUEST) {
+        if (hop->flow != UINT32_MAX && dialogue->protocol != NULL) {
+            reached_on_call(tap->traffic->reached, tap->callee, &origin->name);
+        }
         counts->requests++;
         counts->in_flight++;
         counts->in_flight_max += counts->in_flight > counts->in_flight_max;
@@ -244,10 +225,10 @@ static void on_event(struct dialogue *dialogue, enum dialogue_event event,
     const bool is_held = event == DIALOGUE_ABANDONED && tap->has_callee && hop == tap->hop;
     tap->held += is_held;
     counts->in_flight -= !is_held;
+    call_log_reply(&tap->calls, dialogue, event, origin);
     if (event == DIALOGUE_UNTRACKED) {
         return;
     }
-    record_request(tap, origin, event == DIALOGUE_SUCCESS);
     if (event == DIALOGUE_ABANDONED || now_ns > origin->deadline_ns) {
         counts->abandoned++;
         counts->failures++;
@@ -258,6 +239,12 @@ static void on_event(struct dialogue *dialogue, enum dialogue_event event,
     }
 }
 
+static void on_notice(struct dialogue *dialogue, enum dialogue_notice notice,
+                      const struct call_name *name)
+{
+    call_log_notice(&CONTAINER_OF(dialogue, struct traffic_tap, dialogue)->calls, notice, name);
+}
+
 /* ---------------------------------------------------------------------------------------- taps */
 
 static struct traffic *traffic_in(struct world *world)
@@ -266,7 +253,8 @@ static struct traffic *traffic_in(struct world *world)
         struct traffic *traffic = arena_alloc(&world->arena, sizeof(*traffic));
         traffic->world = world;
         traffic->reached = reached_new(world);
-        traffic->pool = (struct dialogue_pool){.arena = &world->arena, .on_event = on_event};
+        traffic->pool = (struct dialogue_pool){
+            .arena = &world->arena, .on_event = on_event, .on_notice = on_notice};
         traffic->clients =
             arena_alloc_array(&world->arena, world->node_count, sizeof(struct client));
         for (uint32_t i = 0; i < world->node_count; i++) {
@@ -297,6 +285,18 @@ static struct traffic_tap *tap_of(struct traffic_end end)
     return end.tap != NULL && end.tap->serial == end.serial ? end.tap : NULL;
 }
 
+/* Sets the hop of a new connection, or of one that a built-in client uses for another sender. */
+static void set_sender(struct traffic_tap *tap, uint32_t sender)
+{
+    struct traffic *traffic = tap->traffic;
+    tap->sender = sender;
+    tap->hop = find_hop(traffic, sender, tap->callee, tap->port);
+    tap->is_named = false;
+    call_log_close(&tap->calls);
+    tap->calls = (struct call_log){traffic->world, tap->hop != NULL ? tap->hop->flow : UINT32_MAX,
+                                   sender, tap->callee, .opened_ns = now_of(traffic)};
+}
+
 static struct traffic_tap *tap_new(struct traffic *traffic, uint32_t sender, sq_node callee,
                                    uint16_t port)
 {
@@ -314,10 +314,9 @@ static struct traffic_tap *tap_new(struct traffic *traffic, uint32_t sender, sq_
                                 .number = traffic->connection_count++,
                                 .caller = SQ_NODE_NONE,
                                 .callee = callee,
-                                .sender = sender,
                                 .port = port,
-                                .hop = find_hop(traffic, sender, callee, port),
                                 .has_caller = true};
+    set_sender(tap, sender);
     dialogue_init(&tap->dialogue, &traffic->pool);
     tap->dialogue.origin = (struct dialogue_origin){.owner = tap->hop, .deadline_ns = NEVER};
     if (tap->hop != NULL) {
@@ -357,7 +356,8 @@ static void release_held(struct traffic_tap *tap)
 static void free_if_unused(struct traffic_tap *tap)
 {
     if (!tap->has_caller && !tap->has_callee) {
-        ASSERT(tap->dialogue.first == NULL && tap->held == 0 && !tap->is_listed);
+        ASSERT(tap->held == 0 && !tap->is_listed);
+        dialogue_release(&tap->dialogue);
         tap->serial++;
         tap->next = tap->traffic->unused;
         tap->traffic->unused = tap;
@@ -380,6 +380,7 @@ static void detach_caller(struct traffic_tap *tap, bool is_broken)
     } else {
         dialogue_close(&tap->dialogue, DIALOGUE_CALLER);
     }
+    call_log_close(&tap->calls);
     unlist(tap);
     tap->has_caller = false;
     free_if_unused(tap);
@@ -391,27 +392,13 @@ static void detach_callee(struct traffic_tap *tap)
         return;
     }
     release_held(tap);
+    call_log_close(&tap->calls);
     tap->has_callee = false;
     if (tap->caller == SQ_NODE_NONE && tap->has_caller) {
         dialogue_close(&tap->dialogue, DIALOGUE_CALLEE);
         tap->has_caller = false;
     }
     free_if_unused(tap);
-}
-
-/* The first word of three letters or more, as struct flow_message has it. Its first letter may be
- * a length in a binary header. */
-static uint32_t verb_of(const unsigned char *data, size_t size)
-{
-    uint32_t verb = 0;
-    for (size_t i = 0; i < size && i < VERB_BYTES_MAX; i++) {
-        const bool is_letter = (data[i] | ' ') >= 'a' && (data[i] | ' ') <= 'z';
-        if (!is_letter && verb > UINT16_MAX) {
-            return verb;
-        }
-        verb = is_letter ? verb << 8 | data[i] : 0;
-    }
-    return 0;
 }
 
 /* The kind of request that these bytes of the caller begin or continue. A fault must not aim at the
@@ -446,10 +433,6 @@ static void feed(struct traffic_tap *tap, enum dialogue_side side, const void *d
     struct hop *hop = tap->hop;
     if (!tap->has_caller || size == 0) {
         return;
-    }
-    if (side == DIALOGUE_CALLER) {
-        tap->verb = tap->is_answered || tap->asked_size == 0 ? verb_of(data, size) : tap->verb;
-        tap->asked_size = (tap->is_answered ? 0 : tap->asked_size) + size;
     }
     if (tap->traffic->steps != NULL) {
         count_message(tap, side, (struct sq_buffer){data, size});
@@ -499,7 +482,7 @@ struct traffic_end traffic_accept(struct sq_env *env, sq_node peer, uint64_t id)
         return (struct traffic_end){0};
     }
     unlist(tap);
-    tap->callee = env->self;
+    tap->callee = tap->calls.callee = env->self;
     tap->has_callee = true;
     return (struct traffic_end){tap, tap->serial, true};
 }
@@ -518,8 +501,9 @@ void traffic_send(struct traffic_end end, const void *data, size_t size)
         return;
     }
     if (!end.is_callee) {
-        reached_on_message(tap->traffic->reached,
-                           &(struct reached_message){tap->caller, tap->callee, data, size});
+        if (size > 0) {
+            reached_on_message(tap->traffic->reached, tap->caller, tap->callee);
+        }
         feed(tap, DIALOGUE_CALLER, data, size);
         return;
     }
@@ -531,20 +515,15 @@ void traffic_send(struct traffic_end end, const void *data, size_t size)
 
 void traffic_receive(struct traffic_end end, const void *data, size_t size)
 {
-    struct request_flow *flow = tap_of(end) != NULL ? flow_of(end.tap) : NULL;
-    /* Where requests have responses, only these show that the hop works. */
-    if (flow != NULL && (!end.is_callee || end.tap->dialogue.mode != DIALOGUE_PARSING)) {
-        const bool is_parsed = end.tap->dialogue.mode == DIALOGUE_PARSING;
-        const size_t counted = is_parsed ? end.tap->asked_size : size;
-        vec_append(&flow->messages,
-                   &(struct flow_message){(uint32_t)(world_now(end.tap->traffic->world) / NS_PER_S),
-                                          (uint16_t)end.tap->sender,
-                                          (uint16_t)min_u64(counted, UINT16_MAX),
-                                          is_parsed ? end.tap->verb : 0});
+    struct traffic_tap *tap = tap_of(end);
+    if (tap == NULL) {
+        return;
     }
-    if (tap_of(end) != NULL && !end.is_callee) {
-        feed(end.tap, DIALOGUE_CALLEE, data, size);
+    if (!end.is_callee) {
+        feed(tap, DIALOGUE_CALLEE, data, size);
     }
+    call_log_arrival(&tap->calls, &tap->dialogue, end.is_callee ? DIALOGUE_CALLER : DIALOGUE_CALLEE,
+                     size);
 }
 
 void traffic_receive_end(struct traffic_end end)
@@ -628,9 +607,7 @@ void traffic_client_send(struct traffic_end end, const void *data, size_t size)
     }
     const struct client *client = &tap->traffic->clients[tap->callee];
     if (client->is_handling && client->sender != tap->sender) { /* loads share connections */
-        tap->sender = client->sender;
-        tap->hop = find_hop(tap->traffic, client->sender, tap->callee, tap->port);
-        tap->is_named = false;
+        set_sender(tap, client->sender);
     }
     tap->dialogue.origin.owner = tap->hop;
     tap->dialogue.origin.deadline_ns = client->is_handling ? client->deadline_ns : NEVER;

@@ -1,0 +1,247 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "analysis/recovery/call_rule.h"
+
+#include "analysis/recovery/call_moves.h"
+#include "analysis/recovery/recovery_review.h"
+#include "sim/base/order.h"
+#include "sim/spec/verdict.h"
+
+/* The question, with its hop in both runs. */
+struct comparison {
+    const struct call_question *question;
+    const struct request_flow *own;
+    const struct request_flow *usual;
+    struct call_selection after;
+    struct call_selection late; /* the second half of that */
+};
+
+static int64_t length_of(struct call_selection selection)
+{
+    return selection.until_ns - selection.from_ns;
+}
+
+static struct call_selection second_half(struct call_selection selection)
+{
+    return call_during(selection, selection.from_ns + (length_of(selection) / 2),
+                       selection.until_ns);
+}
+
+/* If only keep-alives remain of some unparsed data, they do not stand in for larger messages. */
+static struct comparison compare(const struct call_question *question, const struct flows *usual)
+{
+    ASSERT(question->hop->role == FLOW_HOP && question->after.measure != CALLS_FAILED);
+    ASSERT(question->start_ns >= 0 && length_of(question->after) > 0);
+    struct comparison comparison = {question, recovery_twin(question->own, question->hop),
+                                    recovery_twin(usual, question->hop), question->after,
+                                    second_half(question->after)};
+    const uint32_t size = call_pulse_of(comparison.own, comparison.late).size_max;
+    if (size > 0 && size <= VERDICT_KEEP_ALIVE_BYTES) {
+        const uint32_t larger = size + (size / 4) + 3; /* more than a longer number would add */
+        comparison.after.size_min = comparison.late.size_min = larger;
+    }
+    return comparison;
+}
+
+/* ------------------------------------------------------------------------------------- silence */
+
+/* The length from which a silence is unusual for calls that were observed until that instant. Calls
+ * at a start are followed by such a long pause that no silence is. */
+static int64_t unusual_ns(const struct call_pulse *usual, int64_t until_ns)
+{
+    const int64_t pause_ns = max_i64(usual->pause_ns, until_ns - usual->last_ns);
+    return max_i64(VERDICT_SILENCE_FACTOR * pause_ns, VERDICT_LONG_GRACE_NS);
+}
+
+/* A pool need not reopen a connection that only idled. No keep-alive is sent every few seconds. */
+static bool is_only_keep_alive(const struct call_pulse *pulse)
+{
+    return !pulse->has_work && pulse->pause_ns > VERDICT_GRACE_NS;
+}
+
+/* Each second with a random call is as likely to be in either run, so it doubles the odds. A timer
+ * is not random, but random calls can look like one for a few turns. */
+static bool is_significant(const struct call_pulse *missed, bool is_timer, uint64_t odds)
+{
+    const int64_t bits = missed->busy_s * (is_timer ? VERDICT_SILENCE_FACTOR : 1);
+    return bits >= 64 || UINT64_C(1) << bits >= odds;
+}
+
+/* True if a word with a digit has such siblings, as serial numbers do. */
+static bool has_number(const struct request_flow *hop, const struct call_kind *kind)
+{
+    for (kind = hop_kind_like(hop, kind); kind != NULL && kind->level > 0;
+         kind = hop_kind_at(hop, kind->parent)) {
+        const struct call_kind *parent = vec_at(&hop->kinds, kind->parent);
+        for (const struct call_kind *other = hop_kind_at(hop, parent->first_child);
+             other != NULL && kind->has_digit; other = hop_kind_at(hop, other->next_sibling)) {
+            if (other != kind && other->has_digit) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* `usual` is the pulse of the whole run without faults. */
+static enum call_state state_of_silence(const struct comparison *comparison,
+                                        const struct call_answer *silence,
+                                        const struct call_pulse *usual)
+{
+    const struct call_selection after = comparison->after;
+    const int64_t length_ns = after.until_ns - silence->from_ns;
+    const bool is_unseen = silence->from_ns == after.from_ns;
+    const bool is_timer = call_pulse_is_timer(usual);
+    const bool is_missed = silence->usual.busy_s > 0 && !is_only_keep_alive(&silence->usual) &&
+                           length_ns >= VERDICT_LONG_GRACE_NS;
+    if (is_missed && length_ns >= unusual_ns(usual, after.until_ns)) {
+        const uint64_t odds = recovery_odds(VERDICT_ODDS_DEAD, comparison->question->own->seed);
+        return is_significant(&silence->usual, is_timer, odds) ? CALLS_LOST : CALLS_LACKING;
+    }
+    const bool goes_on = after.until_ns - usual->last_ns < VERDICT_UNUSUAL_FACTOR * usual->pause_ns;
+    if (!goes_on) {
+        return CALLS_FINE;
+    }
+    const bool has_skipped_turn =
+        length_ns > usual->pause_ns + (usual->pause_ns / VERDICT_CHANGE_ONE_IN);
+    const bool has_ended_soon = is_unseen && length_ns < VERDICT_WITHIN_NS;
+    /* Jitter or a late start can make a caller irregular. */
+    const bool is_frequent = silence->usual.turns >= VERDICT_FAILURES_MIN && has_skipped_turn;
+    const bool is_whole_hop = after.kind->level == 0;
+    if (is_missed && ((is_timer && (has_skipped_turn || has_ended_soon)) ||
+                      (is_unseen && (is_frequent || is_whole_hop)))) {
+        return CALLS_OVERDUE;
+    }
+    const bool may_recur = usual->last_ns >= comparison->question->start_ns &&
+                           (is_timer || !has_number(comparison->usual, after.kind));
+    return is_unseen && may_recur ? CALLS_RARE : CALLS_FINE;
+}
+
+/* The end of an unusual pause that the faults began; 0: there is none. */
+static int64_t find_resumption(const struct comparison *comparison, const struct call_pulse *own,
+                               const struct call_pulse *usual)
+{
+    const struct call_selection after = comparison->after;
+    const struct call_selection pause =
+        call_during(after, own->pause_end_ns - own->pause_ns, own->pause_end_ns);
+    const int64_t usual_ns = max_i64(usual->pause_ns, after.until_ns - usual->last_ns);
+    const bool is_unusual = own->pause_ns > VERDICT_SILENCE_FACTOR * usual_ns &&
+                            own->pause_ns > VERDICT_RELAPSE_NS &&
+                            usual->busy_s >= VERDICT_REQUESTS_MIN;
+    if (!is_unusual || pause.from_ns > after.from_ns + VERDICT_LONG_GRACE_NS) {
+        return 0;
+    }
+    const struct call_pulse missed = call_pulse_of(comparison->usual, pause);
+    return is_only_keep_alive(&missed) || call_has_moved(comparison->question, pause)
+               ? 0
+               : pause.until_ns;
+}
+
+/* ---------------------------------------------------------------------------------------- rate */
+
+/* True if a quarter of the replies are missing, by this many standard deviations of a count. */
+static bool is_reduced(const struct call_question *question, struct recovery_count count,
+                       int64_t deviations)
+{
+    const int64_t missing = count.judged - count.good;
+    return VERDICT_CHANGE_ONE_IN * count.good * UNITS_RATIO_ONE <
+               (VERDICT_CHANGE_ONE_IN - 1) * count.judged * question->ratio_millionths &&
+           missing * missing > deviations * deviations * count.judged;
+}
+
+/* The quietest stretch without faults sets the standard, because a fault can shift a burst, and can
+ * set back work that grows with the data. */
+static struct recovery_count count_replies(const struct comparison *comparison,
+                                           struct call_selection period)
+{
+    const int64_t least = call_pulse_least(
+        comparison->usual, call_during(period, 0, period.until_ns), length_of(period));
+    return (struct recovery_count){min_i64(least, call_pulse_of(comparison->usual, period).replies),
+                                   call_pulse_of(comparison->own, period).replies};
+}
+
+/* The rate of a whole hop includes its keep-alives. */
+static bool has_rate(const struct comparison *comparison)
+{
+    return comparison->after.kind->level > 0 && comparison->question->ratio_millionths > 0 &&
+           length_of(comparison->late) >= VERDICT_LONG_GRACE_NS;
+}
+
+/* One of several threads may be stuck. */
+static enum call_state state_of_rate(const struct comparison *comparison)
+{
+    const struct call_question *question = comparison->question;
+    const struct recovery_count count = count_replies(comparison, comparison->late);
+    if (!is_reduced(question, count, VERDICT_DEVIATIONS) ||
+        !is_reduced(question, count_replies(comparison, second_half(comparison->late)), 0)) {
+        return CALLS_FINE;
+    }
+    /* A caller that resumes within this time is no finding, so only a longer one is certain. */
+    const bool is_certain = length_of(comparison->late) >= VERDICT_WITHIN_NS &&
+                            is_reduced(question, count, INT64_C(2) * VERDICT_DEVIATIONS);
+    return is_certain ? CALLS_LOST : CALLS_LACKING;
+}
+
+/* ------------------------------------------------------------------------------------ the rule */
+
+struct call_answer call_rule(const struct call_question *question)
+{
+    const struct comparison comparison = compare(question, question->usual);
+    const struct call_selection after = comparison.after;
+    if (hop_kind_is_value(comparison.own, after.kind) ||
+        hop_kind_is_value(comparison.usual, after.kind)) {
+        return (struct call_answer){0};
+    }
+    const struct call_pulse own = call_pulse_of(comparison.own, after);
+    const struct call_pulse usual =
+        call_pulse_of(comparison.usual, call_during(after, 0, after.until_ns));
+    struct call_selection deficit = call_during(after, own.last_ns, after.until_ns);
+    struct call_answer answer = {.is_silent = true,
+                                 .from_ns = deficit.from_ns,
+                                 .usual = call_pulse_of(comparison.usual, deficit)};
+    answer.state = state_of_silence(&comparison, &answer, &usual);
+    if (answer.state == CALLS_FINE && has_rate(&comparison)) {
+        deficit = comparison.late;
+        answer = (struct call_answer){.state = state_of_rate(&comparison),
+                                      .from_ns = deficit.from_ns,
+                                      .own = call_pulse_of(comparison.own, deficit),
+                                      .usual = call_pulse_of(comparison.usual, deficit)};
+    }
+    answer.is_seen = own.busy_s > 0;
+    if (answer.state == CALLS_FINE) {
+        answer.resumed_ns = find_resumption(&comparison, &own, &usual);
+    } else if (call_has_moved(question, deficit)) {
+        answer.state = CALLS_FINE;
+        answer.is_seen = true;
+    }
+    return answer;
+}
+
+enum call_state call_rule_screen(const struct call_question *question)
+{
+    const struct comparison comparison = compare(question, question->own);
+    const struct call_selection after = comparison.after;
+    const int64_t start_ns = question->start_ns;
+    /* Earlier calls may belong to the start of their program. A timer would have fired again. */
+    const struct call_selection recent = call_during(after, start_ns / 2, start_ns);
+    struct call_selection failed = call_during(after, recent.from_ns, after.until_ns);
+    failed.measure = CALLS_FAILED;
+    const struct call_pulse before = call_pulse_of(comparison.own, recent);
+    const struct call_pulse own = call_pulse_of(comparison.own, after);
+    const bool is_known = before.busy_s > 0 || (after.measure == CALLS_ALIVE &&
+                                                call_pulse_of(comparison.own, failed).count > 0);
+    const bool is_serial = before.busy_s < 2 && has_number(comparison.own, after.kind);
+    if (!is_known || is_serial || hop_kind_is_value(comparison.own, after.kind)) {
+        return CALLS_FINE;
+    }
+    const int64_t expected = (int64_t)((__int128)before.replies * length_of(comparison.late) /
+                                       max_i64(length_of(recent), NS_PER_S));
+    const struct recovery_count count = {expected,
+                                         call_pulse_of(comparison.own, comparison.late).replies};
+    const bool is_lacking =
+        (before.busy_s > 1 && after.until_ns - own.last_ns >= unusual_ns(&before, start_ns)) ||
+        (has_rate(&comparison) && is_reduced(question, count, VERDICT_DEVIATIONS));
+    if ((!is_lacking && own.busy_s > 0) || call_has_new_value(question)) {
+        return CALLS_FINE;
+    }
+    return is_lacking ? CALLS_LACKING : CALLS_RARE;
+}
