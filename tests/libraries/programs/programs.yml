@@ -142,3 +142,68 @@ redis-rb-queues.rb:
   server: redis
   hop: worker -> db
   defect: one of six consumers dies
+
+pg-boss-worker.js:
+  npm: [pg-boss@10.3.2]
+  library: pg-boss
+  server: postgres
+  hop: worker -> db
+  defect: an error removes the job handler, while maintenance goes on
+
+node-redis-stream.js:
+  npm: [redis@5.8.2]
+  library: redis
+  server: redis
+  hop: worker -> db
+  defect: it keeps reading its pending entries, and takes no new ones
+
+axios-webhooks.js:
+  npm: [axios@1.12.2, async-sema@3.1.1]
+  library: axios
+  roles: [partner, app]
+  hop: app -> partner
+  defect: each failed delivery leaks a slot of the semaphore
+
+jetstream-batches.js:
+  npm: [nats@2.29.3]
+  library: nats
+  server: nats
+  hop: worker -> db
+  parsed: false
+  defect: its new connection has no consumer
+
+redigo-lease.go:
+  debian: [golang-github-gomodule-redigo-dev]
+  library: golang-github-gomodule-redigo-dev
+  server: redis
+  hop: worker -> db
+  defect: it keeps renewing an expired lease, and never acquires a new one
+
+sqlalchemy-outbox.py:
+  debian: [python3-sqlalchemy, python3-pymysql, python3-apscheduler, python3-waitress]
+  library: python3-sqlalchemy
+  server: mariadb
+  hop: worker -> db
+  defect: one of two jobs does not roll back its invalid session
+
+aiohttp-watch.py:
+  debian: [python3-aiohttp]
+  library: python3-aiohttp
+  roles: [flags, app]
+  hop: app -> flags
+  defect: it keeps a stale cursor, and gets 410
+
+cachelib-fallback.py:
+  debian: [python3-cachelib, python3-redis, python3-waitress]
+  library: python3-cachelib
+  server: redis
+  roles: [app]
+  hop: app -> db
+  defect: one error turns the cache off for good
+
+ruby-pg-prepared.rb:
+  debian: [ruby-pg, ruby-rufus-scheduler, tzdata]
+  library: ruby-pg
+  server: postgres
+  hop: worker -> db
+  defect: it does not prepare its statement on the new connection
