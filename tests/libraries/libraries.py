@@ -41,6 +41,7 @@ def parse_arguments():
     parser.add_argument('--only', choices=FORMS)
     parser.add_argument('--seeds', type=int, default=1, metavar='N')
     parser.add_argument('--all-cases', action='store_true', help='run every case that import writes')
+    parser.add_argument('--as-native', action='store_true', help='only kill the server, for as long as --native does')
     parser.add_argument('--work', type=Path, metavar='DIRECTORY', help='keep the projects and their results here')
     parser.add_argument('--reuse', action='store_true', help='keep the imported scenarios of --work')
     parser.add_argument('--native', action='store_true',
@@ -98,6 +99,8 @@ def simulate(options, program, project, form, recovers):
     if not options.all_cases:
         settings += [f'outages.kill=[{program.callee}]', f'outages.partition=[{program.callee}]', 'faultMix=false',
                      'outages.powerLoss=[]', 'outages.recreate=[]', 'outages.freshPowerLoss=false']
+    if options.as_native:
+        settings += ['outages.partition=[]', f'outages.maxDuration={native.OUTAGE_S}s']
     result, cpu_s = call_squall(options, project, 'run', 'scenario.yaml', '--restart', '--format=json', '--jobs=1',
                                 f'--seeds=1..{options.seeds}', *(f'--set={setting}' for setting in settings))
     (project / f'{form}.json').write_text(result.stdout)
