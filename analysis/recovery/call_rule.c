@@ -6,6 +6,10 @@
 #include "sim/base/order.h"
 #include "sim/spec/verdict.h"
 
+/* A missed turn of a timer counts as this many missed random calls. It is no more, because random
+ * calls can look like a timer for a few turns. */
+#define TIMER_WEIGHT 3
+
 /* The question, with its hop in both runs. */
 struct comparison {
     const struct call_question *question;
@@ -26,7 +30,8 @@ static struct call_selection second_half(struct call_selection selection)
                        selection.until_ns);
 }
 
-/* If only keep-alives remain of some unparsed data, they do not stand in for larger messages. */
+/* Unparsed data has no names. If all of it is small at the end, it may be only keep-alives. The
+ * useful messages are then those that are clearly larger. */
 static struct comparison compare(const struct call_question *question, const struct flows *usual)
 {
     ASSERT(question->hop->role == FLOW_HOP && question->after.measure != CALLS_FAILED);
@@ -44,29 +49,30 @@ static struct comparison compare(const struct call_question *question, const str
 
 /* ------------------------------------------------------------------------------------- silence */
 
-/* The length from which a silence is unusual for calls that were observed until that instant. Calls
- * at a start are followed by such a long pause that no silence is. */
+/* The length from which a silence is unusual. The time from the last call to `until_ns` is a pause
+ * too, which exempts calls that a program makes only at its start. */
 static int64_t unusual_ns(const struct call_pulse *usual, int64_t until_ns)
 {
     const int64_t pause_ns = max_i64(usual->pause_ns, until_ns - usual->last_ns);
     return max_i64(VERDICT_SILENCE_FACTOR * pause_ns, VERDICT_LONG_GRACE_NS);
 }
 
-/* A pool need not reopen a connection that only idled. No keep-alive is sent every few seconds. */
+/* A pool need not reopen a connection that only idled, so its pings need not resume. Small messages
+ * that come every second or two are work, because keep-alives have longer intervals. */
 static bool is_only_keep_alive(const struct call_pulse *pulse)
 {
     return !pulse->has_work && pulse->pause_ns > VERDICT_GRACE_NS;
 }
 
-/* Each second with a random call is as likely to be in either run, so it doubles the odds. A timer
- * is not random, but random calls can look like one for a few turns. */
+/* A sign test. In a healthy system, a random call is as likely in one run as in the other. So the
+ * chance that N busy seconds all fall to the run without faults is one in 2^N. */
 static bool is_significant(const struct call_pulse *missed, bool is_timer, uint64_t odds)
 {
-    const int64_t bits = missed->busy_s * (is_timer ? VERDICT_SILENCE_FACTOR : 1);
+    const int64_t bits = missed->busy_s * (is_timer ? TIMER_WEIGHT : 1);
     return bits >= 64 || UINT64_C(1) << bits >= odds;
 }
 
-/* True if a word with a digit has such siblings, as serial numbers do. */
+/* True if the name seems to have a serial number, as "GET job:7" does on a hop with "GET job:8". */
 static bool has_number(const struct request_flow *hop, const struct call_kind *kind)
 {
     for (kind = hop_kind_like(hop, kind); kind != NULL && kind->level > 0;
@@ -82,38 +88,56 @@ static bool has_number(const struct request_flow *hop, const struct call_kind *k
     return false;
 }
 
-/* `usual` is the pulse of the whole run without faults. */
+/* The time from the last call to the end of the run, and what the run without faults has. */
+struct silence {
+    int64_t length_ns;
+    bool is_total;            /* no call has followed the faults */
+    struct call_pulse missed; /* without faults, in the same time */
+    struct call_pulse rhythm; /* without faults, in the whole run */
+};
+
+/* For a silence that is not unusual yet: true if a longer run can show whether it ends. */
+static bool is_overdue(const struct silence *silence, const struct call_kind *kind)
+{
+    const int64_t pause_ns = silence->rhythm.pause_ns;
+    const bool has_skipped_turn =
+        silence->length_ns > pause_ns + (pause_ns / VERDICT_CHANGE_ONE_IN);
+    const bool was_hardly_watched = silence->is_total && silence->length_ns < VERDICT_WITHIN_NS;
+    if (call_pulse_is_timer(&silence->rhythm) && (has_skipped_turn || was_hardly_watched)) {
+        return true;
+    }
+    /* Irregular calls often skip a turn, so they must have missed several, or be all of the hop. */
+    const bool has_missed_several =
+        has_skipped_turn && silence->missed.turns >= VERDICT_FAILURES_MIN;
+    return silence->is_total && (has_missed_several || kind->level == 0);
+}
+
+/* An unusual silence is LOST or LACKING. A shorter one is FINE if the calls end without faults too.
+ * Otherwise it is OVERDUE if a longer run can tell, and RARE if no call has shown a recovery. */
 static enum call_state state_of_silence(const struct comparison *comparison,
-                                        const struct call_answer *silence,
-                                        const struct call_pulse *usual)
+                                        const struct silence *silence)
 {
     const struct call_selection after = comparison->after;
-    const int64_t length_ns = after.until_ns - silence->from_ns;
-    const bool is_unseen = silence->from_ns == after.from_ns;
-    const bool is_timer = call_pulse_is_timer(usual);
-    const bool is_missed = silence->usual.busy_s > 0 && !is_only_keep_alive(&silence->usual) &&
-                           length_ns >= VERDICT_LONG_GRACE_NS;
-    if (is_missed && length_ns >= unusual_ns(usual, after.until_ns)) {
+    const struct call_pulse *rhythm = &silence->rhythm;
+    const bool is_timer = call_pulse_is_timer(rhythm);
+    const bool has_missed_work = silence->length_ns >= VERDICT_LONG_GRACE_NS &&
+                                 silence->missed.busy_s > 0 &&
+                                 !is_only_keep_alive(&silence->missed);
+    if (has_missed_work && silence->length_ns >= unusual_ns(rhythm, after.until_ns)) {
         const uint64_t odds = recovery_odds(VERDICT_ODDS_DEAD, comparison->question->own->seed);
-        return is_significant(&silence->usual, is_timer, odds) ? CALLS_LOST : CALLS_LACKING;
+        return is_significant(&silence->missed, is_timer, odds) ? CALLS_LOST : CALLS_LACKING;
     }
-    const bool goes_on = after.until_ns - usual->last_ns < VERDICT_UNUSUAL_FACTOR * usual->pause_ns;
-    if (!goes_on) {
+    const bool ends_anyway =
+        after.until_ns - rhythm->last_ns >= VERDICT_UNUSUAL_FACTOR * rhythm->pause_ns;
+    if (ends_anyway) {
         return CALLS_FINE;
     }
-    const bool has_skipped_turn =
-        length_ns > usual->pause_ns + (usual->pause_ns / VERDICT_CHANGE_ONE_IN);
-    const bool has_ended_soon = is_unseen && length_ns < VERDICT_WITHIN_NS;
-    /* Jitter or a late start can make a caller irregular. */
-    const bool is_frequent = silence->usual.turns >= VERDICT_FAILURES_MIN && has_skipped_turn;
-    const bool is_whole_hop = after.kind->level == 0;
-    if (is_missed && ((is_timer && (has_skipped_turn || has_ended_soon)) ||
-                      (is_unseen && (is_frequent || is_whole_hop)))) {
+    if (has_missed_work && is_overdue(silence, after.kind)) {
         return CALLS_OVERDUE;
     }
-    const bool may_recur = usual->last_ns >= comparison->question->start_ns &&
+    const bool may_recur = rhythm->last_ns >= comparison->question->start_ns &&
                            (is_timer || !has_number(comparison->usual, after.kind));
-    return is_unseen && may_recur ? CALLS_RARE : CALLS_FINE;
+    return silence->is_total && may_recur ? CALLS_RARE : CALLS_FINE;
 }
 
 /* The end of an unusual pause that the faults began; 0: there is none. */
@@ -138,7 +162,8 @@ static int64_t find_resumption(const struct comparison *comparison, const struct
 
 /* ---------------------------------------------------------------------------------------- rate */
 
-/* True if a quarter of the replies are missing, by this many standard deviations of a count. */
+/* True if a quarter of the required replies are missing, by this many standard deviations of a
+ * count. */
 static bool is_reduced(const struct call_question *question, struct recovery_count count,
                        int64_t deviations)
 {
@@ -192,13 +217,16 @@ struct call_answer call_rule(const struct call_question *question)
         return (struct call_answer){0};
     }
     const struct call_pulse own = call_pulse_of(comparison.own, after);
-    const struct call_pulse usual =
-        call_pulse_of(comparison.usual, call_during(after, 0, after.until_ns));
     struct call_selection deficit = call_during(after, own.last_ns, after.until_ns);
-    struct call_answer answer = {.is_silent = true,
+    const struct silence silence = {
+        .length_ns = length_of(deficit),
+        .is_total = deficit.from_ns == after.from_ns,
+        .missed = call_pulse_of(comparison.usual, deficit),
+        .rhythm = call_pulse_of(comparison.usual, call_during(after, 0, after.until_ns))};
+    struct call_answer answer = {.state = state_of_silence(&comparison, &silence),
+                                 .is_silent = true,
                                  .from_ns = deficit.from_ns,
-                                 .usual = call_pulse_of(comparison.usual, deficit)};
-    answer.state = state_of_silence(&comparison, &answer, &usual);
+                                 .usual = silence.missed};
     if (answer.state == CALLS_FINE && has_rate(&comparison)) {
         deficit = comparison.late;
         answer = (struct call_answer){.state = state_of_rate(&comparison),
@@ -208,7 +236,7 @@ struct call_answer call_rule(const struct call_question *question)
     }
     answer.is_seen = own.busy_s > 0;
     if (answer.state == CALLS_FINE) {
-        answer.resumed_ns = find_resumption(&comparison, &own, &usual);
+        answer.resumed_ns = find_resumption(&comparison, &own, &silence.rhythm);
     } else if (call_has_moved(question, deficit)) {
         answer.state = CALLS_FINE;
         answer.is_seen = true;
@@ -216,6 +244,7 @@ struct call_answer call_rule(const struct call_question *question)
     return answer;
 }
 
+/* The run is its own reference here. */
 enum call_state call_rule_screen(const struct call_question *question)
 {
     const struct comparison comparison = compare(question, question->own);
