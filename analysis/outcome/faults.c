@@ -21,6 +21,7 @@
 #include "sim/spec/lookup.h"
 #include "sim/spec/mix.h"
 #include "sim/spec/outage.h"
+#include "sim/spec/verdict.h"
 
 #include <math.h>
 
@@ -141,7 +142,6 @@ static double share_meant(const struct spec_fault *fault)
     case SPEC_ACTION_##action:                                                                     \
         return (share);
 #include "sim/spec/fault.def"
-#include "sim/spec/verdict.h"
     }
     UNREACHABLE();
 }
