@@ -7,6 +7,7 @@
 #include "analysis/doubt/tested.h"
 #include "analysis/outcome/downtime.h"
 #include "analysis/outcome/findings.h"
+#include "analysis/outcome/question.h"
 #include "analysis/outcome/reach.h"
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
@@ -68,7 +69,7 @@ static void add_cell(struct text *out, const struct outcome_cell *cell)
     json_add_line(out, NULL, "{");
     json_add_string(out, "id", id);
     json_add_string(out, "label", cell->label);
-    json_add_string(out, "name", cell->name);
+    json_add_string(out, "name", cell->plain_name);
     json_add_string(out, "because", cell->because == NULL ? "" : cell->because);
     add_status(out, cell->status);
     json_add_count(out, "asked", cell->asked);
@@ -395,6 +396,52 @@ static void add_tested(struct text *out, const struct outcome_tested *tested)
     text_add(out, "]");
 }
 
+static void add_figure(struct text *out, const char *name, const struct question *question,
+                       const struct question_metric *metric, uint32_t point)
+{
+    const struct question_figure *figure = &metric->figures[point];
+    json_add_raw(out, name, "{");
+    json_add_string(out, "metric", metric->title);
+    json_add_string(out, "position", question->positions[point % question->position_count]);
+    json_add_string(out, "variant", question->variants[point / question->position_count]);
+    json_add_count(out, "cell", figure->cell);
+    add_number(out, "value", figure->value);
+    json_add_string(out, "text", figure->text);
+    text_add(out, "}");
+}
+
+static void add_figures(struct text *out, const struct question *question)
+{
+    json_add_raw(out, "figures", "[");
+    for (const struct question_metric *metric = question->metrics; metric != NULL;
+         metric = metric->next) {
+        for (uint32_t point = 0; point < question_point_count(question); point++) {
+            if (metric->figures[point].text != NULL && metric->source != QUESTION_DETAIL) {
+                add_figure(out, NULL, question, metric, point);
+            }
+        }
+    }
+    text_add(out, "]");
+}
+
+static void add_statements(struct text *out, const struct question *question)
+{
+    json_add_raw(out, "statements", "[");
+    for (const struct question_statement *at = question->statements; at != NULL; at = at->next) {
+        json_add_raw(out, NULL, "{");
+        json_add_string(out, "kind", question_statement_name(at->kind));
+        json_add_string(out, "name", at->name);
+        add_figure(out, "figure", question, at->metric, at->point);
+        if (at->kind == STATEMENT_MORE || at->kind == STATEMENT_OPEN) {
+            add_figure(out, "other", question, at->metric, at->other);
+        } else {
+            json_add_raw(out, "other", "null");
+        }
+        text_add(out, "}");
+    }
+    text_add(out, "]");
+}
+
 static void add_answer(struct text *out, const struct outcome *outcome)
 {
     const struct outcome_answer *answer = &outcome->answer;
@@ -407,6 +454,9 @@ static void add_answer(struct text *out, const struct outcome *outcome)
     json_add_optional(out, "cell", answer->cell, OUTCOME_WHOLE);
     json_add_string(out, "remark", answer->remark);
     json_add_optional(out, "claim", claim, UINT32_MAX);
+    const struct question none = {0};
+    add_figures(out, answer->data != NULL ? answer->data : &none);
+    add_statements(out, answer->data != NULL ? answer->data : &none);
     text_add(out, "}");
 }
 

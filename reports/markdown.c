@@ -173,7 +173,8 @@ static void add_cells(struct text *out, const struct outcome *outcome, size_t en
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         const struct outcome_cell *cell = &outcome->cells[i];
         add_tagged(&table.row, "| ", text_cell_name(cell), "");
-        add_tagged(&table.row, " (", strcmp(cell->name, cell->label) == 0 ? "" : cell->label, ")");
+        add_tagged(&table.row, " (", strcmp(cell->plain_name, cell->label) == 0 ? "" : cell->label,
+                   ")");
         text_add(&table.row, " |");
         text_printf(&table.row, " %s | %lld | %lld | %lld | %lld | %lld |", exit_word(cell->status),
                     (long long)cell->runs, (long long)cell->pass, (long long)cell->fail,

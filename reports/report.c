@@ -5,6 +5,7 @@
  * and page are written first, and the error comes at the end. */
 #include "reports/report.h"
 
+#include "analysis/outcome/question.h"
 #include "reports/html/html.h"
 #include "reports/plot/draw.h"
 #include "reports/plot/experiment.h"
@@ -133,6 +134,35 @@ bool report_write_systems(const struct report_campaign *campaigns, uint32_t coun
     return is_fine && (has_gnuplot || lacks_charts(&missing, own.folder, err));
 }
 
+/* Gives the lines and the axis of the charts the names that they have in the answer. */
+static void name_fleet(struct report_fleet *fleet, struct arena *arena,
+                       const struct outcome *outcome)
+{
+    const struct question *question = outcome->answer.data;
+    const bool has_same_axis = question->position_count == fleet->first.count &&
+                               question->is_curve == fleet->counts_machines;
+    for (uint32_t at = 0; at < question_point_count(question) && has_same_axis; at++) {
+        const struct outcome_downtime *row = question->metrics->figures[at].estimate;
+        const char *variant = question->variants[at / question->position_count];
+        for (uint32_t i = 0; row != NULL && i < fleet->point_count; i++) {
+            const struct fleet_point *point = &fleet->points[i];
+            if (point->cell->cell_id != outcome->cells[row->cell].id ||
+                strcmp(point->service, row->service) != 0) {
+                continue;
+            }
+            fleet->series[point->series].title = *variant != '\0' ? variant : row->service;
+            fleet->first.names[point->column] = question->positions[at % question->position_count];
+            const char *value = strchr(fleet->first.names[point->column], '=');
+            if (!question->is_curve && value != NULL) {
+                fleet->first.labels[point->column] = value + 1;
+            }
+        }
+    }
+    if (has_same_axis && question->unit != NULL) {
+        fleet->first.title = arena_printf(arena, "%ss", question->unit);
+    }
+}
+
 /* The interval of a decomposition needs the scenario, so only an outcome has it. Without one, the
  * charts show no error bar. They leave out an estimate that the outcome withholds. */
 static bool load_fleet(struct report_fleet *fleet, struct report_data *data,
@@ -140,6 +170,9 @@ static bool load_fleet(struct report_fleet *fleet, struct report_data *data,
 {
     if (!report_fleet_load(fleet, data, err)) {
         return false;
+    }
+    if (outcome != NULL && outcome->downtime_count > 0 && !fleet->is_loss) {
+        name_fleet(fleet, &data->arena, outcome);
     }
     uint32_t kept = 0;
     for (uint32_t i = 0; i < fleet->point_count; i++) {

@@ -8,6 +8,17 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 
+const struct mitigation_words *mitigation_words_of(enum spec_probe probe)
+{
+    static const struct mitigation_words words[] = {
+        [SPEC_PROBE_RETRIES_OFF] = {"retries-off", "retries off", "retries were turned off"},
+        [SPEC_PROBE_SHED] = {"shed", "load shed", "load was shed"},
+        [SPEC_PROBE_RESTART] = {"restart", "all nodes restarted", "all nodes were restarted"},
+        [SPEC_PROBE_NONE] = {"none", "mitigation", "the mitigation began"}};
+    ASSERT(probe < ARRAY_COUNT(words));
+    return &words[probe];
+}
+
 /* "16m of load shedding (extended from 1m)" */
 static void add_mitigation(struct text *out, const struct run_spec *spec,
                            const struct run_result *result)

@@ -6,8 +6,8 @@
 #include "analysis/outcome/answer.h"
 
 #include "analysis/outcome/baseline.h"
+#include "analysis/outcome/outages.h"
 #include "sim/base/base.h"
-#include "sim/base/hash.h"
 #include "sim/spec/interference.h"
 
 #include <stdarg.h>
@@ -135,55 +135,6 @@ static bool say_no_success(struct answering *answering)
     return offered > 0 && ok == 0;
 }
 
-static double success_of(const struct outcome_cell *cell)
-{
-    return (double)cell->ok / (double)cell->offered;
-}
-
-/* A rate that is rounded to the limit of a threshold would contradict that threshold's verdict. */
-static const char *success_text(struct answering *answering, uint32_t cell)
-{
-    const struct run_spec *spec = answering->judging->asked->cells[cell].spec;
-    const double rate = success_of(&answering->outcome->cells[cell]);
-    const char *text = answer_percent(answering, rate);
-    for (uint32_t i = 0; i < spec->threshold_count; i++) {
-        const struct threshold *limit = &spec->thresholds[i].limit;
-        if (limit->metric == THRESHOLD_SUCCESS &&
-            strcmp(text, answer_percent(answering, limit->value)) == 0) {
-            return arena_printf(answering->arena, "%.6g%%", 100 * rate);
-        }
-    }
-    return text;
-}
-
-static void say_success(struct answering *answering)
-{
-    const struct outcome *outcome = answering->outcome;
-    const struct outcome_cell *cells = outcome->cells;
-    uint32_t worst = OUTCOME_WHOLE;
-    uint32_t best = OUTCOME_WHOLE;
-    for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        if (cells[i].offered > 0) {
-            const double rate = success_of(&cells[i]);
-            worst = worst == OUTCOME_WHOLE || rate < success_of(&cells[worst]) ? i : worst;
-            best = best == OUTCOME_WHOLE || rate > success_of(&cells[best]) ? i : best;
-        }
-    }
-    if (worst == OUTCOME_WHOLE) {
-        return;
-    }
-    const char *least = success_text(answering, worst);
-    const char *most = success_text(answering, best);
-    const char *faults = answer_faults(answering);
-    if (strcmp(least, most) == 0) {
-        answer_say(answering, "the success rate was %s in %s%s%s", least,
-                   answer_runs(answering, outcome->runs), *faults != '\0' ? " with " : "", faults);
-    } else {
-        answer_say(answering, "the success rate ranged from %s with %s to %s with %s", least,
-                   answer_name(answering, worst), most, answer_name(answering, best));
-    }
-}
-
 /* Says nothing unless all thresholds were met wherever they were evaluated. */
 static void say_thresholds_met(struct answering *answering)
 {
@@ -191,32 +142,24 @@ static void say_thresholds_met(struct answering *answering)
     const struct outcome_claim *first = NULL;
     bool are_met = true;
     uint32_t count = 0;
-    struct map names;
-    map_init(&names);
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
         const struct outcome_claim *claim = &outcome->claims[i];
         if (claim->kind == OUTCOME_THRESHOLD) {
             are_met = are_met && !claim->is_open && !claim->is_expected;
             first = first == NULL ? claim : first;
-            map_put(&names, hash_text(claim->name), 0);
             count++;
         }
     }
     if (first != NULL && are_met) {
         answer_cite(answering, OUTCOME_ASKS_THRESHOLD, first);
         if (count == 1) {
-            answer_say(answering, "%sthe threshold '%s' was met (observed: %s)",
-                       answer_with(answering, first->cell), first->name, first->observed);
-        } else if (names.count == 1) {
-            answer_say(answering, "the threshold '%s' was met in %u configurations", first->name,
-                       count);
+            answer_say(answering, "%sthe threshold '%s' was met",
+                       answer_with(answering, first->cell),
+                       first->name + strlen(first->topic) + strlen(": "));
         } else {
-            answer_say(answering,
-                       names.count == 2 ? "both thresholds were met" : "all %u thresholds were met",
-                       names.count);
+            answer_say(answering, "all thresholds were met");
         }
     }
-    map_release(&names);
 }
 
 static const struct outcome_claim *find_change(const struct outcome *outcome, const char *topic)
@@ -275,18 +218,27 @@ static void say_results(struct answering *answering, const struct outcome_claim 
     bool has_finding = say_checks(answering);
     has_finding |= answer_recovery(answering);
     has_finding |= answer_availability(answering);
+    /* An outage test has its own table, and its cases are no designs to compare. */
+    const bool is_outage_test = outcome_table_of(outcome, &outages_table)->row_count > 0;
+    const bool is_sweep = outcome->cell_count > 1 && !is_outage_test;
+    const bool names_metrics = answering->judging->measurements.count > 0 && !is_outage_test;
     if (decisive != NULL) {
         if (!answering->is_status_explained) {
             answer_claim(answering, decisive);
+        }
+        if (is_sweep && decisive->kind == OUTCOME_THRESHOLD) {
+            answer_measurements(answering);
         }
         return;
     }
     if (has_finding) {
         answer_known_bug(answering);
-    } else {
-        if (!answer_passed_checks(answering) && !has_no_success) {
-            say_success(answering);
-        }
+    }
+    const bool has_checks = !has_finding && answer_passed_checks(answering);
+    if (names_metrics || (!has_finding && !has_no_success && (is_sweep || !has_checks))) {
+        answer_measurements(answering);
+    }
+    if (!has_finding) {
         say_thresholds_met(answering);
     }
     if (answering->judging->asked->baseline != NULL) {
@@ -336,6 +288,8 @@ void judge_answer(struct judging *judging)
         .arena = &outcome->arena,
         .answer = {.cell = OUTCOME_WHOLE,
                    .remark = is_reproduced ? "expected failure reproduced" : ""}};
+    answering.answer.data =
+        outcome->downtime_count > 0 ? question_of_estimates(judging) : question_of_runs(judging);
     text_init(&answering.text);
     answer_unrun_programs(&answering);
     say_all(&answering);

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Internal interface of the answer: the sentences that every format shows first. answer.c chooses
- * the question, and each kind of question has a file answer_KIND.c. A sentence states only what the
- * claims support. */
+ * the sentences, and each kind has a file answer_KIND.c. A sentence states only what the claims and
+ * the question's figures (question.h) support. */
 #ifndef SQUALL_ANALYSIS_ANSWER_H
 #define SQUALL_ANALYSIS_ANSWER_H
 
-#include "analysis/outcome/judging.h"
+#include "analysis/outcome/question_build.h"
 #include "sim/base/text.h"
 
 struct answering {
@@ -17,6 +17,7 @@ struct answering {
     bool has_subject;         /* `answer` has its question, cell and claim */
     bool is_status_explained; /* a sentence gives the reason for the exit status */
     bool has_saturation;      /* a sentence names a saturated resource */
+    size_t change_end;        /* of the last sentence that compares the two positions of the axis */
     struct outcome_answer answer;
 };
 
@@ -32,6 +33,16 @@ void answer_about(struct answering *answering, enum outcome_question question, u
 void answer_cite(struct answering *answering, enum outcome_question question,
                  const struct outcome_claim *claim);
 
+/* Records what a sentence says about a figure, and returns the figure's text for that sentence. */
+const char *answer_state(struct answering *answering, struct question_statement statement);
+
+/* answer_figures.c: states the figures of one metric. */
+void answer_metric(struct answering *answering, const struct question_metric *metric);
+/* The same for the most important measured metrics. */
+void answer_measurements(struct answering *answering);
+/* "1, 3 and 5 replicas": the positions of these points. */
+const char *answer_positions(struct answering *answering, const uint32_t *points, uint32_t count);
+
 /* answer_phrases.c: parts of sentences, in the arena. */
 /* "1 run", "20 runs" */
 const char *answer_runs(struct answering *answering, int64_t runs);
@@ -45,7 +56,7 @@ const char *answer_list(struct answering *answering, const char *const *items, u
 const char *answer_name(struct answering *answering, uint32_t cell);
 /* "with nodes=3, "; "" for OUTCOME_WHOLE and for a campaign of one cell. */
 const char *answer_with(struct answering *answering, uint32_t cell);
-/* The same for one or more cells, by their common setting if they have one. */
+/* The same for one or more cells, by the settings that single them out if those are few. */
 const char *answer_with_all(struct answering *answering, const bool *is_member);
 /* The name of an outcome_fault that sums up faults of the mix. */
 #define ANSWER_MIX_ROW "(random mix)"

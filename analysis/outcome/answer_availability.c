@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The answer of a campaign that estimates availability. It starts with the largest difference
- * between configurations. With several services or variants, it then describes the one with the
- * most downtime at the largest replica count, and names the best. */
+ * The answer of a campaign that estimates availability. It states the figures, compares the
+ * steps of a single curve, and names the assumptions. */
 #include "analysis/outcome/answer.h"
 
-#include "analysis/fleet/decompose.h"
 #include "analysis/outcome/downtime.h"
 #include "sim/spec/controller.h"
 #include "sim/spec/pinning.h"
@@ -13,252 +11,153 @@
 #include <math.h>
 #include <string.h>
 
-#define COUNTS_SAID  5 /* replica counts; of more, only the largest and the smallest are said */
-#define LIKENESS_MAX 3
-
-static double value_of(const struct outcome_downtime *row)
-{
-    return row->estimate.is_bound ? 0 : row->estimate.unavailability;
-}
-
-/* The best and the worst row among those with the most machines. */
-struct extremes {
-    const struct outcome_downtime *best;
-    const struct outcome_downtime *worst;
-    bool has_services; /* more than one */
-};
-
-static struct extremes find_extremes(const struct outcome *outcome)
-{
-    const struct outcome_downtime *first = &outcome->downtimes[0];
-    struct extremes found = {first, first, false};
-    for (uint32_t i = 1; i < outcome->downtime_count; i++) {
-        const struct outcome_downtime *row = &outcome->downtimes[i];
-        found.has_services = found.has_services || strcmp(row->service, first->service) != 0;
-        if (row->is_loss != first->is_loss || row->replicas < found.worst->replicas) {
-            continue;
-        }
-        const bool is_larger = row->replicas > found.worst->replicas;
-        found.best = is_larger || value_of(row) < value_of(found.best) ? row : found.best;
-        found.worst = is_larger || value_of(row) > value_of(found.worst) ? row : found.worst;
-    }
-    return found;
-}
-
-static void say_loss(struct answering *answering, const struct outcome_downtime *row)
-{
-    const struct spec_placement *placement =
-        &answering->judging->asked->cells[row->cell].spec->fleet.placement;
-    const struct estimate *estimate = &row->estimate;
-    const char *cell = answering->outcome->cells[row->cell].name;
-    answer_say(answering,
-               "With %s, a simultaneous failure of %u of %u nodes loses data with a probability "
-               "of %s%.3g%%",
-               *cell == '\0' ? row->service : cell, placement->lost, placement->nodes,
-               estimate->is_bound ? "at most " : "",
-               100 * (estimate->is_bound ? estimate->interval.high : estimate->unavailability));
-}
-
-/* "5 replicas (service writes, crews=1)" */
-static const char *subject_of(struct arena *arena, const struct outcome_downtime *row,
-                              bool has_services)
-{
-    const bool has_variant = *row->variant != '\0';
-    const char *count =
-        arena_printf(arena, "%u replica%s", row->replicas, row->replicas == 1 ? "" : "s");
-    const char *service =
-        has_services ? arena_printf(arena, "service %s%s", row->service, has_variant ? ", " : "")
-                     : "";
-    const char *variant = has_variant ? arena_printf(arena, "%s", row->variant) : "";
-    return has_services || has_variant ? arena_printf(arena, "%s (%s%s)", count, service, variant)
-                                       : count;
-}
-
-/* "the downtime is 2.5 minutes per year", or what is known without an observed outage. */
-static const char *clause_of(struct arena *arena, const struct outcome_downtime *row)
-{
-    if (isnan(row->seconds.value)) {
-        return "no outage was observed";
-    }
-    if (decompose_is_lower_bound(row->sums)) {
-        return arena_printf(arena,
-                            "the downtime is at least %s per year, because not every outage was "
-                            "observed to its end",
-                            downtime_words(arena, row->seconds.value));
-    }
-    return arena_printf(arena, "%s %s per year",
-                        row->seconds.is_bound ? "no outage was observed, so the downtime is at most"
-                                              : "the downtime is",
-                        downtime_words(arena, row->seconds.value));
-}
-
-/* The largest cause, and those that have the same rounded percentage. */
-struct main_causes {
-    const char *text; /* "failover (93%)", "app failures and db failures (50% each)" */
-    uint32_t count;
-};
-
-static struct main_causes main_causes_of(struct answering *answering,
-                                         const struct outcome_downtime *row)
-{
-    const long percent = lrint(100 * downtime_largest_cause(row)->share);
-    const char **titles = arena_alloc_array(answering->arena, row->cause_count, sizeof(*titles));
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < row->cause_count; i++) {
-        if (lrint(100 * row->causes[i].share) == percent) {
-            titles[count++] = row->causes[i].title;
-        }
-    }
-    return (struct main_causes){arena_printf(answering->arena, "%s (%ld%%%s)",
-                                             answer_list(answering, titles, count), percent,
-                                             count > 1 ? " each" : ""),
-                                count};
-}
-
-/* Two rows of different configurations. */
-struct contrast {
-    const struct outcome_downtime *worse;
-    const struct outcome_downtime *better;
-    uint32_t likeness;
-    double seconds;
-};
-
 static bool is_measured(const struct outcome_downtime *row)
 {
-    return !row->is_loss && !row->seconds.is_bound && !downtime_is_lower_bound(row);
+    return row != NULL && !row->seconds.is_bound && !downtime_is_lower_bound(row);
 }
 
-/* A difference is easiest to explain within one service, and if only the replica count or only the
- * variant changes. */
-static uint32_t likeness_of(const struct outcome_downtime *left,
-                            const struct outcome_downtime *right)
+/* True if the confidence intervals show that `row` has more downtime. */
+static bool has_more(const struct outcome_downtime *row, const struct outcome_downtime *than)
 {
-    const bool shares_one =
-        left->replicas == right->replicas || strcmp(left->variant, right->variant) == 0;
-    return (strcmp(left->service, right->service) == 0 ? 2u : 0u) + (shares_one ? 1u : 0u);
+    const double rounding_error = 1e-9 * row->seconds.value;
+    return is_measured(row) && is_measured(than) &&
+           downtime_difference(row, than).low > rounding_error;
 }
 
-static struct contrast find_contrast(const struct outcome *outcome)
+/* Names the steps of a curve that add downtime. False: there are none. */
+static bool say_setbacks(struct answering *answering, const struct question_metric *metric)
 {
-    struct contrast found = {0};
-    for (uint32_t i = 0; i < outcome->downtime_count; i++) {
-        const struct outcome_downtime *worse = &outcome->downtimes[i];
-        for (uint32_t k = 0; k < outcome->downtime_count && is_measured(worse); k++) {
-            const struct outcome_downtime *better = &outcome->downtimes[k];
-            const double seconds = worse->seconds.value - better->seconds.value;
-            if (!(seconds > 0) || worse->cell == better->cell || !is_measured(better) ||
-                (found.likeness == LIKENESS_MAX && seconds <= found.seconds)) {
-                continue;
-            }
-            const uint32_t likeness = likeness_of(worse, better);
-            if (likeness > found.likeness ||
-                (likeness == found.likeness && seconds > found.seconds)) {
-                found = (struct contrast){worse, better, likeness, seconds};
-            }
+    const uint32_t positions = answering->answer.data->position_count;
+    uint32_t *points = arena_alloc_array(answering->arena, positions, sizeof(*points));
+    uint32_t count = 0;
+    struct interval factors = {INFINITY, 0};
+    for (uint32_t i = 1; i < positions; i++) {
+        if (has_more(metric->figures[i].estimate, metric->figures[i - 1].estimate)) {
+            const double factor = metric->figures[i].value / metric->figures[i - 1].value;
+            factors = (struct interval){fmin(factors.low, factor), fmax(factors.high, factor)};
+            points[count++] = i;
+            answer_state(answering,
+                         (struct question_statement){
+                             .kind = STATEMENT_MORE, .metric = metric, .point = i, .other = i - 1});
         }
     }
-    return found;
+    const bool has_one_factor = factors.low >= 1.1 && factors.high < 1.05 * factors.low;
+    if (count > 0) {
+        answer_say(answering, "with %s, it is %s with the count before",
+                   answer_positions(answering, points, count),
+                   has_one_factor
+                       ? arena_printf(answering->arena, "about %.1f times as high as", factors.high)
+                       : "higher than");
+    }
+    return count > 0;
 }
 
-static void say_difference(struct answering *answering, bool has_services)
+/* Says nothing unless one position is certainly better than all others. */
+static void say_least(struct answering *answering, const struct question_metric *metric)
 {
-    struct arena *arena = answering->arena;
-    const struct contrast contrast = find_contrast(answering->outcome);
-    if (contrast.worse == NULL) {
+    const struct question *question = answering->answer.data;
+    for (uint32_t i = 0; i < question->position_count; i++) {
+        uint32_t worse = 0;
+        for (uint32_t k = 0; k < question->position_count; k++) {
+            worse += has_more(metric->figures[k].estimate, metric->figures[i].estimate);
+        }
+        if (worse + 1 == question->position_count) {
+            answer_state(answering, (struct question_statement){
+                                        .kind = STATEMENT_LEAST, .metric = metric, .point = i});
+            answer_say(answering, "it is lowest with %s", question->positions[i]);
+        }
+    }
+}
+
+static void say_open_steps(struct answering *answering, const struct question_metric *metric)
+{
+    const uint32_t positions = answering->answer.data->position_count;
+    const char **steps = arena_alloc_array(answering->arena, positions, sizeof(*steps));
+    uint32_t count = 0;
+    for (uint32_t i = 1; i < positions; i++) {
+        const struct outcome_downtime *before = metric->figures[i - 1].estimate;
+        const struct outcome_downtime *row = metric->figures[i].estimate;
+        const struct outcome_range gain = downtime_difference(before, row);
+        if (is_measured(before) && is_measured(row) && !(gain.low >= 0 || gain.high <= 0)) {
+            answer_state(answering,
+                         (struct question_statement){
+                             .kind = STATEMENT_OPEN, .metric = metric, .point = i, .other = i - 1});
+            steps[count++] =
+                question_join(answering->arena, "for",
+                              answer_positions(answering, (const uint32_t[]){i - 1, i}, 2));
+        }
+    }
+    if (count > 0) {
+        answer_say(answering, "the confidence intervals overlap %s",
+                   answer_list(answering, steps, count));
+    }
+}
+
+/* The largest cause, and those that have the same rounded percentage; "": there is only one. */
+static const char *main_causes_of(struct answering *answering, const struct outcome_downtime *row,
+                                  uint32_t *count)
+{
+    const char **titles =
+        arena_alloc_array(answering->arena, row->cause_count + 1, sizeof(*titles));
+    *count = 0;
+    for (uint32_t i = 0; i < row->cause_count && row->cause_count > 1; i++) {
+        if (lrint(100 * row->causes[i].share) == lrint(100 * downtime_largest_cause(row)->share)) {
+            titles[(*count)++] = row->causes[i].title;
+        }
+    }
+    return answer_list(answering, titles, *count);
+}
+
+/* The main cause at the last position, and from where on it is the main cause. */
+static void say_cause(struct answering *answering, const struct question_metric *metric)
+{
+    const struct question *question = answering->answer.data;
+    const uint32_t last = question->position_count - 1;
+    uint32_t count = 0;
+    const char *causes = main_causes_of(answering, metric->figures[last].estimate, &count);
+    if (count == 0) {
         return;
     }
-    const bool is_certain = downtime_difference(contrast.worse, contrast.better).low > 0;
-    answer_say(answering, "The %sdifference is %s less downtime per year with %s than with %s%s",
-               answering->outcome->cell_count > 2 ? "largest " : "",
-               downtime_words(arena, contrast.seconds),
-               subject_of(arena, contrast.better, has_services),
-               subject_of(arena, contrast.worse, has_services),
-               is_certain ? "" : ", but its confidence interval includes 0");
+    uint32_t first = last;
+    for (uint32_t other = 0;
+         question->is_curve && first > 0 &&
+         strcmp(causes, main_causes_of(answering, metric->figures[first - 1].estimate, &other)) ==
+             0;) {
+        first--;
+    }
+    for (uint32_t i = first; i <= last; i++) {
+        answer_state(answering, (struct question_statement){.kind = STATEMENT_MAIN_CAUSE,
+                                                            .metric = metric,
+                                                            .point = i,
+                                                            .name = causes});
+    }
+    answer_say(answering, "%sthe largest %s %s (%.0f%%%s%s%s)",
+               first == 0
+                   ? ""
+                   : arena_printf(answering->arena, first < last ? "from %s on, " : "with %s, ",
+                                  question->positions[first]),
+               count > 1 ? "causes are" : "cause is", causes,
+               100 * downtime_largest_cause(metric->figures[last].estimate)->share,
+               count > 1 ? " each" : "", first < last ? " with " : "",
+               first < last ? question->positions[last] : "");
 }
 
-/* `rows` has the largest replica count first. */
-static void say_steps(struct answering *answering, const struct outcome_downtime *const *rows,
-                      uint32_t count, bool has_services)
+/* Explains "at most" and "at least". */
+static void say_bounds(struct answering *answering, const struct question_metric *metric)
 {
-    struct arena *arena = answering->arena;
-    const char *open[COUNTS_SAID];
-    uint32_t open_count = 0;
-    const char *previous = "";
-    for (uint32_t i = count; i-- > 0;) {
-        const struct outcome_downtime *row = rows[i];
-        const char *cause = row->cause_count > 1 ? arena_printf(arena, ", mainly from %s",
-                                                                main_causes_of(answering, row).text)
-                                                 : "";
-        const bool is_repeated = *cause != '\0' && strcmp(cause, previous) == 0;
-        previous = cause;
-        cause = is_repeated ? ", for the same reason" : cause;
-        const bool has_gain = row->fewer != NULL && is_measured(row) && is_measured(row->fewer);
-        const bool is_open = row->fewer != NULL && !(row->gain.low >= 0 || row->gain.high <= 0) &&
-                             !(row->seconds.high < row->fewer->seconds.low);
-        if (has_gain && is_open) {
-            answer_say(answering, "With %u, it is %s%s", row->replicas,
-                       downtime_words(arena, row->seconds.value), is_repeated ? "" : cause);
-        } else if (has_gain) {
-            answer_say(answering, "Going to %u %s %s and leaves %s%s", row->replicas,
-                       row->gain.value < 0 ? "adds" : "saves",
-                       downtime_words(arena, fabs(row->gain.value)),
-                       downtime_words(arena, row->seconds.value), cause);
-        } else {
-            answer_say(answering, "With %s, %s%s", subject_of(arena, row, has_services),
-                       clause_of(arena, row), cause);
-        }
-        if (is_open) {
-            open[open_count++] =
-                arena_printf(arena, "%u versus %u", row->fewer->replicas, row->replicas);
-        }
+    bool has_upper = false;
+    bool has_lower = false;
+    for (uint32_t i = 0; i < question_point_count(answering->answer.data); i++) {
+        const struct outcome_downtime *row = metric->figures[i].estimate;
+        has_upper |= row != NULL && row->seconds.is_bound;
+        has_lower |= row != NULL && downtime_is_lower_bound(row);
     }
-    if (open_count > 0) {
-        answer_say(answering, "The confidence intervals leave the order open for %s replicas",
-                   answer_list(answering, open, open_count));
+    if (has_upper) {
+        answer_say(answering, "where no outage was observed, only an upper bound can be known");
     }
-}
-
-static void say_curve(struct answering *answering, const struct outcome_downtime *largest,
-                      bool has_services)
-{
-    struct arena *arena = answering->arena;
-    const struct outcome_downtime *rows[FLEET_MACHINES] = {largest};
-    uint32_t count = 1;
-    for (const struct outcome_downtime *row = largest->fewer; row != NULL; row = row->fewer) {
-        ASSERT(count < FLEET_MACHINES);
-        rows[count++] = row;
-    }
-    /* say_difference has stated the only step between two counts. */
-    if (count > 2 && count <= COUNTS_SAID) {
-        say_steps(answering, rows, count, has_services);
-        return;
-    }
-    answer_say(answering, "With %s, %s", subject_of(arena, largest, has_services),
-               clause_of(arena, largest));
-    if (count > 1) {
-        const struct outcome_downtime *row = rows[count - 1];
-        answer_say(answering, "With %u replica%s, %s", row->replicas, row->replicas == 1 ? "" : "s",
-                   clause_of(arena, row));
-    }
-    if (largest->cause_count > 1) {
-        const struct main_causes causes = main_causes_of(answering, largest);
-        answer_say(answering, "The largest cause%s%s %s %s", causes.count > 1 ? "s" : "",
-                   count > 1 ? arena_printf(arena, " with %u replicas", largest->replicas) : "",
-                   causes.count > 1 ? "are" : "is", causes.text);
-    }
-}
-
-static void say_downtime(struct answering *answering, const struct extremes *extremes)
-{
-    struct arena *arena = answering->arena;
-    const struct outcome_downtime *row = extremes->worst;
-    say_curve(answering, row, extremes->has_services);
-    /* A loose upper bound does not show that its row is better. */
-    if (extremes->best != row && extremes->best->seconds.value < row->seconds.value &&
-        !decompose_is_lower_bound(extremes->best->sums)) {
-        answer_say(answering, "The best case is %s, where %s",
-                   subject_of(arena, extremes->best, extremes->has_services),
-                   clause_of(arena, extremes->best));
+    if (has_lower) {
+        answer_say(answering,
+                   "not every outage was observed to its end, so the downtime may be far longer");
     }
 }
 
@@ -346,32 +245,40 @@ bool answer_availability(struct answering *answering)
     if (answering->outcome->downtime_count == 0) {
         return false;
     }
-    const struct extremes extremes = find_extremes(answering->outcome);
-    answer_about(answering, OUTCOME_ASKS_AVAILABILITY, extremes.worst->cell, NULL);
+    const struct question *question = answering->answer.data;
+    const struct question_metric *first = question->metrics;
+    const struct question_figure *last = &first->figures[question_point_count(question) - 1];
+    while (last->text == NULL) {
+        last--;
+    }
+    const struct run_spec *spec = answering->judging->asked->cells[last->cell].spec;
+    answer_about(answering, OUTCOME_ASKS_AVAILABILITY, last->cell, NULL);
     if (answering->outcome->status == EXIT_HELD && !has_requirement(answering)) {
         answering->answer.is_only_estimate = true;
         answering->answer.remark = "no threshold or check was set";
     }
-    if (!extremes.worst->is_loss) {
-        const char *spared = downtime_spared_groups(
-            answering->arena, answering->judging->asked->cells[extremes.worst->cell].spec);
-        uint32_t steps = 0;
-        for (const struct outcome_downtime *row = extremes.worst; row != NULL; row = row->fewer) {
-            steps++;
+    for (const struct question_metric *metric = first; metric != NULL; metric = metric->next) {
+        if (metric->source == QUESTION_ESTIMATE) {
+            answer_metric(answering, metric);
         }
-        if (steps <= 2 || steps > COUNTS_SAID || steps < answering->outcome->downtime_count) {
-            say_difference(answering, extremes.has_services); /* else say_steps has them all */
-        }
-        say_downtime(answering, &extremes);
-        say_placement(answering, answering->judging->asked->cells[extremes.worst->cell].spec);
-        if (*spared != '\0') {
-            answer_say(answering, "The nodes of %s were assumed never to fail", spared);
-        }
-        return true;
     }
-    say_loss(answering, extremes.worst);
-    if (extremes.best != extremes.worst) {
-        say_loss(answering, extremes.best);
+    for (uint32_t i = 0; i < answering->outcome->downtime_count; i++) {
+        if (answering->outcome->downtimes[i].is_loss) {
+            return true; /* a placement has neither causes nor repairs */
+        }
+    }
+    if (question->variant_count == 1) {
+        if (question->is_curve && say_setbacks(answering, first)) {
+            say_least(answering, first);
+        }
+        say_cause(answering, first);
+        say_open_steps(answering, first);
+    }
+    say_bounds(answering, first);
+    say_placement(answering, spec);
+    const char *spared = downtime_spared_groups(answering->arena, spec);
+    if (*spared != '\0') {
+        answer_say(answering, "The nodes of %s were assumed never to fail", spared);
     }
     return true;
 }

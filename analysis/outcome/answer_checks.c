@@ -120,6 +120,7 @@ static bool say_other_failures(struct answering *answering, const struct outcome
 {
     const struct outcome *outcome = answering->outcome;
     const char *names[CHECKS_NAMED + 1];
+    const struct outcome_check *last = NULL;
     uint32_t count = 0;
     for (uint32_t i = 0; i < outcome->check_count; i++) {
         const struct outcome_check *check = &outcome->checks[i];
@@ -130,7 +131,19 @@ static bool say_other_failures(struct answering *answering, const struct outcome
         if (count < CHECKS_NAMED) {
             names[count] = arena_printf(answering->arena, "'%s'", check->name);
         }
+        last = check;
         count++;
+    }
+    if (count == 1 && outcome->cell_count > 1) {
+        bool *is_member = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool));
+        for (uint32_t i = 0; i < outcome->cell_count; i++) {
+            const struct check_row *row = judging_find_row(answering->judging, i, last->name);
+            is_member[i] = row != NULL && row->violated > 0;
+        }
+        answer_say(answering, "%s%s in %s", answer_with_all(answering, is_member),
+                   answer_failed_phrase(answering, last->name),
+                   answer_runs(answering, last->violated));
+        return true;
     }
     if (count > CHECKS_NAMED) {
         names[CHECKS_NAMED] = arena_printf(answering->arena, "%u more", count - CHECKS_NAMED);
@@ -140,6 +153,20 @@ static bool say_other_failures(struct answering *answering, const struct outcome
                    answer_list(answering, names, count > CHECKS_NAMED ? CHECKS_NAMED + 1 : count));
     }
     return count > 0;
+}
+
+/* A configuration in which another check failed must not be presented as safe. */
+static bool has_other_failure(const struct answering *answering, const struct outcome_claim *claim)
+{
+    const struct outcome *outcome = answering->outcome;
+    for (uint32_t i = 0; i < outcome->check_count; i++) {
+        const char *name = outcome->checks[i].name;
+        const struct check_row *row = judging_find_row(answering->judging, claim->cell, name);
+        if (row != NULL && row->violated > 0 && metastability_description(name) == NULL) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool answer_failed_checks(struct answering *answering)
@@ -161,9 +188,18 @@ bool answer_failed_checks(struct answering *answering)
         }
         if (is_failed(claim) && claim->is_expected == chosen->is_expected) {
             add_cell(answering, claim, &failed);
-        } else if (passed_every_run(answering, claim)) {
+        } else if (passed_every_run(answering, claim) && !has_other_failure(answering, claim)) {
             add_cell(answering, claim, &passed);
         }
+    }
+    /* A check that every run has, such as that for crashes, has no claim where it passed. */
+    const bool has_passing_claims = passed.runs > 0;
+    for (uint32_t i = 0; i < outcome->cell_count && !has_passing_claims; i++) {
+        const struct outcome_cell *cell = &outcome->cells[i];
+        passed.is_member[i] =
+            cell->status == EXIT_HELD && cell->pass == cell->runs &&
+            (text_glob("crash:*", chosen->name) || text_glob("exit:*", chosen->name));
+        passed.runs += passed.is_member[i] ? cell->runs : 0;
     }
     const char *amount = failed.is_lost_unknown
                              ? ""
@@ -175,10 +211,14 @@ bool answer_failed_checks(struct answering *answering)
     answer_say(answering, "%s%s in %lld of %s%s", answer_with_all(answering, failed.is_member),
                answer_failed_phrase(answering, chosen->name), (long long)failed.violated,
                answer_total(answering, failed.runs), amount);
+    const bool has_others = say_other_failures(answering, chosen);
     if (passed.runs > 0) {
         answer_say(answering, "%s%s in %s", answer_with_all(answering, passed.is_member),
-                   passed_phrase(answering, chosen->name), answer_runs(answering, passed.runs));
-    } else if (!say_other_failures(answering, chosen) && *answer_faults(answering) != '\0') {
+                   !has_passing_claims ? "no check failed"
+                   : has_others        ? "none of these checks failed"
+                                       : passed_phrase(answering, chosen->name),
+                   answer_runs(answering, passed.runs));
+    } else if (!has_others && *answer_faults(answering) != '\0') {
         answer_say(answering, "the scenario injected %s", answer_faults(answering));
     }
     if (outcome->filesystems.needed != NULL) {

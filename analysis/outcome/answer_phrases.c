@@ -3,14 +3,12 @@
  * Parts of the answer's sentences: counts, lists, configurations and faults. */
 #include "analysis/outcome/answer.h"
 
-#include "analysis/outcome/label.h"
 #include "sim/base/base.h"
 
-#include <math.h>
 #include <string.h>
 
 #define FAULTS_NAMED 4
-#define DECIMALS_MAX 9
+#define TERMS_MAX    3 /* that describe a set of configurations */
 
 const char *answer_total(struct answering *answering, int64_t runs)
 {
@@ -24,11 +22,7 @@ const char *answer_runs(struct answering *answering, int64_t runs)
 
 const char *answer_percent(struct answering *answering, double fraction)
 {
-    /* Two significant digits of the distance to the nearer end. */
-    const double distance = 100 * fmin(fraction, 1 - fraction);
-    const int decimals =
-        distance > 0 ? (int)fmin(fmax(1 - floor(log10(distance)), 0), DECIMALS_MAX) : 0;
-    return arena_printf(answering->arena, "%.*f%%", decimals, 100 * fraction);
+    return question_percent(answering->arena, fraction);
 }
 
 const char *answer_list(struct answering *answering, const char *const *items, uint32_t count)
@@ -45,8 +39,8 @@ const char *answer_list(struct answering *answering, const char *const *items, u
 
 const char *answer_name(struct answering *answering, uint32_t cell)
 {
-    const char *name = answering->outcome->cells[cell].name;
-    return strchr(name, '=') != NULL ? name : arena_printf(answering->arena, "'%s'", name);
+    return question_settings_name(answering->arena, &answering->outcome->cells[cell], 0,
+                                  UINT32_MAX);
 }
 
 const char *answer_with(struct answering *answering, uint32_t cell)
@@ -56,33 +50,56 @@ const char *answer_with(struct answering *answering, uint32_t cell)
                : arena_printf(answering->arena, "with %s, ", answer_name(answering, cell));
 }
 
-static bool has_setting(const char *name, const char *setting, size_t length)
+static bool has_setting(const struct outcome_cell *cell, const struct outcome_setting *setting)
 {
-    for (const char *at = name; *at != '\0'; at = label_next(at)) {
-        if (label_setting_length(at) == length && strncmp(at, setting, length) == 0) {
-            return true;
+    for (uint32_t i = 0; i < cell->setting_count; i++) {
+        if (strcmp(cell->settings[i].key, setting->key) == 0) {
+            return strcmp(cell->settings[i].value, setting->value) == 0;
         }
     }
     return false;
 }
 
-/* The setting of cell `first` that all members have, and no other cell; NULL: there is none. */
-static const char *common_setting(struct answering *answering, const bool *is_member,
-                                  uint32_t first)
+/* Names the member `first` together with as many unnamed members as one of its settings covers,
+ * with at most one exception: "sync=full (except journal=delete)". Marks those members as named. */
+static const char *take_term(struct answering *answering, const bool *is_member, bool *is_named,
+                             uint32_t first)
 {
+    struct arena *arena = answering->arena;
     const struct outcome *outcome = answering->outcome;
-    for (const char *at = outcome->cells[first].name; *at != '\0'; at = label_next(at)) {
-        const size_t length = label_setting_length(at);
-        uint32_t i = 0;
-        while (i < outcome->cell_count &&
-               has_setting(outcome->cells[i].name, at, length) == is_member[i]) {
-            i++;
+    const struct outcome_setting *best = NULL;
+    const char *term = answer_name(answering, first);
+    int64_t best_gain = 1;
+    for (uint32_t k = 0; k < outcome->cells[first].setting_count; k++) {
+        const struct outcome_setting *setting = &outcome->cells[first].settings[k];
+        const struct outcome_cell *exception = NULL;
+        uint32_t exceptions = 0;
+        int64_t gain = 0;
+        for (uint32_t i = 0; i < outcome->cell_count; i++) {
+            if (has_setting(&outcome->cells[i], setting) && !is_named[i]) {
+                gain += is_member[i] ? 1 : -1;
+                exceptions += !is_member[i];
+                exception = is_member[i] ? exception : &outcome->cells[i];
+            }
         }
-        if (i == outcome->cell_count) {
-            return arena_printf(answering->arena, "%.*s", (int)length, at);
+        if (exceptions > 1 || gain <= best_gain) {
+            continue;
+        }
+        best = setting;
+        best_gain = gain;
+        term = question_setting_name(arena, setting);
+        if (exception != NULL) {
+            term = arena_printf(
+                arena, "%s (except %s)", term,
+                question_join(arena, question_settings_name(arena, exception, 0, k),
+                              question_settings_name(arena, exception, k + 1, UINT32_MAX)));
         }
     }
-    return NULL;
+    for (uint32_t i = 0; i < outcome->cell_count && best != NULL; i++) {
+        is_named[i] |= is_member[i] && has_setting(&outcome->cells[i], best);
+    }
+    is_named[first] = true;
+    return question_join(arena, "with", term);
 }
 
 const char *answer_with_all(struct answering *answering, const bool *is_member)
@@ -90,11 +107,9 @@ const char *answer_with_all(struct answering *answering, const bool *is_member)
     const uint32_t all = answering->outcome->cell_count;
     uint32_t count = 0;
     uint32_t first = 0;
-    uint32_t last = 0;
     for (uint32_t i = 0; i < all; i++) {
         if (is_member[i]) {
             first = count++ == 0 ? i : first;
-            last = i;
         }
     }
     ASSERT(count > 0);
@@ -106,13 +121,21 @@ const char *answer_with_all(struct answering *answering, const bool *is_member)
                             all == 2 ? "in both configurations, " : "in all %u configurations, ",
                             all);
     }
-    const char *setting = common_setting(answering, is_member, first);
-    if (setting != NULL) {
-        return arena_printf(answering->arena, "with %s, ", setting);
+    if (count + 1 == all && count > TERMS_MAX) {
+        const bool *other = memchr(is_member, false, all);
+        return arena_printf(answering->arena, "in all configurations except %s, ",
+                            answer_name(answering, (uint32_t)(other - is_member)));
     }
-    if (count == 2) {
-        return arena_printf(answering->arena, "with %s and with %s, ",
-                            answer_name(answering, first), answer_name(answering, last));
+    bool *is_named = arena_alloc_array(answering->arena, all, sizeof(bool));
+    const char *terms[TERMS_MAX + 1];
+    uint32_t term_count = 0;
+    for (uint32_t i = first; i < all && term_count <= TERMS_MAX; i++) {
+        if (is_member[i] && !is_named[i]) {
+            terms[term_count++] = take_term(answering, is_member, is_named, i);
+        }
+    }
+    if (term_count <= TERMS_MAX) {
+        return arena_printf(answering->arena, "%s, ", answer_list(answering, terms, term_count));
     }
     return arena_printf(answering->arena, "in %u of %u configurations, such as %s, ", count, all,
                         answer_name(answering, first));

@@ -5,6 +5,7 @@
 #include "analysis/outcome/answer.h"
 
 #include "analysis/metastability/metastability.h"
+#include "analysis/metastability/mitigation_text.h"
 #include "sim/base/base.h"
 
 #include <math.h>
@@ -69,8 +70,11 @@ static const char *trigger_of(struct answering *answering)
     for (uint32_t cell = 0; cell < asked->cell_count; cell++) {
         const struct run_spec *spec = asked->cells[cell].spec;
         for (uint32_t i = 0; i < spec->fault_count; i++) {
-            if (spec->faults[i].is_trigger) {
-                noun = merge(noun, answer_fault_noun(answering, actions[spec->faults[i].action]));
+            const struct spec_fault *fault = &spec->faults[i];
+            const bool is_spike = fault->action == SPEC_ACTION_SCALE && fault->factor > 1000000;
+            if (fault->is_trigger) {
+                noun = merge(noun, is_spike ? "load spike"
+                                            : answer_fault_noun(answering, actions[fault->action]));
             }
         }
         for (uint32_t i = 0; i < spec->load_count; i++) {
@@ -169,9 +173,35 @@ static void say_retries(struct answering *answering, const struct subset *subset
     }
 }
 
-static const char *seconds(struct answering *answering, double value)
+/* Records a statement about a cell's recovery. The question of an estimate has no such figure. */
+static void state(struct answering *answering, enum statement_kind kind, uint32_t cell,
+                  const char *name)
 {
-    return arena_printf(answering->arena, value < 100 ? "%.3g s" : "%.0f s", value);
+    for (const struct question_metric *metric = answering->answer.data->metrics; metric != NULL;
+         metric = metric->next) {
+        if (metric->source == QUESTION_RECOVERY) {
+            answer_state(answering,
+                         (struct question_statement){
+                             .kind = kind, .metric = metric, .point = cell, .name = name});
+        }
+    }
+}
+
+/* Says nothing unless one mitigation ended the overload in all runs that did not recover. */
+static void say_mitigation(struct answering *answering, const struct subset *subset)
+{
+    const struct outcome_cell *cells = answering->outcome->cells;
+    const enum spec_probe probe = cells[subset->first].arms.probe;
+    for (uint32_t i = 0; i < answering->outcome->cell_count; i++) {
+        const struct outcome_arms *arms = &cells[i].arms;
+        if (subset->is_member[i] &&
+            (arms->probe != probe || arms->verdicts[OUTCOME_METASTABLE] != arms->stuck)) {
+            return;
+        }
+    }
+    state(answering, STATEMENT_MITIGATION, subset->first, mitigation_words_of(probe)->name);
+    answer_say(answering, "the failure is metastable: it ended after %s",
+               mitigation_words_of(probe)->event);
 }
 
 /* `is_first`: no earlier sentence has named the system and the trigger. */
@@ -186,13 +216,17 @@ static void say_recovered(struct answering *answering, const struct subset *subs
             slowest = cells[i].arms.recovery_s > cells[slowest].arms.recovery_s ? i : slowest;
         }
     }
-    const char *least = seconds(answering, cells[fastest].arms.recovery_s);
-    const char *most = seconds(answering, cells[slowest].arms.recovery_s);
+    const char *least = question_duration(answering->arena, cells[fastest].arms.recovery_s);
+    const char *most = question_duration(answering->arena, cells[slowest].arms.recovery_s);
     const char *time = least;
     if (strcmp(least, most) != 0) {
         time = is_first ? arena_printf(answering->arena, "%s (%s) to %s (%s)", least,
                                        cells[fastest].name, most, cells[slowest].name)
                         : arena_printf(answering->arena, "%s to %s", least, most);
+    }
+    state(answering, STATEMENT_RECOVERED_AFTER, fastest, NULL);
+    if (slowest != fastest) {
+        state(answering, STATEMENT_RECOVERED_AFTER, slowest, NULL);
     }
     answer_about(answering, OUTCOME_ASKS_RECOVERY, slowest, NULL);
     answer_say(answering, "%s%s in %lld of %s, %safter %s",
@@ -204,11 +238,11 @@ static void say_recovered(struct answering *answering, const struct subset *subs
                subset->matching > 1 ? "on average " : "", time);
     const struct spec_metastability *asked =
         &answering->judging->asked->cells[slowest].spec->metastability;
-    if (asked->is_within_required && cells[slowest].fail > 0 &&
-        cells[slowest].arms.recovery_s * 1e9 > (double)asked->within_ns) {
+    if (question_recovers_late(answering->judging, slowest)) {
         cite(answering, subset);
-        answer_say(answering, "that is too late, because the scenario allows %s",
-                   seconds(answering, (double)asked->within_ns / 1e9));
+        answer_say(answering, "%s is too late, because the scenario allows %s",
+                   strcmp(least, most) == 0 ? "that" : "the longest of these times",
+                   question_duration(answering->arena, (double)asked->within_ns / 1e9));
     }
 }
 
@@ -223,6 +257,9 @@ bool answer_recovery(struct answering *answering)
     if (stuck.matching > 0 && unstable.matching + recovered.matching == 0 &&
         !say_kind(answering, &stuck)) {
         say_retries(answering, &stuck);
+    }
+    if (stuck.matching > 0) {
+        say_mitigation(answering, &stuck);
     }
     if (unstable.matching > 0) {
         cite(answering, &unstable);

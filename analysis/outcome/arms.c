@@ -115,12 +115,14 @@ void judge_arms(struct judging *judging)
     const struct asked *asked = judging->asked;
     bool is_asked = false;
     for (uint32_t i = 0; i < asked->cell_count; i++) {
-        judging->outcome->cells[i].arms = (struct outcome_arms){.goodput = NAN,
-                                                                .attempts = NAN,
-                                                                .useless = NAN,
-                                                                .recovery_s = NAN,
-                                                                .censored_s = NAN,
-                                                                .gate = "-"};
+        judging->outcome->cells[i].arms =
+            (struct outcome_arms){.goodput = NAN,
+                                  .attempts = NAN,
+                                  .useless = NAN,
+                                  .recovery_s = NAN,
+                                  .censored_s = NAN,
+                                  .probe = asked->cells[i].spec->metastability.probe,
+                                  .gate = "-"};
         is_asked |= asked->cells[i].spec->metastability.is_asked;
     }
     if (judging->ramps != NULL) {

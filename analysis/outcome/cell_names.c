@@ -2,10 +2,12 @@
  *
  * Readable names of cells. A label numbers the values that are too long or nested to show:
  * "arguments=#1:n1". The name replaces that number by the words of the value that not all cells
- * have: "always". If that does not tell all cells apart, the labels are the names. */
+ * have: "always". If that does not tell all cells apart, the labels are the names. A key that
+ * says nothing alone, such as "type", gets the keys above it. */
 #include "analysis/outcome/judging.h"
 
 #include "analysis/outcome/label.h"
+#include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/text.h"
 
@@ -18,6 +20,37 @@ struct naming {
     struct map seen;   /* words of the current value */
 };
 
+/* Does the path of an override end with the key of this setting? */
+static bool has_key(const char *set, const char *setting)
+{
+    const size_t key = strcspn(setting, "=");
+    const size_t path = strcspn(set, "=");
+    return path >= key && strncmp(set + path - key, setting, key + 1) == 0 &&
+           (path == key || set[path - key - 1] == '.');
+}
+
+/* The override behind a setting of the label; "": not known. An alias is found by its value. */
+static const char *set_of(const struct asked_cell *cell, const char *setting)
+{
+    const size_t key = strcspn(setting, "=");
+    const size_t value = label_setting_length(setting) - key;
+    const char *aliased = "";
+    for (uint32_t i = 0; i < cell->set_count && setting[key] == '='; i++) {
+        const char *set = cell->sets[i];
+        const size_t path = strcspn(set, "=");
+        if (has_key(set, setting)) {
+            return set;
+        }
+        const bool is_nested = set[path] == '=' && strspn(set + path + 1, "{[") > 0;
+        const bool has_value =
+            setting[key + 1] == '#'
+                ? is_nested
+                : strlen(set + path) == value && strncmp(set + path, setting + key, value) == 0;
+        aliased = has_value && *aliased == '\0' ? set : aliased;
+    }
+    return aliased;
+}
+
 /* The value of the swept key that a numbered setting stands for; NULL: it is not numbered. */
 static const char *numbered_value(const struct asked_cell *cell, const char *setting)
 {
@@ -26,15 +59,44 @@ static const char *numbered_value(const struct asked_cell *cell, const char *set
         setting[key + 2] > '9') {
         return NULL;
     }
-    for (uint32_t i = 0; i < cell->set_count; i++) {
-        const char *set = cell->sets[i];
-        const size_t path = strcspn(set, "=");
-        if (path >= key && strncmp(set + path - key, setting, key + 1) == 0 &&
-            (path == key || set[path - key - 1] == '.')) {
-            return set + path + 1;
-        }
+    const char *value = strchr(set_of(cell, setting), '=');
+    return value == NULL ? NULL : value + 1;
+}
+
+static bool is_among(const char *word, const char *const *words)
+{
+    while (*words != NULL && strcmp(*words, word) != 0) {
+        words++;
     }
-    return NULL;
+    return *words != NULL;
+}
+
+/* "retry.budget" for client.retry.budget.type, and "repair.mean" for availability.repair.mean. */
+static const char *clear_key(struct arena *arena, const char *key, const char *set, bool has_loads)
+{
+    static const char *const switches[] = {"type", "enabled", NULL};
+    static const char *const vague[] = {"count", "mean",  "share", "value",    "every",  "limit",
+                                        "at",    "after", "kind",  "duration", "factor", NULL};
+    static const char *const sections[] = {"client", "options", "availability", "faults",
+                                           "load",   "host",    "system",       NULL};
+    const bool is_switch = is_among(key, switches);
+    const bool is_vague = is_among(key, vague) || (has_loads && text_glob("load.*.rate=*", set));
+    char *path = arena_strndup(arena, set, strcspn(set, "="));
+    char *dot = strrchr(path, '.');
+    if (dot == NULL || strcmp(dot + 1, key) != 0 || !(is_switch || is_vague)) {
+        return key;
+    }
+    const char *clear = is_switch ? "" : key;
+    for (uint32_t parts = is_switch ? 0 : 1; parts < 2 && dot != NULL; parts++) {
+        *dot = '\0';
+        dot = strrchr(path, '.');
+        const char *parent = dot == NULL ? path : dot + 1;
+        if (is_among(parent, sections) || strchr(parent, '[') != NULL) {
+            break;
+        }
+        clear = arena_printf(arena, "%s%s%s", parent, *clear == '\0' ? "" : ".", clear);
+    }
+    return *clear == '\0' ? key : clear;
 }
 
 /* Returns the next word of a flow value, or NULL. A scalar stays with its key, "limit:5", and a
@@ -82,29 +144,66 @@ static void visit_words(struct naming *naming, const char *setting, const char *
     }
 }
 
-static const char *name_of(struct naming *naming, const struct asked_cell *cell)
+/* "mean 99h, shape 3" for the words "mean:99h,shape:3", and "budget#2" for the label "#2:budget".
+ */
+static const char *readable_value(struct arena *arena, const char *value)
 {
-    const bool is_alone = *label_next(cell->label) == '\0';
-    struct text name;
+    const char *colon = strchr(value, ':');
+    if (*value == '#' && colon != NULL) {
+        return arena_printf(arena, "%s%.*s", colon + 1, (int)(colon - value), value);
+    }
+    if (strchr(value, ',') == NULL) {
+        return value;
+    }
+    static const struct text_escape spaced[] = {{',', ", "}, {':', " "}, {0, NULL}};
+    struct text text;
+    text_init(&text);
+    text_add_escaped(&text, value, spaced);
+    return text_finish(&text, arena);
+}
+
+/* Sets the names and the settings. `has_words`: numbered values are replaced. */
+static void name_cell(struct naming *naming, uint32_t index, bool has_words)
+{
+    struct arena *arena = &naming->judging->outcome->arena;
+    const struct asked_cell *asked = &naming->judging->asked->cells[index];
+    struct outcome_cell *cell = &naming->judging->outcome->cells[index];
     struct text words;
-    text_init(&name);
     text_init(&words);
-    for (const char *at = cell->label; *at != '\0'; at = label_next(at)) {
-        const char *value = numbered_value(cell, at);
+    cell->name = cell->plain_name = "";
+    cell->setting_count = 0;
+    for (const char *at = asked->label; *at != '\0'; at = label_next(at)) {
+        cell->setting_count++;
+    }
+    cell->settings = arena_alloc_array(arena, cell->setting_count + 1, sizeof(*cell->settings));
+    struct outcome_setting *setting = cell->settings;
+    for (const char *at = asked->label; *at != '\0'; at = label_next(at), setting++) {
+        const char *whole = arena_strndup(arena, at, label_setting_length(at));
+        const char *key = arena_strndup(arena, whole, strcspn(whole, "="));
+        const char *rest = whole + strlen(key);
+        const char *nested = has_words ? numbered_value(asked, at) : NULL;
         text_clear(&words);
-        if (value != NULL) {
-            visit_words(naming, at, value, &words);
+        if (nested != NULL) {
+            visit_words(naming, at, nested, &words);
         }
-        text_add(&name, at == cell->label ? "" : " ");
-        if (words.length == 0 || words.length > VALUE_LENGTH_MAX) {
-            text_add_bytes(&name, at, label_setting_length(at));
-        } else {
-            text_add_bytes(&name, at, is_alone ? 0 : strcspn(at, "=") + 1);
-            text_add(&name, text_of(&words));
+        const bool is_replaced = words.length > 0 && words.length <= VALUE_LENGTH_MAX;
+        const char *plain = is_replaced ? arena_printf(arena, "=%s", text_of(&words)) : rest;
+        setting->set = set_of(asked, whole);
+        setting->key = clear_key(arena, key, setting->set, asked->spec->load_count > 1);
+        setting->value = nested == NULL ? rest + (*rest == '=') : readable_value(arena, plain + 1);
+        const char *space = at == asked->label ? "" : " ";
+        cell->name = arena_printf(arena, "%s%s%s%s%s", cell->name, space, setting->key,
+                                  *rest == '=' ? "=" : "", setting->value);
+        /* Released names keep the numbers of a key with an alias. */
+        const bool is_alias = !has_key(setting->set, whole);
+        cell->plain_name =
+            arena_printf(arena, "%s%s%s%s", cell->plain_name, space, key, is_alias ? rest : plain);
+        if (is_replaced && cell->setting_count == 1 && !is_alias) {
+            cell->plain_name = plain + 1;
+            cell->name = strchr(plain, ',') == NULL ? setting->value : cell->name;
         }
     }
     text_release(&words);
-    return text_finish(&name, &naming->judging->outcome->arena);
 }
 
 void judge_names(struct judging *judging)
@@ -125,11 +224,11 @@ void judge_names(struct judging *judging)
         }
     }
     for (uint32_t i = 0; i < asked->cell_count; i++) {
-        cells[i].name = name_of(&naming, &asked->cells[i]);
+        name_cell(&naming, i, true);
         map_put(&names, hash_text(cells[i].name), 0);
     }
     for (uint32_t i = 0; i < asked->cell_count && names.count < asked->cell_count; i++) {
-        cells[i].name = cells[i].label;
+        name_cell(&naming, i, false);
     }
     map_release(&names);
     map_release(&naming.seen);

@@ -21,36 +21,42 @@
 
 /* ---------------------------------------------------------------------------------- texts */
 
-const char *downtime_words(struct arena *arena, double seconds)
+static const char *rounded(struct arena *arena, double seconds, bool is_brief)
 {
     static const struct {
         double from_s;
         double unit_s;
         const char *name;
-    } units[] = {
-        {360000, 86400, "days"},     {7200, 3600, "hours"},         {60, 60, "minutes"},
-        {1, 1, "seconds"},           {1e-3, 1e-3, "milliseconds"},  {1e-6, 1e-6, "microseconds"},
-        {1e-9, 1e-9, "nanoseconds"}, {1e-12, 1e-12, "picoseconds"}, {1e-15, 1e-15, "femtoseconds"}};
+        const char *symbol;
+    } units[] = {{360000, 86400, "days", "days"},     {7200, 3600, "hours", "h"},
+                 {60, 60, "minutes", "min"},          {1, 1, "seconds", "s"},
+                 {1e-3, 1e-3, "milliseconds", "ms"},  {1e-6, 1e-6, "microseconds", "us"},
+                 {1e-9, 1e-9, "nanoseconds", "ns"},   {1e-12, 1e-12, "picoseconds", "ps"},
+                 {1e-15, 1e-15, "femtoseconds", "fs"}};
     for (uint32_t i = 0; i < ARRAY_COUNT(units); i++) {
         if (seconds >= units[i].from_s) {
             const double count = seconds / units[i].unit_s;
-            return arena_printf(arena, "%.*f %s", count < 9.95 ? 1 : 0, count, units[i].name);
+            return arena_printf(arena, "%.*f %s", count < 9.95 ? 1 : 0, count,
+                                is_brief ? units[i].symbol : units[i].name);
         }
     }
-    return arena_printf(arena, "%.2g seconds", seconds);
+    return arena_printf(arena, "%.2g %s", seconds, is_brief ? "s" : "seconds");
 }
 
-const char *downtime_cause_text(struct arena *arena, const struct outcome_downtime *row,
-                                const struct downtime_cause *cause)
+const char *downtime_words(struct arena *arena, double seconds)
 {
-    char time[32];
-    const double minutes = cause->seconds / 60;
-    if (row->seconds.value >= 6 && row->seconds.value < 600000) {
-        snprintf(time, sizeof(time), "%.*f min", minutes < 100 ? 2 : 0, minutes);
-    } else {
-        downtime_format(cause->seconds, time, sizeof(time));
-    }
-    return arena_printf(arena, "%s (%.0f%%)", time, 100 * cause->share);
+    return rounded(arena, seconds, false);
+}
+
+const char *downtime_brief(struct arena *arena, double seconds)
+{
+    return rounded(arena, seconds, true);
+}
+
+const char *downtime_cause_text(struct arena *arena, const struct downtime_cause *cause)
+{
+    return arena_printf(arena, "%s (%.0f%%)", downtime_brief(arena, cause->seconds),
+                        100 * cause->share);
 }
 
 const char *downtime_change_text(struct arena *arena, double gain_s)
@@ -65,8 +71,9 @@ const char *downtime_gain_interval(struct arena *arena, const struct outcome_dow
     if (!(gain->low < gain->high)) {
         return "";
     }
-    return arena_printf(arena, "%s to %s", downtime_change_text(arena, gain->low),
-                        downtime_change_text(arena, gain->high));
+    const char *low = downtime_change_text(arena, gain->low);
+    const char *high = downtime_change_text(arena, gain->high);
+    return strcmp(low, high) == 0 ? "" : arena_printf(arena, "%s to %s", low, high);
 }
 
 const char *downtime_availability_text(struct arena *arena, double unavailability)
@@ -270,9 +277,7 @@ static bool has_downtime(const struct asked_cell *cell)
     return cell->spec->fleet.is_asked && !cell->spec->fleet.placement.is_asked;
 }
 
-/* True if a setting may vary with the replica count without changing the system: it sets the count,
- * names the service, or only evaluates the result. */
-static bool follows_count(const char *set)
+bool downtime_follows_count(const char *set)
 {
     static const char *const patterns[] = {"system.nodes=*",
                                            "system.groups*.nodes=*",
@@ -317,7 +322,7 @@ static bool is_variant_axis(const struct asked *asked, uint32_t axis)
             return true;
         }
         const char **known =
-            &first[follows_count(cell->sets[axis]) ? cell->spec->fleet.machines : 0];
+            &first[downtime_follows_count(cell->sets[axis]) ? cell->spec->fleet.machines : 0];
         if (*known != NULL && strcmp(*known, cell->sets[axis]) != 0) {
             return true;
         }

@@ -56,6 +56,9 @@ const char **downtime_cause_titles(const struct outcome *outcome, struct arena *
 /* The distinct `cause_note` and `advice` sentences of all rows, in the arena. */
 const char **downtime_notes(const struct outcome *outcome, struct arena *arena, uint32_t *count);
 
+/* True if a setting may vary with the replica count without changing the system: it sets the count,
+ * names the service, or only evaluates the result. */
+bool downtime_follows_count(const char *set);
 /* True if an outage was not observed to its end, so that the downtime may be much longer. */
 bool downtime_is_lower_bound(const struct outcome_downtime *row);
 /* The service's downtime with instant failover; NaN: the fleet has no exact model. */
@@ -73,12 +76,14 @@ const char *downtime_spared_groups(struct arena *arena, const struct run_spec *s
 /* Texts that all formats share. They are allocated in the arena. */
 /* "2.5 minutes" */
 const char *downtime_words(struct arena *arena, double seconds);
-/* "1.41 min (57%)". Minutes are used unless the row's total is far from that unit. */
-const char *downtime_cause_text(struct arena *arena, const struct outcome_downtime *row,
-                                const struct downtime_cause *cause);
+/* "2.5 min" */
+const char *downtime_brief(struct arena *arena, double seconds);
+/* "1.4 min (57%)" */
+const char *downtime_cause_text(struct arena *arena, const struct downtime_cause *cause);
 /* "4.9 minutes less" for a gain, "2.6 hours more" for a negative one. */
 const char *downtime_change_text(struct arena *arena, double gain_s);
-/* "3.6 minutes less to 5.2 minutes less"; "": the gain is exact or unknown. */
+/* "3.6 minutes less to 5.2 minutes less"; "": the gain is unknown, or its rounded ends are equal.
+ */
 const char *downtime_gain_interval(struct arena *arena, const struct outcome_downtime *row);
 /* "99.99852%", or "20.0 nines" where a percentage would be too long. */
 const char *downtime_availability_text(struct arena *arena, double unavailability);

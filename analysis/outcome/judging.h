@@ -59,6 +59,15 @@ struct cell_sums {
     bool is_estimate_withheld; /* its episodes contradict its quorum */
 };
 
+/* The value of a threshold's metric in a cell, also if the threshold is about other cells. */
+struct measurement {
+    uint32_t cell;
+    const struct spec_threshold *threshold;
+    double value;
+    bool is_crossed;
+    bool is_lower_bound; /* clients timed out */
+};
+
 struct judging {
     struct results *results;
     const struct asked *asked;
@@ -72,6 +81,7 @@ struct judging {
     struct vec doubts;                /* struct judging_doubt */
     struct vec rows;                  /* struct check_row, by cell and name */
     struct vec thresholds;            /* struct results_threshold */
+    struct vec measurements;          /* struct measurement */
     struct vec decompositions;        /* struct outcome_decomposition */
     struct expectation *expectations; /* one per cell */
     struct cell_sums *sums;           /* one per cell */

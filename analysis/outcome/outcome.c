@@ -606,6 +606,7 @@ static void begin(struct judging *judging)
     vec_init(&judging->claims, sizeof(struct outcome_claim), UINT32_MAX);
     vec_init(&judging->doubts, sizeof(struct judging_doubt), UINT32_MAX);
     vec_init(&judging->rows, sizeof(struct check_row), UINT32_MAX);
+    vec_init(&judging->measurements, sizeof(struct measurement), UINT32_MAX);
     vec_init(&judging->thresholds, sizeof(struct results_threshold), UINT32_MAX);
     vec_init(&judging->decompositions, sizeof(struct outcome_decomposition), UINT32_MAX);
 }
@@ -663,6 +664,7 @@ bool judging_evaluate(struct judging *judging)
     vec_release(&judging->doubts);
     vec_release(&judging->rows);
     vec_release(&judging->thresholds);
+    vec_release(&judging->measurements);
     vec_release(&judging->decompositions);
     for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
         vec_release(&judging->sums[i].digests);

@@ -115,23 +115,34 @@ struct outcome_arms {
     double useless; /* wasted work: fraction of responses that no client waited for */
     double recovery_s;
     double censored_s; /* if no run recovered: the observation time */
-    int64_t probe_ns;  /* length of the longest probe; 0: none was run, or it is a restart */
-    int64_t extended;  /* runs whose probe was longer than the scenario specifies */
-    const char *gate;  /* "accepted", "rejected", "open, 12 more seeds"; "-": nothing is decided */
+    enum spec_probe probe;
+    int64_t probe_ns; /* length of the longest probe; 0: none was run, or it is a restart */
+    int64_t extended; /* runs whose probe was longer than the scenario specifies */
+    const char *gate; /* "accepted", "rejected", "open, 12 more seeds"; "-": nothing is decided */
     uint64_t gate_needed; /* the fewest further seeds with which an open gate accepts */
 };
 
+/* One setting of a cell's label, as people read it. */
+struct outcome_setting {
+    const char *key;   /* "retry.budget" */
+    const char *value; /* "none" */
+    const char *set;   /* "client.retry.budget.type=none"; "": not known */
+};
+
 struct outcome_cell {
-    int64_t id;          /* in the results file */
-    const char *label;   /* "nodes=5 preset=none"; "" for a scenario without a sweep */
-    const char *name;    /* the label for people: "always" for "arguments=#1:n1"; mostly the same */
-    const char *because; /* explanation of its verdict; "": none */
-    int status;          /* the worst of its claims */
-    uint64_t asked;      /* seeds */
-    uint64_t spared;     /* of these, not needed: their estimate is precise enough */
-    uint64_t missing;    /* not run, and needed */
-    int64_t runs;        /* evaluated */
-    int64_t boots;       /* of those runs; fewer only with seedsPerBoot */
+    int64_t id;        /* in the results file */
+    const char *label; /* "nodes=5 preset=none"; "" for a scenario without a sweep */
+    const char *name;  /* the label for people: "always" for "arguments=#1:n1"; mostly the same */
+    const char *plain_name; /* the name with the label's own keys, as JSON has it */
+    struct outcome_setting *settings;
+    uint32_t setting_count;
+    const char *because;  /* explanation of its verdict; "": none */
+    int status;           /* the worst of its claims */
+    uint64_t asked;       /* seeds */
+    uint64_t spared;      /* of these, not needed: their estimate is precise enough */
+    uint64_t missing;     /* not run, and needed */
+    int64_t runs;         /* evaluated */
+    int64_t boots;        /* of those runs; fewer only with seedsPerBoot */
     int64_t boots_failed; /* those with a failed run */
     int64_t pass;         /* 0 if a check of the cell lacks its evidence: those count as unknown */
     int64_t fail;
@@ -250,6 +261,7 @@ struct outcome_answer {
     const struct outcome_claim *claim; /* the one that supports it; NULL: none */
     const char *remark; /* follows "PASS (exit 0): ", as "expected failure reproduced"; "": none */
     bool is_only_estimate; /* the exit status is 0, but the scenario required nothing */
+    struct question *data; /* the figures and statements of the text (question.h); NULL: none */
 };
 
 struct outcome {

@@ -215,7 +215,8 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
         threshold_data_load(&data, judging->results, judging->asked->cells[cell].id, judging->err);
     for (uint32_t i = 0; i < spec->threshold_count && judging->is_fine; i++) {
         struct limit limit = {.cell = cell, .spec = &spec->thresholds[i], .data = &data};
-        if (limit.spec->is_elsewhere) {
+        const bool is_of_runs = limit.spec->estimate.service == NULL && limit.spec->than == NULL;
+        if (limit.spec->is_elsewhere && !is_of_runs) {
             continue;
         }
         if (limit.spec->hop.to != NULL) {
@@ -229,13 +230,25 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
                 threshold_data_load_waits(&scoped, judging->results, judging->asked->cells[cell].id,
                                           limit.spec->region, judging->err);
         }
-        if (load(judging, &limit)) {
-            struct threshold_outcome judged = threshold_judge(&limit.spec->limit, limit.data);
+        if (!load(judging, &limit)) {
+            continue;
+        }
+        struct threshold_outcome judged = threshold_judge(&limit.spec->limit, limit.data);
+        if (!limit.spec->is_elsewhere) {
             doubt_if_cut(judging, &limit, &judged);
             doubt_if_withheld(judging, &limit, &judged);
             doubt_if_refused(judging, &limit, &judged);
             claim_limit(judging, &limit, &judged);
             is_judged[i] = true;
+        }
+        if (is_of_runs && !isnan(judged.observed)) {
+            const struct measurement measured = {.cell = cell,
+                                                 .threshold = limit.spec,
+                                                 .value = judged.observed,
+                                                 .is_crossed = !limit.spec->is_elsewhere &&
+                                                               judged.verdict == THRESHOLD_CROSSED,
+                                                 .is_lower_bound = judged.is_timed_out};
+            vec_append(&judging->measurements, &measured);
         }
     }
     threshold_data_release(&data);

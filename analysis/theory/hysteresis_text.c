@@ -83,7 +83,7 @@ struct hysteresis_system hysteresis_system_of(const struct predict_system *syste
 static const char *format_load(double load, char *out, size_t size)
 {
     if (load > 0 && !isinf(load)) {
-        snprintf(out, size, "%.6g/s", load);
+        snprintf(out, size, load < 100 ? "%.3g/s" : "%.0f/s", load);
     } else {
         snprintf(out, size, "none");
     }
@@ -123,12 +123,14 @@ static void add_theory(struct text *text, const struct hysteresis_branch *branch
     double level = return_level(branch->ramp, hidden);
     char saddle[32];
     char returns[32];
+    char capacity[32];
     text_printf(
         text,
-        "    theory        collapses at %s (saddle-node: no trigger is needed from this load)\n"
-        "                  recovers at %s (the first level below the hidden capacity, %.6g/s)\n",
+        "    theory        collapses at %s (no trigger is needed from this load)\n"
+        "                  recovers at %s (the first level below the hidden capacity, %s)\n",
         format_load(mean_field_saddle_node(&request->system), saddle, sizeof(saddle)),
-        format_load(level, returns, sizeof(returns)), hidden);
+        format_load(level, returns, sizeof(returns)),
+        format_load(hidden, capacity, sizeof(capacity)));
     if (level > 0 && branch->back_median > 0) {
         uint32_t apart = levels_between(branch->ramp, level, branch->back_median);
         text_printf(
@@ -151,6 +153,32 @@ static void add_load(struct text *text, const char *name, double load, struct in
     text_add(text, "\n");
 }
 
+void hysteresis_add_answer(struct text *text, const struct hysteresis_branch *branch)
+{
+    char load[32];
+    text_printf(text, branch->label[0] == '\0' ? "%sThe " : "With %s, the ", branch->label);
+    if (branch->seeds == 0) {
+        text_add(text, "result is unknown. ");
+        return;
+    }
+    if (isinf(branch->tipping_median)) {
+        text_add(text, "system did not collapse at any tested load");
+    } else {
+        text_printf(text, "system collapsed at %s, and ",
+                    format_load(branch->tipping_median, load, sizeof(load)));
+        if (branch->back_median > 0) {
+            text_printf(text, "recovered when the load fell to %s",
+                        format_load(branch->back_median, load, sizeof(load)));
+        } else {
+            text_add(text, "did not recover even at the lowest load");
+        }
+    }
+    if (branch->tipping.low < branch->tipping.high || branch->back.low < branch->back.high) {
+        text_printf(text, " (the median of %u seeds)", branch->seeds);
+    }
+    text_add(text, ". ");
+}
+
 void hysteresis_add_branch(struct text *text, const struct hysteresis_branch *branch,
                            const struct predict_request *request)
 {
@@ -160,7 +188,6 @@ void hysteresis_add_branch(struct text *text, const struct hysteresis_branch *br
         if (branch->tipping.low < branch->tipping.high || !isinf(branch->tipping_median)) {
             add_load(text, "recovers at", branch->back_median, branch->back, branch->seeds);
         }
-        text_printf(text, "    loop area     %.6g (1/s)^2\n", branch->area);
         add_theory(text, branch, request);
     }
     if (branch->left > 0) {

@@ -37,5 +37,7 @@ void hysteresis_add_branch(struct text *text, const struct hysteresis_branch *br
                            const struct predict_request *request);
 /* Appends every level, up and down side by side, with the early warning. */
 void hysteresis_add_table(struct text *text, const struct hysteresis_branch *branch);
+/* Adds the result as a sentence, followed by a space. */
+void hysteresis_add_answer(struct text *text, const struct hysteresis_branch *branch);
 
 #endif

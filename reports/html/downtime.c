@@ -4,12 +4,12 @@
 #include "reports/html/downtime.h"
 
 #include "analysis/outcome/downtime.h"
+#include "analysis/outcome/question.h"
 #include "sim/base/base.h"
 
 #include <math.h>
 
-#define BARS_MAX  6
-#define RATIO_MAX 100 /* of the longest bar to the shortest */
+#define BARS_MAX 12
 
 /* Okabe and Ito's palette, which readers with color blindness can tell apart. */
 static const char *color_of(uint32_t index)
@@ -19,28 +19,16 @@ static const char *color_of(uint32_t index)
     return colors[index % ARRAY_COUNT(colors)];
 }
 
-static const char *name_of(struct page *page, const struct outcome_downtime *row)
+/* False: a more reliable method has estimated the same design. */
+static bool is_shown(const struct page *page, const struct outcome_downtime *row)
 {
-    const bool has_services = page->context->fleet.service_count > 1;
-    return arena_printf(page->arena, "%u replica%s%s%s%s%s", row->replicas,
-                        row->replicas == 1 ? "" : "s", has_services ? ", " : "",
-                        has_services ? row->service : "", *row->variant == '\0' ? "" : ", ",
-                        row->variant);
+    return question_point_of(page->outcome->answer.data, row) != UINT32_MAX;
 }
 
-/* The length of the longest bar; 0: the estimates cannot be shown as bars. */
-static double longest_bar(const struct outcome *outcome)
+static const char *name_of(struct page *page, const struct outcome_downtime *row)
 {
-    double least = INFINITY;
-    double most = 0;
-    for (uint32_t i = 0; i < outcome->downtime_count; i++) {
-        if (outcome->downtimes[i].cause_count == 0) {
-            return 0;
-        }
-        least = fmin(least, outcome->downtimes[i].seconds.value);
-        most = fmax(most, outcome->downtimes[i].seconds.value);
-    }
-    return outcome->downtime_count <= BARS_MAX && most <= RATIO_MAX * least ? most : 0;
+    const struct question *question = page->outcome->answer.data;
+    return question_point_name(question, question_point_of(question, row), page->arena);
 }
 
 static void add_bar_label(struct page *page, const struct outcome_downtime *row)
@@ -49,26 +37,24 @@ static void add_bar_label(struct page *page, const struct outcome_downtime *row)
     text_add(&page->text, "<div>");
     html_escape(&page->text, name_of(page, row));
     text_printf(&page->text, ": <b>%s</b>", downtime_words(arena, row->seconds.value));
-    if (row->seconds.low < row->seconds.high) {
-        text_printf(&page->text, " (%g%% CI %s to %s)", 100 * row->confidence,
-                    downtime_words(arena, row->seconds.low),
-                    downtime_words(arena, row->seconds.high));
-    }
     text_add(&page->text, "</div>");
 }
 
-bool page_downtime_bars(struct page *page)
+/* Each bar has its own scale, because the totals of a curve differ by orders of magnitude. */
+static void add_bars(struct page *page)
 {
     const struct outcome *outcome = page->outcome;
-    const double most = outcome == NULL ? 0 : longest_bar(outcome);
-    if (outcome == NULL || !(most > 0)) {
-        return false;
-    }
     struct text *text = &page->text;
     uint32_t count = 0;
     const char **titles = downtime_cause_titles(outcome, page->arena, &count);
-    text_add(text, "<div id=\"downtime-bars\">\n");
+    if (count < 2 || question_point_count(outcome->answer.data) > BARS_MAX) {
+        return;
+    }
+    text_add(text, "<h3>Share of each cause</h3>\n<div id=\"downtime-bars\">\n");
     for (uint32_t i = 0; i < outcome->downtime_count; i++) {
+        if (outcome->downtimes[i].cause_count == 0 || !is_shown(page, &outcome->downtimes[i])) {
+            continue;
+        }
         add_bar_label(page, &outcome->downtimes[i]);
         text_add(text,
                  "<div style=\"display:flex;margin:.1rem 0 .6rem;print-color-adjust:exact\">");
@@ -76,9 +62,8 @@ bool page_downtime_bars(struct page *page)
             const struct downtime_cause *cause =
                 downtime_find_cause(&outcome->downtimes[i], titles[c]);
             if (cause != NULL) {
-                text_printf(text,
-                            "<span style=\"height:1.6rem;width:%.2f%%;background:%s\"></span>",
-                            100 * cause->seconds / most, color_of(c));
+                text_printf(text, "<span style=\"height:1rem;width:%.2f%%;background:%s\"></span>",
+                            100 * cause->share, color_of(c));
             }
         }
         text_add(text, "</div>\n");
@@ -93,7 +78,6 @@ bool page_downtime_bars(struct page *page)
         text_add(text, "</span> ");
     }
     text_add(text, "</p></div>\n");
-    return true;
 }
 
 static void add_gains(struct page *page)
@@ -102,7 +86,7 @@ static void add_gains(struct page *page)
                 "change|#downtime/year|#confidence interval");
     for (uint32_t i = 0; i < page->outcome->downtime_count && page->table.rows < ROWS_SHOWN; i++) {
         const struct outcome_downtime *row = &page->outcome->downtimes[i];
-        if (row->fewer == NULL) {
+        if (row->fewer == NULL || !is_shown(page, row)) {
             continue;
         }
         const char *interval = downtime_gain_interval(page->arena, row);
@@ -132,15 +116,14 @@ static void add_causes(struct page *page)
     table_begin(page, "<h3>Downtime per year by cause</h3>\n", heads);
     for (uint32_t i = 0; i < page->outcome->downtime_count && page->table.rows < ROWS_SHOWN; i++) {
         const struct outcome_downtime *row = &page->outcome->downtimes[i];
-        if (row->cause_count == 0) {
+        if (row->cause_count == 0 || !is_shown(page, row)) {
             continue;
         }
         table_row_begin(page);
         table_field(page, "name", name_of(page, row));
         for (uint32_t c = 0; c < count; c++) {
             const struct downtime_cause *cause = downtime_find_cause(row, titles[c]);
-            table_field(page, "n",
-                        cause == NULL ? DASH : downtime_cause_text(page->arena, row, cause));
+            table_field(page, "n", cause == NULL ? DASH : downtime_cause_text(page->arena, cause));
         }
         table_row_end(page);
     }
@@ -157,7 +140,7 @@ static void add_precision_notes(struct page *page)
 {
     for (uint32_t i = 0; i < page->outcome->downtime_count && i < ROWS_SHOWN; i++) {
         const struct outcome_downtime *row = &page->outcome->downtimes[i];
-        if (*row->precision_note != '\0') {
+        if (*row->precision_note != '\0' && is_shown(page, row)) {
             text_add(&page->text, "<p>");
             html_escape(&page->text, arena_printf(page->arena, "%s: %s", name_of(page, row),
                                                   row->precision_note));
@@ -166,11 +149,12 @@ static void add_precision_notes(struct page *page)
     }
 }
 
-void page_downtime_tables(struct page *page)
+void page_downtime_causes(struct page *page)
 {
-    if (page->outcome != NULL) {
-        add_gains(page);
+    if (page->outcome != NULL && page->outcome->downtime_count > 0) {
+        add_bars(page);
         add_causes(page);
+        add_gains(page);
         add_precision_notes(page);
     }
 }

@@ -6,10 +6,7 @@
 
 #include "reports/html/page.h"
 
-/* One bar per estimate, split by cause. Returns false and writes nothing if there are too many
- * estimates, or if they differ too much for a linear scale. */
-bool page_downtime_bars(struct page *page);
-/* The tables of gains and of causes. */
-void page_downtime_tables(struct page *page);
+/* Adds the causes of the downtime as bars and as a table, and the gains from more replicas. */
+void page_downtime_causes(struct page *page);
 
 #endif

@@ -33,16 +33,13 @@ static const char style[] =
     ".tested{font-size:.9rem;color:#444;max-width:none;overflow-wrap:anywhere}\n"
     "#tested{font-size:.9rem}#tested dl{display:grid;grid-template-columns:auto 1fr;margin:0}\n"
     "#tested dt{color:#555}#tested dd{margin-left:1rem;overflow-wrap:anywhere}\n"
-    ".outcome+h2{margin-top:1rem}.bars{max-width:48rem;margin:.5rem 0}\n"
-    ".bars p{margin:.5rem 0 0;font-size:.9rem;overflow-wrap:anywhere}\n"
-    ".bars div{height:.8rem;min-width:2px;background:#0072b2}.bars .no{background:#d55e00}\n"
-    ".bars .open{background:#999}\n"
+    ".outcome+h2{margin-top:1rem}\n"
     "table{border-collapse:collapse;font-size:.9rem;margin:.5rem 0}\n"
     "th,td{text-align:left;padding:.25rem .6rem;border-bottom:1px solid #ddd;vertical-align:top}\n"
     "th{background:#f0f0f0;vertical-align:bottom}td{overflow-wrap:break-word}\n"
     "th.n,td.n{text-align:right}td.n{white-space:nowrap}td.long{min-width:14rem}\n"
     "td.wrap{white-space:normal}.scroll{overflow-x:auto}\n"
-    "td.ok{color:#00704f;font-weight:bold}td.no{color:#b03a00;font-weight:bold}\n"
+    "td.ok{color:#00704f;font-weight:bold}td.no,td.failed{color:#b03a00;font-weight:bold}\n"
     "td.open{color:#555;font-weight:bold}\n"
     ".verdicts td{border:2px solid #fff}.verdicts td.verdict{min-width:6.5rem}\n"
     ".verdicts td.name{min-width:8.5rem}\n"
@@ -65,7 +62,7 @@ static const char style[] =
     ".run .fault{fill:#a33a00}.narrow{display:none}.run .control{stroke:#009e73}\n"
     ".run .slow{stroke:#d55e00}.run .grid{stroke:#e2e2e2;stroke-width:1}\n"
     ".run path.mark{stroke:#c00000;stroke-width:2}.run text.mark{fill:#c00000;font-weight:bold}\n"
-    ".places .name{font-weight:bold}.places .yes{fill:#0072b2}.places .no{fill:#f0b58e}\n"
+    ".places .name{font-weight:bold}.places .yes{fill:#0072b2}.places .no{fill:#d55e00}\n"
     "footer{margin-top:2rem;border-top:1px solid #ccc;font-size:.8rem;color:#444}\n"
     "footer{overflow-wrap:anywhere}\n"
     "@media(max-width:68rem){td.long{min-width:8rem}th,td{padding:.25rem .4rem}}\n"
@@ -86,7 +83,8 @@ static const char style[] =
     "figure img{max-width:none;width:52rem}figure>div>a:before{content:\"scroll sideways "
     "\\2192\";display:inline-block;width:52rem;font-size:.8rem;color:#555}\n"
     ".wide a:before{content:none!important}}\n"
-    "@media screen and (max-width:45rem){.wide>#plot-latency,.wide>[id^=plot-arms],"
+    "@media screen and "
+    "(max-width:45rem){.wide>#plot-answer,.wide>#plot-latency,.wide>[id^=plot-arms],"
     ".wide>[id^=plot-timeline]{display:none}}\n"
     "@media print{body{max-width:none}figure,tr{break-inside:avoid}}\n";
 
@@ -181,6 +179,7 @@ static const struct {
     /* The order of the page: the question, the answer, the chart that supports it, then details. */
     {.name = "question", .write = section_question},
     {.name = "outcome", .write = section_outcome},
+    {.name = "answer", .write = section_answer},
     {.name = "lead", .write = section_lead},
     {.name = "experiment", .write = section_experiment},
     {.name = "fleet", .write = section_fleet},

@@ -42,8 +42,11 @@ const char *page_label(const char *label)
 
 const char *page_name(const struct page *page, const struct outcome_cell *cell)
 {
-    return cell->name == NULL || strcmp(cell->name, cell->label) == 0
-               ? page_label(cell->label)
+    if (cell->plain_name == NULL) { /* a point of an experiment */
+        return page_label(cell->label);
+    }
+    return strcmp(cell->plain_name, cell->label) == 0
+               ? page_label(cell->name)
                : arena_printf(page->arena, "%s (%s)", cell->name, cell->label);
 }
 

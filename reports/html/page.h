@@ -43,6 +43,9 @@ struct page {
 /* Each writes its part of the page, or nothing when it has nothing to show. */
 bool section_question(struct page *page, struct err *err);
 bool section_outcome(struct page *page, struct err *err);
+bool section_answer(struct page *page, struct err *err);
+/* Adds the table of the figures that answer the question, if it has one. */
+void page_answer_table(struct page *page);
 bool section_lead(struct page *page, struct err *err);
 bool section_experiment(struct page *page, struct err *err);
 bool section_fleet(struct page *page, struct err *err);

@@ -13,6 +13,15 @@ static bool on_doubt(void *context, const struct results_row *row)
     return true;
 }
 
+static bool on_answer(void *context, const struct results_row *row)
+{
+    struct page *page = context;
+    text_add(&page->text, "<div class=\"outcome\"><p class=\"answer\">");
+    html_escape(&page->text, row->values[0].text);
+    text_add(&page->text, "</p></div>\n");
+    return true;
+}
+
 bool section_experiment(struct page *page, struct err *err)
 {
     const struct report_data *data = page->data;
@@ -20,6 +29,10 @@ bool section_experiment(struct page *page, struct err *err)
     int64_t errors = 0;
     if (!page->has_experiment) {
         return true;
+    }
+    if (!results_query(data->results, "SELECT note FROM experiment_value WHERE series='answer'",
+                       NULL, 0, on_answer, page, err)) {
+        return false;
     }
     for (uint32_t i = 0; i < data->cell_count; i++) {
         runs += data->cells[i].runs;

@@ -110,7 +110,7 @@ const struct outcome_failure *page_lead_failure(const struct page *page)
     const struct outcome_claim *claim = outcome->answer.claim;
     const struct outcome_failure *lead = NULL;
     if (outcome->answer.question != OUTCOME_ASKS_CORRECTNESS || claim == NULL ||
-        outcome_table_of(outcome, &outages_table)->row_count > 0) {
+        outcome->cell_count > 1 || outcome_table_of(outcome, &outages_table)->row_count > 0) {
         return NULL;
     }
     for (uint32_t i = 0; i < outcome->failure_count; i++) {

@@ -317,19 +317,23 @@ bool section_fleet(struct page *page, struct err *err)
         return true;
     }
     text_add(&page->text, "<h2 id=\"fleet\">Downtime per year</h2>\n");
-    if (page_downtime_bars(page)) {
-        page_downtime_tables(page);
+    const size_t before_bars = page->text.length;
+    page_figures(page, PLOT_OF_ANSWER);
+    const bool has_bars = page->text.length > before_bars;
+    if (!has_bars) {
         add_figures(page, is_lead);
-    } else {
-        add_figures(page, is_lead);
-        page_downtime_tables(page);
     }
+    page_answer_table(page);
+    page_downtime_causes(page);
     text_add(&page->text, "<h3>All estimates</h3>\n");
     add_estimates(page);
     add_figures(page, is_map);
     text_add(&page->text, "<details><summary>Methods and more charts</summary>\n");
     const bool is_fine = add_choices(page, err);
     text_add(&page->text, "<div class=\"pairs\">\n");
+    if (has_bars) {
+        add_figures(page, is_lead);
+    }
     add_figures(page, is_detail);
     text_add(&page->text, "</div></details>\n");
     add_precisions(page);

@@ -13,8 +13,7 @@
 #include <math.h>
 #include <string.h>
 
-#define BINS_MAX   60 /* points of a line on a phone */
-#define BARS_SHOWN 12
+#define BINS_MAX 60 /* points of a line on a phone */
 
 /* The first figure whose name starts with `prefix`, preferring the answer's configuration. */
 static const struct plot_figure *find_figure(const struct page *page, const char *prefix)
@@ -106,58 +105,6 @@ static bool add_recovery(struct page *page, const struct plot_figure *figure, st
     return is_fine;
 }
 
-static bool is_measured(const struct outcome_claim *claim, const struct outcome_claim *threshold)
-{
-    return claim->kind == OUTCOME_THRESHOLD && claim->cell != OUTCOME_WHOLE &&
-           isfinite(claim->value) && claim->value >= 0 && strcmp(claim->name, threshold->name) == 0;
-}
-
-static void add_bar(struct page *page, const struct outcome_claim *claim, double most)
-{
-    const bool is_open = claim->status == EXIT_UNKNOWN || claim->is_open;
-    const bool is_met = !is_open && claim->status == EXIT_HELD && !claim->is_expected;
-    const char *missed = is_open ? "undecided" : "failed";
-    const char *class = is_open ? "open" : "no";
-    text_add(&page->text, "<p>");
-    html_escape(&page->text, page_name(page, &page->outcome->cells[claim->cell]));
-    text_add(&page->text, ": <b>");
-    html_escape(&page->text, claim->observed);
-    text_printf(&page->text, "</b>, %s</p><div class=\"%s\" style=\"width:%.1f%%\"></div>\n",
-                is_met ? "passed" : missed, is_met ? "ok" : class,
-                most > 0 ? 100 * claim->value / most : 0);
-}
-
-/* One bar for each configuration that has the threshold. False: there are fewer than two. */
-static bool add_bars(struct page *page, const struct outcome_claim *threshold)
-{
-    const struct outcome *outcome = page->outcome;
-    uint32_t count = 0;
-    double most = 0;
-    for (uint32_t i = 0; i < outcome->claim_count; i++) {
-        if (is_measured(&outcome->claims[i], threshold)) {
-            most = fmax(most, outcome->claims[i].value);
-            count++;
-        }
-    }
-    if (count < 2) {
-        return false;
-    }
-    text_add(&page->text, "<h2 id=\"lead\">Threshold ");
-    html_escape(&page->text, threshold->name);
-    text_add(&page->text, "</h2>\n<div class=\"bars\">\n");
-    for (uint32_t i = 0, shown = 0; i < outcome->claim_count; i++) {
-        const struct outcome_claim *claim = &outcome->claims[i];
-        if (is_measured(claim, threshold) && (shown++ < BARS_SHOWN || claim == threshold)) {
-            add_bar(page, claim, most);
-        }
-    }
-    text_add(&page->text,
-             count > BARS_SHOWN
-                 ? "<p>The table of thresholds below has the other configurations.</p></div>\n"
-                 : "</div>\n");
-    return true;
-}
-
 static bool add_latency(struct page *page, const struct plot_figure *figure,
                         const struct plot_figure *timeline, struct err *err)
 {
@@ -192,6 +139,16 @@ static const struct plot_figure *find_metric(const struct page *page, const char
     return NULL;
 }
 
+static const struct outcome_claim *first_threshold(const struct outcome *outcome)
+{
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        if (outcome->claims[i].kind == OUTCOME_THRESHOLD) {
+            return &outcome->claims[i];
+        }
+    }
+    return NULL;
+}
+
 bool section_lead(struct page *page, struct err *err)
 {
     if (page->outcome == NULL || page->context->fleet.point_count > 0) {
@@ -212,10 +169,9 @@ bool section_lead(struct page *page, struct err *err)
     if (answer->question == OUTCOME_ASKS_AVAILABILITY) {
         figure = find_figure(page, "availability");
     } else if (answer->question == OUTCOME_ASKS_THRESHOLD && answer->claim != NULL) {
-        if (add_bars(page, answer->claim)) {
-            return true;
-        }
         figure = find_metric(page, answer->claim->topic);
+    } else if (page->outcome->failing == 0 && first_threshold(page->outcome) != NULL) {
+        figure = find_metric(page, first_threshold(page->outcome)->topic);
     }
     if (figure == NULL) {
         return section_clients(page, err);

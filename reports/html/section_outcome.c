@@ -6,6 +6,7 @@
 #include "reports/html/page.h"
 
 #include "analysis/doubt/tested.h"
+#include "analysis/outcome/question.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
@@ -244,6 +245,11 @@ bool section_outcome(struct page *page, struct err *err)
                 outcome->status);
     html_escape(&page->text, outcome->answer.text);
     text_add(&page->text, "</p>\n");
+    if (outcome->downtime_count > 0) {
+        text_add(&page->text, "<p id=\"assumptions\">");
+        html_escape(&page->text, outcome->answer.data->assumptions);
+        text_add(&page->text, "</p>\n");
+    }
     if (page_lead_failure(page) != NULL) {
         text_add(&page->text, "</div>\n");
         page_lead_story(page);

@@ -5,6 +5,7 @@
 
 #include "sim/base/base.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define LOADS_SHOWN  6  /* more than these are one box for each group that they call */
@@ -60,24 +61,30 @@ static void add_arrow(struct system *system, uint32_t from, uint32_t to)
 
 /* --------------------------------------------------------------------------------- actors */
 
-/* "1, 3, 5" where the sweep changes the value at `path`, else the value itself. */
-static const char *swept(struct arena *arena, const struct canonical *scenario, const char *path,
-                         const char *value)
+/* The first value that the sweep gives `path`; NULL: it is not swept. */
+static const struct canonical *first_swept(const struct canonical *scenario, const char *path)
 {
     const struct canonical *sweep = canonical_at(scenario, "sweep");
     for (const struct canonical *axis = sweep == NULL ? NULL : sweep->first; axis != NULL;
          axis = axis->next) {
-        if (strcmp(axis->key, path) != 0) {
-            continue;
+        if (strcmp(axis->key, path) == 0) {
+            return axis->first;
         }
-        const char *all = "";
-        for (const struct canonical *item = axis->first; item != NULL; item = item->next) {
-            all = arena_printf(arena, "%s%s%s", all, *all == '\0' ? "" : ", ",
-                               item->text == NULL ? "\xe2\x80\xa6" : item->text);
-        }
-        return all;
     }
-    return value;
+    return NULL;
+}
+
+/* "1, 3, 5" where the sweep changes the value at `path`, else the value itself. */
+static const char *swept(struct arena *arena, const struct canonical *scenario, const char *path,
+                         const char *value)
+{
+    const char *all = "";
+    for (const struct canonical *item = first_swept(scenario, path); item != NULL;
+         item = item->next) {
+        all = arena_printf(arena, "%s%s%s", all, *all == '\0' ? "" : ", ",
+                           item->text == NULL ? "\xe2\x80\xa6" : item->text);
+    }
+    return *all == '\0' ? value : all;
 }
 
 /* With many groups, the first numbered group represents all of its copies. */
@@ -292,6 +299,12 @@ static void aim_loads(struct system *system, const struct canonical *scenario)
         const char *name =
             is_merged ? arena_printf(system->arena, "loads of %s", target) : load->key;
         add_arrow(system, find_actor(system, name, true), find_actor(system, target, false));
+        const char *path = arena_printf(system->arena, "load.%s.target", load->key);
+        for (const struct canonical *item = first_swept(scenario, path);
+             item != NULL && item->text != NULL; item = item->next) {
+            add_arrow(system, find_actor(system, name, true),
+                      find_actor(system, item->text, false));
+        }
     }
 }
 
@@ -342,6 +355,18 @@ static bool strikes(const struct system *system, const struct canonical *fault,
 static const char *fault_text(struct arena *arena, const struct canonical *fault)
 {
     const char *name = canonical_text(fault, "name");
+    const char *colon = *name == '\0' ? "" : ": ";
+    const char *kind = canonical_text(fault, "kind");
+    if (strcmp(kind, "LoadChaos") == 0) {
+        char *unit = NULL;
+        const double factor = strtod(canonical_text(fault, "factor"), &unit);
+        return arena_printf(arena, "%s%sload x%g", name, colon,
+                            *unit == '%' ? factor / 100 : factor);
+    }
+    if (strcmp(kind, "ClientChaos") == 0) {
+        return arena_printf(arena, "%s%snew client policy", name, colon);
+    }
+    const char *action = canonical_text(fault, "action");
     const char *mode = canonical_text(fault, "mode");
     const char *value = canonical_text(fault, "value");
     const char *role = canonical_text(fault, "selector.role");
@@ -350,9 +375,8 @@ static const char *fault_text(struct arena *arena, const struct canonical *fault
                        : strcmp(mode, "random-max-percent") == 0
                            ? arena_printf(arena, "up to %s", value)
                            : mode;
-    return arena_printf(arena, "%s%s%s%s%s%s%s", name, *name == '\0' ? "" : ": ",
-                        canonical_text(fault, "action"), *whom == '\0' ? "" : ", ", whom,
-                        *role == '\0' ? "" : " ", role);
+    return arena_printf(arena, "%s%s%s%s%s%s%s", name, colon, *action != '\0' ? action : kind,
+                        *whom == '\0' ? "" : ", ", whom, *role == '\0' ? "" : " ", role);
 }
 
 static void add_faults(struct system *system, const struct canonical *scenario)

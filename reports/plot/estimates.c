@@ -172,6 +172,7 @@ static void list_values(struct loading *loading, int32_t which, struct fleet_axi
 {
     struct arena *arena = &loading->data->arena;
     axis->labels = arena_alloc_array(arena, VALUES_MAX, sizeof(*axis->labels));
+    axis->names = arena_alloc_array(arena, VALUES_MAX, sizeof(*axis->names));
     axis->positions = arena_alloc_array(arena, VALUES_MAX, sizeof(*axis->positions));
     if (axis == &loading->fleet->first && which == -1) {
         list_machines(loading, axis);

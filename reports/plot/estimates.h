@@ -35,6 +35,7 @@ struct fleet_series {
 struct fleet_axis {
     const char *title;   /* "machines", "repair.mean" */
     const char **labels; /* in the order of the sweep */
+    const char **names;  /* as in the answer: "3 racks"; an entry is NULL if that has none */
     double *positions;   /* for the first axis, machines; else 0, 1, 2, ... */
     uint32_t count;
 };

@@ -25,7 +25,7 @@ struct curve {
     const struct fleet_series *series;
     uint32_t index;    /* in the fleet */
     uint32_t theories; /* positions with an exact model */
-    uint32_t measures; /* positions measured on the real code */
+    uint32_t measures; /* positions on its line */
     uint32_t points[ESTIMATE_METHOD_COUNT][CURVE_KINDS];
     uint32_t ratios[ESTIMATE_METHOD_COUNT];
     uint32_t prices[ESTIMATE_METHOD_COUNT];

@@ -178,7 +178,7 @@ bool curve_is_measured(const struct curve *line)
     return count > 0;
 }
 
-/* data/fleet-N-measured.csv: the line through what was measured. */
+/* data/fleet-N-measured.csv: the line through the most reliable values. */
 static bool write_measured(struct curves *curves, uint32_t index, const struct figure *files,
                            struct err *err)
 {
@@ -191,7 +191,7 @@ static bool write_measured(struct curves *curves, uint32_t index, const struct f
         const struct fleet_value value =
             fleet_value_at(curves->fleet, curves->lines[index].index, column);
         const double numbers[] = {axis->positions[column], value.downtime_s};
-        if (value.is_measured) {
+        if (value.is_measured || (value.is_known && !curve_is_measured(&curves->lines[index]))) {
             curves->lines[index].measures++;
             add_numbers(&csv, numbers, ARRAY_COUNT(numbers));
             text_add(&csv, "\n");
@@ -225,7 +225,7 @@ static bool write_line(struct curves *curves, uint32_t index, const struct figur
     add_theory(curves, line, &csv[1]);
     bool is_fine = figure_write_csv(files, suffixes[0], &csv[0], err) &&
                    figure_write_csv(files, suffixes[1], &csv[1], err) &&
-                   (!curve_is_measured(line) || write_measured(curves, index, files, err));
+                   write_measured(curves, index, files, err);
     text_release(&csv[0]);
     text_release(&csv[1]);
     return is_fine;

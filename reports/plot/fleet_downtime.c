@@ -7,6 +7,8 @@
  * decades hide the confidence intervals of the measurements, an inset in a free corner magnifies
  * them. */
 #include "reports/plot/fleet_curves.h"
+#include "analysis/outcome/downtime.h"
+#include "analysis/outcome/question.h"
 #include "reports/plot/fleet_story.h"
 
 #include "sim/base/base.h"
@@ -18,7 +20,8 @@
 #define VISIBLE       0.01  /* of the height of a linear axis */
 #define DECADES_MIN   20.0  /* between the ends of a logarithmic axis, at least */
 #define NAMED_MAX     6     /* lines that have their names at their ends */
-#define LETTER        6.0   /* of them, on average */
+#define LABELS_MAX    12    /* points of a single line that have their values */
+#define LETTER        6.5   /* of them, on average */
 #define CLOSE_DECADES 8     /* on an axis that hides the intervals of what was measured */
 #define CLOSE_RISE    3 /* the close look begins where the measured line is so far above its end */
 #define CLOSE_WIDTH   215u
@@ -124,42 +127,34 @@ static void add_points(const struct curves *curves, struct figure *figure, uint3
     }
 }
 
-/* The exact model next to measurements: a dotted line, or crosses. */
+/* The exact model next to measurements: a dotted line. */
 static void add_model(const struct curves *curves, struct figure *figure, uint32_t index,
                       double unit)
 {
     if (curves->lines[index].theories > 0) {
         text_printf(&figure->script,
-                    ", \\\n'data/fleet-%u-theory.csv' using 1:($3 * %.9g) with %s linestyle %u %s "
-                    "linewidth 1.2 notitle",
-                    index + 1, unit, curves_have_gaps(curves) ? "points" : "lines", index + 1,
-                    curves_have_gaps(curves) ? "pointtype 2 pointsize 0.7" : "dashtype (1,3)");
+                    ", \\\n'data/fleet-%u-theory.csv' using 1:($3 * %.9g) with lines linestyle %u "
+                    "linecolor rgb '#333333' dashtype (2,5) linewidth 1.8 notitle",
+                    index + 1, unit, index + 1);
     }
 }
 
-/* The measurements of a series, or else its exact model. No line is drawn through replica counts
- * that were not computed. */
+/* The most reliable values of a series. The line is thin if it passes replica counts that were not
+ * computed, because their values need not lie on it. */
 static void add_line(const struct curves *curves, struct figure *figure, uint32_t index,
                      double unit, const char *title)
 {
     struct text *script = &figure->script;
     const struct curve *line = &curves->lines[index];
-    const bool is_measured = curve_is_measured(line);
-    const bool has_gaps =
-        curves_have_gaps(curves) ||
-        (is_measured ? line->measures : line->theories) < curves->fleet->first.count;
-    if (is_measured) {
+    if (curve_is_measured(line)) {
         add_model(curves, figure, index, unit);
-        text_printf(
-            script,
-            ", \\\n'data/fleet-%u-measured.csv' using 1:($2 * %.9g) with %s linestyle %u %s",
-            index + 1, unit, has_gaps ? "points" : "lines", index + 1,
-            has_gaps ? "pointtype 13 pointsize 0.5 " : "");
-    } else if (line->theories > 0) {
+    }
+    if (line->measures > 0) {
         text_printf(script,
-                    ", \\\n'data/fleet-%u-theory.csv' using 1:($3 * %.9g) with %s linestyle %u %s",
-                    index + 1, unit, has_gaps ? "points" : "lines", index + 1,
-                    has_gaps ? "pointtype 15 pointsize 1 " : "");
+                    ", \\\n'data/fleet-%u-measured.csv' using 1:($2 * %.9g) with linespoints "
+                    "linestyle %u dashtype 1 linewidth %s pointtype 7 pointsize %s ",
+                    index + 1, unit, index + 1, curves_have_gaps(curves) ? "1.2" : "2",
+                    curve_is_measured(line) ? "0" : "0.5");
     } else {
         text_printf(script, ", \\\nkeyentry with points linestyle %u ", index + 1);
     }
@@ -254,31 +249,58 @@ static void add_names(const struct curves *curves, struct figure *figure,
     plot_names_add(figure, panel, (uint32_t)at + 16, names, count);
 }
 
-/* Labels the points before the last position, which has the name of its series. */
+/* Labels the points before the last position, which has the name of its series. A label takes the
+ * side of its point that the line leaves free. The lower of two lines has its labels below it. */
 static void add_values(const struct curves *curves, struct figure *figure)
 {
     const struct fleet_axis *axis = &curves->fleet->first;
     for (uint32_t column = 0; column + 1 < axis->count; column++) {
-        const double first_s =
-            fleet_value_at(curves->fleet, curves->lines[0].index, column).downtime_s;
-        const double last_s =
-            fleet_value_at(curves->fleet, curves->lines[curves->line_count - 1].index, column)
-                .downtime_s;
         for (uint32_t i = 0; i < curves->line_count; i++) {
-            const struct fleet_value value =
-                fleet_value_at(curves->fleet, curves->lines[i].index, column);
-            if (value.is_known && value.downtime_s > 0) {
-                text_add(&figure->script, "set label ");
-                gnuplot_quote(&figure->script,
-                              fleet_downtime(curves->context->data, value.downtime_s),
-                              PLOT_KEY_TITLE_MAX);
-                text_printf(&figure->script,
-                            " at first %.9g, first %.9e left offset 1.2,%s noenhanced textcolor "
-                            "linestyle %u front\n",
-                            axis->positions[column], value.downtime_s,
-                            value.downtime_s < fmax(first_s, last_s) ? "-0.5" : "0.5", i + 1);
+            const uint32_t series = curves->lines[i].index;
+            const double own_s = fleet_value_at(curves->fleet, series, column).downtime_s;
+            const double other_s =
+                fleet_value_at(curves->fleet, curves->lines[curves->line_count - 1 - i].index,
+                               column)
+                    .downtime_s;
+            const bool rises = fleet_value_at(curves->fleet, series, column + 1).downtime_s > own_s;
+            const bool is_lower = own_s < other_s || (own_s == other_s && i > 0);
+            if (!(own_s > 0)) {
+                continue;
             }
+            const char *side = rises
+                                   ? (is_lower || curves->line_count == 1 ? "left offset 0.8,-0.7"
+                                                                          : "right offset -0.8,0.7")
+                               : is_lower ? "right offset -0.8,-0.7"
+                                          : "left offset 0.8,0.7";
+            text_add(&figure->script, "set label ");
+            gnuplot_quote(&figure->script, downtime_brief(&curves->context->data->arena, own_s),
+                          PLOT_KEY_TITLE_MAX);
+            text_printf(&figure->script,
+                        " at first %.9g, first %.9e %s noenhanced textcolor linestyle %u front\n",
+                        axis->positions[column], own_s, side, i + 1);
         }
+    }
+}
+
+/* Marks the downtime from failovers alone, if they are the largest cause at the end of a single
+ * curve. */
+static void add_floor(const struct curves *curves, struct figure *figure)
+{
+    const struct outcome *outcome = curves->context->outcome;
+    const struct question *question = outcome != NULL ? outcome->answer.data : NULL;
+    if (question == NULL || !question->is_curve || question->variant_count > 1) {
+        return;
+    }
+    const struct outcome_downtime *last =
+        question->metrics->figures[question->position_count - 1].estimate;
+    const struct downtime_cause *cause = downtime_largest_cause(last);
+    if (cause != NULL && cause->kind == CAUSE_FAILOVER && cause->seconds > bottom_of(curves)) {
+        text_printf(&figure->script,
+                    "set arrow from graph 0, first %.9e to first %u, first %.9e nohead dashtype "
+                    "(8,4) linecolor rgb '#777777'\nset label 'failover alone: %s' at graph 0.01, "
+                    "first %.9e left offset 0,0.6 noenhanced textcolor rgb '#555555'\n",
+                    cause->seconds, last->replicas, cause->seconds,
+                    downtime_brief(&curves->context->data->arena, cause->seconds), cause->seconds);
     }
 }
 
@@ -410,15 +432,13 @@ static const char *below_text(const struct curves *curves)
         has_estimates = has_estimates || curves_have(curves, (enum estimate_method)m, -1);
     }
     const char *floor = fleet_floor(curves->fleet, data, curves->chosen, curves->line_count);
-    const bool has_gaps = curves_have_gaps(curves);
     const char *what =
-        has_measured && has_gaps
-            ? "diamonds: real code, with confidence intervals; crosses: exact model"
-        : has_measured   ? "diamonds: real code, with confidence intervals; dotted: exact model"
+        has_measured && has_theory
+            ? "diamonds: real code, with confidence intervals; dotted: its exact model"
+        : has_measured   ? "diamonds: real code, with confidence intervals"
         : !has_theory    ? "estimates with confidence intervals; there is no exact model"
         : !has_estimates ? "exact values"
-        : has_gaps ? "pentagons: exact model; other points: estimates with confidence intervals"
-                   : "lines: exact model; points: estimates with confidence intervals";
+                         : "lines: exact values; large points: estimates with confidence intervals";
     return arena_printf(&data->arena, "%s: %s%s%s", data->scenario, floor,
                         *floor == '\0' ? "" : "; ", what);
 }
@@ -430,7 +450,9 @@ static const char *downtime_caption(const struct curves *curves)
         "Downtime per year of 365.25 days. Error bars are confidence intervals (95%% by default) "
         "over all seeds of a configuration. Exact values come from a Markov chain, or from the "
         "binomial or beta-binomial distribution. %s%s%s",
-        curves_places(curves),
+        curves_have_gaps(curves)
+            ? "The lines only join the computed replica counts. Counts between them can be worse."
+            : "",
         curves->clients > 0 ? " Stars show the downtime that clients observed in runs of the real "
                               "code, with 95% confidence intervals."
                             : "",
@@ -453,10 +475,14 @@ bool fleet_draw_logarithmic(struct curves *curves, struct err *err)
     if (is_named) {
         add_names(curves, &figure, &panel);
     }
-    if (curves_are_few(curves)) {
+    if (curves_are_few(curves) ||
+        (curves->line_count == 1 && curves->fleet->first.count <= LABELS_MAX)) {
         add_values(curves, &figure);
     }
     const bool is_close = find_closely(curves, &panel, &closely);
+    if (!is_close) {
+        add_floor(curves, &figure);
+    }
     text_add(&figure.script, is_close ? "set multiplot\n" : "");
     add_downtime(curves, &figure, 1, is_named);
     curves->x_room = 0;

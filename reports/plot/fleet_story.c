@@ -9,6 +9,7 @@
  */
 #include "reports/plot/fleet_story.h"
 
+#include "analysis/outcome/downtime.h"
 #include "sim/base/base.h"
 
 #include <math.h>
@@ -32,7 +33,8 @@ struct fleet_value fleet_value_at(const struct report_fleet *fleet, uint32_t ser
         const bool is_estimate = point->has_estimate && point->method >= ESTIMATE_CRUDE &&
                                  !point->estimate.is_bound && point->estimate.unavailability > 0;
         if (is_estimate && (best == NULL || point->method == ESTIMATE_DECOMPOSE ||
-                            point->estimate.half_width < best->estimate.half_width)) {
+                            (best->method != ESTIMATE_DECOMPOSE &&
+                             point->estimate.half_width < best->estimate.half_width))) {
             best = point;
         }
         if (isfinite(point->theory.unavailability) && !value.is_known) {
@@ -65,15 +67,16 @@ struct fleet_value fleet_value_at_end(const struct report_fleet *fleet, uint32_t
 
 const char *fleet_value_text(struct report_data *data, const struct fleet_value *value)
 {
-    const char *text = fleet_downtime(data, value->downtime_s);
+    const char *text = downtime_brief(&data->arena, value->downtime_s);
     const double above = value->high_s / value->downtime_s - 1;
     const double below = 1 - value->low_s / value->downtime_s;
     if (!(above + below > 0) || !isfinite(above)) {
         return text;
     }
     if (above > 2 * below) {
-        return arena_printf(&data->arena, "%s (\xe2\x89\xa4 %s)", text,
-                            fleet_downtime(data, value->high_s));
+        return arena_printf(&data->arena, "%s%s (\xe2\x89\xa4 %s)",
+                            value->high_s > 2 * value->low_s ? "about " : "", text,
+                            downtime_brief(&data->arena, value->high_s));
     }
     const double width = (above + below) / 2;
     return arena_printf(&data->arena, "%s \xc2\xb1%.*f%%", text, width < 0.01 ? 1 : 0, 100 * width);
@@ -84,6 +87,9 @@ const char *fleet_place(const struct report_fleet *fleet, struct report_data *da
     const char *label = fleet->first.labels[column];
     if (fleet->has_codes) {
         return label;
+    }
+    if (fleet->first.names[column] != NULL) {
+        return fleet->first.names[column];
     }
     return fleet->counts_machines ? arena_printf(&data->arena, "%s replica%s", label,
                                                  strcmp(label, "1") == 0 ? "" : "s")
@@ -104,10 +110,12 @@ static const char *tell_one(const struct report_fleet *fleet, struct report_data
     if (!end.is_known) {
         return "No outage was observed";
     }
-    return arena_printf(&data->arena, "%s is down %s per year with %s, %s with %s",
-                        fleet->series[series].title, fleet_downtime(data, begin.downtime_s),
-                        fleet_place(fleet, data, first), fleet_downtime(data, end.downtime_s),
-                        fleet_place(fleet, data, last));
+    return arena_printf(
+        &data->arena, "Downtime per year%s%s: %s with %s, %s with %s",
+        fleet->series_count > 1 ? " for " : "",
+        fleet->series_count > 1 ? fleet->series[series].title : "",
+        downtime_brief(&data->arena, begin.downtime_s), fleet_place(fleet, data, first),
+        downtime_brief(&data->arena, end.downtime_s), fleet_place(fleet, data, last));
 }
 
 static bool is_worse(const struct fleet_value *value, const struct fleet_value *than)
@@ -151,16 +159,11 @@ const char *fleet_finding(const struct report_fleet *fleet, struct report_data *
     if (best == other || high.downtime_s < APART * low.downtime_s) {
         return tell_one(fleet, data, other);
     }
-    if (by_variant) {
-        return arena_printf(&data->arena, "%s: %s is down %s per year with %s, %s with %s",
-                            fleet_place(fleet, data, last), service,
-                            fleet_downtime(data, low.downtime_s), fleet->series[best].variant,
-                            fleet_downtime(data, high.downtime_s), fleet->series[other].variant);
-    }
-    return arena_printf(&data->arena, "%s: %s is down %s per year, %s %s",
-                        fleet_place(fleet, data, last), fleet->series[best].title,
-                        fleet_downtime(data, low.downtime_s), fleet->series[other].title,
-                        fleet_downtime(data, high.downtime_s));
+    return arena_printf(
+        &data->arena, "With %s: %s per year for %s, %s for %s", fleet_place(fleet, data, last),
+        low.downtime_s < 1e-3 ? "under 1 ms" : downtime_brief(&data->arena, low.downtime_s),
+        fleet->series[best].title, downtime_brief(&data->arena, high.downtime_s),
+        fleet->series[other].title);
 }
 
 const char *fleet_floor(const struct report_fleet *fleet, struct report_data *data,
@@ -175,7 +178,8 @@ const char *fleet_floor(const struct report_fleet *fleet, struct report_data *da
             from--;
         }
         if (end.is_measured && from < last && from > 0 && fleet->counts_machines) {
-            return arena_printf(&data->arena, "with %s or more replicas, %s stays at %s",
+            return arena_printf(&data->arena,
+                                "with %s or more replicas, the line of %s stays at %s",
                                 fleet->first.labels[from], fleet->series[chosen[i]].title,
                                 fleet_value_text(data, &end));
         }

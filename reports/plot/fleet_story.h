@@ -23,7 +23,7 @@ struct fleet_value fleet_value_at(const struct report_fleet *fleet, uint32_t ser
 /* The same at the last place that has one. `column`: where; may be NULL. */
 struct fleet_value fleet_value_at_end(const struct report_fleet *fleet, uint32_t series,
                                       uint32_t *column);
-/* "15.04 min ±3%", or "15.04 min (≤ 18.2 min)" where the interval reaches much further up than
+/* "15 min ±3%", or "15 min (≤ 18 min)" where the interval reaches much further up than
  * down: as it stands at the end of a line. */
 const char *fleet_value_text(struct report_data *data, const struct fleet_value *value);
 
@@ -31,12 +31,12 @@ const char *fleet_value_text(struct report_data *data, const struct fleet_value 
 const char *fleet_place(const struct report_fleet *fleet, struct report_data *data,
                         uint32_t column);
 
-/* One sentence about the series in `chosen`, without a full stop: "10 machines: any-copy is down
- * 315.6 fs a year, real-code 15.04 min". */
+/* One sentence about the series in `chosen`, without a full stop: "With 7 replicas: 11 s per year
+ * for 'majority', 15 min for 'real-code'". */
 const char *fleet_finding(const struct report_fleet *fleet, struct report_data *data,
                           const uint32_t *chosen, uint32_t count);
 /* A second one about the measured series, when it stops falling: "from 7 machines on real-code
- * stays at 15.04 min"; "" otherwise. */
+ * stays at 15 min"; "" otherwise. */
 const char *fleet_floor(const struct report_fleet *fleet, struct report_data *data,
                         const uint32_t *chosen, uint32_t count);
 

@@ -74,7 +74,9 @@ static void add_clean(struct text *out, const char *string, size_t bytes_max, bo
         } else if (size == 0 || is_control) {
             text_add(out, "\xef\xbf\xbd");
         } else if (*at == '\'' && is_quoted) {
-            text_add(out, "''");
+            /* gnuplot ends the string at a pair that follows a quote, so a zero-width space parts
+             * them. */
+            text_add(out, out->data[out->length - 1] == '\'' ? "\xe2\x80\x8b''" : "''");
         } else {
             text_add_bytes(out, at, size);
         }

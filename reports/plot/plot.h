@@ -14,6 +14,7 @@
 enum plot_section {
     PLOT_OF_EXPERIMENT, /* what `squall map` and its kin asked */
     PLOT_OF_VERDICTS,   /* of the four arms */
+    PLOT_OF_ANSWER,
     PLOT_OF_FLEET,
     PLOT_OF_CELLS,
     PLOT_OF_RUN, /* one run; an experiment shows it as well */
@@ -46,6 +47,7 @@ struct plot_context {
     struct vec notes;   /* const char *: what was left out, in a sentence each */
 };
 
+#define PLOT_ANSWER "answer" /* name of the bars that follow the answer */
 #define PLOT_PLACES "places" /* name of the picture that tells most where there are several */
 
 struct plot {

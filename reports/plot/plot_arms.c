@@ -10,6 +10,8 @@
  * those answered within one time-out. What the end of an arm cut off is left out of both. */
 #include "reports/plot/plot.h"
 
+#include "analysis/metastability/mitigation_text.h"
+#include "analysis/outcome/outcome.h"
 #include "reports/level.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
@@ -21,13 +23,15 @@
 #define BINS_MAX  200 /* points of a line */
 #define CLIP      2.0 /* what is asked for or sent beyond so many times the answers is cut off */
 
+#define TITLE_LENGTH 85 /* characters; a longer title needs a smaller font */
+
 #define WIDTH   960u
 #define LEFT    92u
-#define RIGHT   650u
-#define NOTE    668u
-#define TOP     64u
+#define RIGHT   616u
+#define NOTE    632u
+#define TOP     72u
 #define PANEL   104u
-#define GAP     22u
+#define GAP     36u
 #define BOTTOM  58u
 #define RELIEF  "#D9EFE5"
 #define RESTART "#00704F"
@@ -40,6 +44,8 @@ struct arm_row {
     double looked_s;
     double good;  /* share; NaN: nothing was asked */
     double sends; /* for each operation */
+    double offered_max; /* per second */
+    double attempts_max;
 };
 
 struct arms_figure {
@@ -54,6 +60,7 @@ struct arms_figure {
     double answered;
     double sent;
     double relief_s; /* begin of the relief */
+    double returned_s; /* from then on, most requests of the relief succeeded */
     struct text csv;
 };
 
@@ -105,7 +112,7 @@ static bool on_bin(void *context, const struct results_row *row)
     return true;
 }
 
-static void add_bins(struct arms_figure *of, struct vec *bins)
+static void add_bins(struct arms_figure *of, struct arm_row *row, struct vec *bins)
 {
     level_bins(bins);
     text_clear(&of->csv);
@@ -119,6 +126,8 @@ static void add_bins(struct arms_figure *of, struct vec *bins)
             text_add(&of->csv, k + 1 < ARRAY_COUNT(values) ? "," : "\n");
         }
         of->asked = fmax(of->asked, bin->offered); /* fmax ignores a NaN */
+        row->offered_max = fmax(row->offered_max, bin->offered);
+        row->attempts_max = fmax(row->attempts_max, bin->attempts);
         of->sent = fmax(of->sent, bin->attempts);
         of->answered = fmax(of->answered, bin->ok);
         of->end_s = fmax(of->end_s, bin->end_s);
@@ -144,7 +153,7 @@ static bool write_bins(struct arms_figure *of, const struct figure *figure, int6
         struct vec bins;
         vec_init(&bins, sizeof(struct report_bin), REPORT_WINDOWS_MAX);
         is_fine = results_query(of->context->data->results, sql, parameters, 3, on_bin, &bins, err);
-        add_bins(of, &bins);
+        add_bins(of, &of->rows[i], &bins);
         vec_release(&bins);
         is_fine = is_fine && figure_write_csv(figure, suffix, &of->csv, err);
     }
@@ -170,16 +179,22 @@ static bool measure(struct arms_figure *of, int64_t *bin_ns, struct err *err)
     int64_t window_ns;
     int64_t end_ns;
     int64_t relief_ns;
+    int64_t returned_ns;
     if (!ask_run(of, "SELECT max(dur_ns) FROM arm_window WHERE run_id=?1", &window_ns, err) ||
         !ask_run(of, "SELECT max(t_ns+dur_ns) FROM arm_window WHERE run_id=?1", &end_ns, err) ||
         !ask_run(of, "SELECT max(t_ns+dur_ns) FROM arm_window WHERE run_id=?1 AND arm='trigger'",
-                 &relief_ns, err)) {
+                 &relief_ns, err) ||
+        !ask_run(of,
+                 "SELECT max(t_ns+dur_ns) FROM arm_window w JOIN arm a USING(run_id, arm) WHERE "
+                 "run_id=?1 AND arm='probe' AND t_ns<a.since_ns AND 2*w.good<w.judged",
+                 &returned_ns, err)) {
         return false;
     }
     window_ns = window_ns > 0 ? window_ns : NS_PER_S;
     *bin_ns = window_ns * ((end_ns / window_ns + BINS_MAX - 1) / BINS_MAX);
     *bin_ns = *bin_ns > 0 ? *bin_ns : window_ns;
     of->relief_s = (double)relief_ns / 1e9;
+    of->returned_s = fmax(of->relief_s, (double)returned_ns / 1e9);
     return true;
 }
 
@@ -192,6 +207,17 @@ static const char *title_of(const struct arm_row *row)
            : strcmp(row->name, "trigger") == 0 ? "With the trigger"
            : strcmp(row->name, "doubled") == 0 ? "Extended run"
                                                : "With mitigation";
+}
+
+static const struct mitigation_words *mitigation_of(const struct arms_figure *of)
+{
+    const struct outcome *outcome = of->context->outcome;
+    for (uint32_t i = 0; outcome != NULL && i < outcome->cell_count; i++) {
+        if (outcome->cells[i].id == of->cell->cell_id) {
+            return mitigation_words_of(outcome->cells[i].arms.probe);
+        }
+    }
+    return mitigation_words_of(SPEC_PROBE_NONE);
 }
 
 static const char *about_arm(const struct arms_figure *of, const struct arm_row *row)
@@ -207,8 +233,8 @@ static const char *about_arm(const struct arms_figure *of, const struct arm_row 
         return "with the trigger, observed twice as long";
     }
     return row->since_s > of->relief_s
-               ? arena_printf(arena, "with the trigger, load shed %.4g\xe2\x80\x93%.4g s",
-                              of->relief_s, row->since_s)
+               ? arena_printf(arena, "with the trigger, %s %.4g\xe2\x80\x93%.4g s",
+                              mitigation_of(of)->state, of->relief_s, row->since_s)
                : arena_printf(arena, "with the trigger, all nodes restarted at %.4g s",
                               row->since_s);
 }
@@ -221,9 +247,14 @@ static const char *about_outcome(const struct arms_figure *of, const struct arm_
     if (strcmp(row->outcome, "cut") == 0) {
         return "stopped early: no result";
     }
+    if (!isnan(row->recovery_s) && is_probe) {
+        /* The stored time counts from the end of the mitigation, so it is 0 for any earlier one. */
+        const double at_s = row->recovery_s > 0 ? row->since_s + row->recovery_s : of->returned_s;
+        return arena_printf(arena, "recovered %.4g s after %s", fmax(0, at_s - of->relief_s),
+                            mitigation_of(of)->event);
+    }
     if (!isnan(row->recovery_s)) {
-        return arena_printf(arena, "recovered %.3g s after the %s", row->recovery_s,
-                            is_probe ? "mitigation" : "trigger");
+        return arena_printf(arena, "recovered %.3g s after the trigger", row->recovery_s);
     }
     if (is_control) {
         return strcmp(row->outcome, "failed") == 0 ? "failed without a trigger"
@@ -262,6 +293,21 @@ static double ceiling_of(const struct arms_figure *of)
     return plot_ceiling(of->answered > 0 ? fmin(highest, CLIP * of->answered) : of->asked);
 }
 
+/* States the peaks of the lines that leave the panel. */
+static void add_peaks(struct figure *figure, const struct arms_figure *of,
+                      const struct arm_row *row, uint32_t top)
+{
+    struct arena *arena = &of->context->data->arena;
+    if (row->offered_max > ceiling_of(of)) {
+        plot_label_add(figure, LEFT + 8, top - 7, 11, "left textcolor rgb '#555555'",
+                       arena_printf(arena, "↑ offered load reaches %.0f/s", row->offered_max));
+    }
+    if (row->attempts_max > ceiling_of(of)) {
+        plot_label_add(figure, RIGHT, top - 7, 11, "right textcolor rgb '#B03A00'",
+                       arena_printf(arena, "↑ attempts reach %.0f/s", row->attempts_max));
+    }
+}
+
 static void add_panel(struct figure *figure, const struct arms_figure *of, uint32_t index,
                       bool has_shade)
 {
@@ -274,6 +320,7 @@ static void add_panel(struct figure *figure, const struct arms_figure *of, uint3
     bool is_control = strcmp(row->name, "control") == 0;
     plot_panel_add(figure, &panel);
     add_notes(figure, of, row, top);
+    add_peaks(figure, of, row, top);
     text_printf(script, "set format x '%s'\nset xlabel '%s' offset 0,0.4\nset yrange [0:%.9g]\n",
                 is_last ? "%g" : "", is_last ? "simulated time (s)" : "", ceiling);
     text_printf(script, "unset key\nset ytics %.9g\n", ceiling / 2);
@@ -299,17 +346,17 @@ static void add_panel(struct figure *figure, const struct arms_figure *of, uint3
                 "'data/%s-%s.csv' using 1:3 with filledcurves y1=0 fillstyle transparent solid "
                 "0.35 fillcolor rgb '#0072B2' notitle, \\\n"
                 "'' using 1:2 with lines linestyle %u notitle, \\\n"
-                "'' using 1:($4 < %.9g ? $4 : %.9g) with lines linestyle %u notitle, \\\n"
+                "'' using 1:4 with lines linestyle %u notitle, \\\n"
                 "'' using 1:3 with lines linestyle %u notitle\nunset label\nunset arrow\n",
-                figure->name, row->name, GNUPLOT_OFFERED, ceiling, ceiling, GNUPLOT_ATTEMPTS,
-                GNUPLOT_GOODPUT);
+                figure->name, row->name, GNUPLOT_OFFERED, GNUPLOT_ATTEMPTS, GNUPLOT_GOODPUT);
 }
 
 static void add_head(struct figure *figure, const struct arms_figure *of, bool has_relief)
 {
     struct report_data *data = of->context->data;
     bool is_swept = of->cell->label[0] != '\0';
-    plot_label_add(figure, LEFT, 20, 15, "left",
+    const bool is_long = strlen(data->scenario) + strlen(of->cell->name) > TITLE_LENGTH;
+    plot_label_add(figure, LEFT, 20, is_long ? 11 : 15, "left",
                    arena_printf(&data->arena, "%s%s%s: %s", data->scenario, is_swept ? ", " : "",
                                 is_swept ? of->cell->name : "", of->verdict));
     plot_label_add(figure, LEFT, 42, 11, "left textcolor rgb '#555555'",
@@ -365,7 +412,7 @@ static bool draw(struct arms_figure *of, struct err *err)
                 "the warm-up (control run), the trigger or the mitigation.%s",
                 units_format_duration(bin_ns, bin, sizeof(bin)),
                 fmax(of->asked, of->sent) > ceiling_of(of)
-                    ? " Rates above the axis range are clipped."
+                    ? " An arrow gives the peak of a line that leaves its panel."
                     : ""),
         };
         is_fine = plot_finish(of->context, &figure, &about, err);
@@ -395,7 +442,10 @@ bool plot_arms(struct plot_context *context, struct err *err)
             is_fine = of.run == NULL;
             continue;
         }
-        if (of.count == 0 || drawn == CELLS_MAX) {
+        const struct outcome *outcome = context->outcome;
+        const bool is_answer = outcome != NULL && outcome->answer.cell != OUTCOME_WHOLE &&
+                               outcome->cells[outcome->answer.cell].id == cell->cell_id;
+        if (of.count == 0 || (drawn >= CELLS_MAX && !is_answer)) {
             continue;
         }
         drawn++;
@@ -403,7 +453,7 @@ bool plot_arms(struct plot_context *context, struct err *err)
         is_fine = draw(&of, err);
         text_release(&of.csv);
     }
-    if (drawn == CELLS_MAX) {
+    if (drawn >= CELLS_MAX) {
         plot_note(context, "The recovery test is shown for the first %d configurations.",
                   CELLS_MAX);
     }

@@ -5,7 +5,7 @@
  * third machine looks like nothing (fleet_downtime.c); then the ratio to the exact model, and the
  * price of each estimator. This file has the frame, the places and the legend that they share.
  *
- * Lines are theory: the exact model of the very cell, drawn through the places where there is one.
+ * Lines join the most reliable values: of the real code, else of the exact model, else estimates.
  * Points are estimates: their shape says the method, hollow ones have not reached the precision
  * that the scenario asks for, and where no outage was seen an arrow hangs down from the bound; zero
  * is never drawn. Where clients measured availability in runs of the real code, that stands beside
@@ -23,6 +23,7 @@
 #define HEIGHT     600u
 #define HEIGHT_FEW 400u /* of a chart with few points */
 #define PANEL_LEFT 104u
+#define KEY_ITEMS_MAX (2 * ESTIMATE_METHOD_COUNT + 1)
 
 const struct curve_shape curve_shapes[ESTIMATE_METHOD_COUNT] = {
     [ESTIMATE_CRUDE] = {9, 8},
@@ -74,7 +75,7 @@ struct plot_panel curves_begin(struct curves *curves, struct figure *figure, con
     const uint32_t plot_height = curves_are_few(curves) ? HEIGHT_FEW : HEIGHT;
     const uint32_t height = plot_height + plot_key_height(key);
     figure_init(figure, curves->context->folder, name, curves->context->format, WIDTH, height);
-    struct plot_panel panel = {PANEL_LEFT, 58, PANEL_LEFT + CURVES_WIDTH, plot_height - 76};
+    struct plot_panel panel = {PANEL_LEFT, 72, PANEL_LEFT + CURVES_WIDTH, plot_height - 76};
     plot_panel_add(figure, &panel);
     plot_key_add(figure, key, panel.left);
     add_x_axis(curves, figure);
@@ -92,8 +93,8 @@ bool curves_end(struct curves *curves, struct figure *figure, const char *title,
 
 const char *curves_places(const struct curves *curves)
 {
-    return curves->fleet->counts_machines ? "Adjacent points have the same number of replicas."
-                                          : "Adjacent points belong to the same configuration.";
+    return curves->fleet->counts_machines ? "Points of one replica count are drawn side by side."
+                                          : "Points of one configuration are drawn side by side.";
 }
 
 /* ------------------------------------------- the legend */
@@ -141,25 +142,24 @@ struct key_item {
 
 /* The legend of methods, in grey: curve_shapes say the method, colours the line. */
 static uint32_t key_items(const struct curves *curves, bool has_bounds,
-                          struct key_item items[ESTIMATE_METHOD_COUNT + 2])
+                          struct key_item items[KEY_ITEMS_MAX])
 {
     struct arena *arena = &curves->context->data->arena;
     uint32_t count = 0;
-    bool is_hollow = false;
     bool is_bound = false;
     for (int m = ESTIMATE_CRUDE; m < ESTIMATE_METHOD_COUNT; m++) {
         const enum estimate_method method = (enum estimate_method)m;
-        if (curves_have(curves, method, -1)) {
+        if (curves_have(curves, method, CURVE_REACHED)) {
             items[count++] = (struct key_item){
                 fleet_method_title(method),
                 arena_printf(arena, "points pointtype %d pointsize 0.9", curve_shapes[m].filled)};
         }
-        is_hollow = is_hollow || curves_have(curves, method, CURVE_OPEN);
+        if (curves_have(curves, method, CURVE_OPEN)) {
+            items[count++] = (struct key_item){
+                arena_printf(arena, "%s, wide interval", fleet_method_title(method)),
+                arena_printf(arena, "points pointtype %d pointsize 0.9", curve_shapes[m].hollow)};
+        }
         is_bound = is_bound || curves_have(curves, method, CURVE_BOUND);
-    }
-    if (is_hollow) {
-        items[count++] = (struct key_item){"hollow: below the requested precision",
-                                           "points pointtype 6 pointsize 0.9"};
     }
     if (is_bound && has_bounds) {
         items[count++] = (struct key_item){"no outage observed: 95% upper bound",
@@ -171,7 +171,7 @@ static uint32_t key_items(const struct curves *curves, bool has_bounds,
 struct plot_key curves_key(const struct curves *curves, bool has_bounds, bool is_named)
 {
     struct plot_key key = {0};
-    struct key_item items[ESTIMATE_METHOD_COUNT + 2];
+    struct key_item items[KEY_ITEMS_MAX];
     const uint32_t count = key_items(curves, has_bounds, items);
     for (uint32_t i = 0; i < curves->line_count && !is_named; i++) {
         plot_key_count(&key, curves_title(curves, i));
@@ -187,7 +187,7 @@ struct plot_key curves_key(const struct curves *curves, bool has_bounds, bool is
 
 void curves_add_key(const struct curves *curves, struct figure *figure, bool has_bounds)
 {
-    struct key_item items[ESTIMATE_METHOD_COUNT + 2];
+    struct key_item items[KEY_ITEMS_MAX];
     const uint32_t count = key_items(curves, has_bounds, items);
     for (uint32_t i = 0; i < count; i++) {
         text_printf(&figure->script, ", \\\nkeyentry with %s linecolor rgb '#777777' title ",

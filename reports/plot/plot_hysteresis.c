@@ -196,7 +196,6 @@ static void add_notes(struct figure *figure, const struct loop *loop)
             : arena_printf(arena, "The load had to fall by %.0f%%.", 100 * (1 - back / tips)),
         isnan(hidden) ? "" : "Recovery is predicted below",
         isnan(hidden) ? "" : "the hidden capacity.",
-        arena_printf(arena, "Loop area: %.0f (1/s)\xc2\xb2", figure_of(loop, "area")),
         arena_printf(arena, "%.4g s per load level", figure_of(loop, "dwell")),
     };
     y += 56;
@@ -268,7 +267,7 @@ static bool draw(struct loop *loop, uint32_t number, struct err *err)
                        "the load rises in steps, then falls; bars are 95% confidence intervals "
                        "over the seeds");
         add_line(&figure, loop, figure_of(loop, "hidden"), "hidden capacity", HIDDEN, 0);
-        add_line(&figure, loop, figure_of(loop, "saddle"), "saddle-node", SADDLE, 1);
+        add_line(&figure, loop, figure_of(loop, "saddle"), "collapse at", SADDLE, 1);
         add_notes(&figure, loop);
         add_plot(&figure, loop);
         struct plot_figure about = {
@@ -279,7 +278,7 @@ static bool draw(struct loop *loop, uint32_t number, struct err *err)
                 "system collapses at the first rising level with too little goodput. It recovers "
                 "at the first falling level with enough goodput. Both are medians over the seeds. "
                 "Below the hidden capacity, the system is predicted to recover from any trigger. "
-                "Above the saddle-node load, it is predicted to collapse without a trigger.",
+                "Above the load of the predicted collapse, it fails without a trigger.",
         };
         is_fine = plot_finish(loop->context, &figure, &about, err);
     }

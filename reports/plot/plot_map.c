@@ -226,8 +226,11 @@ static uint32_t add_capacity(struct map_figure *map, struct figure *figure, uint
     plot_label_add(figure, NOTE, y + 18, 11, "left textcolor rgb '#444444'",
                    arena_printf(arena, "simulated %s", bracket_text(map, point)));
     if (!isnan(point->y)) {
-        plot_label_add(figure, NOTE, y + 34, 11, "left textcolor rgb '" THEORY "'",
-                       arena_printf(arena, "predicted %.6g (dotted)", point->y));
+        plot_label_add(
+            figure, NOTE, y + 34, 11, "left textcolor rgb '" THEORY "'",
+            arena_printf(arena,
+                         point->y < 100 ? "predicted %.3g (dotted)" : "predicted %.0f (dotted)",
+                         point->y));
     }
     return y + 60;
 }
@@ -323,6 +326,8 @@ static void add_plot(struct map_figure *map, struct figure *figure)
     text_printf(script,
                 "'data/%s-rows.csv' using 1:4 with linespoints linewidth 5 pointtype 7 pointsize "
                 "0.7 linecolor rgb '#FFFFFF' notitle, \\\n"
+                "'' using 1:4:5:6 with yerrorbars pointtype 7 pointsize 0.01 linewidth 4 linecolor "
+                "rgb '#FFFFFF' notitle, \\\n"
                 "'' using 1:4:5:6 with yerrorbars pointtype 7 pointsize 0.01 linewidth 1.5 "
                 "linecolor rgb '#000000' notitle, \\\n"
                 "'' using 1:4 with linespoints linewidth 2.5 pointtype 7 pointsize 0.45 linecolor "

@@ -17,7 +17,7 @@
 
 /* The filled height is the success rate. The rest of a strip is the failed requests. */
 #define ANSWERED   "#0072B2"
-#define UNANSWERED "#F0B58E"
+#define UNANSWERED "#D55E00"
 #define SHADE      "#EBC9A4" /* darker than the shade itself, as it is small */
 #define GREY       "right textcolor rgb '#555555'"
 
@@ -82,7 +82,7 @@ static void add_head(struct figure *figure, const struct places *places, struct 
                    arena_printf(&data->arena, "%s: success rate by region", data->scenario));
     plot_label_add(figure, LEFT, 42, 12, "left textcolor rgb '" ANSWERED "'",
                    "\xe2\x96\xa0 succeeded in time");
-    plot_label_add(figure, LEFT + 140, 42, 12, "left textcolor rgb '#C4662A'",
+    plot_label_add(figure, LEFT + 140, 42, 12, "left textcolor rgb '" UNANSWERED "'",
                    "\xe2\x96\xa0 failed or late");
     plot_label_add(figure, (LEFT + RIGHT) / 2, top_of(places, places->row_count) + 44, 12, "center",
                    "simulated time (s)");

@@ -57,10 +57,24 @@ static bool is_pass(const struct report_run *run)
     return strcmp(run->verdict, "pass") == 0;
 }
 
-/* Thresholds apply to all runs together, so a run that passes may still cross one. */
-static const char *verdict_text(const struct report_run *run)
+static long failed_requests(const struct report_series *series)
 {
-    return is_pass(run) ? "no check failed" : run->verdict;
+    double count = 0;
+    for (uint32_t i = 0; i < series->bins.count; i++) {
+        const struct report_bin *bin = vec_at(&series->bins, i);
+        count += bin->failed * (bin->end_s - bin->start_s);
+    }
+    return lround(count);
+}
+
+/* Thresholds apply to all runs together, so a run that passes may still cross one. */
+static const char *verdict_text(struct report_data *data, const struct timeline *timeline)
+{
+    const long failed = failed_requests(&timeline->series);
+    return !is_pass(timeline->run) ? timeline->run->verdict
+           : failed == 0
+               ? "no check failed"
+               : arena_printf(&data->arena, "%ld request%s failed", failed, failed == 1 ? "" : "s");
 }
 
 /* The first kept runs of a cell, with one that did not pass among them when there is one. */
@@ -227,6 +241,7 @@ struct rates {
     bool has_goodput;
     bool has_sends;
     const char *title; /* of the y axis */
+    bool has_failures;
 };
 
 static void add_key(struct figure *figure, uint32_t top)
@@ -299,6 +314,11 @@ static void add_rates(struct figure *figure, const struct rates *rates, bool has
                     "'' using 1:6 with lines linestyle %u title 'goodput'",
                     GNUPLOT_GOODPUT);
     }
+    if (rates->has_failures) {
+        text_add(script,
+                 ", \\\n'' using 1:($7 > 0 ? $7 : NaN) with points pointtype 2 pointsize 0.9 "
+                 "linewidth 1.5 linecolor rgb '" GNUPLOT_MARK "' title 'failed requests'");
+    }
     text_add(script, "\nunset label\nunset arrow\n");
 }
 
@@ -359,16 +379,22 @@ static void add_time_axis(struct figure *figure, uint32_t top)
 /* ---------------------------------------------------------------------------------- the picture */
 
 /* Returns the top of the next panel. */
-static uint32_t add_load(struct figure *figure, const struct extent *extent, uint32_t top,
-                         bool has_shade)
+static uint32_t add_load(struct figure *figure, const struct timeline *timeline,
+                         const struct extent *extent, uint32_t top, bool has_shade)
 {
     double rate = plot_ceiling(extent->is_storm ? extent->rate : fmax(extent->rate, extent->sends));
-    struct rates rates = {top, top + 190, rate, true, !extent->is_storm, "requests per second"};
+    struct rates rates = {top,
+                          top + 190,
+                          rate,
+                          true,
+                          !extent->is_storm,
+                          "requests per second",
+                          failed_requests(&timeline->series) > 0};
     add_rates(figure, &rates, has_shade);
     top += 190 + 20;
     if (extent->is_storm) {
-        struct rates sends = {top,   top + 120, plot_ceiling(extent->sends),
-                              false, true,      "attempts per second"};
+        struct rates sends = {
+            top, top + 120, plot_ceiling(extent->sends), false, true, "attempts per second", false};
         add_rates(figure, &sends, has_shade);
         top += 120 + 20;
     }
@@ -388,8 +414,8 @@ static void add_panels(struct figure *figure, struct report_data *data,
                    arena_printf(&data->arena, "%s%s%s", data->scenario, is_swept ? ", " : "",
                                 is_swept ? timeline->cell->name : ""));
     plot_label_add(figure, LEFT, 40, 12, "left textcolor rgb '#555555'",
-                   arena_printf(&data->arena, "one run, seed %s: %s%s%s", seed, verdict_text(run),
-                                separator, run->reason));
+                   arena_printf(&data->arena, "one run, seed %s: %s%s%s", seed,
+                                verdict_text(data, timeline), separator, run->reason));
     text_printf(script, "set multiplot\nset xrange [0:%.9g]\nset xtics nomirror out\n",
                 extent->end_s);
     uint32_t top = 58;
@@ -404,7 +430,7 @@ static void add_panels(struct figure *figure, struct report_data *data,
         top += LANE;
         add_mark(figure, data, &timeline->series.mark, extent->end_s, top);
     }
-    top = extent->has_load ? add_load(figure, extent, top, has_shade) : top;
+    top = extent->has_load ? add_load(figure, timeline, extent, top, has_shade) : top;
     top = add_hops(figure, timeline, extent, top, has_shade);
     if (extent->has_load) {
         add_latency(figure, extent, top, top + 140, has_shade);
@@ -487,7 +513,7 @@ static bool draw(struct plot_context *context, const struct timeline *timeline,
         .title = arena_printf(&data->arena, "%s%sseed %s: %s",
                               timeline->cell->label[0] == '\0' ? "" : timeline->cell->name,
                               timeline->cell->label[0] == '\0' ? "" : ", ", seed,
-                              verdict_text(run)),
+                              verdict_text(data, timeline)),
         .caption = caption_of(data, timeline, extent),
     };
     is_fine = plot_finish(context, &figure, &about, err);

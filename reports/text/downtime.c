@@ -19,7 +19,6 @@ struct printer {
     FILE *out;
     struct arena arena;
     int width; /* of the names */
-    bool has_details;
 };
 
 const char *text_downtime_name(const struct outcome *outcome, const struct outcome_downtime *row,
@@ -45,8 +44,7 @@ static const char *time_text(struct printer *printer, double seconds)
     return arena_strdup(&printer->arena, downtime_format(seconds, text, sizeof(text)));
 }
 
-/* Why the confidence interval is unreliable or wide; NULL: it is not. */
-static const char *doubt(const struct outcome_downtime *row)
+const char *text_downtime_doubt(const struct outcome_downtime *row)
 {
     const struct estimate *estimate = &row->estimate;
     if (estimate->is_bound) {
@@ -82,22 +80,18 @@ static void print_total(struct printer *printer, const struct outcome_downtime *
             is_known ? time_text(printer, seconds->value) : "none observed", interval,
             is_known ? downtime_availability_text(arena, row->estimate.unavailability) : "-",
             is_known && !isnan(events) ? arena_printf(arena, "%.4g", events) : "-");
-    /* Advice under every row of a curve would push most rows out of the summary. */
-    const struct outcome *outcome = printer->outcome;
-    const bool is_repeated = !printer->has_details && row->precision_note[0] != '\0' &&
-                             row + 1 < outcome->downtimes + outcome->downtime_count &&
-                             row[1].precision_note[0] != '\0';
-    if (doubt(row) != NULL && !is_repeated) {
-        fprintf(printer->out, "      ! %s\n", doubt(row));
+    if (text_downtime_doubt(row) != NULL) {
+        fprintf(printer->out, "      ! %s\n", text_downtime_doubt(row));
     }
 }
 
 static void print_gain(struct printer *printer, const struct outcome_downtime *row)
 {
     const char *interval = downtime_gain_interval(&printer->arena, row);
-    fprintf(printer->out,
-            "    going from %u to %u replicas (%s%sservice '%s'): ", row->fewer->replicas,
-            row->replicas, row->variant, *row->variant == '\0' ? "" : ", ", row->service);
+    fprintf(printer->out, "    going from %u to %u replicas (%s): ", row->fewer->replicas,
+            row->replicas,
+            *row->variant == '\0' ? arena_printf(&printer->arena, "service '%s'", row->service)
+                                  : text_downtime_name(printer->outcome, row, &printer->arena));
     if (isnan(row->gain.value)) {
         fputs("unknown, because no outage was observed\n", printer->out);
         return;
@@ -135,7 +129,7 @@ static uint32_t print_cause_block(struct printer *printer, const char *const *ti
         for (uint32_t c = 0; c < fit; c++) {
             const struct downtime_cause *cause = downtime_find_cause(row, titles[c]);
             fprintf(printer->out, "  %*s", column_width(titles[c]),
-                    cause == NULL ? "-" : downtime_cause_text(&printer->arena, row, cause));
+                    cause == NULL ? "-" : downtime_cause_text(&printer->arena, cause));
         }
         fputc('\n', printer->out);
     }
@@ -160,10 +154,9 @@ static void print_causes(struct printer *printer)
     }
 }
 
-static void print_tables(const struct outcome *outcome, bool has_details, FILE *out)
+void text_downtime(const struct outcome *outcome, FILE *out)
 {
-    struct printer printer = {
-        .outcome = outcome, .out = out, .width = NAME_WIDTH_MIN, .has_details = has_details};
+    struct printer printer = {.outcome = outcome, .out = out, .width = NAME_WIDTH_MIN};
     const struct outcome_downtime *first = NULL;
     arena_init(&printer.arena);
     for (uint32_t i = 0; i < outcome->downtime_count; i++) {
@@ -185,25 +178,15 @@ static void print_tables(const struct outcome *outcome, bool has_details, FILE *
         }
     }
     const char *heading = "\n  GAIN FROM MORE REPLICAS\n";
-    for (uint32_t i = 0; i < outcome->downtime_count && has_details; i++) {
+    for (uint32_t i = 0; i < outcome->downtime_count; i++) {
         if (outcome->downtimes[i].fewer != NULL) {
             fputs(heading, out);
             heading = "";
             print_gain(&printer, &outcome->downtimes[i]);
         }
     }
-    if (first != NULL && has_details) {
+    if (first != NULL) {
         print_causes(&printer);
     }
     arena_release(&printer.arena);
-}
-
-void text_downtime(const struct outcome *outcome, FILE *out)
-{
-    print_tables(outcome, true, out);
-}
-
-void text_downtime_totals(const struct outcome *outcome, FILE *out)
-{
-    print_tables(outcome, false, out);
 }

@@ -10,10 +10,10 @@
 
 /* Prints nothing if the outcome has no downtime estimate. */
 void text_downtime(const struct outcome *outcome, FILE *out);
-/* Only the first table, AVAILABILITY. */
-void text_downtime_totals(const struct outcome *outcome, FILE *out);
 /* "nodes=3 writes", in the arena. */
 const char *text_downtime_name(const struct outcome *outcome, const struct outcome_downtime *row,
                                struct arena *arena);
+/* Why the confidence interval is unreliable or wide; NULL: it is not. */
+const char *text_downtime_doubt(const struct outcome_downtime *row);
 
 #endif

@@ -134,7 +134,7 @@ static void print_methods(const struct asked *asked, const struct outcome *outco
     print_choices(asked, out);
 }
 
-void text_losses(const struct outcome *outcome, FILE *out)
+static void print_losses(const struct outcome *outcome, FILE *out)
 {
     struct arena arena;
     bool has_heading = false;
@@ -162,7 +162,7 @@ void text_estimates(const struct asked *asked, const struct outcome *outcome, FI
     struct arena arena;
     arena_init(&arena);
     text_downtime(outcome, out);
-    text_losses(outcome, out);
+    print_losses(outcome, out);
     print_methods(asked, outcome, &arena, out);
     arena_release(&arena);
 }

@@ -11,7 +11,5 @@
 /* Prints the downtime or data loss of all cells, and then the methods; nothing if there are no
  * estimates. */
 void text_estimates(const struct asked *asked, const struct outcome *outcome, FILE *out);
-/* Only the table of data loss, if there is such an estimate. */
-void text_losses(const struct outcome *outcome, FILE *out);
 
 #endif

@@ -29,10 +29,10 @@ static void print_replay(const struct asked *asked, const struct outcome_failure
 /* Messages and signatures come from the code under test. */
 static void print_text(const char *before, const char *string, FILE *out)
 {
-    static const struct text_escape none[] = {{0, NULL}};
+    static const struct text_escape indented[] = {{'\n', "\n      "}, {0, NULL}};
     struct text text;
     text_init(&text);
-    text_add_escaped(&text, string, none);
+    text_add_escaped(&text, string, indented);
     fprintf(out, "%s%s", before, text_of(&text));
     text_release(&text);
 }

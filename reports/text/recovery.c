@@ -49,8 +49,8 @@ static bool on_verdict(void *context, const struct results_row *row)
     return true;
 }
 
-bool text_recovery_verdicts(struct results *results, const struct asked *asked,
-                            const struct outcome *outcome, FILE *out, struct err *err)
+static bool print_verdicts(struct results *results, const struct asked *asked,
+                           const struct outcome *outcome, FILE *out, struct err *err)
 {
     static const char sql[] =
         "SELECT m.verdict, count(*), avg(g.value), avg(a.value), avg(u.value), "
@@ -166,7 +166,7 @@ bool text_recovery(struct results *results, const struct asked *asked,
     if (!asked->cells[0].spec->metastability.is_asked || outcome->runs == 0) {
         return true;
     }
-    if (!text_recovery_verdicts(results, asked, outcome, out, err)) {
+    if (!print_verdicts(results, asked, outcome, out, err)) {
         return false;
     }
     fputs("    Each row shows averages of its runs, measured after the trigger (a fault or load "

@@ -12,8 +12,5 @@
 /* Prints nothing for a scenario without a `metastability` block. */
 bool text_recovery(struct results *results, const struct asked *asked,
                    const struct outcome *outcome, FILE *out, struct err *err);
-/* Only the table of verdicts, without explanations. */
-bool text_recovery_verdicts(struct results *results, const struct asked *asked,
-                            const struct outcome *outcome, FILE *out, struct err *err);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The screen starts empty and grows in rounds. A step is taken only if the result still fits. */
+ * The screen starts empty and grows in rounds. After the first, a step is taken only if the result
+ * still fits. */
 #include "reports/text/screen.h"
 
 #include "reports/text/wrap.h"
@@ -12,14 +13,21 @@
 #include <string.h>
 
 #define ENTRY_INDENT 4
-#define CLIP_LEAST   2 /* lines of an entry: some text, and a command */
-#define CLIP_USUAL   6
+#define CLIP_LEAST   1 /* lines of an entry, besides its first command */
+#define CLIP_USUAL   5
 #define CLIP_MOST    24
-#define ELLIPSIS     " ..."
+#define WHOLE_LINES  10 /* the screen grows by the further lines of a whole section */
+
+/* One line of the text, after wrapping. */
+struct line {
+    const char *text;
+    uint32_t height;
+};
 
 struct entry {
-    const char *text; /* wrapped lines */
-    uint32_t height;
+    struct line *lines;
+    uint32_t count;
+    uint32_t command; /* the first line that is a command; 0: none */
 };
 
 /* How much of a section is printed. */
@@ -30,7 +38,7 @@ struct extent {
 
 struct block {
     struct screen_section section;
-    struct entry head;
+    struct line head;
     struct entry *entries; /* the first `entries_max` */
     uint32_t count;        /* of all entries */
     struct extent shown;
@@ -42,8 +50,8 @@ static const char *next_line(const char *line)
     return *line == '\n' ? line + 1 : line;
 }
 
-static struct entry wrap_entry(struct arena *arena, const char *start, const char *end,
-                               bool is_paragraph)
+static struct line wrap_line(struct arena *arena, const char *start, const char *end,
+                             bool is_paragraph)
 {
     const char *lines = arena_strndup(arena, start, (size_t)(end - start));
     char *text = NULL;
@@ -57,12 +65,35 @@ static struct entry wrap_entry(struct arena *arena, const char *start, const cha
     }
     const int closed = fclose(memory);
     ASSERT(closed == 0);
-    struct entry entry = {.text = arena_strdup(arena, text)};
+    struct line wrapped = {.text = arena_strdup(arena, text)};
     free(text);
-    for (const char *line = entry.text; *line != '\0'; line = next_line(line)) {
-        entry.height++;
+    for (const char *line = wrapped.text; *line != '\0'; line = next_line(line)) {
+        wrapped.height++;
+    }
+    return wrapped;
+}
+
+static struct entry wrap_entry(struct arena *arena, const char *start, const char *end,
+                               const struct screen_section *section)
+{
+    struct entry entry = {.count = 0};
+    for (const char *at = start; at < end; at = section->is_whole ? end : next_line(at)) {
+        entry.count++;
+    }
+    entry.lines = arena_alloc_array(arena, entry.count, sizeof(*entry.lines));
+    for (uint32_t i = 0; i < entry.count; i++, start = next_line(start)) {
+        entry.lines[i] = wrap_line(arena, start, section->is_whole ? end : next_line(start),
+                                   section->is_paragraph);
+        if (entry.command == 0 && text_glob("squall *", start + strspn(start, " "))) {
+            entry.command = i;
+        }
     }
     return entry;
+}
+
+static bool is_shown(const struct entry *entry, uint32_t line, uint32_t clip)
+{
+    return line < clip || line == entry->command;
 }
 
 /* Returns the text that follows the heading. */
@@ -71,15 +102,14 @@ static const char *take_head(struct arena *arena, struct block *block, const cha
     const char *heading = block->section.heading;
     if (heading != NULL) {
         const char *line = *heading == '\0' ? "" : arena_printf(arena, "  %s\n", heading);
-        block->head = wrap_entry(arena, line, line + strlen(line), false);
+        block->head = wrap_line(arena, line, line + strlen(line), false);
         return text;
     }
     const char *end = text;
     while (*end != '\0' && strspn(end, " ") != ENTRY_INDENT) {
         end = next_line(end);
     }
-    end = block->section.has_titles ? next_line(end) : end;
-    block->head = wrap_entry(arena, text, end, false);
+    block->head = wrap_line(arena, text, end, false);
     return end;
 }
 
@@ -91,13 +121,12 @@ static void take_entries(struct arena *arena, struct block *block, const char *t
                               : ENTRY_INDENT;
     block->entries = arena_alloc_array(arena, block->section.entries_max, sizeof(struct entry));
     while (*text != '\0') {
-        const char *end = next_line(text);
+        const char *end = block->section.is_whole ? text + strlen(text) : next_line(text);
         while (strspn(end, " ") > indent) {
             end = next_line(end);
         }
         if (block->count < block->section.entries_max) {
-            block->entries[block->count] =
-                wrap_entry(arena, text, end, block->section.is_paragraph);
+            block->entries[block->count] = wrap_entry(arena, text, end, &block->section);
         }
         block->count++;
         text = end + strspn(end, "\n");
@@ -145,7 +174,10 @@ static uint32_t height_of(const struct block *block, struct extent extent)
     }
     uint32_t height = 1 + block->head.height + (extent.entries < block->count ? 1 : 0);
     for (uint32_t i = 0; i < extent.entries; i++) {
-        height += (uint32_t)min_u64(block->entries[i].height, extent.clip);
+        const struct entry *entry = &block->entries[i];
+        for (uint32_t k = 0; k < entry->count; k++) {
+            height += is_shown(entry, k, extent.clip) ? entry->lines[k].height : 0;
+        }
     }
     return height;
 }
@@ -169,13 +201,11 @@ static void grow(struct block *block, struct extent goal, uint32_t *spare)
     *spare = room - height_of(block, *shown);
 }
 
-enum round { ROUND_FIRST, ROUND_WANTED, ROUND_WHOLE, ROUND_FURTHER };
+enum round { ROUND_WANTED, ROUND_WHOLE, ROUND_FURTHER };
 
 static struct extent goal_of(const struct block *block, enum round round)
 {
     switch (round) {
-    case ROUND_FIRST:
-        return (struct extent){1, CLIP_LEAST};
     case ROUND_WANTED:
         return (struct extent){block->section.entries_wanted, CLIP_USUAL};
     case ROUND_WHOLE:
@@ -206,54 +236,14 @@ static bool run_round(const struct screen *screen, enum round round, uint32_t *s
 
 /* ------------------------------------------------------------------------------------ printing */
 
-/* The first command that is not among the first `skipped` lines; NULL: none, or one comes earlier.
- */
-static const char *late_command(const char *text, uint32_t skipped)
-{
-    for (uint32_t i = 0; *text != '\0'; i++, text = next_line(text)) {
-        if (strncmp(text + strspn(text, " "), "squall ", strlen("squall ")) == 0) {
-            return i < skipped ? NULL : text;
-        }
-    }
-    return NULL;
-}
-
-/* Prints the last line of a shortened entry. A command must stay as it is. */
-static void print_last(struct arena *arena, const char *line, FILE *out)
-{
-    char *copy = arena_strndup(arena, line, strcspn(line, "\n"));
-    const bool is_command = wrap_is_command(copy);
-    const char *start = copy + strspn(copy, " ");
-    while (!is_command && wrap_columns(copy) + strlen(ELLIPSIS) > wrap_width() &&
-           strchr(start, ' ') != NULL) {
-        *strrchr(copy, ' ') = '\0';
-    }
-    fprintf(out, "%s%s\n", copy, is_command ? "" : ELLIPSIS);
-}
-
-static void print_entry(struct arena *arena, const struct entry *entry, uint32_t clip, FILE *out)
-{
-    if (entry->height <= clip) {
-        fputs(entry->text, out);
-        return;
-    }
-    const char *command = late_command(entry->text, clip - 1);
-    const char *last = entry->text;
-    for (uint32_t i = command != NULL ? 2 : 1; i < clip; i++) {
-        last = next_line(last);
-    }
-    fprintf(out, "%.*s", (int)(last - entry->text), entry->text);
-    print_last(arena, last, out);
-    if (command != NULL) {
-        fprintf(out, "%.*s", (int)(next_line(command) - command), command);
-    }
-}
-
-static void print_block(struct arena *arena, const struct block *block, FILE *out)
+static void print_block(const struct block *block, FILE *out)
 {
     fprintf(out, "\n%s", block->head.text);
     for (uint32_t i = 0; i < block->shown.entries; i++) {
-        print_entry(arena, &block->entries[i], block->shown.clip, out);
+        const struct entry *entry = &block->entries[i];
+        for (uint32_t k = 0; k < entry->count; k++) {
+            fputs(is_shown(entry, k, block->shown.clip) ? entry->lines[k].text : "", out);
+        }
     }
     if (block->shown.entries < block->count) {
         fprintf(out, "    and %u more (see --details)\n", block->count - block->shown.entries);
@@ -264,7 +254,13 @@ void screen_finish(struct screen *screen, uint32_t lines_max, FILE *out)
 {
     uint32_t spare = lines_max;
     close_section(screen);
-    run_round(screen, ROUND_FIRST, &spare);
+    for (uint32_t i = 0; i < screen->blocks.count; i++) {
+        struct block *block = vec_at(&screen->blocks, i);
+        block->shown.entries = block->count > 0 ? 1 : 0;
+        /* A long table must not displace the reasons for the verdict. */
+        const uint64_t charged_max = block->section.is_whole ? WHOLE_LINES : UINT32_MAX;
+        spare -= (uint32_t)min_u64(spare, min_u64(charged_max, height_of(block, block->shown)));
+    }
     run_round(screen, ROUND_WANTED, &spare);
     run_round(screen, ROUND_WHOLE, &spare);
     for (bool has_grown = true; has_grown;) {
@@ -273,7 +269,7 @@ void screen_finish(struct screen *screen, uint32_t lines_max, FILE *out)
     for (uint32_t i = 0; i < screen->blocks.count; i++) {
         const struct block *block = vec_at(&screen->blocks, i);
         if (block->shown.entries > 0) {
-            print_block(&screen->arena, block, out);
+            print_block(block, out);
         }
     }
     vec_release(&screen->blocks);

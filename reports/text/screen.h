@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Fits sections of text into a number of lines. A section is a heading and a list of entries. An
- * entry is a line, and the lines below it that are indented further. The screen shortens entries,
- * omits the last entries of a section and counts them, and as a last resort omits whole sections.
- * A shortened entry keeps its first command. */
+ * entry is a line, and the lines below it that are indented further. The screen omits the last
+ * lines of an entry, apart from its first command, and the last entries of a section, which it
+ * counts. It never cuts a line that it has wrapped, and shows the start of every section. */
 #ifndef SQUALL_REPORTS_TEXT_SCREEN_H
 #define SQUALL_REPORTS_TEXT_SCREEN_H
 
@@ -17,7 +17,7 @@ struct screen_section {
      * by four spaces. "": there is no heading. */
     const char *heading;
     bool is_paragraph;       /* the text is one entry, without indentation or line breaks */
-    bool has_titles;         /* the line below its own heading names the columns of a table */
+    bool is_whole;           /* the text is one entry, which is never shortened */
     uint32_t rank;           /* sections with a lower rank get their lines first */
     uint32_t entries_wanted; /* these come before the further entries of any section */
     uint32_t entries_max;
@@ -35,8 +35,8 @@ void screen_init(struct screen *screen);
 /* Appends a section, and returns the stream for its text, which is valid until the next call. The
  * screen wraps the text. A section without entries is not printed. */
 FILE *screen_add(struct screen *screen, struct screen_section section);
-/* Prints at most `lines_max` lines, with a blank one above each section, and releases the screen.
- */
+/* Prints the sections, with a blank line above each, and releases the screen. Only whole sections
+ * and the starts of the others can make it exceed `lines_max`. */
 void screen_finish(struct screen *screen, uint32_t lines_max, FILE *out);
 
 #endif

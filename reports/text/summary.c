@@ -6,8 +6,6 @@
 #include "analysis/doubt/tested.h"
 #include "analysis/outcome/outages.h"
 #include "reports/text/decompose.h"
-#include "reports/text/downtime.h"
-#include "reports/text/estimate.h"
 #include "reports/text/findings.h"
 #include "reports/text/reach.h"
 #include "reports/text/same.h"
@@ -25,10 +23,9 @@
 #define HINT_LINES    2
 #define LIST_MAX      5
 #define ROWS_WANTED   4
-#define CURVE_ROWS    5 /* of an imported availability curve */
 #define ROWS_MAX      24
 
-enum rank { RANK_ANSWER, RANK_REASON, RANK_WARNING, RANK_TESTED, RANK_TABLE, RANK_OTHER };
+enum rank { RANK_ANSWER, RANK_REASON, RANK_WARNING, RANK_TESTED, RANK_OTHER };
 
 static FILE *add_list(struct screen *screen, const char *heading, enum rank rank)
 {
@@ -54,26 +51,6 @@ static uint32_t add_outages(struct screen *screen, const struct outcome *outcome
         text_outage_notes(outcome, screen_add(screen, section));
     }
     return count;
-}
-
-/* Adds the one table that answers the scenario's question, if there is one. */
-static bool add_table(struct screen *screen, struct results *results, const struct asked *asked,
-                      const struct outcome *outcome, struct err *err)
-{
-    const struct screen_section table = {.has_titles = outcome->downtime_count > 0,
-                                         .rank = RANK_TABLE,
-                                         .entries_wanted = ROWS_WANTED,
-                                         .entries_max = ROWS_MAX};
-    struct screen_section curve = table;
-    curve.rank = RANK_TESTED; /* it comes first, so that section is shortened instead */
-    curve.entries_wanted = CURVE_ROWS;
-    FILE *out = screen_add(screen, outcome->downtime_count > 0 ? curve : table);
-    if (outcome->downtime_count == 0) {
-        return text_comparison(results, asked, outcome, out, err);
-    }
-    text_downtime_totals(outcome, out);
-    text_losses(outcome, screen_add(screen, table));
-    return true;
 }
 
 static void add_reasons(struct screen *screen, const struct asked *asked,
@@ -137,12 +114,19 @@ static bool write_screen(struct results *results, const struct asked *asked,
     screen_init(&screen);
     fprintf(screen_add(&screen, (struct screen_section){.heading = "",
                                                         .is_paragraph = true,
+                                                        .is_whole = true,
                                                         .rank = RANK_ANSWER,
                                                         .entries_wanted = 1,
                                                         .entries_max = 1}),
             "%s", outcome->answer.text);
     const uint32_t outage_lines = add_outages(&screen, outcome);
-    bool is_fine = outage_lines > 0 || add_table(&screen, results, asked, outcome, err);
+    if (outage_lines == 0) {
+        text_question(outcome, screen_add(&screen, (struct screen_section){.heading = "",
+                                                                           .is_whole = true,
+                                                                           .rank = RANK_ANSWER,
+                                                                           .entries_wanted = 1,
+                                                                           .entries_max = 1}));
+    }
     text_service_notes(outcome, screen_add(&screen, (struct screen_section){.heading = "",
                                                                             .rank = RANK_REASON,
                                                                             .entries_wanted = 2,
@@ -154,7 +138,7 @@ static bool write_screen(struct results *results, const struct asked *asked,
                 screen_add(&screen, (struct screen_section){.rank = RANK_TESTED,
                                                             .entries_wanted = TESTED_LINES_MAX,
                                                             .entries_max = TESTED_LINES_MAX}));
-    is_fine = is_fine && add_warnings(&screen, results, asked, outcome, err);
+    const bool is_fine = add_warnings(&screen, results, asked, outcome, err);
     const uint32_t lines = outcome->status == EXIT_HELD ? PASS_LINES : FAILURE_LINES;
     screen_finish(&screen, lines + outage_lines - COMMAND_LINES - HINT_LINES, out);
     arena_release(&headings);

@@ -5,11 +5,14 @@
 
 #include "analysis/doubt/tested.h"
 #include "analysis/outcome/outages.h"
+#include "analysis/outcome/question.h"
+#include "reports/text/downtime.h"
 #include "reports/text/recovery_summary.h"
 #include "reports/text/layout.h"
 #include "reports/text/percent.h"
 #include "reports/text/text.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <math.h>
 
@@ -170,6 +173,60 @@ void text_tested(const struct outcome *outcome, FILE *out)
     for (uint32_t i = 0; tested != NULL && i < tested->line_count; i++) {
         fprintf(out, "%s    %s: %s\n", i == 0 ? "\n  TESTED\n" : "", tested->lines[i].topic,
                 arena_one_line(&arena, tested->lines[i].text));
+    }
+    arena_release(&arena);
+}
+
+/* Advice for every row of a curve would repeat itself, so only the last row that has some gets it.
+ */
+static void print_doubt(const struct question *question, struct arena *arena, FILE *out)
+{
+    for (uint32_t point = question_point_count(question); point-- > 0;) {
+        const struct outcome_downtime *row = question->metrics->figures[point].estimate;
+        if (row != NULL && !row->is_loss && text_downtime_doubt(row) != NULL) {
+            fprintf(out, "    ! %s: %s\n",
+                    arena_one_line(arena, question_point_name(question, point, arena)),
+                    text_downtime_doubt(row));
+            return;
+        }
+    }
+}
+
+void text_question(const struct outcome *outcome, FILE *out)
+{
+    const struct question *question = outcome->answer.data;
+    struct arena arena;
+    struct layout layout;
+    arena_init(&arena);
+    const struct question_table table = question_table_of(question, &arena);
+    char *heading = arena_strdup(&arena, table.title != NULL ? table.title : "results");
+    for (char *at = heading; *at != '\0'; at++) {
+        *at = (char)toupper((unsigned char)*at);
+    }
+    layout_init(&layout, heading);
+    for (uint32_t i = 0; i < table.column_count; i++) {
+        layout_column(&layout, LAYOUT_NUMBER, table.columns[i]);
+    }
+    for (uint32_t row = 0; row < table.row_count; row++) {
+        layout_row(&layout, table.rows[row]);
+        for (uint32_t i = 0; i < table.column_count; i++) {
+            const struct question_figure *figure = table.figures[row * table.column_count + i];
+            layout_value(&layout, "%s%s",
+                         !figure->is_failed   ? ""
+                         : text_has_symbols() ? "✗ "
+                                              : "x ",
+                         figure->text != NULL ? figure->text : "-");
+        }
+    }
+    layout_finish(&layout, out);
+    if (table.omitted > 0) {
+        fprintf(out,
+                "    Repeated results are left out first. The other %u rows are in --details.\n",
+                table.omitted);
+    }
+    if (outcome->downtime_count > 0) {
+        fprintf(out, "    %s\n", arena_one_line(&arena, question->assumptions));
+        print_doubt(question, &arena, out);
     }
     arena_release(&arena);
 }

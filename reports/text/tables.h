@@ -15,5 +15,7 @@ void text_outages(const struct outcome *outcome, FILE *out);
 void text_outage_notes(const struct outcome *outcome, FILE *out);
 /* Prints the section TESTED, if anything was observed. */
 void text_tested(const struct outcome *outcome, FILE *out);
+/* The table of the figures that answer the question, with the assumptions of an estimate. */
+void text_question(const struct outcome *outcome, FILE *out);
 
 #endif

@@ -236,7 +236,7 @@ struct optional {
 
 static void add_cell(struct layout *layout, const struct outcome_cell *cell, struct optional shown)
 {
-    layout_row(layout, strcmp(cell->name, cell->label) == 0
+    layout_row(layout, strcmp(cell->plain_name, cell->label) == 0
                            ? text_cell_name(cell)
                            : arena_printf(&layout->arena, "%s (%s)", cell->name, cell->label));
     layout_value(layout, "%lld", (long long)cell->runs);
@@ -302,7 +302,7 @@ static void print_cells(const struct page *page)
         add_cell(&layout, &outcome->cells[i], shown);
     }
     layout_finish(&layout, page->out);
-    for (uint32_t i = 0; i < ARRAY_COUNT(notes) && !page->is_brief; i++) {
+    for (uint32_t i = 0; i < ARRAY_COUNT(notes); i++) {
         if (notes[i][1] != NULL && notes[i][1][0] != '\0') {
             fprintf(page->out, "    %s%s\n", notes[i][0], notes[i][1]);
         }
@@ -370,21 +370,19 @@ static void print_table(const struct page *page, const char *title, const struct
             const struct text *text = &texts[first + i];
             layout_value(&layout, "%s", text->length > 0 ? text_of(text) : "-");
         }
-        if (!page->is_brief) {
-            add_because(page, grid, row, &layout);
-        }
+        add_because(page, grid, row, &layout);
     }
     layout_finish(&layout, page->out);
 }
 
-/* False: the sweep is no grid of recovery tests, and nothing was printed. */
-static bool print_verdict_table(const struct page *page)
+/* Prints nothing unless the sweep is a grid of recovery tests. */
+static void print_verdict_table(const struct page *page)
 {
     const uint32_t count = page->outcome->cell_count;
     struct grid grid;
     if (page->is_quiet || !page->asked->cells[0].spec->metastability.is_asked ||
         !grid_find(page->outcome->cells, count, &grid) || grid.columns > TABLE_COLUMNS_MAX) {
-        return false;
+        return;
     }
     struct text *texts = calloc(count, sizeof(*texts));
     ASSERT(texts != NULL);
@@ -396,7 +394,6 @@ static bool print_verdict_table(const struct page *page)
         text_release(&texts[i]);
     }
     free(texts);
-    return true;
 }
 
 /* Prints the results of a crash after each I/O, if the scenario tests that. */
@@ -430,7 +427,7 @@ static bool print_crashes(const struct page *page, struct results *results, stru
         }
         layout_finish(&layout, page->out);
     }
-    if (is_read && !page->is_brief) {
+    if (is_read) {
         fputs("    Counts are disk images. lost: acknowledged data is missing, and the store "
               "reports no error.\n    detected: the store reports corruption. crashed: the process "
               "dies during recovery.\n",
@@ -808,23 +805,6 @@ void text_claims(const struct asked *asked, const struct outcome *outcome, enum 
         print_checks(&page);
     }
     print_thresholds(&page);
-}
-
-bool text_comparison(struct results *results, const struct asked *asked,
-                     const struct outcome *outcome, FILE *out, struct err *err)
-{
-    const struct page page = brief_page(asked, outcome, out);
-    if (crashes_are_asked(asked)) {
-        return print_crashes(&page, results, err);
-    }
-    if (outcome->cell_count > 1 && asked->cells[0].spec->metastability.is_asked) {
-        return print_verdict_table(&page) ||
-               text_recovery_verdicts(results, asked, outcome, out, err);
-    }
-    if (outcome->cell_count > 1 && !outcome->is_estimate) {
-        print_cells(&page);
-    }
-    return true;
 }
 
 void text_verdict(const struct outcome *outcome, FILE *out)

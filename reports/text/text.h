@@ -25,9 +25,6 @@ enum text_claims {
 /* Prints these claims as a list, without wrapping it. */
 void text_claims(const struct asked *asked, const struct outcome *outcome, enum text_claims which,
                  FILE *out);
-/* Prints the table that compares the configurations of a sweep, or the one of crash points. */
-bool text_comparison(struct results *results, const struct asked *asked,
-                     const struct outcome *outcome, FILE *out, struct err *err);
 /* Prints "PASS (exit 0)", followed by the answer's remark if it has one, and ends the line. */
 void text_verdict(const struct outcome *outcome, FILE *out);
 /* The name of a cell in a table: "all runs" for a scenario without a sweep. */

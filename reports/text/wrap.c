@@ -41,12 +41,21 @@ size_t wrap_columns(const char *text)
     return columns_of(text, strlen(text));
 }
 
-/* A span in backticks is one word. */
+/* A span in backticks is one word, and so is a duration with its unit. */
 static size_t word_length(const char *word)
 {
     const char *closing = word[0] == '`' ? strchr(word + 1, '`') : NULL;
     const char *from = closing != NULL ? closing : word;
-    return (size_t)(from - word) + strcspn(from, " ");
+    const size_t length = (size_t)(from - word) + strcspn(from, " ");
+    static const char *const units[] = {" s", " ms", " min", " h"};
+    for (uint32_t i = 0; i < ARRAY_COUNT(units) && strspn(word, "0123456789.") == length; i++) {
+        const size_t unit = strlen(units[i]);
+        if (strncmp(word + length, units[i], unit) == 0 &&
+            strcspn(word + length + unit, " ,.;)") == 0) {
+            return length + unit + strcspn(word + length + unit, " ");
+        }
+    }
+    return length;
 }
 
 static void print_words(FILE *out, const char *line, size_t column, size_t hang)

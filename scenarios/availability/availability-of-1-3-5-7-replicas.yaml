@@ -6,8 +6,8 @@ description: >
   99 h, MTTR 1 h). The Markov chain gives 87.66 h, 2.612 h, 5.181 min and 10.78 s per year without a
   majority. From 5 replicas on, clients see more: leader elections, measured in short episodes of
   the real code, cost minutes per year at any size. With `preVote: false`, each rejoining node
-  deposes the leader: 24 min per year with 5 replicas, and no less with 7.
-labels: {class: availability, tier: pr, recommended: "yes"}
+  deposes the leader, which costs far more.
+labels: {class: availability, tier: pr}
 time: {warmup: 3s, limit: 15s, cpuLimit: 60s, window: 1s}
 system:
   model: raft-sqlite

@@ -3,10 +3,10 @@ name: client-side-throttling
 summary: Client-side throttling raises the goodput of an overloaded server
 description: >
   Adaptive throttling from the Google SRE book, chapter 21. A request costs the server 5 ms, a
-  rejection costs 2 ms, and the offered load is 400/s. Without throttling, goodput is 67/s of a
-  possible 200/s. Clients that send K times the accepted rate reach 143/s with K = 2 and 192/s with
-  K = 1.1. With K = 1.1 the rate grows by only 10% per window, so the window here is 20 s instead of
-  the book's 2 min.
+  rejection costs 2 ms, and the offered load is 400/s. Without throttling, goodput is far below the
+  capacity. Clients that send K times the accepted rate get more with K = 2, and most with K = 1.1.
+  With K = 1.1 the rate grows by only 10% per window, so the window here is 20 s instead of the
+  book's 2 min.
 labels: {class: availability, tier: pr}
 time: {warmup: 4m, limit: 6m, window: 1s}
 system:

@@ -5,8 +5,8 @@ summary: Content addressing detects corrupt responses and survives an outage
 description: >
   Compares lookup by content hash with lookup by location. From 3 s on, 2 of 5 nodes return wrong
   bytes. One is the publisher, which later goes down for 10 s. Hash lookup detects the corruption
-  and fetches elsewhere: only 4% of operations fail, all updates, but pointers cached for 1 s cause
-  stale reads. Forbidding stale reads gives linearizability and 38% failures. Lookup by location
+  and fetches elsewhere: few operations fail, all updates, but pointers cached for 1 s cause stale
+  reads. Forbidding stale reads gives linearizability and many more failures. Lookup by location
   fails as often and accepts corrupt data, as does hash lookup without verification.
 labels: {class: availability, tier: pr}
 time: {warmup: 1s, limit: 25s}

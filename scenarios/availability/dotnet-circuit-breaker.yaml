@@ -6,7 +6,7 @@ description: >
   The .NET standard handler (AddStandardResilienceHandler) opens its circuit breaker for 5 s when
   10% of at least 100 attempts fail. At a 5% error rate, its 3 retries hide the errors, and the
   breaker opens by accident in about 1 of 20 runs. At 15%, retries alone would fail only 1 request
-  in 2,000. But the breaker opens after 0.9 s and takes 5.9 s to close, so the success rate is 13%.
+  in 2,000. But the breaker is open most of the time, so most requests fail.
 labels: {class: availability, tier: pr}
 time: {warmup: 5s, limit: 125s, window: 1s}
 system:

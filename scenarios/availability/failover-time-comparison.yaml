@@ -6,8 +6,8 @@ description: >
   Three machines (MTTF 99 h, MTTR 1 h) need a majority and a leader. Exact unavailability is
   3.268734e-4 with a 10 s failover and 3.846105e-4 with 30 s, a difference of 30.37 min per year.
   Direct simulation adds seeds until each estimate is within 1.5%. Both configurations see the same
-  failures, so their difference is known within 0.3%; independent seeds would need hundreds of times
-  more runs. Estimates and difference must match the exact chain.
+  failures, so their difference is known precisely; independent seeds would need far more runs.
+  Estimates and difference must match the exact chain.
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 3}
 availability:

@@ -3,10 +3,9 @@ name: racks
 summary: Downtime of 9 machines placed in 1, 3 or 9 racks
 description: >
   Nine 99% available machines are placed in 1, 3 or 9 racks. A rack fails for 4 h every 10,000 h.
-  Without rack failures, majority unavailability is 1.2185e-8. Downtime per year is 3.505 h in one
-  rack, 1.179 min in 3 racks and 466.3 ms in 9 racks. Importance sampling agrees with the exact
-  chain, even for the loss of all copies in 9 racks (1.418e-18).
-labels: {class: availability, tier: pr, recommended: "yes"}
+  Downtime per year is 3.505 h in one rack, 1.179 min in 3 racks and 466.3 ms in 9 racks. Importance
+  sampling agrees with the exact chain, even for the loss of all copies in 9 racks (1.418e-18).
+labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 9}
 availability:
   life: {mean: 99h, distribution: exponential}

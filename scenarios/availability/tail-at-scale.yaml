@@ -3,10 +3,11 @@ name: tail-at-scale
 summary: Hedged requests cut tail latency for 5% more load
 description: >
   A client sends a second request to another server when a response is slower than its 95th
-  percentile. With lognormal service times (sigma 1), p99.9 latency falls from 13.3 to 5.7 times the
-  mean, for 5% more attempts. The percentile comes from the last 1,000 attempts, so the policy also
-  fits a service that is 3 times slower. Without enough samples, or with `hedgingPercentile: none`,
-  the long `hedgingDelay` applies. Source: Dean and Barroso, "The Tail at Scale" (CACM 2013).
+  percentile. With lognormal service times (sigma 1), p99.9 latency falls from over 12 to under 7
+  times the mean, for 5% more attempts. The percentile comes from the last 1,000 attempts, so the
+  policy also fits a service that is 3 times slower. Without enough samples, or with
+  `hedgingPercentile: none`, the long `hedgingDelay` applies. Source: Dean and Barroso, "The Tail at
+  Scale" (CACM 2013).
 labels: {class: availability, tier: pr}
 time: {warmup: 5s, limit: 65s, window: 1s}
 system:

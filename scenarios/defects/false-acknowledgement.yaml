@@ -5,8 +5,8 @@ description: >
   A libraft 0.15.0 follower responds to AppendEntries with its last stored index, even if its log
   ends in stale entries of an older term. The leader counts these as replicated and commits without
   a majority. Crashes, partitions and slow disks trigger the bug. The check compares every commit
-  with the simulated disks, and detects it about 50 times sooner than clients would. Fixed upstream
-  after 0.15.0. The scenario passes when it reproduces the bug, and is skipped with other versions.
+  with the simulated disks, and detects it much sooner than clients would. Fixed upstream after
+  0.15.0. The scenario passes when it reproduces the bug, and is skipped with other versions.
 labels: {class: defect, tier: pr, library: libraft, recommended: "yes"}
 time: {warmup: 2s, limit: 60s, cpuLimit: 60s, window: 100ms}
 system:

@@ -7,7 +7,7 @@ description: >
   pages as already copied. Acknowledged writes vanish or the database is corrupted, and no call
   fails. In the control configuration only the writer checkpoints. No power is lost; restarts only
   trigger the integrity check. With a fixed SQLite all runs pass (see
-  docs/guides/plugins.md). Skipped with other versions.
+  docs/internals/built-in-models.md). Skipped with other versions.
 labels: {class: defect, tier: pr, library: sqlite, recommended: "yes"}
 time: {warmup: 1s, limit: 22s}
 system:

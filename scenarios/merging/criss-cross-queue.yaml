@@ -3,10 +3,9 @@ name: criss-cross-queue
 summary: A mergeable queue delivers elements twice to workers on any node
 description: >
   Four nodes merge continuously, which creates criss-cross histories. The merges never lose or
-  duplicate an element. But workers on different nodes can take the same element before a merge: 50%
-  of elements at 1 merge per second, and 20% at 10 per second. Producers can use any node. If all
-  workers use one node, no element is delivered twice, and a partition only delays elements from
-  other nodes.
+  duplicate an element. But workers on different nodes can take the same element before a merge.
+  More frequent merges make that rarer. Producers can use any node. If all workers use one node, no
+  element is delivered twice, and a partition only delays elements from other nodes.
 labels: {class: merging, tier: pr}
 time: {warmup: 1s, limit: 14s}
 system: {model: branch, nodes: 4, options: {type: queue}}

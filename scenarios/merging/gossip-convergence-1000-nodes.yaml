@@ -6,8 +6,7 @@ summary: "1,000 gossiping nodes converge 4.1 s after a partition"
 description: >
   Extends gossip-convergence to 10,000 keys and up to 1,000 nodes. They converge in 4.1 s, as theory
   predicts, against 1.1 s for 4 nodes. Deltas cost about 0.4 MB per node at any size, and full
-  states 5 times as much. A run with 1,000 nodes needs 3 GB of memory and 7 s of CPU time with
-  deltas, or 20 s with states.
+  states 5 times as much. A run with 1,000 nodes needs gigabytes of memory.
 labels: {class: merging, tier: soak}
 load: {clients: {rate: 2000/s}}
 sweep:

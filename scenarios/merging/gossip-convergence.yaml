@@ -4,9 +4,9 @@ formerName: rounds
 summary: Gossip convergence time grows with the logarithm of cluster size
 description: >
   The cluster is split in half for 20 s while clients write 500 new keys. Each node gossips with one
-  peer per second on average. After healing, 4, 16 and 64 nodes converge in 1.1, 1.9 and 2.7 s, as
-  predicted by `squall predict --law gossip nodes=64 apart=32`. Sending full states takes the same
-  time as deltas and 3 times the bytes. gossip-convergence-1000-nodes is a larger version.
+  peer per second on average. After healing, the time to converge grows only slowly from 4 to 64
+  nodes, as predicted by `squall predict --law gossip nodes=64 apart=32`. Sending full states takes
+  the same time as deltas and 3 times the bytes. gossip-convergence-1000-nodes is a larger version.
 labels: {class: merging, tier: pr}
 time: {warmup: 1s, limit: 35s}
 system: {model: crdt, nodes: 4, options: {type: last-writer, interval: 1s, pauses: random}}

@@ -4,9 +4,9 @@ formerName: topologies
 summary: "Gossip convergence by topology: mesh, grid, tree, ring and line"
 description: >
   Thirty-six nodes edit the same sets with 20% message loss and no retransmission. Every 200 ms,
-  each node synchronizes with a random neighbor. Convergence after the last edit takes 0.8 s in a
-  full mesh, 1.6 s in a grid, 2.9 s in a tree, 3.6 s in a ring and 6.2 s in a line. Bandwidth is
-  nearly equal, because nodes receive only updates that they lack.
+  each node synchronizes with a random neighbor. Convergence after the last edit is fastest in a
+  full mesh, followed by a grid, a tree, a ring and a line. Bandwidth is nearly equal, because nodes
+  receive only updates that they lack.
 labels: {class: merging, tier: pr}
 time: {warmup: 1s, limit: 20s}
 system: {model: crdt, nodes: 36, options: {type: set, interval: 200ms}}

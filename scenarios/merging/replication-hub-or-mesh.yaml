@@ -4,7 +4,7 @@ formerName: hub-or-all
 summary: "Hub or mesh, pull or push: staleness, bandwidth and conflicts"
 description: >
   Six nodes pull once per second from any peer or from a hub, and optionally push each commit. With
-  pulls only, 40% of reads are stale and convergence takes 3 s. Pushing removes stale reads, but
+  pulls only, 40% of reads are stale and convergence takes seconds. Pushing removes stale reads, but
   costs 1.5 to 2 times the bytes and raises conflicts from 400 to 700 per 1,000 writes. A hub halves
   the bytes but is a single point of failure: while it is down for 5 s, half of the reads are stale.
 labels: {class: merging, tier: pr}

@@ -5,9 +5,9 @@ summary: Merging concurrent transactions cuts aborts from 47% to 3.6%
 description: >
   Compares three commit strategies for a git-backed Xen store at 20, 50 and 100 transactions per
   second. `set` never aborts, and overwrites 60% of commits at 100/s. `test-and-set` aborts on any
-  concurrent change: 18%, 32% and 47%. `merge` aborts only on the same value (0.2%, 1.2% and 3.6%)
-  and keeps snapshot isolation. With `fsync: false`, commits are shorter and 47% falls to 13%.
-  `mergeValues: true` never aborts, but gives up snapshot isolation.
+  concurrent change, and more often at a higher load. `merge` aborts only on the same value and
+  keeps snapshot isolation. With `fsync: false`, commits are shorter and fewer abort. `mergeValues:
+  true` never aborts, but gives up snapshot isolation.
 labels: {class: merging, tier: pr}
 time: {warmup: 1s, limit: 6s}
 system: {model: tree, nodes: 1}

@@ -4,10 +4,10 @@ summary: A flushed look-aside cache never refills while its database times out
 description: >
   From Bronson et al., "Metastable Failures in Distributed Systems" (HotOS 2021, section 2.2). A
   database serves 300/s behind a cache with 90% hits, for a nominal capacity of 3,000/s. No client
-  retries. After a flush, loads above about 324/s make every miss time out, so the cache stays empty
-  until load is shed. Caching late responses fixes this: `--set
+  retries. After a flush, loads somewhat above the database's capacity make every miss time out, so
+  the cache stays empty until load is shed. Caching late responses fixes this: `--set
   'system.groups[0].options.fillAfterTimeout=true' --set time.limit=500s --set
-  metastability.within=480s` is stable even at 2,900/s, where refilling takes 330 s.
+  metastability.within=480s` is stable even at 2,900/s, where refilling takes minutes.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 40s, window: 1s}
 system:

@@ -5,8 +5,8 @@ description: >
   From Bronson et al., "Metastable Failures in Distributed Systems" (HotOS 2021, section 2.1). A
   database with a capacity of 300/s is unreachable for 10 s, and clients retry once after 1 s. Above
   the hidden capacity of 150/s, goodput stays at zero: 160/s and 280/s are metastable. At 140/s the
-  backlog drains in 118 s. Without the retry, all three loads recover. `squall map hotos-retries
-  --set client.retry.maxAttempts=2` plots other loads and outages; dd1-retries is 6 times faster.
+  backlog drains slowly. Without the retry, all three loads recover. `squall map hotos-retries --set
+  client.retry.maxAttempts=2` plots other loads and outages; dd1-retries is faster.
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 240s, window: 1s}
 system:

@@ -4,9 +4,9 @@ summary: A server collapses at 310/s but recovers only at 140/s with one retry
 description: >
   Reproduces figure 2 of Bronson et al., "Metastable Failures in Distributed Systems" (HotOS 2021).
   `squall hysteresis hysteresis --load 50/s..310/s/27` raises and lowers the load on a server with a
-  capacity of 300/s. It collapses at 310/s, and recovers at 140/s with one retry or 90/s with two.
-  The queue is bounded so that the backlog does not hide the recovery point. `squall run` injects a
-  10 s outage at 120/s: stable with one retry, metastable with two.
+  capacity of 300/s. It collapses above its capacity, and recovers only below half of it with one
+  retry, or a third with two. The queue is bounded so that the backlog does not hide the recovery
+  point. `squall run` injects a 10 s outage at 120/s: stable with one retry, metastable with two.
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 80s, window: 1s}
 system:

@@ -4,8 +4,8 @@ summary: libraft 0.15.0 stops committing after a load spike with retries
 description: >
   libraft 0.15.0 commits only when a quorum has reached the leader's latest index, so it commits
   nothing while entries arrive faster than one round trip (60 ms). The load of 20/s spikes to 200/s
-  for 3 s, and clients time out after 1 s. With unlimited retries, goodput is still zero 102 s
-  later. The control run without the spike is healthy, and temporarily disabling retries restores
+  for 3 s, and clients time out after 1 s. With unlimited retries, goodput stays at zero after the
+  spike. The control run without the spike is healthy, and temporarily disabling retries restores
   service: metastable. With 3 attempts per request, the store recovers.
 labels: {class: metastable, tier: pr, flagship: "yes", recommended: "yes"}
 time: {warmup: 6s, limit: 60s, cpuLimit: 120s, window: 500ms}

@@ -4,10 +4,10 @@ summary: A Zipfian look-aside cache does not recover from a flush at high load
 description: >
   From Huang et al., "Metastable Failures in the Wild" (OSDI 2022, figure 6). The cache has 80%
   hits, and the trigger deletes the most popular keys. As published, 180/s recovers from an empty
-  cache; the database capacity was fitted to this. At 360/s, the system recovers from losing 42
-  points of hit rate but not from an empty cache, where 84% to 97% of requests fail. Not reproduced:
-  the paper's 430/s tolerates no loss, while this model tolerates 32 points. A miss is 10 queries of
-  7 ms instead of 100 of 0.7 ms, with the same verdicts.
+  cache; the database capacity was fitted to this. At 360/s, the system recovers from losing its
+  most popular keys but not from an empty cache, where most requests fail. Not reproduced: the
+  paper's 430/s tolerates no loss, while this model tolerates some. A miss is 10 queries of 7 ms
+  instead of 100 of 0.7 ms, with the same verdicts.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 40s, window: 1s}
 system:

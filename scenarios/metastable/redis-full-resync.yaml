@@ -3,10 +3,10 @@ name: redis-full-resync
 summary: A Redis replica loops in full resync when its output buffer overflows
 description: >
   Models redis issues 2315, 4697 and 11534. A 5 s partition forces a full resync of 8 GB, which
-  takes 187 s. If writes exceed client-output-buffer-limit meanwhile, the resync restarts. At
-  0.448 MB/s of writes the replica recovers in 190 s. At 0.512 MB/s it does not recover until writes
-  are reduced: metastable. A soft limit of 512 MB instead of 64 MB fixes this. `squall predict --law
-  resync size=8GB save=120MB/s send=200MB/s load=100MB/s` gives the boundary of 0.505 MB/s.
+  takes 187 s. If writes exceed client-output-buffer-limit meanwhile, the resync restarts. At 0.448
+  MB/s of writes the replica recovers. At 0.512 MB/s it does not recover until writes are reduced:
+  metastable. A soft limit of 512 MB instead of 64 MB fixes this. `squall predict --law resync
+  size=8GB save=120MB/s send=200MB/s load=100MB/s` gives the boundary of 0.505 MB/s.
 labels: {class: metastable, tier: pr}
 time: {warmup: 30s, limit: 900s, cpuLimit: 120s, window: 5s}
 system:

@@ -3,10 +3,10 @@ name: retry-storm
 summary: Naive retries keep a Raft store down after a 10 s leader pause
 description: >
   A replicated SQL store runs near its CPU capacity at 120 requests per second, and its leader
-  pauses for 10 s. With naive retries, goodput is still zero 65 s later, at 40 attempts per request.
-  The control run without the pause is healthy, and 75 s without retries drains the log and restores
-  service: metastable. With full jitter and a retry budget (`aws-standard`), the same store recovers
-  immediately.
+  pauses for 10 s. With naive retries, goodput stays at zero after the pause. The control run
+  without the pause is healthy, and 75 s without retries drains the log and restores service:
+  metastable. With full jitter and a retry budget (`aws-standard`), the same store recovers by
+  itself within 15 s.
 labels: {class: metastable, tier: pr, recommended: "yes"}
 time: {warmup: 5s, limit: 45s, cpuLimit: 120s, window: 500ms}
 system:

@@ -3,9 +3,9 @@ name: roblox-slow-leader
 summary: "Roblox 2021 outage: Raft commits take 2 s under some leaders only"
 description: >
   In the Roblox outage of October 2021, commits took 2 to 3 s under some Consul leaders. Here real
-  libraft runs on a model of BoltDB. Two of 5 nodes have 100,000 free pages, so each write takes
-  80 ms (Roblox's page count and disk speed, both divided by 10). Commits take 2.2 s if one of them
-  leads, and about 15 ms otherwise. Restarts at 52 s and 80 s only pick a new leader. Compaction at
+  libraft runs on a model of BoltDB. Two of 5 nodes have 100,000 free pages, so each write takes 80
+  ms (Roblox's page count and disk speed, both divided by 10). Commits take seconds if one of them
+  leads, and milliseconds otherwise. Restarts at 52 s and 80 s only pick a new leader. Compaction at
   100 s makes every leader fast. The scenario needs libraft 0.15.0, whose commits wait for the
   leader's own disk.
 labels: {class: metastable, tier: pr}

@@ -3,9 +3,9 @@ name: snapshot-storm
 summary: A slow snapshot transfer causes endless Raft elections
 description: >
   A rejoining member needs a 1.6 MB snapshot over a 4 Mbit/s link. Heartbeats queue behind it, so
-  the member starts an election and deposes the leader, and the transfer restarts. There are about
-  14 leaders in 90 s, the member never catches up, and 25% of operations fail. Pre-vote or a 40
-  Mbit/s link prevents this. Similar reports: hashicorp/raft issue 212 and baidu/braft issue 423.
+  the member starts an election and deposes the leader, and the transfer restarts. The leader keeps
+  changing, the member never catches up, and many operations fail. Pre-vote or a 40 Mbit/s link
+  prevents this. Similar reports: hashicorp/raft issue 212 and baidu/braft issue 423.
 labels: {class: metastable, tier: pr}
 time: {warmup: 2s, limit: 120s, cpuLimit: 60s}
 system:

@@ -6,7 +6,7 @@ description: >
   All hosts lose power for 5 s, and their storage returns 10 s after them. The store exits when it
   cannot open its log. systemd restarts it after 100 ms and gives up after 5 starts in 10 s
   (StartLimitBurst, StartLimitIntervalSec), so the outage lasts until a manual restart. Doubling
-  delays does not help. Without a start limit, the store recovers 2 s after its storage, or 4 s with
+  delays does not help. Without a start limit, the store recovers soon after its storage, also with
   Kubernetes-style backoff.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 70s, window: 500ms}

@@ -4,9 +4,9 @@ summary: The DesCartes retry storm demo is unstable, not metastable
 description: >
   Reproduces metastable_retry_storm.rs from DesCartes: capacity 10/s, a 4 s timeout and 3 retries.
   Its load of 9.3/s exceeds the 8.85/s at which the system collapses without a trigger. Without the
-  spike, 63% of runs collapse within 400 s and all within 2,000 s: unstable. At 7/s the system is
-  metastable, and at 2.4/s it is stable. A 10% retry budget stabilizes both lower loads; at 9.3/s
-  the verdict then varies by seed.
+  spike, runs collapse sooner or later: unstable. At 7/s the system is metastable, and at 2.4/s it
+  is stable. A 10% retry budget stabilizes both lower loads; at 9.3/s the verdict then varies by
+  seed.
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 1000s, window: 1s}
 system:

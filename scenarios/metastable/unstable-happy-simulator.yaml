@@ -6,7 +6,7 @@ description: >
   timeout and 5 attempts. The timeout equals the mean latency, so every control run collapses
   without the spike: unstable. `squall predict --capacity 10/s --timeout 500ms --retries 4 --load
   9/s` gives a maximum load of 5.4/s for random arrivals. At 1/s, below the hidden capacity of 2/s,
-  the server recovers from the spike in about 90 s.
+  the server recovers from the spike.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 200s, window: 1s}
 system:

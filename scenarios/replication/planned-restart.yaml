@@ -4,7 +4,7 @@ summary: Transferring leadership before a restart avoids failed requests
 description: >
   The Raft leader restarts every 4 s, as in an upgrade. A kill and a clean shutdown have the same
   effect, because followers wait for an election timeout either way: nearly half of the operations
-  fail. If leadership is transferred 1 s before the shutdown, 0.01% fail.
+  fail. If leadership is transferred 1 s before the shutdown, almost none fail.
 labels: {class: replication, tier: pr}
 time: {warmup: 2s, limit: 40s}
 system: {model: raft-sqlite, nodes: 3}

@@ -4,9 +4,8 @@ summary: "Cache stampede: single flight protects a database from a cold cache"
 description: >
   A burst of 1,000 simultaneous requests hits an empty cache in front of a database with a capacity
   of 200 queries per second. The misses are 5 s of work, and clients time out after 3 s. Single
-  flight fetches each key once. With only reads (YCSB workload C), there are about 570 distinct keys
-  and all requests succeed. With 5% updates (B) the result is nearly as good. With 50% updates (A)
-  it does not help.
+  flight fetches each key once. With only reads (YCSB workload C), nearly all requests succeed. With
+  5% updates (B) the result is nearly as good. With 50% updates (A) it helps little.
 labels: {class: start, tier: pr, recommended: "yes"}
 time: {warmup: 1s, limit: 15s, window: 100ms}
 system:

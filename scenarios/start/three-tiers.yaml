@@ -3,11 +3,11 @@ name: three-tiers
 summary: Retries multiply across web, cache and store tiers during failover
 description: >
   Web servers, a cache and a replicated SQL store are each called with 3 attempts, so one request
-  can become 27 during a leader election. Cache retries raise the store's peak load from 1,050/s to
-  about 2,400/s for 100 user requests per second, and barely improve the success rate. Retry in one
-  tier only. `squall replay three-tiers --trace text --from 11s --until 12s` shows the attempts. No
-  acknowledged write is lost and keys stay linearizable, but not with `--set
-  system.groups[1].nodes=2` or `--set system.groups[1].options.lease=false`.
+  can become 27 during a leader election. Cache retries raise the store's peak load further, and
+  barely improve the success rate. Retry in one tier only. `squall replay three-tiers --trace text
+  --from 11s --until 12s` shows the attempts. No acknowledged write is lost and keys stay
+  linearizable, but not with `--set system.groups[1].nodes=2` or `--set
+  system.groups[1].options.lease=false`.
 labels: {class: start, tier: pr, recommended: "yes"}
 time: {warmup: 3s, limit: 30s, cpuLimit: 60s, window: 100ms}
 system:

@@ -438,6 +438,12 @@ static int conclude(struct staircase *stairs, int status)
     struct text text;
     text_init(&text);
     for (uint32_t i = 0; i < stairs->branch_count; i++) {
+        hysteresis_add_answer(&text, &stairs->branches[i].loop);
+    }
+    printf("\n");
+    experiment_answer(stairs->experiment, &text);
+    text_init(&text);
+    for (uint32_t i = 0; i < stairs->branch_count; i++) {
         struct branch *branch = &stairs->branches[i];
         hysteresis_add_branch(&text, &branch->loop, branch->has_theory ? &branch->request : NULL);
         if (stairs->experiment->doubts.is_doubted[i]) {

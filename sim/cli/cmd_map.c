@@ -253,6 +253,73 @@ static int longest_value(const struct experiment_axis *axis)
     return (int)longest;
 }
 
+/* What one sentence can say of a load. */
+enum finding { RECOVERS, RARELY_TIPS, TIPS, ALWAYS_TIPS, FAILS_ALONE, NOT_KNOWN };
+
+static enum finding finding_of(const struct map_view *map, uint32_t load)
+{
+    const struct row *row = &map->rows[load];
+    if (has_doubt(map, load) || row->region == REGION_UNKNOWN) {
+        return NOT_KNOWN;
+    }
+    if (row->region != REGION_VULNERABLE) {
+        return row->region == REGION_STABLE ? RECOVERS : FAILS_ALONE;
+    }
+    return row->tipping.method == TIPPING_NONE  ? RARELY_TIPS
+           : row->tipping.method == TIPPING_ALL ? ALWAYS_TIPS
+                                                : TIPS;
+}
+
+static void add_tipping(struct text *text, const struct map_view *map, uint32_t load)
+{
+    const bool is_share = map->sizes->unit == AXIS_PERCENT;
+    const double size = (is_share ? 100 : 1) * map->rows[load].tipping.half;
+    text_printf(text, size < 10 ? "about %.2g%s at %s" : "about %.0f%s at %s", size,
+                is_share ? "%" : experiment_unit(map->sizes), map->loads->values[load]);
+}
+
+/* One sentence for each stretch of loads with the same finding. */
+static void print_answer(const struct map_view *map)
+{
+    static const char *const clauses[] = {
+        [RECOVERS] = "the system recovered from every tested trigger",
+        [RARELY_TIPS] = "some runs did not recover",
+        [TIPS] = "a large enough trigger kept the system down: ",
+        [ALWAYS_TIPS] =
+            "even the smallest trigger kept the system down in at least half of the runs",
+        [FAILS_ALONE] = "the system failed without a trigger",
+        [NOT_KNOWN] = "the result is unknown"};
+    struct text text;
+    text_init(&text);
+    for (uint32_t first = 0, last = 0; first < map->loads->count; first = ++last) {
+        const enum finding finding = finding_of(map, first);
+        while (last + 1 < map->loads->count && finding_of(map, last + 1) == finding) {
+            last++;
+        }
+        text_printf(&text, last > first ? "From %s to %s, %s" : "At %s%s, %s",
+                    map->loads->values[first], last > first ? map->loads->values[last] : "",
+                    clauses[finding]);
+        if (finding == TIPS) {
+            add_tipping(&text, map, first);
+        }
+        if (finding == TIPS && last > first) {
+            text_add(&text, ", and ");
+            add_tipping(&text, map, last);
+        }
+        text_add(&text, ". ");
+    }
+    experiment_answer(map->experiment, &text);
+    printf("\n");
+}
+
+/* The column of marks is at least as wide as its title, which has the first and the last size. */
+static int marks_width(const struct experiment_axis *sizes)
+{
+    const size_t title =
+        strlen(sizes->values[0]) + strlen(" .. ") + strlen(sizes->values[sizes->count - 1]);
+    return (int)(title > sizes->count ? title : sizes->count);
+}
+
 static void print_head(const struct map_view *map, bool has_cells, int width)
 {
     const struct plan *plan = &map->experiment->opened.plan;
@@ -261,18 +328,15 @@ static void print_head(const struct map_view *map, bool has_cells, int width)
            map->loads->count, map->loads->count == 1 ? "" : "s", map->loads->path, sizes->count,
            sizes->count == 1 ? "" : "s", sizes->path, (unsigned long long)plan->seed_count,
            plan->seed_count == 1 ? "" : "s");
-    const char *last = sizes->values[sizes->count - 1];
-    int room = (int)(has_cells ? sizes->count : 0);
-    int between = room - (int)strlen(sizes->values[0]) - (int)strlen(last);
-    if (!has_cells) {
-        printf("  %*s", width, "load");
-    } else if (between >= 1) {
-        printf("  %*s  %s%*s%s", width, "load", sizes->values[0], between, "", last);
-    } else {
-        printf("  %*s  %-*s", width, "load", room, "P");
+    print_answer(map);
+    printf("  %*s", width, "load");
+    if (has_cells) {
+        const char *last = sizes->values[sizes->count - 1];
+        printf("  %s .. %*s", sizes->values[0],
+               marks_width(sizes) - (int)(strlen(sizes->values[0]) + strlen(" .. ")), last);
     }
     bool has_theory = map->experiment->has_theory;
-    printf("  %-24s  %-9s  %-9s  %s\n", "P = 0.5 at", has_theory ? "theory" : "",
+    printf("  %-24s  %-9s  %-9s  %s\n", "tips at", has_theory ? "theory" : "",
            has_theory ? "corrected" : "", "class");
 }
 
@@ -289,10 +353,11 @@ static void print_rows(const struct map_view *map)
         for (uint32_t k = 0; k < map->sizes->count && has_cells; k++) {
             putchar(mark_of(&row_of(map, i - 1)[k]));
         }
+        printf("%*s", has_cells ? marks_width(map->sizes) - (int)map->sizes->count : 0, "");
         print_tipping(&map->rows[i - 1], unit);
     }
     printf(
-        "\n  P = 0.5 at: the trigger size at which 50%% of runs do not recover. The range is the "
+        "\n  tips at: the trigger size at which 50%% of runs do not recover. The range is the "
         "95%% CI of\n"
         "    a logistic regression, or the two adjacent sizes between which the result changes\n");
     if (map->experiment->has_theory) {
@@ -359,7 +424,7 @@ static void print_capacity(const struct map_view *map, const struct capacity *ca
     format_bracket(map, bracket, text, sizeof(text));
     printf("  %-20s simulated %-22s", capacity->title, text);
     if (has_theory && map->loads->unit == AXIS_RATE) {
-        printf("  theory %.6g/s", capacity->theory);
+        printf(capacity->theory < 100 ? "  theory %.3g/s" : "  theory %.0f/s", capacity->theory);
         print_difference(bracket, capacity->theory);
     }
     printf("%s\n", is_monotone ? "" : "\n    not monotonic: a higher load gave a better result");

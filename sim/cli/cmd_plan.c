@@ -9,6 +9,7 @@
 #include "sim/campaign/question.h"
 #include "sim/campaign/shard.h"
 #include "sim/search/corpus.h"
+#include "sim/spec/program.h"
 
 #include <string.h>
 
@@ -134,6 +135,29 @@ static void print_time(double seconds)
     }
 }
 
+/* Each run of the estimator `decompose` consists of many episodes, which make up its cost. */
+static void print_episodes(const struct plan *plan)
+{
+    double episodes = 0;
+    bool has_programs = false;
+    for (uint32_t i = 0; i < plan->cell_count; i++) {
+        const struct run_spec *spec = &plan->cells[i].spec;
+        if (spec->fleet.is_asked && spec->fleet.estimator == SPEC_ESTIMATOR_DECOMPOSE) {
+            episodes += (double)plan->seed_count * spec->fleet.episodes.count;
+            has_programs |= spec_has_programs(spec);
+        }
+    }
+    if (episodes > 0) {
+        printf("  availability.episodes.count adds about %.0f episodes, each a simulation of its "
+               "own\n",
+               episodes);
+    }
+    if (has_programs) {
+        printf(
+            "  a low load and short episodes save CPU time, as in the example etcd-availability\n");
+    }
+}
+
 static void print_plan(struct plan *plan, const struct arguments *arguments)
 {
     const double runs = (double)plan->seed_count * plan->cell_count;
@@ -142,6 +166,7 @@ static void print_plan(struct plan *plan, const struct arguments *arguments)
            plan->cell_count == 1 ? "configuration" : "configurations",
            (unsigned long long)plan->seed_count, plan->seed_count == 1 ? "seed" : "seeds",
            question_seeds(plan), runs);
+    print_episodes(plan);
     if (cost_s <= 0) {
         printf("  no stored runs to estimate the CPU time from; run `squall run --quick` first\n");
         return;

@@ -411,6 +411,44 @@ static void add_points(const struct tip *tip, uint32_t load, const struct summar
     }
 }
 
+static void add_sentence(struct text *text, const struct tip *tip, uint32_t load)
+{
+    const struct summary summary = summarise(tip, load);
+    const struct experiment_axis *sizes = tip->sizes;
+    const char *noun = tip->is_load_search ? "load" : "trigger";
+    char size[32];
+    text_printf(text, tip->loads != NULL ? "At %s, the " : "%sThe ",
+                tip->loads != NULL ? tip->loads->values[load] : "");
+    if (summary.told == 0 || __builtin_isnan(summary.median.mean)) {
+        text_printf(text, "search found no %s at which recovery stops. ", noun);
+        return;
+    }
+    if (summary.median.mean < sizes->numbers[0]) {
+        text_printf(text, "system did not recover even with a %s of %s", noun, sizes->values[0]);
+    } else if (summary.median.mean > sizes->numbers[sizes->count - 1]) {
+        text_printf(text, "system recovered even with a %s of %s", noun,
+                    sizes->values[sizes->count - 1]);
+    } else {
+        text_printf(text, "system stopped recovering at a %s of %s", noun,
+                    format_size(tip, summary.median.mean, size, sizeof(size)));
+    }
+    text_printf(text, summary.told > 1 ? " (the median of %llu seeds). " : " (%llu seed). ",
+                (unsigned long long)summary.told);
+}
+
+/* States the result at the lowest and the highest load. */
+static void print_answer(const struct tip *tip)
+{
+    struct text text;
+    text_init(&text);
+    add_sentence(&text, tip, 0);
+    if (tip->load_count > 1) {
+        add_sentence(&text, tip, tip->load_count - 1);
+    }
+    experiment_answer(tip->experiment, &text);
+    printf("\n");
+}
+
 static int show(const struct tip *tip)
 {
     const struct experiment *experiment = tip->experiment;
@@ -420,6 +458,7 @@ static int show(const struct tip *tip)
            "searched from %s to %s, accurate to %.4g%s\n\n",
            plan->name, tip->sizes->path, tip->sizes->values[0],
            tip->sizes->values[tip->sizes->count - 1], accuracy_of(tip->sizes), unit_of(tip->sizes));
+    print_answer(tip);
     if (tip->loads == NULL) {
         print_seeds(tip);
     }

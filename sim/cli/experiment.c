@@ -2,6 +2,8 @@
  *
  * The command line of experiments: options that all of them take, and the order of opening, running
  * and ending. */
+#include "reports/text/wrap.h"
+#include "sim/base/base.h"
 #include "sim/cli/experiment.h"
 
 #include <string.h>
@@ -114,4 +116,14 @@ int experiment_command(const struct experiment_command *command, void *arguments
     }
     text_release(&options->command_line);
     return status;
+}
+
+void experiment_answer(struct experiment *experiment, struct text *sentences)
+{
+    const double none = __builtin_nan("");
+    ASSERT(sentences->length > 0);
+    const char *answer = arena_strndup(&experiment->arena, sentences->data, sentences->length - 1);
+    text_release(sentences);
+    wrap_paragraph(stdout, 2, answer);
+    experiment_point(experiment, "answer", none, none, (struct interval){none, none}, answer);
 }

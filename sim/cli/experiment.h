@@ -45,4 +45,8 @@ struct experiment_command {
 int experiment_command(const struct experiment_command *command, void *arguments, int argc,
                        char **argv);
 
+/* Prints the sentences that answer the experiment, each of which ends with a space, and keeps them
+ * for its report. Releases the text. */
+void experiment_answer(struct experiment *experiment, struct text *sentences);
+
 #endif

@@ -105,7 +105,7 @@ thresholds: {latency: ["p(99) < 50ms"]}
 sweep: {faults.outage.at: [500ms, 1900ms]}
 seeds: 1
 END
-expect 3 '\? latency .* at=500ms$' -- squall run silent.yaml
+expect 3 '\? latency .* outage.at=500ms$' -- squall run silent.yaml
 
 # The counts of an unmet request are those of the cell that the entry names.
 scenario late.yaml <<'END'

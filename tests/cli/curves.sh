@@ -130,7 +130,7 @@ expect_outcome 0 '[.downtime[].replicas] == [1, 2, 3, 4, 5]' '.downtime[4].secon
     squall run site.yaml --set availability.episodes=null --set availability.services.web1.needed=any
 snapshot steps answer
 { cat web.yaml; echo 'sweep: {system.nodes: [1, 2, 3, 4, 5]}'; } >five.yaml
-expect 0 '^ +nodes=5 web ' -- command squall run five.yaml -j1 --recheck 0% --allow-processes --out five \
+expect 0 '^    5 [a-z]+  ' -- command squall run five.yaml -j1 --recheck 0% --allow-processes --out five \
     --set 'availability.episodes={count: 2, settle: 2s, window: 4s}'
 # Only up to 5 machines, episodes reach the states that practically never occur.
 stored five "SELECT count(*) FROM episode WHERE class='quorum-lost:1-0'

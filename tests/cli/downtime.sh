@@ -13,9 +13,9 @@ holds 'the template agrees with an enumeration' python3 known.py exact.json '
     all(near(value(r), total(r)) and near(causes(r)["node-failures"], seconds(r["replicas"], 0)) for r in rows) and
     rows[0]["gain"] is None and near(rows[1]["gain"]["seconds_per_year"]["value"], total(rows[0]) - total(rows[1]))'
 expect 0 -- squall report zones
-holds 'the downtime bars are the first chart' sh -c \
-    'grep -Eo "id=.(downtime-bars|plot-[a-z-]*)" out/zones/report/index.html | head -n 1 | grep -q downtime-bars'
-expect 0 'with points' '!with lines' -- cat out/zones/report/plot/fleet-downtime.gp
+holds 'the curve is the first chart' sh -c \
+    'grep -Eo "id=.(downtime-bars|plot-[a-z-]*)" out/zones/report/index.html | head -n 1 | grep -q fleet-downtime'
+expect 0 'with linespoints' -- cat out/zones/report/plot/fleet-downtime.gp
 
 # The zones fit any number of nodes, and an even number is worse than one less.
 sed 's/\[3, 5\]/[1, 2, 3, 4, 5]/' zones.yaml >all.yaml
@@ -35,14 +35,14 @@ holds 'failover costs its rate times its length' python3 known.py failover.json 
 # A setting that is zipped with the count is named, and its effect is not a gain from replicas.
 { sed '/^sweep:/,/^[a-z]/{/^sweep:/d;/^ /d}' zones.yaml; echo 'sweep: {system.nodes: [3, 5], availability.mttr: [4h, 1h]}'
     echo 'zip: {both: [system.nodes, availability.mttr]}'; } >zipped.yaml
-expect_outcome 0 '.answer.text | test("5 .*\\(mttr=1h\\)")' '.downtime[].gain == null' -- squall run zipped.yaml --out zipped
+expect_outcome 0 '.answer.figures[1].position | test("^5 .* mttr=1h")' '.downtime[].gain == null' -- squall run zipped.yaml --out zipped
 # With one node, correlated failures are exactly their percentage of the failures.
 scenario one.yaml <<'END'
 system: {model: server, nodes: 1}
 availability: {mttf: 2 years, mttr: 1h, shocks: 25%}
 seeds: 1
 END
-expect 0 '22.50 min \(75%\) +7.50 min \(25%\)' -- squall run one.yaml
+expect 0 '2[23] min \(75%\) +7.5 min \(25%\)' -- squall run one.yaml
 snapshot one-replica answer
 no_causes='.downtime[0] | .causes == [] and .cause_note != ""'
 expect_outcome 0 "$no_causes" -- squall run one.yaml --out planned --set 'availability.maintenance={every: 1y, duration: 1h}'

@@ -72,7 +72,7 @@ availability: {mttf: 0.5y, mttr: 2h, zones: {count: 2, mttf: 1y, mttr: 4h}, esti
 sweep: {system.nodes: [3, 5], availability.zones.count: [2, 3]}
 seeds: 1
 END
-expect_outcome 0 '.answer.text | test("^[^0-9]*4\\.0 [^.]*zones.count=3[^.]*zones.count=2")' -- squall run sites.yaml
+expect_outcome 0 '[.answer.statements[].figure.variant] | unique == ["zones.count=2", "zones.count=3"]' -- squall run sites.yaml
 expect 0 -- squall report sites
 expect 0 'class="outcome"' '!class="outcome good"' -- cat out/sites/report/index.html
 expect 0 -- squall run sites.yaml --set "$(limit 5h)" --out required

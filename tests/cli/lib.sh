@@ -246,6 +246,13 @@ answer()
     grep -A2 ' × ' | sed -n '3s/^  //p' | no_numbers
 }
 
+# answer_and_table: a filter for a summary. It omits the failures' messages and the warnings, which depend on the host.
+answer_and_table()
+{
+    awk -v RS= 'seen == 1 || (seen == 2 && !/^  (FAILED|TESTED)/); seen || / × / { seen++ }
+        END { sub(/.*\n/, ""); print }' | no_numbers
+}
+
 # stored_snapshot NAME: prints a section of the topic's snapshot file, and fails if there is none.
 stored_snapshot()
 {

@@ -33,8 +33,7 @@ expect_outcome 0 'is({runs: 10, spared: 0})' 'claims("expectation") | is({topic:
 expect 0 index.html -- squall report gate4
 holds 'report: P(stuck) of runs without a probe' grep -q '1\.00  \[0\.68, 1\.00\]' gate4/report/index.html
 holds 'arms: what was sent is drawn' grep -q "'data/arms-1-1-doubled.csv' using 1:3" gate4/report/plot/arms-1-1.gp
-# shellcheck disable=SC2016 # gnuplot's columns
-holds 'arms: and cut off at the upper end' grep -q 'using 1:(\$4 < \([0-9]*\) ? \$4 : \1) with lines' gate4/report/plot/arms-1-1.gp
+holds 'arms: and so are the attempts' grep -q 'using 1:4 with lines' gate4/report/plot/arms-1-1.gp
 expect 0 index.html -- squall report gate5
 expect 0 -- grep -Eo "title '[^']*'|label [0-9]* ?'[^']*'" gate5/report/plot/arms-1-1.gp
 snapshot failed-control

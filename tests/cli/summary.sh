@@ -1,5 +1,5 @@
 #!/bin/bash
-# The default summary fits on one screen: 30 lines for a pass, and 45 for any other verdict.
+# The default summary fits on one screen: 30 lines for a pass, and 45 for any other verdict. A long table adds its rows.
 #   summary.sh SQUALL MINE_SO [servers]    `servers` adds the templates that run real programs
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -16,6 +16,7 @@ fits()
     status=$?
     lines=$(grep -cEv '^ +[0-9]+/[0-9]+  [0-9]+ [a-z]+/s' "$log")
     [ "$status" -ne 0 ] || limit=30
+    limit=$((limit + $(grep -cE '^    timeout=[0-9]+ms  ' "$log")))
     if [[ $status =~ ^(0|1|3|99)$ && $lines -le $limit ]]; then good; else bad "$1: $lines lines, with exit status $status"; fi
 }
 
@@ -49,7 +50,7 @@ idle="faults=[$(seq -f '{name: late-%g, kind: NetworkChaos, action: loss, loss: 
 kill='faults=[{name: kill, kind: NodeChaos, action: kill, at: 500ms, duration: 100ms}]'
 
 fits 'a large sweep that passes' squall run crowded.yaml --out pass
-shows '^PASS' '^ +timeout=101ms +1 +0 ' '!timeout=140ms +1 +0 ' ' [0-9]+ .*--details' '^ +requests: ' 'squall report pass'
+shows '^PASS' '^ +timeout=101ms +100% ' '^ +timeout=140ms +100% ' '^ +requests: ' 'squall report pass'
 fits 'its gate' squall gate pass
 shows '^PASS' 'squall report pass'
 expect_outcome 0 '.tested[] | select(.topic == "requests") | numbers_in(.text) != []' \

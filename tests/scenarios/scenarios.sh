@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs shipped scenarios with a few seeds; each one's own expectation is the test.
+# Runs shipped scenarios with a few seeds; each one's own expectation is the test. Its summary must be readable.
 # Those of tests/released are what squall 0.1.0 shipped (commit 12339da) and never change:
 # they still have to be read, to mean the same, and to come out the same.
 #   scenarios.sh SQUALL SCENARIO...
@@ -50,11 +50,13 @@ for scenario in "$@"; do
     tests/process/* | scenarios/merging/* | scenarios/defects/* | scenarios/storage/failed-fsync.yaml | scenarios/storage/every-crash*.yaml | tests/released/rack-and-power.yaml) seeds='' ;;
     *) seeds=1..10 ;;
     esac
-    if ! "$squall" run "$scenario" ${programs:+"$programs"} ${seeds:+--seed "$seeds"} --quiet --out "$out/$(basename "$scenario" .yaml)" \
+    if ! "$squall" run "$scenario" ${programs:+"$programs"} ${seeds:+--seed "$seeds"} --out "$out/$(basename "$scenario" .yaml)" \
         --format json="$json" >"$log" 2>&1; then
         bad "$scenario"
     elif reason=$(skip_reason "$json"); then
         skip "$scenario" "$reason"
+    elif ! reason=$(python3 tests/scenarios/readable.py "$log" "$json" 2>&1); then
+        bad "$scenario: $reason"
     else
         good
     fi

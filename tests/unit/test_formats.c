@@ -46,6 +46,7 @@ static void make(struct made *made, int status)
         .cells = {{.id = -7222222222222222222,
                    .label = "nodes=5",
                    .name = "nodes=5",
+                   .plain_name = "nodes=5",
                    .status = status,
                    .runs = 20,
                    .recovery_s = NAN,

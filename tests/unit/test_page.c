@@ -221,7 +221,7 @@ TEST(page, shows_texts_of_users_as_texts)
     judged.cells[0].label = HOSTILE;
     judged.claims[2].name = HOSTILE;
     judged.claims[2].observed = HOSTILE;
-    judged.cells[1].name = HOSTILE;
+    judged.cells[1].name = judged.cells[1].plain_name = HOSTILE;
     judged.outcome.seeds = HOSTILE;
     judged.outcome.summary = HOSTILE;
     judged.outcome.answer.text = HOSTILE;
@@ -294,6 +294,7 @@ TEST(page, counts_failures_exactly_and_names_cells)
     judge(&judged, EXIT_CHECK_FAILED);
     judged.cells[0] = (struct outcome_cell){.label = "arguments=#1:n1",
                                             .name = "always",
+                                            .plain_name = "always",
                                             .runs = 20,
                                             .boots = 20,
                                             .pass = 8,
@@ -314,26 +315,6 @@ TEST(page, counts_failures_exactly_and_names_cells)
                         "945<"));
     CHECK(shows(&stage, ">always (arguments=#1:n1)<"));
     CHECK(shows(&stage, "</summary><p>10^388 different runs.</p></details>"));
-    stage_close(&stage);
-}
-
-TEST(page, follows_a_threshold_answer_with_a_bar_for_each_configuration)
-{
-    struct stage stage;
-    struct judged judged;
-    stage_open(&stage);
-    judge(&judged, EXIT_THRESHOLD);
-    judged.claims[2].value = 80;
-    judged.claims[3].value = 20;
-    judged.claims[3].status = EXIT_HELD;
-    judged.outcome.answer.question = OUTCOME_ASKS_THRESHOLD;
-    judged.outcome.answer.claim = &judged.claims[2];
-    stage.page.outcome = &judged.outcome;
-    CHECK(section_lead(&stage.page, NULL));
-    CHECK(
-        shows(&stage, "nodes=3: <b>seen so</b>, failed</p><div class=\"no\" style=\"width:100.0%"));
-    CHECK(
-        shows(&stage, "nodes=5: <b>seen so</b>, passed</p><div class=\"ok\" style=\"width:25.0%"));
     stage_close(&stage);
 }
 

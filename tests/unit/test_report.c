@@ -1421,16 +1421,15 @@ TEST(report, stories_are_named_at_their_ends_and_the_heading_is_the_finding)
     CHECK(write_to(&lab, lab.report, NULL));
     static const char gp[] = "plot/fleet-downtime.gp";
     /* What only follows the services is no variant of theirs, and there is no legend of lines. */
-    CHECK(file_has(lab.report, gp, "set label 'any-copy: 31.56 ps' at screen"));
-    CHECK(file_has(lab.report, gp, "set label 'common-cause: 39.89 min' at screen"));
+    CHECK(file_has(lab.report, gp, "set label 'any-copy: 32 ps' at screen"));
+    CHECK(file_has(lab.report, gp, "set label 'common-cause: 40 min' at screen"));
     CHECK(!file_has(lab.report, gp, "title 'any-copy"));
     CHECK(!file_has(lab.report, gp, "share"));
-    CHECK_FILE_EXCERPT(lab.report, gp, "'9 ... any-copy ... 31.56 ps ... real-code 15.78 min'");
-    /* No line passes through the even counts, and an inset shows the confidence intervals. */
-    CHECK(file_has(lab.report, gp, "'data/fleet-3-measured.csv' using 1:($2 * 1) with points"));
-    CHECK(!file_has(lab.report, gp, "with lines"));
+    CHECK_FILE_EXCERPT(lab.report, gp, " 9 ... any-copy, 16 min ... real-code'");
+    /* The curve has a line, and an inset shows the confidence intervals. */
+    CHECK(file_has(lab.report, gp, "'data/fleet-3-measured.csv' using 1:($2 * 1) with lines"));
     CHECK_FILE_EXCERPT(lab.report, gp, "minutes ... CI");
-    CHECK_FILE_EXCERPT(lab.report, gp, " 7 ... real-code ... 15.78 min");
+    CHECK_FILE_EXCERPT(lab.report, gp, " 7 ... real-code ... 16 min");
     CHECK_FILE_EXCERPT(lab.report, "plot/fleet-ratio.gp", "1.00 ... '");
     CHECK(!file_has(lab.report, "plot/fleet-ratio.gp", "title 'any-copy"));
     CHECK(!has_file(lab.report, "plot/fleet-price.gp"));
@@ -1447,7 +1446,7 @@ TEST(report, variants_of_the_last_service_are_set_against_each_other)
     CHECK(write_to(&lab, lab.report, NULL));
     CHECK_FILE_EXCERPT(
         lab.report, "plot/fleet-downtime.gp",
-        "'5 ... majority ... 5.181 min ... shocks.share=0% ...  min ... shocks.share=1%'");
+        " 5 ... 5.2 min ... majority, shocks.share=0% ...  min ... shocks.share=1%'");
     CHECK_FILE_EXCERPT(lab.report, "plot/fleet-map-1.gp", "'any-copy ... 2.0 ... 10.0 ... '");
     CHECK(file_mentions(lab.report, "plot/fleet-ratio.gp", "set label ' ...  18  ... '"));
     CHECK_FILE_EXCERPT(lab.report, "plot/fleet-linear.gp", "set label ' ...  5 ... '");
@@ -1466,7 +1465,7 @@ TEST(report, codes_are_named_by_what_they_need)
     CHECK(write_to(&lab, lab.report, NULL));
     CHECK(file_mentions(lab.report, "plot/fleet-downtime.gp", "'6 ... 9' 9"));
     CHECK_FILE_EXCERPT(lab.report, "plot/fleet-downtime.gp",
-                       "'data ... 10.28 min ... 4 ... 6, 38.20 s ... 6 ... 9'");
+                       " 10 min ... 4 ... 6, 38 s ... 6 ... 9'");
     lab_close(&lab);
 }
 

@@ -39,6 +39,7 @@ static const char tiers[] = "name: tiers\n"
                             "  - name: spike\n"
                             "    kind: LoadChaos\n"
                             "    action: scale\n"
+                            "    factor: 400%\n"
                             "    mode: all\n"
                             "    selector: {}\n"
                             "sweep:\n"
@@ -130,7 +131,7 @@ TEST(system, has_callers_above_those_they_call)
     REQUIRE(system.actors.count == 3);
     CHECK_TEXT(actor(&system, 0)->name, "users");
     CHECK_SNAPSHOT(actor(&system, 0)->detail, "100/s");
-    CHECK_TEXT(actor(&system, 0)->faults[0], "spike: scale, all");
+    CHECK_TEXT(actor(&system, 0)->faults[0], "spike: load x4");
     CHECK_TEXT(actor(&system, 1)->name, "web");
     CHECK_EQUAL(actor(&system, 1)->fault_count, 0);
     CHECK_TEXT(actor(&system, 2)->detail, "raft, 3, 5 nodes");

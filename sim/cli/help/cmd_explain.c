@@ -216,6 +216,23 @@ static bool explain_words(const char *words, bool is_whole, struct err *err)
     return is_found;
 }
 
+/* False, with no output, if the manual has no topic with this name. */
+static bool explain_topic(const char *name, bool follows_text)
+{
+    static const char *const topics[][2] = {
+#define TOPIC(name, path) {name, path},
+#include "sim/cli/help/topics.def"
+#undef TOPIC
+    };
+    for (uint32_t i = 0; i < ARRAY_COUNT(topics); i++) {
+        if (text_is_same_word(name, topics[i][0])) {
+            printf("%sIn the manual: %s\n", follows_text ? "\n" : "", topics[i][1]);
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool explain(const struct arguments *arguments, struct err *err)
 {
     if (arguments->is_manual) {
@@ -234,7 +251,8 @@ static bool explain(const struct arguments *arguments, struct err *err)
     }
     /* Released scripts rely on the complete output. */
     const bool is_whole = arguments->is_whole || !isatty(STDOUT_FILENO);
-    return explain_words(text_of(&arguments->words), is_whole, err);
+    const bool is_found = explain_words(text_of(&arguments->words), is_whole, err);
+    return explain_topic(text_of(&arguments->words), is_found) || is_found;
 }
 
 int cmd_explain(int argc, char **argv)

@@ -329,7 +329,7 @@ static void add_explanation(struct text *out, const struct disk_causes *causes)
         text_printf(out, "The failure needs no fault after %s went down",
                     causes->shortened->world->nodes[cut->node].env.name);
         add_time(out, " at ", cut->at_ns);
-        text_add(out, ". Look at its recovery.\n");
+        text_add(out, ".\n");
     }
 }
 

@@ -1,0 +1,274 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * States the figures of a metric, whatever it measures. A few are listed, and of many only the
+ * extremes are stated. Each figure in a sentence is recorded as a statement. */
+#include "analysis/outcome/answer.h"
+
+#include "analysis/outcome/downtime.h"
+#include "sim/base/base.h"
+
+#include <math.h>
+#include <string.h>
+
+#define METRICS_SAID     3
+#define NAMES_SAID       5  /* configurations in one sentence */
+#define COUNTS_SAID      12 /* positions that are mere numbers */
+#define NAME_LENGTH_SAID 30 /* of a position in a list of positions */
+#define VARIANTS_SAID    4
+#define NEGLIGIBLE_S     1e-3 /* of downtime per year */
+
+const char *answer_state(struct answering *answering, struct question_statement statement)
+{
+    const struct question_figure *figure = &statement.metric->figures[statement.point];
+    struct question_statement **link = &answering->answer.data->statements;
+    ASSERT(figure->text != NULL);
+    while (*link != NULL) {
+        link = &(*link)->next;
+    }
+    *link = arena_memdup(answering->arena, &statement, sizeof(statement));
+    const struct outcome_downtime *row = figure->estimate;
+    const bool is_negligible = row != NULL && !row->is_loss && !downtime_is_lower_bound(row) &&
+                               row->seconds.high < NEGLIGIBLE_S;
+    return is_negligible ? "under 1 ms" : figure->text;
+}
+
+const char *answer_positions(struct answering *answering, const uint32_t *points, uint32_t count)
+{
+    const struct question *question = answering->answer.data;
+    const char **names = arena_alloc_array(answering->arena, count, sizeof(*names));
+    for (uint32_t i = 0; i < count; i++) {
+        names[i] = question->positions[points[i] % question->position_count];
+        if (question->unit != NULL && i + 1 < count) {
+            names[i] = arena_strndup(answering->arena, names[i], strcspn(names[i], " "));
+        }
+    }
+    return answer_list(answering, names, count);
+}
+
+/* The figures of a metric at a glance. */
+struct survey {
+    const struct question_metric *metric;
+    const char *subject; /* "the success rate was" */
+    uint32_t count;      /* of figures */
+    uint32_t least;
+    uint32_t most;
+    uint32_t usual; /* a point with the most frequent text */
+    uint32_t usual_count;
+};
+
+static bool has_same_text(const struct question_figure *left, const struct question_figure *right)
+{
+    return left->text != NULL && right->text != NULL && strcmp(left->text, right->text) == 0;
+}
+
+static struct survey survey_of(struct answering *answering, const struct question_metric *metric)
+{
+    const struct question_figure *figures = metric->figures;
+    const uint32_t points = question_point_count(answering->answer.data);
+    struct survey survey = {.metric = metric,
+                            .subject =
+                                arena_printf(answering->arena, "the %s %s", metric->title,
+                                             metric->source == QUESTION_ESTIMATE ? "is" : "was")};
+    for (uint32_t i = 0; i < points; i++) {
+        if (figures[i].text == NULL) {
+            continue;
+        }
+        const bool is_first = survey.count++ == 0 || isnan(figures[survey.least].value);
+        survey.least =
+            is_first || figures[i].value < figures[survey.least].value ? i : survey.least;
+        survey.most = is_first || figures[i].value > figures[survey.most].value ? i : survey.most;
+        /* A text that first appears later has too many exceptions to be stated as the usual one. */
+        uint32_t same = 0;
+        for (uint32_t k = i; k < points && survey.count <= NAMES_SAID + 1; k++) {
+            same += has_same_text(&figures[i], &figures[k]);
+        }
+        if (same > survey.usual_count) {
+            survey.usual = i;
+            survey.usual_count = same;
+        }
+    }
+    return survey;
+}
+
+static const char *value_at(struct answering *answering, const struct survey *survey,
+                            uint32_t point)
+{
+    return answer_state(answering, (struct question_statement){.kind = STATEMENT_VALUE,
+                                                               .metric = survey->metric,
+                                                               .point = point});
+}
+
+/* "7.9 ms with way=direct" */
+static const char *named(struct answering *answering, const struct survey *survey,
+                         enum statement_kind kind, uint32_t point)
+{
+    return arena_printf(answering->arena, "%s with %s",
+                        answer_state(answering,
+                                     (struct question_statement){
+                                         .kind = kind, .metric = survey->metric, .point = point}),
+                        question_point_name(answering->answer.data, point, answering->arena));
+}
+
+/* One sentence for each variant. Of many variants, those with the extremes at the last position. */
+static void say_series(struct answering *answering, const struct survey *survey)
+{
+    const struct question *question = answering->answer.data;
+    const struct question_figure *ends = survey->metric->figures + question->position_count - 1;
+    const size_t count = question->position_count;
+    uint32_t lowest = 0;
+    uint32_t highest = 0;
+    for (uint32_t i = 0; i < question->variant_count; i++) {
+        lowest = ends[i * count].value < ends[lowest * count].value ? i : lowest;
+        highest = ends[i * count].value > ends[highest * count].value ? i : highest;
+    }
+    uint32_t said = 0;
+    for (uint32_t variant = 0; variant < question->variant_count; variant++) {
+        if (question->variant_count > VARIANTS_SAID && variant != lowest && variant != highest) {
+            continue;
+        }
+        uint32_t points[COUNTS_SAID];
+        const char *values[COUNTS_SAID];
+        for (uint32_t i = 0; i < count; i++) {
+            points[i] = variant * question->position_count + i;
+            values[i] = value_at(answering, survey, points[i]);
+        }
+        uint32_t listed = question->position_count;
+        while (question->unit != NULL && listed > 1 &&
+               strcmp(values[listed - 1], values[listed - 2]) == 0) {
+            listed--;
+        }
+        if (listed < count) {
+            values[listed - 1] = arena_printf(
+                answering->arena, listed > 1 ? "from then on %s" : "always %s", values[listed - 1]);
+        }
+        const char *list = answer_list(answering, values, listed);
+        const char *name = question->variants[variant];
+        if (said++ > 0) {
+            answer_say(answering, "for %s, it%s %s", name, strrchr(survey->subject, ' '), list);
+        } else {
+            answer_say(answering, "with %s, %s %s%s%s",
+                       answer_positions(answering, points, question->position_count),
+                       survey->subject, list, question->variant_count > 1 ? " for " : "",
+                       question->variant_count > 1 ? name : "");
+        }
+    }
+    if (said < question->variant_count) {
+        answer_say(answering, "the table has the other %u variants",
+                   question->variant_count - said);
+    }
+}
+
+/* The effect of an axis with two positions in each variant. */
+static void say_changes(struct answering *answering, const struct survey *survey)
+{
+    struct arena *arena = answering->arena;
+    const struct question *question = answering->answer.data;
+    const char *changes[VARIANTS_SAID];
+    for (uint32_t i = 0; i < question->variant_count; i++) {
+        const char *from = value_at(answering, survey, 2 * i);
+        const char *to = value_at(answering, survey, 2 * i + 1);
+        const char *change = strcmp(from, to) == 0
+                                 ? arena_printf(arena, "stays at %s", to)
+                                 : arena_printf(arena, "goes from %s to %s", from, to);
+        changes[i] = question->variant_count > 1
+                         ? arena_printf(arena, "%s (%s)", change, question->variants[i])
+                         : change;
+    }
+    const bool continues =
+        answering->change_end > 0 && answering->change_end == answering->text.length;
+    answer_say(answering, "%sthe %s %s",
+               continues ? ""
+                         : arena_printf(arena, "with %s instead of %s, ", question->positions[1],
+                                        question->positions[0]),
+               survey->metric->title, answer_list(answering, changes, question->variant_count));
+    answering->change_end = answering->text.length;
+}
+
+/* `has_rest`: the usual figure is stated once, for all points that have it. */
+static void say_each(struct answering *answering, const struct survey *survey, bool has_rest)
+{
+    const struct question_figure *figures = survey->metric->figures;
+    const char *items[NAMES_SAID + 1];
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < question_point_count(answering->answer.data); i++) {
+        if (figures[i].text != NULL &&
+            !(has_rest && has_same_text(&figures[i], &figures[survey->usual]))) {
+            ASSERT(count < NAMES_SAID);
+            items[count++] = named(answering, survey, STATEMENT_VALUE, i);
+        }
+    }
+    if (has_rest) {
+        items[count] = question_join(answering->arena, value_at(answering, survey, survey->usual),
+                                     count > 0 ? "otherwise" : "in every configuration");
+        count++;
+    }
+    answer_say(answering, "%s %s", survey->subject, answer_list(answering, items, count));
+}
+
+void answer_metric(struct answering *answering, const struct question_metric *metric)
+{
+    const struct question *question = answering->answer.data;
+    const struct survey survey = survey_of(answering, metric);
+    const bool is_whole = survey.count == question_point_count(question);
+    const uint32_t unusual = survey.count - survey.usual_count;
+    const bool has_rest = is_whole && survey.usual_count > (unusual > 0 ? 2u : 1u);
+    const bool is_small_grid = is_whole && question->variant_count > 1 &&
+                               question->variant_count <= VARIANTS_SAID &&
+                               question->position_count <= NAMES_SAID && unusual > 1;
+    const bool is_short_curve =
+        is_whole && question->unit != NULL && question->position_count <= COUNTS_SAID;
+    /* Several metrics of two configurations need their names only once. */
+    const bool has_next = metric->next != NULL && metric->next->source == QUESTION_MEASURED;
+    const bool is_pair = is_whole && survey.count == 2 && (has_next || answering->change_end > 0);
+    if ((is_small_grid || is_pair) && question->position_count == 2) {
+        say_changes(answering, &survey);
+    } else if ((is_small_grid && strlen(question->positions[0]) <= NAME_LENGTH_SAID) ||
+               is_short_curve) {
+        say_series(answering, &survey);
+    } else if ((has_rest ? unusual : survey.count) <= NAMES_SAID) {
+        say_each(answering, &survey, has_rest);
+    } else {
+        const char *least = named(answering, &survey, STATEMENT_LEAST, survey.least);
+        answer_say(answering, "%s between %s and %s", survey.subject, least,
+                   named(answering, &survey, STATEMENT_MOST, survey.most));
+    }
+}
+
+/* Without a sweep, one sentence has all metrics. */
+static void say_single(struct answering *answering)
+{
+    const char *clauses[NAMES_SAID];
+    uint32_t count = 0;
+    for (const struct question_metric *metric = answering->answer.data->metrics;
+         metric != NULL && count < NAMES_SAID; metric = metric->next) {
+        if (metric->source == QUESTION_MEASURED) {
+            const struct survey survey = survey_of(answering, metric);
+            clauses[count++] =
+                question_join(answering->arena, survey.subject, value_at(answering, &survey, 0));
+        }
+    }
+    const char *faults = answer_faults(answering);
+    if (count > 0 && answering->text.length > 0) {
+        answer_say(answering, "%s", answer_list(answering, clauses, count));
+    } else if (count > 0) {
+        answer_say(answering, "%s in %s%s%s", answer_list(answering, clauses, count),
+                   answer_runs(answering, answering->outcome->runs),
+                   *faults != '\0' ? " with " : "", faults);
+    }
+}
+
+void answer_measurements(struct answering *answering)
+{
+    if (answering->outcome->cell_count == 1) {
+        say_single(answering);
+        return;
+    }
+    uint32_t said = 0;
+    for (const struct question_metric *metric = answering->answer.data->metrics;
+         metric != NULL && said < METRICS_SAID; metric = metric->next) {
+        if (metric->source == QUESTION_MEASURED) {
+            answer_metric(answering, metric);
+            said++;
+        }
+    }
+}

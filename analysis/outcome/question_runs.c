@@ -1,0 +1,379 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The question of a campaign that runs code. Its metrics are the failed checks, the recovery test
+ * and the metrics of the thresholds. A scenario with none of these asks how its requests fared. The
+ * axis is the last one of the sweep. */
+#include "analysis/outcome/question_build.h"
+
+#include "analysis/measure/threshold.h"
+#include "analysis/metastability/metastability.h"
+#include "sim/base/base.h"
+#include "sim/base/text.h"
+
+#include <math.h>
+#include <string.h>
+
+#define NARROW_COLUMNS 3
+
+/* True if the cells are all pairs of their settings before `split` with those from there on. */
+static bool try_axes(struct question *question, struct outcome *outcome, uint32_t split)
+{
+    uint32_t positions = 0;
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        const struct outcome_cell *cell = &outcome->cells[i];
+        const char *variant = question_settings_name(&outcome->arena, cell, 0, split);
+        const char *position = question_settings_name(&outcome->arena, cell, split, UINT32_MAX);
+        if (i == 0 || (positions == i && strcmp(variant, question->variants[0]) == 0)) {
+            question->positions[positions++] = position;
+        }
+        if (i % positions == 0) {
+            question->variants[i / positions] = variant;
+        }
+        if (strcmp(variant, question->variants[i / positions]) != 0 ||
+            strcmp(position, question->positions[i % positions]) != 0) {
+            return false;
+        }
+    }
+    ASSERT(positions > 0);
+    question->position_count = positions;
+    question->variant_count = outcome->cell_count / positions;
+    return outcome->cell_count % positions == 0 && (positions > 1 || split == 0);
+}
+
+/* ------------------------------------------------------------------------ checks and recovery */
+
+static struct question_figure runs_figure(struct outcome *outcome, uint32_t cell, int64_t count)
+{
+    const int64_t runs = outcome->cells[cell].runs;
+    return (struct question_figure){.text = runs == 0
+                                                ? NULL
+                                                : arena_printf(&outcome->arena, "%lld of %lld",
+                                                               (long long)count, (long long)runs),
+                                    .value = runs == 0 ? 0 : (double)count / (double)runs,
+                                    .cell = cell,
+                                    .is_failed = count > 0};
+}
+
+static void add_checks(struct question *question, struct judging *judging)
+{
+    struct outcome *outcome = judging->outcome;
+    for (uint32_t i = 0; i < outcome->check_count; i++) {
+        const struct outcome_check *check = &outcome->checks[i];
+        if (check->violated + check->known == 0 || metastability_description(check->name) != NULL) {
+            continue;
+        }
+        struct question_metric *metric =
+            question_metric(question, &outcome->arena, QUESTION_CHECK,
+                            arena_printf(&outcome->arena, "runs failing %s", check->name));
+        for (uint32_t cell = 0; cell < outcome->cell_count; cell++) {
+            const struct check_row *row = judging_find_row(judging, cell, check->name);
+            /* A check that every run has, such as that for crashes, has a row only if it failed. */
+            if (row != NULL ? !row->is_idle : !check->is_asked) {
+                metric->figures[cell] =
+                    runs_figure(outcome, cell, row == NULL ? 0 : row->violated + row->known);
+            }
+        }
+    }
+}
+
+bool question_recovers_late(const struct judging *judging, uint32_t cell)
+{
+    const struct spec_metastability *asked = &judging->asked->cells[cell].spec->metastability;
+    const struct outcome_cell *own = &judging->outcome->cells[cell];
+    return asked->is_within_required && own->fail > 0 &&
+           own->arms.recovery_s * 1e9 > (double)asked->within_ns;
+}
+
+/* "8.8 s", "metastable", or "8.8 s (3 of 5), metastable (2 of 5)". */
+static void add_recovery(struct question *question, struct judging *judging, uint32_t cell)
+{
+    struct outcome *outcome = judging->outcome;
+    struct arena *arena = &outcome->arena;
+    const struct outcome_arms *arms = &outcome->cells[cell].arms;
+    const int64_t runs = outcome->cells[cell].runs;
+    const char *text = NULL;
+    for (uint32_t i = 0; i < OUTCOME_VERDICT_COUNT; i++) {
+        const long long count = arms->verdicts[i];
+        if (count == 0) {
+            continue;
+        }
+        const bool is_stuck =
+            i == OUTCOME_UNDECIDED && arms->stuck == runs - arms->verdicts[OUTCOME_STABLE];
+        const char *part = i == OUTCOME_STABLE ? question_duration(arena, arms->recovery_s)
+                           : is_stuck          ? "no recovery"
+                                               : outcome_verdict_name(i);
+        part = count == runs
+                   ? part
+                   : arena_printf(arena, "%s (%lld of %lld)", part, count, (long long)runs);
+        text = text == NULL ? part : arena_printf(arena, "%s, %s", text, part);
+    }
+    const bool is_failed = arms->stuck + arms->verdicts[OUTCOME_UNSTABLE] > 0;
+    if (text != NULL) {
+        question_metric(question, arena, QUESTION_RECOVERY, "time to recover")->figures[cell] =
+            (struct question_figure){.text = text,
+                                     .value = is_failed ? (double)INFINITY : arms->recovery_s,
+                                     .cell = cell,
+                                     .is_failed =
+                                         is_failed || question_recovers_late(judging, cell)};
+    }
+}
+
+/* --------------------------------------------------------------------------------- thresholds */
+
+static bool is_in_microseconds(const struct spec_threshold *threshold)
+{
+    return threshold->limit.metric == THRESHOLD_GAUGE && text_glob("*-us", threshold->gauge.name);
+}
+
+static const char *noun_of(struct arena *arena, const struct spec_threshold *threshold)
+{
+    static const char *const nouns[THRESHOLD_METRIC_COUNT] = {
+        [THRESHOLD_RECOVERY] = "recovery time",
+        [THRESHOLD_AMPLIFICATION] = "number of attempts per request",
+        [THRESHOLD_DROPPED] = "unsent requests",
+        [THRESHOLD_ABANDONED] = "abandoned requests",
+        [THRESHOLD_IN_FLIGHT] = "number of in-flight requests"};
+    static const char *const rates[THRESHOLD_METRIC_COUNT] = {
+        [THRESHOLD_RECOVERY] = "share of runs that recovered",
+        [THRESHOLD_SUCCESS] = "success rate",
+        [THRESHOLD_FAILURES] = "failure rate",
+        [THRESHOLD_DROPPED] = "share of unsent requests",
+        [THRESHOLD_METASTABLE] = "share of runs without recovery",
+        [THRESHOLD_VIOLATIONS] = "share of failed runs",
+        [THRESHOLD_GRAY] = "time in gray failure",
+        [THRESHOLD_MCR] = "uptime in the worst window",
+        [THRESHOLD_WORST_SHARD] = "worst shard's success rate",
+        [THRESHOLD_SHARDS_OUT] = "share of unavailable shards",
+        [THRESHOLD_REQUESTS] = "request rate",
+        [THRESHOLD_CONNECTIONS] = "connection rate",
+        [THRESHOLD_ABANDONED] = "share of abandoned requests"};
+    const enum threshold_metric metric = threshold->limit.metric;
+    if (metric == THRESHOLD_GAUGE || metric == THRESHOLD_COUNTER) {
+        static const char *const common[][2] = {{"client.lost-writes", "lost writes"},
+                                                {"client.behind-us", "staleness of reads"},
+                                                {"client.stale", "fraction of stale reads"},
+                                                {"nodes.agreed-after-us", "time to converge"}};
+        const char *name = threshold->gauge.name;
+        for (uint32_t i = 0; i < ARRAY_COUNT(common); i++) {
+            if (strcmp(name, common[i][0]) == 0) {
+                return common[i][1];
+            }
+        }
+        return arena_strndup(arena, name,
+                             strlen(name) - (is_in_microseconds(threshold) ? strlen("-us") : 0));
+    }
+    const char *noun =
+        (threshold_is_share(&threshold->limit) || threshold->limit.aggregation == THRESHOLD_RATE
+             ? rates
+             : nouns)[metric];
+    return noun != NULL ? noun : threshold->metric;
+}
+
+static const char *aggregated(struct arena *arena, const struct threshold *limit, const char *noun)
+{
+    switch (limit->aggregation) {
+    case THRESHOLD_AVG:
+        return question_join(arena, "mean", noun);
+    case THRESHOLD_MIN:
+        return question_join(arena, "minimum", noun);
+    case THRESHOLD_MAX:
+        return question_join(arena, "maximum", noun);
+    case THRESHOLD_MED:
+        return question_join(arena, "median", noun);
+    case THRESHOLD_LAST:
+        return question_join(arena, "final", noun);
+    case THRESHOLD_PERCENTILE:
+        return arena_printf(arena, "p%g %s", limit->percentile_milli / 1e3, noun);
+    case THRESHOLD_COUNT:
+        return arena_printf(arena, "number of %s per run", noun);
+    case THRESHOLD_RATE:
+    case THRESHOLD_VALUE:
+        break;
+    }
+    return limit->metric == THRESHOLD_COUNTER ? arena_printf(arena, "number of %s per second", noun)
+                                              : noun;
+}
+
+/* "p99 latency (region ireland)". Thresholds with the same title measure the same. */
+static const char *title_of(struct arena *arena, const struct spec_threshold *threshold)
+{
+    const char *scope = "";
+    for (const char *at = threshold->text + strcspn(threshold->text, "{"); *at == '{' || *at == ',';
+         at += strcspn(at, ",}")) {
+        at += 1 + strspn(at + 1, " ");
+        char *tag = arena_strndup(arena, at, strcspn(at, ",}"));
+        char *colon = strchr(tag, ':');
+        if (colon != NULL && !text_glob("cell:*", tag) && !text_glob("name:*", tag)) {
+            *colon = ' ';
+            scope = question_join(arena, scope, tag);
+        }
+    }
+    const char *title = aggregated(arena, &threshold->limit, noun_of(arena, threshold));
+    return *scope == '\0' ? title : arena_printf(arena, "%s (%s)", title, scope);
+}
+
+/* The seconds in one unit of the threshold's values; 0: they are no durations. */
+static double unit_s_of(const struct spec_threshold *threshold)
+{
+    const bool is_duration = threshold_rule(&threshold->limit)->kind == VALUE_DURATION &&
+                             !threshold_is_share(&threshold->limit);
+    return is_duration ? 1e-9 : is_in_microseconds(threshold) ? 1e-6 : 0;
+}
+
+static const char *value_text(struct arena *arena, const struct spec_threshold *threshold,
+                              double value)
+{
+    const struct threshold *limit = &threshold->limit;
+    if (isinf(value)) {
+        return "unbounded";
+    }
+    if (threshold_is_share(limit)) {
+        return question_percent(arena, value);
+    }
+    if (unit_s_of(threshold) > 0) {
+        return question_duration(arena, value * unit_s_of(threshold));
+    }
+    const bool is_rate =
+        threshold_rule(limit)->kind == VALUE_RATE && limit->aggregation != THRESHOLD_COUNT;
+    return arena_printf(arena, fabs(value) < 100 ? "%.3g%s" : "%.0f%s", value, is_rate ? "/s" : "");
+}
+
+static void add_measurement(struct question *question, struct arena *arena,
+                            const struct measurement *measured)
+{
+    const struct spec_threshold *threshold = measured->threshold;
+    struct question_figure *figure =
+        &question_metric(question, arena, QUESTION_MEASURED, title_of(arena, threshold))
+             ->figures[measured->cell];
+    const char *text = value_text(arena, threshold, measured->value);
+    /* A rate that is rounded to the limit of its threshold would contradict the verdict. */
+    const double distance = 100 * fabs(measured->value - threshold->limit.value);
+    if (!threshold->is_elsewhere && threshold_is_share(&threshold->limit) && distance > 1e-9 &&
+        strcmp(text, value_text(arena, threshold, threshold->limit.value)) == 0) {
+        figure->text = arena_printf(arena, "%.*f%%", (int)fmax(1, ceil(-log10(distance))),
+                                    100 * measured->value);
+    } else if (measured->is_lower_bound) {
+        figure->text = question_join(arena, "at least", text);
+    } else if (figure->text == NULL) {
+        figure->text = text;
+    }
+    figure->value = measured->value * (unit_s_of(threshold) > 0 ? unit_s_of(threshold) : 1);
+    figure->cell = measured->cell;
+    figure->is_failed |= measured->is_crossed;
+}
+
+/* True for a minimum that only brackets another aggregation of the same metric. */
+static bool is_bracket(const struct judging *judging, const struct measurement *measured)
+{
+    const struct run_spec *spec = judging->asked->cells[measured->cell].spec;
+    const struct spec_threshold *own = measured->threshold;
+    for (uint32_t i = 0; i < spec->threshold_count && own->limit.aggregation == THRESHOLD_MIN;
+         i++) {
+        if (spec->thresholds[i].limit.aggregation != THRESHOLD_MIN &&
+            strcmp(spec->thresholds[i].text, own->text) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_thresholds(struct question *question, struct judging *judging)
+{
+    struct arena *arena = &judging->outcome->arena;
+    /* Within a rank, the metrics keep the scenario's order. */
+    enum { CROSSED, USUAL, BRACKET };
+    for (int rank = CROSSED; rank <= BRACKET; rank++) {
+        for (uint32_t i = 0; i < judging->measurements.count; i++) {
+            const struct measurement *measured = vec_at(&judging->measurements, i);
+            if (rank == (measured->is_crossed            ? CROSSED
+                         : is_bracket(judging, measured) ? BRACKET
+                                                         : USUAL)) {
+                add_measurement(question, arena, measured);
+            }
+        }
+    }
+}
+
+/* Runs store a gauge only where a threshold asks for it, and one figure compares nothing. Such a
+ * metric is a detail, which a wide table leaves to the list of thresholds. */
+static void demote_lone_figures(struct question *question)
+{
+    const uint32_t points = question_point_count(question);
+    uint32_t column = 0;
+    for (struct question_metric **link = &question->metrics; *link != NULL && points > 1;
+         column++) {
+        struct question_metric *metric = *link;
+        uint32_t count = 0;
+        for (uint32_t i = 0; i < points; i++) {
+            count += metric->figures[i].text != NULL;
+        }
+        const bool is_lone = count == 1 && column > 0 && metric->source == QUESTION_MEASURED;
+        metric->source = is_lone ? QUESTION_DETAIL : metric->source;
+        if (is_lone && column >= NARROW_COLUMNS) {
+            *link = metric->next;
+        } else {
+            link = &metric->next;
+        }
+    }
+}
+
+/* ----------------------------------------------------------------------------------- requests */
+
+static void add_requests(struct question *question, struct outcome *outcome, uint32_t index)
+{
+    struct arena *arena = &outcome->arena;
+    const struct outcome_cell *cell = &outcome->cells[index];
+    if (cell->offered > 0) {
+        const double success = (double)cell->ok / (double)cell->offered;
+        const double attempts = (double)cell->attempts / (double)cell->offered;
+        question_metric(question, arena, QUESTION_MEASURED, "success rate")->figures[index] =
+            (struct question_figure){
+                .text = question_percent(arena, success), .value = success, .cell = index};
+        question_metric(question, arena, QUESTION_DETAIL, "client attempts per request")
+            ->figures[index] = (struct question_figure){
+            .text = arena_printf(arena, "%.2f", attempts), .value = attempts, .cell = index};
+    }
+    if (cell->struck > cell->unclear && cell->offered > 0) {
+        const long long unrecovered = cell->struck - cell->recovered - cell->unclear;
+        question_metric(question, arena, QUESTION_DETAIL, "recovery time")->figures[index] =
+            (struct question_figure){
+                .text = unrecovered > 0 ? arena_printf(arena, "none in %lld of %lld", unrecovered,
+                                                       (long long)cell->struck)
+                                        : question_duration(arena, cell->recovery_s),
+                .value = unrecovered > 0 ? (double)INFINITY : cell->recovery_s,
+                .cell = index};
+    }
+    question_metric(question, arena, QUESTION_DETAIL, "failed runs")->figures[index] =
+        runs_figure(outcome, index, cell->fail);
+}
+
+struct question *question_of_runs(struct judging *judging)
+{
+    struct outcome *outcome = judging->outcome;
+    struct arena *arena = &outcome->arena;
+    struct question *question = arena_alloc_array(arena, 1, sizeof(*question));
+    question->positions = arena_alloc_array(arena, outcome->cell_count, sizeof(const char *));
+    question->variants = arena_alloc_array(arena, outcome->cell_count, sizeof(const char *));
+    for (uint32_t split = outcome->cells[0].setting_count; !try_axes(question, outcome, split);
+         split--) {
+        ASSERT(split > 0);
+    }
+    add_checks(question, judging);
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        add_recovery(question, judging, i);
+    }
+    add_thresholds(question, judging);
+    demote_lone_figures(question);
+    const bool names_nothing = question->metrics == NULL && !outcome->is_estimate;
+    for (uint32_t i = 0; i < outcome->cell_count && names_nothing; i++) {
+        add_requests(question, outcome, i);
+    }
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        const int64_t open = outcome->cells[i].unknown + outcome->cells[i].error;
+        if (open > 0) {
+            question_metric(question, arena, QUESTION_DETAIL, "runs without a verdict")
+                ->figures[i] = runs_figure(outcome, i, open);
+        }
+    }
+    return question;
+}

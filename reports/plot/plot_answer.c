@@ -1,0 +1,203 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The figures that answer a sweep's question, as bars: one row for each configuration, and one
+ * panel for each of the first metrics. Each bar has its figure next to it, so the panels need no
+ * axes. */
+#include "reports/plot/plot.h"
+
+#include "analysis/outcome/outages.h"
+#include "analysis/outcome/question.h"
+#include "sim/base/base.h"
+#include "sim/base/order.h"
+
+#include <math.h>
+#include <string.h>
+
+#define PANELS_MAX 3
+#define WIDTH      960u
+#define MARGIN     16u
+#define TOP        100u
+#define ROW        30u
+#define LETTER     7u /* the width of a character, at most */
+#define USUAL      0x0072B2
+#define FAILED     0xD55E00
+
+struct bars {
+    struct figure figure;
+    struct report_data *data;
+    struct question_table table;
+    uint32_t columns[PANELS_MAX]; /* of the table, for each panel */
+    uint32_t panel_count;
+    uint32_t left; /* of the first panel */
+    struct text csv;
+};
+
+static const struct question_figure *figure_at(const struct bars *bars, uint32_t row,
+                                               uint32_t panel)
+{
+    return bars->table.figures[row * bars->table.column_count + bars->columns[panel]];
+}
+
+/* Where to break a text into two lines of similar length; its end if it fits or has no space. */
+static size_t break_of(const char *text, size_t room)
+{
+    const size_t length = strlen(text);
+    size_t best = length;
+    for (size_t i = 0; i < length && length > room; i++) {
+        best = text[i] == ' ' && max_u64(i, length - i) < max_u64(best, length - best) ? i : best;
+    }
+    return best;
+}
+
+struct text_box {
+    uint32_t x;
+    uint32_t y;
+    size_t room; /* characters in a line */
+    const char *align;
+};
+
+static void add_text(struct bars *bars, struct text_box box, const char *text)
+{
+    const size_t end = break_of(text, box.room);
+    const bool is_broken = text[end] != '\0';
+    plot_label_add(&bars->figure, box.x, box.y - (is_broken ? 6 : 0), is_broken ? 11 : 12,
+                   box.align, arena_strndup(&bars->data->arena, text, end));
+    if (is_broken) {
+        plot_label_add(&bars->figure, box.x, box.y + 6, 11, box.align, text + end + 1);
+    }
+}
+
+static void add_names(struct bars *bars)
+{
+    const size_t room = WIDTH / (bars->panel_count > 1 ? 3 : 2) / LETTER;
+    size_t longest = 0;
+    for (uint32_t row = 0; row < bars->table.row_count; row++) {
+        const char *name = bars->table.rows[row];
+        const size_t end = break_of(name, room);
+        longest = max_u64(longest, max_u64(end, strlen(name) - end));
+    }
+    bars->left = 2 * MARGIN + (uint32_t)min_u64(LETTER * longest, WIDTH / 2);
+    for (uint32_t row = 0; row < bars->table.row_count; row++) {
+        add_text(bars, (struct text_box){bars->left - 10, TOP + row * ROW + ROW / 2, room, "right"},
+                 bars->table.rows[row]);
+    }
+}
+
+/* `least_end`: the panel's scale reaches at least this value. */
+static void add_panel(struct bars *bars, uint32_t panel, double least_end)
+{
+    const uint32_t width = (WIDTH - bars->left) / bars->panel_count;
+    const uint32_t left = bars->left + panel * width;
+    double most = least_end;
+    size_t longest = 0;
+    bool has_endless = false;
+    for (uint32_t row = 0; row < bars->table.row_count; row++) {
+        const struct question_figure *figure = figure_at(bars, row, panel);
+        most = isfinite(figure->value) ? fmax(most, figure->value) : most;
+        has_endless |= isinf(figure->value) != 0;
+        longest = max_u64(longest, figure->text == NULL ? 0 : strlen(figure->text));
+    }
+    const uint32_t label = (uint32_t)min_u64(LETTER * longest, width / 2);
+    const double full = width - label - MARGIN;
+    /* A bar without an end must be clearly longer than all others. */
+    const double scale = most > 0 ? full / most / (has_endless ? 2 : 1) : 0;
+    add_text(bars, (struct text_box){left, TOP - 18, width / LETTER, "left"},
+             bars->table.columns[bars->columns[panel]]);
+    for (uint32_t row = 0; row < bars->table.row_count; row++) {
+        const struct question_figure *figure = figure_at(bars, row, panel);
+        const uint32_t y = TOP + row * ROW + ROW / 2;
+        const double length = isinf(figure->value) ? full : fmax(2, scale * figure->value);
+        add_text(bars, (struct text_box){left + (uint32_t)length + 6, y, label / LETTER, "left"},
+                 figure->text != NULL ? figure->text : "-");
+        if (figure->text == NULL) {
+            continue;
+        }
+        text_printf(&bars->csv, "%u,%.1f,%u,%d,", left, left + length, y,
+                    figure->is_failed ? FAILED : USUAL);
+        csv_field(&bars->csv, bars->table.rows[row]);
+        text_add(&bars->csv, ",");
+        csv_field(&bars->csv, bars->table.columns[bars->columns[panel]]);
+        text_add(&bars->csv, ",");
+        csv_scientific(&bars->csv, figure->value);
+        text_add(&bars->csv, "\n");
+    }
+}
+
+/* Names only what is drawn. */
+static const char *key_of(const struct bars *bars)
+{
+    bool has_failed = false;
+    bool has_endless = false;
+    for (uint32_t i = 0; i < bars->table.row_count * bars->panel_count; i++) {
+        const struct question_figure *figure =
+            figure_at(bars, i / bars->panel_count, i % bars->panel_count);
+        has_failed |= figure->is_failed;
+        has_endless |= isinf(figure->value) != 0;
+    }
+    return arena_printf(
+        &bars->data->arena, "Bars start at 0%s.%s%s%s",
+        bars->panel_count > 1 ? ", and each column has its own scale" : "",
+        has_failed ? " Orange marks a failure." : "",
+        has_endless ? " A bar of full length means that a run did not recover." : "",
+        bars->table.omitted > 0 ? arena_printf(&bars->data->arena, " %u further rows are left out.",
+                                               bars->table.omitted)
+                                : "");
+}
+
+/* Curves, placements and outage tests have their own charts. */
+static bool has_bars(const struct plot_context *context)
+{
+    const struct question *question =
+        context->outcome != NULL ? context->outcome->answer.data : NULL;
+    return question != NULL && question_point_count(question) > 1 && question->metrics != NULL &&
+           question->metrics->source != QUESTION_DETAIL && !question->is_curve &&
+           question->unit == NULL && !context->fleet.is_loss &&
+           outcome_table_of(context->outcome, &outages_table)->row_count == 0;
+}
+
+bool plot_answer(struct plot_context *context, struct err *err)
+{
+    if (!has_bars(context)) {
+        return true;
+    }
+    struct arena *arena = &context->data->arena;
+    const struct question *question = context->outcome->answer.data;
+    struct bars bars = {.data = context->data, .table = question_list_of(question, arena)};
+    double least_ends[PANELS_MAX] = {0};
+    uint32_t column = 0;
+    for (const struct question_metric *metric = question->metrics;
+         metric != NULL && bars.panel_count < PANELS_MAX; metric = metric->next, column++) {
+        if (metric->source != QUESTION_DETAIL) {
+            bars.columns[bars.panel_count] = column;
+            least_ends[bars.panel_count++] = metric->source == QUESTION_CHECK ? 1 : 0;
+        }
+    }
+    const uint32_t height = TOP + bars.table.row_count * ROW + MARGIN;
+    struct figure *figure = &bars.figure;
+    figure_init(figure, context->folder, PLOT_ANSWER, context->format, WIDTH, height);
+    text_init(&bars.csv);
+    text_add(&bars.csv, "left_px,right_px,y_px,color,configuration,metric,value\n");
+    plot_label_add(figure, MARGIN, 22, 15, "left",
+                   arena_printf(arena, "%s: %s by configuration", context->data->scenario,
+                                bars.panel_count > 1 ? "results" : question->metrics->title));
+    plot_label_add(figure, MARGIN, 44, 12, "left textcolor rgb '#555555'", key_of(&bars));
+    add_names(&bars);
+    for (uint32_t i = 0; i < bars.panel_count; i++) {
+        add_panel(&bars, i, least_ends[i]);
+    }
+    plot_panel_add(figure, &(struct plot_panel){0, 0, WIDTH, height});
+    text_printf(&figure->script,
+                "unset border\nunset tics\nunset grid\nunset key\nset xrange [0:%u]\nset yrange "
+                "[%u:0]\nplot 'data/" PLOT_ANSWER
+                ".csv' using 1:3:1:2:($3 - 8):($3 + 8):4 with boxxyerror fillstyle solid 1 "
+                "noborder linecolor rgb variable\n",
+                WIDTH, height);
+    const struct plot_figure about = {.title = "Results by configuration",
+                                      .caption =
+                                          "Each figure covers all seeds of its configuration."};
+    const bool is_fine =
+        figure_write_csv(figure, "", &bars.csv, err) && plot_finish(context, figure, &about, err);
+    text_release(&bars.csv);
+    figure_release(figure);
+    return is_fine;
+}

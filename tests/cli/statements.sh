@@ -1,0 +1,43 @@
+#!/bin/bash
+# What the answers of random sweeps state must follow from their stored results.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+unset COLUMNS
+for kind in curve rates recovery; do
+    for seed in $(seq 1 12); do
+        expect 0 -- python3 "$root/tests/cli/statements.py" $kind "$seed"
+    done
+done
+
+# The chart of a recovery test names its mitigation, and counts from the start of it.
+squall new overload-recovery >/dev/null
+for probe in 'retries-off, for: 200s' 'shed, to: 10%, for: 60s'; do
+    name=${probe%%,*}
+    expect 1 -- squall run overload-recovery.yaml --seeds 1 --set "metastability.probe={kind: $probe}" --out "$name" \
+        --set time.limit=30s --set metastability.within=10s --set client.retry.maxAttempts=5 \
+        --set system.options.queueLimit=2000 --set system.options.uses=time
+    expect 0 -- squall report "$name" --plot arms
+    expect 0 -- grep -oP "^set label '\K[^']*" "$name/report/plot/arms-1-1.gp"
+    snapshot "$name"
+done
+
+# Names may begin with a quote, or have several in a row.
+{ cat tiny.yaml && echo "sweep: {labels.way: [\"a''b\", '<c>|d']}"; } >quoted.yaml
+expect 0 '<c>' -- squall run quoted.yaml --seeds 1 --out quoted
+expect 0 -- squall report quoted
+expect 0 '!<c>' -- cat quoted/report/index.html
+holds 'the bars are the first chart' sh -c 'grep -o "id=.plot-[a-z]*" quoted/report/index.html | head -n 1 | grep -q answer'
+
+# A write that times out is a failed request in the timeline.
+expect_outcome 0 '.cells[0] | .ok < .offered' -- squall run tiny.yaml --seeds 1 --out dropped --set time.warmup=0s --set 'checks=[]' \
+    --set 'client={timeout: 100ms, retry: {maxAttempts: 1}}' \
+    --set 'faults=[{name: stall, kind: NodeChaos, action: pause, at: 500ms, duration: 400ms}]'
+failed=$(jq '.outcomes[0].cells[0] | .offered - .ok' "$json")
+expect 0 -- squall report dropped --plot timeline
+expect 0 "0x1: $failed " -- cat dropped/report/plot/timeline-1-1.gp
+
+expect 0 'find-bugs.md#' -- squall explain shared-boots
+expect 0 'LoadChaos' -- squall explain spike
+
+finish
