@@ -249,7 +249,7 @@ answer()
 # answer_and_table: a filter for a summary. It omits the failures' messages and the warnings, which depend on the host.
 answer_and_table()
 {
-    awk -v RS= 'seen == 1 || (seen == 2 && !/^  (FAILED|TESTED)/); seen || / × / { seen++ }
+    awk -v RS= 'seen == 1 || (seen == 2 && !/^  (FAILED|(NOT )?TESTED)/); seen || / × / { seen++ }
         END { sub(/.*\n/, ""); print }' | no_numbers
 }
 
