@@ -484,6 +484,9 @@ static void add_downtime(struct text *out, const struct outcome_downtime *row)
     json_add_string(out, "method", estimate_method_name(row->sums->method));
     add_number(out, "confidence", row->confidence);
     add_range(out, "seconds_per_year", &row->seconds);
+    const struct outcome_range observed = downtime_sampled(row);
+    add_range(out, "observed_seconds_per_year", &observed);
+    add_range(out, "failed_seconds_per_year", &row->failed);
     add_number(out, "events_per_year", row->estimate.outages_per_h * downtime_s_per_year(1) / 3600);
     add_causes(out, row);
     json_add_string(out, "cause_note", row->cause_note);

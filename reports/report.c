@@ -188,6 +188,7 @@ static bool load_fleet(struct report_fleet *fleet, struct report_data *data,
             const struct outcome_downtime *row = &outcome->downtimes[k];
             if (outcome->cells[row->cell].id == point->cell->cell_id) {
                 point->estimate = row->estimate;
+                point->downtime = row;
                 point->is_reached = row->estimate.half_width <= point->theory.half_width;
                 is_withheld = false;
             }

@@ -183,8 +183,7 @@ void judge_speed(struct judging *judging, uint32_t cell)
     }
     for (uint32_t i = 0;
          i < spec->threshold_count && speed_has_episodes(spec) && speed_is_confirmed(spec); i++) {
-        const enum threshold_metric metric = spec->thresholds[i].limit.metric;
-        if (metric == THRESHOLD_DOWNTIME || metric == THRESHOLD_UNAVAILABILITY) {
+        if (spec->thresholds[i].estimate.service != NULL) {
             const struct doubt doubt = judge_estimate(judging, cell, &spec->thresholds[i]);
             first = first.text == NULL ? doubt : first;
         }

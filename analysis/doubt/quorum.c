@@ -2,7 +2,9 @@
  *
  * Reports the availability estimates whose episodes contradict the assumed quorum, or that have a
  * load without any success. Such an estimate is withheld, unless the scenario accepts the cause. */
+#include "analysis/doubt/estimate_reach.h"
 #include "analysis/doubt/interference.h"
+#include "analysis/doubt/speed_question.h"
 #include "analysis/fleet/fleet_quorum.h"
 #include "sim/base/base.h"
 
@@ -69,7 +71,8 @@ static void take_failing_load(struct judging *judging, uint32_t cell, const stru
     const struct outcome_cell *runs = &judging->outcome->cells[cell];
     const char *name = row->values[1].text;
     if (!spec->fleet.is_asked || spec->fleet.estimator != SPEC_ESTIMATOR_DECOMPOSE ||
-        runs->pass > 0 || judging_accepts(judging, cell, INTERFERENCE_UNTESTED_LOAD, name)) {
+        runs->pass > 0 || estimate_warmup_ns(judging, cell) > 0 ||
+        judging_accepts(judging, cell, INTERFERENCE_UNTESTED_LOAD, name)) {
         return;
     }
     const char *text =
@@ -89,6 +92,9 @@ void judge_quorums(struct judging *judging)
     bool has_fleet = false;
     for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
         has_fleet = has_fleet || judging->asked->cells[i].spec->fleet.is_asked;
+        if (speed_has_episodes(judging->asked->cells[i].spec)) {
+            judge_estimate_reach(judging, i);
+        }
     }
     if (has_fleet) {
         judging_ask(judging,

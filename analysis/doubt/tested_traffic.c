@@ -4,6 +4,7 @@
  * policies. The claims for those that sent or received nothing come from calls.c. */
 #include "analysis/doubt/tested_part.h"
 
+#include "analysis/doubt/estimate_reach.h"
 #include "analysis/doubt/stores.h"
 #include "sim/spec/lookup.h"
 #include "sim/spec/note_field.h"
@@ -155,6 +156,7 @@ void observe_load(struct testing *testing, struct part *part, const struct run_s
     } else if (calls.succeeded > 0 || (calls.sent == 0 && seen != NULL && seen->sum > 0)) {
         part->state = has_stopped(testing, part, load) ? PART_UNTESTED : PART_CLEARED;
     } else if ((calls.sent == 0 && seen == NULL) || is_spike(spec, part->index) ||
+               estimate_warmup_ns(testing->judging, part->cell) > 0 ||
                may_be_unlucky(cell, spec, calls.sent) ||
                part_measures_failures(spec, load, cell->ok > 0)) {
         part->state = PART_EXCUSED; /* without any attempt, it ended in the warm-up */
@@ -225,6 +227,7 @@ void observe_request(struct testing *testing, struct part *part, const struct ru
     if (seen->max > 0) {
         part->state = is_down ? PART_UNTESTED : PART_CLEARED;
     } else if (whole == NULL || whole->sum == 0 || part_measures_failures(spec, load, true) ||
+               estimate_warmup_ns(testing->judging, part->cell) > 0 ||
                (!is_down && -seen->sum < (cell->struck > 0 ? VERDICT_KIND_FAILURES_MIN : 1))) {
         part->state = PART_EXCUSED; /* without any success, the load itself is untested */
     } else {

@@ -5,6 +5,7 @@
 #include "analysis/fleet/causes.h"
 
 #include "analysis/fleet/estimators.h"
+#include "analysis/fleet/fleet_tiers.h"
 #include "sim/base/base.h"
 
 #include <math.h>
@@ -28,6 +29,7 @@ static const struct {
     {"outage-until-repair", "waiting for repair"},
     {"rollouts", "rollouts"},
     {"drains", "drains"},
+    {"capacity", "lack of capacity"},
 };
 static_assert(ARRAY_COUNT(kinds) == CAUSE_KIND_COUNT, "one row for each kind");
 
@@ -170,22 +172,28 @@ static struct causes of_first_group(const struct spec_fleet *fleet, uint32_t ser
 
 struct causes causes_of_model(const struct spec_fleet *fleet, uint32_t service, double exact)
 {
-    if (fleet->node_group_count == 0) {
+    if (fleet_tier_count(fleet) == 0) {
         return of_first_group(fleet, service, exact);
     }
     struct spec_fleet first = *fleet;
     first.services = &fleet->services[service];
     first.service_count = 1;
-    first.node_group_count = 0;
+    first.node_group_count = first.external_count = 0;
     double down = !isnan(exact) || is_cheap(&first) ? solve(&first) : (double)NAN;
     struct causes causes = of_first_group(&first, 0, down);
     for (uint32_t i = 0; i < causes.count; i++) {
         causes.items[i].share *= down;
     }
-    for (uint32_t i = 0; i < fleet->node_group_count && causes.count > 0; i++) {
-        const struct spec_node_group *group = &fleet->node_groups[i];
-        const double added = estimate_node_group(group).unavailability * (1 - down);
-        add(&causes, CAUSE_NODE_GROUP, group->name, added);
+    struct spec_fleet unzoned = *fleet;
+    unzoned.zones.count = 0;
+    for (uint32_t i = 0; i < fleet_tier_count(fleet) && causes.count > 0; i++) {
+        const double added = fleet_tier(fleet, first.services, i).unavailability * (1 - down);
+        const double own = fleet_tier(&unzoned, first.services, i).unavailability * (1 - down);
+        add(&causes, CAUSE_NODE_GROUP, fleet_tier_name(fleet, i), own);
+        if (added > own) {
+            ASSERT(causes.items[1].kind == CAUSE_GROUPS); /* zones are the first kind */
+            causes.items[1].share += added - own;
+        }
         down += added;
     }
     return normalized(causes);
@@ -232,8 +240,11 @@ struct causes causes_of_episodes(const struct spec_fleet *fleet,
     if (report->estimate.steady > 0) {
         add(&causes, CAUSE_STEADY, NULL, report->estimate.steady);
     }
-    if (report->lasting_share > 0) {
-        add(&causes, CAUSE_LASTING, NULL, report->lasting_share);
+    if (report->lasting_share > report->overload_share) {
+        add(&causes, CAUSE_LASTING, NULL, report->lasting_share - report->overload_share);
+    }
+    if (report->overload_share > 0) {
+        add(&causes, CAUSE_CAPACITY, NULL, report->overload_share);
     }
     return normalized(causes);
 }

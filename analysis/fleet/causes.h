@@ -16,7 +16,7 @@ enum cause_kind {
     CAUSE_NODES,
     CAUSE_GROUPS,
     CAUSE_CORRELATED,
-    CAUSE_NODE_GROUP, /* too few nodes of a group other than the first */
+    CAUSE_NODE_GROUP, /* too few nodes of a group other than the first, or a dependency */
     CAUSE_NO_QUORUM,  /* the four above and maintenance, where they cannot be separated */
     CAUSE_FAILOVER,
     CAUSE_REJOIN,
@@ -24,6 +24,7 @@ enum cause_kind {
     CAUSE_LASTING, /* requests fail until a node is repaired, although a quorum is up */
     CAUSE_ROLLOUTS,
     CAUSE_DRAINS,
+    CAUSE_CAPACITY, /* like CAUSE_LASTING, but the remaining nodes could serve a lighter load */
     CAUSE_KIND_COUNT
 };
 
@@ -34,7 +35,8 @@ struct cause {
 };
 
 struct causes {
-    struct cause items[CAUSE_KIND_COUNT + SPEC_GROUP_KINDS + SPEC_NODE_GROUPS_MAX];
+    struct cause
+        items[CAUSE_KIND_COUNT + SPEC_GROUP_KINDS + SPEC_NODE_GROUPS_MAX + SPEC_EXTERNALS_MAX];
     uint32_t count; /* 0: they cannot be computed */
 };
 

@@ -16,6 +16,7 @@
 #include "analysis/fleet/estimators.h"
 #include "analysis/fleet/fleet_chain.h"
 #include "analysis/fleet/fleet_product.h"
+#include "analysis/fleet/fleet_tiers.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/text.h"
@@ -223,20 +224,26 @@ static void independent(uint32_t machines, double life, double repair, double sh
 }
 
 /* A transition of one group counts only while all other groups have their quorums. */
-static void add_node_group(const struct spec_node_group *group, struct collector *collector)
+static void add_tier(const struct spec_fleet *spec, uint32_t tier, struct collector *collector)
 {
     struct decompose_fleet *out = collector->fleet;
-    const double down = estimate_node_group(group).unavailability;
+    const struct fleet_product own = fleet_tier(spec, spec->services, tier);
+    const double down = own.unavailability;
     for (uint32_t i = 0; i < out->class_count; i++) {
         out->classes[i].rate *= 1 - down;
         out->classes[i].rate_error *= 1 - down;
     }
-    out->outages_per_h *= 1 - down;
-    collector->has_leader = false; /* its nodes fail in turn, whatever their roles */
-    collector->group = group->group;
-    collector->needed = group->needed;
-    independent(group->nodes, (double)group->mttf_ns, (double)group->mttr_ns, 1 - out->down,
-                collector);
+    const double outages_per_h =
+        out->outages_per_h * (1 - down) + own.outages_per_h * (1 - out->down);
+    if (tier < spec->node_group_count) {
+        const struct spec_node_group *group = &spec->node_groups[tier];
+        const struct fleet_cycle cycle = fleet_tier_cycle(spec, group);
+        collector->has_leader = false; /* its nodes fail in turn, whatever their roles */
+        collector->group = group->group;
+        collector->needed = group->needed;
+        independent(group->nodes, cycle.up_ns, cycle.down_ns, 1 - out->down, collector);
+    }
+    out->outages_per_h = outages_per_h;
     out->down += down * (1 - out->down);
     out->down_error *= 1 - down;
 }
@@ -379,8 +386,8 @@ bool decompose_fleet(const struct spec_fleet *spec, uint32_t service, bool has_l
     }
     add_planned(spec, DECOMPOSE_ROLLOUT, spec->rollout_every_ns, &collector);
     add_planned(spec, DECOMPOSE_DRAIN, spec->drain_every_ns, &collector);
-    for (uint32_t i = 0; i < spec->node_group_count; i++) {
-        add_node_group(&spec->node_groups[i], &collector);
+    for (uint32_t i = 0; i < fleet_tier_count(spec); i++) {
+        add_tier(&bare, i, &collector);
     }
     return has_all(&collector, err);
 }
@@ -464,6 +471,7 @@ struct spec_fleet decompose_accelerated(const struct spec_fleet *fleet)
     fast.maintenance_every_ns = (int64_t)((__int128)fleet->maintenance_every_ns * life_to / life);
     fast.maintenance_ns = (int64_t)((__int128)fleet->maintenance_ns * repair_to / repair);
     fast.rollout_every_ns = fast.drain_every_ns = 0; /* the validation injects only failures */
+    fast.external_count = 0;
     return fast;
 }
 

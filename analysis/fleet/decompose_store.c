@@ -26,18 +26,23 @@
 #define ALONE_CYCLES 20000 /* of the fleet by itself */
 #define ERRORS_MAX   4
 #define FREEDOM_MANY 1e6 /* of a variance that is known */
+#define METRIC_NAMED ", (SELECT value FROM metric m WHERE m.run_id=e.run_id AND m.name='"
 
 struct loader {
     struct decompose_report *report;
     uint64_t seeds[SEEDS_MAX]; /* the first ones */
     uint32_t seed_count;
     uint64_t rows;
+    bool counts_requests;
+    bool has_other_costs; /* the failed requests of some episode are not its downtime */
+    bool lacks_shares;
+    double steady_error;
+    struct vec flags[DECOMPOSE_CLASSES_MAX];   /* bool, for decompose_state.is_lasting */
     struct vec samples[DECOMPOSE_CLASSES_MAX]; /* struct stratum_sample, of each class */
     struct {
         struct decompose_stuck worst;
         double worst_h;
-        double lasting_h;     /* sum of the outages that last until a repair */
-        double lasting_h_max; /* the time until that repair */
+        double lasting_h_max; /* the most that an outage until a repair can cost */
     } classes[DECOMPOSE_CLASSES_MAX];
 };
 
@@ -75,6 +80,47 @@ static void name_episode(const struct results_value *values, struct decompose_st
     finding->seed = strtoull(values[8].text, NULL, 16);
 }
 
+enum { AT_FAILED = 10, AT_SHARE, AT_STEADY, AT_STEADY_ERROR, AT_OVERLOADED };
+
+/* Notes what the state after the episode costs, and returns the episode's whole cost in hours. */
+static double take_cost(struct loader *loader, ptrdiff_t index, const struct results_value *values,
+                        bool is_lasting)
+{
+    struct decompose_state *state = &loader->report->states[index];
+    const bool has_other = values[AT_FAILED].type != RESULTS_NULL;
+    const bool has_share = values[AT_SHARE].type != RESULTS_NULL;
+    const bool lasts = loader->counts_requests ? has_share : is_lasting;
+    const double cost_h = (loader->counts_requests && has_other ? values[AT_FAILED].real
+                                                                : (double)values[4].integer) /
+                          3.6e12;
+    loader->has_other_costs |= has_other || has_share || values[AT_STEADY].type != RESULTS_NULL;
+    loader->lacks_shares |= is_lasting && !has_share;
+    state->is_overloaded |= values[AT_OVERLOADED].type != RESULTS_NULL;
+    vec_append(&loader->flags[index], &lasts);
+    if (lasts) {
+        /* A share is itself an estimate, so the interval allows for twice as much. */
+        const double most_h =
+            loader->counts_requests ? cost_h / fmax(values[AT_SHARE].real, 0.5) : cost_h;
+        state->episodes++;
+        state->failing += has_share ? values[AT_SHARE].real : 1;
+        state->cost_h += cost_h;
+        loader->classes[index].lasting_h_max = fmax(loader->classes[index].lasting_h_max, most_h);
+    }
+    return cost_h;
+}
+
+static void take_steady(struct loader *loader, const struct results_value *values)
+{
+    const double hours = (double)values[6].integer / 3.6e12;
+    double down_h = (double)values[7].integer / 3.6e12;
+    if (values[AT_STEADY].type != RESULTS_NULL) {
+        down_h = loader->counts_requests ? values[AT_STEADY].real * hours : down_h;
+        loader->steady_error =
+            down_h > 0 && down_h < hours ? values[AT_STEADY_ERROR].real : loader->steady_error;
+    }
+    decompose_add_steady(&loader->report->steady, hours, down_h);
+}
+
 static bool on_row(void *context, const struct results_row *row)
 {
     struct loader *loader = context;
@@ -91,8 +137,9 @@ static bool on_row(void *context, const struct results_row *row)
         return true;
     }
     const ptrdiff_t index = sums - report->sums;
+    const double cost_h = take_cost(loader, index, values, is_lasting);
     const struct stratum_sample sample = {
-        has_struck && is_settled ? (double)values[4].integer / 3.6e12 : (double)NAN,
+        has_struck && is_settled ? cost_h : (double)NAN,
         values[1].integer % decompose_round_size(&report->fleet.classes[index]) != 0};
     vec_append(&loader->samples[index], &sample);
     if (!has_struck) {
@@ -100,7 +147,7 @@ static bool on_row(void *context, const struct results_row *row)
         return true;
     }
     const struct decompose_episode episode = {
-        .outage_h = (double)values[4].integer / 3.6e12,
+        .outage_h = cost_h,
         .up_h = (double)values[5].integer / 3.6e12,
         .recovery_h = values[9].type == RESULTS_INTEGER ? (double)values[9].integer / 3.6e12 : 0,
         .is_settled = is_settled,
@@ -109,18 +156,13 @@ static bool on_row(void *context, const struct results_row *row)
     struct decompose_episode counted = episode;
     counted.recovery_h = is_lasting ? 0 : episode.recovery_h; /* the next transition ends it */
     decompose_add(sums, &counted);
-    if (is_lasting) {
-        report->lasting++;
-        loader->classes[index].lasting_h += episode.outage_h;
-        loader->classes[index].lasting_h_max = episode.recovery_h;
-    }
+    report->lasting += is_lasting;
     if (is_settled && (sums->count == 1 || episode.outage_h > loader->classes[index].worst_h)) {
         loader->classes[index].worst_h = episode.outage_h;
         name_episode(values, &loader->classes[index].worst);
     }
     report->longest_h = fmax(report->longest_h, fmax(episode.outage_h, episode.recovery_h));
-    decompose_add_steady(&report->steady, (double)values[6].integer / 3.6e12,
-                         (double)values[7].integer / 3.6e12);
+    take_steady(loader, values);
     struct decompose_stuck *finding = NULL;
     if (!is_settled && report->unsettled.label[0] == '\0') {
         finding = &report->unsettled;
@@ -164,11 +206,16 @@ static bool load_episodes(struct results *results, int64_t cell_id, const struct
     struct decompose_report *report = loader->report;
     for (uint32_t i = 0; i < report->fleet.class_count; i++) {
         vec_init(&loader->samples[i], sizeof(struct stratum_sample), UINT32_MAX);
+        vec_init(&loader->flags[i], sizeof(bool), UINT32_MAX);
     }
     const bool is_fine = results_query_id(
         results,
         "SELECT class, number, struck, recovered, outage_ns, e.up_ns, steady_ns, "
-        "steady_down_ns, seed, e.recovery_ns FROM episode e JOIN run USING(run_id) WHERE "
+        "steady_down_ns, seed, e.recovery_ns" METRIC_NAMED EPISODE_METRIC_FAILED
+        "'||e.ord)" METRIC_NAMED EPISODE_METRIC_SHARE "'||e.ord)" METRIC_NAMED EPISODE_METRIC_STEADY
+        "')" METRIC_NAMED EPISODE_METRIC_STEADY_ERROR "')" METRIC_NAMED EPISODE_METRIC_OVERLOADED
+        "'||e.class) "
+        "FROM episode e JOIN run USING(run_id) WHERE "
         "cell_id=CAST(?1 AS INTEGER) ORDER BY seed, ord",
         cell_id, on_row, loader, err);
     for (uint32_t i = 0; i < report->fleet.class_count; i++) {
@@ -186,6 +233,9 @@ static bool load_episodes(struct results *results, int64_t cell_id, const struct
             stratum->min = fmin(stratum->min, stratum->samples[k].value);
             stratum->max = fmax(stratum->max, stratum->samples[k].value);
         }
+        report->states[i].is_lasting =
+            arena_memdup(arena, loader->flags[i].items, samples->count * sizeof(bool));
+        vec_release(&loader->flags[i]);
         vec_release(samples);
     }
     return is_fine;
@@ -210,11 +260,29 @@ static void find_costs(const struct loader *loader)
             most = cost;
             report->worst = loader->classes[i].worst;
         }
-        if (class_->after < class_->before) {
-            report->lasting_share +=
-                class_->rate * loader->classes[i].lasting_h / (double)report->sums[i].count;
+        if (class_->kind != DECOMPOSE_MACHINE_BACK) {
+            const double share =
+                class_->rate * report->states[i].cost_h / (double)report->sums[i].count;
+            report->lasting_share += share;
+            report->overload_share += report->states[i].is_overloaded ? share : 0;
         }
     }
+}
+
+/* The report has its fleet already. */
+static bool load_costs(struct results *results, int64_t cell_id, const struct run_spec *spec,
+                       struct arena *arena, struct loader *loader, struct err *err)
+{
+    struct decompose_report *report = loader->report;
+    if (!load_episodes(results, cell_id, spec, arena, loader, err)) {
+        return false;
+    }
+    decompose_combine(&report->fleet, report->sums, &report->steady,
+                      (double)spec->fleet.episodes.window_ns / 3.6e12, &report->estimate);
+    report->estimate.steady_error = fmax(report->estimate.steady_error, loader->steady_error);
+    sum_up(report);
+    find_costs(loader);
+    return true;
 }
 
 bool decompose_load(struct results *results, int64_t cell_id, const struct run_spec *spec,
@@ -240,14 +308,19 @@ bool decompose_load(struct results *results, int64_t cell_id, const struct run_s
                           cell_id, on_seed, &loader, err) ||
         !decompose_fleet_mean(fleet, 0, report->has_leader, loader.seeds, loader.seed_count,
                               &report->fleet, err) ||
-        !load_episodes(results, cell_id, spec, arena, &loader, err)) {
+        !load_costs(results, cell_id, spec, arena, &loader, err)) {
         return false;
     }
-    decompose_combine(&report->fleet, report->sums, &report->steady,
-                      (double)fleet->episodes.window_ns / 3.6e12, &report->estimate);
-    sum_up(report);
-    find_costs(&loader);
-    return true;
+    if (loader.lacks_shares || !loader.has_other_costs) {
+        report->requests = loader.lacks_shares ? NULL : report;
+        return true;
+    }
+    struct decompose_report *requests = arena_alloc(arena, sizeof(*requests));
+    requests->fleet = report->fleet;
+    requests->has_leader = report->has_leader;
+    report->requests = requests->requests = requests;
+    loader = (struct loader){.report = requests, .counts_requests = true};
+    return load_costs(results, cell_id, spec, arena, &loader, err);
 }
 
 /* ----------------------------------------------------------------------------------- validation */

@@ -27,7 +27,20 @@ struct decompose_part {
     uint64_t episodes;
 };
 
+/* The state after the transitions of one class. */
+struct decompose_state {
+    uint64_t episodes;      /* in which requests kept failing, ... */
+    double failing;         /* ... the sum of the shares that did, ... */
+    double cost_h;          /* ... and of the costs that last until the repair */
+    const bool *is_lasting; /* for each sample of the stratum: it is such a cost */
+    bool is_overloaded;     /* a lighter load was served */
+};
+
+/* Its costs are downtime, or in `requests` the time that the failed requests amount to. */
 struct decompose_report {
+    /* It points to itself if the two are equal. NULL: an older version has stored the episodes. */
+    const struct decompose_report *requests;
+    struct decompose_state states[DECOMPOSE_CLASSES_MAX];
     struct decompose_fleet fleet;
     struct decompose_sums sums[DECOMPOSE_CLASSES_MAX];
     struct stratum strata[DECOMPOSE_CLASSES_MAX]; /* the outages of each class, in hours */
@@ -42,6 +55,7 @@ struct decompose_report {
     struct decompose_stuck worst;     /* of the class that costs most; its label may be "" */
     uint64_t lasting;                 /* episodes whose outage lasts until a repair */
     double lasting_share;             /* of the time, that these outages cost */
+    double overload_share;            /* the part of that in which capacity is lacking */
     uint64_t idle; /* episodes that had nobody to strike */
     bool has_leader;
 };

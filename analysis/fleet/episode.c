@@ -105,6 +105,12 @@ uint32_t episode_machines_of(const struct spec_fleet *fleet, const struct decomp
     return class_->group == 0 ? fleet->machines : group != NULL ? group->nodes : 0;
 }
 
+bool episode_is_single_loss(const struct spec_fleet *fleet, const struct decompose_class *class_)
+{
+    return class_->before == episode_machines_of(fleet, class_) &&
+           class_->after + 1 == class_->before && class_->after > 0;
+}
+
 bool episode_is_possible(const struct run_spec *spec, const struct decompose_class *class_)
 {
     const uint32_t machines = episode_machines_of(&spec->fleet, class_);
@@ -386,14 +392,15 @@ void episode_derive(const struct run_spec *spec, const struct episode *episode, 
     episode_derive_base(spec, episode_end_ns(spec, episode) + episode_deadline_ns(spec), arena,
                         derived);
     keep_checks(spec, arena, derived);
+    derived->warmup_ns += episode->delay_ns;
     derived->fleet.episodes.checks_return = episode_checks_return(spec, episode);
     if (decompose_is_planned(episode->class_.kind)) {
         add_planned(derived, episode);
     }
-    add_loss(derived, "episode.down", nodes_of(spec, episode, episode->down), spec->warmup_ns,
-             until_repair(spec, episode, spec->warmup_ns));
-    add_loss(derived, EPISODE_FAULT_BACK, nodes_of(spec, episode, episode->back), spec->warmup_ns,
-             episode->at_ns - spec->warmup_ns);
+    add_loss(derived, "episode.down", nodes_of(spec, episode, episode->down), derived->warmup_ns,
+             until_repair(spec, episode, derived->warmup_ns));
+    add_loss(derived, EPISODE_FAULT_BACK, nodes_of(spec, episode, episode->back),
+             derived->warmup_ns, episode->at_ns - derived->warmup_ns);
     add_loss(derived, EPISODE_FAULT_LOST, nodes_of(spec, episode, episode->lost), episode->at_ns,
              until_repair(spec, episode, episode->at_ns));
     if (episode->lost == 0) {

@@ -24,6 +24,24 @@
 #define EPISODE_CHECK_LASTING "outage-until-repair"
 /* A figure of uncharged CPU time: the seconds per year in which it would overload a group. */
 #define EPISODE_FIGURE_OVERLOAD "overload_s"
+/* Metrics of a run. These two end with the index of an episode: the time that its failed requests
+ * amount to, if that is not its outage, and the share of the requests that keep failing. */
+#define EPISODE_METRIC_FAILED "episodes.failed_ns."
+#define EPISODE_METRIC_SHARE  "episodes.failing."
+/* The share that fails while all nodes are up, and its standard error. */
+#define EPISODE_METRIC_STEADY       "episodes.steady_failing"
+#define EPISODE_METRIC_STEADY_ERROR "episodes.steady_error"
+/* The longer warm-up after which all loads were served. */
+#define EPISODE_METRIC_WARMUP "episodes.warmup_ns"
+/* The error rate was still changing after this time. */
+#define EPISODE_METRIC_UNSTEADY "episodes.unsteady_ns"
+/* It ends with a class after which the remaining nodes could serve only a lighter load. */
+#define EPISODE_METRIC_OVERLOADED "episodes.overloaded."
+/* The index of a group whose program has exited in an episode, and has no restart policy. */
+#define EPISODE_METRIC_EXITED "episodes.exited"
+/* The failed share of a validation's requests, as predicted and as observed. */
+#define EPISODE_METRIC_PREDICTED "episodes.validation.predicted"
+#define EPISODE_METRIC_OBSERVED  "episodes.validation.observed"
 /* The names of the faults that an episode adds. */
 #define EPISODE_FAULT_PREFIX "episode."
 #define EPISODE_FAULT_PLANNED EPISODE_FAULT_PREFIX "planned"
@@ -46,6 +64,7 @@ struct episode {
     uint32_t number;
     uint64_t seed; /* of the world */
     int64_t at_ns; /* the transition, if somebody can be struck then */
+    int64_t delay_ns; /* the warm-up is longer than `time.warmup` by this; `at_ns` includes it */
     /* Masks of machines, which are the nodes of the group: down before and after; back at the
      * transition; of whom some are lost. */
     uint64_t down;
@@ -96,6 +115,8 @@ bool episode_checks_return(const struct run_spec *spec, const struct episode *ep
 
 /* The machines of the class's group; 0: that group never fails. */
 uint32_t episode_machines_of(const struct spec_fleet *fleet, const struct decompose_class *class_);
+/* True for the loss of one node while all are up, if another one remains. */
+bool episode_is_single_loss(const struct spec_fleet *fleet, const struct decompose_class *class_);
 /* For how long Kubernetes keeps sending requests to a lost machine; 0 without pods. */
 int64_t episode_grace_ns(const struct run_spec *spec);
 /* The longest time that a request of a load may wait. */

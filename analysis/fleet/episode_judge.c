@@ -5,6 +5,7 @@
 #include "sim/base/order.h"
 #include "sim/spec/verdict.h"
 
+#include <math.h>
 #include <string.h>
 
 /* How long before the transition an operation may start and still fail because of it. */
@@ -63,6 +64,33 @@ enum episode_service episode_service_of(const struct run_spec *spec, struct clie
     return (enum episode_service)max_i64(
         service_by(answered, span.asked, spec->availability.success_min),
         service_by(span.ok, answered, RNG_ALWAYS / 100 * 99));
+}
+
+double episode_share_error(struct client_span span)
+{
+    const double share = episode_error_share(span);
+    return share * (1 - share) / sqrt((double)span.series);
+}
+
+/* Each series of failures, or of successes if those are rarer, counts as one sample. */
+static struct recovery_count samples_of(struct client_span span)
+{
+    const int64_t rarer = min_i64((int64_t)span.ok, (int64_t)episode_errors(span));
+    const int64_t size = span.series > 1 ? max_i64(rarer / (int64_t)span.series, 1) : 1;
+    return (struct recovery_count){(int64_t)span.asked / size, (int64_t)span.ok / size};
+}
+
+bool episode_is_worse(struct client_span span, struct client_span other, uint64_t odds)
+{
+    return recovery_is_worse(samples_of(span), samples_of(other), odds);
+}
+
+void episode_add_requests(struct client_span *sum, struct client_span span)
+{
+    sum->asked += span.asked;
+    sum->ok += span.ok;
+    sum->slow += span.slow;
+    sum->series += span.series;
 }
 
 enum episode_service episode_service_in(const struct run_spec *spec, const struct client_view *view,
@@ -133,26 +161,26 @@ void episode_judge(const struct run_spec *spec, const struct episode *episode,
     if (!row->has_struck) {
         return;
     }
+    const int64_t warmup_ns = spec->warmup_ns + episode->delay_ns;
     const int64_t before_ns = lead_of(spec);
-    const int64_t from_ns = row->at_ns - before_ns;
+    const int64_t onset_ns = row->at_ns - before_ns;
     const int64_t end_ns = episode->at_ns + episode->window_ns;
     const int64_t until_ns = end_ns > row->at_ns ? end_ns : row->at_ns;
-    const struct client_span span = client_view_span(view, from_ns, until_ns);
+    const struct client_span span = client_view_span(view, onset_ns, until_ns);
     row->up_ns = (was_up ? before_ns : 0) + (is_up ? until_ns - row->at_ns : 0);
-    row->outage_ns = span.down_ns - (until_ns - from_ns - row->up_ns);
+    row->outage_ns = span.down_ns - (until_ns - onset_ns - row->up_ns);
     /* A state that is down although it keeps serving some requests gets no credit for them. */
     if (!is_up && client_view_span(view, (row->at_ns + until_ns) / 2, until_ns).ok > 0) {
         row->outage_ns = max_i64(row->outage_ns, 0);
-    } else if (!was_up && client_view_span(view, spec->warmup_ns, from_ns).ok > 0 &&
+    } else if (!was_up && client_view_span(view, warmup_ns, onset_ns).ok > 0 &&
                before_ns == episode_deadline_ns(spec)) {
         row->outage_ns = client_view_span(view, row->at_ns, until_ns).down_ns;
     }
     const bool was_whole =
         episode->class_.before == episode_machines_of(&spec->fleet, &episode->class_);
     /* Requests to a lost machine keep failing until Kubernetes has noticed it. */
-    const int64_t settling_ns =
-        from_ns - spec->warmup_ns - (was_whole ? 0 : episode_grace_ns(spec));
-    row->is_settled = !was_up || is_served(spec, view, from_ns - settling_ns / 4, from_ns);
+    const int64_t settling_ns = onset_ns - warmup_ns - (was_whole ? 0 : episode_grace_ns(spec));
+    row->is_settled = !was_up || is_served(spec, view, onset_ns - settling_ns / 4, onset_ns);
     row->is_recovered =
         !run->is_cut &&
         (!is_up || is_served(spec, view, until_ns - asked->window_ns / 4, until_ns));
@@ -163,8 +191,8 @@ void episode_judge(const struct run_spec *spec, const struct episode *episode,
         row->recovery_ns = span.last_down_ns > row->at_ns ? span.last_down_ns - row->at_ns : 0;
     }
     if (was_up && was_whole) {
-        row->steady_ns = from_ns - spec->warmup_ns; /* nothing was wrong up to here */
-        row->steady_down_ns = client_view_span(view, spec->warmup_ns, from_ns).down_ns;
+        row->steady_ns = onset_ns - warmup_ns; /* nothing was wrong up to here */
+        row->steady_down_ns = client_view_span(view, warmup_ns, onset_ns).down_ns;
     }
 }
 

@@ -15,6 +15,22 @@
 /* True if the rollout or drain has not ended by that time. */
 bool episode_is_planned_active(const struct run_result *run, int64_t at_ns);
 
+static inline uint64_t episode_errors(struct client_span span)
+{
+    return span.asked - span.ok;
+}
+
+static inline double episode_error_share(struct client_span span)
+{
+    return span.asked > 0 ? (double)episode_errors(span) / (double)span.asked : 0;
+}
+
+/* The standard error of that share. Some request must have failed. */
+double episode_share_error(struct client_span span);
+/* True if chance explains the higher error rate of `span` less than once in `odds` times. */
+bool episode_is_worse(struct client_span span, struct client_span other, uint64_t odds);
+void episode_add_requests(struct client_span *sum, struct client_span span);
+
 /* Whether requests meet `availability.up`. It is unclear if chance can explain that they do not. */
 enum episode_service { EPISODE_UP, EPISODE_UNCLEAR, EPISODE_DOWN };
 enum episode_service episode_service_of(const struct run_spec *spec, struct client_span span);

@@ -64,14 +64,22 @@ void episode_validation_derive(const struct run_spec *spec, uint64_t seed, struc
     derived->injected = fast;
 }
 
-/* The requests that each set of running machines got, long after its transitions. */
+/* The requests that one set of running machines got, long after its transitions. */
+struct tally {
+    struct client_span requests;
+    uint64_t stays;
+    int64_t since_ns; /* the start of the latest stay */
+};
+
 struct tallies {
     struct map indexes; /* by the mask of the machines */
-    struct vec spans;   /* struct client_span */
+    struct vec spans;   /* struct tally */
+    bool has_steady_errors;
+    int64_t effect_ns; /* of a transition, at most */
 };
 
 /* Advances the fleet to that time, and returns the tally of its running machines. */
-static struct client_span *tally_at(struct tallies *tallies, struct fleet *fleet, int64_t at_ns)
+static struct tally *tally_at(struct tallies *tallies, struct fleet *fleet, int64_t at_ns)
 {
     while (fleet_next(fleet) <= at_ns) {
         fleet_step(fleet);
@@ -85,6 +93,13 @@ static struct client_span *tally_at(struct tallies *tallies, struct fleet *fleet
     return vec_push(&tallies->spans);
 }
 
+static bool is_calm(const struct run_spec *derived, const struct tallies *tallies,
+                    const struct fleet *fleet, int64_t at_ns)
+{
+    return at_ns - fleet->now_ns > tallies->effect_ns && !fleet_is_whole(fleet) &&
+           at_ns + episode_deadline_ns(derived) < fleet_next(fleet);
+}
+
 static void count_requests(const struct run_spec *derived, uint64_t seed, const struct vec *rows,
                            const struct client_view *view, struct tallies *tallies)
 {
@@ -92,18 +107,24 @@ static void count_requests(const struct run_spec *derived, uint64_t seed, const 
     for (uint32_t i = 0; i < rows->count; i++) {
         const struct result_episode *row = vec_at(rows, i);
         effect_ns = max_i64(effect_ns, row->is_recovered ? 2 * row->recovery_ns : 0);
+        tallies->has_steady_errors |= row->steady_down_ns > 0;
     }
+    tallies->effect_ns = effect_ns;
     struct fleet fleet;
     fleet_begin(&fleet, derived->injected, seed);
     for (uint32_t i = 0; i < view->moments.count; i++) {
         const struct client_moment *moment = vec_at(&view->moments, i);
         const int64_t at_ns = moment->intended_ns - derived->warmup_ns;
-        struct client_span *tally = tally_at(tallies, &fleet, at_ns);
-        if (at_ns - fleet.now_ns > effect_ns && !fleet_is_whole(&fleet) &&
-            at_ns + episode_deadline_ns(derived) < fleet_next(&fleet)) {
-            tally->asked++;
-            tally->ok += moment->is_ok;
-            tally->slow += moment->is_slow;
+        struct tally *tally = tally_at(tallies, &fleet, at_ns);
+        if (is_calm(derived, tallies, &fleet, at_ns)) {
+            const bool is_first = tally->since_ns != fleet.now_ns;
+            const bool starts_series = !moment->is_ok && (is_first || moment[-1].is_ok);
+            episode_add_requests(&tally->requests, (struct client_span){.asked = 1,
+                                                                        .ok = moment->is_ok,
+                                                                        .slow = moment->is_slow,
+                                                                        .series = starts_series});
+            tally->stays += is_first;
+            tally->since_ns = fleet.now_ns;
         }
     }
 }
@@ -111,18 +132,24 @@ static void count_requests(const struct run_spec *derived, uint64_t seed, const 
 void episode_validation_mark(const struct run_spec *derived, uint64_t seed, const struct vec *rows,
                              struct client_view *view)
 {
-    struct tallies tallies;
+    struct tallies tallies = {0};
     struct fleet fleet;
     map_init(&tallies.indexes);
-    vec_init(&tallies.spans, sizeof(struct client_span), UINT32_MAX);
+    vec_init(&tallies.spans, sizeof(struct tally), UINT32_MAX);
     count_requests(derived, seed, rows, view, &tallies);
     fleet_begin(&fleet, derived->injected, seed);
     for (uint32_t i = 0; i < view->moments.count; i++) {
         struct client_moment *moment = vec_at(&view->moments, i);
-        const struct client_span *tally =
+        const struct tally *tally =
             tally_at(&tallies, &fleet, moment->intended_ns - derived->warmup_ns);
-        if (tally->ok > 0 && moment->is_ok) {
-            moment->is_ok = episode_service_of(derived, *tally) != EPISODE_DOWN;
+        /* A few long failovers do not make the whole state an outage. */
+        const bool is_recurring = 4 * tally->requests.series >= tally->stays;
+        if (tally->requests.ok > 0 && moment->is_ok && is_recurring) {
+            moment->is_ok = episode_service_of(derived, tally->requests) != EPISODE_DOWN;
+        } else if (!tallies.has_steady_errors && is_recurring &&
+                   episode_service_of(derived, tally->requests) == EPISODE_UP) {
+            moment->is_ok |=
+                is_calm(derived, &tallies, &fleet, moment->intended_ns - derived->warmup_ns);
         }
     }
     vec_release(&tallies.spans);

@@ -6,6 +6,7 @@
  * and the largest weight say whether they did. */
 #include "analysis/fleet/estimate.h"
 
+#include "analysis/fleet/decompose.h"
 #include "analysis/fleet/estimators.h"
 #include "analysis/fleet/markov.h"
 #include "sim/base/base.h"
@@ -468,6 +469,24 @@ static bool check_exact(const struct spec_fleet *fleet, struct err *err)
     return true;
 }
 
+/* A sampled time ends after 146 years, which would shorten the mean of a very long life. */
+static bool samples_long_life(const struct spec_fleet *fleet)
+{
+    const int64_t century_ns = INT64_C(36500) * 86400 * 1000000000;
+    bool is_long = fleet->life.kind == DIST_EXPONENTIAL && fleet->life.a > century_ns;
+    for (uint32_t k = 0; fleet->groups[k].count > 0; k++) {
+        is_long |=
+            fleet->groups[k].life.kind == DIST_EXPONENTIAL && fleet->groups[k].life.a > century_ns;
+    }
+    if (!is_long) {
+        return false;
+    }
+    const enum spec_estimator estimator =
+        fleet->estimator == SPEC_ESTIMATOR_AUTO ? estimate_choose(fleet, NULL) : fleet->estimator;
+    return estimator == SPEC_ESTIMATOR_CRUDE || estimator == SPEC_ESTIMATOR_RESTART ||
+           (estimator == SPEC_ESTIMATOR_DECOMPOSE && decompose_is_simulated(fleet));
+}
+
 bool estimate_check(const struct spec_fleet *fleet, struct err *err)
 {
     ASSERT(fleet->is_asked);
@@ -490,6 +509,11 @@ bool estimate_check(const struct spec_fleet *fleet, struct err *err)
             err, ERR_INPUT,
             "importance sampling does not support several kinds of groups: use the estimator "
             "restart or crude");
+    }
+    if (samples_long_life(fleet)) {
+        return err_set(err, ERR_INPUT,
+                       "a time to failure above '36500d' needs an exact model: use the estimator "
+                       "exact, with exponential times and no maintenance");
     }
     return !is_exact || check_exact(fleet, err);
 }

@@ -7,6 +7,7 @@
 #include "analysis/fleet/estimators.h"
 
 #include "analysis/fleet/fleet_product.h"
+#include "analysis/fleet/fleet_tiers.h"
 #include "sim/base/base.h"
 
 #include <math.h>
@@ -167,9 +168,9 @@ bool estimate_exact(const struct spec_fleet *fleet, struct estimate_sums *sums, 
     if (!first_group(fleet, sums, err)) {
         return false;
     }
-    for (uint32_t k = 0; k < fleet->node_group_count; k++) {
-        const struct fleet_product group = estimate_node_group(&fleet->node_groups[k]);
+    for (uint32_t k = 0; k < fleet_tier_count(fleet); k++) {
         for (uint32_t i = 0; i < fleet->service_count; i++) {
+            const struct fleet_product group = fleet_tier(fleet, &fleet->services[i], k);
             const double up = 1 - sums[i].unavailability;
             sums[i].outages_per_h =
                 sums[i].outages_per_h * (1 - group.unavailability) + group.outages_per_h * up;
@@ -178,4 +179,22 @@ bool estimate_exact(const struct spec_fleet *fleet, struct estimate_sums *sums, 
         }
     }
     return true;
+}
+
+struct fleet_product estimate_quickly(const struct spec_fleet *fleet, uint32_t states_max)
+{
+    struct spec_fleet plain = *fleet;
+    struct fleet_model model;
+    struct estimate_sums sums;
+    struct err ignored = {0};
+    ASSERT(fleet->service_count == 1);
+    bool is_quick = estimate_is_product(fleet, 0);
+    if (is_quick) { /* only the mean matters, and this avoids the chain */
+        plain.repair = (struct dist){.kind = DIST_CONSTANT, .a = dist_mean(&fleet->repair)};
+    } else if (estimate_model(fleet, 0, &model, &ignored)) {
+        is_quick = fleet_exact_states(&model) <= states_max;
+    }
+    return is_quick && estimate_exact(&plain, &sums, &ignored)
+               ? (struct fleet_product){sums.unavailability, sums.outages_per_h}
+               : (struct fleet_product){NAN, NAN};
 }

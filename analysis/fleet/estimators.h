@@ -33,6 +33,9 @@ bool estimate_is_independent(const struct spec_fleet *fleet, uint32_t service);
 #define ESTIMATE_STILL_ALONE                                                                       \
     "'correlation' cannot be used with crews, zones, groups, shocks, maintenance or failover"
 bool estimate_exact(const struct spec_fleet *fleet, struct estimate_sums *sums, struct err *err);
+/* The same for a fleet with one service. NaN: it has no exact model within that many states. */
+#define ESTIMATE_QUICK_STATES 400
+struct fleet_product estimate_quickly(const struct spec_fleet *fleet, uint32_t states_max);
 /* Plain simulation: regenerative cycles when the fleet is a Markov chain, else batches of twenty
  * mean lives after as many. */
 bool estimate_crude(const struct spec_fleet *fleet, struct estimators_run *run, struct err *err);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/fleet/fleet_quorum.h"
 
+#include "analysis/fleet/fleet_tiers.h"
 #include "sim/spec/interference.h"
 
 #include <stdlib.h>
@@ -89,6 +90,14 @@ static double down_with(struct spec_fleet fleet, const struct decompose_class *c
     struct err ignored = {0};
     if (needed > stated_quorum(&fleet, slot).nodes) {
         return 1;
+    }
+    if (slot == 0 && needed == 0) {
+        double others = 0;
+        for (uint32_t i = 0; i < fleet_tier_count(&fleet); i++) {
+            others +=
+                (1 - others) * fleet_tier(&fleet, &(struct spec_service){0}, i).unavailability;
+        }
+        return others;
     }
     arena_init(&arena);
     fleet_set_quorum(&fleet, slot, &arena, needed);

@@ -7,6 +7,7 @@
 
 #include "analysis/fleet/estimators.h"
 #include "analysis/fleet/fleet_quorum.h"
+#include "analysis/fleet/fleet_tiers.h"
 #include "sim/base/base.h"
 
 #include <math.h>
@@ -58,7 +59,7 @@ static void add_theory(const struct spec_fleet *fleet, uint32_t service,
     row->unavailability = sums.unavailability;
     row->outages_per_h = sums.outages_per_h;
     row->mttf_h = sums.mttf_h;
-    if (is_chain && states <= STATES_TRANSIENT_MAX && fleet->node_group_count == 0) {
+    if (is_chain && states <= STATES_TRANSIENT_MAX && fleet_tier_count(fleet) == 0) {
         add_transient(&model, row);
     }
 }

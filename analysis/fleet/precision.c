@@ -57,6 +57,21 @@ struct estimate precision_estimate(const struct decompose_report *report,
     return estimate;
 }
 
+struct estimate precision_requests(const struct decompose_report *report,
+                                   const struct estimate_sums *sums, double confidence)
+{
+    if (report == NULL || report->requests == report) {
+        return precision_estimate(report, sums, confidence);
+    }
+    if (report->requests == NULL) {
+        return (struct estimate){.unavailability = NAN, .interval = {NAN, NAN}};
+    }
+    struct estimate_sums own = *sums;
+    decompose_deliver(&report->requests->estimate, &own);
+    own.weight_max = sums->weight_max;
+    return precision_estimate(report->requests, &own, confidence);
+}
+
 double precision_discarded(const struct decompose_report *report)
 {
     double sum = 0;

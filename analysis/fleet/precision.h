@@ -15,6 +15,10 @@
 struct estimate precision_estimate(const struct decompose_report *report,
                                    const struct estimate_sums *sums, double confidence);
 
+/* The same for the share of the requests that fail, which may be NaN. */
+struct estimate precision_requests(const struct decompose_report *report,
+                                   const struct estimate_sums *sums, double confidence);
+
 /* The unavailability that the discarded episodes would add if each had the longest outage. */
 double precision_discarded(const struct decompose_report *report);
 

@@ -5,6 +5,7 @@
  * thresholds are said to pass only if the campaign has no failed or unknown claim. */
 #include "analysis/outcome/answer.h"
 
+#include "analysis/doubt/estimate_reach.h"
 #include "analysis/outcome/baseline.h"
 #include "analysis/outcome/outages.h"
 #include "sim/base/base.h"
@@ -124,7 +125,8 @@ static bool say_no_success(struct answering *answering)
     int64_t offered = 0;
     int64_t ok = 0;
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        is_member[i] = outcome->cells[i].offered > 0 && outcome->cells[i].ok == 0;
+        is_member[i] = outcome->cells[i].offered > 0 && outcome->cells[i].ok == 0 &&
+                       estimate_warmup_ns(answering->judging, i) == 0;
         offered += is_member[i] ? outcome->cells[i].offered : 0;
         ok += outcome->cells[i].ok;
     }

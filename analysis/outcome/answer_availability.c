@@ -5,6 +5,7 @@
 #include "analysis/outcome/answer.h"
 
 #include "analysis/outcome/downtime.h"
+#include "analysis/outcome/error_budget.h"
 #include "sim/spec/controller.h"
 #include "sim/spec/pinning.h"
 
@@ -275,6 +276,7 @@ bool answer_availability(struct answering *answering)
         say_open_steps(answering, first);
     }
     say_bounds(answering, first);
+    answer_error_budget(answering, last->estimate);
     say_placement(answering, spec);
     const char *spared = downtime_spared_groups(answering->arena, spec);
     if (*spared != '\0') {

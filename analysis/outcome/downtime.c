@@ -17,7 +17,8 @@
 #include <math.h>
 #include <string.h>
 
-#define REJOIN_SHARE 0.1 /* of the downtime; from here on there is advice */
+#define LOW_SHARE_MIN 1e-3 /* of an estimate; a lower end of its interval is rounded to 0 */
+#define REJOIN_SHARE  0.1  /* of the downtime; from here on there is advice */
 
 /* ---------------------------------------------------------------------------------- texts */
 
@@ -121,6 +122,11 @@ double downtime_failover_s(const struct outcome *outcome, const struct outcome_d
 
 bool downtime_is_spared(const struct run_spec *spec, uint32_t group)
 {
+    for (uint32_t i = 0; i < spec->fleet.external_count; i++) {
+        if (strcmp(spec->fleet.externals[i].name, spec->groups[group].name) == 0) {
+            return false;
+        }
+    }
     return !spec_is_client_group(&spec->groups[group]) &&
            !spec_is_further_container(&spec->groups[group]) && !pinning_group_fails(spec, group);
 }
@@ -233,17 +239,6 @@ static struct causes find_causes(const struct judging *judging, const struct spe
     return causes;
 }
 
-/* Has the model a pre-vote option that is switched off? */
-static bool lacks_pre_vote(const struct spec_group *group)
-{
-    for (uint32_t i = 0; i < group->model->option_count; i++) {
-        if (strcmp(group->model->options[i].name, "preVote") == 0) {
-            return group->options[i].number == 0;
-        }
-    }
-    return false;
-}
-
 static void add_causes(struct judging *judging, uint32_t service, struct outcome_downtime *row)
 {
     struct arena *arena = &judging->outcome->arena;
@@ -260,7 +255,7 @@ static void add_causes(struct judging *judging, uint32_t service, struct outcome
             row->causes[i].title = arena_printf(arena, "%s failures", spec->groups[0].name);
         }
         if (cause->kind == CAUSE_REJOIN && cause->share >= REJOIN_SHARE &&
-            lacks_pre_vote(&spec->groups[0])) {
+            savings_lacks_pre_vote(&spec->groups[0])) {
             row->advice = arena_printf(
                 arena,
                 "Rejoining nodes cause %.0f%% of the downtime with %u replicas. Set the model "
@@ -347,19 +342,28 @@ static const char *variant_of(struct arena *arena, const struct asked_cell *cell
     return variant;
 }
 
-static struct outcome_range seconds_of(const struct estimate *estimate)
+struct outcome_range downtime_seconds(const struct estimate *estimate)
 {
     const double value = estimate->is_bound ? estimate->interval.high : estimate->unavailability;
     const double high = estimate->interval.high;
+    const double low = estimate->interval.low < value * LOW_SHARE_MIN ? 0 : estimate->interval.low;
     return (struct outcome_range){downtime_s_per_year(value < 0 ? 0 : value),
-                                  downtime_s_per_year(estimate->interval.low),
+                                  downtime_s_per_year(low),
                                   downtime_s_per_year(high < 0 ? 0 : high), estimate->is_bound};
 }
 
 struct outcome_range downtime_sampled(const struct outcome_downtime *row)
 {
     const struct estimate sampled = estimate_of(row->sums, row->confidence);
-    return row->sums->method == ESTIMATE_DECOMPOSE ? seconds_of(&sampled) : row->seconds;
+    return row->sums->method == ESTIMATE_DECOMPOSE ? downtime_seconds(&sampled) : row->seconds;
+}
+
+const char *downtime_observed_text(struct arena *arena, const struct outcome_downtime *row)
+{
+    const struct outcome_range observed = downtime_sampled(row);
+    const char *low = downtime_brief(arena, observed.low);
+    const char *high = downtime_brief(arena, observed.high);
+    return strcmp(low, high) == 0 ? low : arena_printf(arena, "%s to %s", low, high);
 }
 
 static void add_precision(struct judging *judging, const struct decompose_report *report,
@@ -387,9 +391,10 @@ static void add_precision(struct judging *judging, const struct decompose_report
         report->lasting > 0
             ? "the time to repair"
             : units_format_duration(fleet->episodes.window_ns + grace_ns, window, sizeof(window));
-    row->precision_note =
-        arena_printf(arena, "The CI allows for rare outages of up to %s. %s +/-%g%%.", longest,
-                     step, 100 * target);
+    row->precision_note = arena_printf(
+        arena,
+        "The observed outages give %s. The CI also allows for unseen ones of up to %s. %s +/-%g%%.",
+        downtime_observed_text(arena, row), longest, step, 100 * target);
     if (advice->window_ns > 0) {
         row->precision_note = arena_printf(
             arena,
@@ -411,7 +416,7 @@ static void add_row(struct judging *judging, struct vec *rows, struct outcome_do
         return;
     }
     if (!row.is_loss) {
-        row.seconds = seconds_of(&row.estimate);
+        row.seconds = downtime_seconds(&row.estimate);
         add_causes(judging, service, &row);
     }
     if (report != NULL) {
@@ -424,9 +429,6 @@ static void add_row(struct judging *judging, struct vec *rows, struct outcome_do
         cell->availability = (struct outcome_range){1 - row.seconds.value / year_s,
                                                     fmax(0, 1 - row.seconds.high / year_s),
                                                     1 - row.seconds.low / year_s, false};
-        if (cell->struck == 0 && cell->ok == cell->offered) {
-            cell->success = cell->availability;
-        }
     }
     vec_append(rows, &row);
 }

@@ -7,6 +7,7 @@
 
 #include "analysis/fleet/causes.h"
 #include "analysis/fleet/precision.h"
+#include "analysis/fleet/savings.h"
 #include "analysis/outcome/outcome.h"
 
 struct downtime_cause {
@@ -43,6 +44,12 @@ struct outcome_downtime {
     const struct outcome_downtime *fewer;
     /* Its downtime minus this one's. NaN: one of the two has only a bound. */
     struct outcome_range gain;
+    /* error_budget.c sets the rest. */
+    struct outcome_range failed; /* the time that the failed requests amount to; NaN: unknown */
+    const char *partial; /* a clause on why that is not the downtime; "": it is about the same */
+    double miss_chance;  /* of the objective; NaN: unknown */
+    const struct saving *savings; /* the largest first */
+    uint32_t saving_count;
 };
 
 /* The cause with the largest share; NULL: there are no causes. */
@@ -87,6 +94,10 @@ const char *downtime_change_text(struct arena *arena, double gain_s);
 const char *downtime_gain_interval(struct arena *arena, const struct outcome_downtime *row);
 /* "99.99852%", or "20.0 nines" where a percentage would be too long. */
 const char *downtime_availability_text(struct arena *arena, double unavailability);
+/* "3.1 min to 3.6 min", the interval of downtime_sampled; one figure if its ends round alike. */
+const char *downtime_observed_text(struct arena *arena, const struct outcome_downtime *row);
+/* The estimate in seconds per year. */
+struct outcome_range downtime_seconds(const struct estimate *estimate);
 /* `seconds`, with an interval for the observed variation alone. Outages that no episode has shown
  * would otherwise hide every difference between two campaigns. */
 struct outcome_range downtime_sampled(const struct outcome_downtime *row);

@@ -81,6 +81,11 @@ static void add_fleet(struct rates *rates, const struct spec_fleet *fleet)
         add(rates, arena_printf(rates->arena, "a node of '%s' fails after", group->name), DURATION,
             (double)group->mttf_ns / 1e9, group->mttr_ns);
     }
+    for (uint32_t i = 0; i < fleet->external_count; i++) {
+        const struct spec_external *external = &fleet->externals[i];
+        add(rates, arena_printf(rates->arena, "the unavailability of '%s' is", external->name),
+            SHARE, ldexp((double)external->down_share, -32), 0);
+    }
     add(rates, "the share of failures that hit all machines is", SHARE,
         ldexp((double)fleet->shock_share, -32), 0);
     add(rates, "the correlation of failures is", SHARE, ldexp((double)fleet->correlation, -32), 0);

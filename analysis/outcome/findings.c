@@ -21,6 +21,7 @@
 struct grouping {
     struct vec items; /* struct outcome_finding */
     struct map index; /* hash of the signature and the two flags -> index in `items` */
+    struct map runs;  /* the pairs of a finding and a run that were counted */
 };
 
 enum {
@@ -109,7 +110,12 @@ static void take_violation(struct judging *judging, struct grouping *grouping,
                                                   : has_one_outage != finding->has_one_outage
                                                       ? has_one_outage
                                                       : is_shorter(&run, &finding->example));
-    finding->runs++;
+    /* Several episodes of one run can have the same failure. */
+    const uint64_t pair = hash_mix(
+        hash_mix((uint64_t)(finding - (struct outcome_finding *)grouping->items.items), row->cell),
+        run.seed);
+    finding->runs += map_find(&grouping->runs, pair) == NULL;
+    map_put(&grouping->runs, pair, 0);
     finding->first_in += is_first;
     if (is_better) {
         run.verdict = judging_text(judging, values[AT_VERDICT].text);
@@ -304,6 +310,7 @@ void judge_findings(struct judging *judging)
     struct grouping grouping;
     vec_init(&grouping.items, sizeof(struct outcome_finding), UINT32_MAX);
     map_init(&grouping.index);
+    map_init(&grouping.runs);
     struct judging_rows row = judging_select(judging, OUTCOME_WHOLE, "%s", violations_sql);
     while (judging_next(&row)) {
         take_violation(judging, &grouping, &row);
@@ -313,6 +320,7 @@ void judge_findings(struct judging *judging)
     findings->items =
         arena_memdup(arena, grouping.items.items, findings->count * sizeof(*findings->items));
     map_release(&grouping.index);
+    map_release(&grouping.runs);
     vec_release(&grouping.items);
     uint32_t causes = 0;
     for (uint32_t i = 0; i < findings->count; i++) {

@@ -3,6 +3,7 @@
  * Evaluates a campaign from the results file alone, so a resumed campaign is evaluated in full.
  * Each query covers all cells together, because a sweep may have ten thousand. */
 #include "analysis/doubt/interference.h"
+#include "analysis/outcome/error_budget.h"
 #include "analysis/outcome/judging.h"
 
 #include "analysis/outcome/determinism.h"
@@ -618,7 +619,9 @@ static void load_tables(struct judging *judging)
     for (uint32_t i = 0; i < outcome->table_count; i++) {
         judging->table = &outcome->tables[i];
         for (uint32_t cell = 0; cell < outcome->cell_count; cell++) {
-            judging->table->schema->load(judging, cell);
+            if (judging->table->schema->load != NULL) {
+                judging->table->schema->load(judging, cell);
+            }
         }
     }
 }
@@ -636,6 +639,7 @@ bool judging_evaluate(struct judging *judging)
     judge_decompositions(judging);
     judge_limits(judging);
     judge_downtime(judging);
+    judge_error_budgets(judging);
     judge_downtime_interference(judging);
     judge_faults(judging);
     judge_calls(judging);

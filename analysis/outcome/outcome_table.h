@@ -78,7 +78,7 @@ struct table_schema {
     uint32_t text_rows_max; /* the terminal omits further rows; 0: no limit */
     const struct table_column *columns;
     uint32_t column_count;
-    /* Adds the rows of one cell to judging->table. */
+    /* Adds the rows of one cell to judging->table. NULL: a later step adds them. */
     void (*load)(struct judging *judging, uint32_t cell);
 };
 

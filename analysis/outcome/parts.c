@@ -4,11 +4,13 @@
  * at random, so their confidence intervals are simultaneous (Bonferroni). */
 #include "analysis/outcome/judging.h"
 
+#include "analysis/doubt/estimate_reach.h"
 #include "analysis/doubt/speed_question.h"
 #include "analysis/fleet/decompose_store.h"
 #include "analysis/fleet/episode.h"
 #include "analysis/fleet/estimate_store.h"
 #include "analysis/fleet/fleet_quorum.h"
+#include "sim/base/order.h"
 #include "sim/spec/judging.h"
 
 #include <string.h>
@@ -93,11 +95,19 @@ static void observe_episodes(struct judging *judging)
     unsigned long long episodes = 0;
     unsigned long long outages = 0;
     const char *skipped = NULL;
+    int64_t warmup_ns = 0;
     for (uint32_t i = 0; i < judging->decompositions.count; i++) {
         const struct outcome_decomposition *part = vec_at(&judging->decompositions, i);
         episodes += part->report->estimate.episodes - part->report->estimate.unsettled;
+        warmup_ns = max_i64(warmup_ns, estimate_warmup_ns(judging, part->cell));
         outages += part->report->estimate.hits;
         skipped = skipped != NULL ? skipped : name_skipped_checks(judging, part->cell);
+    }
+    if (warmup_ns > 0) {
+        judging_observation(judging, "warm-up",
+                            arena_printf(&judging->outcome->arena,
+                                         "episodes waited %g s for the errors of the start to end",
+                                         (double)warmup_ns / 1e9));
     }
     if (episodes > 0) {
         judging_observation(

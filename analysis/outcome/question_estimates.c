@@ -21,7 +21,9 @@ struct deriving {
     const struct outcome_downtime **rows; /* by rising replica count */
     uint32_t count;
     bool has_services; /* more than one */
-    struct map roles;  /* swept key -> enum role */
+    bool has_partial;  /* the failed requests of some row differ from its downtime */
+    bool has_unseen;  /* some interval is mostly the allowance for outages that no episode showed */
+    struct map roles; /* swept key -> enum role */
 };
 
 enum role {
@@ -186,6 +188,12 @@ static void add_detail(struct deriving *of, uint32_t point, const char *title, c
             .text = text, .value = NAN, .cell = of->question->metrics->figures[point].cell};
 }
 
+static void add_failed(struct deriving *of, const struct outcome_downtime *row, uint32_t point)
+{
+    add_detail(of, point, "failed requests",
+               isnan(row->failed.value) ? "unknown" : downtime_brief(of->arena, row->failed.value));
+}
+
 /* The columns for which the table of a single curve has room. */
 static void add_details(struct deriving *of, const struct outcome_downtime *row, uint32_t point)
 {
@@ -205,8 +213,14 @@ static void add_details(struct deriving *of, const struct outcome_downtime *row,
                : isnan(row->seconds.high) ? "unknown"
                : strcmp(low, high) == 0   ? "within rounding"
                                           : arena_printf(arena, "%s to %s", low, high));
-    add_detail(of, point, "availability",
-               downtime_availability_text(arena, row->estimate.unavailability));
+    if (of->has_partial) {
+        add_failed(of, row, point);
+    } else if (of->has_unseen) {
+        add_detail(of, point, "observed outages", downtime_observed_text(arena, row));
+    } else {
+        add_detail(of, point, "availability",
+                   downtime_availability_text(arena, row->estimate.unavailability));
+    }
     if (row->cause_count > 1) {
         const struct downtime_cause *cause = downtime_largest_cause(row);
         add_detail(of, point, "main cause",
@@ -237,6 +251,8 @@ struct question *question_of_estimates(struct judging *judging)
         of.rows[i] = &outcome->downtimes[i];
         of.has_services |= strcmp(of.rows[i]->service, of.rows[0]->service) != 0;
         has_loss |= of.rows[i]->is_loss;
+        of.has_partial |= *of.rows[i]->partial != '\0';
+        of.has_unseen |= of.rows[i]->seconds.high > 2 * downtime_sampled(of.rows[i]).high;
     }
     sort_stable(of.rows, count, sizeof(const struct outcome_downtime *), compare_replicas);
     /* Services that each have their own replica count form no curve. */
@@ -266,6 +282,12 @@ struct question *question_of_estimates(struct judging *judging)
     }
     for (uint32_t i = count; i-- > 0 && question->variant_count == 1 && !has_loss;) {
         add_details(&of, of.rows[i], places[i].position);
+    }
+    for (uint32_t i = 0;
+         of.has_partial && question->variant_count > 1 && i < question_point_count(question); i++) {
+        if (question->metrics->figures[i].estimate != NULL) {
+            add_failed(&of, question->metrics->figures[i].estimate, i);
+        }
     }
     question->assumptions = failure_rates_text(judging->asked, arena);
     return question;

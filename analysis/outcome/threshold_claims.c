@@ -6,6 +6,7 @@
 
 #include "analysis/fleet/decompose_store.h"
 #include "analysis/outcome/compare.h"
+#include "analysis/fleet/objective.h"
 #include "analysis/outcome/crossing.h"
 #include "sim/base/base.h"
 #include "sim/spec/boot.h"
@@ -35,6 +36,14 @@ static bool load_estimate(struct judging *judging, const struct limit *limit)
     }
     if (is_asked && limit->data->has_estimate) {
         limit->data->episodes = judging_episodes(judging, limit->cell, &limit->data->estimate);
+    }
+    struct spec_fleet fleet = cell->spec->fleet;
+    fleet.objective.is_stated = true; /* the threshold is worth a large model */
+    for (uint32_t i = 0; is_asked && i < fleet.service_count; i++) {
+        if (limit->spec->limit.metric == THRESHOLD_MISSED_OBJECTIVE &&
+            strcmp(fleet.services[i].name, tags->service) == 0) {
+            limit->data->miss_chance = objective_miss_chance(&fleet, i, limit->data->episodes);
+        }
     }
     return is_asked;
 }

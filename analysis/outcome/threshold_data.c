@@ -621,7 +621,11 @@ static struct threshold_outcome estimated(const struct threshold *threshold,
         return outcome;
     }
     const struct estimate estimate =
-        precision_estimate(data->episodes, &data->estimate, two_sided(threshold));
+        threshold->metric == THRESHOLD_MISSED_OBJECTIVE
+            ? (struct estimate){.unavailability = data->miss_chance, .interval = {NAN, NAN}}
+        : threshold->metric == THRESHOLD_FAILED_REQUESTS
+            ? precision_requests(data->episodes, &data->estimate, two_sided(threshold))
+            : precision_estimate(data->episodes, &data->estimate, two_sided(threshold));
     const double scale =
         (threshold->metric == THRESHOLD_DOWNTIME ? downtime_s_per_year(1) : 1) / data->unit;
     if (decompose_is_lower_bound(&data->estimate) &&

@@ -10,6 +10,8 @@
 #include "analysis/fleet/fleet_store.h"
 #include "reports/data.h"
 
+struct outcome_downtime;
+
 struct fleet_point {
     const struct report_cell *cell;
     const char *service;
@@ -22,6 +24,7 @@ struct fleet_point {
     bool has_estimate; /* the rest; false: nothing was run yet */
     enum estimate_method method;
     struct estimate estimate;
+    const struct outcome_downtime *downtime; /* of a decomposition; NULL: none */
     bool is_reached; /* its interval is as narrow as the scenario asks */
 };
 

@@ -6,9 +6,10 @@
 
 #include "reports/plot/plot.h"
 
-#define CURVES_MAX   GNUPLOT_LINES
-#define CURVES_WIDTH 772u /* width of a panel in CSS pixels */
-#define CURVE_KINDS  3
+#define CURVES_MAX          GNUPLOT_LINES
+#define CURVES_WIDTH        772u /* width of a panel in CSS pixels */
+#define CURVES_FAILED_STYLE "dashtype (6,4) linewidth 1.5 pointtype 2 pointsize 0.7"
+#define CURVE_KINDS         3
 
 /* An estimate has the requested precision, has less, or is only a bound (no outage was
  * observed). */
@@ -39,8 +40,9 @@ struct curves {
     uint32_t left_out;           /* series */
     uint32_t clients;            /* cells that clients measured */
     uint32_t chosen[CURVES_MAX]; /* series index of each line */
-    double x_room;   /* space for names after the last position, in units of the x axis */
-    double lowest_s; /* of the plotted values */
+    double x_room;            /* space for names after the last position, in units of the x axis */
+    const char *failed_title; /* of the lines of failed requests; NULL: they equal the downtime */
+    double lowest_s;          /* of the plotted values */
     double highest_s;
     double ratio_low;
     double ratio_high;
@@ -64,6 +66,13 @@ double curve_price(const struct fleet_point *point);
 bool curve_is_measured(const struct curve *curve);
 /* Extends the range to include the value, if it is a positive number. */
 void curve_widen(double *low, double *high, double value);
+
+/* ------------------------------------------------------------ fleet_failed.c */
+
+/* Writes data/fleet-N-failed.csv and sets `failed_title`, if the two figures differ anywhere. */
+bool curves_write_failed(struct curves *curves, struct err *err);
+/* Adds their lines to a `plot` command; `unit`: what a second is on the axis. */
+void curves_add_failed(const struct curves *curves, struct figure *figure, double unit);
 
 /* ------------------------------------------------------------ plot_fleet.c: frame and legend */
 

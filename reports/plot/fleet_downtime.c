@@ -178,6 +178,7 @@ static void add_downtime(const struct curves *curves, struct figure *figure, dou
             add_points(curves, figure, i, (enum estimate_method)m, unit);
         }
     }
+    curves_add_failed(curves, figure, unit);
     if (curves->clients > 0) {
         text_printf(script,
                     ", \\\n'data/fleet-clients.csv' using 1:($2 * %.9g):($3 * %.9g):($4 * %.9g) "

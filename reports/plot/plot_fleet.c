@@ -23,7 +23,7 @@
 #define HEIGHT     600u
 #define HEIGHT_FEW 400u /* of a chart with few points */
 #define PANEL_LEFT 104u
-#define KEY_ITEMS_MAX (2 * ESTIMATE_METHOD_COUNT + 1)
+#define KEY_ITEMS_MAX (2 * ESTIMATE_METHOD_COUNT + 2)
 
 const struct curve_shape curve_shapes[ESTIMATE_METHOD_COUNT] = {
     [ESTIMATE_CRUDE] = {9, 8},
@@ -161,6 +161,10 @@ static uint32_t key_items(const struct curves *curves, bool has_bounds,
         }
         is_bound = is_bound || curves_have(curves, method, CURVE_BOUND);
     }
+    if (curves->failed_title != NULL) {
+        items[count++] =
+            (struct key_item){curves->failed_title, "linespoints " CURVES_FAILED_STYLE};
+    }
     if (is_bound && has_bounds) {
         items[count++] = (struct key_item){"no outage observed: 95% upper bound",
                                            "points pointtype 11 pointsize 0.9"};
@@ -209,7 +213,7 @@ bool plot_fleet(struct plot_context *context, struct err *err)
         return true;
     }
     curves_choose(&curves);
-    if (!curves_write(&curves, err)) {
+    if (!curves_write(&curves, err) || !curves_write_failed(&curves, err)) {
         return false;
     }
     if (!(curves.highest_s > 0)) {
@@ -221,7 +225,8 @@ bool plot_fleet(struct plot_context *context, struct err *err)
             has_ratios = has_ratios || curves.lines[i].ratios[m] > 0;
         }
     }
-    return fleet_draw_logarithmic(&curves, err) && fleet_draw_linear(&curves, err) &&
-           (!has_ratios || fleet_draw_ratio(&curves, err)) &&
+    const bool is_fine = fleet_draw_logarithmic(&curves, err) && fleet_draw_linear(&curves, err);
+    curves.failed_title = NULL; /* the other charts do not draw them */
+    return is_fine && (!has_ratios || fleet_draw_ratio(&curves, err)) &&
            (!(curves.price_high > 0) || fleet_draw_price(&curves, err));
 }

@@ -7,6 +7,7 @@
 #include "analysis/fleet/episode.h"
 #include "analysis/fleet/estimate_store.h"
 #include "analysis/fleet/fleet_exact.h"
+#include "analysis/outcome/downtime.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 
@@ -17,6 +18,7 @@ struct printer {
     FILE *out;
     bool is_quiet;
     bool is_headed;
+    bool has_exit; /* a program of the cell has exited, and lacks a restart policy */
 };
 
 static const char *describe(enum decompose_kind kind)
@@ -75,6 +77,30 @@ static void print_terms(struct printer *printer, const char *name,
             time_text(downtime_s_per_year(report->estimate.steady), text), report->steady.hours);
 }
 
+/* The episodes in which the loss of one node caused a lasting outage, and no overload did. */
+static uint64_t count_defects(const struct spec_fleet *fleet, const struct decompose_report *report)
+{
+    uint64_t count = 0;
+    for (uint32_t i = 0; i < report->fleet.class_count; i++) {
+        if (episode_is_single_loss(fleet, &report->fleet.classes[i]) &&
+            !report->states[i].is_overloaded) {
+            count += report->states[i].episodes;
+        }
+    }
+    return count;
+}
+
+static bool has_exit(const struct outcome *outcome, uint32_t cell)
+{
+    for (uint32_t i = 0; i < outcome->downtime_count; i++) {
+        const struct outcome_downtime *row = &outcome->downtimes[i];
+        if (row->cell == cell && row->saving_count > 0 && row->savings->kind == SAVING_RESTART) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void print_findings(const struct printer *printer, const struct asked_cell *cell,
                            const struct decompose_report *report)
 {
@@ -86,21 +112,24 @@ static void print_findings(const struct printer *printer, const struct asked_cel
                 "upper bound. %s\n",
                 (unsigned long long)report->estimate.stuck,
                 (unsigned long long)report->estimate.episodes, window,
-                report->estimate.steady < 0.5 ? "This may be a metastable failure. If recovery is "
-                                                "only slow, increase "
-                                                "'availability.episodes.window'."
-                                              : "Requests also fail while all nodes are up.");
+                printer->has_exit ? "A program exited, and has no restart policy."
+                : report->estimate.steady < 0.5
+                    ? "This may be a metastable failure. If recovery is "
+                      "only slow, increase "
+                      "'availability.episodes.window'."
+                    : "Requests also fail while all nodes are up.");
     }
-    for (uint32_t i = 0; i < report->stuck_count; i++) {
+    for (uint32_t i = 0; i < report->stuck_count && (i == 0 || !printer->is_quiet); i++) {
         fputs("        ", printer->out);
         fprintf(printer->out, "%s --seed 0x%016llx --episode %s\n", cell->replay,
                 (unsigned long long)report->stuck[i].seed, report->stuck[i].label);
     }
-    if (report->lasting > 0) {
+    const uint64_t defects = count_defects(&cell->spec->fleet, report);
+    if (defects > 0) {
         fprintf(printer->out,
                 "      ! In %llu of %llu episodes, requests failed until a node was repaired. The "
                 "downtime includes that time. Check the failover and the health checks.\n",
-                (unsigned long long)report->lasting, (unsigned long long)report->estimate.episodes);
+                (unsigned long long)defects, (unsigned long long)report->estimate.episodes);
     }
     if (report->estimate.unsettled > 0) {
         units_format_duration(cell->spec->fleet.episodes.settle_ns, window, sizeof(window));
@@ -154,13 +183,14 @@ static void print_validation(const struct printer *printer, const struct asked_c
 void text_decompositions(const struct asked *asked, const struct outcome *outcome, bool is_quiet,
                          FILE *out)
 {
-    struct printer printer = {out, is_quiet, false};
+    struct printer printer = {out, is_quiet, false, false};
     for (uint32_t i = 0; i < outcome->decomposition_count; i++) {
         const struct outcome_decomposition *part = &outcome->decompositions[i];
         const struct asked_cell *cell = &asked->cells[part->cell];
         if (!is_quiet) {
             print_terms(&printer, outcome->cells[part->cell].name, part->report);
         }
+        printer.has_exit = has_exit(outcome, part->cell);
         print_findings(&printer, cell, part->report);
         if (part->validation != NULL) {
             print_validation(&printer, cell, part->validation);

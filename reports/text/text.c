@@ -720,8 +720,8 @@ static bool print_sections(const struct page *page, struct results *results, str
     if (!outcome->is_estimate) {
         print_checks(page);
         print_cells(page);
-        text_tables(outcome, is_quiet, out);
     }
+    text_tables(outcome, is_quiet, out);
     if (!is_quiet && !text_recovery(results, asked, outcome, out, err)) {
         return false;
     }

@@ -277,7 +277,9 @@ bool dist_check(const struct dist *dist, struct err *err)
         return check_range("minimum of a uniform distribution", dist->a, 0, err) &&
                check_range("maximum of a uniform distribution", dist->b, dist->a, err);
     case DIST_EXPONENTIAL:
-        return check_range("mean of an exponential distribution", dist->a, 0, err);
+        /* A calculation can use a mean whose samples would saturate. */
+        return dist->a > VALUE_MAX ||
+               check_range("mean of an exponential distribution", dist->a, 0, err);
     case DIST_LOGNORMAL:
         return check_range("median of a lognormal distribution", dist->a, 1, err) &&
                check_range("99th percentile of a lognormal distribution", dist->b, dist->a, err);

@@ -359,8 +359,9 @@ static uint64_t with_exemptions(const struct run_spec *spec, uint64_t hash)
  * `episodes` are hashed by value, because the key may be absent. */
 static bool is_weight(const char *line)
 {
-    static const char *const keys[] = {"mttf",  "mttr",     "life",  "repair",   "each",
-                                       "every", "episodes", "crews", "validate", "maintenance"};
+    static const char *const keys[] = {"mttf",     "mttr",        "life",         "repair",
+                                       "each",     "every",       "episodes",     "crews",
+                                       "validate", "maintenance", "dependencies", "objective"};
     bool is_found = false;
     for (uint32_t i = 0; i < ARRAY_COUNT(keys); i++) {
         is_found |= is_key(line, keys[i]);

@@ -16,6 +16,8 @@
 #define HOUR    (3600 * NS_PER_S)
 #define DAY     (24 * HOUR)
 #define CENTURY (36500 * DAY)
+/* About 290 years, or 2.5 million hours. No longer time fits into nanoseconds. */
+#define MTTF_MAX (106000 * DAY)
 #define OBJECT(name_, keys_)                                                                       \
     {                                                                                              \
         .name = (name_), .keys = (keys_), .key_count = ARRAY_COUNT(keys_)                          \

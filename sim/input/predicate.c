@@ -325,6 +325,8 @@ bool predicate_metric(struct arena *arena, const char *text, struct spec_thresho
         strcmp(threshold->metric, "gauge") == 0 || strcmp(threshold->metric, "counter") == 0;
     bool is_estimate = strcmp(threshold->metric, "unavailability") == 0 ||
                        strcmp(threshold->metric, "downtime") == 0 ||
+                       strcmp(threshold->metric, "failed-requests") == 0 ||
+                       strcmp(threshold->metric, "missed-objective") == 0 ||
                        strcmp(threshold->metric, "loss") == 0;
     const char *at = text + length;
     if (strcmp(threshold->metric, "mcr") == 0) {

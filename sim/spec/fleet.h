@@ -21,6 +21,9 @@ enum spec_estimator {
     SPEC_ESTIMATOR_DECOMPOSE, /* with the real code, in episodes around each transition */
 };
 
+/* How `needed` changes with the number of nodes. */
+enum spec_quorum_rule { SPEC_QUORUM_FIXED, SPEC_QUORUM_MAJORITY, SPEC_QUORUM_ALL };
+
 /* A service is up while at least `needed` machines are available and, if it has a failover time, a
  * leader is known. */
 struct spec_service {
@@ -29,6 +32,7 @@ struct spec_service {
     int64_t failover_ns; /* mean time until the next leader is known, exponential; 0: no leader */
     struct spec_place place;
     bool is_observed; /* `needed` is only the default, which episodes replace */
+    enum spec_quorum_rule rule;
 };
 
 #define SPEC_EPISODES_MAX 10000 /* per seed */
@@ -92,7 +96,7 @@ struct spec_machine {
 };
 
 /* A group of the system other than the first. Its nodes fail and are repaired independently of
- * each other and of the fleet's machines. */
+ * each other and of the fleet's machines, apart from the zones that they share. */
 #define SPEC_NODE_GROUPS_MAX 8
 struct spec_node_group {
     const char *name;
@@ -102,6 +106,34 @@ struct spec_node_group {
     int64_t mttf_ns;
     int64_t mttr_ns;
     bool is_observed; /* as in struct spec_service */
+    enum spec_quorum_rule rule;
+    bool is_in_zones; /* node i is in zone i modulo their number */
+    bool is_replaced; /* a Deployment moves its pods, and `mttr_ns` allows for that */
+};
+
+/* The zones as the scenario states them. `groups[0]` has their effect on the first group. */
+#define SPEC_SHARED_ZONES_MAX 6 /* if further groups are in them */
+struct spec_fleet_zones {
+    uint32_t count; /* 0: none */
+    int64_t mttf_ns;
+    int64_t mttr_ns;
+    int64_t replaced_ns; /* the mean time for which an outage affects a Deployment */
+};
+
+/* Something that every request needs, and of which only the availability is known. */
+#define SPEC_EXTERNALS_MAX 8
+struct spec_external {
+    const char *name;
+    uint64_t down_share; /* out of 2^32 */
+    int64_t mttr_ns;
+};
+
+/* A service level objective. */
+struct spec_objective {
+    bool is_stated;
+    bool is_by_time; /* downtime uses up its budget, and otherwise failed requests do */
+    uint64_t target; /* out of 2^32 */
+    int64_t period_ns;
 };
 
 struct spec_fleet {
@@ -130,6 +162,11 @@ struct spec_fleet {
     int64_t drain_every_ns;                    /* of each machine */
     const struct spec_node_group *node_groups; /* only with the estimators exact and decompose */
     uint32_t node_group_count;
+    const struct spec_external *externals; /* the key `dependencies`; likewise */
+    uint32_t external_count;
+    struct spec_fleet_zones zones;
+    struct spec_objective objective;
+    bool is_replaced;      /* of the first group, as in struct spec_node_group */
     const char *pinned_to; /* the machine that all pods of the first group share; NULL: none */
     struct spec_service *services;
     uint32_t service_count; /* >= 1 */

@@ -3,6 +3,7 @@
 
 #include "analysis/run/result_flat.h"
 #include "sim/base/hash.h"
+#include "sim/worker/episode_run.h"
 
 #include <stdlib.h>
 
@@ -36,6 +37,7 @@ void episode_cache_clear(struct episode_cache *cache)
     vec_clear(&cache->bytes);
     result_clear(&cache->inputs);
     cache->is_foreign = false;
+    cache->warmup = (struct warmup){0};
 }
 
 bool episode_cache_is_full(const struct episode_cache *cache)
@@ -61,6 +63,8 @@ struct vec episode_cache_add(struct episode_cache *cache, uint64_t key,
 {
     const uint32_t offset = cache->bytes.count;
     struct run_result kept = *record;
+    const struct warmup warmup = episode_warmup_of(record);
+    cache->warmup = warmup.observed_ns > cache->warmup.observed_ns ? warmup : cache->warmup;
     vec_init(&kept.inputs, 1, UINT32_MAX);
     add_new_inputs(&cache->paths, record, &kept);
     vec_append_all(&cache->inputs.inputs, kept.inputs.items, kept.inputs.count);

@@ -7,6 +7,7 @@
 
 #include "analysis/run/result.h"
 #include "sim/base/map.h"
+#include "sim/worker/episode_warmup.h"
 
 struct episode_cache {
     uint64_t system;    /* identity_of_episodes */
@@ -14,6 +15,7 @@ struct episode_cache {
     struct vec bytes;
     struct run_result inputs; /* of all records together; it has nothing else */
     struct map paths;         /* of those */
+    struct warmup warmup;     /* the longest search among the records */
     bool is_foreign;          /* another build of squall has stored records, ... */
     uint32_t repeated;        /* ... and the number that were ordered again */
 };

@@ -12,7 +12,8 @@
 
 #include <string.h>
 
-#define DAY_NS (86400 * NS_PER_S)
+#define PARTIAL_LOSSES_MAX 3
+#define DAY_NS             (86400 * NS_PER_S)
 
 static const struct run_result *probe(struct episodes *episodes,
                                       const struct decompose_class *class_, uint32_t number)
@@ -26,10 +27,15 @@ static bool is_served_by(struct episodes *episodes, struct fleet_quorum quorum, 
 {
     const struct decompose_class class_ = {DECOMPOSE_QUORUM_LOST, nodes + 1, nodes,
                                            .group = quorum.group};
+    /* A state that serves some requests needs episodes of its own, unless it is very rare. */
+    const bool may_be_partial =
+        quorum.is_observed && nodes > 0 && nodes + PARTIAL_LOSSES_MAX >= quorum.nodes;
     bool is_served = false;
     for (uint32_t number = 0; number < VERDICT_EPISODE_PROBES && !is_served; number++) {
         const struct run_result *record = probe(episodes, &class_, number);
-        is_served = record != NULL && episode_fact(record, EPISODE_IS_SERVED);
+        is_served =
+            record != NULL && (episode_fact(record, EPISODE_IS_SERVED) ||
+                               (may_be_partial && episode_fact(record, EPISODE_IS_PARTLY_SERVED)));
     }
     return is_served;
 }
@@ -131,6 +137,8 @@ static const struct decompose_fleet *allocating_fleet(struct episodes *episodes)
         groups[i].mttr_ns = typical.repair.a;
     }
     typical.node_groups = groups;
+    typical.zones.mttf_ns = 365 * DAY_NS;
+    typical.zones.mttr_ns = typical.zones.replaced_ns = typical.repair.a;
     return decompose_fleet(&typical, 0, episodes->is_led, 0, &episodes->own, &ignored) &&
                    episodes->own.class_count == episodes->fleet.class_count
                ? &episodes->own

@@ -5,20 +5,32 @@
 
 #include "analysis/recovery/recovery_rule.h"
 #include "sim/base/order.h"
+#include "sim/base/signature_phrases.h"
+#include "sim/host/node.h"
 #include "sim/host/program/services.h"
 #include "sim/host/program/startup.h"
 #include "sim/spec/computation.h"
 #include "sim/spec/interference.h"
+#include "sim/spec/lifecycle.h"
+#include "sim/spec/pod.h"
 #include "sim/spec/verdict.h"
 #include "sim/worker/catalog.h"
+#include "sim/worker/episode_state.h"
 #include "sim/worker/episodes.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/run/seed_run.h"
 
 #include <string.h>
 
-static const char *const fact_names[] = {"served", "lasting", "total", "asked",
-                                         "ok",     "slow",    "series"};
+#define EXITED "process.runs " PHRASE_EXITED
+
+static const char *const fact_names[] = {"served",      "lasting", "total",  "partly",
+                                         "overloaded",  "exited",  "warmup", "delay_ns",
+                                         "observed_ns", "thorough"};
+static const char *const count_names[][4] = {
+    {"asked", "ok", "slow", "series"},
+    {"late.asked", "late.ok", "late.slow", "late.series"},
+    {"state.asked", "state.ok", "state.slow", "state.series"}};
 
 struct observing {
     struct episode_runner *runner;
@@ -26,6 +38,8 @@ struct observing {
     struct episode episode;
     struct result_episode row; /* of the latest run */
     struct run_result *record;
+    struct warmup warmup;
+    struct state_look look; /* at the longest window so far */
 };
 
 void episode_runner_init(struct episode_runner *runner)
@@ -33,6 +47,14 @@ void episode_runner_init(struct episode_runner *runner)
     arena_init(&runner->arena);
     result_init(&runner->result);
     client_view_init(&runner->view);
+    runner->warmups = (struct warmup_memory){0};
+}
+
+struct run_spec *episode_runner_begin(struct episode_runner *runner)
+{
+    world_stop(runner->runner->world); /* it refers to the previous spec */
+    arena_reset(&runner->arena);
+    return arena_alloc(&runner->arena, sizeof(struct run_spec));
 }
 
 void episode_runner_run(struct episode_runner *runner, const struct run_spec *derived,
@@ -44,14 +66,18 @@ void episode_runner_run(struct episode_runner *runner, const struct run_spec *de
                      runner->result.sim_ns);
 }
 
+void episode_runner_play(struct episode_runner *runner, const struct run_spec *spec,
+                         const struct episode *episode)
+{
+    struct run_spec *derived = episode_runner_begin(runner);
+    episode_derive(spec, episode, &runner->arena, derived);
+    episode_runner_run(runner, derived, episode->seed);
+}
+
 static void run(struct observing *observing, const struct episode *episode)
 {
     struct episode_runner *runner = observing->runner;
-    world_stop(runner->runner->world); /* it refers to the previous spec */
-    arena_reset(&runner->arena);
-    struct run_spec *derived = arena_alloc(&runner->arena, sizeof(*derived));
-    episode_derive(observing->spec, episode, &runner->arena, derived);
-    episode_runner_run(runner, derived, episode->seed);
+    episode_runner_play(runner, observing->spec, episode);
     episode_judge(observing->spec, episode, &runner->result, &runner->view, &observing->row);
 }
 
@@ -65,20 +91,63 @@ static enum episode_service service_at_end(const struct observing *observing, in
 
 /* ------------------------------------------------------------------------------------- records */
 
-uint64_t episode_fact(const struct run_result *record, enum episode_fact fact)
+static uint64_t number_of(const struct run_result *record, const char *name)
 {
     for (uint32_t i = 0; i < record->metrics.count; i++) {
         const struct result_metric *metric = vec_at(&record->metrics, i);
-        if (strcmp(metric->name, fact_names[fact]) == 0) {
+        if (strcmp(metric->name, name) == 0) {
             return (uint64_t)metric->value;
         }
     }
     return 0;
 }
 
+uint64_t episode_fact(const struct run_result *record, enum episode_fact fact)
+{
+    return number_of(record, fact_names[fact]);
+}
+
+struct client_span episode_requests(const struct run_result *record, enum episode_count count)
+{
+    const char *const *names = count_names[count];
+    return (struct client_span){.asked = number_of(record, names[0]),
+                                .ok = number_of(record, names[1]),
+                                .slow = number_of(record, names[2]),
+                                .series = number_of(record, names[3])};
+}
+
+static void set_requests(struct run_result *record, enum episode_count count,
+                         struct client_span span)
+{
+    const uint64_t numbers[] = {span.asked, span.ok, span.slow, span.series};
+    for (uint32_t i = 0; i < ARRAY_COUNT(numbers); i++) {
+        result_set_metric(record, count_names[count][i], (double)numbers[i]);
+    }
+}
+
 static void set_fact(struct run_result *record, enum episode_fact fact, uint64_t value)
 {
     result_set_metric(record, fact_names[fact], (double)value);
+}
+
+/* Looks for a node that has exited for good: that of the violation, or one of the named group. */
+static void record_exit(const struct observing *observing, const struct result_violation *violation,
+                        const char *name)
+{
+    const struct world *world = observing->runner->runner->world;
+    for (struct spec_parts at = {.spec = observing->spec}; spec_next_part(&at);) {
+        const struct spec_group *part = at.part;
+        for (sq_node node = part->first; node < part->first + part->count; node++) {
+            const bool has_exited =
+                violation != NULL
+                    ? violation->node == node &&
+                          strncmp(violation->signature.text, EXITED, strcspn(EXITED, "%")) == 0
+                    : strcmp(part->name, name) == 0 && world->nodes[node].state == NODE_DOWN;
+            if (has_exited && !part->host.restart.is_on && !spec_is_container(part)) {
+                set_fact(observing->record, EPISODE_EXITED_GROUP, at.group + 1);
+            }
+        }
+    }
 }
 
 /* A node that does not return costs no downtime in its episode, but each failure removes one. */
@@ -87,12 +156,14 @@ static void record_return(const struct observing *observing, struct result_episo
     const struct run_result *result = &observing->runner->result;
     const char *word = interference_row_of(INTERFERENCE_UNTESTED_SERVICE)->word;
     const char *text = result->lag.state != RECOVERY_IN_TIME ? result->lag.text : NULL;
+    const char *group = "";
     bool is_certain = result->lag.state == RECOVERY_NEVER;
     for (uint32_t i = 0; i < result->notes.count && !is_certain; i++) {
         const struct result_note *note = vec_at(&result->notes, i);
         is_certain = note->kind == interference_note(INTERFERENCE_UNTESTED_SERVICE) &&
                      !spec_accepts(observing->spec, word, note->subject);
         text = is_certain ? note->text : text;
+        group = is_certain ? note->subject : group;
     }
     if (text != NULL && row->is_recovered) {
         struct result_check *check = result_check_row(observing->record, EPISODE_CHECK);
@@ -100,6 +171,7 @@ static void record_return(const struct observing *observing, struct result_episo
         check->is_unknown = !is_certain;
     }
     if (is_certain || result_find_violation(result, "process.runs") != NULL) {
+        record_exit(observing, NULL, group);
         row->is_settled |= row->is_recovered;
         row->is_recovered = false;
         row->recovery_ns = RESULT_RECOVERY_NEVER;
@@ -118,14 +190,12 @@ static void record_run(const struct observing *observing)
     if (episode_checks_return(observing->spec, &observing->episode)) {
         record_return(observing, &row);
     }
+    record_exit(observing, result_find_violation(result, "process.runs"), "");
     vec_append(&record->episodes, &row);
-    const int64_t from_ns = observing->spec->warmup_ns;
+    const int64_t from_ns = observing->spec->warmup_ns + observing->episode.delay_ns;
     const struct client_span steady = client_view_span(
         &observing->runner->view, from_ns + (row.steady_ns / 2), from_ns + row.steady_ns);
-    set_fact(record, EPISODE_STEADY_ASKED, steady.asked);
-    set_fact(record, EPISODE_STEADY_OK, steady.ok);
-    set_fact(record, EPISODE_STEADY_SLOW, steady.slow);
-    set_fact(record, EPISODE_STEADY_SERIES, steady.series);
+    set_requests(record, EPISODE_STEADY, steady);
     set_fact(record, EPISODE_IS_SERVED,
              row.has_struck && !result->is_cut &&
                  service_at_end(observing, observing->spec->fleet.episodes.window_ns / 4) ==
@@ -147,6 +217,22 @@ static bool awaits_repair(const struct observing *observing)
            decompose_is_up(&episode->class_, observing->spec->fleet.services[0].needed);
 }
 
+/* A restarted node may fail requests for as long as the system did at first, as with a cold cache.
+ * The last errors of such a start are rare, so a quarter is added. */
+static int64_t cold_ns(const struct observing *observing)
+{
+    const struct run_spec *spec = observing->spec;
+    const int64_t until_ns =
+        spec->warmup_ns + observing->episode.delay_ns - episode_deadline_ns(spec);
+    const int64_t last_ns =
+        observing->warmup.state == WARMUP_STEADY
+            ? observing->warmup.delay_ns
+            : client_view_span(&observing->runner->view, 0, max_i64(until_ns, 0)).last_down_ns;
+    return 2 * last_ns > spec->fleet.episodes.window_ns
+               ? spec_settle_ns(spec) + last_ns + (last_ns / 4)
+               : 0;
+}
+
 /* The window after a repair or a planned outage covers a whole start, and the operation itself. */
 static int64_t needed_window_ns(const struct observing *observing)
 {
@@ -162,9 +248,63 @@ static int64_t needed_window_ns(const struct observing *observing)
     }
     const bool is_slow =
         !awaits_repair(observing) && service_at_end(observing, quarter_ns) != EPISODE_UP;
-    const int64_t needed_ns =
-        startup_duration_ns(world) + (is_slow ? asked->wait_ns : asked->window_ns);
+    const int64_t needed_ns = startup_duration_ns(world) + cold_ns(observing) +
+                              (is_slow ? asked->wait_ns : asked->window_ns);
     return needed_ns > episode->window_ns + (2 * quarter_ns) ? needed_ns : episode->window_ns;
+}
+
+static void run_delayed(struct observing *observing, int64_t delay_ns)
+{
+    observing->episode.at_ns += delay_ns - observing->episode.delay_ns;
+    observing->episode.delay_ns = delay_ns;
+    run(observing, &observing->episode);
+}
+
+/* The end of the last error between the warm-up and the transition, if all nodes were up; or -1. */
+static int64_t last_early_error_ns(const struct observing *observing)
+{
+    const int64_t from_ns = observing->spec->warmup_ns + observing->episode.delay_ns;
+    return client_view_span(&observing->runner->view, from_ns, from_ns + observing->row.steady_ns)
+        .last_down_ns;
+}
+
+/* An episode that stops nodes at the end of the warm-up can only suspect a slow start. The start
+ * also differs between seeds, so each episode extends the common warm-up if it must. */
+static void run_until_warm(struct observing *observing)
+{
+    const struct run_spec *spec = observing->spec;
+    const struct client_view *view = &observing->runner->view;
+    run(observing, &observing->episode);
+    const bool has_errors = last_early_error_ns(observing) >= 0;
+    const bool is_suspect =
+        observing->row.steady_ns == 0 &&
+        client_view_span(view, spec->warmup_ns / 2, spec->warmup_ns).down_ns > 0;
+    if (!has_errors && !is_suspect) {
+        return;
+    }
+    observing->warmup = warmup_find(observing->runner, spec, has_errors);
+    if (observing->warmup.delay_ns > 0 ||
+        observing->runner->result.digest != observing->row.digest) {
+        run_delayed(observing, observing->warmup.delay_ns);
+    }
+    /* With such a deadline, the transition itself fails requests from long before it. */
+    const bool is_too_patient = 2 * episode_deadline_ns(spec) > spec->fleet.episodes.settle_ns;
+    for (int64_t last_ns; observing->warmup.state <= WARMUP_SLOW &&
+                          observing->episode.delay_ns < VERDICT_PATIENCE_NS &&
+                          result_first_violation(&observing->runner->result) == NULL &&
+                          (last_ns = last_early_error_ns(observing)) >= 0;) {
+        if (is_too_patient && client_view_span(view, 0, last_ns).ok > 0) {
+            break;
+        }
+        run_delayed(observing, warmup_delay_ns(spec, last_ns));
+    }
+}
+
+/* No longer run can show a recovery then. */
+static bool is_always_down(const struct observing *observing)
+{
+    return observing->warmup.state == WARMUP_OPEN ||
+           episode_service_of(observing->spec, observing->warmup.steady) == EPISODE_DOWN;
 }
 
 static void run_until_settled(struct observing *observing)
@@ -172,7 +312,10 @@ static void run_until_settled(struct observing *observing)
     const struct spec_episodes *asked = &observing->spec->fleet.episodes;
     const struct run_result *result = &observing->runner->result;
     struct episode *episode = &observing->episode;
-    run(observing, episode);
+    run_until_warm(observing);
+    if (is_always_down(observing)) {
+        return;
+    }
     if (asked->is_settle_automatic &&
         !episode_was_calm(observing->spec, episode, &observing->runner->view)) {
         episode->at_ns += VERDICT_LONGER_FACTOR * asked->settle_ns;
@@ -225,11 +368,12 @@ static bool run_until_repair(struct observing *observing, int64_t wait_ns)
     struct episode longer = observing->episode;
     longer.window_ns = wait_ns;
     longer.is_repaired = true;
-    longer.start_ns = startup_duration_ns(observing->runner->runner->world);
+    longer.start_ns = startup_duration_ns(observing->runner->runner->world) + cold_ns(observing);
     run(observing, &longer);
     if (!observing->row.has_struck || observing->runner->result.is_cut) {
         return true;
     }
+    observing->look = state_look_at(observing->runner, spec, &longer);
     const int64_t until_ns = longer.at_ns + wait_ns;
     const int64_t end_ns = episode_end_ns(spec, &longer);
     const struct client_span before = client_view_span(view, until_ns - (wait_ns / 2), until_ns);
@@ -252,10 +396,91 @@ static bool run_until_repair(struct observing *observing, int64_t wait_ns)
     return service == EPISODE_UP || before.series < 2;
 }
 
+static void find_lasting(struct observing *observing)
+{
+    const struct spec_episodes *asked = &observing->spec->fleet.episodes;
+    const int64_t windows_ns = VERDICT_LONGER_FACTOR * asked->window_ns;
+    const int64_t usual_ns = episode_window_ns(observing->spec, &observing->episode.class_);
+    const int64_t wait_ns = max_i64(max_i64(windows_ns, asked->wait_ns),
+                                    max_i64(observing->episode.window_ns, 2 * usual_ns));
+    if (!run_until_repair(observing, wait_ns) && VERDICT_LONGER_FACTOR * windows_ns > wait_ns) {
+        run_until_repair(observing, VERDICT_LONGER_FACTOR * windows_ns);
+    }
+}
+
+static void record_state(struct observing *observing)
+{
+    const struct run_spec *spec = observing->spec;
+    const struct episode *episode = &observing->episode;
+    struct run_result *record = observing->record;
+    const struct state_look look =
+        is_always_down(observing)
+            ? observing->look
+            : state_measure(observing->runner, spec, *episode, observing->look);
+    if (!look.is_failing) {
+        return;
+    }
+    const enum episode_service service = episode_service_of(spec, look.late);
+    if (service != EPISODE_DOWN) { /* the time before the transition can miss such rare errors */
+        observing->warmup = warmup_find(observing->runner, spec, true);
+    }
+    set_requests(record, EPISODE_STATE, look.late);
+    set_fact(record, EPISODE_IS_SERVED, service == EPISODE_UP);
+    set_fact(record, EPISODE_IS_PARTLY_SERVED, look.is_serving && look.serves_each_kind);
+    if (service == EPISODE_DOWN && look.late.ok + look.late.slow > 0 && episode->lost != 0 &&
+        awaits_repair(observing) && !is_always_down(observing) && episode->number == 0) {
+        set_fact(record, EPISODE_IS_OVERLOADED,
+                 state_is_overloaded(observing->runner, spec, *episode, &look));
+    }
+}
+
+/* Observes the state after the transition, in which some nodes are down. */
+static void observe_state(struct observing *observing)
+{
+    const struct state_look first =
+        state_look_at(observing->runner, observing->spec, &observing->episode);
+    if (observing->episode.back != 0 && observing->row.is_recovered && cold_ns(observing) > 0) {
+        return; /* the late errors are those of the start */
+    }
+    observing->look = first;
+    if (awaits_repair(observing) && !is_always_down(observing) && may_last(observing)) {
+        find_lasting(observing);
+    }
+    const bool has_errors = episode_errors(first.late) + episode_errors(observing->look.late) > 0;
+    const bool is_stuck = !episodes_row(observing->record)->is_recovered &&
+                          !episode_fact(observing->record, EPISODE_IS_LASTING) &&
+                          !is_always_down(observing);
+    const bool is_open = awaits_repair(observing) ? !is_stuck : first.is_serving;
+    set_requests(observing->record, EPISODE_LATE, first.late);
+    if (is_open && (has_errors || first.has_near_miss) && observing->warmup.state != WARMUP_OPEN) {
+        record_state(observing);
+    }
+}
+
+static void record_warmup(const struct warmup *warmup, struct run_result *record)
+{
+    set_fact(record, EPISODE_WARMUP_STATE, warmup->state);
+    set_fact(record, EPISODE_WARMUP_DELAY_NS, (uint64_t)warmup->delay_ns);
+    set_fact(record, EPISODE_WARMUP_OBSERVED_NS, (uint64_t)warmup->observed_ns);
+    set_fact(record, EPISODE_WARMUP_IS_THOROUGH, warmup->is_thorough);
+    if (warmup->state == WARMUP_STEADY) {
+        set_requests(record, EPISODE_STEADY, warmup->steady);
+    }
+}
+
+struct warmup episode_warmup_of(const struct run_result *record)
+{
+    const enum warmup_state state = (enum warmup_state)episode_fact(record, EPISODE_WARMUP_STATE);
+    return (struct warmup){state, (int64_t)episode_fact(record, EPISODE_WARMUP_DELAY_NS),
+                           (int64_t)episode_fact(record, EPISODE_WARMUP_OBSERVED_NS),
+                           state == WARMUP_STEADY ? episode_requests(record, EPISODE_STEADY)
+                                                  : (struct client_span){0},
+                           episode_fact(record, EPISODE_WARMUP_IS_THOROUGH)};
+}
+
 struct episode episode_observe(struct episode_runner *runner, const struct run_spec *spec,
                                const struct episode_id *id, struct run_result *record)
 {
-    const struct spec_episodes *asked = &spec->fleet.episodes;
     struct observing observing = {runner, spec, .record = record};
     const int64_t started_ns = real_cpu_ns();
     char label[EPISODE_LABEL_SIZE];
@@ -265,17 +490,11 @@ struct episode episode_observe(struct episode_runner *runner, const struct run_s
     episode_plan(spec, id->stage, id->seed, &id->class_, id->number, &observing.episode);
     run_until_settled(&observing);
     record_run(&observing);
-    if (id->stage == EPISODE_MAIN && observing.row.has_struck && awaits_repair(&observing) &&
-        may_last(&observing)) {
-        const int64_t windows_ns = VERDICT_LONGER_FACTOR * asked->window_ns;
-        const int64_t wait_ns =
-            max_i64(max_i64(windows_ns, asked->wait_ns),
-                    max_i64(observing.episode.window_ns, 2 * episode_window_ns(spec, &id->class_)));
-        if (!run_until_repair(&observing, wait_ns) &&
-            VERDICT_LONGER_FACTOR * windows_ns > wait_ns) {
-            run_until_repair(&observing, VERDICT_LONGER_FACTOR * windows_ns);
-        }
+    if (id->stage == EPISODE_MAIN && observing.row.has_struck &&
+        (observing.episode.down | observing.episode.lost) != 0) {
+        observe_state(&observing);
     }
+    record_warmup(&observing.warmup, record);
     runner->runner->episode = NULL;
     record->cpu_ns = real_cpu_ns() - started_ns;
     return observing.episode;
@@ -304,22 +523,17 @@ static void run_watched(void *context, const struct run_spec *spec, uint64_t see
 
 struct episode episode_find(const struct cell *cell, const struct episode_id *id)
 {
-    const struct spec_episodes *asked = &cell->spec.fleet.episodes;
-    struct episode episode;
-    episode_plan(&cell->spec, id->stage, id->seed, &id->class_, id->number, &episode);
-    if (asked->is_settle_automatic || asked->is_window_automatic) {
-        struct finding finding = {.cell = cell};
-        struct episode_runner runner = {&finding.runner, run_watched, .context = &finding};
-        struct run_result record;
-        result_init(&record);
-        runner_init_watched(&finding.runner, NULL, 0, RUNNER_CLOCK_OFF);
-        episode_runner_init(&runner);
-        episode = episode_observe(&runner, &cell->spec, id, &record);
-        runner_release(&finding.runner);
-        client_view_release(&runner.view);
-        result_release(&runner.result);
-        arena_release(&runner.arena);
-        result_release(&record);
-    }
+    struct finding finding = {.cell = cell};
+    struct episode_runner runner = {&finding.runner, run_watched, .context = &finding};
+    struct run_result record;
+    result_init(&record);
+    runner_init_watched(&finding.runner, NULL, 0, RUNNER_CLOCK_OFF);
+    episode_runner_init(&runner);
+    const struct episode episode = episode_observe(&runner, &cell->spec, id, &record);
+    runner_release(&finding.runner);
+    client_view_release(&runner.view);
+    result_release(&runner.result);
+    arena_release(&runner.arena);
+    result_release(&record);
     return episode;
 }

@@ -9,7 +9,14 @@
 #define SQUALL_WORKER_EPISODE_RUN_H
 
 #include "analysis/fleet/episode_judge.h"
+#include "sim/worker/episode_warmup.h"
 #include "sim/worker/run/runner.h"
+
+/* Runs that measure an error rate grow until they have this many errors, which is precise to 20%,
+ * or this many requests without one, which rules out 0.5%. They stay below this many events. */
+#define EPISODE_ERRORS_WANTED  100
+#define EPISODE_CLEAN_REQUESTS 600
+#define EPISODE_EVENTS_MAX     4000000
 
 /* Runs a derived spec with the runner, by the caller's own means. */
 typedef void episodes_run_fn(void *context, const struct run_spec *spec, uint64_t seed,
@@ -23,22 +30,38 @@ struct episode_runner {
     struct arena arena;
     struct run_result result;
     struct client_view view;
+    struct warmup_memory warmups;
 };
 
 /* What a record has besides its row. */
 enum episode_fact {
-    EPISODE_IS_SERVED,  /* at the end of the window, even without a quorum */
-    EPISODE_IS_LASTING, /* only a repair ends the outage */
-    EPISODE_IS_TOTAL,   /* likewise, and no request gets a response */
-    /* The members of a client_span with all nodes up, before the transition: */
-    EPISODE_STEADY_ASKED,
-    EPISODE_STEADY_OK,
-    EPISODE_STEADY_SLOW,
-    EPISODE_STEADY_SERIES,
+    EPISODE_IS_SERVED,        /* at the end of the window, even without a quorum */
+    EPISODE_IS_LASTING,       /* only a repair ends the outage */
+    EPISODE_IS_TOTAL,         /* likewise, and no request gets a response */
+    EPISODE_IS_PARTLY_SERVED, /* errors remain, but every kind of request can succeed */
+    EPISODE_IS_OVERLOADED,    /* most of the remaining errors vanish at half the load */
+    EPISODE_EXITED_GROUP,     /* 1 more than EPISODE_METRIC_EXITED */
+    /* The members of episode_warmup_of: */
+    EPISODE_WARMUP_STATE,
+    EPISODE_WARMUP_DELAY_NS,
+    EPISODE_WARMUP_OBSERVED_NS,
+    EPISODE_WARMUP_IS_THOROUGH,
+};
+
+/* The requests that a record has counted. */
+enum episode_count {
+    EPISODE_STEADY, /* with all nodes up */
+    EPISODE_LATE,   /* in the late part of the first window */
+    EPISODE_STATE,  /* in that of a longer one; none unless some failed and the errors remained */
 };
 
 /* The caller has set the first three members. */
 void episode_runner_init(struct episode_runner *runner);
+/* Ends the latest run, and returns room for the spec of the next one. */
+struct run_spec *episode_runner_begin(struct episode_runner *runner);
+/* Runs an episode with exactly these times. */
+void episode_runner_play(struct episode_runner *runner, const struct run_spec *spec,
+                         const struct episode *episode);
 /* Makes one run, and fills `result` and `view`. */
 void episode_runner_run(struct episode_runner *runner, const struct run_spec *derived,
                         uint64_t seed);
@@ -47,6 +70,9 @@ void episode_runner_run(struct episode_runner *runner, const struct run_spec *de
 struct episode episode_observe(struct episode_runner *runner, const struct run_spec *spec,
                                const struct episode_id *id, struct run_result *record);
 uint64_t episode_fact(const struct run_result *record, enum episode_fact fact);
+struct client_span episode_requests(const struct run_result *record, enum episode_count count);
+/* It is all 0 if the episode needed no search. */
+struct warmup episode_warmup_of(const struct run_result *record);
 /* The same episode for a command that repeats it. Finding automatic times takes runs. */
 struct episode episode_find(const struct cell *cell, const struct episode_id *id);
 

@@ -16,6 +16,7 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/program.h"
 #include "sim/worker/computation_export.h"
+#include "sim/worker/episode_costs.h"
 #include "sim/worker/machine.h"
 
 #include <stdlib.h>
@@ -26,12 +27,12 @@
 /* What the episodes of one seed have shown, apart from their rows. */
 struct session {
     struct episodes *episodes;
-    struct client_span steady; /* with all nodes up */
-    /* By slot and number of running nodes: an outage has lasted until a repair. */
-    bool is_lasting[SPEC_NODE_GROUPS_MAX + 1][FLEET_MACHINES + 1];
+    struct episode_costs costs;
     /* The first finding about a node that has returned, and the index of its row. */
     struct result_check returned;
     uint32_t returned_row;
+    bool is_unsteady;
+    bool starts_slowly; /* so the scenario's own run may have ended before any success */
 };
 
 bool episodes_are_asked(const struct run_spec *spec)
@@ -235,8 +236,8 @@ static void judge_lasting(const struct session *session, struct run_result *resu
         const struct decompose_class *class_ = &episodes->fleet.classes[i];
         const uint32_t slot = fleet_slot_of(&episodes->spec.fleet, class_->group);
         for (uint32_t k = 0; k < episodes->allocation[i]; k++, index++) {
-            if (episode_is_lasting(vec_at(&result->episodes, index)) &&
-                class_->after >= episodes->supported[slot] &&
+            const struct episode_cost *cost = vec_at(&session->costs.items, index);
+            if (cost->is_lasting && cost->is_defect && class_->after >= episodes->supported[slot] &&
                 decompose_matters(&episodes->fleet, i)) {
                 violate(session, index, result);
                 is_violated = true;
@@ -255,15 +256,17 @@ static void judge_all(const struct session *session, struct run_result *result)
     const struct episodes *episodes = session->episodes;
     const struct run_spec *spec = &episodes->spec;
     const struct spec_fleet *fleet = &spec->fleet;
-    const bool can_tell = is_sound(fleet, result) && !has_failing_load(spec, result) &&
-                          episode_service_of(spec, session->steady) != EPISODE_DOWN;
+    const bool can_tell = is_sound(fleet, result) &&
+                          (session->starts_slowly || !has_failing_load(spec, result)) &&
+                          episode_service_of(spec, session->costs.steady) != EPISODE_DOWN;
     uint32_t stuck = 0;
     uint32_t unsettled = 0;
     for (uint32_t i = 0; i < result->episodes.count; i++) {
         const struct result_episode *row = vec_at(&result->episodes, i);
         const bool is_lost = row->has_struck && !row->is_recovered && !episode_is_lasting(row);
         unsettled += is_lost && !row->is_settled ? 1 : 0;
-        if (is_lost && row->is_settled && can_tell) {
+        const struct episode_cost *cost = vec_at(&session->costs.items, i);
+        if (is_lost && row->is_settled && can_tell && !cost->has_failed_exit) {
             stuck++;
             violate(session, i, result);
         }
@@ -299,23 +302,23 @@ static struct estimate_sums *add_estimate(struct run_result *result, const char 
 
 /* What the episodes of this seed come to in a fleet, as an estimate. An outage that only a repair
  * ends lasts as long as its state. NULL: `err` is set. */
-static struct estimate_sums *sum_up(struct episodes *episodes, const struct spec_fleet *spec,
+static struct estimate_sums *sum_up(const struct session *session, const struct spec_fleet *spec,
                                     const char *suffix, struct run_result *result, struct err *err)
 {
+    struct episodes *episodes = session->episodes;
+    const bool is_validation = *suffix != '\0';
     struct decompose_steady steady = {0};
     if (!decompose_fleet(spec, SERVICE, episodes->is_led, result->seed, &episodes->own, err)) {
         return NULL;
     }
+    const double failed = episode_costs_apply(&session->costs, spec, is_validation, result);
+    if (is_validation) {
+        result_add_metric(result, EPISODE_METRIC_PREDICTED, failed);
+    }
     memset(episodes->sums, 0, sizeof(episodes->sums));
-    struct result_episode *row = result->episodes.items;
+    const struct result_episode *row = result->episodes.items;
     for (uint32_t i = 0; i < episodes->fleet.class_count; i++) {
-        const struct decompose_class *class_ = &episodes->fleet.classes[i];
-        int64_t stay_ns = 0;
         for (uint32_t k = 0; k < episodes->allocation[i]; k++, row++) {
-            if (episode_is_lasting(row)) {
-                stay_ns = stay_ns > 0 ? stay_ns : fleet_stay_ns(spec, &episodes->own, class_);
-                row->outage_ns = row->recovery_ns = stay_ns;
-            }
             episode_add(&episodes->sums[i], row);
             decompose_add_steady(&steady, (double)row->steady_ns / 3.6e12,
                                  (double)row->steady_down_ns / 3.6e12);
@@ -330,17 +333,30 @@ static struct estimate_sums *sum_up(struct episodes *episodes, const struct spec
     return sums;
 }
 
-static bool validate(struct episodes *episodes, struct run_result *result, struct err *err)
+/* It leaves out the start, for as long as any episode has. */
+static double failed_share(const struct client_view *view, const struct run_result *result)
 {
+    int64_t from_ns = 0;
+    for (uint32_t i = 0; i < result->episodes.count; i++) {
+        from_ns =
+            max_i64(from_ns, ((const struct result_episode *)vec_at(&result->episodes, i))->at_ns);
+    }
+    return episode_error_share(client_view_span(view, from_ns, INT64_MAX));
+}
+
+static bool validate(const struct session *session, struct run_result *result, struct err *err)
+{
+    struct episodes *episodes = session->episodes;
     struct episode_runner *runner = episodes->runner;
     const char *service = episodes->spec.fleet.services[SERVICE].name;
     const uint64_t world_seed = episode_validation_seed(result->seed);
     struct run_spec *derived = arena_alloc(&runner->arena, sizeof(*derived));
     episode_validation_derive(&episodes->spec, world_seed, &runner->arena, derived);
-    if (sum_up(episodes, derived->injected, DECOMPOSE_VALIDATION, result, err) == NULL) {
+    if (sum_up(session, derived->injected, DECOMPOSE_VALIDATION, result, err) == NULL) {
         return false;
     }
     episode_runner_run(runner, derived, world_seed);
+    result_add_metric(result, EPISODE_METRIC_OBSERVED, failed_share(&runner->view, result));
     episode_validation_mark(derived, world_seed, &result->episodes, &runner->view);
     struct estimate_sums *crude =
         add_estimate(result, service, DECOMPOSE_VALIDATION, ESTIMATE_CRUDE);
@@ -437,24 +453,25 @@ static void doubt_checks(const struct run_spec *spec, const bool *is_decided,
     }
 }
 
-static void adopt_facts(struct session *session, const struct decompose_class *class_,
-                        const struct run_result *record, struct run_result *result)
+static void adopt_facts(struct session *session, const struct run_result *record,
+                        struct run_result *result)
 {
-    bool *is_lasting =
-        session->is_lasting[fleet_slot_of(&session->episodes->spec.fleet, class_->group)];
-    struct result_episode row = *episodes_row(record);
-    if (episode_fact(record, EPISODE_IS_LASTING)) {
-        is_lasting[class_->after] = true;
-        row.is_settled = true;
-        row.is_recovered = false;
-        row.recovery_ns = 0;
+    if (episode_fact(record, EPISODE_EXITED_GROUP) > 0) {
+        result_add_metric(result, EPISODE_METRIC_EXITED,
+                          (double)episode_fact(record, EPISODE_EXITED_GROUP) - 1);
     }
-    /* A lasting outage before the transition is not a sign that `settle` is too short. */
-    row.is_settled |= row.is_recovered && is_lasting[class_->before];
-    session->steady.asked += episode_fact(record, EPISODE_STEADY_ASKED);
-    session->steady.ok += episode_fact(record, EPISODE_STEADY_OK);
-    session->steady.slow += episode_fact(record, EPISODE_STEADY_SLOW);
-    session->steady.series += episode_fact(record, EPISODE_STEADY_SERIES);
+    const struct run_spec *spec = &session->episodes->spec;
+    const struct warmup warmup = episode_warmup_of(record);
+    bool starts_slowly = warmup.state == WARMUP_SLOW;
+    for (uint32_t i = 0; i < spec->load_count; i++) { /* else the errors may end with their load */
+        starts_slowly &= spec_load_end(&spec->loads[i]) >= spec->limit_ns;
+    }
+    if (starts_slowly) {
+        result_add_metric(result, EPISODE_METRIC_WARMUP,
+                          (double)(spec->warmup_ns + warmup.delay_ns));
+    }
+    session->starts_slowly |= starts_slowly;
+    session->is_unsteady |= warmup.state == WARMUP_OPEN;
     for (uint32_t i = 0; i < record->checks.count; i++) {
         const struct result_check *check = vec_at(&record->checks, i);
         if (strcmp(check->name, EPISODE_CHECK) == 0 &&
@@ -464,7 +481,7 @@ static void adopt_facts(struct session *session, const struct decompose_class *c
         }
     }
     result->cpu_ns += record->cpu_ns;
-    vec_append(&result->episodes, &row);
+    episode_costs_add(&session->costs, record, result);
 }
 
 /* If uncharged CPU time would have overloaded a node, the whole state may be downtime. After a
@@ -504,30 +521,16 @@ static bool run_main(struct session *session, struct run_result *result)
                 adopt_notes(record, result);
                 adopt_checks(spec, record, result, is_decided);
                 adopt_computation(episodes, i, record, result);
-                adopt_facts(session, &id.class_, record, result);
+                adopt_facts(session, record, result);
             }
         }
     }
     doubt_checks(spec, is_decided, result);
     free(is_decided);
+    if (!episodes->is_incomplete) {
+        episode_costs_pool(&session->costs, result);
+    }
     return !episodes->is_incomplete;
-}
-
-/* Scattered errors that `availability.up` allows are no downtime, unlike short outages. */
-static void tolerate_errors(const struct session *session, struct run_result *result)
-{
-    const struct client_span steady = session->steady;
-    const uint64_t errors = steady.asked - steady.ok;
-    if (episode_service_of(&session->episodes->spec, steady) == EPISODE_DOWN ||
-        2 * steady.series < errors || steady.asked == 0) {
-        return;
-    }
-    for (uint32_t i = 0; i < result->episodes.count; i++) {
-        struct result_episode *row = vec_at(&result->episodes, i);
-        const int64_t usual_ns = row->up_ns / (int64_t)steady.asked * (int64_t)errors;
-        row->outage_ns -= min_i64(max_i64(row->outage_ns, 0), usual_ns);
-        row->steady_down_ns = 0;
-    }
 }
 
 /* A quorum that is too large changes no figure if it is practically never lost. But if no failure
@@ -567,18 +570,19 @@ void episodes_run(struct episodes *episodes, const struct cell *cell, uint64_t s
     if (!episodes_are_asked(&cell->spec) || result->verdict == VERDICT_ERROR) {
         return;
     }
-    struct session session = {.episodes = episodes};
+    struct session session = {.episodes = episodes, .costs.episodes = episodes};
+    vec_init(&session.costs.items, sizeof(struct episode_cost), UINT32_MAX);
     struct estimate_sums *sums = NULL;
     struct err err = {0};
     const int64_t started_ns = real_cpu_ns();
     ASSERT(result->seed == seed);
     if (episodes_design(episodes, cell, &err) && run_main(&session, result) &&
-        (cell->spec.fleet.episodes.validate_ns == 0 || validate(episodes, result, &err))) {
-        tolerate_errors(&session, result);
-        sums = sum_up(episodes, &episodes->spec.fleet, "", result, &err);
+        (cell->spec.fleet.episodes.validate_ns == 0 || validate(&session, result, &err))) {
+        sums = sum_up(&session, &episodes->spec.fleet, "", result, &err);
     }
     if (sums == NULL) {
         result_set_error(result, seed, episodes->is_incomplete ? episodes->error : err.text);
+        vec_release(&session.costs.items);
         return;
     }
     for (uint32_t i = 0; i < result->episodes.count; i++) {
@@ -587,7 +591,10 @@ void episodes_run(struct episodes *episodes, const struct cell *cell, uint64_t s
         sums->simulated_h += (double)row->sim_ns / 3.6e12;
     }
     add_quorums(episodes, result);
-    judge_all(&session, result);
+    if (!session.is_unsteady) { /* else nothing shows a recovery, and a doubt says so */
+        judge_all(&session, result);
+    }
+    vec_release(&session.costs.items);
     result->cpu_ns += real_cpu_ns() - started_ns;
 }
 

@@ -92,6 +92,8 @@ expect_outcome 0 "$(hours 18.1 18.3)" -- pods 'nodeName: a' --set 'availability.
 for keys in 'nodeSelector: {disk: ssd}' "$(affinity "$(term a,b)")" "$(affinity "$(term a), $(term b)")"; do
     expect_outcome 0 "$(hours 0 0.01)" -- pods "$keys"
 done
+# A free pod is replaced after 350 s, which takes 23.5 minutes for its machine and 5.7 for its zone.
+expect_outcome 0 "$(hours 0.48 0.49)" -- pods '' --set system.groups.web.nodes=1 --set 'availability.zones={count: 3, mttf: 1y, mttr: 2h}'
 
 # The service needs one pod of web and two of db. A machine is down for 16.2 hours.
 workload() { echo "{name: $1, model: process, nodes: 3, options: {pod: $1, protocol: http, command: [./http-server], readinessProbe: {port: 80, period: 1s}}}"; }
@@ -142,6 +144,12 @@ expect 2 @unknown-group -- squall import site.yml --curve shop
 expect 2 @conflicting-options -- squall import site.yml --curve web --part
 expect 0 'nodes .*\{name\}=http://\{name\}.peers:2380' rollouts -- \
     squall import "$root/scenarios/kubernetes/etcd-replicas/manifests.yml" --curve etcd
+cat >probed.yml <<'END'
+services:
+  app: {image: box, ports: ['80'], healthcheck: {test: 'curl http://localhost/healthz'}}
+  db: {image: redis}
+END
+expect 0 '!healthz' 'inZones: true' -- squall import probed.yml --curve app
 cat >etcd.yml <<'END'
 services:
   db1: {image: etcd, command: 'etcd --name db1 --initial-cluster=db1=http://db1:2380,db2=http://db2:2380', volumes: ['one:/data']}

@@ -40,7 +40,7 @@ expect_outcome 0 "$downtime.value | between(55; 70)" -- run --set availability.s
 expect_outcome 0 "$downtime.value | between(55; 70)" -- squall gate observed
 stored observed 'SELECT needed FROM fleet_service' 1
 # With one node away, half of the requests need a retry, which is too slow.
-expect_outcome 0 "$downtime.value / 3600 | between(24; 24.6)" -- run --set availability.services=null --set client.route=random \
+expect_outcome 1 "$downtime.value / 3600 | between(24; 24.6)" -- run --set availability.services=null --set client.route=random \
     --set 'availability.up=success_rate >= 99% and p(99) <= 90ms' --set 'system.options={serviceTime: 1ms}'
 # No request succeeds.
 expect_outcome 3 -- run --set "$(needs any)" --set 'system.options={serviceTime: 2s}'

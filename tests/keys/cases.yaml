@@ -606,6 +606,8 @@ contexts:
   - {keys: "availability.nodeGroups[].name", values: [spare]}
   - {keys: "availability.nodeGroups[].{mttf,mttr}", values: [5h]}
   - {keys: "availability.nodeGroups[].needed", values: [any]}
+  - {keys: "availability.nodeGroups[].inZones", with: {availability.zones: {count: 3, mttf: 90h, mttr: 2h}}}
+  - {keys: "availability.dependencies*", with: {availability.dependencies: [{name: mail, availability: 99%}]}}
   - {keys: "availability.zones*", with: {availability.zones: {count: 2, mttf: 90h, mttr: 2h}}}
   - {keys: "availability.zones.{mttf,mttr}", values: [5h]}
   - {keys: "availability.groups[].shocks", values: [50%]}
@@ -1035,3 +1037,6 @@ exceptions:
       model.raft*.installSnapshotTimeout model.server.limitMin network.links[].tcpRetries client.connection.timeout
       client.rateLimiter.beta expect.verdicts.share availability.episodes.{count,pilot} metastability.probe.to
     reason: They apply, but in some kinds of campaign these short runs do not reach the situation in which they matter.
+  - keys: "availability.objective* availability.dependencies[].name"
+    kinds: "*"
+    reason: They change only how the stored results are evaluated, which tests/cli/error_budgets.sh tests.

@@ -179,6 +179,7 @@ def extra_items(build, squall, extra):
     yield script('verdicts/all', 'tests/verdicts/verdicts.py', squall, '1..300', source='')
     yield script('verdicts/delayed', 'tests/verdicts/verdicts.py', squall, '1..10,12,63', '--lasting-delay', source='')
     yield script('verdicts/data', 'tests/verdicts/verdicts.py', squall, '100001..100024', source='')
+    yield script('verdicts/objectives', 'tests/theory/objectives.py', squall)
     yield script('verdicts/estimates', 'tests/verdicts/estimates.py', squall, 'balanced-3', 'overloaded-3', 'raft-5')
     yield script('verdicts/all-estimates', 'tests/verdicts/estimates.py', squall, source='')
     yield script('libraries/sample', 'tests/libraries/libraries.py', '--squall', squall, *SAMPLED_LIBRARIES)

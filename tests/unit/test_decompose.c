@@ -411,7 +411,7 @@ TEST(decompose, without_a_pilot_a_third_of_the_episodes_goes_to_failovers)
 TEST(decompose, a_further_group_is_in_series_with_the_first)
 {
     struct fleet_fixture *fixture = fixture_of(1);
-    const struct spec_node_group group = {"db", 2, 2, 1, 9 * HOUR_NS, HOUR_NS, false};
+    const struct spec_node_group group = {"db", 2, 2, 1, 9 * HOUR_NS, .mttr_ns = HOUR_NS};
     fixture->spec.node_groups = &group;
     fixture->spec.node_group_count = 1;
     REQUIRE(solve(fixture));

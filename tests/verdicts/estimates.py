@@ -4,7 +4,7 @@
 
     estimates.py SQUALL [CONFIGURATION...]
 
-Each has one seed, and the default episodes and quorum."""
+Each has one seed, and the default quorum. Both the downtime and the failed requests must agree."""
 import contextlib
 import math
 import os
@@ -20,7 +20,7 @@ import documents  # noqa: E402
 import report  # noqa: E402
 import verdicts  # noqa: E402
 
-CLOSE_PERCENT_MIN = 90
+CLOSE_PERCENT_MIN = 95
 
 
 def proxied(system, replicas, route='round-robin', detect_s=0):
@@ -71,6 +71,54 @@ def overloaded(system, replicas):
     system.client.update(behaviors.RETRIES, timeout='1s', deadline='3s')
 
 
+def partial(system, replicas):
+    """The clients do not retry, so each replica takes its share of the requests with it."""
+    system.model, system.victim = {'model': 'server', 'nodes': replicas, 'options': {'serviceTime': '100us'}}, None
+    system.client = {'route': 'random', 'timeout': '100ms', 'deadline': '1s', 'retry': {'maxAttempts': 1}}
+
+
+def retrying(system, replicas):
+    partial(system, replicas)
+    system.client['retry'] = {'maxAttempts': system.between(2, 3), 'backoff': 'none'}
+
+
+def limited(system, replicas):
+    """The load needs all replicas. The clients avoid a lost one."""
+    partial(system, replicas)
+    busy_us = round((replicas - system.pick(0.4, 0.6)) * 1e6 / system.rate)
+    system.model['options'] = {'serviceTime': f'{busy_us}us', 'serviceLaw': 'deterministic', 'queueLimit': 1,
+                               'uses': 'time'}
+    system.load['arrivals'] = 'uniform'
+    system.client = {'route': 'round-robin', 'timeout': f'{3 * busy_us}us', 'deadline': f'{9 * busy_us}us',
+                     'retry': {'maxAttempts': replicas, 'backoff': 'none'}}
+
+
+def slow_boot(system, length):
+    """The only server fails many requests for longer than the warm-up, after each start."""
+    direct(system, 1)
+    system.store.set(trigger='start', symptom='error', permille=system.between(600, 900), lasts_ms=7000 * length)
+    return {'episodes': {'count': 4}}
+
+
+def zoned(system, replicas):
+    retrying(system, replicas + 1)
+    return {'zones': {'count': system.between(2, 3), 'mttf': '180d', 'mttr': '4h'}}
+
+
+def drawn(build, number, rate):
+    """Both rates get the same system. At the high one, shorter times make as many failures affordable."""
+    is_scaled = rate > 2 and build is not slow_boot
+    times_s = (200, 10, 30000 if rate == 2 else 4000) if build is slow_boot else (400, 60, 40000)
+
+    def build_at_rate(system, replicas):
+        system.random.seed(number)
+        system.rate = rate
+        keys = build(system, replicas) or {}
+        return {**keys, 'episodes': {'settle': '2s', 'window': '4s'}} if is_scaled else keys
+    build_at_rate.__name__ = f'{build.__name__}-at-{rate}'
+    return build_at_rate, 2 + number, *(s // 5 if is_scaled else s for s in times_s)
+
+
 # The system, its replicas, and the MTTF, MTTR and length of the simulation in seconds
 CONFIGURATIONS = [
     (proxied, 1, 200, 40, 40000), (proxied, 2, 150, 50, 40000), (proxied, 3, 80, 50, 40000),
@@ -80,16 +128,19 @@ CONFIGURATIONS = [
     (deployment, 1, 300, 100, 60000), (deployment, 2, 3000, 200, 220000), (deployment, 3, 2500, 250, 70000),
     (deployment, 5, 2500, 250, 50000),
     (raft, 1, 100, 20, 20000), (raft, 3, 150, 40, 30000), (raft, 5, 600, 15, 50000),
-    (overloaded, 2, 400, 60, 40000), (overloaded, 3, 240, 80, 40000)]
+    (overloaded, 2, 400, 60, 40000), (overloaded, 3, 240, 80, 40000),
+    *(drawn(build, number, rate) for build in (partial, retrying, limited, slow_boot, zoned)
+      for number in (0, 2) for rate in (2, 100))]
 
 
 def write_files(directory, build, replicas, *times_s):
     system = behaviors.System(2)
     system.mode, system.victim, system.fault, system.rate = behaviors.ESTIMATE, 'store', 'kill', 0.5
     system.client['timeout'] = '2s'
-    build(system, replicas)
+    keys = build(system, replicas) or {}
     scenario = {**documents.estimate(system), 'seeds': 1}
     del scenario['availability']['episodes']
+    scenario['availability'].update(keys)
     scenario['availability']['validate'] = {key: f'{s}s' for key, s in zip(('mttf', 'mttr', 'duration'), times_s)}
     if system.mode == 'kubernetes':
         manifests = documents.manifests(system)
@@ -114,9 +165,15 @@ def read_figures(path):
     return needed, rows['decompose']['down'], share, 1.96 * math.sqrt(squares) / run['hours']
 
 
+def read_failed(path):
+    """The estimated and the direct share of failed requests."""
+    with contextlib.closing(sqlite3.connect(path)) as results:
+        metrics = dict(results.execute('SELECT name, value FROM metric'))
+    return metrics['episodes.validation.predicted'], metrics['episodes.validation.observed']
+
+
 def compare(squall, directory, configuration):
     """Returns whether the estimate is close to the direct figure."""
-    _, replicas, mttf, mttr, _ = configuration
     directory.mkdir(exist_ok=True)
     write_files(directory, *configuration)
     done = subprocess.run([squall, 'run', 'scenario.yaml', '--allow-processes', '-j1', '--recheck=0%', '--out=out'],
@@ -125,12 +182,11 @@ def compare(squall, directory, configuration):
     if done.returncode not in verdicts.VERDICTS:
         sys.exit(done.stdout + done.stderr)
     needed, estimate, share, half = read_figures(directory / 'out/results.sqlite')
-    up = mttf / (mttf + mttr)
-    ideal = sum(math.comb(replicas, count) * up**count * (1 - up)**(replicas - count) for count in range(needed))
+    failed, seen = read_failed(directory / 'out/results.sqlite')
     report.measured(done.returncode != 0 or share / 2 < estimate < 2 * share,
-                    f'{directory.name:13} status {done.returncode:2}, quorum {needed}, estimate {estimate:7.3%}, '
-                    f'direct {share:7.3%} +/-{half / share:3.0%}, with a quorum {max(1 - ideal / share, 0):4.0%}')
-    return abs(estimate - share) <= max(share / 4, half)
+                    f'{directory.name:18} status {done.returncode:2}, quorum {needed}, estimate {estimate:7.3%}, '
+                    f'direct {share:7.3%} +/-{half / share:3.0%}, failed {failed:7.3%}, direct {seen:7.3%}')
+    return max(abs(estimate / share - 1), abs(failed / seen - 1)) <= max(1 / 4, half / share)
 
 
 def main():

@@ -288,7 +288,7 @@ static void put_other_rates(const struct curve *curve, struct outline *list)
 {
     struct collection named;
     collection_init(&named, curve->arena, NULL);
-    list->remark = "guesses too";
+    list->remark = "guesses too; for zone outages, add zones: {count: 3, mttf: 1y, mttr: 2h}";
     for (uint32_t i = 0; i < curve->deployment->service_count; i++) {
         const struct service *other = &curve->deployment->services[i];
         const char *name = other->cluster != NULL ? other->cluster : other->name;
@@ -305,6 +305,7 @@ static void put_other_rates(const struct curve *curve, struct outline *list)
         outline_put(item, "name", outline_quote(curve->arena, name), NULL);
         outline_put(item, "mttf", MTTF, NULL);
         outline_put(item, "mttr", MTTR, NULL);
+        outline_put(item, "inZones", "true", NULL);
     }
 }
 

@@ -15,6 +15,7 @@
 
 #define SETTLE         "40s" /* the kernel writes back a file after 30 to 35 s */
 #define READY_TIMEOUT  "5m"  /* as `helm install --wait` allows */
+#define ANY_PAGE       "[2xx, 3xx, 401, 403, 404]" /* of a path that may not exist */
 #define MINUTE_NS      (60 * NS_PER_S)
 #define PAGE_BYTES_MIN 32 /* the size of a shorter body varies too much */
 #define TEXT_BYTES_MAX 64
@@ -425,10 +426,16 @@ static void put_routes(const struct service *service, struct outline *load)
         if (request.path != NULL && !service->routes[i].is_stripped &&
             (!is_same(request.path, service->requests[service->request_count - 1].path) ||
              !is_same(request.host, service->host))) {
-            outline_put(add_request(service, &request, load), "success",
-                        "[2xx, 3xx, 401, 403, 404]", NULL);
+            outline_put(add_request(service, &request, load), "success", ANY_PAGE, NULL);
         }
     }
+}
+
+/* Users do not call a health check, whose successes would dilute the figures of a curve. */
+static bool omits_health_check(const struct deployment *deployment, const struct service *service)
+{
+    return deployment->is_curve && service->request_count > 1 &&
+           (!service->is_confirmed || is_served(&service->requests[0]) || service->found_count > 0);
 }
 
 /* Leaves out a request that the service does not serve, if it serves another. Without a survey,
@@ -445,10 +452,13 @@ static void put_requests(const struct deployment *deployment, const struct servi
     for (uint32_t i = 0; i < service->request_count; i++) {
         serves_any |= is_served(&service->requests[i]);
     }
-    for (uint32_t i = 0; i < service->request_count; i++) {
+    const bool omits_check = omits_health_check(deployment, service);
+    for (uint32_t i = 0; i < service->request_count - omits_check; i++) {
         const struct service_request *request = &service->requests[i];
         const bool is_last = i + 1 == service->request_count;
-        if (service->is_confirmed && serves_any ? is_served(request) : is_last) {
+        if (omits_check && !service->is_confirmed) {
+            outline_put(add_request(service, request, load), "success", ANY_PAGE, NULL);
+        } else if (service->is_confirmed && serves_any ? is_served(request) : is_last) {
             put_request(deployment, service, request, load);
         } else if (service->is_confirmed && serves_any &&
                    !has_request(service->found, service->found_count, request)) {

@@ -6,7 +6,7 @@
 #define MTTF_KEY(owner, usual)                                                                     \
     {                                                                                              \
         .name = "mttf", .form = SCHEMA_EITHER, .type = SCHEMA_DURATION,                            \
-        .object = &mean_law_object, .max = CENTURY,                                                \
+        .object = &mean_law_object, .max = MTTF_MAX,                                               \
         .description = "Mean time to failure (MTTF) of " owner                                     \
                        ". A plain duration gives the mean of an exponential distribution. For "    \
                        "another distribution, write a mapping of its parameters",                  \
@@ -198,7 +198,7 @@ static const struct schema_key node_group_keys[] = {
      .type = SCHEMA_DURATION,
      .is_required = true,
      .min = 1,
-     .max = CENTURY,
+     .max = MTTF_MAX,
      .description = "Mean time to failure (MTTF) of each node of the group",
      .example = "90d"},
     {.name = "mttr",
@@ -214,8 +214,60 @@ static const struct schema_key node_group_keys[] = {
                     "majority or all. Write 0 if the services work without the group. Default: "
                     "what the episodes of 'decompose' show, and majority for the other estimators",
      .example = "any"},
+    {.name = "inZones",
+     .type = SCHEMA_BOOLEAN,
+     .description = "Whether the group's nodes also fail with 'availability.zones', if there are "
+                    "any. Its first node is in zone a, its second in zone b, and so on. At most 6 "
+                    "zones can be shared. Default: false",
+     .example = "true"},
 };
 static const struct schema_object node_group_object = OBJECT("nodeGroups", node_group_keys);
+
+static const struct schema_key external_keys[] = {
+    {.name = "name",
+     .type = SCHEMA_HOST,
+     .is_required = true,
+     .description = "Name of the dependency. It may be that of a group that stands in for it",
+     .example = "payments"},
+    {.name = "availability",
+     .type = SCHEMA_PERCENT,
+     .is_required = true,
+     .description = "Percentage of the time in which the dependency is up",
+     .example = "99.95%"},
+    {.name = "mttr",
+     .type = SCHEMA_DURATION,
+     .initial = "1h",
+     .min = 1,
+     .max = CENTURY,
+     .description = "Mean length of its outages. It affects the chance of missing 'objective', "
+                    "but not the downtime",
+     .example = "20m"},
+};
+static const struct schema_object external_object = OBJECT("dependencies", external_keys);
+
+static const struct schema_key objective_keys[] = {
+    {.name = "target",
+     .type = SCHEMA_PERCENT,
+     .initial = "99.9%",
+     .description = "Percentage of the requests that must succeed in each period, or of its time "
+                    "in which the service must be up",
+     .example = "99.95%"},
+    {.name = "period",
+     .type = SCHEMA_DURATION,
+     .initial = "30d",
+     .min = DAY,
+     .max = CENTURY,
+     .description = "Length of a period",
+     .example = "90d"},
+    {.name = "by",
+     .type = SCHEMA_CHOICE,
+     .choices = "requests|time",
+     .initial = "requests",
+     .description = "Whether failed requests or downtime use up the error budget",
+     .example = "time"},
+};
+static const struct schema_object objective_object =
+    OBJECT_SHORT("objective", objective_keys, "target");
 
 static const struct schema_key shock_keys[] = {
     {.name = "share",
@@ -331,12 +383,13 @@ static const struct schema_key episode_keys[] = {
      .type = SCHEMA_DURATION,
      .min = 1,
      .max = DAY,
-     .description = "Time for which clients are observed after the measured failure or repair. A "
-                    "system that has not recovered by the end of the observation window fails the "
-                    "check named 'metastable-candidate', or 'outage-until-repair' if a repair "
-                    "ends the outage. The confidence interval allows for rare "
-                    "outages as long as this window, so a shorter window narrows it. Default: 20s, "
-                    "and longer while a failover, start or rollout is in progress",
+     .description =
+         "Time for which clients are observed after the measured failure or repair. A "
+         "system that has not recovered by the end of the observation window fails the "
+         "check named 'metastable-candidate', or 'outage-until-repair' if the repair "
+         "of the only lost node ends the outage. The confidence interval allows for rare "
+         "outages as long as this window, so a shorter window narrows it. Default: 20s, "
+         "and longer while a failover, start or rollout is in progress",
      .example = "20s"},
     {.name = "wait",
      .type = SCHEMA_DURATION,
@@ -526,9 +579,24 @@ static const struct schema_key availability_keys[] = {
      .description =
          "Failure rates of the other groups in 'system.groups'. The key 'availability.mttf' "
          "applies only to the first group, and a group without rates never fails. The listed "
-         "groups' nodes fail independently. Zones, racks, shocks, crews and maintenance do not "
-         "affect them. This list requires the estimator 'exact' or 'decompose'",
+         "groups' nodes fail independently. Racks, shocks, crews and maintenance do not "
+         "affect them, and zones only with 'inZones'. This list requires the estimator 'exact' or "
+         "'decompose'",
      .example = "[{name: db, mttf: 90d, mttr: 4h, needed: any}]"},
+    {.name = "dependencies",
+     .form = SCHEMA_LIST,
+     .object = &external_object,
+     .description = "Services that every request needs, and of which only the availability is "
+                    "known. They fail independently, and no episode stops them. This list "
+                    "requires the estimator 'exact' or 'decompose'",
+     .example = "[{name: payments, availability: 99.95%}]"},
+    {.name = "objective",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_PERCENT,
+     .object = &objective_object,
+     .description = "Service level objective (SLO). squall estimates the chance that one period "
+                    "misses it. Default: 99.9% of the requests in 30 days",
+     .example = "{target: 99.95%, period: 30d}"},
     {.name = "crews",
      .type = SCHEMA_COUNT,
      .word = "unlimited",

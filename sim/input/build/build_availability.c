@@ -6,6 +6,7 @@
 
 #include "sim/base/order.h"
 #include "sim/base/text.h"
+#include "sim/input/build/service_level.h"
 #include "sim/input/language.h"
 #include "sim/input/predicate.h"
 #include "sim/spec/client_group.h"
@@ -20,7 +21,6 @@
 #define EACH_MAX       16 /* FLEET_PRODUCT_PARTS */
 #define POD_LIFE_NS    (INT64_C(100) * 365 * 86400 * NS_PER_S)
 #define MILLION        1000000
-#define FAILURES_USUAL 3
 #define SETTLE_NS      (10 * NS_PER_S)
 #define PHASE_NS       (1 * NS_PER_S)
 #define WATCH_NS       (20 * NS_PER_S)
@@ -30,11 +30,10 @@
 #define EPISODES       40
 
 /* Keys that mean nothing without `mttf`. */
-static const char *const fleet_keys[] = {"machines", "mttr",        "repair",    "zones",
-                                         "crews",    "groups",      "shocks",    "correlation",
-                                         "services", "maintenance", "estimator", "precision",
-                                         "episodes", "validate",    "nodeGroups", "rollouts",
-                                         "drains",   "firstGroup"};
+static const char *const fleet_keys[] = {
+    "machines",    "mttr",     "repair",      "zones",      "crews",        "groups",   "shocks",
+    "correlation", "services", "maintenance", "estimator",  "precision",    "episodes", "validate",
+    "nodeGroups",  "rollouts", "drains",      "firstGroup", "dependencies", "objective"};
 
 static int64_t millionths(int64_t share)
 {
@@ -124,6 +123,8 @@ static void read_zones(struct build *build, struct view view, struct spec_fleet 
     kind->name = "zone";
     kind->count = count < fleet->machines ? count : fleet->machines;
     read_life(build, zones, &kind->life, &kind->repair);
+    fleet->zones =
+        (struct spec_fleet_zones){count, dist_mean(&kind->life), dist_mean(&kind->repair), 0};
     if (build->spec->zone_count > 0) {
         build_complain(build, view, "zones", MISTAKE_CONFLICTING_KEYS,
                        "'availability.zones' already places the nodes in zones a, b, c, and so on: "
@@ -279,6 +280,14 @@ static uint32_t read_needed(struct build *build, struct view service, uint32_t m
     return (uint32_t)number;
 }
 
+static enum spec_quorum_rule read_rule(struct view service)
+{
+    const char *text = view_has(service, "needed") ? view_text(service, "needed") : "majority";
+    return text_is_same_word(text, "majority") ? SPEC_QUORUM_MAJORITY
+           : text_is_same_word(text, "all")    ? SPEC_QUORUM_ALL
+                                               : SPEC_QUORUM_FIXED;
+}
+
 static void read_services(struct build *build, struct view view, struct spec_fleet *fleet)
 {
     uint32_t count = view_count(view, "services");
@@ -294,6 +303,7 @@ static void read_services(struct build *build, struct view view, struct spec_fle
             .failover_ns = view_number(service, "failover", 0),
             .place = service.node->place,
             .is_observed = !view_has(service, "needed"),
+            .rule = read_rule(service),
         };
     }
     build_check_unique(build, view, "services", names, count);
@@ -302,8 +312,10 @@ static void read_services(struct build *build, struct view view, struct spec_fle
                        "there are %u services, but at most %d are supported", count, SERVICES_MAX);
     }
     if (count == 0) {
-        fleet->services[0] = (struct spec_service){
-            .name = "majority", .needed = fleet->machines / 2 + 1, .is_observed = true};
+        fleet->services[0] = (struct spec_service){.name = "majority",
+                                                   .needed = fleet->machines / 2 + 1,
+                                                   .is_observed = true,
+                                                   .rule = SPEC_QUORUM_MAJORITY};
         fleet->service_count = 1;
     }
 }
@@ -323,6 +335,32 @@ static void limit_repair(const struct run_spec *spec, const struct spec_group *g
         mean_ns += min_i64(dist_sample(repair, &rng), limit_ns) / REPAIR_SAMPLES;
     }
     *repair = (struct dist){.kind = DIST_EXPONENTIAL, .a = (mean_ns / NS_PER_S + 1) * NS_PER_S};
+}
+
+/* A Deployment needs another zone for its new pods. The slowest Deployment stands for all. */
+static void limit_zone_repair(struct run_spec *spec, const struct spec_group *group)
+{
+    struct spec_fleet_zones *zones = &spec->fleet.zones;
+    struct dist repair = {.kind = DIST_EXPONENTIAL, .a = zones->mttr_ns};
+    if (zones->count > 1) {
+        limit_repair(spec, group, &repair);
+    }
+    zones->replaced_ns = max_i64(zones->replaced_ns, min_i64(repair.a, zones->mttr_ns));
+}
+
+/* A Deployment replaces the pods of a lost machine, zone or rack. */
+static void limit_repairs(struct run_spec *spec)
+{
+    struct spec_fleet *fleet = &spec->fleet;
+    fleet->is_replaced = true;
+    limit_repair(spec, &spec->groups[0], &fleet->repair);
+    limit_zone_repair(spec, &spec->groups[0]);
+    for (uint32_t k = 0; fleet->groups[k].count > 0; k++) {
+        const bool has_other = fleet->groups[k].count > 1 || (k == 0 && fleet->zones.count > 1);
+        if (has_other && is_positive(&fleet->groups[k].life)) {
+            limit_repair(spec, &spec->groups[0], &fleet->groups[k].repair);
+        }
+    }
 }
 
 static void read_node_group(struct build *build, struct view item, struct spec_node_group *into)
@@ -361,6 +399,16 @@ static void read_node_group(struct build *build, struct view item, struct spec_n
     struct dist repair = {.kind = DIST_EXPONENTIAL, .a = view_number(item, "mttr", 1)};
     limit_repair(build->spec, group, &repair);
     into->mttr_ns = repair.a;
+    into->rule = read_rule(item);
+    into->is_replaced = pinning_replacement_ns(spec, group) != INT64_MAX;
+    into->is_in_zones = view_number(item, "inZones", 0) != 0 && spec->fleet.zones.count > 0;
+    if (into->is_in_zones && spec->fleet.zones.count > SPEC_SHARED_ZONES_MAX) {
+        build_complain(build, item, "inZones", MISTAKE_TOO_MANY,
+                       "'inZones' supports at most %d zones: lower 'zones.count'",
+                       SPEC_SHARED_ZONES_MAX);
+    } else if (into->is_in_zones && into->is_replaced) {
+        limit_zone_repair(build->spec, group);
+    }
 }
 
 static void read_node_groups(struct build *build, struct view view, struct spec_fleet *fleet)
@@ -510,8 +558,8 @@ static void read_workload(struct build *build, struct view view, struct spec_fle
                        "'%s' needs replicas that stay on their machines, but a Deployment moves "
                        "its pods: remove it",
                        key);
-    } else if (build->diag->count == 0) {
-        limit_repair(build->spec, group, &fleet->repair);
+    } else if (build->diag->count == 0 && pinning_replacement_ns(build->spec, group) != INT64_MAX) {
+        limit_repairs(build->spec);
     }
 }
 
@@ -749,52 +797,10 @@ static void read_fleet(struct build *build, struct view view)
         check_each(build, view, fleet);
     }
     read_node_groups(build, view, fleet);
+    build_externals(build, view);
+    build_objective(build, view_at(view, "objective"));
     read_precision(build, view, fleet);
     read_episodes(build, view, fleet);
-}
-
-static void read_detector(struct build *build, struct view view)
-{
-    struct spec_detector *detector = &build->spec->availability.detector;
-    const char *load = view_text(view, "load");
-    *detector = (struct spec_detector){
-        .is_asked = true,
-        .load = UINT32_MAX,
-        .failures = (uint32_t)view_number(view, "failures", FAILURES_USUAL),
-        .gauge = view_text(view, "gauge"),
-        .gauge_min = (uint64_t)view_number(view, "atLeast", 1),
-    };
-    const char **names =
-        arena_alloc_array(build->arena, build->spec->load_count + 1, sizeof(*names));
-    for (uint32_t i = 0; load != NULL && i < build->spec->load_count; i++) {
-        names[i] = build->spec->loads[i].name;
-        if (strcmp(names[i], load) == 0) {
-            detector->load = i;
-        }
-    }
-    build_check_shown(build, view_node(view, "gauge"), SQ_NAME_GAUGE, detector->gauge);
-    if ((load == NULL) == (detector->gauge == NULL)) {
-        build_complain(build, view, NULL, MISTAKE_MISSING_KEY,
-                       "a detector needs either 'load' or 'gauge'");
-    } else if (load != NULL && detector->load == UINT32_MAX) {
-        const char *nearest = text_nearest(load, names, build->spec->load_count);
-        build_complain(build, view, "load", err_suggest(MISTAKE_UNKNOWN_LOAD, nearest),
-                       nearest != NULL ? "there is no load '%s'; did you mean '%s'?"
-                                       : "there is no load '%s'",
-                       load, nearest);
-    } else if (load != NULL && build->spec->load_count == 1) {
-        build_complain(build, view, "load", MISTAKE_INVALID_DETECTOR,
-                       "'%s' is the only load: add another load for the clients", load);
-    } else if (load != NULL && view_has(view, "atLeast")) {
-        build_complain(build, view, "atLeast", MISTAKE_MISSING_PREREQUISITE,
-                       "'atLeast' is valid only with 'gauge'");
-    } else if (load == NULL && !view_has(view, "atLeast")) {
-        build_complain(build, view, "gauge", MISTAKE_MISSING_PREREQUISITE,
-                       "'gauge' needs 'atLeast', the value below which the detector reports down");
-    } else if (load == NULL && view_has(view, "failures")) {
-        build_complain(build, view, "failures", MISTAKE_MISSING_PREREQUISITE,
-                       "'failures' is valid only with 'load'");
-    }
 }
 
 void build_availability(struct build *build)
@@ -809,7 +815,7 @@ void build_availability(struct build *build)
     }
     availability->idle_ns = view_number(view, "idle", 0);
     if (view_has(view, "detector")) {
-        read_detector(build, view_at(view, "detector"));
+        build_detector(build, view_at(view, "detector"));
     }
     read_fleet(build, view);
     const struct spec_fleet *fleet = &build->spec->fleet;

@@ -53,7 +53,7 @@ static const struct schema_key law_keys[] = {
      .description = "Median of a lognormal distribution"},
     {.name = "mean",
      .type = SCHEMA_DURATION,
-     .max = CENTURY,
+     .max = MTTF_MAX,
      .example = "30s",
      .description = "Mean of an exponential, Weibull or gamma distribution. Together with 'p99', "
                     "the mean can also define a lognormal distribution"},
@@ -311,13 +311,26 @@ static bool read_and_check(struct law_reader *reader, const char *key, struct di
     return !reader->has_failed;
 }
 
+static bool check_mean(struct build *build, struct view law, const char *key)
+{
+    const bool is_life = strcmp(key, "mttf") == 0 || strcmp(key, "life") == 0;
+    const bool is_exponential = !view_has(law, "shape") && !view_has(law, "p99");
+    if (view_number(law, "mean", 0) > CENTURY && !(is_life && is_exponential)) {
+        build_complain(build, law, "mean", MISTAKE_TOO_LARGE,
+                       "only an exponential time to failure may have a mean above '36500d'");
+        return false;
+    }
+    return true;
+}
+
 bool build_law(struct build *build, struct view view, const char *key, int64_t otherwise,
                struct dist *dist)
 {
     const struct dist fallback = {.kind = DIST_CONSTANT, .a = otherwise};
     struct law_reader reader = {.build = build, .law = view_at(view, key)};
     *dist = fallback;
-    if (reader.law.node == NULL || read_and_check(&reader, key, dist)) {
+    if (reader.law.node == NULL ||
+        (check_mean(build, reader.law, key) && read_and_check(&reader, key, dist))) {
         return true;
     }
     *dist = fallback;

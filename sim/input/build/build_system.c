@@ -590,8 +590,20 @@ bool build_is_selected(const struct spec_selector *selector, const struct spec_g
     return node_set_meets(&selector->nodes, &members);
 }
 
+static bool is_in_zones(const struct build *build, const struct spec_group *group)
+{
+    const struct view view = view_at(build->root, "availability");
+    bool is_found = group == build->spec->groups;
+    for (uint32_t i = 0; i < view_count(view, "nodeGroups"); i++) {
+        const struct view item = view_item(view, "nodeGroups", i);
+        is_found |= view_number(item, "inZones", 0) != 0 &&
+                    strcmp(view_text(item, "name"), group->name) == 0;
+    }
+    return is_found;
+}
+
 /* A zone of `availability.zones`. It has the same nodes as in the estimate: those of the first
- * group, round robin. False: there is no such zone. */
+ * group and of those with `inZones`, round robin. False: there is no such zone. */
 static bool find_failing_zone(const struct build *build, uint32_t index, const char **name,
                               struct node_set *nodes)
 {
@@ -602,8 +614,12 @@ static bool find_failing_zone(const struct build *build, uint32_t index, const c
     }
     *name = arena_printf(build->arena, "%c", 'a' + (int)index);
     *nodes = (struct node_set){0};
-    for (uint32_t node = index; node < build->spec->groups[0].count; node += count) {
-        node_set_add(nodes, node);
+    for (uint32_t i = 0; i < build->spec->group_count; i++) {
+        const struct spec_group *group = &build->spec->groups[i];
+        for (uint32_t node = index; node < group->count && is_in_zones(build, group);
+             node += count) {
+            node_set_add(nodes, group->first + node);
+        }
     }
     return true;
 }

@@ -22,6 +22,11 @@ static void check_service(struct build *build, const struct yaml_node *metric,
     if (asked == NULL || (availability != NULL && availability->is_bad)) {
         return;
     }
+    if (fleet->placement.is_asked && (strcmp(threshold->metric, "failed-requests") == 0 ||
+                                      strcmp(threshold->metric, "missed-objective") == 0)) {
+        diag_error(build->diag, metric->place, metric->width, MISTAKE_MISSING_PREREQUISITE,
+                   "%s: a placement has no requests: use the metric 'loss'", metric->text);
+    }
     const char **names = arena_alloc_array(build->arena, fleet->service_count + 1, sizeof(*names));
     for (uint32_t i = 0; i < fleet->service_count; i++) {
         names[i] = fleet->services[i].name;

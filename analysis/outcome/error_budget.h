@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Adds the terms of an SLO to the availability estimates (downtime.h): the failed requests, the
+ * chance of missing the objective, and the changes that save most downtime. */
+#ifndef SQUALL_ANALYSIS_ERROR_BUDGET_H
+#define SQUALL_ANALYSIS_ERROR_BUDGET_H
+
+#include "analysis/outcome/downtime.h"
+
+struct judging;
+struct answering;
+
+/* Call it after judge_downtime. */
+void judge_error_budgets(struct judging *judging);
+/* "99.9% in 30 days" */
+const char *error_budget_objective(struct arena *arena, const struct spec_objective *objective);
+/* "18%", "0.021%" or "<0.0001%" */
+const char *error_budget_percent(struct arena *arena, double share);
+/* answer_error_budget.c: the sentences on one figure of the question, which ends with `last`. */
+void answer_error_budget(struct answering *answering, const struct outcome_downtime *last);
+
+#endif

@@ -1,0 +1,244 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/worker/episode_costs.h"
+
+#include "sim/base/order.h"
+#include "sim/spec/verdict.h"
+
+void episode_costs_add(struct episode_costs *costs, const struct run_result *record,
+                       struct run_result *result)
+{
+    const struct episode_cost cost = {.late = episode_requests(record, EPISODE_LATE),
+                                      .state = episode_requests(record, EPISODE_STATE),
+                                      .observed_ns = episodes_row(record)->outage_ns,
+                                      .is_lasting = episode_fact(record, EPISODE_IS_LASTING),
+                                      .has_failed_exit =
+                                          episode_fact(record, EPISODE_EXITED_GROUP) > 0 &&
+                                          result_first_violation(record) != NULL,
+                                      .is_overloaded = episode_fact(record, EPISODE_IS_OVERLOADED)};
+    const struct warmup warmup = episode_warmup_of(record);
+    if (warmup.state == WARMUP_STEADY) {
+        costs->steady = warmup.steady;
+        costs->steady_ns = warmup.observed_ns / 2;
+    } else if (costs->steady_ns == 0) {
+        episode_add_requests(&costs->steady, episode_requests(record, EPISODE_STEADY));
+    }
+    if (warmup.state == WARMUP_OPEN) {
+        result_add_metric(result, EPISODE_METRIC_UNSTEADY, (double)warmup.observed_ns);
+    }
+    vec_append(&costs->items, &cost);
+    vec_append(&result->episodes, episodes_row(record));
+}
+
+/* True if the steady errors are spread over the time, and are no separate outages. */
+static bool is_scattered(const struct episode_costs *costs)
+{
+    const struct client_span steady = costs->steady;
+    return 2 * (int64_t)steady.series >=
+               min_i64((int64_t)steady.ok, (int64_t)episode_errors(steady)) ||
+           (costs->steady_ns > 0 &&
+            2 * (int64_t)steady.series >=
+                costs->steady_ns / costs->episodes->spec.availability.window_ns);
+}
+
+static bool is_always_down(const struct episode_costs *costs)
+{
+    return costs->steady_ns > 0 && is_scattered(costs) &&
+           episode_service_of(&costs->episodes->spec, costs->steady) != EPISODE_UP;
+}
+
+/* ------------------------------------------------------------------------------------- pooling */
+
+static bool differs(struct client_span left, struct client_span right)
+{
+    return episode_is_worse(left, right, VERDICT_ODDS_DEAD) ||
+           episode_is_worse(right, left, VERDICT_ODDS_DEAD);
+}
+
+/* A short window can miss rare errors. Such episodes get the share of the others, unless the first
+ * windows together show that the nodes differ. */
+static void pool_class(struct episode_cost *items, uint32_t count)
+{
+    struct client_span first = {0};
+    struct client_span pooled = {0};
+    struct client_span overloaded = {0};
+    for (uint32_t k = 0; k < count; k++) {
+        episode_add_requests(&first, items[k].late);
+        episode_add_requests(&pooled, items[k].state);
+        episode_add_requests(&overloaded,
+                             items[k].is_overloaded ? items[k].state : (struct client_span){0});
+    }
+    const bool are_alike = !episode_is_worse(pooled, first, VERDICT_ODDS_ENDED);
+    for (uint32_t k = 0; k < count; k++) {
+        struct episode_cost *item = &items[k];
+        item->is_overloaded |= overloaded.asked > 0 && !differs(item->state, overloaded);
+        if (item->state.asked > 0
+                ? !differs(item->state, pooled)
+                : are_alike && item->late.asked > 0 && !differs(item->late, pooled)) {
+            item->state = pooled;
+        }
+    }
+}
+
+static void judge_state(const struct episode_costs *costs, const struct decompose_class *class_,
+                        struct episode_cost *item)
+{
+    const struct run_spec *spec = &costs->episodes->spec;
+    if (!decompose_is_up(class_, costs->episodes->fleet.needed)) {
+        return;
+    }
+    const bool is_usual =
+        costs->steady_ns > 0 && !episode_is_worse(item->state, costs->steady, VERDICT_ODDS_DEAD);
+    if (is_usual || episode_errors(item->state) < VERDICT_FAILURES_MIN) {
+        item->state = (struct client_span){0};
+    }
+    const enum episode_service service = episode_service_of(spec, item->state);
+    item->is_defect = (item->is_lasting || service == EPISODE_DOWN) && !item->is_overloaded &&
+                      episode_is_single_loss(&spec->fleet, class_);
+    item->is_lasting = (item->is_lasting || service != EPISODE_UP) && !is_always_down(costs);
+}
+
+void episode_costs_pool(struct episode_costs *costs, struct run_result *result)
+{
+    const struct episodes *episodes = costs->episodes;
+    bool lasts_with[SPEC_NODE_GROUPS_MAX + 1][FLEET_MACHINES + 1] = {{false}};
+    struct episode_cost *item = costs->items.items;
+    struct result_episode *row = result->episodes.items;
+    for (uint32_t i = 0; i < episodes->fleet.class_count; i++) {
+        const struct decompose_class *class_ = &episodes->fleet.classes[i];
+        bool *lasts = lasts_with[fleet_slot_of(&episodes->spec.fleet, class_->group)];
+        pool_class(item, episodes->allocation[i]);
+        for (uint32_t k = 0; k < episodes->allocation[i]; k++, item++, row++) {
+            judge_state(costs, class_, item);
+            if (item->is_lasting || (is_always_down(costs) && costs->steady.ok > 0)) {
+                row->is_settled = true;
+                row->is_recovered = !item->is_lasting;
+                row->recovery_ns = 0;
+            }
+            if (item->state.asked > 0 &&
+                row->recovery_ns > 0) { /* its last error is a tolerated one */
+                row->recovery_ns = min_i64(row->recovery_ns, max_i64(row->outage_ns, 0));
+            }
+            lasts[class_->after] |= item->is_lasting;
+            /* A lasting outage before the transition is not a sign that `settle` is too short. */
+            row->is_settled |= row->is_recovered && lasts[class_->before];
+        }
+    }
+}
+
+/* --------------------------------------------------------------------------------------- costs */
+
+/* An episode, and the mean time in the state after it. */
+struct charge {
+    const struct episode_cost *item;
+    struct result_episode *row;
+    bool is_up;
+    bool is_loss;
+    int64_t stay_ns;
+    double steady; /* the share that fails while all nodes are up */
+};
+
+static double failing_share(const struct episode_cost *item)
+{
+    return item->is_lasting && item->state.asked == 0 ? 1 : episode_error_share(item->state);
+}
+
+/* Time without a quorum already counts in full, so the requests that succeed are a credit. */
+static int64_t failed_ns(const struct charge *charge)
+{
+    const struct episode_cost *item = charge->item;
+    const double share = failing_share(item);
+    if (share == 0) {
+        return item->observed_ns;
+    }
+    if (!charge->is_up) {
+        return (int64_t)((share - 1) * (double)charge->stay_ns);
+    }
+    const double added = share - charge->steady;
+    const int64_t expected_ns = (int64_t)(share * (double)charge->row->up_ns);
+    /* A small excess is chance, and the one before a repair belongs to the earlier state. */
+    const bool has_failover = charge->is_loss && item->observed_ns > 2 * expected_ns;
+    const int64_t window_ns = (has_failover ? item->observed_ns : expected_ns) -
+                              (int64_t)(added * (double)charge->row->up_ns);
+    return min_i64(window_ns + (int64_t)(added * (double)charge->stay_ns), charge->stay_ns);
+}
+
+static void set_downtime(const struct episode_costs *costs, const struct charge *charge,
+                         bool is_validation)
+{
+    struct result_episode *row = charge->row;
+    const bool is_tolerated =
+        is_scattered(costs) &&
+        episode_service_of(&costs->episodes->spec, costs->steady) != EPISODE_DOWN;
+    row->outage_ns = charge->item->observed_ns;
+    if (costs->steady_ns > 0) {
+        row->steady_down_ns = (int64_t)(charge->steady * (double)row->steady_ns);
+    }
+    if (!is_validation && is_always_down(costs)) {
+        row->outage_ns = row->up_ns;
+        row->steady_down_ns = row->steady_ns;
+    } else if (!is_validation && is_tolerated) {
+        const double usual = charge->is_up && failing_share(charge->item) > 0
+                                 ? failing_share(charge->item)
+                                 : charge->steady;
+        row->outage_ns -=
+            min_i64(max_i64(row->outage_ns, 0), (int64_t)(usual * (double)row->up_ns));
+        row->steady_down_ns = 0;
+    }
+    if (charge->item->is_lasting) {
+        row->outage_ns = row->recovery_ns = charge->stay_ns;
+    }
+}
+
+static void add_metrics(const struct charge *charge, uint32_t index, struct run_result *result)
+{
+    char name[RESULT_METRIC_SIZE];
+    if (failed_ns(charge) != charge->row->outage_ns) {
+        (void)snprintf(name, sizeof(name), EPISODE_METRIC_FAILED "%u", index);
+        result_add_metric(result, name, (double)failed_ns(charge));
+    }
+    if (failing_share(charge->item) > 0) {
+        (void)snprintf(name, sizeof(name), EPISODE_METRIC_SHARE "%u", index);
+        result_add_metric(result, name, failing_share(charge->item));
+    }
+    if (charge->item->is_overloaded) {
+        (void)snprintf(name, sizeof(name), EPISODE_METRIC_OVERLOADED "%s", charge->row->class_);
+        result_add_metric(result, name, 1);
+    }
+}
+
+double episode_costs_apply(const struct episode_costs *costs, const struct spec_fleet *fleet,
+                           bool is_validation, struct run_result *result)
+{
+    struct episodes *episodes = costs->episodes;
+    const double steady = costs->steady_ns > 0 ? episode_error_share(costs->steady) : 0;
+    for (uint32_t i = 0, index = 0; i < episodes->fleet.class_count; i++) {
+        const struct decompose_class *class_ = &episodes->fleet.classes[i];
+        struct charge charge = {.is_up = decompose_is_up(class_, episodes->fleet.needed),
+                                .is_loss = class_->after < class_->before,
+                                .steady = steady};
+        episodes->sums[i] = (struct decompose_sums){0};
+        for (uint32_t k = 0; k < episodes->allocation[i]; k++, index++) {
+            charge.item = vec_at(&costs->items, index);
+            charge.row = vec_at(&result->episodes, index);
+            if (charge.stay_ns == 0 && failing_share(charge.item) > 0) {
+                charge.stay_ns = fleet_stay_ns(fleet, &episodes->own, class_);
+            }
+            set_downtime(costs, &charge, is_validation);
+            struct result_episode failed = *charge.row;
+            failed.outage_ns = failed_ns(&charge);
+            episode_add(&episodes->sums[i], &failed);
+            if (!is_validation) {
+                add_metrics(&charge, index, result);
+            }
+        }
+    }
+    if (steady > 0) {
+        result_add_metric(result, EPISODE_METRIC_STEADY, steady);
+        result_add_metric(result, EPISODE_METRIC_STEADY_ERROR, episode_share_error(costs->steady));
+    }
+    decompose_translate(&episodes->fleet, episodes->sums, &episodes->own, episodes->own_sums);
+    decompose_combine(&episodes->own, episodes->own_sums,
+                      &(struct decompose_steady){.hours = 1, .down_h = steady}, 0,
+                      &episodes->estimate);
+    return episodes->estimate.unavailability;
+}

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Measures the share of the requests that keep failing while the nodes of an episode stay down. A
+ * lighter load gets a longer window, so that its rate does not decide the result. */
+#ifndef SQUALL_WORKER_EPISODE_STATE_H
+#define SQUALL_WORKER_EPISODE_STATE_H
+
+#include "sim/worker/episode_run.h"
+
+/* The late part of a window, in which a failover is usually over. */
+struct state_look {
+    int64_t window_ns;
+    struct client_span late;
+    bool is_failing;       /* requests also fail in the second half of that part */
+    bool is_serving;       /* likewise for successes */
+    bool has_ended;        /* the time since the last error is too long for chance */
+    bool serves_each_kind; /* of request, in each load */
+    bool has_near_miss;    /* a request has succeeded with its last attempt */
+    uint64_t events;
+};
+
+/* The runner's latest run must be that of the episode. */
+struct state_look state_look_at(const struct episode_runner *runner, const struct run_spec *spec,
+                                const struct episode *episode);
+/* Lengthens the window of `look` until the share is precise, or the errors have ended. */
+struct state_look state_measure(struct episode_runner *runner, const struct run_spec *spec,
+                                struct episode episode, struct state_look look);
+/* True if most errors of that measurement vanish at half the load. */
+bool state_is_overloaded(struct episode_runner *runner, const struct run_spec *spec,
+                         struct episode episode, const struct state_look *look);
+
+#endif
