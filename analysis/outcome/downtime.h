@@ -94,7 +94,7 @@ const char *downtime_change_text(struct arena *arena, double gain_s);
 const char *downtime_gain_interval(struct arena *arena, const struct outcome_downtime *row);
 /* "99.99852%", or "20.0 nines" where a percentage would be too long. */
 const char *downtime_availability_text(struct arena *arena, double unavailability);
-/* "3.1 min to 3.6 min", the interval of downtime_sampled; one figure if its ends round alike. */
+/* "3.1 min to 3.6 min", the interval of downtime_sampled; one figure if both ends have it. */
 const char *downtime_observed_text(struct arena *arena, const struct outcome_downtime *row);
 /* The estimate in seconds per year. */
 struct outcome_range downtime_seconds(const struct estimate *estimate);
