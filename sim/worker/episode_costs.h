@@ -15,7 +15,7 @@ struct episode_cost {
     int64_t observed_ns;      /* the outage within its window */
     bool is_lasting;
     bool is_overloaded;
-    bool has_failed_exit; /* a program has exited for good, which has failed a check already */
+    bool has_failed_exit; /* a program has exited permanently, which has failed a check already */
     bool is_defect; /* the loss of one node certainly causes an outage, and not for lack of capacity
                      */
 };

@@ -130,7 +130,8 @@ static void set_fact(struct run_result *record, enum episode_fact fact, uint64_t
     result_set_metric(record, fact_names[fact], (double)value);
 }
 
-/* Looks for a node that has exited for good: that of the violation, or one of the named group. */
+/* Looks for a node that has exited permanently: that of the violation, or one of the named group.
+ */
 static void record_exit(const struct observing *observing, const struct result_violation *violation,
                         const char *name)
 {
