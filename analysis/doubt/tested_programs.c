@@ -44,6 +44,12 @@ void observe_service(struct testing *testing, struct part *part, const struct ru
         part->state = PART_CLEARED;
     } else {
         testing_explain(testing, part);
+        /* A program whose calls have stopped is still running, so it is no one-shot job. */
+        if (lowest == SERVICE_BROKEN && part->gap != NULL &&
+            strstr(part->gap, "did not recover") != NULL) {
+            part->remedy =
+                "see why with --program-log; an 'eventually' check on goodput makes this a failure";
+        }
     }
 }
 

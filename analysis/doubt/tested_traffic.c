@@ -144,6 +144,15 @@ static void add_response(struct judging *judging, struct part *part)
     }
 }
 
+static bool has_any_success(const struct outcome *outcome)
+{
+    bool has_any = false;
+    for (uint32_t i = 0; i < outcome->cell_count && !has_any; i++) {
+        has_any = outcome->cells[i].ok > 0;
+    }
+    return has_any;
+}
+
 void observe_load(struct testing *testing, struct part *part, const struct run_spec *spec)
 {
     const struct spec_load *load = &spec->loads[part->index];
@@ -168,6 +177,10 @@ void observe_load(struct testing *testing, struct part *part, const struct run_s
         if (cell->ok == 0) {
             part->gap = arena_printf(testing->arena, "%s (most frequent error: %s)", part->gap,
                                      testing_commonest_error(cell, 1));
+            part->remedy = has_any_success(testing->judging->outcome)
+                               ? "other configurations serve requests, so this one may be "
+                                 "overloaded; measure it with a threshold on 'success'"
+                               : part->remedy;
         }
         add_response(testing->judging, part);
     }

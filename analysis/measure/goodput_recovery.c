@@ -10,6 +10,7 @@
  * Users that a permanent fault adds to or removes from a closed load are not accounted for. */
 #include "analysis/measure/goodput_recovery.h"
 
+#include "analysis/measure/partial_recovery.h"
 #include "analysis/recovery/fault_span.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
@@ -548,7 +549,7 @@ void goodput_recovery_explain(const struct goodput_recovery *recovery,
     char after[32];
     if (recovery->finding.answer.state != RECOVERY_IN_TIME &&
         recovery->state != GOODPUT_RECOVERY_SHORT) {
-        text_add(text, "total goodput recovered after the last fault, but ");
+        text_add(text, PARTIAL_RECOVERY_PREFIX);
         recovery_explain(spec, &recovery->finding, text);
         return;
     }

@@ -10,6 +10,7 @@
 #include "analysis/outcome/outages.h"
 #include "sim/base/base.h"
 #include "sim/spec/interference.h"
+#include "sim/spec/program.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -137,6 +138,15 @@ static bool say_no_success(struct answering *answering)
     return offered > 0 && ok == 0;
 }
 
+/* What a model's passed checks cost. Real programs also fail requests while they start. */
+static void say_errors(struct answering *answering)
+{
+    if (question_has_many_errors(&answering->outcome->cells[0]) &&
+        !spec_has_programs(answering->judging->asked->cells[0].spec)) {
+        answer_measurements(answering);
+    }
+}
+
 /* Says nothing unless all thresholds were met wherever they were evaluated. */
 static void say_thresholds_met(struct answering *answering)
 {
@@ -152,6 +162,12 @@ static void say_thresholds_met(struct answering *answering)
             count++;
         }
     }
+    /* Thresholds for single configurations also pin down bad results, so they approve nothing. */
+    const struct run_spec *spec = answering->judging->asked->cells[0].spec;
+    bool is_by_cell = false;
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        is_by_cell |= spec->thresholds[i].cell != NULL;
+    }
     if (first != NULL && are_met) {
         answer_cite(answering, OUTCOME_ASKS_THRESHOLD, first);
         if (count == 1) {
@@ -159,7 +175,9 @@ static void say_thresholds_met(struct answering *answering)
                        answer_with(answering, first->cell),
                        first->name + strlen(first->topic) + strlen(": "));
         } else {
-            answer_say(answering, "all thresholds were met");
+            answer_say(answering,
+                       is_by_cell ? "these are the results that the scenario's thresholds expect"
+                                  : "all thresholds were met");
         }
     }
 }
@@ -236,9 +254,16 @@ static void say_results(struct answering *answering, const struct outcome_claim 
     if (has_finding) {
         answer_known_bug(answering);
     }
-    const bool has_checks = !has_finding && answer_passed_checks(answering);
-    if (names_metrics || (!has_finding && !has_no_success && (is_sweep || !has_checks))) {
+    const bool has_figures = names_metrics || (!has_finding && !has_no_success);
+    /* What differs between the configurations comes before what holds in all. */
+    if (has_figures && is_sweep) {
         answer_measurements(answering);
+    }
+    const bool has_checks = !has_finding && answer_passed_checks(answering);
+    if (has_figures && !is_sweep && (names_metrics || !has_checks)) {
+        answer_measurements(answering);
+    } else if (has_figures && outcome->cell_count == 1) {
+        say_errors(answering);
     }
     if (!has_finding) {
         say_thresholds_met(answering);
@@ -266,7 +291,12 @@ static void say_all(struct answering *answering)
         answer_failed_checks(answering);
     } else if (decisive != NULL && (outcome->runs == 0 || is_about_setup(decisive))) {
         answer_claim(answering, decisive);
-        say_checks(answering);
+        const bool is_load_untested =
+            decisive->kind == OUTCOME_UNTESTED && decisive->cell != OUTCOME_WHOLE &&
+            outcome->cells[decisive->cell].offered > 0 && outcome->cells[decisive->cell].ok == 0;
+        if (!say_checks(answering) && is_load_untested && outcome->cell_count > 1) {
+            answer_measurements(answering);
+        }
     } else {
         say_results(answering, decisive);
         answer_saturation(answering);

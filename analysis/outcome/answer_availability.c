@@ -44,7 +44,7 @@ static bool say_setbacks(struct answering *answering, const struct question_metr
     }
     const bool has_one_factor = factors.low >= 1.1 && factors.high < 1.05 * factors.low;
     if (count > 0) {
-        answer_say(answering, "with %s, it is %s with the count before",
+        answer_say(answering, "with %s, it is %s with the next smaller count",
                    answer_positions(answering, points, count),
                    has_one_factor
                        ? arena_printf(answering->arena, "about %.1f times as high as", factors.high)
@@ -269,7 +269,8 @@ bool answer_availability(struct answering *answering)
         }
     }
     if (question->variant_count == 1) {
-        if (question->is_curve && say_setbacks(answering, first)) {
+        /* Positions that differ in more than their count are no steps. */
+        if (question->is_curve && (question->unit == NULL || say_setbacks(answering, first))) {
             say_least(answering, first);
         }
         say_cause(answering, first);

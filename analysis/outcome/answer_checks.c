@@ -5,6 +5,7 @@
 #include "analysis/outcome/answer.h"
 
 #include "analysis/measure/freshness.h"
+#include "analysis/measure/partial_recovery.h"
 #include "analysis/metastability/metastability.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/lifecycle.h"
@@ -116,7 +117,8 @@ static bool passed_every_run(const struct answering *answering, const struct out
 }
 
 /* Returns false if no other check failed in the same way. */
-static bool say_other_failures(struct answering *answering, const struct outcome_claim *chosen)
+static bool say_other_failures(struct answering *answering, const struct outcome_claim *chosen,
+                               const struct subset *failed)
 {
     const struct outcome *outcome = answering->outcome;
     const char *names[CHECKS_NAMED + 1];
@@ -140,7 +142,10 @@ static bool say_other_failures(struct answering *answering, const struct outcome
             const struct check_row *row = judging_find_row(answering->judging, i, last->name);
             is_member[i] = row != NULL && row->violated > 0;
         }
-        answer_say(answering, "%s%s in %s", answer_with_all(answering, is_member),
+        const bool is_same =
+            memcmp(is_member, failed->is_member, outcome->cell_count * sizeof(bool)) == 0;
+        answer_say(answering, "%s%s in %s",
+                   is_same ? "in addition, " : answer_with_all(answering, is_member),
                    answer_failed_phrase(answering, last->name),
                    answer_runs(answering, last->violated));
         return true;
@@ -207,11 +212,18 @@ bool answer_failed_checks(struct answering *answering)
                                             failed.violated == 1 ? " (%lld in that run)"
                                                                  : " (at most %lld in one run)",
                                             (long long)failed.lost_most);
+    const bool is_partial = partial_recovery_is_in(chosen->message);
     answer_cite(answering, question_of(chosen), chosen);
     answer_say(answering, "%s%s in %lld of %s%s", answer_with_all(answering, failed.is_member),
-               answer_failed_phrase(answering, chosen->name), (long long)failed.violated,
-               answer_total(answering, failed.runs), amount);
-    const bool has_others = say_other_failures(answering, chosen);
+               is_partial ? PARTIAL_RECOVERY_PHRASE : answer_failed_phrase(answering, chosen->name),
+               (long long)failed.violated, answer_total(answering, failed.runs), amount);
+    if (is_partial) {
+        answer_say(answering, "in the shortest, %s", chosen->message);
+    }
+    if (is_partial && spec_has_programs(answering->judging->asked->cells[chosen->cell].spec)) {
+        answer_say(answering, "replay it with --program-log to see the programs' output");
+    }
+    const bool has_others = say_other_failures(answering, chosen, &failed);
     if (passed.runs > 0) {
         answer_say(answering, "%s%s in %s", answer_with_all(answering, passed.is_member),
                    !has_passing_claims ? "no check failed"

@@ -121,9 +121,11 @@ static void say_series(struct answering *answering, const struct survey *survey)
         lowest = ends[i * count].value < ends[lowest * count].value ? i : lowest;
         highest = ends[i * count].value > ends[highest * count].value ? i : highest;
     }
+    /* Without a unit, each figure needs its name, which makes a sentence long. */
+    const uint32_t said_max = question->unit != NULL || lowest == highest ? VARIANTS_SAID : 2;
     uint32_t said = 0;
     for (uint32_t variant = 0; variant < question->variant_count; variant++) {
-        if (question->variant_count > VARIANTS_SAID && variant != lowest && variant != highest) {
+        if (question->variant_count > said_max && variant != lowest && variant != highest) {
             continue;
         }
         uint32_t points[COUNTS_SAID];
@@ -131,6 +133,10 @@ static void say_series(struct answering *answering, const struct survey *survey)
         for (uint32_t i = 0; i < count; i++) {
             points[i] = variant * question->position_count + i;
             values[i] = value_at(answering, survey, points[i]);
+            if (question->unit == NULL) {
+                values[i] =
+                    arena_printf(answering->arena, "%s with %s", values[i], question->positions[i]);
+            }
         }
         uint32_t listed = question->position_count;
         while (question->unit != NULL && listed > 1 &&
@@ -145,6 +151,8 @@ static void say_series(struct answering *answering, const struct survey *survey)
         const char *name = question->variants[variant];
         if (said++ > 0) {
             answer_say(answering, "for %s, it%s %s", name, strrchr(survey->subject, ' '), list);
+        } else if (question->unit == NULL) {
+            answer_say(answering, "for %s, %s %s", name, survey->subject, list);
         } else {
             answer_say(answering, "with %s, %s %s%s%s",
                        answer_positions(answering, points, question->position_count),
@@ -152,10 +160,30 @@ static void say_series(struct answering *answering, const struct survey *survey)
                        question->variant_count > 1 ? name : "");
         }
     }
-    if (said < question->variant_count) {
+    if (said + 1 < question->variant_count) {
         answer_say(answering, "the table has the other %u variants",
                    question->variant_count - said);
     }
+}
+
+/* False: the two positions of the axis differ in some variant. */
+static bool say_no_change(struct answering *answering, const struct survey *survey)
+{
+    const struct question *question = answering->answer.data;
+    const char *values[VARIANTS_SAID];
+    for (uint32_t i = 0; i < question_point_count(question); i += 2) {
+        if (!has_same_text(&survey->metric->figures[i], &survey->metric->figures[i + 1])) {
+            return false;
+        }
+    }
+    for (uint32_t i = 0; i < question->variant_count; i++) {
+        values[i] = arena_printf(answering->arena, "%s with %s", value_at(answering, survey, 2 * i),
+                                 question->variants[i]);
+    }
+    answer_say(answering, "%s %s, for both %s and %s", survey->subject,
+               answer_list(answering, values, question->variant_count), question->positions[0],
+               question->positions[1]);
+    return true;
 }
 
 /* The effect of an axis with two positions in each variant. */
@@ -163,6 +191,9 @@ static void say_changes(struct answering *answering, const struct survey *survey
 {
     struct arena *arena = answering->arena;
     const struct question *question = answering->answer.data;
+    if (question->variant_count > 1 && say_no_change(answering, survey)) {
+        return;
+    }
     const char *changes[VARIANTS_SAID];
     for (uint32_t i = 0; i < question->variant_count; i++) {
         const char *from = value_at(answering, survey, 2 * i);

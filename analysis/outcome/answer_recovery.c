@@ -204,6 +204,45 @@ static void say_mitigation(struct answering *answering, const struct subset *sub
                mitigation_words_of(probe)->event);
 }
 
+/* Earlier sentences have named the cells that did not recover, so a long list adds nothing. */
+static const char *with_recovered(struct answering *answering, const struct subset *subset)
+{
+    const struct outcome *outcome = answering->outcome;
+    uint32_t recovered = 0;
+    uint32_t named = 0;
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        const struct outcome_arms *arms = &outcome->cells[i].arms;
+        recovered += subset->is_member[i];
+        named += runs_with(arms, NOT_RECOVERED) + runs_with(arms, UNSTABLE) > 0;
+    }
+    const bool is_rest = named > 0 && recovered + named == outcome->cell_count;
+    return is_rest && recovered > 2 && recovered >= named
+               ? arena_printf(answering->arena, "in the other %u configurations, ", recovered)
+               : answer_with_all(answering, subset->is_member);
+}
+
+/* A host that drops requests has a smaller backlog to recover from. */
+static void say_full_queue(struct answering *answering, const struct subset *subset)
+{
+    bool *is_full =
+        arena_alloc_array(answering->arena, answering->outcome->cell_count, sizeof(bool));
+    bool has_any = false;
+    struct judging_rows row =
+        judging_select(answering->judging, OUTCOME_WHOLE,
+                       "SELECT DISTINCT r.cell_id FROM run r CROSS JOIN metric m USING(run_id) "
+                       "WHERE m.name='host.overflows all'");
+    while (judging_next(&row)) {
+        is_full[row.cell] = subset->is_member[row.cell];
+        has_any |= is_full[row.cell];
+    }
+    if (has_any) {
+        answer_say(
+            answering,
+            "%sa full queue (host.queue.limit) capped the backlog, which can shorten the recovery",
+            answer_with_all(answering, is_full));
+    }
+}
+
 /* `is_first`: no earlier sentence has named the system and the trigger. */
 static void say_recovered(struct answering *answering, const struct subset *subset, bool is_first)
 {
@@ -229,13 +268,15 @@ static void say_recovered(struct answering *answering, const struct subset *subs
         state(answering, STATEMENT_RECOVERED_AFTER, slowest, NULL);
     }
     answer_about(answering, OUTCOME_ASKS_RECOVERY, slowest, NULL);
-    answer_say(answering, "%s%s in %lld of %s, %safter %s",
-               answer_with_all(answering, subset->is_member),
+    answer_say(answering, "%s%s in %lld of %s, %s", with_recovered(answering, subset),
                is_first ? arena_printf(answering->arena, "the system recovered from the %s",
                                        trigger_of(answering))
                         : "it recovered",
                (long long)subset->matching, answer_total(answering, subset->runs),
-               subset->matching > 1 ? "on average " : "", time);
+               cells[slowest].arms.recovery_s == 0
+                   ? "at once"
+                   : question_join(answering->arena,
+                                   subset->matching > 1 ? "on average after" : "after", time));
     const struct spec_metastability *asked =
         &answering->judging->asked->cells[slowest].spec->metastability;
     if (question_recovers_late(answering->judging, slowest)) {
@@ -271,6 +312,7 @@ bool answer_recovery(struct answering *answering)
     }
     if (recovered.matching > 0) {
         say_recovered(answering, &recovered, stuck.matching + unstable.matching == 0);
+        say_full_queue(answering, &recovered);
     }
     if (stuck.matching > 0) {
         answer_feedback(answering, stuck.first);

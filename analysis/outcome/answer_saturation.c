@@ -5,6 +5,7 @@
 #include "analysis/outcome/answer.h"
 
 #include "analysis/doubt/tested_part.h"
+#include "analysis/measure/partial_recovery.h"
 #include "analysis/outcome/feedback_table.h"
 #include "analysis/run/usage_names.h"
 #include "sim/spec/cluster.h"
@@ -91,7 +92,7 @@ static bool is_timing_failure(const struct answering *answering)
         arms->stuck + arms->verdicts[OUTCOME_UNSTABLE] > 0) {
         return true;
     }
-    if (claim == NULL) {
+    if (claim == NULL || partial_recovery_is_in(claim->message)) {
         return false;
     }
     if (claim->kind == OUTCOME_THRESHOLD) {

@@ -166,13 +166,32 @@ void answer_claim(struct answering *answering, const struct outcome_claim *claim
     const struct outcome *outcome = answering->outcome;
     uint32_t others = 0;
     ASSERT(claim->status != EXIT_HELD);
+    bool *is_crossed = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool));
+    uint32_t other_cells = 0;
     for (uint32_t i = 0; i < outcome->claim_count && claim->status == EXIT_THRESHOLD; i++) {
-        others += outcome->claims[i].status == EXIT_THRESHOLD && &outcome->claims[i] != claim;
+        const struct outcome_claim *other = &outcome->claims[i];
+        if (other->status != EXIT_THRESHOLD || other == claim) {
+            continue;
+        }
+        if (other->kind == OUTCOME_THRESHOLD && other->cell != OUTCOME_WHOLE &&
+            other->cell != claim->cell && strcmp(other->name, claim->name) == 0) {
+            is_crossed[other->cell] = true;
+            other_cells++;
+        } else {
+            others++;
+        }
     }
     answer_cite(answering, question_of(claim), claim);
     answer_say(answering, "%s%s%s",
                claim->status == EXIT_UNKNOWN ? "the result is unknown, because " : "",
                answer_with(answering, claim->cell), clause_of(answering, claim));
+    if (other_cells == 1) {
+        answer_say(answering, "%sit was crossed too", answer_with_all(answering, is_crossed));
+    } else if (other_cells > 1 && claim->cell != OUTCOME_WHOLE) {
+        is_crossed[claim->cell] = true;
+        answer_say(answering, "%sthat threshold does not hold",
+                   answer_with_all(answering, is_crossed));
+    }
     if (others > 0) {
         answer_say(answering, "%u other %s also crossed a limit", others,
                    others == 1 ? "measurement" : "measurements");

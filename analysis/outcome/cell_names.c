@@ -6,6 +6,7 @@
  * says nothing alone, such as "type", gets the keys above it. */
 #include "analysis/outcome/judging.h"
 
+#include "analysis/outcome/captions.h"
 #include "analysis/outcome/label.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
@@ -80,7 +81,8 @@ static const char *clear_key(struct arena *arena, const char *key, const char *s
     static const char *const sections[] = {"client", "options", "availability", "faults",
                                            "load",   "host",    "system",       NULL};
     const bool is_switch = is_among(key, switches);
-    const bool is_vague = is_among(key, vague) || (has_loads && text_glob("load.*.rate=*", set));
+    const bool is_vague = is_among(key, vague) || text_glob("*disk.*.latency=*", set) ||
+                          (has_loads && text_glob("load.*.rate=*", set));
     char *path = arena_strndup(arena, set, strcspn(set, "="));
     char *dot = strrchr(path, '.');
     if (dot == NULL || strcmp(dot + 1, key) != 0 || !(is_switch || is_vague)) {
@@ -229,6 +231,10 @@ void judge_names(struct judging *judging)
     }
     for (uint32_t i = 0; i < asked->cell_count && names.count < asked->cell_count; i++) {
         name_cell(&naming, i, false);
+    }
+    const struct yaml_node *captions = captions_of(asked, &judging->outcome->arena);
+    for (uint32_t i = 0; i < asked->cell_count && captions != NULL; i++) {
+        captions_apply(captions, asked->cells[i].label, &cells[i], &judging->outcome->arena);
     }
     map_release(&names);
     map_release(&naming.seen);

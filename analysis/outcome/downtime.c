@@ -378,8 +378,9 @@ static void add_precision(struct judging *judging, const struct decompose_report
     const struct precision_advice *advice = &row->precision;
     row->precision = precision_advise(report, fleet, &row->estimate, row->sums->count);
     const char *step =
-        advice->count == 0
-            ? "No feasible number of episodes gives"
+        advice->count == 0 ? "No feasible number of episodes gives"
+        : advice->count == fleet->episodes.count && advice->seeds > 1
+            ? arena_printf(arena, "Run %llu seeds for", (unsigned long long)advice->seeds)
             : arena_printf(arena, "Set availability.episodes.count to %u%s for", advice->count,
                            advice->seeds == 1 ? ""
                                               : arena_printf(arena, " and run %llu seeds",

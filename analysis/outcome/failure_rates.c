@@ -70,8 +70,13 @@ static void add_fleet(struct rates *rates, const struct spec_fleet *fleet)
             (double)dist_mean(&machine.life) / 1e9, dist_mean(&machine.repair));
     }
     for (const struct spec_fleet_groups *kind = fleet->groups; kind->count > 0; kind++) {
-        add(rates, arena_printf(rates->arena, "each %s fails after", kind->name), DURATION,
-            (double)dist_mean(&kind->life) / 1e9, dist_mean(&kind->repair));
+        /* Other names, such as "shared", may be no nouns. */
+        const bool is_noun = strcmp(kind->name, "rack") == 0 || strcmp(kind->name, "zone") == 0;
+        add(rates,
+            arena_printf(rates->arena,
+                         is_noun ? "each %s fails after" : "the failure domain '%s' fails after",
+                         kind->name),
+            DURATION, (double)dist_mean(&kind->life) / 1e9, dist_mean(&kind->repair));
         add(rates,
             arena_printf(rates->arena, "the share of failures that hit a whole %s is", kind->name),
             SHARE, ldexp((double)kind->shock_share, -32), 0);

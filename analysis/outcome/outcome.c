@@ -283,8 +283,7 @@ static const char *describe_gone(struct outcome *outcome)
     return gone == 0
                ? ""
                : arena_printf(&outcome->arena,
-                              "%lld %s and did not restart, for example after a failed boot (see "
-                              "the check members-caught-up)",
+                              "%lld %s and did not restart, for example after a failed boot",
                               (long long)gone, gone == 1 ? "process exited" : "processes exited");
 }
 

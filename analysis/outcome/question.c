@@ -3,6 +3,7 @@
  * The metrics of a question, and the names of its points and values. */
 #include "analysis/outcome/question_build.h"
 
+#include "analysis/outcome/captions.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 
@@ -39,7 +40,8 @@ const char *question_join(struct arena *arena, const char *left, const char *rig
 const char *question_setting_name(struct arena *arena, const struct outcome_setting *setting)
 {
     const bool is_number = strspn(setting->value, "0123456789") > 0;
-    if (text_glob("labels.*", setting->set) && !is_number) {
+    if (strcmp(setting->set, CAPTIONS_SET) == 0 ||
+        (text_glob("labels.*", setting->set) && !is_number)) {
         return arena_printf(arena, "'%s'", setting->value);
     }
     return arena_printf(arena, strchr(setting->value, ' ') != NULL ? "%s='%s'" : "%s=%s",

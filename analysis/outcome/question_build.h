@@ -15,6 +15,9 @@ struct question *question_of_estimates(struct judging *judging);
 /* question_runs.c: true if the mean recovery takes longer than the scenario allows. */
 bool question_recovers_late(const struct judging *judging, uint32_t cell);
 
+/* question_runs.c: true if more than a tenth of the requests failed. */
+bool question_has_many_errors(const struct outcome_cell *cell);
+
 /* Returns the metric with this title, and appends it if it is new. */
 struct question_metric *question_metric(struct question *question, struct arena *arena,
                                         enum question_source source, const char *title);

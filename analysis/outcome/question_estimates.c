@@ -118,7 +118,9 @@ static struct place place_row(struct deriving *of, const struct outcome_downtime
                                     (text_glob("availability.groups*.count=*", setting->set) ||
                                      text_glob("availability.zones.count=*", setting->set));
         if (role == ROLE_FOLLOWER) {
-            position = question_join(of->arena, position, name);
+            const bool is_code = position == replicas && text_glob("*.needed=*", setting->set);
+            position = is_code ? arena_printf(of->arena, "%s of %u", setting->value, row->replicas)
+                               : question_join(of->arena, position, name);
             question->unit = NULL;
         } else if (role == ROLE_FREE && *position == '\0') {
             question->unit = counts_domains ? fleet->groups[0].name : NULL;

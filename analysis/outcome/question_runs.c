@@ -7,6 +7,8 @@
 
 #include "analysis/measure/threshold.h"
 #include "analysis/metastability/metastability.h"
+#include "analysis/outcome/captions.h"
+#include "analysis/outcome/threshold_data.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 
@@ -14,6 +16,9 @@
 #include <string.h>
 
 #define NARROW_COLUMNS 3
+#define SHORT_ROWS     3
+#define SUCCESS_RATE   "success rate"
+#define LATENCY_SPREAD 1.5 /* the factor between latencies that is worth a sentence */
 
 /* True if the cells are all pairs of their settings before `split` with those from there on. */
 static bool try_axes(struct question *question, struct outcome *outcome, uint32_t split)
@@ -54,6 +59,21 @@ static struct question_figure runs_figure(struct outcome *outcome, uint32_t cell
                                     .is_failed = count > 0};
 }
 
+static const char *check_title(struct arena *arena, const char *name)
+{
+    static const char *const common[][2] = {{"recovers", "runs without timely recovery"},
+                                            {"no-lost-acked-write", "runs with lost writes"},
+                                            {"sound-by-type", "runs with a wrong final value"}};
+    for (uint32_t i = 0; i < ARRAY_COUNT(common); i++) {
+        if (strcmp(name, common[i][0]) == 0) {
+            return common[i][1];
+        }
+    }
+    return text_glob("crash:*", name)
+               ? arena_printf(arena, "runs with a crash (%s)", name + strlen("crash:"))
+               : arena_printf(arena, "runs failing %s", name);
+}
+
 static void add_checks(struct question *question, struct judging *judging)
 {
     struct outcome *outcome = judging->outcome;
@@ -62,9 +82,8 @@ static void add_checks(struct question *question, struct judging *judging)
         if (check->violated + check->known == 0 || metastability_description(check->name) != NULL) {
             continue;
         }
-        struct question_metric *metric =
-            question_metric(question, &outcome->arena, QUESTION_CHECK,
-                            arena_printf(&outcome->arena, "runs failing %s", check->name));
+        struct question_metric *metric = question_metric(question, &outcome->arena, QUESTION_CHECK,
+                                                         check_title(&outcome->arena, check->name));
         for (uint32_t cell = 0; cell < outcome->cell_count; cell++) {
             const struct check_row *row = judging_find_row(judging, cell, check->name);
             /* A check that every run has, such as that for crashes, has a row only if it failed. */
@@ -135,7 +154,7 @@ static const char *noun_of(struct arena *arena, const struct spec_threshold *thr
         [THRESHOLD_IN_FLIGHT] = "number of in-flight requests"};
     static const char *const rates[THRESHOLD_METRIC_COUNT] = {
         [THRESHOLD_RECOVERY] = "share of runs that recovered",
-        [THRESHOLD_SUCCESS] = "success rate",
+        [THRESHOLD_SUCCESS] = SUCCESS_RATE,
         [THRESHOLD_FAILURES] = "failure rate",
         [THRESHOLD_DROPPED] = "share of unsent requests",
         [THRESHOLD_METASTABLE] = "share of runs without recovery",
@@ -194,8 +213,19 @@ static const char *aggregated(struct arena *arena, const struct threshold *limit
                                               : noun;
 }
 
+/* The caption of the threshold's key, or else of its gauge; NULL: none. */
+static const char *caption_of(const struct yaml_node *captions,
+                              const struct spec_threshold *threshold)
+{
+    const char *own = captions_find(captions, threshold->text);
+    return own != NULL || threshold->gauge.name == NULL
+               ? own
+               : captions_find(captions, threshold->gauge.name);
+}
+
 /* "p99 latency (region ireland)". Thresholds with the same title measure the same. */
-static const char *title_of(struct arena *arena, const struct spec_threshold *threshold)
+static const char *title_of(struct arena *arena, const struct yaml_node *captions,
+                            const struct spec_threshold *threshold)
 {
     const char *scope = "";
     for (const char *at = threshold->text + strcspn(threshold->text, "{"); *at == '{' || *at == ',';
@@ -208,8 +238,12 @@ static const char *title_of(struct arena *arena, const struct spec_threshold *th
             scope = question_join(arena, scope, tag);
         }
     }
-    const char *title = aggregated(arena, &threshold->limit, noun_of(arena, threshold));
-    return *scope == '\0' ? title : arena_printf(arena, "%s (%s)", title, scope);
+    const char *caption = caption_of(captions, threshold);
+    const char *title =
+        aggregated(arena, &threshold->limit,
+                   caption != NULL ? arena_one_line(arena, caption) : noun_of(arena, threshold));
+    const bool is_complete = *scope == '\0' || captions_find(captions, threshold->text) != NULL;
+    return is_complete ? title : arena_printf(arena, "%s (%s)", title, scope);
 }
 
 /* The seconds in one unit of the threshold's values; 0: they are no durations. */
@@ -233,17 +267,25 @@ static const char *value_text(struct arena *arena, const struct spec_threshold *
     if (unit_s_of(threshold) > 0) {
         return question_duration(arena, value * unit_s_of(threshold));
     }
+    const char *gauge = threshold->gauge.name;
+    if (gauge != NULL && (text_glob("*-bytes", gauge) || text_glob("*.bytes*", gauge)) &&
+        value >= 1e3) {
+        const bool is_large = value >= 1e6;
+        const double count = value / (is_large ? 1e6 : 1e3);
+        return arena_printf(arena, count < 100 ? "%.3g %s" : "%.0f %s", count,
+                            is_large ? "MB" : "kB");
+    }
     const bool is_rate =
         threshold_rule(limit)->kind == VALUE_RATE && limit->aggregation != THRESHOLD_COUNT;
     return arena_printf(arena, fabs(value) < 100 ? "%.3g%s" : "%.0f%s", value, is_rate ? "/s" : "");
 }
 
 static void add_measurement(struct question *question, struct arena *arena,
-                            const struct measurement *measured)
+                            const struct yaml_node *captions, const struct measurement *measured)
 {
     const struct spec_threshold *threshold = measured->threshold;
     struct question_figure *figure =
-        &question_metric(question, arena, QUESTION_MEASURED, title_of(arena, threshold))
+        &question_metric(question, arena, QUESTION_MEASURED, title_of(arena, captions, threshold))
              ->figures[measured->cell];
     const char *text = value_text(arena, threshold, measured->value);
     /* A rate that is rounded to the limit of its threshold would contradict the verdict. */
@@ -280,22 +322,24 @@ static bool is_bracket(const struct judging *judging, const struct measurement *
 static void add_thresholds(struct question *question, struct judging *judging)
 {
     struct arena *arena = &judging->outcome->arena;
+    const struct yaml_node *captions = captions_of(judging->asked, arena);
     /* Within a rank, the metrics keep the scenario's order. */
-    enum { CROSSED, USUAL, BRACKET };
+    enum { CROSSED, CAPTIONED, USUAL, BRACKET };
     for (int rank = CROSSED; rank <= BRACKET; rank++) {
         for (uint32_t i = 0; i < judging->measurements.count; i++) {
             const struct measurement *measured = vec_at(&judging->measurements, i);
-            if (rank == (measured->is_crossed            ? CROSSED
-                         : is_bracket(judging, measured) ? BRACKET
-                                                         : USUAL)) {
-                add_measurement(question, arena, measured);
+            if (rank == (measured->is_crossed                                ? CROSSED
+                         : is_bracket(judging, measured)                     ? BRACKET
+                         : caption_of(captions, measured->threshold) != NULL ? CAPTIONED
+                                                                             : USUAL)) {
+                add_measurement(question, arena, captions, measured);
             }
         }
     }
 }
 
 /* Runs store a gauge only where a threshold asks for it, and one figure compares nothing. Such a
- * metric is a detail, which a wide table leaves to the list of thresholds. */
+ * metric is a detail, which a large table leaves to the list of thresholds. */
 static void demote_lone_figures(struct question *question)
 {
     const uint32_t points = question_point_count(question);
@@ -309,7 +353,7 @@ static void demote_lone_figures(struct question *question)
         }
         const bool is_lone = count == 1 && column > 0 && metric->source == QUESTION_MEASURED;
         metric->source = is_lone ? QUESTION_DETAIL : metric->source;
-        if (is_lone && column >= NARROW_COLUMNS) {
+        if (is_lone && (column >= NARROW_COLUMNS || points > SHORT_ROWS)) {
             *link = metric->next;
         } else {
             link = &metric->next;
@@ -319,32 +363,103 @@ static void demote_lone_figures(struct question *question)
 
 /* ----------------------------------------------------------------------------------- requests */
 
+bool question_has_many_errors(const struct outcome_cell *cell)
+{
+    return 10 * cell->ok < 9 * cell->offered;
+}
+
+static void add_success(struct question *question, struct outcome *outcome)
+{
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        const struct outcome_cell *cell = &outcome->cells[i];
+        if (cell->offered > 0) {
+            const double success = (double)cell->ok / (double)cell->offered;
+            question_metric(question, &outcome->arena, QUESTION_MEASURED, SUCCESS_RATE)
+                ->figures[i] = (struct question_figure){
+                .text = question_percent(&outcome->arena, success), .value = success, .cell = i};
+        }
+    }
+}
+
+/* Latency alone misleads if many requests fail. */
+static bool hides_errors(const struct judging *judging)
+{
+    bool has_errors = false;
+    for (uint32_t i = 0; i < judging->measurements.count; i++) {
+        const struct measurement *measured = vec_at(&judging->measurements, i);
+        if (measured->threshold->limit.metric != THRESHOLD_LATENCY) {
+            return false;
+        }
+        has_errors |= question_has_many_errors(&judging->outcome->cells[measured->cell]);
+    }
+    return has_errors;
+}
+
+/* Adds a percentile of the latency of successful requests, if the configurations differ in it. */
+static void add_latency(struct question *question, struct judging *judging, uint32_t percent,
+                        const char *title)
+{
+    struct outcome *outcome = judging->outcome;
+    const struct threshold limit = {.metric = THRESHOLD_LATENCY,
+                                    .aggregation = THRESHOLD_PERCENTILE,
+                                    .percentile_milli = 1000 * percent};
+    struct question_figure *figures =
+        arena_alloc_array(&outcome->arena, outcome->cell_count, sizeof(*figures));
+    struct interval range = {INFINITY, 0};
+    for (uint32_t i = 0; i < outcome->cell_count && judging->is_fine; i++) {
+        struct threshold_data data;
+        threshold_data_init(&data);
+        judging->is_fine =
+            threshold_data_load_times(&data, judging->results, outcome->cells[i].id, judging->err);
+        const double seconds = threshold_judge(&limit, &data).observed / 1e9;
+        threshold_data_release(&data);
+        if (isfinite(seconds)) {
+            figures[i] = (struct question_figure){
+                .text = question_duration(&outcome->arena, seconds), .value = seconds, .cell = i};
+            range = (struct interval){fmin(range.low, seconds), fmax(range.high, seconds)};
+        }
+    }
+    if (range.high > LATENCY_SPREAD * range.low) {
+        question_metric(question, &outcome->arena, QUESTION_MEASURED, title)->figures = figures;
+    }
+}
+
+/* True if the success rates differ by less than one percentage point. */
+static bool has_even_success(const struct outcome *outcome)
+{
+    struct interval range = {1, 0};
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        const struct outcome_cell *cell = &outcome->cells[i];
+        const double success = cell->offered > 0 ? (double)cell->ok / (double)cell->offered : 0;
+        range = (struct interval){fmin(range.low, success), fmax(range.high, success)};
+    }
+    return range.high - range.low < 0.01;
+}
+
 static void add_requests(struct question *question, struct outcome *outcome, uint32_t index)
 {
     struct arena *arena = &outcome->arena;
     const struct outcome_cell *cell = &outcome->cells[index];
     if (cell->offered > 0) {
-        const double success = (double)cell->ok / (double)cell->offered;
         const double attempts = (double)cell->attempts / (double)cell->offered;
-        question_metric(question, arena, QUESTION_MEASURED, "success rate")->figures[index] =
-            (struct question_figure){
-                .text = question_percent(arena, success), .value = success, .cell = index};
         question_metric(question, arena, QUESTION_DETAIL, "client attempts per request")
             ->figures[index] = (struct question_figure){
             .text = arena_printf(arena, "%.2f", attempts), .value = attempts, .cell = index};
     }
     if (cell->struck > cell->unclear && cell->offered > 0) {
         const long long unrecovered = cell->struck - cell->recovered - cell->unclear;
-        question_metric(question, arena, QUESTION_DETAIL, "recovery time")->figures[index] =
-            (struct question_figure){
-                .text = unrecovered > 0 ? arena_printf(arena, "none in %lld of %lld", unrecovered,
-                                                       (long long)cell->struck)
-                                        : question_duration(arena, cell->recovery_s),
-                .value = unrecovered > 0 ? (double)INFINITY : cell->recovery_s,
-                .cell = index};
+        question_metric(question, arena, QUESTION_DETAIL, "recovery after the last fault")
+            ->figures[index] = (struct question_figure){
+            .text = unrecovered > 0 ? arena_printf(arena, "none in %lld of %lld", unrecovered,
+                                                   (long long)cell->struck)
+                                    : question_duration(arena, cell->recovery_s),
+            .value = unrecovered > 0 ? (double)INFINITY : cell->recovery_s,
+            .cell = index};
     }
-    question_metric(question, arena, QUESTION_DETAIL, "failed runs")->figures[index] =
-        runs_figure(outcome, index, cell->fail);
+    if (outcome->failing > 0 || cell->offered == 0) {
+        question_metric(question, arena, QUESTION_DETAIL, "failed runs")->figures[index] =
+            runs_figure(outcome, index, cell->fail);
+    }
 }
 
 struct question *question_of_runs(struct judging *judging)
@@ -365,6 +480,13 @@ struct question *question_of_runs(struct judging *judging)
     add_thresholds(question, judging);
     demote_lone_figures(question);
     const bool names_nothing = question->metrics == NULL && !outcome->is_estimate;
+    if (names_nothing || hides_errors(judging)) {
+        add_success(question, outcome);
+    }
+    if (names_nothing && outcome->cell_count > 1 && has_even_success(outcome)) {
+        add_latency(question, judging, 50, "median latency of successes");
+        add_latency(question, judging, 99, "p99 latency of successes");
+    }
     for (uint32_t i = 0; i < outcome->cell_count && names_nothing; i++) {
         add_requests(question, outcome, i);
     }

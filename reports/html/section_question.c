@@ -121,7 +121,9 @@ static const char *faults_text(const struct page *page)
     const struct outcome *outcome = page->outcome;
     struct items items = {.count = 0};
     for (uint32_t i = 0; outcome != NULL && i < outcome->fault_count; i++) {
-        items_add(&items, outcome->faults[i].strikes > 0 ? outcome->faults[i].action : "");
+        const struct outcome_fault *fault = &outcome->faults[i];
+        const char *action = strcmp(fault->action, "fault") == 0 ? "disk error" : fault->action;
+        items_add(&items, fault->strikes > 0 ? action : "");
     }
     return items_text(page->arena, &items);
 }

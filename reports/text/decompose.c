@@ -34,8 +34,8 @@ static const char *describe(enum decompose_kind kind)
     return texts[kind];
 }
 
-/* A negative term is sampling noise, or responses that arrive after the quorum is lost. It adds no
- * downtime. */
+/* A negative term is sampling noise, or responses that arrive after the quorum is lost. Their sum
+ * has a line of its own. */
 static const char *time_text(double seconds, char text[32])
 {
     return seconds > 0 ? downtime_format(seconds, text, 32) : isnan(seconds) ? "-" : "0 s";
@@ -75,6 +75,17 @@ static void print_terms(struct printer *printer, const char *name,
     fprintf(printer->out, "      %-34s  %13s  (measured for %.3g h)\n",
             "steady state, all nodes up",
             time_text(downtime_s_per_year(report->estimate.steady), text), report->steady.hours);
+    double deducted = 0;
+    for (uint32_t i = 0; i < report->part_count; i++) {
+        deducted -= fmin(report->parts[i].share, 0);
+    }
+    const bool shows_in_total = deducted > 1e-3 * report->estimate.unavailability;
+    if (shows_in_total) {
+        fprintf(
+            printer->out,
+            "      The total is %s less: requests that outlasted an outage, or sampling noise.\n",
+            time_text(downtime_s_per_year(deducted), text));
+    }
 }
 
 /* The episodes in which the loss of one node caused a lasting outage, and no overload did. */

@@ -3,12 +3,17 @@
  * Formats recovery summaries. "unknown" follows the known results, or stands alone without
  * any. */
 #include "reports/text/recovery_summary.h"
+#include "sim/base/order.h"
 
 struct recovery_summary recovery_summary_of_cell(const struct outcome_cell *cell, const char *mean)
 {
-    return (struct recovery_summary){.recovered = cell->recovered,
-                                     .unrecovered = cell->struck - cell->recovered - cell->unclear,
-                                     .unclear = cell->unclear,
+    /* The recovery test extends a run, and so can see a recovery after the run's end. */
+    const int64_t recovered =
+        max_i64(cell->recovered, min_i64(cell->arms.verdicts[OUTCOME_STABLE], cell->struck));
+    const int64_t unclear = min_i64(cell->unclear, cell->struck - recovered);
+    return (struct recovery_summary){.recovered = recovered,
+                                     .unrecovered = cell->struck - recovered - unclear,
+                                     .unclear = unclear,
                                      .mean = mean};
 }
 

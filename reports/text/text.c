@@ -4,6 +4,7 @@
 #include "reports/text/text.h"
 
 #include "analysis/fleet/episode.h"
+#include "analysis/measure/partial_recovery.h"
 #include "analysis/metastability/metastability.h"
 #include "analysis/outcome/answer.h"
 #include "analysis/outcome/baseline.h"
@@ -133,7 +134,9 @@ static void print_counts(const struct page *page, const struct outcome_check *ch
                 page->outcome->cell_count);
     }
     const struct check_phrases *phrases = check_phrases_find(check->name);
-    if (phrases != NULL && check->known == 0 && check->unknown == 0 && check->idle == 0) {
+    if (check_failure_is_partial(page->outcome, check)) {
+        fputs(": " PARTIAL_RECOVERY_PHRASE, page->out);
+    } else if (phrases != NULL && check->known == 0 && check->unknown == 0 && check->idle == 0) {
         fprintf(page->out, ": %s", check->violated > 0 ? phrases->failed : phrases->passed);
     }
     fputc('\n', page->out);
@@ -552,7 +555,12 @@ static void print_faults(const struct page *page)
         const bool has_room = page->is_brief ? page->asked->cells[0].spec->outage == NULL ||
                                                    !text_glob(SPEC_MIX_PREFIX "*", claim->name)
                                              : !page->is_quiet;
-        const bool is_worth = claim->status != EXIT_HELD || (claim->is_open && has_room);
+        /* A sweep that turns a load off in some configurations does so on purpose. */
+        const bool is_control = page->is_brief && claim->kind == OUTCOME_LOAD &&
+                                claim->cell != OUTCOME_WHOLE &&
+                                strstr(page->outcome->cells[claim->cell].label, "rate=0/s") != NULL;
+        const bool is_worth =
+            claim->status != EXIT_HELD || (claim->is_open && has_room && !is_control);
         if ((claim->kind != OUTCOME_FAULT && claim->kind != OUTCOME_LOAD) || !is_worth) {
             continue;
         }

@@ -68,6 +68,7 @@ static const struct {
 } judging[] = {{"", "name"},
                {"", "formerName"},
                {"", "summary"},
+               {"", "captions"},
                {"", "description"},
                {"", "labels"},
                {"", "expect"},

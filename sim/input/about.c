@@ -73,6 +73,7 @@ const struct yaml_node *about_inherited(const struct yaml_node *base, const stru
                                         struct arena *arena)
 {
     base = drop(base, "formerName", arena);
+    base = drop(base, "captions", arena);
     return yaml_find(tree, "description") != NULL ? drop(base, "summary", arena) : base;
 }
 

@@ -47,10 +47,45 @@ static void check_sizes(const struct plan *plan, struct diag *diag)
     }
 }
 
+/* Does the cell have these whole settings, this threshold, or a threshold on this gauge? */
+static bool has_subject(const struct cell *cell, const char *subject)
+{
+    const size_t length = strlen(subject);
+    bool is_found = false;
+    for (const char *at = cell->label; *at != '\0' && !is_found; at++) {
+        is_found = (at == cell->label || at[-1] == ' ') && strncmp(at, subject, length) == 0 &&
+                   (at[length] == '\0' || at[length] == ' ');
+    }
+    for (uint32_t i = 0; i < cell->spec.threshold_count && !is_found; i++) {
+        const struct spec_threshold *threshold = &cell->spec.thresholds[i];
+        is_found = strcmp(threshold->text, subject) == 0 ||
+                   (threshold->gauge.name != NULL && strcmp(threshold->gauge.name, subject) == 0);
+    }
+    return is_found;
+}
+
+static void check_captions(const struct plan *plan, struct diag *diag)
+{
+    const struct yaml_node *captions = yaml_find(scenario_tree(plan->scenario), "captions");
+    for (uint32_t i = 0; captions != NULL && i < captions->count; i++) {
+        const struct yaml_node *key = captions->keys[i];
+        bool is_found = false;
+        for (uint32_t cell = 0; cell < plan->cell_count && !is_found; cell++) {
+            is_found = has_subject(&plan->cells[cell], key->text);
+        }
+        if (!is_found) {
+            diag_warn(diag, key->place, key->width, MISTAKE_UNKNOWN_CONFIGURATION,
+                      "this caption has no effect, because no label or threshold has '%s'",
+                      key->text);
+        }
+    }
+}
+
 /* Not with overrides or axes of the caller's: the cells that a text is about may be left out. */
 static void check_texts(const struct plan *plan, struct diag *diag)
 {
     const struct run_spec *spec = &plan->cells[0].spec;
+    check_captions(plan, diag);
     for (uint32_t verdict = 0; verdict < SPEC_VERDICT_COUNT; verdict++) {
         const struct spec_verdict_cells *cells = &spec->expect_verdicts[verdict];
         for (uint32_t index = 0; index < cells->count; index++) {

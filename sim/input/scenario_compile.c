@@ -36,8 +36,8 @@ const struct yaml_node *scenario_without(struct arena *arena, const struct yaml_
 /* Keys that neither a sweep nor an override may set. */
 bool scenario_is_fixed(const char *path)
 {
-    static const char *const keys[] = {"squall", "extends", "sweep",     "zip",
-                                       "seeds",  "summary", "formerName"};
+    static const char *const keys[] = {"squall", "extends", "sweep",      "zip",
+                                       "seeds",  "summary", "formerName", "captions"};
     size_t length = strcspn(path, ".[");
     for (uint32_t index = 0; index < ARRAY_COUNT(keys); index++) {
         if (strlen(keys[index]) == length && strncmp(keys[index], path, length) == 0) {

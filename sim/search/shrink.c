@@ -351,9 +351,9 @@ static const struct yaml_node *with_one_check(struct shrink *shrink, const struc
  * recovery test's verdict needs its 'metastability'. */
 static void drop_other_checks(struct shrink *shrink)
 {
-    static const char *const judging[] = {"formerName",   "summary",      "description", "labels",
-                                          "expect",       "thresholds",   "baseline",    "known",
-                                          "availability", "metastability"};
+    static const char *const judging[] = {"captions", "formerName",   "summary",      "description",
+                                          "labels",   "expect",       "thresholds",   "baseline",
+                                          "known",    "availability", "metastability"};
     const struct yaml_node *tree = shrink->tree;
     const struct yaml_node *trees[3] = {tree, tree, tree};
     for (uint32_t i = 0; i < ARRAY_COUNT(judging); i++) {

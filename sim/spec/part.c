@@ -57,7 +57,8 @@ bool part_knows_key(const char *key)
         /* Conditions that hold throughout every run */
         " time regions network dns services disk "
         /* Keys that select and describe runs */
-        " squall name formerName summary description labels extends presets seeds seedsPerBoot "
+        " squall name formerName summary description captions labels extends presets seeds "
+        "seedsPerBoot "
         " sweep zip accept knownDefects ";
     char word[PART_NAME_SIZE];
     (void)snprintf(word, sizeof(word), " %s ", key);

@@ -233,6 +233,18 @@ static void add_coincidence(const struct usage *usage, const struct usage_group 
     }
 }
 
+/* The messages that found a host's queue full. The answer of a recovery test mentions them. */
+static void add_overflows(const struct world *world, struct run_result *result)
+{
+    uint64_t count = 0;
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        count += world->nodes[i].dropped;
+    }
+    if (count > 0 && world->spec->metastability.is_asked) {
+        add_metric(result, "host.overflows ", "all", (double)count);
+    }
+}
+
 void usage_export(const struct world *world, struct run_result *result)
 {
     const struct usage *usage = world->usage;
@@ -253,6 +265,7 @@ void usage_export(const struct world *world, struct run_result *result)
     for (uint32_t i = 0; i < usage->tier_count; i++) {
         add_tier(usage, &usage->tiers[i], result);
     }
+    add_overflows(world, result);
     const struct traffic_hop *hops[TRAFFIC_HOPS_MAX];
     const uint32_t hop_count = traffic_finish(world, hops);
     for (uint32_t i = 0; i < hop_count; i++) {

@@ -16,7 +16,7 @@ expect 0 '^client.retry: mapping' '^  budget  +[A-Z]' '!capacity' -- in_terminal
 expect 0 '^client.retry.budget.capacity: integer' -- squall explain client.retry
 expect 0 'journal' 'default: wal' 'batch' '^    workloads: register, .*bank' -- squall explain model.sqlite-single
 expect 0 '^signal flush$' ' 0 .* 99, .*value: 0' -- squall explain model.cache
-expect 0 '^  thresholds  +[A-Z]' '^  .* faultMix outages( |$)' '^  .*metastability availability' -- in_terminal squall explain
+expect 0 '^  thresholds  +[A-Z]' '^ .* faultMix( |$)' '^ .* outages( |$)' '^ .* metastability( |$)' -- in_terminal squall explain
 holds 'explain fits a screen' [ "$(in_terminal squall explain | wc -l)" -le 30 ]
 expect 0 '^squall: integer \(required\)' 'thresholds' -- in_terminal squall explain --all
 expect 0 '^squall: integer \(required\)' 'thresholds' -- squall explain

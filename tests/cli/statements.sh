@@ -29,6 +29,37 @@ expect 0 -- squall report quoted
 expect 0 '!<c>' -- cat quoted/report/index.html
 holds 'the bars are the first chart' sh -c 'grep -o "id=.plot-[a-z]*" quoted/report/index.html | head -n 1 | grep -q answer'
 
+# Captions rename whole settings, and leave the labels alone. Equal success rates bring up the latency.
+cat >named.yaml <<'END'
+squall: 2
+name: named
+time: {warmup: 0s, limit: 5s}
+system: {model: server, nodes: 1}
+load: {users: {rate: 10/s}}
+sweep: {system.options.serviceTime: [1ms, 20ms], client.retry.maxAttempts: [1, 10]}
+captions: {serviceTime=1ms: fast, maxAttempts=1: once}
+seeds: 1
+END
+expect_outcome 0 '.cells[0].label == "serviceTime=1ms maxAttempts=1" and (.answer.figures |
+    (.[0] | .variant[1:-1] == "fast" and .position[1:-1] == "once") and .[1].position == "maxAttempts=10" and
+    .[4].value < 0.01 and .[6].value > 0.01)' -- squall run named.yaml
+sed 's/=1ms: fast/=1m: fast/' named.yaml >misnamed.yaml
+expect 0 'serviceTime=1m\b' -- squall check misnamed.yaml
+
+# A recovery test says if a host's queue capped the backlog.
+cat >capped.yaml <<'END'
+squall: 2
+name: capped
+time: {limit: 40s}
+system: {model: server, nodes: 1, options: {serviceTime: 10ms}}
+load: {users: {rate: 40/s}}
+faults: [{name: spike, kind: LoadChaos, factor: 500%, at: 15s, duration: 2s}]
+metastability: {trigger: spike}
+seeds: 1
+END
+expect_outcome 0 '.answer.text | contains("host.queue.limit") | not' -- squall run capped.yaml
+expect_outcome 0 '.answer.text | contains("host.queue.limit")' -- squall run capped.yaml --set system.host.queue.limit=50
+
 # A write that times out is a failed request in the timeline.
 expect_outcome 0 '.cells[0] | .ok < .offered' -- squall run tiny.yaml --seeds 1 --out dropped --set time.warmup=0s --set 'checks=[]' \
     --set 'client={timeout: 100ms, retry: {maxAttempts: 1}}' \

@@ -918,7 +918,7 @@ contexts:
 
 # Keys that may be silent, or that change the results in no kind of campaign (the kind "anywhere").
 exceptions:
-  - keys: "name formerName summary description labels expect.because knownDefects[].reason system.zones[].name availability.groups[].name"
+  - keys: "name formerName summary description captions labels expect.because knownDefects[].reason system.zones[].name availability.groups[].name"
     reason: They name or describe something.
   - keys: "expect expect.verdict checks[].always.returns checks[].eventually.after"
     reason: The only possible value is the default.
