@@ -13,14 +13,15 @@
 #include <math.h>
 #include <string.h>
 
-#define PANELS_MAX 3
-#define WIDTH      960u
-#define MARGIN     16u
-#define TOP        100u
-#define ROW        30u
-#define LETTER     7u /* the width of a character, at most */
-#define USUAL      0x0072B2
-#define FAILED     0xD55E00
+#define PANELS_MAX   3
+#define WIDTH        960u
+#define MARGIN       16u
+#define TOP          100u
+#define ROW          30u
+#define LETTER       7u  /* the width of a character, at most */
+#define NO_END_WIDTH 84u /* of the words before an arrow */
+#define USUAL        0x0072B2
+#define FAILED       0xD55E00
 
 struct bars {
     struct figure figure;
@@ -29,6 +30,7 @@ struct bars {
     uint32_t columns[PANELS_MAX]; /* of the table, for each panel */
     uint32_t panel_count;
     uint32_t left; /* of the first panel */
+    double origin; /* of a logarithmic scale; 0: the scale is linear */
     struct text csv;
 };
 
@@ -83,6 +85,26 @@ static void add_names(struct bars *bars)
     }
 }
 
+/* Estimates that span more than three decades get a logarithmic scale. */
+static double origin_of(const struct bars *bars)
+{
+    double least = INFINITY;
+    double most = 0;
+    for (uint32_t row = 0; row < bars->table.row_count && bars->panel_count == 1; row++) {
+        const struct question_figure *figure = figure_at(bars, row, 0);
+        if (figure->estimate != NULL && figure->value > 0) {
+            least = fmin(least, figure->value);
+            most = fmax(most, figure->value);
+        }
+    }
+    return most > 1e3 * least ? least / 10 : 0;
+}
+
+static double scaled(const struct bars *bars, double value)
+{
+    return bars->origin > 0 ? log10(fmax(value / bars->origin, 1)) : value;
+}
+
 /* `least_end`: the panel's scale reaches at least this value. */
 static void add_panel(struct bars *bars, uint32_t panel, double least_end)
 {
@@ -99,21 +121,29 @@ static void add_panel(struct bars *bars, uint32_t panel, double least_end)
     }
     const uint32_t label = (uint32_t)min_u64(LETTER * longest, width / 2);
     const double full = width - label - MARGIN;
-    /* A bar without an end must be clearly longer than all others. */
-    const double scale = most > 0 ? full / most / (has_endless ? 2 : 1) : 0;
+    /* The arrow of a time without an end must be clearly longer than all bars. */
+    const double scale = most > 0 ? full / scaled(bars, most) / (has_endless ? 2 : 1) : 0;
     add_text(bars, (struct text_box){left, TOP - 18, width / LETTER, "left"},
              bars->table.columns[bars->columns[panel]]);
     for (uint32_t row = 0; row < bars->table.row_count; row++) {
         const struct question_figure *figure = figure_at(bars, row, panel);
         const uint32_t y = TOP + row * ROW + ROW / 2;
-        const double length = isinf(figure->value) ? full : fmax(2, scale * figure->value);
+        const double length =
+            isinf(figure->value) ? full : fmax(2, scale * scaled(bars, figure->value));
         add_text(bars, (struct text_box){left + (uint32_t)length + 6, y, label / LETTER, "left"},
-                 figure->text != NULL ? figure->text : "-");
+                 figure->text != NULL ? figure->text : "not measured");
         if (figure->text == NULL) {
             continue;
         }
-        text_printf(&bars->csv, "%u,%.1f,%u,%d,", left, left + length, y,
-                    figure->is_failed ? FAILED : USUAL);
+        if (isinf(figure->value)) {
+            text_printf(&bars->figure.script,
+                        "set arrow from first %u,%u to first %.1f,%u head filled size first 10,25 "
+                        "fixed linewidth 2 dashtype (4,3) linecolor rgb '#%06X'\n",
+                        left + NO_END_WIDTH, y, left + length, y, FAILED);
+            add_text(bars, (struct text_box){left + 8, y, SIZE_MAX, "left"}, "no recovery");
+        }
+        text_printf(&bars->csv, "%u,%.1f,%u,%d,", left, left + (isinf(figure->value) ? 2 : length),
+                    y, figure->is_failed ? FAILED : USUAL);
         csv_field(&bars->csv, bars->table.rows[row]);
         text_add(&bars->csv, ",");
         csv_field(&bars->csv, bars->table.columns[bars->columns[panel]]);
@@ -134,14 +164,15 @@ static const char *key_of(const struct bars *bars)
         has_failed |= figure->is_failed;
         has_endless |= isinf(figure->value) != 0;
     }
-    return arena_printf(
-        &bars->data->arena, "Bars start at 0%s.%s%s%s",
-        bars->panel_count > 1 ? ", and each column has its own scale" : "",
-        has_failed ? " Orange marks a failure." : "",
-        has_endless ? " A bar of full length means that a run did not recover." : "",
-        bars->table.omitted > 0 ? arena_printf(&bars->data->arena, " %u further rows are left out.",
-                                               bars->table.omitted)
-                                : "");
+    return arena_printf(&bars->data->arena, "%s%s.%s%s%s",
+                        bars->origin > 0 ? "The scale is logarithmic" : "Bars start at 0",
+                        bars->panel_count > 1 ? ", and each column has its own scale" : "",
+                        has_failed ? " Orange marks a failure." : "",
+                        has_endless ? " An arrow means that a run did not recover." : "",
+                        bars->table.omitted > 0
+                            ? arena_printf(&bars->data->arena, " %u further rows are left out.",
+                                           bars->table.omitted)
+                            : "");
 }
 
 /* Curves, placements and outage tests have their own charts. */
@@ -172,6 +203,7 @@ bool plot_answer(struct plot_context *context, struct err *err)
             least_ends[bars.panel_count++] = metric->source == QUESTION_CHECK ? 1 : 0;
         }
     }
+    bars.origin = origin_of(&bars);
     const uint32_t height = TOP + bars.table.row_count * ROW + MARGIN;
     struct figure *figure = &bars.figure;
     figure_init(figure, context->folder, PLOT_ANSWER, context->format, WIDTH, height);

@@ -153,7 +153,9 @@ static bool write_lines(struct sheet *sheet, struct report_data *data, struct er
         " FROM gauge WHERE run_id = ?1 AND name NOT LIKE 'client.answered.%'"
         " AND name NOT IN ('" USAGE_GAUGE_UTILIZATION "', '" USAGE_GAUGE_ATTEMPTS
         "', '" USAGE_GAUGE_CPU "')"
-        " ORDER BY name, node, kind, t_ns";
+        /* The gauges that thresholds ask about come first. */
+" ORDER BY name NOT IN (SELECT g.name FROM (SELECT DISTINCT name FROM gauge WHERE run_id = ?1) g"
+" JOIN threshold t ON instr(t.expr, g.name) > 0), name, node, kind, t_ns";
     text_init(&sheet->csv);
     sheet->is_fine = true;
     sheet->err = err;

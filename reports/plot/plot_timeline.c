@@ -15,6 +15,7 @@
 #include "sim/base/base.h"
 
 #include <math.h>
+#include <stdio.h>
 #include <string.h>
 
 #define TIMELINES_MAX  24
@@ -44,6 +45,7 @@ struct timeline {
 struct extent {
     double end_s;
     double rate; /* offered and goodput */
+    double offered;
     double sends;
     double latency_low; /* ms */
     double latency_high;
@@ -74,7 +76,7 @@ static const char *verdict_text(struct report_data *data, const struct timeline 
     return !is_pass(timeline->run) ? timeline->run->verdict
            : failed == 0
                ? "no check failed"
-               : arena_printf(&data->arena, "%ld request%s failed", failed, failed == 1 ? "" : "s");
+               : arena_printf(&data->arena, "%ld request%s failed, counting the warm-up", failed, failed == 1 ? "" : "s");
 }
 
 /* The first kept runs of a cell, with one that did not pass among them when there is one. */
@@ -102,6 +104,7 @@ static void extend(struct extent *extent, const struct report_series *series)
     for (uint32_t i = 0; i < series->bins.count; i++) {
         const struct report_bin *bin = vec_at(&series->bins, i);
         extent->rate = fmax(extent->rate, fmax(bin->offered, bin->ok));
+        extent->offered = fmax(extent->offered, bin->offered);
         extent->sends = fmax(extent->sends, bin->attempts);
         if (bin->p50_ms > 0) {
             extent->latency_low = fmin(extent->latency_low, bin->p50_ms);
@@ -205,7 +208,8 @@ static void add_lanes(struct figure *figure, struct report_data *data,
                        plot_short(data, text, LANE_TEXT));
     }
     if (has_down) {
-        plot_label_add(figure, LEGEND, top + lanes * LANE + LANE / 2, 11, "left", "unavailable");
+        plot_label_add(figure, LEGEND, top + lanes * LANE + LANE / 2, 11, "left",
+                       "unavailable (windows, by send time)");
     }
     if (lanes > 0) {
         plot_label_add(figure, LEFT - 10, top + lanes * LANE / 2, 12, "right",
@@ -390,6 +394,13 @@ static uint32_t add_load(struct figure *figure, const struct timeline *timeline,
                           !extent->is_storm,
                           "requests per second",
                           failed_requests(&timeline->series) > 0};
+    struct extent own = {0};
+    extend(&own, &timeline->series);
+    if (own.rate > rate) {
+        char note[64];
+        (void)snprintf(note, sizeof(note), "clipped: goodput peaks at %.0f/s", own.rate);
+        plot_label_add(figure, LEGEND, top + 120, 11, "left", note);
+    }
     add_rates(figure, &rates, has_shade);
     top += 190 + 20;
     if (extent->is_storm) {
@@ -471,6 +482,8 @@ static const char *caption_of(struct report_data *data, const struct timeline *t
         &data->arena,
         "Goodput is the rate of successful requests. Shading marks active faults. "
         "\"Unavailable\" marks windows that do not meet the scenario's availability condition. "
+        "A request counts in the window in which it was sent, so the bar can begin before a fault, "
+        "and end before goodput returns. "
         "Latency is measured for successful requests, from their scheduled start. %s%s%s%s All "
         "timelines use the same axes.",
         plot_bin_text(data, &timeline->series),
@@ -603,6 +616,10 @@ bool plot_timeline(struct plot_context *context, struct err *err)
         }
     }
     extent.has_load = extent.rate > 0 || extent.sends > 0;
+    /* A backlog that completes at once would flatten the rest of the line. */
+    if (extent.offered > 0 && extent.rate > 3 * extent.offered) {
+        extent.rate = 1.5 * extent.offered;
+    }
     extent.is_storm = extent.sends > 2.5 * extent.rate;
     for (uint32_t i = 0; i < count && is_fine; i++) {
         is_fine = draw(context, &timelines[i], &extent, err);
