@@ -39,6 +39,11 @@ thresholds:
   "failures{cell:pointerLife=1s}": ["rate < 8%"]
   "failures{cell:findBy=place}": ["rate > 25%"]
   "counter{name:content.lies,cell:pointerLife=1s}": ["count > 10"]
+captions:
+  findBy=name checked=true pointerLife=1s staleReads=true: by hash, cached pointers
+  findBy=name checked=true pointerLife=0s staleReads=false: by hash, no stale reads
+  findBy=name checked=false pointerLife=0s staleReads=false: by hash, unverified
+  findBy=place checked=true pointerLife=0s staleReads=false: by location
 expect:
   violated: linearizable
   cells: [pointerLife=1s, checked=false, findBy=place]

@@ -5,7 +5,7 @@ summary: Downtime per year under four assumptions, for 1 to 7 replicas
 description: >
   A shorter downtime-by-replica-count, with 4 cluster sizes and fewer episodes. One machine is down
   for 87.66 h per year. With 7 machines, downtime per year is 315.6 ns if any copy suffices and
-  10.78 s if a majority is needed. It is 11 to 18 min for SQLite on libraft, and about 45 min if 1%
+  10.78 s if a majority is needed. It is 11 to 18 min for SQLite on libraft, and about 40 min if 1%
   of failures have a common cause.
 extends: downtime-by-replica-count.yaml
 labels: {class: availability, tier: pr}

@@ -1,7 +1,7 @@
 squall: 2
 name: erasure-coding
 formerName: erasure
-summary: Availability of k-of-n erasure codes compared with replication
+summary: Downtime of five k-of-n erasure codes
 description: >
   An erasure code needs k of n machines, each independent with MTTF 99 h and MTTR 1 h.
   Unavailability is the binomial tail: 1.96e-5 for 4 of 6, 1.21e-6 for 6 of 9, 1.20e-7 for 9 of 13,

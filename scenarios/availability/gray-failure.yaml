@@ -45,3 +45,6 @@ expect: pass
 seeds: 1..3
 sweep:
   load.monitor.workload.valueSize: [100B, 16KiB]
+captions:
+  valueSize=100B: health checks of 100 B
+  valueSize=16KiB: health checks of 16 KiB

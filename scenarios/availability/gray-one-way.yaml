@@ -5,8 +5,8 @@ description: >
   A load balancer checks 4 servers twice per second. At 10 s, 2 servers fail for 10 s: it reports
   them, but clients are affected for less than 1 s. At 30 s, its responses to clients are dropped
   for 10 s while all health checks pass. Each mismatch covers about 17% of the run. The success rate
-  of 90% overstates health, because blocked users send fewer requests; user-uptime is 82%. Source:
-  Huang et al., "Gray Failure" (HotOS 2017).
+  of 90% overstates health, because blocked users send fewer requests; user-uptime is 80% to 84%.
+  Source: Huang et al., "Gray Failure" (HotOS 2017).
 labels: {class: availability, tier: pr}
 time: {warmup: 5s, limit: 65s, window: 100ms}
 system:

@@ -7,7 +7,7 @@ description: >
   (REFUSED_STREAM). gRPC resends such a request once, without counting it as an attempt or a failure
   (proposal A6). One attempt succeeds 87.5% of the time, or 98.4% with a transparent retry. With
   retryThrottling alone, the failures drain the tokens and retries barely help. With both, the
-  success rate is 99.997% at 1.143 attempts per request.
+  success rate is nearly 100% at 1.14 attempts per request.
 labels: {class: availability, tier: pr}
 time: {warmup: 2s, limit: 42s, window: 1s}
 system:

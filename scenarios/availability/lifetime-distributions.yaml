@@ -28,5 +28,11 @@ thresholds:
   "unavailability{service:majority,cell:crews=unlimited}": ["value > 2.6e-4", "value < 3.4e-4"]
   "unavailability{service:majority,cell:crews=unlimited,against:exact}": ["value > 0.85", "value < 1.15"]
   "unavailability{service:majority,cell:crews=1}": ["value > 5.3e-4", "value < 6.7e-4"]
+captions:
+  "life=#1:mean": exponential
+  "life=#2:mean": Weibull
+  "life=#3:mean": gamma
+  "life=#4:mean": lognormal
+  "life=#5:points": empirical
 expect: pass
 seeds: 1..6

@@ -23,5 +23,8 @@ checks:
   - always: {consistency: linearizable}
 sweep:
   faults[1].drift: [0ppm, -100000ppm]
+captions:
+  drift=0ppm: exact clock
+  drift=-100000ppm: clock 10% slow
 expect: {violated: [linearizable], cells: [drift=-100000ppm]}
 seeds: 1..20

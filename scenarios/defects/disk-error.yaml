@@ -4,7 +4,7 @@ summary: libraft 0.15.0 crashes with a use-after-free on a disk error (EIO)
 description: >
   0.1% of log writes fail with EIO. libraft 0.15.0 then uses freed memory or frees a block twice,
   and the process dies with SIGSEGV or SIGABRT. In some runs, an entry is committed that only 1 of 3
-  disks has. In 10 of those, an fsync after a failed one succeeded without the data, as on Linux
+  disks has. In some of those, an fsync after a failed one succeeded without the data, as on Linux
   (`failedSync`). Version 0.18.1 is only partly fixed: some runs fail the assertion `index > 0` in
   logTermOf. The scenario passes when it reproduces the bug, and is skipped with other versions.
 labels: {class: defect, tier: pr, library: libraft}

@@ -3,7 +3,7 @@ name: failed-malloc
 summary: libraft 0.15.0 stops permanently after a failed malloc
 description: >
   On 1 of 3 nodes, malloc returns NULL for 50 ms, as it can under `ulimit -v` or
-  vm.overcommit_memory=2. In 2 of 3 runs, libraft 0.15.0 stops participating permanently
+  vm.overcommit_memory=2. In most runs, libraft 0.15.0 stops participating permanently
   (`raft.stays-available`). The process stays alive, so no supervisor restarts it. When a second
   node crashes, the cluster loses its majority. In the control configuration the process is killed
   instead, as by the OOM killer. It restarts, and the second crash causes only a brief outage.
@@ -23,5 +23,8 @@ sweep:
   faults.no-memory.kind: [StressChaos, NodeChaos]
   faults.no-memory.action: [malloc, kill]
 zip: {memory: [faults.no-memory.kind, faults.no-memory.action]}
+captions:
+  kind=StressChaos action=malloc: malloc fails
+  kind=NodeChaos action=kill: process killed
 expect: {violated: [raft.stays-available, recovers], cells: [kind=StressChaos], library: "libraft 0.15.0"}
 seeds: 1..20

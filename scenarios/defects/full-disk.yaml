@@ -1,12 +1,12 @@
 squall: 2
 name: full-disk
-summary: A libraft 0.15.0 leader crashes when its disk is full (ENOSPC)
+summary: A libraft 0.15.0 leader does not recover from a full disk, and later crashes
 description: >
   The disk of 1 of 3 nodes is full for 15 s. On a follower this is harmless. A libraft 0.15.0 leader
-  keeps leading: it discards entries that its followers already have, appends others, and dies of a
-  double free (SIGABRT). Since 0.18 the leader steps down, and with 0.18.1 the same seeds cause only
-  a brief election. Sources: canonical/dqlite issue 283 and canonical/raft pull 321. Skipped with
-  other versions.
+  keeps leading: it discards entries that its followers already have, and appends others. Requests
+  fail even after space returns, and it later dies of a double free (SIGABRT). Since 0.18 the leader
+  steps down, and with 0.18.1 the same seeds cause only a brief election. Sources: canonical/dqlite
+  issue 283 and canonical/raft pull 321. Skipped with other versions.
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 2s, limit: 50s, cpuLimit: 60s}
 system:

@@ -29,5 +29,8 @@ sweep:
   cut=faults.cut-n4.when.after: [0s, 300ms]
   crash=faults.crash-n4.when.after: [0s, 300ms]
 zip: {delay: [faults.cut-n4.when.after, faults.crash-n4.when.after]}
+captions:
+  cut=0s crash=0s: n4 cut off at once
+  cut=300ms crash=300ms: n4 cut off 300 ms later
 expect: {violated: [raft.leader-completeness, no-lost-acked-write], cells: [cut=0s], library: "libraft 0.15..0.22"}
 seeds: 1..20

@@ -35,6 +35,9 @@ checks:
   - always: {invariant: state-machine-agreement}
   - always: {invariant: no-lost-acked-write}
 sweep: {load.meanwhile.rate: [0/s, 10/s]}
+captions:
+  rate=0/s: no writes between the changes
+  rate=10/s: writes between the changes
 expect:
   violated: [raft.leader-completeness, state-machine-agreement, no-lost-acked-write, raft.stays-available]
   cells: [rate=0/s]

@@ -24,5 +24,8 @@ checks:
   - always: {invariant: raft.committed-durable}
   - always: {invariant: no-lost-acked-write}
 sweep: {"faults[1].delay.latency": [100ms, 2s]}
+captions:
+  latency=2s: disk latency 2 s
+  latency=100ms: disk latency 100 ms
 expect: {violated: [raft.no-stray-message], cells: [latency=2s], library: "libraft 0.15.0"}
 seeds: 1..20

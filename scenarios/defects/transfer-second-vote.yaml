@@ -23,5 +23,8 @@ checks:
   - always: {invariant: raft.vote-once}
   - always: {invariant: raft.election-safety}
 sweep: {faults.slow-n2.duration: [31ms, 1500ms]}
+captions:
+  duration=31ms: vote request during the transfer
+  duration=1500ms: vote request after the transfer
 expect: {violated: [raft.vote-once, raft.election-safety, "crash:SIGSEGV", "crash:SIGABRT"], cells: [duration=31ms], library: "libraft 0.15..0.18"}
 seeds: 1..20

@@ -47,4 +47,9 @@ thresholds:
   "gauge{name:facts.answers-2}": ["max == 1"]
   "gauge{name:facts.answers-3}": ["max == 0"]
   "gauge{name:facts.answers-4}": ["max == 2"]
+captions:
+  facts.answers-1: number of grants for Bob at 30 s
+  facts.answers-2: number as known then
+  facts.answers-3: number as known now
+  facts.answers-4: number of permitted readers
 seeds: 1..3

@@ -29,5 +29,13 @@ sweep:
   load.all.workload.type: [register, counter, members, log, queue, counter]
   system.options.storage: [synced, synced, synced, synced, synced, written]
 zip: {type: [system.options.type, load.all.workload.type, system.options.storage]}
+captions:
+  options.type=register workload.type=register: register
+  options.type=counter workload.type=counter: counter
+  options.type=log workload.type=log: log
+  options.type=queue workload.type=queue: queue
+  options.type=set workload.type=members: set
+  storage=synced: fsync
+  storage=written: no fsync
 expect: {violated: [sound-by-type], cells: [storage=written]}
 seeds: 1..4

@@ -45,4 +45,10 @@ thresholds:
   "counter{name:living.results-missed}": ["count > 50"]
   "counter{name:living.reminders}": ["count > 10"]
   "counter{name:living.results-shared,cell:resultRate=10/s}": ["count > 1000"]
+captions:
+  resultRate=0/s groupBy=1: every result
+  resultRate=10/s groupBy=1: 10 results per second
+  resultRate=0/s groupBy=10: groups of 10
+  living.result-age-us: age of results
+  living.results-waiting: backlog of results
 seeds: 1..3

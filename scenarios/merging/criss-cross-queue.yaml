@@ -27,4 +27,6 @@ thresholds:
   "gauge{name:client.taken-again,cell:interval=1s workers=random}": ["avg > 0.4"]
   "gauge{name:client.taken-again,cell:interval=100ms}": ["avg > 0.1", "avg < 0.3"]
   "gauge{name:client.taken-again,cell:workers=first}": ["avg < 0.001"]
+captions:
+  client.taken-again: fraction of elements taken again
 seeds: 1..2

@@ -40,4 +40,7 @@ thresholds:
   "gauge{name:client.stale,until:65m,cell:type=register}": ["avg > 0.3"]
   "gauge{name:client.behind-us,cell:type=register}": ["max < 3600000000"]
   "gauge{name:nodes.agreed-after-us,from:65m}": ["max < 120000000"]
+captions:
+  type=register virginia=register ireland=register: registers
+  type=counter virginia=counter ireland=counter: counters
 seeds: 1..1

@@ -33,5 +33,11 @@ thresholds:
   "gauge{name:branch.kept-bytes,from:44s,cell:squash=any value=500}": ["max > 250000"]
   "gauge{name:branch.kept-bytes,from:29s,until:31s,cell:squash=known}": ["max > 100000"]
   "gauge{name:branch.kept-bytes,from:44s,cell:squash=known}": ["max < 70000"]
+captions:
+  squash=any value=20: keep 20 generations
+  squash=any value=500: keep 500 generations
+  squash=known value=20: squash only shared commits
+  branch.unrelated: merges without an ancestor
+  branch.kept-bytes: history size
 expect: {violated: sound-by-type, cells: [squash=any value=20]}
 seeds: 1..3

@@ -31,5 +31,10 @@ thresholds:
   "counter{name:branch.commits}": ["count > 200"]
 sweep:
   order=system.options.order: [causes, clocks]
+captions:
+  order=clocks: wall-clock order
+  order=causes: causal order
+  facts.lost: lost updates
+  facts.beside: concurrent values kept
 expect: {violated: [read-your-writes], cells: [order=clocks]}
 seeds: 1..10

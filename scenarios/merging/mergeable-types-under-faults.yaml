@@ -29,4 +29,12 @@ sweep:
   type=system.options.type: [register, counter, set, log, queue, rope, tree]
   load.all.workload.type: [register, counter, members, log, queue, text, mixed]
 zip: {type: [system.options.type, load.all.workload.type]}
+captions:
+  type=register workload.type=register: register
+  type=counter workload.type=counter: counter
+  type=log workload.type=log: log
+  type=queue workload.type=queue: queue
+  type=set workload.type=members: set
+  type=rope workload.type=text: rope
+  type=tree workload.type=mixed: tree
 seeds: 1..200

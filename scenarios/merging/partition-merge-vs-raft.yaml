@@ -39,5 +39,8 @@ thresholds:
   "success{region:ireland,cell:model=raft}": ["rate < 45%"]
   "latency{region:ireland,cell:model=raft}": ["med > 70ms"]
   "gauge{name:client.behind-us,cell:model=raft}": ["max < 1"]
+captions:
+  model=branch route=nearest: merging store
+  model=raft route=leader: Raft
 expect: {violated: [linearizable], cells: [model=branch]}
 seeds: 1..3

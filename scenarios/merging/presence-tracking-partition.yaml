@@ -4,8 +4,8 @@ formerName: who-is-online
 summary: Presence tracking shows ghost users after a partition or crash
 description: >
   Five chat servers track 600 online users by gossip, like Phoenix Tracker. Two servers are
-  partitioned for 1 min. For 30 s, up to 170 departed users stay listed and as many new ones are
-  missing. Then 240 to 380 are missing until TCP reconnects, about 20 s after healing. After a
+  partitioned for 1 min. For 30 s, departed users stay listed, over 100 at the peak, and new ones
+  are missing. Then over 150 are missing until TCP reconnects, about 20 s after healing. After a
   server crash, its 120 users stay listed for 30 s. Shorter periods cut both delays to 3 s, but
   double the bytes and drop the users of a server that pauses for 3 s.
 labels: {class: merging, tier: pr}
@@ -37,4 +37,10 @@ thresholds:
   "gauge{name:presence.ghosts,from:253s,until:279s}": ["max < 30"]
   "counter{name:gossip.sent-bytes,cell:downPeriod=30s}": ["count < 600000"]
   "counter{name:gossip.sent-bytes,cell:downPeriod=3s}": ["count > 700000"]
+captions:
+  downPeriod=30s broadcastPeriod=1500ms maxSilentPeriods=10: 30 s timeout
+  downPeriod=3s broadcastPeriod=500ms maxSilentPeriods=2: 3 s timeout
+  "gauge{name:presence.ghosts,from:90s,until:120s}": number of departed users listed in the partition
+  "gauge{name:presence.missing,from:125s,until:150s}": number of users missing late in the partition
+  gossip.sent-bytes: gossip bytes
 seeds: 1..3

@@ -34,4 +34,9 @@ thresholds:
   "counter{name:branch.conflicts,cell:topology=all atOnce=true}": ["count > 240"]
   "counter{name:branch.sent-bytes,cell:topology=all}": ["count > 3300000"]
   "counter{name:branch.sent-bytes,cell:topology=hub}": ["count < 3300000"]
+captions:
+  topology=all: mesh
+  topology=hub: hub
+  atOnce=false: pull only
+  atOnce=true: push
 seeds: 1..2

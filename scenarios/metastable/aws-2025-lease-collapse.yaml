@@ -49,3 +49,6 @@ seeds: 1..2
 sweep:
   system.groups[0].options.members: [450, 1200]
   system.groups[1].options.queueLimit: [0, 300]
+captions:
+  queueLimit=0: unlimited queue
+  queueLimit=300: queue of 300

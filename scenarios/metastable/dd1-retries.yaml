@@ -2,12 +2,12 @@ squall: 2
 name: dd1-retries
 summary: Retry storm in a D/D/1 queue matches the closed-form tipping point
 description: >
-  A deterministic version of hotos-retries, with timeout T = 1 s and one retry. At utilization rho
-  above 1/2, the shortest pause that prevents recovery is T [1 + rho (1 - rho)^2 / (3 rho^2 - 3 rho
-  + 1)]. At 200/s this is 1.222 s: the server recovers from 1.15 s but not from 1.3 s. `squall tip
-  dd1-retries --set system.options.serviceTime=1ms --load 520/s..950/s/10 --trigger 0.9s..1.6s
-  --tolerance 2ms --seeds 1` matches the formula. `squall map dd1-retries` plots all loads and
-  pauses.
+  A server at 67% load recovers from a pause of 1.15 s, but not of 1.3 s. This is a deterministic
+  hotos-retries, with timeout T = 1 s and one retry. At utilization rho above 1/2, the shortest
+  pause that prevents recovery is T [1 + rho (1 - rho)^2 / (3 rho^2 - 3 rho + 1)]. At 200/s this is
+  1.222 s. `squall tip dd1-retries --set system.options.serviceTime=1ms --load 520/s..950/s/10
+  --trigger 0.9s..1.6s --tolerance 2ms --seeds 1` matches the formula. `squall map dd1-retries`
+  plots all loads and pauses.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 40s, window: 500ms}
 system:

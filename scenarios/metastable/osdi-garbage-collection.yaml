@@ -44,3 +44,5 @@ thresholds:
 seeds: 1
 sweep:
   load.spike.rate: [10/s, 40/s]
+captions:
+  server.gc-share: GC time in ms/s

@@ -48,3 +48,6 @@ seeds: 1..2
 sweep:
   load.users.rate: [180/s, 360/s]
   faults.flush.value: [104, 0]
+captions:
+  value=104: popular keys lost
+  value=0: all keys lost

@@ -38,3 +38,6 @@ seeds: 1..2
 sweep:
   client.connection.enabled: [true, false]
   client.connection.maxBackoff: [1s, 2m]
+captions:
+  enabled=true: handshakes
+  enabled=false: no handshakes

@@ -34,3 +34,6 @@ sweep:
   faults.operators.client.retry:
     - {backoff: exponential, initialBackoff: 1s, maxBackoff: 10s, backoffMultiplier: 2, jitter: full}
     - {budget: {capacity: 10, retryCost: 1, timeoutCost: 1, successCredit: 0.05}}
+captions:
+  "retry=#1:backoff": change to backoff
+  "retry=#2:budget": change to a retry budget

@@ -4,7 +4,7 @@ summary: "Roblox 2021 outage: BoltDB's free list turns 16 kB appends into 8 MB"
 description: >
   Models the Raft log store in the Roblox outage of October 2021 (postmortem of January 2022) with
   `bolt-log`, squall's own copy-on-write B+tree. A 16 kB append writes 9 pages. A blocked snapshot
-  lets the log grow by a million entries. Truncation at 130 s frees 990,000 pages of the 4.15 GB
+  lets the log grow by a million entries. Truncation at 130 s frees a million pages of the 4.15 GB
   file, and every commit then writes 8 MB; Roblox reported 7.8 MB. A restart at 140 s does not help.
   Compaction at 150 s does.
 labels: {class: metastable, tier: pr}
@@ -55,5 +55,11 @@ thresholds:
   "gauge{name:bolt.bytes-per-commit,from:143s,until:150s}": ["avg > 8000000", "avg < 8100000"]
   "gauge{name:bolt.bytes-per-commit,from:152s}": ["min >= 32768", "avg < 37300"]
   "gauge{name:bolt.file-bytes,from:152s}": ["max < 70000000"]
+captions:
+  "gauge{name:bolt.bytes-per-commit,from:120s,until:130s}": commit size before truncation
+  "gauge{name:bolt.bytes-per-commit,from:131s,until:140s}": commit size after truncation
+  "gauge{name:bolt.bytes-per-commit,from:143s,until:150s}": commit size after the restart
+  "gauge{name:bolt.bytes-per-commit,from:152s}": commit size after compaction
+  "gauge{name:bolt.free-pages,from:131s,until:140s}": number of free pages after truncation
 expect: pass
 seeds: 1

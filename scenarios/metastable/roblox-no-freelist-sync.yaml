@@ -18,3 +18,9 @@ thresholds:
   "gauge{name:bolt.bytes-per-commit,from:143s,until:150s}": ["min == 28672", "max <= 36864"]
   "gauge{name:bolt.free-pages,from:143s,until:150s}": ["avg > 990000", "avg < 1010000"]
   "gauge{name:bolt.bytes-per-commit,from:152s}": ["min == 28672", "avg < 33200"]
+captions:
+  "gauge{name:bolt.bytes-per-commit,from:120s,until:130s}": commit size before truncation
+  "gauge{name:bolt.bytes-per-commit,from:131s,until:140s}": commit size after truncation
+  "gauge{name:bolt.bytes-per-commit,from:143s,until:150s}": commit size after the restart
+  "gauge{name:bolt.bytes-per-commit,from:152s}": commit size after compaction
+  "gauge{name:bolt.free-pages,from:131s,until:140s}": number of free pages after truncation

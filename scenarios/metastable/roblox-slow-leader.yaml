@@ -48,5 +48,11 @@ thresholds:
   "gauge{name:bolt.free-pages,node:n1,from:54s,until:100s}": ["min > 90000"]
   "gauge{name:raft.commit-us,from:108s}": ["avg < 50000"]
   "gauge{name:bolt.free-pages,from:108s}": ["max < 20000"]
+captions:
+  "gauge{name:raft.commit-us,node:n1,from:62s,until:80s}": commit time under n1 (many free pages)
+  "gauge{name:raft.commit-us,node:n2,from:62s,until:80s}": commit time under n2 (many free pages)
+  "gauge{name:raft.commit-us,node:n3,from:62s,until:80s}": commit time under n3
+  "gauge{name:raft.commit-us,node:n4,from:62s,until:80s}": commit time under n4
+  "gauge{name:raft.commit-us,from:108s}": commit time after compaction
 expect: {library: "libraft 0.15.0"}
 seeds: 1..4,13 # these seeds elect each of n1 to n4, before and after the kill

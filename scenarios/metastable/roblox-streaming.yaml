@@ -51,5 +51,11 @@ thresholds:
   "gauge{name:raft.commit-us,node:store-1,from:90s,until:110s}": ["avg > 2000000", "avg < 3000000"]
   "gauge{name:raft.commit-us,node:store-3,from:90s,until:110s}": ["max < 300000"]
   "gauge{name:raft.commit-us,node:store-4,from:90s,until:110s}": ["max < 300000"]
+captions:
+  "gauge{name:publisher.write-us,from:68s,until:85s}": write time with streaming
+  "gauge{name:publisher.write-us,from:90s,until:110s}": write time without streaming (slowest leader)
+  "gauge{name:raft.commit-us,node:store-1,from:90s,until:110s}": commit time under n1
+  "gauge{name:raft.commit-us,node:store-3,from:90s,until:110s}": commit time under n3
+  "gauge{name:raft.commit-us,node:store-4,from:90s,until:110s}": commit time under n4
 expect: {library: "libraft 0.15.0"}
 seeds: 1..4

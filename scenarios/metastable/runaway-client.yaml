@@ -46,3 +46,7 @@ zip: {limit: [system.options.rate, system.options.ratePerClient]}
 sweep:
   system.options.rate: [0/s, 280/s, 20/s]
   system.options.ratePerClient: [false, false, true]
+captions:
+  rate=0/s ratePerClient=false: no rate limit
+  rate=280/s ratePerClient=false: shared limit of 280/s
+  rate=20/s ratePerClient=true: limit of 20/s per client

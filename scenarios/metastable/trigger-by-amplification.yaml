@@ -45,3 +45,11 @@ sweep:
 zip:
   amplification: [system.options.cancellation, system.options.errorCost, client.retry.maxAttempts]
   trigger: [faults.more-load.factor, faults.less-capacity.factor]
+captions:
+  cancellation=none errorCost=0s maxAttempts=2: retries
+  cancellation=deadline errorCost=15ms maxAttempts=1: costly errors
+  cancellation=none errorCost=0s maxAttempts=1: no amplification
+  more-load.factor=250% less-capacity.factor=100%: load 250%
+  more-load.factor=120% less-capacity.factor=100%: load 120%
+  more-load.factor=100% less-capacity.factor=20%: capacity 20%
+  more-load.factor=100% less-capacity.factor=80%: capacity 80%

@@ -5,8 +5,8 @@ description: >
   SQLite runs on dqlite's VFS with page-level replication. One leader is killed, and the next is
   suspended for 5 s. Replicas agree, stay uncorrupted and keep all acknowledged writes. With
   `localReads`, as in the dqlite 1.11 server, the leader contacts its peers only when it lags its
-  own log. A resumed leader therefore serves stale reads until it learns of its successor. With a
-  barrier per query, all reads are correct.
+  own log. A resumed leader therefore serves stale reads until it learns of its successor. To
+  clients, writes then appear lost. With a barrier per query, all reads are correct.
 labels: {class: replication, tier: pr}
 time: {warmup: 1s, limit: 20s, window: 100ms}
 system: {model: raft-dqlite, nodes: 3}

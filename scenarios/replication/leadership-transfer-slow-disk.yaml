@@ -28,5 +28,8 @@ sweep: {faults.slow-disk.selector.node: [n1, n2]}
 thresholds:
   "success{cell:node=n1}": ["rate < 95%"]
   "success{cell:node=n2}": ["rate > 99.9%"]
+captions:
+  node=n1: slow disk on the new leader n1
+  node=n2: slow disk on the follower n2
 expect: {library: "libraft 0.15..0.18"}
 seeds: 1..20

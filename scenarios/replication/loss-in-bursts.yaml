@@ -23,4 +23,8 @@ thresholds:
   "success{cell:loss=#3:gemodel}": ["rate < 97%"]
 sweep:
   faults[0].loss: [1%, {gemodel: {pg: 0.25%, pb: 25%}}, {gemodel: {pg: 0.01%, pb: 1%}}]
+captions:
+  loss=1%: single losses
+  "loss=#2:gemodel": bursts of 4
+  "loss=#3:gemodel": bursts of 100
 seeds: 1..10

@@ -28,5 +28,8 @@ checks:
   - always: {invariant: state-machine-agreement}
   - eventually: {predicate: "goodput >= 0.9 * baseline", within: 5s}
 sweep: {faults.cut.duration: [10ms, 2s]}
+captions:
+  duration=10ms: survivor cut off for 10 ms
+  duration=2s: survivor cut off for 2 s
 expect: {violated: [no-lost-acked-write, state-machine-agreement], cells: [duration=2s]}
 seeds: 1..20

@@ -3,9 +3,9 @@ name: partial-partitions
 summary: Raft and primary-backup under Jepsen's partial partitions
 description: >
   Five nodes are partitioned for 10 s into halves, a bridge or a ring of majorities, as in Jepsen.
-  Raft loses no writes and serves nearly all requests. A primary that waits for one backup stays
-  available through split brain, and loses acknowledged writes on healing. A primary that waits for
-  all backups loses nothing but is unavailable.
+  Raft loses no writes and serves most requests. A primary that waits for one backup stays available
+  through split brain, and loses acknowledged writes on healing. A primary that waits for all
+  backups loses nothing but is unavailable.
 labels: {class: replication, tier: pr}
 time: {warmup: 2s, limit: 30s, window: 100ms}
 system: {model: raft, nodes: 5}
@@ -31,5 +31,9 @@ sweep:
     - {model: primary-backup, nodes: 5, options: {acks: one}}
     - {model: primary-backup, nodes: 5, options: {acks: all}}
   faults[0].shape: [halves, bridge, majorities-ring]
+captions:
+  "store=#1:model": Raft
+  "store=#2:model": primary awaits one backup
+  "store=#3:model": primary awaits all backups
 expect: {violated: [no-lost-acked-write, linearizable], cells: [store=#2:model]}
 seeds: 1..5
