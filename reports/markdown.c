@@ -3,6 +3,7 @@
  * Markdown for GitHub and GitLab. For each scenario it lists the claims that did not pass, with
  * replay commands, and the cells. GitHub rejects a summary above 1 MiB, so each scenario gets a
  * part of that limit. Tables are truncated there and state the number of omitted rows. */
+#include "analysis/outcome/case_causes.h"
 #include "reports/formats.h"
 #include "reports/story/write_story.h"
 #include "reports/text/percent.h"
@@ -107,11 +108,23 @@ static void add_tested(struct text *out, const struct outcome_tested *tested, si
     end_table(&table);
 }
 
+static void add_sentences(struct table *table, const struct outcome_table *from, uint32_t column)
+{
+    for (const struct table_row *row = from->first; row != NULL; row = row->next) {
+        if (*row->values[column].text != '\0') {
+            add_tagged(&table->row, row == from->first ? "\n* " : "* ", row->values[column].text,
+                       "");
+            end_row(table);
+        }
+    }
+}
+
 static void add_outages(struct text *out, const struct outcome *outcome, size_t end)
 {
     const struct table_schema *schema = &outages_table;
     const struct table_row *first = outcome_table_of(outcome, schema)->first;
     struct table table = {.out = out, .end = end};
+    add_sentences(&table, outcome_table_of(outcome, &causes_table), CAUSE_SENTENCE);
     for (uint32_t line = 0; line < 2 && first != NULL; line++) {
         text_add(&table.row, "\n|");
         for (uint32_t i = 0; i < schema->column_count; i++) {
@@ -132,12 +145,7 @@ static void add_outages(struct text *out, const struct outcome *outcome, size_t 
         }
         end_row(&table);
     }
-    first = outcome_table_of(outcome, &outage_notes_table)->first;
-    for (const struct table_row *row = first; row != NULL; row = row->next) {
-        add_tagged(&table.row, row == first ? "\n* " : "* ", row->values[OUTAGE_NOTE_TEXT].text,
-                   "");
-        end_row(&table);
-    }
+    add_sentences(&table, outcome_table_of(outcome, &outage_notes_table), OUTAGE_NOTE_TEXT);
     end_table(&table);
 }
 

@@ -5,6 +5,7 @@
  * listed, because programs probe for features that they can do without. */
 #include "analysis/doubt/interference.h"
 
+#include "sim/spec/cause_note.h"
 #include "sim/spec/mix.h"
 #include "sim/spec/verdict.h"
 
@@ -76,7 +77,8 @@ void judge_notes(struct judging *judging)
         judging,
         "WITH n AS (SELECT r.cell_id, r.seed, r.verdict, t.* FROM note t CROSS JOIN run r "
         "USING(run_id) "
-        "WHERE t.kind<>'" NOTE_HTTP_RESPONSE_WORD "'), "
+        "WHERE t.kind NOT IN ('" NOTE_HTTP_RESPONSE_WORD "', '" NOTE_CAUSE_WORD
+        "', '" NOTE_OUTPUT_WORD "', '" NOTE_STORM_WORD "')), "
         "nodes AS (SELECT cell_id, kind, subject, group_concat(node, ', ') AS names FROM (SELECT "
         "DISTINCT cell_id, kind, subject, node FROM n ORDER BY 1, 2, 3, length(node), node) "
         "GROUP BY 1, 2, 3) "

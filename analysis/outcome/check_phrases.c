@@ -89,7 +89,7 @@ PHRASES(writes_follow_reads, "writes followed the reads before them",
         "a write became visible without the data that its client had read");
 PHRASES(commands, "the test commands succeeded", "a test command failed");
 PHRASES(outages, "the requests of each load succeeded again in time",
-        "requests did not succeed again in time");
+        "a load or the calls between programs did not recover in time");
 PHRASES(recovers, "goodput recovered in time", "goodput did not recover in time");
 
 const struct check_phrases *check_phrases_find(const char *name)

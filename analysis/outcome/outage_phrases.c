@@ -62,10 +62,23 @@ static const char *error_phrase(struct arena *arena, int64_t error)
                : name;
 }
 
+/* A percentage would round such failures up, and a duration would include the time before them. */
+static bool has_few_failures(const struct load_outage *outage)
+{
+    if (outage->impact == IMPACT_FAILOVER) {
+        return outage->away_failed == 1 || 2 * outage->first_failure_ns > outage->failover_ns;
+    }
+    return outage->impact == IMPACT_PARTIAL && 100 * outage->away_failed < outage->away;
+}
+
 const char *outage_away_phrase(struct arena *arena, const struct load_outage *outage)
 {
     if (outage->recovery == RECOVERY_UNHEALTHY) {
         return "failed before";
+    }
+    if (outage->away_failed > 0 && has_few_failures(outage)) {
+        return arena_printf(arena, "%lld of %lld %s", (long long)outage->away_failed,
+                            (long long)outage->away, error_phrase(arena, outage->error));
     }
     const long long errors = outage->away_failed - outage->away_hung;
     if (outage->impact >= IMPACT_PARTIAL && errors > 0 && outage->away_hung > errors) {

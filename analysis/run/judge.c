@@ -31,6 +31,7 @@
 #include "sim/base/secrets.h"
 #include "sim/base/text.h"
 #include "sim/spec/outage_test.h"
+#include "sim/spec/program.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -199,6 +200,11 @@ const struct vec *judge_violations(const struct judge *judge)
     return &judge->violations;
 }
 
+const struct unrecovered *judge_unrecovered(const struct judge *judge)
+{
+    return judge->unrecovered.finding.flow != NULL ? &judge->unrecovered : NULL;
+}
+
 const struct result_violation *judge_first_violation(const struct judge *judge)
 {
     for (uint32_t i = 0; i < judge->violations.count; i++) {
@@ -306,6 +312,7 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
     judge->observer = judge_observer_of_all(judge);
     judge->is_series_only = false;
     judge->undecided = NULL;
+    judge->unrecovered.finding.flow = NULL;
     judge->active_count = 0;
     judge->own_count = 0;
     memset(judge->implied_held, 0, sizeof(judge->implied_held));
@@ -347,6 +354,19 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
 
 /* --------------------------------------------------------------------------------------- finish */
 
+/* If total goodput has not recovered, the rule has yet to find the load. That takes no other run. */
+static void keep_unrecovered(struct judge *judge, const struct goodput_recovery *recovery)
+{
+    struct unrecovered found = {recovery->terms, recovery->finding};
+    if (found.finding.flow == NULL && found.terms.flows != NULL && spec_has_programs(judge->run.spec)) {
+        found.terms.is_measurement = true;
+        found.finding = recovery_of_run(&found.terms, 0);
+    }
+    if (found.finding.answer.state >= RECOVERY_LATE) {
+        judge->unrecovered = found;
+    }
+}
+
 static struct goodput_recovery judge_recovery(struct judge *judge, const struct spec_check *asked,
                                               const struct judge_end *end,
                                               struct result_check *row)
@@ -380,7 +400,11 @@ static struct goodput_recovery judge_recovery(struct judge *judge, const struct 
                                           .node = SQ_NODE_NONE};
         const struct judge_finding finding = {asked->name, &place, text_of(&why),
                                               signature_of_check(asked->name, "")};
-        judge_add_violation(judge, &finding, judge_is_accepted(judge, &finding, NULL));
+        const bool is_known = judge_is_accepted(judge, &finding, NULL);
+        if (!is_known && judge_first_violation(judge) == NULL) {
+            keep_unrecovered(judge, &recovery);
+        }
+        judge_add_violation(judge, &finding, is_known);
     }
     text_release(&why);
     return recovery;

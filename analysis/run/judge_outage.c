@@ -55,7 +55,12 @@ static void violate(struct judge *judge, const struct verdict_on_load *load)
     const struct judge_finding finding = {
         SPEC_OUTAGE_CHECK, &place, text_of(&message),
         signature_of_name(SPEC_OUTAGE_CHECK, load->name, strlen(load->name))};
-    judge_add_violation(judge, &finding, judge_is_accepted(judge, &finding, NULL));
+    const bool is_known = judge_is_accepted(judge, &finding, NULL);
+    if (!is_known && judge_first_violation(judge) == NULL) {
+        judge->unrecovered = (struct unrecovered){
+            outage_view_terms(&judge->measures.run, load->times), load->finding};
+    }
+    judge_add_violation(judge, &finding, is_known);
     text_release(&message);
 }
 

@@ -10,6 +10,7 @@
 #include "analysis/check/probes.h"
 #include "analysis/run/judge.h"
 #include "analysis/measure/measure.h"
+#include "analysis/run/judge_cause.h"
 #include "sim/spec/templates.h"
 
 #define ROWS_MAX   (RESULT_CHECKS_MAX / 2) /* checks of a spec that get a row in the result */
@@ -50,6 +51,7 @@ struct judge {
     bool is_series_only;   /* judge_series_only */
     struct vec violations; /* struct result_violation */
     const char *undecided; /* the first check that could not decide although it had its evidence */
+    struct unrecovered unrecovered;
     struct probes probes;
     struct activity activity;
     struct plugins plugins;  /* the active ones */

@@ -5,6 +5,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/cpu_recording.h"
+#include "sim/spec/cause_note.h"
 #include "sim/spec/interference.h"
 
 #include <math.h>
@@ -98,7 +99,11 @@ const char *note_kind_name(uint32_t kind)
     static const char *const names[] = {"refused-call",  "refused-connection", "refused-lookup",
                                         "rejected-tell", "server-error",       "failed-command"};
     static_assert(ARRAY_COUNT(names) == SQ_NOTE_COUNT, "one name for each kind");
-    ASSERT(kind < NOTE_KIND_COUNT);
+    static const char *const causes[] = {NOTE_CAUSE_WORD, NOTE_OUTPUT_WORD, NOTE_STORM_WORD};
+    ASSERT(kind < NOTE_RESULT_KIND_COUNT);
+    if (kind >= NOTE_CAUSE) {
+        return causes[kind - NOTE_CAUSE];
+    }
     if (kind == NOTE_HTTP_RESPONSE) {
         return NOTE_HTTP_RESPONSE_WORD;
     }

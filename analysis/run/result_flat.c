@@ -15,6 +15,7 @@
 #include "analysis/run/result_flat.h"
 
 #include "sim/base/base.h"
+#include "sim/spec/cause_note.h"
 #include "sim/spec/interference.h"
 #include "sim/base/hash.h"
 
@@ -192,7 +193,7 @@ static const struct field regions_fields[] = {
 
 #define RECORD struct result_note
 static const struct field notes_fields[] = {
-    BELOW(kind, NOTE_KIND_COUNT), FIELD(count), FIELD(node), FIELD(subject), FIELD(text), {0}};
+    BELOW(kind, NOTE_RESULT_KIND_COUNT), FIELD(count), FIELD(node), FIELD(subject), FIELD(text), {0}};
 #undef RECORD
 /* clang-format on */
 

@@ -4,6 +4,7 @@
  * label follows the row's name, or takes its place. */
 #include "reports/html/page.h"
 
+#include "analysis/outcome/case_causes.h"
 #include "analysis/outcome/outages.h"
 #include "reports/text/recovery_summary.h"
 
@@ -132,8 +133,19 @@ static void add_tables(struct page *page, bool is_prominent)
     for (uint32_t i = 0; page->outcome != NULL && i < page->outcome->table_count; i++) {
         const struct table_schema *schema = page->outcome->tables[i].schema;
         if (schema->is_prominent == is_prominent && schema != &outages_table &&
-            schema != &outage_notes_table) {
+            schema != &outage_notes_table && schema != &causes_table) {
             add_table(page, &page->outcome->tables[i]);
+        }
+    }
+}
+
+static void add_sentences(struct page *page, const struct outcome_table *table, uint32_t column)
+{
+    for (const struct table_row *row = table->first; row != NULL; row = row->next) {
+        if (*row->values[column].text != '\0') {
+            text_add(&page->text, "<p>");
+            html_escape(&page->text, row->values[column].text);
+            text_add(&page->text, "</p>\n");
         }
     }
 }
@@ -142,12 +154,9 @@ bool page_outages(struct page *page)
 {
     const struct outcome_table *notes = outcome_table_of(page->outcome, &outage_notes_table);
     const struct outcome_table *services = outcome_table_of(page->outcome, &outages_table);
+    add_sentences(page, outcome_table_of(page->outcome, &causes_table), CAUSE_SENTENCE);
     add_table(page, services);
-    for (const struct table_row *row = notes->first; row != NULL; row = row->next) {
-        text_add(&page->text, "<p>");
-        html_escape(&page->text, row->values[OUTAGE_NOTE_TEXT].text);
-        text_add(&page->text, "</p>\n");
-    }
+    add_sentences(page, notes, OUTAGE_NOTE_TEXT);
     return services->row_count + notes->row_count > 0;
 }
 

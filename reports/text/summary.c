@@ -4,6 +4,7 @@
 #include "reports/text/summary.h"
 
 #include "analysis/doubt/tested.h"
+#include "analysis/outcome/case_causes.h"
 #include "analysis/outcome/outages.h"
 #include "reports/text/decompose.h"
 #include "reports/text/findings.h"
@@ -20,6 +21,7 @@
 /* The command prints a title of up to two lines, two notes on runs that it did not make, a hint
  * about boots, the place of the results, and the verdict. */
 #define COMMAND_LINES 7
+#define CAUSE_LINES   3
 #define HINT_LINES    2
 #define LIST_MAX      5
 #define ROWS_WANTED   4
@@ -33,6 +35,22 @@ static FILE *add_list(struct screen *screen, const char *heading, enum rank rank
                                                       .rank = rank,
                                                       .entries_wanted = 1,
                                                       .entries_max = LIST_MAX});
+}
+
+/* The causes belong to the answer, so the screen grows with them. Returns about their lines. */
+static uint32_t add_causes(struct screen *screen, const struct outcome *outcome)
+{
+    const struct table_row *row = outcome_table_of(outcome, &causes_table)->first;
+    uint32_t count = 0;
+    for (; row != NULL && count < ROWS_MAX; row = row->next) {
+        count += *row->values[CAUSE_SENTENCE].text != '\0';
+    }
+    if (count > 0) {
+        const struct screen_section section = {
+            .heading = "", .rank = RANK_ANSWER, .entries_wanted = count, .entries_max = count};
+        text_causes(outcome, screen_add(screen, section));
+    }
+    return CAUSE_LINES * count;
 }
 
 /* The table of an outage test is the answer, so the screen grows with it. Returns its lines, of
@@ -119,6 +137,7 @@ static bool write_screen(struct results *results, const struct asked *asked,
                                                         .entries_wanted = 1,
                                                         .entries_max = 1}),
             "%s", outcome->answer.text);
+    const uint32_t cause_lines = add_causes(&screen, outcome);
     const uint32_t outage_lines = add_outages(&screen, outcome);
     if (outage_lines == 0) {
         text_question(outcome, screen_add(&screen, (struct screen_section){.heading = "",
@@ -140,7 +159,7 @@ static bool write_screen(struct results *results, const struct asked *asked,
                                                             .entries_max = TESTED_LINES_MAX}));
     const bool is_fine = add_warnings(&screen, results, asked, outcome, err);
     const uint32_t lines = outcome->status == EXIT_HELD ? PASS_LINES : FAILURE_LINES;
-    screen_finish(&screen, lines + outage_lines - COMMAND_LINES - HINT_LINES, out);
+    screen_finish(&screen, lines + cause_lines + outage_lines - COMMAND_LINES - HINT_LINES, out);
     arena_release(&headings);
     fprintf(out, "\n  Add --details for all sections.%s\n",
             can_shrink(outcome) ? " To minimize a failure, change `replay` to `shrink`." : "");

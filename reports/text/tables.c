@@ -4,6 +4,7 @@
 #include "reports/text/tables.h"
 
 #include "analysis/doubt/tested.h"
+#include "analysis/outcome/case_causes.h"
 #include "analysis/outcome/outages.h"
 #include "analysis/outcome/question.h"
 #include "reports/text/downtime.h"
@@ -154,11 +155,23 @@ void text_outage_notes(const struct outcome *outcome, FILE *out)
     }
 }
 
+void text_causes(const struct outcome *outcome, FILE *out)
+{
+    const struct table_row *first = outcome_table_of(outcome, &causes_table)->first;
+    for (const struct table_row *row = first; row != NULL; row = row->next) {
+        if (*row->values[CAUSE_SENTENCE].text != '\0') {
+            fprintf(out, "%s  %s\n", row == first ? "\n" : "", row->values[CAUSE_SENTENCE].text);
+        }
+    }
+}
+
 void text_tables(const struct outcome *outcome, bool is_quiet, FILE *out)
 {
     for (uint32_t i = 0; i < outcome->table_count && !is_quiet; i++) {
         if (outcome->tables[i].schema == &outage_notes_table) {
             text_outage_notes(outcome, out);
+        } else if (outcome->tables[i].schema == &causes_table) {
+            text_causes(outcome, out);
         } else if (!outcome->tables[i].is_minor) {
             print_table(outcome, &outcome->tables[i], out);
         }

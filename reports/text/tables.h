@@ -13,6 +13,8 @@ void text_tables(const struct outcome *outcome, bool is_quiet, FILE *out);
 /* Print the table of an outage test, and the sentences below it. */
 void text_outages(const struct outcome *outcome, FILE *out);
 void text_outage_notes(const struct outcome *outcome, FILE *out);
+/* One sentence for each distinct cause of a failed case. */
+void text_causes(const struct outcome *outcome, FILE *out);
 /* Prints the section TESTED, if anything was observed. */
 void text_tested(const struct outcome *outcome, FILE *out);
 /* The table of the figures that answer the question, with the assumptions of an estimate. */

@@ -69,7 +69,7 @@ LAYERS = {
                  'analysis/outcome/outcome.h', 'analysis/outcome/downtime.h', 'analysis/outcome/tally_load.h',
                  'analysis/outcome/findings.h', 'analysis/outcome/reach.h', 'analysis/doubt/tested.h',
                  'analysis/outcome/question.h', 'analysis/metastability/mitigation_text.h',
-                 'analysis/results/boot_rows.h', 'analysis/outcome/outages.h',
+                 'analysis/results/boot_rows.h', 'analysis/outcome/outages.h', 'analysis/outcome/case_causes.h',
                  'analysis/story/', 'analysis/metastability/tally.h', 'analysis/run/usage_names.h',
                  'sim/spec/program.h', 'reports/'],
 }

@@ -4,7 +4,9 @@
  * 80 s, requests must succeed again by 140 s, and the load ends at 150 s. */
 #include "analysis/recovery/load_outage.h"
 
+#include "analysis/outcome/outage_review.h"
 #include "sim/base/rng.h"
+#include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/spec/verdict.h"
 #include "tests/unit/harness.h"
@@ -203,4 +205,15 @@ TEST(load_outage, a_rate_limit_is_not_blamed_on_the_fault)
     }
     CHECK_EQUAL(review().recovery, RECOVERY_UNDECIDED);
     CHECK_EQUAL(review().impact, IMPACT_NO_REQUEST);
+}
+
+TEST(load_outage, a_single_dropped_request_is_counted)
+{
+    struct arena arena;
+    arena_init(&arena);
+    start();
+    requests[(size_t)45 * RATE].error = 502;
+    const struct load_outage outage = review();
+    CHECK(text_glob("1 of * HTTP 502", outage_away_phrase(&arena, &outage)));
+    arena_release(&arena);
 }

@@ -10,6 +10,7 @@
 #include "sim/host/pod/pod.h"
 #include "sim/host/pod/pod_watch.h"
 #include "sim/host/program/healing.h"
+#include "sim/host/program/last_output.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/program/operator_ready.h"
@@ -37,6 +38,7 @@ struct service {
     bool is_set_up;          /* it completed before the end of `system.settle` */
     struct node_set callees; /* the nodes that it has tried to connect to */
     struct healing healing;
+    struct last_output output;
     enum part_service state;
 };
 
@@ -70,6 +72,11 @@ static struct service *service_of(const struct node *node)
 struct healing *services_healing(const struct node *node)
 {
     return &service_of(node)->healing;
+}
+
+struct last_output *services_last_output(const struct node *node)
+{
+    return &service_of(node)->output;
 }
 
 static const struct spec_group *group_of(const struct node *node)

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/host/program/last_output.h"
 #include "sim/process/deploy/log.h"
 #include "sim/base/secrets.h"
 #include "sim/process/deploy/fatal_line.h"
@@ -22,7 +23,7 @@
 #include <sys/wait.h>
 
 #define KEPT_LINES     10
-#define KEPT_SIZE      256
+#define KEPT_SIZE      LAST_OUTPUT_SIZE
 #define LOG_ASSERTIONS (UINT64_C(1) << 63) /* in the ID of a source */
 #define INDENT         "\n    "
 #define REPORT_END_NS  (100 * NS_PER_MS) /* a sanitizer ends the program within this time */
@@ -169,6 +170,14 @@ static void keep_line(struct log *log, const char *line)
     (void)snprintf(kept, KEPT_SIZE, "%.*s...%s", (int)head, line, line + tail);
 }
 
+static void keep_last_output(const struct process *process)
+{
+    const struct log *log = process->log;
+    const char *uncaught = uncaught_line_of(&log->uncaught, &log->fatal, program_now(process->env));
+    const char *error = uncaught != NULL ? uncaught : log_fatal_line(process);
+    last_output_add(process->env, (struct output_news){log_last_line(process), error});
+}
+
 static void on_line(struct process *process, void *context, const char *line)
 {
     SHM_ASSERT(process->log != NULL);
@@ -181,6 +190,7 @@ static void on_line(struct process *process, void *context, const char *line)
         blame_on_line(process, restored);
         fatal_line_read(&process->log->fatal, shown, program_now(process->env));
         uncaught_line_read(&process->log->uncaught, shown, program_now(process->env));
+        keep_last_output(process);
     }
     ready_see_line(process, line);
     roles_read_line(process, line);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/worker/run/limit_note.h"
 
+#include "analysis/recovery/storm.h"
 #include "analysis/run/run_verdict.h"
 #include "sim/base/units.h"
 #include "sim/client/load.h"
@@ -55,9 +56,16 @@ static const struct pause *find_active_pause(const struct world *world, sq_node 
     return pause;
 }
 
-/* Names the busiest node or its thread, and returns that node; NULL: no program ran. */
-static const char *add_cause(const struct world *world, struct text *detail)
+/* Names the busiest node or its thread, and returns that node; NULL: no program ran. A storm of
+ * connections keeps its server busy, so its caller is named instead. */
+static const char *add_cause(const struct world *world, const struct run_result *result,
+                             struct text *detail)
 {
+    const struct result_note *storm = storm_largest(result);
+    if (storm != NULL) {
+        text_printf(detail, ", after %s", storm->text);
+        return storm->node;
+    }
     const struct sq_env *busiest = busiest_node(world);
     const struct stack_report *running = stacks_find(world, STACK_CPU_LIMIT);
     const struct stack_report *report =
@@ -112,7 +120,7 @@ void limit_note_add(const struct world *world, struct run_result *result)
                 world->is_startup_cut ? "before all nodes were ready" : "at virtual time ",
                 world->is_startup_cut ? ""
                                       : units_format_instant(world_now(world), now, sizeof(now)));
-    const char *node = world->end == WORLD_CPU_LIMIT ? add_cause(world, &detail) : NULL;
+    const char *node = world->end == WORLD_CPU_LIMIT ? add_cause(world, result, &detail) : NULL;
     if (world->is_startup_cut && world->startup_wait[0] != '\0') {
         text_printf(&detail, " (%s)", world->startup_wait);
     }

@@ -24,6 +24,7 @@
 #include "sim/worker/catalog.h"
 #include "sim/worker/computation_export.h"
 #include "sim/worker/crash/crash.h"
+#include "sim/worker/run/cause_export.h"
 #include "sim/worker/run/control/reference_run.h"
 #include "sim/worker/stall_pace.h"
 #include "sim/worker/function_coverage.h"
@@ -409,8 +410,9 @@ void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *res
     add_calls(world, result);
     usage_export(world, result);
     observations_export(world, result);
-    reference_run_free(reference);
     add_notes(world, result);
+    cause_export(runner, result);
+    reference_run_free(reference);
     add_first_boots(world, result);
     if (world->spec->outage != NULL && world->spec->outage->backoff_ns > 0) {
         result_add_metric(result, OUTAGE_BACKOFF_METRIC, (double)world->spec->outage->backoff_ns);

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * What a judge knows about the cause of a failed recovery. */
+#ifndef SQUALL_ANALYSIS_JUDGE_CAUSE_H
+#define SQUALL_ANALYSIS_JUDGE_CAUSE_H
+
+#include "analysis/recovery/call_trail.h"
+
+struct judge;
+
+/* The first finding that failed the run, or NULL. It is valid as long as the run's flows are. */
+const struct unrecovered *judge_unrecovered(const struct judge *judge);
+
+#endif

@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The last lines that a node's programs wrote before the time limit. Unlike the log, they outlast
+ * the program, so that the cause of a failure can quote them. */
+#ifndef SQUALL_HOST_LAST_OUTPUT_H
+#define SQUALL_HOST_LAST_OUTPUT_H
+
+#include "squall.h"
+
+#define LAST_OUTPUT_SIZE 256
+
+struct node;
+
+struct output_line {
+    char text[LAST_OUTPUT_SIZE]; /* "": there is none */
+    int64_t time_ns;
+};
+
+struct last_output {
+    struct output_line last;
+    struct output_line previous; /* a watcher such as nodemon has the last word */
+    struct output_line error;    /* the latest panic or uncaught exception */
+};
+
+struct output_news {
+    const char *line;
+    const char *error; /* that this line or a recent one has reported, or NULL */
+};
+
+void last_output_add(struct sq_env *env, struct output_news news);
+/* services.c keeps it for each node of a run with programs. */
+struct last_output *services_last_output(const struct node *node);
+
+#endif

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The notes that explain a run. The analysis adds them to its result, and they are no doubts. */
+#ifndef SQUALL_SPEC_CAUSE_NOTE_H
+#define SQUALL_SPEC_CAUSE_NOTE_H
+
+#include "sim/spec/interference.h"
+
+/* Its node is the service at fault, and its subject the kind of cause. Without a text, the
+ * violation of process.runs says everything. */
+#define NOTE_CAUSE      NOTE_KIND_COUNT
+#define NOTE_CAUSE_WORD "cause"
+/* A line that belongs to the cause. Its subject introduces it. */
+#define NOTE_OUTPUT      (NOTE_CAUSE + 1)
+#define NOTE_OUTPUT_WORD "cause-output"
+/* Its node is the calling service, its subject the hop, and its count that of the attempts. */
+#define NOTE_STORM             (NOTE_OUTPUT + 1)
+#define NOTE_STORM_WORD        "connection-storm"
+#define NOTE_RESULT_KIND_COUNT (NOTE_STORM + 1)
+
+#endif

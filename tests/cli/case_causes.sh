@@ -1,0 +1,53 @@
+#!/bin/bash
+# A failed case names the service at fault, which is neither the load's target nor the service that was away.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+cp "$root/tests/cli/case_causes/tier.py" .
+cat >tiers.yaml <<'END'
+squall: 2
+name: tiers
+system:
+  groups:
+    - name: db
+      model: process
+      nodes: 1
+      options: {protocol: none, ready: {port: 80}, command: [busybox, sh, -c, "echo hi >rows; exec busybox httpd -f -h ."]}
+    - name: api
+      model: process
+      nodes: 1
+      options: &tier {protocol: http, ready: {port: 80}, command: [/usr/bin/python3, -S, ./tier.py], environment: {NEXT: db-1}}
+    - {name: proxy, model: process, nodes: 1, options: {<<: *tier, environment: {NEXT: api-1}}}
+client: {timeout: 1s, deadline: 1s, retry: {maxAttempts: 1}}
+load:
+  pages: {target: proxy, executor: constant-arrival-rate, rate: 1/s, requests: [{path: /}]}
+seeds: 1
+END
+api=system.groups.api.options
+tiers() { squall run tiers.yaml --allow-processes -j1 --recheck 0% --restart --set "$api.environment.BUG=$1" "${@:2}"; }
+killed() { tiers "$@" --set outages.case=kill-db; }
+is() { echo "[.causes[] | [.service, .kind]] == [[\"$1\", \"$2\"]]"; }
+
+expect_outcome 0 '.causes == []' -- killed none
+expect_outcome 1 "$(is api own-errors)" -- killed parser
+expect_outcome 1 '.causes[0] | .kind == "failed-calls" and (.text | test("PUT /rows.* api .*501"))' -- killed verb
+expect_outcome 1 "$(is api stopped)" '.causes[0].text | test("no <rows>")' -- killed crash
+expect_outcome 0 "$(is api connection-storm)" '.causes[0].text | test(" 1[12].. .* db:80")' -- killed storm
+
+# A watcher outlives the server, and its lines follow the error.
+expect_outcome 1 "$(is api stopped)" '.causes[0].output | test("RuntimeError: no <rows>.*waiting")' -- killed crash \
+    --set "$api.command=[sh, -c, '/usr/bin/python3 -S \$0; echo crashed; echo waiting; exec sleep 9999', ./tier.py]" --format markdown=summary.md
+expect 0 '^\* .*RuntimeError' '!no <rows>' -- cat summary.md
+expect 0 -- squall report tiers
+expect 0 '<p>[^<]*RuntimeError: no &lt;rows' -- find out/tiers -name '*.html' -exec cat {} +
+
+# Cases with the same cause share a sentence, which precedes the table.
+expect_outcome 1 '[.causes[] | [.case, .service, .kind]] | sort == [["kill-db", "api", "missing-calls"], ["partition-db", "api", "missing-calls"]]' \
+    -- command squall run tiers.yaml --allow-processes -j1 --recheck 0% --restart --set $api.environment.BUG=leak \
+    --set 'outages={kill: [db], partition: [db], freshPowerLoss: false}'
+snapshot first-lines sed -n 5p
+
+expect_outcome 1 "$(is api missing-calls)" -- tiers leak --set 'time={warmup: 0s, limit: 70s}' \
+    --set 'faults=[{name: crash, kind: NodeChaos, action: kill, selector: {group: db}, at: 30s, duration: 3s}]' \
+    --set 'checks=[{eventually: {predicate: goodput >= 0.9 * baseline, within: 20s}}]'
+finish
