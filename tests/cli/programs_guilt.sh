@@ -46,6 +46,40 @@ alone=(--set 'faults=[{name: stall, kind: NodeChaos, action: pause, at: 1s, dura
 guilt '.result == "suspected" and .reruns == 0' "${alone[@]}"
 expect 1 'Note over p0: stall' 'Note over p0: FAIL never' -- run --out alone --format markdown "${alone[@]}"
 
+# The second boot leaves a stale file, which any request removes. The second kill only keeps the requests away.
+cat >stale.py <<'END'
+import http.server, os
+open("stale" if os.path.exists("booted") else "booted", "w").close()
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        os.system("rm -f stale")
+        self.send_response(200)
+        self.end_headers()
+http.server.HTTPServer(("", 80), Handler).serve_forever()
+END
+stale=(--set 'system.options={protocol: http, command: [/usr/bin/python3, -S, ./stale.py], ready: {port: 80}}'
+    --set 'load={users: {rate: 1/s, arrivals: uniform, duration: 3s}}' --set 'client={timeout: 100ms, retry: {maxAttempts: 1}}'
+    --set 'checks=[{always: {name: fresh, command: "test ! -e stale"}}]'
+    --set 'faults=[{name: crash, kind: NodeChaos, action: kill, every: {min: 200ms, max: 300ms}, between: [1s, 1390ms], duration: 10ms},
+                   {name: bystander, kind: NodeChaos, action: kill, at: 1900ms, duration: 2s}]')
+guilt '.result == "confirmed" and [.faults[].name] == ["crash", "bystander"]' "${stale[@]}"
+guilt '.result == "suspected"' "${stale[@]}" --reruns 1
+
+# Equal assertions in two functions are two failures, which a released signature still covers.
+cat >asserts.c <<'END'
+#include <assert.h>
+#include <unistd.h>
+static void compact(int ret) { assert(ret == 0); }
+static void elect(int ret) { assert(ret == 0); }
+int main(int argc, char **argv) { sleep(1), (*argv[1] == 'c' ? compact : elect)(argc); }
+END
+${CC:-cc} -o asserts asserts.c || exit 2
+asserts=(--out asserted --set 'faults=[]' --set 'checks=[]')
+echo 'sweep: {system.options.command: [[./asserts, c], [./asserts, e]]}' >>s.yaml
+expect_outcome 1 '[.findings[].signature | capture("(?<name>\\w+): Assertion").name] | sort == ["compact", "elect"]' -- run "${asserts[@]}"
+released=$(jq '.outcomes[0].findings[0].signature | sub("\\w+: Assertion"; "Assertion")' "$json")
+expect_outcome 0 '.findings | length == 1' -- run "${asserts[@]}" --set "knownDefects=[{signature: $released, reason: old}]"
+
 # The disk is busy during the restart, and with SYNCS also while the requests fail.
 cat >broken.py <<'END'
 import http.server, os

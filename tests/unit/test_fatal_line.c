@@ -97,4 +97,7 @@ TEST(fatal_line, go_gives_its_signal_unless_an_assertion_explains_it)
                "SIGABRT: abort");
     CHECK_TEXT(quoted("Assertion `x' failed.\nSIGABRT: abort\nPC=0x40268e m=0 sigcode=0"),
                "Assertion `x' failed.");
+    CHECK_TEXT(quoted("db: a.cc:5: int Log::cut(int, bool): Assertion `f(x)' failed.\nSIGABRT: "
+                      "abort\nPC=0x40268e m=0 sigcode=0"),
+               "Log::cut: Assertion `f(x)' failed.");
 }

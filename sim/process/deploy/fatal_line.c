@@ -281,6 +281,30 @@ static void read_python(struct uncaught_line *uncaught, const char *line, sq_tim
     }
 }
 
+/* glibc writes "PROGRAM: FILE:LINE: FUNCTION: Assertion `...' failed.". In C++, the function has
+ * its type and parameters. It comes first here, because a signature cuts a long expression. */
+static void read_assertion(struct uncaught_line *uncaught, const char *line, sq_time now)
+{
+    const char *assertion = strstr(line, ": Assertion `");
+    const bool is_later =
+        uncaught->found.rank == RANK_PANIC && fatal_line_of(&uncaught->found, now) != NULL;
+    if (assertion == NULL || is_later) {
+        return;
+    }
+    const char *start = assertion;
+    while (start > line && !starts(start - 1, ": ")) {
+        start--;
+    }
+    const char *parameters = memchr(start, '(', (size_t)(assertion - start));
+    const char *end = parameters != NULL ? parameters : assertion;
+    const char *space = memrchr(start, ' ', (size_t)(end - start));
+    if (space != NULL) {
+        find(uncaught, "", RANK_PANIC, AWAIT_NOTHING, now);
+        append(&uncaught->found, "", space + 1, (size_t)(end - space - 1));
+        append(&uncaught->found, "", assertion, strlen(assertion));
+    }
+}
+
 void uncaught_line_read(struct uncaught_line *uncaught, const char *line, sq_time now)
 {
     const char *previous = uncaught->previous;
@@ -289,6 +313,7 @@ void uncaught_line_read(struct uncaught_line *uncaught, const char *line, sq_tim
     }
     read_node_js(uncaught, line, now);
     read_python(uncaught, line, now);
+    read_assertion(uncaught, line, now);
     if (strcmp(line, "Process terminated.") == 0) { /* .NET */
         find(uncaught, line, RANK_PANIC, AWAIT_MESSAGE, now);
     } else if (starts(line, "Unhandled exception. ") || starts(line, "Process terminated. ") ||

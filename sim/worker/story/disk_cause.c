@@ -151,6 +151,24 @@ static bool is_in_fatal_life(const struct search *search, const struct survey_da
            damage->call.node == symptom->violation->node && damage->life == symptom->life;
 }
 
+static bool has_file_name(const struct result_violation *violation, const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    const char *name = slash != NULL ? slash + 1 : path;
+    /* A bare number, as PostgreSQL gives its tables, occurs in any message. */
+    const bool is_number = name[strspn(name, "0123456789")] == '\0';
+    return !is_number && strstr(violation->message, name) != NULL;
+}
+
+static bool is_named_at_death(const struct search *search, const struct survey_damage *damage)
+{
+    const struct result_violation *violation = search->symptom->violation;
+    const struct survey_call *call = &damage->call;
+    return search->symptom->kind == SYMPTOM_DEATH && call->node == violation->node &&
+           (has_file_name(violation, call->path) ||
+            (call->path_to != NULL && has_file_name(violation, call->path_to)));
+}
+
 static int64_t begin_ns(const struct search *search, const struct survey_damage *damage)
 {
     const struct vec *calls = &search->survey->calls;
@@ -305,6 +323,11 @@ static struct disk_cause narrow(struct search *search, uint32_t count)
 static uint32_t guess(const struct search *search, uint32_t count)
 {
     const struct symptom *symptom = search->symptom;
+    for (uint32_t i = count; i > 0; i--) {
+        if (is_named_at_death(search, item_at(search, i - 1))) {
+            return i - 1;
+        }
+    }
     uint32_t best = count - 1;
     for (uint32_t i = count; i > 0; i--) {
         const struct survey_call *call = &item_at(search, i - 1)->call;
@@ -355,6 +378,7 @@ static struct disk_cause test_incident(struct search *search, uint32_t count)
     struct disk_cause cause = {.damage = item_at(search, guessed), .outcome = outcome};
     if (outcome == SYMPTOM_CURED) {
         cause = narrow(search, count);
+        cause.is_incident_confirmed = true;
     } else if (outcome == SYMPTOM_DIVERGED && count > 1 && was_relied_on(search, cause.damage)) {
         /* A smaller repair disturbs the run less. */
         const bool is_alone = add_alone(search, guessed) == 0;
@@ -381,12 +405,20 @@ static bool is_rival(const struct search *search, const struct survey_damage *da
            (cut == NULL || !survey_is_power(damage) || damage->at_ns == cut->at_ns);
 }
 
+/* A power loss undoes many harmless operations. The time of a lost write singles one out, but for
+ * a death only a rerun or the program's own message does. */
+static bool has_evidence(const struct search *search, const struct disk_cause *cause)
+{
+    return search->symptom->kind != SYMPTOM_DEATH || cause->is_incident_confirmed ||
+           is_in_fatal_life(search, cause->damage) || is_named_at_death(search, cause->damage);
+}
+
 /* Returns true if the cause is confirmed. */
 static bool note(struct search *search, const struct disk_cause *cause)
 {
     search->causes->ruled_out += cause->outcome == SYMPTOM_PERSISTS ? 1 : 0;
     search->has_rival |= cause->outcome == SYMPTOM_DIVERGED && is_rival(search, cause->damage);
-    if (search->suspect.damage == NULL &&
+    if (search->suspect.damage == NULL && has_evidence(search, cause) &&
         (cause->outcome == SYMPTOM_DIVERGED || cause->outcome == SYMPTOM_UNTESTED)) {
         search->suspect = *cause;
     }

@@ -15,9 +15,10 @@ struct disk_cause {
     const struct survey_damage *damage;
     /* CURED: it is confirmed. Otherwise it is a suspect, and this says why. */
     enum symptom_outcome outcome;
-    uint32_t companions; /* earlier operations that the confirming rerun also repaired */
-    uint32_t others;     /* other operations that the same incident damaged */
-    bool has_succeeded;  /* the failed call succeeded in that rerun */
+    uint32_t companions;        /* earlier operations that the confirming rerun also repaired */
+    uint32_t others;            /* other operations that the same incident damaged */
+    bool has_succeeded;         /* the failed call succeeded in that rerun */
+    bool is_incident_confirmed; /* a repair of the whole incident has cured the symptom */
 };
 
 struct disk_causes {

@@ -4,6 +4,10 @@
  * omits all injections from some point on, and bisection finds the point at which the check begins
  * to fail. The two runs on either side are equal up to the guilty injection, and have no later one.
  *
+ * Later requests may repair the damage, and that injection may only have kept them away. So a
+ * command also examines the state before it, in a rerun whose loads stop there. If that fails,
+ * the bisection is repeated with such reruns.
+ *
  * Faults with fixed times do not shift, so the earlier ones are then also omitted one by one. */
 #include "sim/worker/story/guilt.h"
 
@@ -11,6 +15,7 @@
 #include "sim/base/json_writer.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/client/load.h"
 #include "sim/spec/mix.h"
 #include "sim/spec/program.h"
 #include "sim/worker/run/seed_run.h"
@@ -72,6 +77,10 @@ static bool omits(struct fault_veto *veto, const struct spec_fault *fault)
     const uint32_t index = find_suspect(guilt, fault->name, now_ns);
     if (is_exempt(guilt, fault) || (index < guilt->kept && index != guilt->omitted)) {
         return false;
+    }
+    const struct world *world = guilt->run->runner->world;
+    for (uint32_t i = 0; guilt->stops_loads && index == guilt->kept && i < world->load_count; i++) {
+        load_set_scale(world->loads[i], 0);
     }
     if (guilt->recording != NULL && index == guilt->kept) {
         guilt->recording->from_ns = now_ns;
@@ -154,6 +163,32 @@ static void bisect(struct guilt *guilt, uint32_t reruns_max, struct run_result *
                                                                    : GUILT_SUSPECTED;
 }
 
+/* The accused injection stays confirmed only if the state before it is sound. */
+static void examine_earlier_state(struct guilt *guilt, uint32_t reruns_max,
+                                  struct run_result *result)
+{
+    const uint32_t accused = guilt->failing - 1;
+    const struct result_violation violation = guilt->violation;
+    guilt->stops_loads = true;
+    guilt->kept = accused;
+    const enum rerun_outcome before =
+        guilt->reruns < reruns_max ? run_with_veto(guilt, result) : RERUN_UNDECIDED;
+    if (before == RERUN_FAILS) {
+        guilt->violation = *result_find_violation(result, violation.check);
+        guilt->cleared = 0;
+        guilt->failing = accused;
+        bisect(guilt, reruns_max, result);
+        if (guilt->verdict == GUILT_CONFIRMED) {
+            ((struct guilt_suspect *)vec_at(&guilt->suspects, accused))->is_needed = true;
+            return;
+        }
+    }
+    guilt->stops_loads = false;
+    guilt->cleared = guilt->failing = accused + 1;
+    guilt->violation = violation;
+    guilt->verdict = before == RERUN_PASSES ? GUILT_CONFIRMED : GUILT_SUSPECTED;
+}
+
 static void find_needed(struct guilt *guilt, uint32_t reruns_max, struct run_result *result)
 {
     guilt->kept = guilt->failing;
@@ -189,6 +224,10 @@ void guilt_init(struct guilt *guilt, const struct seed_request *run,
                                     : min_u32(search.fault_reruns_max, GUILT_RERUNS_MAX);
     result_init(&result);
     bisect(guilt, reruns_max, &result);
+    if (guilt->verdict == GUILT_CONFIRMED && guilt->is_command && guilt->failing > 1 &&
+        run->spec->load_count > 0) {
+        examine_earlier_state(guilt, reruns_max, &result);
+    }
     if (guilt->verdict == GUILT_CONFIRMED) {
         find_needed(guilt, reruns_max, &result);
     }
@@ -245,14 +284,14 @@ void guilt_explain(const struct guilt *guilt, const char *step, struct text *out
         add_fault(out,
                   count == 1 ? "The only fault before the failure is" : "The suspected fault is",
                   guilt_fault(guilt), step);
-        text_add(out, "No rerun has shown that the check passes without it.\n");
+        text_add(out, "No rerun has shown that it caused the damage.\n");
         break;
     case GUILT_CONFIRMED:
         add_fault(out, "The guilty fault is", guilt_fault(guilt), step);
         text_printf(out,
-                    "It is fault %u of %u. The check passes if the faults stop before it, and "
+                    "It is fault %u of %u. The check passes if the faults%s stop before it, and "
                     "fails if they stop after it.\n",
-                    guilt->failing, count);
+                    guilt->failing, count, guilt->stops_loads ? " and loads" : "");
         break;
     case GUILT_NONE:
         text_printf(out, "The check also fails in a rerun without the %u faults.\n", count);
@@ -260,7 +299,10 @@ void guilt_explain(const struct guilt *guilt, const char *step, struct text *out
     }
     for (uint32_t i = 0; i < count; i++) {
         if (guilt_at(guilt, i)->is_needed) {
-            add_fault(out, "The check also passes without", guilt_at(guilt, i)->fault, "");
+            add_fault(out,
+                      i < guilt->failing ? "The check also passes without"
+                                         : "Later requests would have repaired the damage, but for",
+                      guilt_at(guilt, i)->fault, "");
         }
     }
 }
@@ -274,7 +316,10 @@ void guilt_write_json(const struct guilt *guilt, struct text *out)
     json_add_count(out, "injections", guilt->suspects.count);
     json_add_count(out, "reruns", guilt->reruns);
     json_add_raw(out, "faults", "[");
-    for (uint32_t i = guilt->failing; i-- > 0;) {
+    const uint32_t count = guilt->suspects.count;
+    for (uint32_t back = 1; back <= count; back++) {
+        /* The guilty one comes first, then the earlier ones, and then a later one. */
+        const uint32_t i = (guilt->failing + count - back) % count;
         const struct result_fault *fault = guilt_at(guilt, i)->fault;
         const bool is_guilty = i + 1 == guilt->failing && guilt->verdict != GUILT_OPEN;
         if (is_guilty || guilt_at(guilt, i)->is_needed) {

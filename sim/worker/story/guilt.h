@@ -8,11 +8,11 @@
 #include "sim/worker/story/exchanges.h"
 #include "sim/worker/story/failure_trace.h"
 
-#define GUILT_RERUNS_MAX 10
+#define GUILT_RERUNS_MAX 16
 
 enum guilt_verdict {
     GUILT_OPEN,      /* several suspects remain */
-    GUILT_SUSPECTED, /* one remains, but no rerun without it has passed */
+    GUILT_SUSPECTED, /* one remains, but no rerun has shown a sound state before it */
     GUILT_CONFIRMED,
     GUILT_NONE, /* the check also fails without the suspects */
 };
@@ -20,13 +20,14 @@ enum guilt_verdict {
 struct guilt_suspect {
     const struct result_fault *fault;
     bool is_timed;  /* its time does not depend on other faults */
-    bool is_needed; /* it precedes the guilty one, and the check passes without it */
+    bool is_needed; /* it is not the guilty one, but the check passes without it */
 };
 
 struct guilt {
     struct fault_veto veto;
     const struct seed_request *run;
     bool is_command;
+    bool stops_loads;    /* a rerun has no new requests from the end of its faults on */
     struct vec suspects; /* struct guilt_suspect: the injections before the violation, in order */
     uint32_t kept;       /* a rerun has this many of them, */
     uint32_t omitted;    /* except this one, or UINT32_MAX */
