@@ -7,6 +7,7 @@
 #include "analysis/measure/freshness.h"
 #include "analysis/measure/partial_recovery.h"
 #include "analysis/metastability/metastability.h"
+#include "analysis/outcome/findings.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/lifecycle.h"
 
@@ -278,12 +279,22 @@ static const char *conditions_of(struct answering *answering)
                               faults);
 }
 
+/* The answer is about the application, so it omits the bugs of images. */
+static bool has_only_image_defects(const struct outcome_findings *findings)
+{
+    bool has_only = findings != NULL && findings->count > 0;
+    for (uint32_t i = 0; has_only && i < findings->count; i++) {
+        has_only = findings->items[i].is_of_image || !findings->items[i].is_accepted;
+    }
+    return has_only;
+}
+
 bool answer_known_bug(struct answering *answering)
 {
     const struct outcome *outcome = answering->outcome;
     for (uint32_t i = 0; i < outcome->check_count; i++) {
         const struct outcome_check *check = &outcome->checks[i];
-        if (check->known > 0) {
+        if (check->known > 0 && !has_only_image_defects(outcome->findings)) {
             answer_about(answering, OUTCOME_ASKS_CORRECTNESS, OUTCOME_WHOLE, NULL);
             answer_say(answering, "%s in %lld of %s, which the scenario lists as a known bug",
                        answer_failed_phrase(answering, check->name), (long long)check->known,

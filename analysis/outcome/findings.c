@@ -11,6 +11,7 @@
 #include "analysis/outcome/judging.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/spec/image_defect.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/outage.h"
 
@@ -153,6 +154,24 @@ static bool is_listed(const struct spec_known *known, const struct outcome_findi
                                     : strcmp(known->check, finding->example.reason) == 0;
 }
 
+/* Its pattern matches many unrelated failures, and most campaigns never meet it. */
+static bool is_of_image(const struct run_spec *spec, const struct spec_known *known)
+{
+    return known->after != NULL && image_defect_accepted(spec, known->after) != NULL;
+}
+
+static bool is_only_of_image(const struct run_spec *spec, const struct outcome_finding *finding)
+{
+    bool is_only = finding->is_accepted && spec->outage != NULL;
+    for (uint32_t i = 0; i < spec->known_count; i++) {
+        const struct spec_known *known = &spec->known[i];
+        const bool accepts =
+            is_listed(known, finding) || signature_is_consequence(known, finding->signature);
+        is_only &= !accepts || is_of_image(spec, known);
+    }
+    return is_only;
+}
+
 static const char *conditions_of(struct judging *judging, const struct outcome_finding *finding)
 {
     struct arena *arena = &judging->outcome->arena;
@@ -162,7 +181,8 @@ static const char *conditions_of(struct judging *judging, const struct outcome_f
         const struct spec_known *known = &spec->known[i];
         const bool is_own = is_listed(known, finding);
         const char *own = "";
-        if (!is_own && !signature_is_consequence(known, finding->signature)) {
+        if (is_of_image(spec, known) ||
+            (!is_own && !signature_is_consequence(known, finding->signature))) {
             continue;
         }
         if (known->library != NULL) {
@@ -276,7 +296,8 @@ static void find_unmatched(struct judging *judging, struct outcome_findings *fin
         const struct run_spec *spec = judging->asked->cells[cell].spec;
         for (uint32_t i = 0; i < spec->known_count; i++) {
             const char *pattern = spec->known[i].signature;
-            if (pattern == NULL || map_find(&seen, hash_text(pattern)) != NULL) {
+            if (pattern == NULL || is_of_image(spec, &spec->known[i]) ||
+                map_find(&seen, hash_text(pattern)) != NULL) {
                 continue;
             }
             map_put(&seen, hash_text(pattern), 0);
@@ -326,6 +347,8 @@ void judge_findings(struct judging *judging)
     for (uint32_t i = 0; i < findings->count; i++) {
         struct outcome_finding *finding = &findings->items[i];
         finding->reason = reason_of(judging, finding);
+        finding->is_of_image =
+            is_only_of_image(judging->asked->cells[finding->example.cell].spec, finding);
         finding->conditions = conditions_of(judging, finding);
         finding->counts = counts_of(judging, finding);
         finding->example.struck =

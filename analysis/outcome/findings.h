@@ -10,6 +10,7 @@
 struct outcome_finding {
     const char *signature;
     bool is_accepted;   /* by `knownDefects` */
+    bool is_of_image;   /* only the bugs of images accept it, which an outage test reports itself */
     const char *reason; /* reason in the `knownDefects` entry that accepts it, or "" */
     /* Not accepted: the conditions of the `knownDefects` entries that list it, in words, or "". */
     const char *conditions;

@@ -193,8 +193,21 @@ static void add_case(struct judging *judging, const struct outage_case *outage)
                 : "",
             is_fresh && has_failed
                 ? " To accept a failure in the first 35 s, set outages.freshPowerLoss to false."
-            : is_fresh ? " Files older than 30 s were on disk by then."
-                       : ""));
+            : is_fresh && outage->image_defect == NULL
+                ? " Files older than 30 s were on disk by then."
+                : ""));
+}
+
+static void add_image_defect(struct judging *judging, const struct outage_case *outage)
+{
+    if (outage->image_defect != NULL) {
+        add_note(judging, "image-defect",
+                 arena_printf(&judging->outcome->arena,
+                              "Known bug of the image in %s: %s. To repair it, %s. A run that "
+                              "it spoils is repeated with other times.",
+                              outage->spec->outage->name, outage->image_defect->reason,
+                              outage->image_defect->repair));
+    }
 }
 
 /* The table has no columns for the cases of pods, in which requests should hardly fail. */
@@ -312,6 +325,7 @@ static void load(struct judging *judging, uint32_t cell)
         } else if (review.cases[i].kind >= OUTAGE_ROLLOUT) {
             add_pod_case(judging, &review.cases[i]);
         }
+        add_image_defect(judging, &review.cases[i]);
         const struct outage_load *slowest = review.cases[i].slowest;
         if (slowest != NULL && slowest->worst.recovery_ns > VERDICT_WITHIN_NS) {
             add_backoff(judging, i);

@@ -264,10 +264,12 @@ static void take_broken(struct judging *judging, struct outage_case *cases,
                                   row->values[2].integer < judging->asked->cell_count;
 }
 
-/* The check does not blame the system for a program that squall made fail. */
+/* The check does not blame the system for a program that squall made fail, or for the bug of an
+ * image. */
 static void find_slowest(const struct check_row *check, struct outage_case *outage)
 {
-    const bool is_violated = check != NULL && check->violated + check->known > 0;
+    const bool is_violated = check != NULL && (check->violated > 0 ||
+                                               (check->known > 0 && outage->image_defect == NULL));
     for (uint32_t i = 0; i < outage->spec->load_count; i++) {
         struct outage_load *load = &outage->loads[i];
         if (load->worst.recovery >= RECOVERY_LATE
@@ -310,6 +312,18 @@ static void review_background(struct judging *judging, uint32_t cell, struct out
                                    "WHERE r.cell_id=?1 AND n.kind='lost-redundancy'")) > 0;
 }
 
+static void load_image_defects(struct judging *judging, struct outage_case *cases)
+{
+    struct judging_rows row = judging_select(
+        judging, OUTCOME_WHOLE, "SELECT cell_id, name FROM probe WHERE hits>0 ORDER BY 1, 2");
+    while (judging_next(&row)) {
+        struct outage_case *outage = &cases[row.cell];
+        if (outage->image_defect == NULL) {
+            outage->image_defect = image_defect_accepted(outage->spec, row.values[1].text);
+        }
+    }
+}
+
 static struct outage_case *load_cases(struct judging *judging)
 {
     struct arena *arena = &judging->outcome->arena;
@@ -332,6 +346,7 @@ static struct outage_case *load_cases(struct judging *judging)
         }
     }
     load_metrics(judging, cases);
+    load_image_defects(judging, cases);
     struct judging_rows row = judging_select(
         judging, OUTCOME_WHOLE,
         "SELECT cell_id, caller, callee FROM call_count WHERE sent>0 AND NOT is_load UNION "

@@ -9,6 +9,7 @@
 
 #include "analysis/recovery/load_outage.h"
 #include "analysis/outcome/judging.h"
+#include "sim/spec/image_defect.h"
 #include "sim/spec/outage.h"
 
 #define OUTAGE_RUNS_CHECK "process.runs"
@@ -51,7 +52,8 @@ struct outage_case {
     const struct outage_load *slowest;
     /* The calls between programs that resumed last, if that was well after the loads; else NULL. */
     const char *late_calls;
-    int64_t late_calls_ns; /* from the end of the faults */
+    int64_t late_calls_ns;                   /* from the end of the faults */
+    const struct image_defect *image_defect; /* that a run has met; or NULL */
     enum outage_data data;
     const char *other_failure; /* a failed check that is about neither recovery nor data; or NULL */
     bool *calls;               /* by calling and called group */

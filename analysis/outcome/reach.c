@@ -360,7 +360,8 @@ static const char *find_accepted(struct judging *judging)
     const struct run_spec *spec = judging->asked->cells[0].spec;
     for (uint32_t i = 0; i < outcome->findings->count; i++) {
         const struct outcome_finding *finding = &outcome->findings->items[i];
-        const bool is_frequent = finding->is_accepted && finding->runs * 2 > outcome->runs;
+        const bool is_frequent =
+            finding->is_accepted && !finding->is_of_image && finding->runs * 2 > outcome->runs;
         for (uint32_t k = 0; is_frequent && k < spec->known_count; k++) {
             const char *pattern = spec->known[k].signature;
             if (pattern != NULL && signature_matches(pattern, finding->signature)) {

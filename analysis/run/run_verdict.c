@@ -53,8 +53,30 @@ void run_verdict_withdraw(struct run_result *result, const char *check, const ch
     result->violations.count = kept;
     struct result_check *row = result_check_row(result, check);
     row->is_violated = row->is_known = false;
+    run_verdict_doubt(result, row, why);
+}
+
+void run_verdict_doubt(struct run_result *result, struct result_check *row, const char *why)
+{
     row->is_unknown = true;
     result_copy_text(row->why, sizeof(row->why), why);
     run_verdict_decide(result,
                        (struct run_verdict_causes){.failure = result_first_violation(result)});
+}
+
+static void swap(struct vec *left, struct vec *right)
+{
+    const struct vec kept = *left;
+    *left = *right;
+    *right = kept;
+}
+
+void run_verdict_adopt(struct run_result *result, struct run_result *repetition)
+{
+    ASSERT(result_first_violation(result) == NULL && repetition->verdict == VERDICT_PASS);
+    swap(&result->checks, &repetition->checks);
+    swap(&result->metrics, &repetition->metrics);
+    swap(&result->notes, &repetition->notes);
+    result_mark_violated(result);
+    run_verdict_decide(result, (struct run_verdict_causes){0});
 }

@@ -21,5 +21,9 @@ void run_verdict_worsen(struct run_result *result, enum verdict verdict, const c
 void run_verdict_void(struct run_result *result, uint64_t seed, const char *reason);
 /* Turns the violations of a check into a lack of evidence, and decides the verdict again. */
 void run_verdict_withdraw(struct run_result *result, const char *check, const char *why);
+/* Makes a row of the result's checks unknown, and decides the verdict again. */
+void run_verdict_doubt(struct run_result *result, struct result_check *row, const char *why);
+/* A run with only known violations takes the checks, metrics and notes of a passing repetition. */
+void run_verdict_adopt(struct run_result *result, struct run_result *repetition);
 
 #endif

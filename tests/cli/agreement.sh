@@ -62,7 +62,7 @@ fi
 
 # ---------------------------------------------------------------------------------------------- the controls
 interference_files
-cp "$root"/tests/cli/shared/{notes,pauses}.yaml "$root/tests/process/usage.py" .
+cp "$root"/tests/cli/shared/{notes,pauses,unsynced-login}.yaml "$root/tests/process/usage.py" .
 ${CC:-cc} -o notes "$root/tests/verdicts/notes.c" || exit 2
 ${CC:-cc} -O1 -pthread -o victims "$root/tests/process/pause_victims.c" || exit 2
 
@@ -83,6 +83,7 @@ control size '.failures[0].reason == "estimated-memory"' unpinged-watchdog.yaml 
 control watchdog '.claims[.answer.claim].topic == "unpinged-watchdog"' unpinged-watchdog.yaml --set time.limit=160s \
     --set "system.options.command=[sh, -c, 'exec 3>/dev/watchdog; for i in \$(seq 16); do sleep 5; echo >&3; done; exec sleep 999']" \
     --set faults.f.at=82s --set faults.f.duration=62s
+control known '.status == 0 and .findings[0].accepted' unsynced-login.yaml
 control power '.status == 0 and (fault("outage") | is({unsynced: 1, discarded: 0}))' unsynced-data-survived.yaml
 rows=$(${CC:-cc} -E -P -xc '-DCONTROL(name, effect)=name' "$root/sim/worker/run/control/controls.def" | xargs)
 holds "each of the controls ($rows) needs a case" [ "$rows" = "${controls[*]}" ]

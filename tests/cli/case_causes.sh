@@ -50,4 +50,13 @@ snapshot first-lines sed -n 5p
 expect_outcome 1 "$(is api missing-calls)" -- tiers leak --set 'time={warmup: 0s, limit: 70s}' \
     --set 'faults=[{name: crash, kind: NodeChaos, action: kill, selector: {group: db}, at: 30s, duration: 3s}]' \
     --set 'checks=[{eventually: {predicate: goodput >= 0.9 * baseline, within: 20s}}]'
+
+# The bug of an image decides nothing, but only a repetition without it can pass.
+cp "$root/tests/cli/shared/unsynced-login.yaml" .
+fresh() { squall run unsynced-login.yaml --allow-processes -j1 --restart "$@"; }
+again=system.groups.db.options.environment.AGAIN
+expect_outcome 0 'any(.outage_notes[]; .topic == "image-defect")' '.outage_loads[0].recovery == "in-time"' -- fresh --recheck 100%
+expect_outcome 1 '.causes[0].output | test("pg_hba")' -- fresh --set 'knownDefects=[]'
+expect_outcome 3 -- fresh --set "$again=rm rules"
+expect_outcome 3 'any(.claims[]; .status == 3 and (tostring | test("status 7")))' -- fresh --set "$again=exit 7"
 finish

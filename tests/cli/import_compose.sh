@@ -103,7 +103,9 @@ secrets: {p: {file: ./password}}' "$durable" '.system.groups.db.options.credenti
 guess '{db: {image: postgres, environment: [POSTGRES_PASSWORD=p]}, pool: {image: pool, ports: [5432], depends_on: [db]}}' \
     '.system.groups.pool.options.credentials.password == "p"' "$durable" '.load | keys == ["pool"]' '.outages.powerLoss == ["stores", "db"]'
 guess '{db: {image: postgres, tmpfs: [/var/lib/postgresql/data]}}' '.checks == null'
-guess '{job: {image: postgres, command: [psql, -U, postgres]}}' '.load == null'
+guess '{db: {image: postgres}}' '([.knownDefects[].after] | unique) == (.system.groups.db.options.probes | keys)' \
+    '[.knownDefects[].signature] | unique == ["process.runs *", "requests-recover *"]'
+guess '{job: {image: postgres, command: [psql, -U, postgres]}}' '.load == null' '.knownDefects == null'
 member='{image: etcd, environment: {ETCD_INITIAL_CLUSTER: "a=x,b=y"}}'
 guess "{a: $member, b: ${member/a=x,b=y/b=y,a=x}}" "$durable" '.load | map(.target) == ["a-cluster"]'
 guess "{a: $member, b: $member, c: ${member/a=x/c=z}}" '.load | map(.target) == ["a-cluster", "c"]'

@@ -6,6 +6,7 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/import/deployment/installation.h"
+#include "sim/import/deployment/known_defects.h"
 #include "sim/import/deployment/start_race.h"
 #include "sim/input/outages.h"
 #include "sim/input/redaction.h"
@@ -636,6 +637,7 @@ void deployment_write_test(const struct deployment *deployment, struct outline *
     }
     put_client(scenario);
     put_outages(deployment, scenario);
+    known_defects_put(deployment, scenario);
     deployment_write_limits(deployment, scenario);
     outline_put(scenario, "seeds", "1..2", "more seeds try other times and random faults");
 }

@@ -28,6 +28,14 @@ static void apply(enum control_effect effect, const struct control_finding *find
     case CONTROL_ADDS_DOUBT:
         result_add_note(result, &finding->note);
         break;
+    case CONTROL_REPLACES_CHECKS:
+        if (finding->repetition != NULL) {
+            run_verdict_adopt(result, finding->repetition);
+            result_release(finding->repetition);
+        } else {
+            run_verdict_doubt(result, result_check_row(result, finding->name), finding->note.text);
+        }
+        break;
     case CONTROL_ADDS_METRIC:
         result_add_metric(result, finding->name, finding->value);
         break;

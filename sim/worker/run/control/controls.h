@@ -29,13 +29,15 @@ enum control_effect {
     CONTROL_WITHDRAWS_CHECK, /* one check's violations become a lack of evidence */
     CONTROL_ADDS_DOUBT,      /* the outcome weighs it, as sim/spec/doubt.def says */
     CONTROL_ADDS_METRIC,
+    CONTROL_REPLACES_CHECKS, /* by those of the repetition. Without one, a check is unknown. */
 };
 
 struct control_finding {
-    struct result_note note; /* the doubt; a withdrawal uses only its text */
-    const char *name;        /* of the check or the metric */
-    double value;            /* of the metric */
-    bool voids_digest;       /* the seed alone does not decide the run's events */
+    struct result_note note;       /* the doubt; a withdrawal uses only its text */
+    const char *name;              /* of the check or the metric */
+    double value;                  /* of the metric */
+    bool voids_digest;             /* the seed alone does not decide the run's events */
+    struct run_result *repetition; /* controls_apply releases it */
 };
 
 struct control_ops {
