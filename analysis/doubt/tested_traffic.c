@@ -6,6 +6,7 @@
 
 #include "analysis/doubt/estimate_reach.h"
 #include "analysis/doubt/stores.h"
+#include "sim/spec/installer.h"
 #include "sim/spec/lookup.h"
 #include "sim/spec/note_field.h"
 #include "sim/spec/reached.h"
@@ -153,6 +154,36 @@ static bool has_any_success(const struct outcome *outcome)
     return has_any;
 }
 
+static bool is_installer(const struct spec_http_request *request)
+{
+    return installer_has_path(request->path) ||
+           (request->is_guessed && request->contains_count > 0 &&
+            installer_has_title(request->contains[0]));
+}
+
+/* The load's set-up page in an outage test, unless some load logs in or writes to its target. Other
+ * pages prove nothing, because health checks and static files work before an installation. */
+static const char *find_installer(const struct run_spec *spec, const struct spec_load *own)
+{
+    const char *path = NULL;
+    for (uint32_t i = 0; i < spec->load_count && spec->outage != NULL; i++) {
+        const struct spec_load *load = &spec->loads[i];
+        const bool has_same_target = load->client.target_group == own->client.target_group;
+        for (uint32_t k = 0; has_same_target && k < load->request_count; k++) {
+            const struct spec_http_request *request = &load->requests[k];
+            if (load->session != NULL || strcmp(request->method, "GET") != 0) {
+                return NULL;
+            }
+            /* A root that is served shows the application itself. */
+            if (strcmp(request->path, "/") == 0 && !is_installer(request)) {
+                return NULL;
+            }
+            path = load == own && is_installer(request) ? request->path : path;
+        }
+    }
+    return path;
+}
+
 void observe_load(struct testing *testing, struct part *part, const struct run_spec *spec)
 {
     const struct spec_load *load = &spec->loads[part->index];
@@ -160,8 +191,15 @@ void observe_load(struct testing *testing, struct part *part, const struct run_s
     struct outcome_claim *silent = testing_claim(testing, OUTCOME_LOAD, part->cell, part->name);
     const struct observation *seen = testing_observation(testing, part);
     const struct calls calls = calls_of(testing->judging, part, spec);
+    const char *installer = find_installer(spec, load);
     if (silent != NULL && strcmp(silent->topic, "load") == 0) {
         testing_adopt(part, silent, false);
+    } else if (installer != NULL) {
+        part->gap =
+            arena_printf(testing->arena, "'%s' is not installed, and only shows its set-up page %s",
+                         spec->groups[load->client.target_group].name, installer);
+        part->remedy = "submit that form in a browser, choose 'Copy as cURL' in the network panel, "
+                       "and import again with --curl FILE";
     } else if (calls.succeeded > 0 || (calls.sent == 0 && seen != NULL && seen->sum > 0)) {
         part->state = has_stopped(testing, part, load) ? PART_UNTESTED : PART_CLEARED;
     } else if ((calls.sent == 0 && seen == NULL) || is_spike(spec, part->index) ||

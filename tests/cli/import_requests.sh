@@ -100,6 +100,16 @@ expect_outcome 0 "$kept" -- one kill-db
 expect_json 0 "$writes"'.login | map(.path) == ["/initdb"]' '.load["web-reads"] == null' \
     -- imported 'EMPTY: 1' --curl 'curl localhost:8080/initdb' --curl "$write"
 expect_outcome 0 "$kept" -- one kill-db
+# An installer is not the application. Its form becomes a set-up step, after which the server is away.
+expect 0 -- imported 'WIZARD: 1'
+expect_outcome 3 '.claims[.answer.claim].topic == "untested-load"' '.answer.text | test("/install.*--curl")' -- one kill-db
+install='curl localhost:8080/install -d password=x'
+expect_json 0 "$writes"'.login | map(.path) == ["/install", "/v/login?password=admin"]' '.load.web == null' \
+    -- imported 'WIZARD: 1, LOGIN: 1' --curl "$install" --curl "$site/login?password=admin" --curl "$write"
+expect_outcome 0 "$kept" -- one kill-db
+echo hello >www/index.html
+expect_json 0 '[.load[] | .login[].path, .requests[].path] == ["/install", "/"]' -- imported 'WIZARD: 1' --curl "$install"
+rm www/index.html
 # A short link is written by a GET, named in HTML and read as a redirect.
 expect_json 0 "$writes"'.requests[1].path == "/s/{id}"' -- imported '' --curl "$site/shorten?url=http://a.example" --curl 'curl localhost:8080/s/k7'
 expect_outcome 0 "$kept" -- one kill-web

@@ -9,6 +9,7 @@
  *   CLOSED  nobody can register
  *   STRICT  a registration needs a name, and a login refuses one
  *   EMPTY   notes fail until a request for /initdb
+ *   WIZARD  it shows an installer, and is away for 4 s after that was submitted
  *   NO_IDS  it returns notes only as a list
  *   LIMIT   a list has this many notes
  *   PAGES   a list takes the parameter `page` */
@@ -19,6 +20,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #define NOTE_SIZE 64L
@@ -121,6 +123,18 @@ static int serve_links(void)
     return 302;
 }
 
+/* 0: the application is installed. */
+static int serve_installer(void)
+{
+    static time_t installed;
+    if (getenv("WIZARD") == NULL || installed != 0) {
+        return time(NULL) < installed + 4 ? 503 : 0;
+    }
+    installed = has("POST /install ") ? time(NULL) : 0;
+    headers = "Location: /install\r\n";
+    return has(" /install ") ? call("get", 0, 1, "") : 302;
+}
+
 static int serve_web(void)
 {
     static int registrations;
@@ -182,7 +196,8 @@ int main(int argc, char **argv)
             serve_store(client);
             continue;
         }
-        const int status = serve_web();
+        const int of_installer = serve_installer();
+        const int status = of_installer != 0 ? of_installer : serve_web();
         dprintf(client,
                 "HTTP/1.1 %d -\r\nConnection: close\r\nTransfer-Encoding: "
                 "chunked\r\n%s\r\n%zx\r\n%s\n\r\n0\r\n\r\n",

@@ -487,6 +487,11 @@ static bool put_loads(const struct deployment *deployment, struct outline *scena
         if (!deployment_leads_load(deployment, service)) {
             continue;
         }
+        has_data |= is_durable(service) || has_insert(service);
+        if (service->journeys != NULL && service->journeys->installs) {
+            put_journeys(deployment, service, NULL, scenario); /* its earlier pages are then gone */
+            continue;
+        }
         struct outline *load =
             add_load(deployment, service, scenario, load_name(target_of(service), scenario));
         if (service->store.protocol == NULL) {
@@ -503,7 +508,6 @@ static bool put_loads(const struct deployment *deployment, struct outline *scena
             load->remark = service->is_confirmed ? NULL : "a guess: check the protocol's options";
         }
         put_journeys(deployment, service, NULL, scenario);
-        has_data |= is_durable(service) || has_insert(service);
     }
     return has_data;
 }

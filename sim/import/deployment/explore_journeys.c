@@ -8,6 +8,7 @@
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/import/web/web_fields.h"
+#include "sim/spec/installer.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -294,13 +295,33 @@ static void mark_writing_gets(struct curl_commands *commands)
     }
 }
 
-/* A request such as GET /init, which creates the schema for the other commands. */
+/* Some installers are at the root, and ask for the database. */
+static bool submits_installer(const struct web_request *request)
+{
+    return request->body != NULL &&
+           (installer_has_path(request->path) ||
+            (strcmp(request->path, "/") == 0 && web_matches(request->body, "*db?host*|*dbhost*")));
+}
+
+/* The form of an installer is no load, so the application's first page follows it. */
+static void add_first_page(struct curl_commands *commands)
+{
+    if (commands->count == 1 && submits_installer(&commands->items[0].request)) {
+        struct web_request page = {.path = "/"};
+        (void)web_set(&page.headers, "Host", web_get(&commands->items[0].request.headers, "host"));
+        commands->items[1] = commands->items[0];
+        commands->items[commands->count++].request = page;
+    }
+}
+
+/* The form of an installer, or a request such as GET /init, which creates the schema. */
 static bool is_setup(const struct explore *explore, uint32_t index)
 {
     const struct web_request *request = command_at(explore, index);
     const bool is_first_of_several = index == 0 && explore->commands.count > 1;
     const bool has_data = request->body != NULL && *request->body != '\0';
-    return is_first_of_several && !has_data && web_matches(request->path, SETUP_PATHS);
+    return is_first_of_several &&
+           (submits_installer(request) || (!has_data && web_matches(request->path, SETUP_PATHS)));
 }
 
 static bool is_read(const struct explore *explore, uint32_t index)
@@ -333,7 +354,7 @@ static bool is_login_step(const struct explore *explore, uint32_t index)
     const bool is_last = index + 1 == explore->commands.count;
     const bool opens_session = web_matches(request->path, JOURNEY_LOGIN_PATHS);
     const bool is_needed = opens_session ? !is_last : precedes_write(explore, index);
-    return identifies_user && is_needed && !journey_is_read(request);
+    return identifies_user && is_needed && !journey_is_read(request) && !is_setup(explore, index);
 }
 
 /* ---------------------------------------------------------------------- the trial of a command */
@@ -416,6 +437,7 @@ static void try_command(struct explore *explore, const struct explore_site *site
                                             .serial = &explore->serial};
     struct journey journey = try_logins(site, samples, logins);
     journey.is_pasted = true;
+    journey.installs = samples.setup != NULL && submits_installer(samples.setup);
     if (!has_succeeded(&journey)) {
         /* A 404 likely comes from the wrong service, so an earlier problem says more. */
         const bool knows_better_reason = use->problem != NULL && journey.status == 404;
@@ -497,6 +519,7 @@ void explore_commands(struct explore *explore, struct explore_site *site)
     ASSERT(site->session.node != NULL);
     ASSERT(!site->skips_ingress);
     mark_writing_gets(&explore->commands);
+    add_first_page(&explore->commands);
     try_commands(explore, site);
     /* A forwarded port bypasses the Ingress, and only some controllers rewrite its paths. */
     if (has_unused_rewritten_command(explore, site)) {

@@ -21,6 +21,7 @@ struct journey {
     struct journey *next; /* of the same service */
     const char *host;     /* as in struct web_session */
     bool is_pasted;
+    bool installs; /* its first step submits the application's installer */
     struct web_request login[JOURNEY_STEPS_MAX];
     uint32_t login_count;
     struct web_request request; /* its path is NULL if it has not succeeded */

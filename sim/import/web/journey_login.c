@@ -3,9 +3,13 @@
  * A pasted token or session belongs to the user's own installation, so the test needs new ones. */
 #include "sim/import/web/journey.h"
 
+#include "sim/base/units.h"
 #include "sim/import/web/web_fields.h"
 
 #include <string.h>
+
+#define RESTART_POLL_NS   (2 * NS_PER_S)
+#define RESTART_POLLS_MAX 60
 
 struct web_request journey_authorize(const struct web_session *session,
                                      const struct web_request *sample)
@@ -128,6 +132,19 @@ static void capture_token(struct web_session *session, const struct web_response
     }
 }
 
+/* An installer may restart its server, also a moment after its response. */
+static void await_server(struct web_session session)
+{
+    for (uint32_t i = 0; i < RESTART_POLLS_MAX; i++) {
+        session.visit->wait(session.visit, RESTART_POLL_NS);
+        const uint32_t status = web_send(&session, &(struct web_request){.path = "/"}).status;
+        const bool is_away = status == 0 || (status >= 502 && status <= 504);
+        if (!is_away) {
+            return;
+        }
+    }
+}
+
 bool journey_log_in(struct journey *journey, struct web_session *session,
                     const struct journey_samples *samples)
 {
@@ -135,6 +152,7 @@ bool journey_log_in(struct journey *journey, struct web_session *session,
     if (samples->setup != NULL) {
         struct web_request step = journey_authorize(session, samples->setup);
         (void)web_send(session, &step);
+        await_server(*session);
         step.success = web_send(session, &step).status >= 400 ? JOURNEY_REPEATED : NULL;
         journey->login[journey->login_count++] = step;
     }
