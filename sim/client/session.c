@@ -5,6 +5,7 @@
 #include "sim/client/session.h"
 
 #include "sim/base/order.h"
+#include "sim/base/secrets.h"
 #include "sim/base/units.h"
 #include "sim/base/url.h"
 #include "sim/client/finder.h"
@@ -15,6 +16,7 @@
 #include <strings.h>
 
 #define LEASE_NS_MAX (10 * NS_PER_S)
+#define EXCERPT_MAX  80
 #define UNRESERVED   SPEC_CAPTURE_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZ-.~"
 
 enum escape { ESCAPE_NONE, ESCAPE_URL, ESCAPE_JSON };
@@ -28,9 +30,11 @@ struct session {
     uint64_t generation; /* counts its repetitions */
     uint64_t lease;
     int64_t lease_end_ns;
-    struct vec values;   /* const char *: the captures of each response, one after the other */
-    uint64_t *logins;    /* by step: the index of its first value */
-    struct map records;  /* likewise by key */
+    struct vec values;  /* const char *: the captures of each response, one after the other */
+    uint64_t *logins;   /* by step: the index of its first value */
+    struct map records; /* likewise by key */
+    struct map
+        doubtful; /* by a record's value: the index of a part of its unusual acknowledgment */
     uint64_t latest_key; /* 0: no insert has succeeded */
     struct finder finder;
     struct usual_page usual[PAGE_COUNT];
@@ -61,6 +65,7 @@ struct session *session_new(struct world *world, uint32_t load)
     session->logins = arena_alloc_array(&world->arena, spec->login_count + 1, sizeof(uint64_t));
     vec_init(&session->values, sizeof(const char *), UINT32_MAX);
     map_init(&session->records);
+    map_init(&session->doubtful);
     finder_init(&session->finder, spec);
     for (uint32_t i = 0; i < PAGE_COUNT; i++) {
         usual_page_init(&session->usual[i]);
@@ -74,6 +79,7 @@ void session_free(struct session *session)
     if (session != NULL) {
         vec_release(&session->values);
         map_release(&session->records);
+        map_release(&session->doubtful);
         finder_release(&session->finder);
         for (uint32_t i = 0; i < PAGE_COUNT; i++) {
             usual_page_release(&session->usual[i]);
@@ -110,11 +116,27 @@ int64_t session_busy_ns(const struct session *session)
     return session != NULL ? max_i64(session->finder.due_ns, session->finder.page_ns) : 0;
 }
 
-uint32_t session_partial_list(const struct session *session)
+struct session_findings session_findings(const struct session *session)
 {
-    const bool is_partial = session != NULL && session->spec->shape == SPEC_FIND_LIST &&
-                            session->finder.missed.count > 0;
-    return is_partial ? (uint32_t)session->finder.seen.count : 0;
+    if (session == NULL) {
+        return (struct session_findings){0};
+    }
+    const struct finder *finder = &session->finder;
+    struct session_findings findings = {(uint32_t)finder->seen.count,
+                                        (uint32_t)finder->missed.count, NULL};
+    uint64_t first = UINT64_MAX;
+    uint32_t at = 0;
+    for (const struct map_entry *entry; (entry = map_next(&finder->missed, &at)) != NULL;) {
+        const uint64_t *page = map_find(&session->doubtful, entry->key);
+        if (page == NULL) {
+            return findings;
+        }
+        first = min_u64(first, *page);
+    }
+    if (findings.missing > 0) {
+        findings.unusual_page = *(const char **)vec_at(&session->values, (uint32_t)first);
+    }
+    return findings;
 }
 
 /* Each request of the load itself has a value. */
@@ -425,6 +447,26 @@ static bool checks_body(const struct spec_http_request *request)
     return has_check;
 }
 
+/* A slightly different page counts as a success, but is no proof that its record was promised. */
+static void note_difference(struct session *session, const struct session_turn *turn,
+                            enum page page, const char *text)
+{
+    const char *words = turn->is_sample ? NULL : usual_page_difference(&session->usual[page], text);
+    if (words == NULL) {
+        return;
+    }
+    words = secrets_mask(words);
+    size_t length = 0;
+    while (length < EXCERPT_MAX && (unsigned char)words[length] >= ' ' &&
+           (length == 0 || strncmp(words + length, "</", 2) != 0) &&
+           text_character(words + length) > 0) {
+        length += text_character(words + length);
+    }
+    map_put(&session->doubtful, spec_record_value(turn->wire.key), session->values.count);
+    *(const char **)vec_push(&session->values) =
+        arena_strndup(&session->world->arena, words, length);
+}
+
 /* Unless the scenario describes the acknowledgment, it is the usual page that a browser shows. */
 static enum session_result acknowledge(struct session *session, struct session_turn *turn,
                                        const struct capture_response *response)
@@ -432,10 +474,11 @@ static enum session_result acknowledge(struct session *session, struct session_t
     if (!checks_body(turn->asked)) {
         const char *target = redirect_of(session, turn, response);
         const enum page page = turn->redirect != NULL ? PAGE_AFTER_REDIRECT : PAGE_OF_INSERT;
-        if (compare(&session->usual[page], turn, response->status,
-                    target != NULL ? target : response->body) != PAGE_USUAL) {
+        const char *text = target != NULL ? target : response->body;
+        if (compare(&session->usual[page], turn, response->status, text) != PAGE_USUAL) {
             return SESSION_UNUSUAL;
         }
+        note_difference(session, turn, page, text);
         if (target != NULL && page == PAGE_OF_INSERT) {
             turn->redirect = arena_strdup(&session->world->arena, target);
             return SESSION_CONTINUES;

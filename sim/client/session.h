@@ -64,8 +64,15 @@ void session_yield(struct session *session, const struct session_turn *turn);
 void session_begin_audit(struct session *session, int64_t within_ns);
 /* The instant until which those reads have turned pages or will wait. `session` may be NULL. */
 int64_t session_busy_ns(const struct session *session);
-/* The records that they found in a list without pages, if it lacked others; else 0. `session` may
- * be NULL. */
-uint32_t session_partial_list(const struct session *session);
+
+struct session_findings {
+    uint32_t found;
+    uint32_t missing;
+    /* If an unusual page acknowledged each missing record: a part of such a page. Else NULL. */
+    const char *unusual_page;
+};
+
+/* The result of those reads. `session` may be NULL. */
+struct session_findings session_findings(const struct session *session);
 
 #endif

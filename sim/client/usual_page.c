@@ -13,6 +13,7 @@
 struct scan {
     uint32_t common; /* distinct words of `usual_page.common` */
     bool has_new_alarm;
+    const char *uncommon; /* the first such word, or NULL */
 };
 
 void usual_page_init(struct usual_page *usual)
@@ -70,6 +71,9 @@ static struct scan scan_words(struct usual_page *usual, const char *text, bool i
             map_put(&usual->common, hash, usual->scans);
             scan.common++;
         }
+        if (latest == NULL && usual->samples > 0 && scan.uncommon == NULL) {
+            scan.uncommon = word;
+        }
         if (latest == NULL && is_alarm(word, length)) {
             scan.has_new_alarm |= map_find(&usual->alarms, hash) == NULL;
             if (is_sample) {
@@ -82,7 +86,8 @@ static struct scan scan_words(struct usual_page *usual, const char *text, bool i
 
 void usual_page_learn(struct usual_page *usual, uint32_t status, const char *text)
 {
-    (void)scan_words(usual, text, true);
+    const struct scan scan = scan_words(usual, text, true);
+    usual->has_varied |= scan.uncommon != NULL || scan.common < usual->common.count;
     usual->samples++;
     usual->classes |= 1U << (status / 100);
     uint32_t at = 0;
@@ -106,4 +111,16 @@ enum page_match usual_page_match(struct usual_page *usual, uint32_t status, cons
     return usual->samples >= SAMPLES_MIN && missing * MISSING_ONE_IN > usual->common.count
                ? PAGE_OTHER
                : PAGE_USUAL;
+}
+
+const char *usual_page_difference(struct usual_page *usual, const char *text)
+{
+    if (usual->samples < SAMPLES_MIN) {
+        return NULL;
+    }
+    const struct scan scan = scan_words(usual, text, false);
+    if (scan.common < usual->common.count) {
+        return scan.uncommon != NULL ? scan.uncommon : text;
+    }
+    return usual->has_varied ? NULL : scan.uncommon;
 }

@@ -19,6 +19,7 @@ struct usual_page {
     struct map common; /* hashes of the words that all samples have, to their latest scan */
     struct map alarms; /* hashes of the words for errors that any sample has */
     uint64_t scans;
+    bool has_varied; /* a sample had a word that another lacked */
 };
 
 void usual_page_init(struct usual_page *usual);
@@ -26,5 +27,8 @@ void usual_page_release(struct usual_page *usual);
 void usual_page_learn(struct usual_page *usual, uint32_t status, const char *text);
 /* Without samples, every page is usual. */
 enum page_match usual_page_match(struct usual_page *usual, uint32_t status, const char *text);
+/* A message in any language adds or removes a word. Returns the text from its first uncommon word
+ * on, or all of it if it has none. NULL: the page differs no more than the samples did. */
+const char *usual_page_difference(struct usual_page *usual, const char *text);
 
 #endif

@@ -28,6 +28,9 @@ for find in '"/notes/{id}"' '"{url}"' '"/notes?page={page}"' '"/notes?skip={page
 done
 expect 1 "'app' .* 700000001" POST -- send "$by_id" "$web.WIPES=1"
 expect_outcome 3 '.cells[0].unanswered["wrong-content"] > 0' -- send "${by_id/created/absent}"
+# A find that never works proves no loss, but a working one does if all records are gone.
+expect_outcome 3 '.failures[0].reason == "missing-evidence"' -- send "$insert, {operation: find, path: '/notes/999{id}'}"
+expect_outcome 1 "$lost" -- send "$by_id" "$web.WIPES=1" --set load.app.duration=1s
 # The first page is no evidence of a loss, unless it has room for the missing records.
 first_page="$insert, {operation: find, path: /notes}"
 expect_outcome 3 'claim("no-lost-acked-write").result == "UNKNOWN"' '.failures[0].reason == "missing-evidence"' -- send "$first_page" --recheck 100%
@@ -35,7 +38,7 @@ expect_outcome 1 "$lost" -- send "$first_page" "$web.WIPES=1" --set faults.blow.
 
 # ---------------------------------------------------------------------------------------------- late records
 for requests in "$by_id" "$insert, {operation: find, path: '/notes?page={page}'}"; do
-    expect_outcome 1 "$lost" -- send "$requests" "$store={VISIBLE_MS: 80000}"
+    expect_outcome 3 -- send "$requests" "$store={VISIBLE_MS: 80000}"
     expect_outcome 0 "$kept" -- send "$requests" "$store={VISIBLE_MS: 80000}" --set 'checks=[always: {invariant: no-lost-acked-write, within: 90s}]'
 done
 # The wait continues while records appear.
@@ -63,6 +66,7 @@ for answer in 200 302; do
     expect_outcome 1 "$lost" -- send "$form" "$web.HIDES=$answer" "$web.WIPES=1"
 done
 expect_outcome 1 "$lost" -- send "$form" "$web.HIDES=200" "$web.SWALLOWS=1" "$hit_store"
+expect_outcome 3 'claim("no-lost-acked-write") | tostring | test("leider")' -- send "$form" "$web.HIDES=200" "$web.POLITE=1" "$hit_store"
 # The scenario's own check replaces the comparison.
 expect_outcome 1 "$lost" -- send "${form/success/contains: a, success}" "$web.HIDES=200" "$hit_store"
 

@@ -9,6 +9,7 @@
  *   CACHES       it serves this many of its latest notes from memory
  *   FILLS        it serves this many of its first notes from memory
  *   HIDES        it answers a form with this status, and reports errors only in a page's text
+ *   POLITE       such a page only has one more word than usual
  *   SWALLOWS     it acknowledges a note that the store did not take
  *   PING_MS      it calls the store with this period
  *   LOGIN        notes need a session, which a restart ends. Its absence gives this status.
@@ -127,7 +128,8 @@ static int add_note(void)
     const long value = after(is_form ? "text=" : "\"text\": \"");
     if (!setting("FLUSH_MS") && call("add", value) != 200 && !setting("SWALLOWS")) {
         snprintf(headers, sizeof(headers), "Location: /notes\r\n");
-        snprintf(body, sizeof(body), "Could not save %ld", value);
+        snprintf(body, sizeof(body),
+                 setting("POLITE") ? "created id %ld leider" : "Could not save %ld", value);
         flashes += setting("HIDES") == 302;
         return setting("HIDES") ? (int)setting("HIDES") : 503;
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * An application may answer a find with only one page of its records, which looks like lost data.
+ * Missing records prove no loss if the find cannot return them, because it is wrong or reads only
+ * one page. Neither do those whose insert may have reported a failure in its page.
  */
 #include "sim/worker/run/control/controls.h"
 
@@ -16,12 +17,12 @@
 
 struct control {
     uint32_t load;
-    uint32_t length; /* as session_partial_list */
+    struct session_findings findings;
 };
 
-static uint32_t length_in(const struct world *world, uint32_t load)
+static struct session_findings findings_in(const struct world *world, uint32_t load)
 {
-    return session_partial_list(load_workload(world->loads[load])->session);
+    return session_findings(load_workload(world->loads[load])->session);
 }
 
 static void repeat(const struct runner *runner, struct world *world, void *context)
@@ -33,7 +34,9 @@ static void repeat(const struct runner *runner, struct world *world, void *conte
     spec->outage = NULL;
     world_reset(world, spec, runner->world->own_seed, NULL);
     const enum world_end end = world_run(world, INT64_MAX, UINT64_MAX);
-    control->length = end == WORLD_TIME_LIMIT ? length_in(world, control->load) : 0;
+    if (end == WORLD_TIME_LIMIT) {
+        control->findings = findings_in(world, control->load);
+    }
     world_finish(world);
 }
 
@@ -42,24 +45,54 @@ static bool is_needed(const struct control_subject *subject)
     return result_find_violation(subject->result, CHECK_NAME) != NULL;
 }
 
+/* Explains why the load's missing records prove no loss. False: they do. */
+static bool lacks_proof(const struct control_subject *subject, uint32_t index,
+                        struct result_note *note)
+{
+    const struct spec_load *load = &subject->runner->world->spec->loads[index];
+    const struct session_findings own = findings_in(subject->runner->world, index);
+    if (own.unusual_page != NULL) {
+        (void)snprintf(
+            note->text, sizeof(note->text),
+            "only unusual pages acknowledged the missing records of the load '%.40s': \"%.84s\". "
+            "Give the insert 'contains', with a text of its success",
+            load->name, own.unusual_page);
+        return true;
+    }
+    struct control control = {.load = index};
+    const bool is_suspect = own.found == 0 || load->session->shape == SPEC_FIND_LIST;
+    if (!is_suspect || !control_run(subject->runner, repeat, &control) ||
+        control.findings.missing == 0 || control.findings.found != own.found) {
+        return false;
+    }
+    if (own.found == 0) {
+        (void)snprintf(note->text, sizeof(note->text),
+                       "the find of the load '%s' returns no record, even without faults. Check "
+                       "its path, and that "
+                       "its response has the 9 digits of {value} within the check's time",
+                       load->name);
+    } else {
+        (void)snprintf(note->text, sizeof(note->text),
+                       "the find of the load '%s' lists only %u records, even without faults. "
+                       "If the list has pages, give the find '{page}' or 'pages'",
+                       load->name, own.found);
+    }
+    return true;
+}
+
+/* A proven loss of another load's records stands. */
 static bool compare(const struct control_subject *subject, struct control_finding *finding)
 {
     const struct world *world = subject->runner->world;
     for (uint32_t i = 0; i < world->load_count; i++) {
-        struct control control = {.load = i};
-        const uint32_t length = length_in(world, i);
-        const bool may_be_page = length > 0;
-        if (may_be_page && control_run(subject->runner, repeat, &control) &&
-            control.length == length) {
+        if (findings_in(world, i).missing > 0) {
+            if (!lacks_proof(subject, i, &finding->note)) {
+                return false;
+            }
             finding->name = CHECK_NAME;
-            (void)snprintf(finding->note.text, sizeof(finding->note.text),
-                           "the find of the load '%s' lists only %u records, even without faults. "
-                           "If the list has pages, give the find '{page}' or 'pages'",
-                           world->spec->loads[i].name, length);
-            return true;
         }
     }
-    return false;
+    return finding->name != NULL;
 }
 
 const struct control_ops list_control = {is_needed, compare};
