@@ -131,9 +131,12 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
         check_violate(check, &place,
                       "the load '%s' lost the record %" PRIu64
                       ": %s %.60s was acknowledged at %s, but "
-                      "%s %.60s did not return it after %s",
+                      "%s %.60s did not return it after %s%s",
                       load->name, update->value, session->insert->method, session->insert->path,
-                      acknowledged, session->find->method, session->find->path, invoked);
+                      acknowledged, session->find->method, session->find->path, invoked,
+                      session->restarted_count > 0
+                          ? ", following a restart of the application (afterRestartOf)"
+                          : "");
         return;
     }
     const char *remark = !verdict.is_stale  ? ", which no client wrote to that key"

@@ -30,6 +30,7 @@
 #include "sim/fault/permanent.h"
 #include "sim/host/node.h"
 #include "sim/host/pod/pod.h"
+#include "sim/host/program/final_restart.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/threshold.h"
 #include "sim/spec/verdict.h"
@@ -393,6 +394,18 @@ static bool has_terminating_pod(const struct world *world)
     return is_found;
 }
 
+static bool is_ready_for_reads(struct audit *audit)
+{
+    if (has_terminating_pod(audit->world)) {
+        return false;
+    }
+    if (final_restart_advance(audit->world)) {
+        return true;
+    }
+    audit->end_ns = max_i64(audit->end_ns, world_now(audit->world) + AUDIT_NS);
+    return false;
+}
+
 static void lose_patience(void *context, struct sched_event *event);
 
 static void wait_for_rest(struct audit *audit)
@@ -410,7 +423,7 @@ static void lose_patience(void *context, struct sched_event *event)
     (void)event;
     struct audit *audit = context;
     audit->patience = 0;
-    if (has_terminating_pod(audit->world)) {
+    if (!is_ready_for_reads(audit)) {
         wait_for_rest(audit);
     } else {
         start_reading(audit);
@@ -485,7 +498,7 @@ struct audit *audit_start(struct world *world)
 
 bool audit_advance(struct audit *audit)
 {
-    if (!audit->is_reading && is_at_rest(audit) && !has_terminating_pod(audit->world)) {
+    if (!audit->is_reading && is_at_rest(audit) && is_ready_for_reads(audit)) {
         start_reading(audit);
     }
     for (uint32_t i = 0; i < audit->load_count; i++) {

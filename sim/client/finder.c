@@ -43,6 +43,14 @@ enum finder_answer finder_ask(struct finder *finder, uint64_t value, bool has_fe
     return is_list && now_ns >= finder->page_ns + PAUSE_NS ? FINDER_FETCH : FINDER_PENDING;
 }
 
+static void note_seen(struct finder *finder, uint64_t value, int64_t now_ns)
+{
+    map_put(&finder->seen, value, finder->passes);
+    if (map_remove(&finder->missed, value)) {
+        finder->due_ns = now_ns + finder->within_ns;
+    }
+}
+
 /* Notes the values in the body, or only `wanted` unless that is 0. True: one is new in this pass.
  */
 static bool scan(struct finder *finder, uint64_t wanted, const struct capture_response *response,
@@ -59,10 +67,7 @@ static bool scan(struct finder *finder, uint64_t wanted, const struct capture_re
             (wanted != 0 ? value == wanted : value - SPEC_RECORD_VALUES < SPEC_RECORDS_MAX)) {
             const uint64_t *pass = map_find(&finder->seen, value);
             has_new |= pass == NULL || *pass != finder->passes;
-            map_put(&finder->seen, value, finder->passes);
-            if (map_remove(&finder->missed, value)) {
-                finder->due_ns = now_ns + finder->within_ns;
-            }
+            note_seen(finder, value, now_ns);
         }
     }
     return has_new;
@@ -90,6 +95,14 @@ bool finder_take(struct finder *finder, uint64_t value, const struct capture_res
                              (response->status == 400 || response->status == 404);
     if (!response->is_expected && !is_past_end) {
         return false;
+    }
+    const char *unknown = finder->spec->unknown_id;
+    if (unknown != NULL) {
+        if (response->status < 400 &&
+            (*unknown == '\0' || strstr(response->body, unknown) == NULL)) {
+            note_seen(finder, value, now_ns);
+        }
+        return true;
     }
     const char *headers = response->headers;
     if (!is_list && response->status / 100 == 3 &&

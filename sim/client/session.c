@@ -26,8 +26,9 @@ struct session {
     struct world *world;
     const struct spec_load *load;
     const struct spec_http_session *spec;
-    uint32_t steps_done; /* of the login */
-    uint64_t generation; /* counts its repetitions */
+    uint32_t steps_done;  /* of the login */
+    uint64_t generation;  /* counts its repetitions */
+    bool needs_new_login; /* for the final reads, which follow a restart */
     uint64_t lease;
     int64_t lease_end_ns;
     struct vec values;  /* const char *: the captures of each response, one after the other */
@@ -108,6 +109,7 @@ void session_begin_audit(struct session *session, int64_t within_ns)
 {
     if (session != NULL) {
         session->finder.within_ns = within_ns;
+        session->needs_new_login = session->spec->restarted_count > 0;
     }
 }
 
@@ -289,6 +291,10 @@ static enum session_step ask_finder(struct session *session, const struct sessio
     struct finder *finder = &session->finder;
     if (finder->within_ns == 0) {
         return SESSION_PENDING; /* a later fault could still destroy a record that is found now */
+    }
+    if (session->needs_new_login) {
+        session->needs_new_login = false;
+        repeat_login(session);
     }
     const bool was_complete = finder->due_ns == 0;
     const enum finder_answer answer = finder_ask(finder, spec_record_value(turn->wire.key),

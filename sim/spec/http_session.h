@@ -50,6 +50,11 @@ struct spec_http_session {
     uint64_t page_first;
     uint64_t page_step;
     struct spec_http_capture next_page;
+    /* The text of a response for an unknown id. "": only its status tells. NULL: a record counts as
+     * found only with its value. */
+    const char *unknown_id;
+    const char *const *restarted; /* the services that restart before the final reads */
+    uint32_t restarted_count;
 };
 
 static inline uint64_t spec_record_value(uint64_t key)

@@ -76,6 +76,11 @@ by_key=("{operation: insert, method: POST, path: '/notes?id={key}', $json}, {ope
     "$hit_store" "$store={UNSYNCED: 1, KEYED: 1}" --set time.limit=12s)
 expect_outcome 1 "$lost" -- send "${by_key[@]}"
 expect_outcome 3 'any(.claims[]; .topic == "untested-request")' -- send "${by_key[@]}" "$web.FILLS=35"
+# A restart empties the cache. Its exit status does not matter.
+restarted=("${by_key[@]/weight: 0/weight: 0, afterRestartOf: web}" "$web.FILLS=35")
+expect_outcome 1 "$lost" -- send "${restarted[@]}"
+expect_outcome 0 "$kept" -- send "${restarted[@]}" "$store={KEYED: 1}" --recheck 100% \
+    --set "system.groups.web.options.command=[sh, -c, 'trap \"exit 1\" TERM; \$0 web & wait', ./notes]"
 
 # ---------------------------------------------------------------------------------------------- mistakes
 expect 2 @missing-prerequisite -- send "$insert"
@@ -85,6 +90,9 @@ expect 2 @missing-prerequisite -- send "$insert, {operation: find, path: /notes,
 expect 2 @inconsistent-values -- send "$insert, {operation: find, path: '/notes?q={value}'}"
 expect 2 @conflicting-keys -- send "$insert, {operation: find, path: '/notes/{id}?page={page}'}"
 expect 2 @invalid-value -- send "$by_id, {path: '/notes/{id}'}"
+expect 2 @missing-prerequisite -- send "$insert, {operation: find, path: /notes, unknownId: 404}"
+expect 2 @missing-prerequisite -- send "$by_id, {path: /, afterRestartOf: web}"
+expect 2 @invalid-value -- send "$insert, {operation: find, path: /notes, afterRestartOf: absent}"
 expect 2 @invalid-value -- send "${by_id/json:/xml:}"
 expect 2 @invalid-value -- send "$by_id" --set load.app.reaches=absent
 

@@ -65,6 +65,10 @@ expect_json 0 "$writes"'.login | map(.path) == ["/v/register", "/v/login"]' '.ou
     "$writes"'.requests[0].body | fromjson | keys == ["state", "title"]' -- imported 'LOGIN: 1'
 expect_outcome 0 "$kept" -- one kill-web
 expect_outcome 1 "$lost" -- one kill-web $wipes
+expect_json 0 "$writes"'.requests | all(.headers.Authorization == "Token {token}")' -- imported 'LOGIN: 1, TOKEN: Token fresh'
+echo '  securitySchemes: {key: {type: apiKey, in: header, name: X-Pass}}' >>www/openapi.yaml
+expect_json 0 "$writes"'.requests | all(.headers["X-Pass"] == "{token}")' -- imported 'LOGIN: 1, TOKEN: "X-Pass: fresh"'
+expect 0 'POST /v/notes .* 401' -- imported 'LOGIN: 1, TOKEN: other'
 mv www/openapi.yaml www/rare
 expect_json 0 "$writes"'.requests[1].pages == {first: 1, step: 1}' -- imported 'NO_IDS: 1, LIMIT: 10, PAGES: 1' --openapi www/rare
 expect_outcome 0 "$kept" -- one kill-web
@@ -110,6 +114,13 @@ expect_outcome 0 "$kept" -- one kill-db
 echo hello >www/index.html
 expect_json 0 '[.load[] | .login[].path, .requests[].path] == ["/install", "/"]' -- imported 'WIZARD: 1' --curl "$install"
 rm www/index.html
+# A job's state does not repeat its input. Only the restart before the final reads wipes the jobs.
+for unknown in 404 waiting; do
+    expect_json 0 "$writes.requests[1] | (.unknownId | tostring) == \"$unknown\" and .afterRestartOf == [\"web\"]" \
+        -- imported "$([ $unknown = 404 ] || echo PENDING: $unknown)" --curl "$site/jobs --json '{\"type\": 1}'"
+    expect_outcome 0 "$kept" -- one kill-db
+    expect_outcome 1 "$lost" -- one kill-db $wipes
+done
 # A short link is written by a GET, named in HTML and read as a redirect.
 expect_json 0 "$writes"'.requests[1].path == "/s/{id}"' -- imported '' --curl "$site/shorten?url=http://a.example" --curl 'curl localhost:8080/s/k7'
 expect_outcome 0 "$kept" -- one kill-web

@@ -6,10 +6,12 @@
  *   WIPES   it deletes all notes when it starts
  *   MOVED   its root redirects to this URL
  *   LOGIN   notes need the token or the cookie of a registered user, and forms a CSRF token
+ *   TOKEN   they need this text instead of "Bearer fresh"
  *   CLOSED  nobody can register
  *   STRICT  a registration needs a name, and a login refuses one
  *   EMPTY   notes fail until a request for /initdb
  *   WIZARD  it shows an installer, and is away for 4 s after that was submitted
+ *   PENDING an unknown job has this state, and not the status 404
  *   NO_IDS  it returns notes only as a list
  *   LIMIT   a list has this many notes
  *   PAGES   a list takes the parameter `page` */
@@ -83,8 +85,9 @@ static int serve_notes(void)
 {
     const char *setting = getenv("LIMIT");
     const long limit = setting != NULL ? strtol(setting, NULL, 10) : 1000;
-    if (getenv("LOGIN") != NULL && !has("Bearer fresh") && !has("session=fresh") &&
-        !has("X-Api-Key: ZqM-fixed")) {
+    const char *token = getenv("TOKEN");
+    if (getenv("LOGIN") != NULL && !has(token != NULL ? token : "Bearer fresh") &&
+        !has("session=fresh") && !has("X-Api-Key: ZqM-fixed")) {
         return 401;
     }
     if (has("POST ") && has("urlencoded")) {
@@ -123,6 +126,19 @@ static int serve_links(void)
     return 302;
 }
 
+static int serve_jobs(void)
+{
+    if (has("POST ")) {
+        return call("add", 0, 0, "job") == 200 ? 202 : 503;
+    }
+    if (call("get", after("/jobs/") - 1, 1, "") != 200) {
+        return 503;
+    }
+    const char *state = strstr(body, "job") != NULL ? "done" : getenv("PENDING");
+    snprintf(body, sizeof(body), "{\"state\": \"%s\"}", state != NULL ? state : "");
+    return state != NULL ? 200 : 404;
+}
+
 /* 0: the application is installed. */
 static int serve_installer(void)
 {
@@ -142,6 +158,9 @@ static int serve_web(void)
     has_schema |= getenv("EMPTY") == NULL || has("GET /initdb ");
     if (has("GET /initdb ") || (has(" /v/notes") && !has_schema)) {
         return has_schema ? 200 : 500;
+    }
+    if (has(" /v/jobs")) {
+        return serve_jobs();
     }
     if (has("GET /v/shorten?url=") || has("GET /s/")) {
         return serve_links();

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/host/program/final_restart.h"
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/operator.h"
 
@@ -154,6 +155,9 @@ void operator_await_ready(struct sq_env *env)
 
 bool operator_tests_recreation(struct sq_env *env)
 {
+    if (final_restart_is_active(node_of(env))) {
+        return true; /* it only tests the data too, so any status but a crash will do */
+    }
     const struct spec_outage *outage = node_of(env)->world->spec->outage;
     return outage != NULL && outage->kind == OUTAGE_RECREATE &&
            fault_injections(node_of(env)->world->faults) > 0 && !first_boot_is_trial(env);

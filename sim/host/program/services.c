@@ -9,6 +9,7 @@
 #include "sim/host/node.h"
 #include "sim/host/pod/pod.h"
 #include "sim/host/pod/pod_watch.h"
+#include "sim/host/program/final_restart.h"
 #include "sim/host/program/healing.h"
 #include "sim/host/program/last_output.h"
 #include "sim/host/program/lifecycle.h"
@@ -39,6 +40,7 @@ struct service {
     struct node_set callees; /* the nodes that it has tried to connect to */
     struct healing healing;
     struct last_output output;
+    struct final_restart final_restart;
     enum part_service state;
 };
 
@@ -79,6 +81,11 @@ struct last_output *services_last_output(const struct node *node)
     return &service_of(node)->output;
 }
 
+struct final_restart *services_final_restart(const struct node *node)
+{
+    return &service_of(node)->final_restart;
+}
+
 static const struct spec_group *group_of(const struct node *node)
 {
     return spec_part_of(&node->world->spec->groups[node->group_index], node->index);
@@ -103,7 +110,7 @@ static bool has_failed(const struct node *node)
     return service_of(node)->failed_incarnation == node->env.incarnation;
 }
 
-static bool is_listening(struct node *node)
+bool services_is_listening(struct node *node)
 {
     const struct operator_ops *ops = operator_ops_of(node);
     return node->state == NODE_UP && ops != NULL && ops->is_listening(&node->env);
@@ -132,8 +139,8 @@ static void note_listeners(const struct world *world, bool only_ready)
         bool has_listener = false;
         for (uint32_t i = 0; i < at.part->count && spec_runs_programs(at.part); i++) {
             const bool is_ready = spec_program_of(at.part)->ready.count > 0 || first[i].was_healthy;
-            first[i].has_listened |=
-                (is_ready || !only_ready) && is_listening(&world->nodes[at.part->first + i]);
+            first[i].has_listened |= (is_ready || !only_ready) &&
+                                     services_is_listening(&world->nodes[at.part->first + i]);
             has_listener = has_listener || first[i].has_listened;
         }
         for (uint32_t i = 0; i < at.part->count && has_listener; i++) {
@@ -324,7 +331,7 @@ static bool any_dependency(struct node *node, bool (*test)(const struct node *no
 /* The end of the faults restarts the nodes that they held down, which then had no time to run. */
 static bool was_held_down(const struct node *node)
 {
-    return node->supervisor.started_ns >= node->world->limit_ns &&
+    return final_restart_earlier_start_ns(node) >= node->world->limit_ns &&
            service_of(node)->exited_incarnation == 0;
 }
 
@@ -334,7 +341,7 @@ static bool has_stopped_listening(struct node *node)
     const struct spec_group *group = group_of(node);
     uint32_t standbys = 0;
     uint32_t silent = 0;
-    if (!service_of(node)->has_listened || is_listening(node)) {
+    if (!service_of(node)->has_listened || services_is_listening(node)) {
         return false;
     }
     for (uint32_t i = 0; i < group->count; i++) {
@@ -342,7 +349,7 @@ static bool has_stopped_listening(struct node *node)
         const struct service *service = service_of(other);
         standbys += service->is_standby ? 1 : 0;
         silent += (service->has_listened || service->is_standby) && node_is_member(other) &&
-                  !is_listening(other);
+                  !services_is_listening(other);
     }
     return silent > standbys;
 }
@@ -446,7 +453,7 @@ static const char *find_running_defect(struct node *node)
     if (has_stopped_listening(node)) {
         return "had stopped listening";
     }
-    return is_listening(node) && has_closed_published_port(node)
+    return services_is_listening(node) && has_closed_published_port(node)
                ? "had stopped listening on one of its published ports"
                : NULL;
 }
@@ -472,6 +479,11 @@ static const char *find_defect(struct node *node)
     const char *defect =
         was_held_down(node) || operator_is_stopping(node) ? NULL : find_running_defect(node);
     return defect != NULL && !any_dependency(node, is_lost) ? defect : NULL;
+}
+
+bool services_is_sound(struct node *node)
+{
+    return node->state == NODE_UP && !has_failed(node) && find_defect(node) == NULL;
 }
 
 /* True for a program without `oneShot` that is no server, and whose exit with 0 was expected. */

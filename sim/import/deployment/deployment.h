@@ -92,9 +92,10 @@ struct service {
     bool is_pasted; /* a curl command names it */
     struct service_request found[SERVICE_FOUND_MAX];
     uint32_t found_count;
-    struct journey *journeys; /* a list */
-    uint64_t reached;         /* by its requests */
-    const char *broken_path;  /* it reaches further services, but has the status 5xx; NULL: none */
+    struct journey *journeys;  /* a list */
+    uint64_t reached;          /* by its requests */
+    const char *broken_path;   /* it reaches further services, but has the status 5xx; NULL: none */
+    const char *refused_write; /* "POST /notes with the status 403", unless an insert works */
 
     const char *no_load;  /* the reason; NULL: it or its cluster gets a load */
     bool has_lost_load;   /* a survey showed that squall cannot call it */

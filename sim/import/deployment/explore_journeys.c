@@ -44,6 +44,27 @@ static uint64_t reached_by(const struct explore *explore, const struct explore_s
                                  journey->reached);
 }
 
+/* The services that may hold a record in memory on its way to a store, as YAML. NULL: none does.
+ * Pods are left to the cases that delete and replace them. */
+static const char *holders_of(const struct explore *explore, const struct explore_site *site,
+                              const struct journey *journey)
+{
+    const struct deployment *deployment = explore->deployment;
+    const uint64_t reached =
+        reached_by(explore, site, journey) | dependencies_bit(deployment, site->service);
+    const char *names = NULL;
+    for (uint32_t i = 0; i < deployment->service_count && !deployment->is_curve; i++) {
+        const struct service *service = &deployment->services[i];
+        const bool is_store = service->store.is_server || service->store.protocol != NULL;
+        if ((reached & dependencies_bit(deployment, service)) != 0 && !is_store &&
+            !service->is_job && service->pod == NULL) {
+            const char *name = outline_quote(deployment->arena, service->name);
+            names = names != NULL ? arena_printf(deployment->arena, "%s, %s", names, name) : name;
+        }
+    }
+    return names != NULL ? arena_printf(deployment->arena, "[%s]", names) : NULL;
+}
+
 static void keep(const struct explore *explore, const struct explore_site *site,
                  const struct journey *journey)
 {
@@ -54,6 +75,7 @@ static void keep(const struct explore *explore, const struct explore_site *site,
         last = &(*last)->next;
     }
     *last = arena_memdup(site->session.arena, journey, sizeof(*journey));
+    (*last)->find.restarted = holders_of(explore, site, journey);
     site->service->reached |= reached_by(explore, site, journey);
     site->service->is_pasted |= journey->is_pasted;
 }
@@ -596,9 +618,15 @@ static void try_operation(struct explore *explore, const struct explore_site *si
     const struct journey journey = try_logins(site, samples, &search->logins);
     search->tried_count++;
     search->has_cut_list |= journey.has_cut_list;
+    const bool is_refused = journey.status >= 400 && journey.status != 404;
+    if (is_refused && !search->has_insert && site->service->refused_write == NULL) {
+        site->service->refused_write = arena_printf(site->session.arena, "%s %s with the status %u",
+                                                    write->method, write->path, journey.status);
+    }
     if (!finds_records(&journey)) {
         return;
     }
+    site->service->refused_write = NULL;
     const uint64_t reached = reached_by(explore, site, &journey);
     const bool tests_further_store = (reached & search->untested_stores) != 0;
     if (!search->has_insert || tests_further_store) {

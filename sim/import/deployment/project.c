@@ -392,6 +392,12 @@ static void warn_of_service(struct import *import, const struct service *service
                   "load omits it. Its store may lack a schema",
                   service->name, service->broken_path);
     }
+    if (service->refused_write != NULL) {
+        diag_warn(import->diag, place, 1, MISTAKE_MISSING_LOAD,
+                  "the service '%s' refused %s, so its data is not tested. Give squall a write "
+                  "that works with --curl",
+                  service->name, service->refused_write);
+    }
     if (service->refuser != NULL) {
         diag_warn(import->diag, place, 1, MISTAKE_NOT_IMPORTED,
                   "the service '%s' exits even without faults, after it could not connect to '%s'. "

@@ -21,7 +21,8 @@
 #define IDS_MAX           4
 #define LIST_RECORDS      260 /* the next usual limit of a list is 500 */
 #define PAGES_MAX         100
-#define DELAY_NS          (5 * NS_PER_S) /* of an asynchronous write */
+#define DELAY_NS          (5 * NS_PER_S)   /* of an asynchronous write */
+#define JOB_KEPT_NS       (300 * NS_PER_S) /* longer than a usual run */
 #define PREFIX_BYTES_MAX  32
 #define MESSAGE_BYTES_MAX 128
 
@@ -452,13 +453,18 @@ static bool try_reads(struct trial *trial, bool are_likely)
     return try_guessed_ids(trial) || (are_likely && try_guessed_lists(trial));
 }
 
-static bool find_records(struct trial *trial, const struct web_session *start)
+static void start_reader(struct trial *trial, const struct web_session *start, int64_t delay_ns)
 {
     trial->reader = *start;
-    start->visit->wait(start->visit, DELAY_NS);
+    start->visit->wait(start->visit, delay_ns);
     for (uint32_t i = 0; i < trial->journey->login_count; i++) {
         (void)web_send(&trial->reader, &trial->journey->login[i]);
     }
+}
+
+static bool find_records(struct trial *trial, const struct web_session *start)
+{
+    start_reader(trial, start, DELAY_NS);
     return try_reads(trial, true) || (trial->samples->is_thorough && try_reads(trial, false));
 }
 
@@ -519,6 +525,117 @@ static void try_variants(const struct trial *base, const struct web_session *sta
     journey->reached = reached != NULL ? reached : journey->reached;
 }
 
+static void try_write(const struct trial *base, const struct web_session *start)
+{
+    struct vec variants;
+    vec_init(&variants, sizeof(struct journey_variant), UINT32_MAX);
+    journey_variants(base->arena, &base->write, base->samples, &variants);
+    try_variants(base, start, &variants);
+    vec_release(&variants);
+}
+
+/* OpenAPI declares the header of a key, but not the word in front of it. */
+static void try_other_schemes(struct trial *base, const struct web_session *start)
+{
+    static const char *const values[] = {"{token}", "Token {token}", "JWT {token}"};
+    struct web_request *write = &base->write;
+    const bool is_guess = *web_get(&base->samples->request->headers, "authorization") == '\0' &&
+                          *web_get(&write->headers, "authorization") != '\0';
+    for (uint32_t i = 0; i < ARRAY_COUNT(values) && is_guess && base->journey->is_rejected; i++) {
+        (void)web_set(&write->headers, "Authorization", NULL);
+        (void)web_set(&write->headers,
+                      write->key_header != NULL ? write->key_header : "Authorization", values[i]);
+        base->journey->is_rejected = false;
+        try_write(base, start);
+    }
+}
+
+/* ---------------------------------------------------------------------------------------- jobs */
+
+/* An id of the same form, which the server has not issued. */
+static const char *other_id(struct arena *arena, const char *id)
+{
+    const size_t length = strlen(id);
+    return strspn(id, "0123456789") == length ? arena_printf(arena, "%s000", id)
+                                              : arena_printf(arena, "%.*s%c", (int)length - 1, id,
+                                                             id[length - 1] == 'a' ? 'b' : 'a');
+}
+
+/* The value of `unknownId` that tells both jobs from an unknown one. NULL: there is none. */
+static const char *sign_of_unknown_job(struct trial *trial, struct web_request find,
+                                       const char *source)
+{
+    struct web_response known[2];
+    const char *id = NULL;
+    for (uint32_t i = 0; i < ARRAY_COUNT(known); i++) {
+        id = web_capture(&trial->writer, &trial->responses[i], source);
+        (void)read_record(trial, &find, id); /* a result may be readable only once */
+        known[i] = read_record(trial, &find, id);
+        if (*id == '\0' || known[i].status / 100 != 2 || find.success != NULL) {
+            return NULL;
+        }
+    }
+    const struct web_response unknown = read_record(trial, &find, other_id(trial->arena, id));
+    if (unknown.status / 100 != 2) {
+        return unknown.status == 404 || unknown.status == 410 ? "404" : NULL;
+    }
+    struct web_fields fields = web_fields_parse(trial->arena, unknown.body);
+    const struct web_field *state = web_fields_find(&fields, "*status|*state");
+    const bool is_distinct = state != NULL && strstr(unknown.body, state->value) != NULL &&
+                             strstr(known[0].body, state->value) == NULL &&
+                             strstr(known[1].body, state->value) == NULL;
+    return is_distinct ? outline_quote(trial->arena, state->value) : NULL;
+}
+
+static bool try_job_state(struct trial *trial, struct web_request find)
+{
+    for (uint32_t i = 0; i < trial->source_count && strstr(find.path, "{id}") != NULL; i++) {
+        find.unknown_id = sign_of_unknown_job(trial, find, trial->sources[i]);
+        if (find.unknown_id != NULL) {
+            struct journey *journey = trial->journey;
+            journey->request = trial->write;
+            journey->request.operation = "insert";
+            journey->request.capture = "id";
+            journey->request.source = trial->sources[i];
+            journey->find = find;
+            journey->find.operation = "find";
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The state of a job rarely repeats its input, so only its id can be checked. A state that expires
+ * soon would look lost. */
+static void try_job(struct trial trial, const struct web_session *start)
+{
+    const struct journey_samples *samples = trial.samples;
+    const char *own = web_bare_path(trial.arena, trial.write.path);
+    const bool may_be_job =
+        trial.journey->status == 202 || web_matches(own, "*job*|*task*|*queue*");
+    if (!may_be_job || strchr(own, '{') != NULL || !write_records(&trial, 2)) {
+        return;
+    }
+    set_sources(&trial, true);
+    if (trial.source_count == 0) {
+        return;
+    }
+    start_reader(&trial, start, JOB_KEPT_NS);
+    for (uint32_t i = 0; i < samples->read_count; i++) {
+        const bool is_pasted = i < samples->pasted_count;
+        const char *path = samples->reads[i].path;
+        path = is_pasted ? web_with_last_segment(trial.arena, path, "{id}") : path;
+        if (try_job_state(&trial, guess(&trial, path))) {
+            trial.journey->read = is_pasted ? i : UINT32_MAX;
+            return;
+        }
+    }
+    const int length = (int)strlen(own) - text_glob("*/", own);
+    (void)try_job_state(&trial, guess(&trial, arena_printf(trial.arena, "%.*s/{id}", length, own)));
+}
+
+/* ------------------------------------------------------------------------------------ journeys */
+
 struct journey journey_try(const struct web_session *start, const struct journey_samples *samples)
 {
     struct journey journey = {.read = UINT32_MAX};
@@ -533,16 +650,17 @@ struct journey journey_try(const struct web_session *start, const struct journey
         journey_renew_csrf(&journey, &base.writer, &base.write);
     }
     if (!journey_is_read(&base.write)) {
-        struct vec variants;
-        vec_init(&variants, sizeof(struct journey_variant), UINT32_MAX);
-        journey_variants(base.arena, &base.write, samples, &variants);
-        try_variants(&base, start, &variants);
-        vec_release(&variants);
+        try_write(&base, start);
+        try_other_schemes(&base, start);
     }
     if (journey.request.path == NULL && !journey.is_rejected &&
         strchr(base.write.path, '{') == NULL && write_records(&base, 2)) {
         journey.request = base.write;
         journey.request.success = journey.status / 100 == 2 ? "[2xx]" : base.write.success;
+    }
+    if (journey.request.path != NULL && journey.find.path == NULL &&
+        !journey_is_read(&base.write)) {
+        try_job(base, start);
     }
     return journey;
 }

@@ -15,10 +15,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define REQUESTS_MAX 400
-#define DEPTH_MAX    6
-#define SCHEMAS_MAX  500 /* of one sample */
-#define LENGTH_MAX   1000
+#define HEADER_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
+#define REQUESTS_MAX   400
+#define DEPTH_MAX      6
+#define SCHEMAS_MAX    500 /* of one sample */
+#define LENGTH_MAX     1000
 
 struct sampler {
     struct arena *arena;
@@ -248,6 +249,21 @@ static void add_body(struct sampler *sampler, const struct yaml_node *operation,
     }
 }
 
+/* The header of the first security scheme that names one, or NULL. */
+static const char *key_header_of(const struct yaml_node *root)
+{
+    const struct yaml_node *schemes = yaml_find(yaml_find(root, "components"), "securitySchemes");
+    schemes = schemes != NULL ? schemes : yaml_find(root, "securityDefinitions");
+    for (uint32_t i = 0; i < import_length(schemes); i++) {
+        const char *name = yaml_text_at(schemes->items[i], "name");
+        if (strcmp(yaml_text_at(schemes->items[i], "in"), "header") == 0 && *name != '\0' &&
+            name[strspn(name, HEADER_LETTERS)] == '\0') {
+            return name;
+        }
+    }
+    return NULL;
+}
+
 static void add_path(struct sampler *sampler, const char *path, const struct yaml_node *item,
                      struct openapi *api)
 {
@@ -263,7 +279,8 @@ static void add_path(struct sampler *sampler, const char *path, const struct yam
         const struct yaml_node *operation = yaml_find(item, methods[i][0]);
         if (operation != NULL) {
             struct web_request *request = &api->requests[api->count++];
-            *request = (struct web_request){.method = methods[i][1], .path = path};
+            *request = (struct web_request){
+                .method = methods[i][1], .path = path, .key_header = key_header_of(sampler->root)};
             sampler->schemas = 0;
             add_parameters(sampler, item, request);
             add_parameters(sampler, operation, request);

@@ -385,6 +385,8 @@ struct outline *web_put(const struct web_request *request, struct outline *list)
     put_value(outline_at(item, "capture"), request->capture, request->source, true);
     put_value(item, "contains", request->contains, true);
     put_value(item, "pages", request->pages, false);
+    put_value(item, "unknownId", request->unknown_id, false);
+    put_value(item, "afterRestartOf", request->restarted, false);
     put_value(item, "success", request->success, false);
     return item;
 }

@@ -23,13 +23,16 @@ struct web_request {
     const char *path;
     struct web_pairs headers;
     const char *body;
-    const char *contains; /* in the response; a trial does not check it */
-    const char *capture;  /* the name of a placeholder */
-    const char *source;   /* of its value, such as "json:id" */
+    const char *contains;   /* in the response; a trial does not check it */
+    const char *capture;    /* the name of a placeholder */
+    const char *source;     /* of its value, such as "json:id" */
+    const char *key_header; /* in which OpenAPI expects a token */
     /* The values of these keys, as YAML. */
     const char *operation;
     const char *success;
     const char *pages;
+    const char *unknown_id;
+    const char *restarted; /* afterRestartOf */
 };
 
 struct web_response {

@@ -115,6 +115,19 @@ static const struct schema_key request_keys[] = {
      .form = SCHEMA_OBJECT,
      .object = &http_pages_object,
      .description = "How a find gets the further pages of its list"},
+    {.name = "unknownId",
+     .type = SCHEMA_TEXT,
+     .description = "Makes a find check only that the id is still known, as for an accepted job. "
+                    "It is a text that only "
+                    "the response for an unknown id contains, or 404 if the status tells",
+     .example = "PENDING"},
+    {.name = "afterRestartOf",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_HOST,
+     .description = "Services whose nodes restart gracefully, one after the other, before a find "
+                    "makes the final reads. "
+                    "A record that was only in their memory is then lost",
+     .example = "app"},
 };
 const struct schema_object http_request_object = OBJECT("request", request_keys);
 

@@ -2,6 +2,8 @@
 #include "sim/input/build/build_session.h"
 
 #include "sim/input/language.h"
+#include "sim/spec/cluster.h"
+#include "sim/spec/program.h"
 
 static const struct schema_key pages_keys[] = {
     {.name = "first",
@@ -86,9 +88,12 @@ static void check_request(struct build *build, struct view view,
                           const struct spec_http_request *request)
 {
     const bool is_find = build_session_is(view, "find");
-    if (view_has(view, "pages") && !is_find) {
-        build_complain(build, view, "pages", MISTAKE_MISSING_PREREQUISITE,
-                       "'pages' requires 'operation: find'");
+    static const char *const of_find[] = {"pages", "unknownId", "afterRestartOf"};
+    for (size_t i = 0; i < ARRAY_COUNT(of_find) && !is_find; i++) {
+        if (view_has(view, of_find[i])) {
+            build_complain(build, view, of_find[i], MISTAKE_MISSING_PREREQUISITE,
+                           "'%s' requires 'operation: find'", of_find[i]);
+        }
     }
     for (const char *at = strchr(request->path, '{'); at != NULL; at = strchr(at + 1, '{')) {
         const bool is_number = spec_is_placeholder(at, "key") || spec_is_placeholder(at, "value") ||
@@ -146,6 +151,46 @@ static void read_find(struct build *build, struct view view, struct spec_http_se
     }
 }
 
+static void read_unknown_id(struct build *build, struct view view,
+                            struct spec_http_session *session)
+{
+    if (!view_has(view, "unknownId")) {
+        return;
+    }
+    const char *text = view_text(view, "unknownId");
+    session->unknown_id = strcmp(text, "404") == 0 ? "" : text;
+    if (session->shape != SPEC_FIND_RECORD) {
+        build_complain(build, view, "unknownId", MISTAKE_MISSING_PREREQUISITE,
+                       "'unknownId' requires a find of one record: send a captured id, or {key}");
+    }
+}
+
+static void read_restarted(struct build *build, struct view view, struct spec_http_session *session)
+{
+    const uint32_t count = view_count(view, "afterRestartOf");
+    const char **names = arena_alloc_array(build->arena, count + 1, sizeof(const char *));
+    for (uint32_t i = 0; i < count; i++) {
+        names[i] = view_item_text(view, "afterRestartOf", i);
+        const struct spec_group *service = spec_find_part(build->spec, names[i]);
+        if (service == NULL || !spec_runs_programs(service)) {
+            build_complain(build, view, "afterRestartOf", MISTAKE_INVALID_VALUE,
+                           "no group of programs is called '%s': name a service of the system",
+                           names[i]);
+        }
+    }
+    session->restarted = names;
+    session->restarted_count = count;
+}
+
+static bool checks_only_ids(struct view load)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < view_count(load, "requests"); i++) {
+        is_found |= view_has(view_item(load, "requests", i), "unknownId");
+    }
+    return is_found;
+}
+
 static void read_records(struct build *build, struct view load, struct spec_http_session *session,
                          struct spec_http_request *requests)
 {
@@ -157,7 +202,7 @@ static void read_records(struct build *build, struct view load, struct spec_http
         if (build_session_is(view, "insert")) {
             session->insert = &requests[i];
             read_captures(build, view, &requests[i]);
-            if (!spec_http_mentions(&requests[i], "{value}")) {
+            if (!spec_http_mentions(&requests[i], "{value}") && !checks_only_ids(load)) {
                 build_complain(build, view, "operation", MISTAKE_MISSING_PREREQUISITE,
                                "an insert needs {value} in its path, headers or body");
             }
@@ -169,7 +214,10 @@ static void read_records(struct build *build, struct view load, struct spec_http
     }
     if (session->insert != NULL && session->find != NULL && operations == 2) {
         const uint32_t index = (uint32_t)(session->find - requests);
-        read_find(build, view_item(load, "requests", index), session, &requests[index]);
+        const struct view find = view_item(load, "requests", index);
+        read_find(build, find, session, &requests[index]);
+        read_unknown_id(build, find, session);
+        read_restarted(build, find, session);
     } else if (session->insert != NULL || session->find != NULL) {
         build_complain(build, load, "requests", MISTAKE_MISSING_PREREQUISITE,
                        "a load needs one insert together with one find: give other operations a "

@@ -25,6 +25,21 @@ static struct session_findings findings_in(const struct world *world, uint32_t l
     return session_findings(load_workload(world->loads[load])->session);
 }
 
+/* They can destroy records as a fault does. */
+static void leave_out_restarts(struct run_spec *spec, struct arena *arena)
+{
+    struct spec_load *loads = arena_memdup(arena, spec->loads, spec->load_count * sizeof(*loads));
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        if (loads[i].session != NULL) {
+            struct spec_http_session *session =
+                arena_memdup(arena, loads[i].session, sizeof(*session));
+            session->restarted_count = 0;
+            loads[i].session = session;
+        }
+    }
+    spec->loads = loads;
+}
+
 static void repeat(const struct runner *runner, struct world *world, void *context)
 {
     struct control *control = context;
@@ -32,6 +47,7 @@ static void repeat(const struct runner *runner, struct world *world, void *conte
     trigger_leave_out(runner->world->spec, &runner->world->arena, spec);
     spec->check_count = runner->world->spec->check_count; /* they ask for the final reads */
     spec->outage = NULL;
+    leave_out_restarts(spec, &runner->world->arena);
     world_reset(world, spec, runner->world->own_seed, NULL);
     const enum world_end end = world_run(world, INT64_MAX, UINT64_MAX);
     if (end == WORLD_TIME_LIMIT) {
