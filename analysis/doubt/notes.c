@@ -69,6 +69,16 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
     }
 }
 
+/* In SQL: is the note `t` about a command on a node with a known crash, while another run
+ * with faults had no such note? */
+#define IS_COVERED                                                                                 \
+    "(t.kind='failed-command' AND EXISTS (SELECT 1 FROM violation v WHERE v.run_id=t.run_id "      \
+    "AND v.known AND v.invariant='process.runs' AND v.node=t.node) AND EXISTS (SELECT 1 FROM run " \
+    "o WHERE "                                                                                     \
+    "o.cell_id=r.cell_id AND o.verdict='pass' AND o.faults>0 AND NOT EXISTS (SELECT 1 FROM note "  \
+    "u WHERE "                                                                                     \
+    "u.run_id=o.run_id AND u.kind=t.kind AND u.subject=t.subject)))"
+
 void judge_notes(struct judging *judging)
 {
     /* With min() as the only such aggregate, SQLite takes `text` from the row of that minimum.
@@ -78,7 +88,7 @@ void judge_notes(struct judging *judging)
         "WITH n AS (SELECT r.cell_id, r.seed, r.verdict, t.* FROM note t CROSS JOIN run r "
         "USING(run_id) "
         "WHERE t.kind NOT IN ('" NOTE_HTTP_RESPONSE_WORD "', '" NOTE_CAUSE_WORD
-        "', '" NOTE_OUTPUT_WORD "', '" NOTE_STORM_WORD "')), "
+        "', '" NOTE_OUTPUT_WORD "', '" NOTE_STORM_WORD "') AND NOT " IS_COVERED "), "
         "nodes AS (SELECT cell_id, kind, subject, group_concat(node, ', ') AS names FROM (SELECT "
         "DISTINCT cell_id, kind, subject, node FROM n ORDER BY 1, 2, 3, length(node), node) "
         "GROUP BY 1, 2, 3) "

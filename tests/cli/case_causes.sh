@@ -59,4 +59,22 @@ expect_outcome 0 'any(.outage_notes[]; .topic == "image-defect")' '.outage_loads
 expect_outcome 1 '.causes[0].output | test("pg_hba")' -- fresh --set 'knownDefects=[]'
 expect_outcome 3 -- fresh --set "$again=rm rules"
 expect_outcome 3 'any(.claims[]; .status == 3 and (tostring | test("status 7")))' -- fresh --set "$again=exit 7"
+
+# A known crash covers the command that it prevents, if other runs have made that check.
+cat >locked.yaml <<'END'
+squall: 2
+name: locked
+time: {warmup: 0s, limit: 10s}
+system:
+  model: process
+  nodes: 1
+  options: {protocol: none, command: [busybox, sh, -c, "mkdir lock || exit 1; sync; sleep 1; rmdir lock; sync; exec sleep 999"]}
+faultMix: true
+checks: [{always: {name: runs, command: "sleep 2"}}]
+knownDefects: [{signature: process.runs exited with status 1*, reason: a stale lock}]
+seeds: 1..10
+END
+expect_outcome 0 '.findings[0].accepted' -- squall run locked.yaml --allow-processes -j1
+expect_outcome 3 -- squall run locked.yaml --allow-processes -j1 --seeds 2 --set faultMix=false \
+    --set 'faults=[{name: early, kind: NodeChaos, action: kill, at: 500ms, duration: 1s}]'
 finish
