@@ -249,6 +249,14 @@ static void follow(struct tracing *tracing, struct call_trail *trail)
     }
 }
 
+/* True if the finding is a hop whose callee blames the calls, as for a stale token. */
+static bool is_rejected(const struct tracing *tracing)
+{
+    const struct step step = {.hop = tracing->finding->flow};
+    return step.hop->role == FLOW_HOP &&
+           text_glob("HTTP 4*", most_failed(tracing, step)->last_error);
+}
+
 struct call_trail call_trail_follow(const struct unrecovered *unrecovered,
                                     const struct run_result *result)
 {
@@ -268,6 +276,10 @@ struct call_trail call_trail_follow(const struct unrecovered *unrecovered,
     if (lacks_calls) {
         (void)(say_broken(&tracing, finding->flow->callee, &trail) ||
                say_broken(&tracing, group, &trail));
+    } else if (from_ns < until_ns && is_rejected(&tracing)) {
+        struct step step = {HOP_ERRORS, .hop = finding->flow};
+        step.kind = most_failed(&tracing, step);
+        say_step(&tracing, &step, &trail);
     } else if (from_ns < until_ns) { /* otherwise only a longer run has shown it */
         follow(&tracing, &trail);
     }
