@@ -149,7 +149,7 @@ services:
   app: {image: box, ports: ['80'], healthcheck: {test: 'curl http://localhost/healthz'}}
   db: {image: redis}
 END
-expect 0 '!healthz' 'inZones: true' -- squall import probed.yml --curve app
+expect 0 '!healthz' 'inZones: true' -- squall import probed.yml --curve app # not squall's wording
 cat >etcd.yml <<'END'
 services:
   db1: {image: etcd, command: 'etcd --name db1 --initial-cluster=db1=http://db1:2380,db2=http://db2:2380', volumes: ['one:/data']}

@@ -36,7 +36,7 @@ query() { sqlite3 -json "$1/results.sqlite" "$2"; }
 runs() { query "$1" 'SELECT label, 0 + substr(seed, 3) AS seed, verdict, trace_hash, events, sim_ns / 1e9 AS s
     FROM run JOIN cell USING (cell_id) ORDER BY 1, 2'; }
 # The number of runs for a purpose, from the last command's details.
-spent() { sed -n "s/^  CPU time .* s  $1.*: //p" "$log"; }
+spent() { sed -n "s/^  CPU time .* s  $1.*: //p" "$log" | head -n 1; }
 environment=system.groups.site.options.environment
 
 # ------------------------------------------------------------------------------------------- boots and lengths
