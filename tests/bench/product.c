@@ -30,13 +30,13 @@ static struct measured run_seeds(const char *path, uint64_t seeds)
     struct measured measured = {.seeds = seeds};
     runner_init(&runner, NULL, 0);
     result_init(&result);
-    const struct seed_options options = {.extent = SEED_WITHOUT_CONTROLS};
+    const struct seed_options single_run = {.extent = SEED_WITHOUT_CONTROLS};
     struct seed_request request = runner_request(&runner, &opened.plan.cells[0], 1);
-    seed_run(&request, options, &result); /* memory warm */
+    seed_run(&request, single_run, &result); /* memory warm */
     int64_t started = bench_cpu_ns();
     for (uint64_t seed = 1; seed <= seeds; seed++) {
         request.seed = seed;
-        seed_run(&request, options, &result);
+        seed_run(&request, single_run, &result);
         measured.events += result.events;
         measured.commits += result.ok;
         if (result.verdict != VERDICT_PASS) {
