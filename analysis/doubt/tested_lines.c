@@ -4,6 +4,7 @@
 #include "analysis/doubt/tested_part.h"
 
 #include "analysis/check/evidence.h"
+#include "analysis/doubt/estimate_reach.h"
 #include "analysis/doubt/tested.h"
 #include "analysis/recovery/recovery_review.h"
 #include "analysis/outcome/answer.h"
@@ -91,10 +92,12 @@ static void describe_requests(struct testing *testing)
     long long offered = 0;
     long long succeeded = 0;
     long long attempts = 0;
+    bool starts_slowly = false;
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         offered += outcome->cells[i].offered;
         succeeded += outcome->cells[i].ok;
         attempts += outcome->cells[i].attempts;
+        starts_slowly |= estimate_warmup_ns(testing->judging, i) > 0;
     }
     if (offered == 0) {
         return;
@@ -110,6 +113,9 @@ static void describe_requests(struct testing *testing)
     if (succeeded < offered) {
         text = arena_printf(testing->arena, "%s (most frequent error: %s)", text,
                             testing_commonest_error(outcome->cells, outcome->cell_count));
+    }
+    if (succeeded < offered && starts_slowly) {
+        text = arena_printf(testing->arena, "%s; the system was still starting", text);
     }
     if (keys > 0) {
         text = arena_printf(testing->arena, "%s; %lld key%s read back at the end", text,

@@ -43,6 +43,7 @@ struct loader {
         struct decompose_stuck worst;
         double worst_h;
         double lasting_h_max; /* the most that an outage until a repair can cost */
+        double share_errors_h; /* the sum of EPISODE_METRIC_FAILED_ERROR */
     } classes[DECOMPOSE_CLASSES_MAX];
 };
 
@@ -80,7 +81,7 @@ static void name_episode(const struct results_value *values, struct decompose_st
     finding->seed = strtoull(values[8].text, NULL, 16);
 }
 
-enum { AT_FAILED = 10, AT_SHARE, AT_STEADY, AT_STEADY_ERROR, AT_OVERLOADED };
+enum { AT_FAILED = 10, AT_SHARE, AT_STEADY, AT_STEADY_ERROR, AT_OVERLOADED, AT_FAILED_ERROR };
 
 /* Notes what the state after the episode costs, and returns the episode's whole cost in hours. */
 static double take_cost(struct loader *loader, ptrdiff_t index, const struct results_value *values,
@@ -97,6 +98,9 @@ static double take_cost(struct loader *loader, ptrdiff_t index, const struct res
     loader->lacks_shares |= is_lasting && !has_share;
     state->is_overloaded |= values[AT_OVERLOADED].type != RESULTS_NULL;
     vec_append(&loader->flags[index], &lasts);
+    if (loader->counts_requests && values[AT_FAILED_ERROR].type != RESULTS_NULL) {
+        loader->classes[index].share_errors_h += values[AT_FAILED_ERROR].real / 3.6e12;
+    }
     if (lasts) {
         /* A share is itself an estimate, so the interval allows for twice as much. */
         const double most_h =
@@ -214,7 +218,7 @@ static bool load_episodes(struct results *results, int64_t cell_id, const struct
         "steady_down_ns, seed, e.recovery_ns" METRIC_NAMED EPISODE_METRIC_FAILED
         "'||e.ord)" METRIC_NAMED EPISODE_METRIC_SHARE "'||e.ord)" METRIC_NAMED EPISODE_METRIC_STEADY
         "')" METRIC_NAMED EPISODE_METRIC_STEADY_ERROR "')" METRIC_NAMED EPISODE_METRIC_OVERLOADED
-        "'||e.class) "
+        "'||e.class)" METRIC_NAMED EPISODE_METRIC_FAILED_ERROR "'||e.ord) "
         "FROM episode e JOIN run USING(run_id) WHERE "
         "cell_id=CAST(?1 AS INTEGER) ORDER BY seed, ord",
         cell_id, on_row, loader, err);
@@ -269,6 +273,19 @@ static void find_costs(const struct loader *loader)
     }
 }
 
+/* The episodes of a class and seed pool their lasting shares, so their spread hides the sampling
+ * error. It is common to them, like that of a simulated fleet, and is added to that. */
+static void add_share_errors(const struct loader *loader)
+{
+    struct decompose_report *report = loader->report;
+    for (uint32_t i = 0; i < report->fleet.class_count; i++) {
+        const double error = report->fleet.classes[i].rate * loader->classes[i].share_errors_h /
+                             fmax((double)report->sums[i].count, 1) / sqrt(loader->seed_count);
+        report->estimate.fleet_error = hypot(report->estimate.fleet_error, error);
+        report->estimate.error = hypot(report->estimate.error, error);
+    }
+}
+
 /* The report has its fleet already. */
 static bool load_costs(struct results *results, int64_t cell_id, const struct run_spec *spec,
                        struct arena *arena, struct loader *loader, struct err *err)
@@ -280,6 +297,7 @@ static bool load_costs(struct results *results, int64_t cell_id, const struct ru
     decompose_combine(&report->fleet, report->sums, &report->steady,
                       (double)spec->fleet.episodes.window_ns / 3.6e12, &report->estimate);
     report->estimate.steady_error = fmax(report->estimate.steady_error, loader->steady_error);
+    add_share_errors(loader);
     sum_up(report);
     find_costs(loader);
     return true;
@@ -319,7 +337,8 @@ bool decompose_load(struct results *results, int64_t cell_id, const struct run_s
     requests->fleet = report->fleet;
     requests->has_leader = report->has_leader;
     report->requests = requests->requests = requests;
-    loader = (struct loader){.report = requests, .counts_requests = true};
+    loader = (struct loader){
+        .report = requests, .seed_count = loader.seed_count, .counts_requests = true};
     return load_costs(results, cell_id, spec, arena, &loader, err);
 }
 

@@ -12,6 +12,9 @@
 #include "analysis/fleet/episode.h"
 #include "analysis/measure/client_view.h"
 
+/* Like EPISODE_METRIC_FAILED: the standard error that it has from episode_share_error. */
+#define EPISODE_METRIC_FAILED_ERROR "episodes.failed_error_ns."
+
 /* True if the rollout or drain has not ended by that time. */
 bool episode_is_planned_active(const struct run_result *run, int64_t at_ns);
 

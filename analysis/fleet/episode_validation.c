@@ -2,6 +2,7 @@
 #include "analysis/fleet/episode_validation.h"
 
 #include "analysis/fleet/episode_judge.h"
+#include "analysis/fleet/partial_outage.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/order.h"
@@ -129,6 +130,20 @@ static void count_requests(const struct run_spec *derived, uint64_t seed, const 
     }
 }
 
+/* Evaluates the time after each transition as an episode does. */
+static void mark_transitions(const struct run_spec *derived, uint64_t seed,
+                             const struct tallies *tallies, struct client_view *view)
+{
+    struct fleet fleet;
+    fleet_begin(&fleet, derived->injected, seed);
+    while (fleet_next(&fleet) < derived->limit_ns) {
+        fleet_step(&fleet);
+        const int64_t until_ns = min_i64(fleet_next(&fleet), fleet.now_ns + tallies->effect_ns);
+        partial_outage_mark(derived, view, derived->warmup_ns + fleet.now_ns,
+                            derived->warmup_ns + until_ns);
+    }
+}
+
 void episode_validation_mark(const struct run_spec *derived, uint64_t seed, const struct vec *rows,
                              struct client_view *view)
 {
@@ -137,6 +152,9 @@ void episode_validation_mark(const struct run_spec *derived, uint64_t seed, cons
     map_init(&tallies.indexes);
     vec_init(&tallies.spans, sizeof(struct tally), UINT32_MAX);
     count_requests(derived, seed, rows, view, &tallies);
+    if (!tallies.has_steady_errors) {
+        mark_transitions(derived, seed, &tallies, view);
+    }
     fleet_begin(&fleet, derived->injected, seed);
     for (uint32_t i = 0; i < view->moments.count; i++) {
         struct client_moment *moment = vec_at(&view->moments, i);

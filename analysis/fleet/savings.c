@@ -34,10 +34,10 @@ struct costs {
 
 const char *saving_name(enum saving_kind kind)
 {
-    static const char *const names[] = {"more-replicas",    "second-copy",        "third-zone",
-                                        "faster-repair",    "faster-replacement", "faster-failover",
-                                        "working-failover", "disruption-budget",  "fewer-rollouts",
-                                        "restart-policy"};
+    static const char *const names[] = {
+        "more-replicas",      "second-copy",     "third-zone",       "faster-repair",
+        "faster-replacement", "faster-failover", "working-failover", "disruption-budget",
+        "cheaper-rollouts",   "restart-policy"};
     static_assert(ARRAY_COUNT(names) == SAVING_RESTART + 1, "one name for each kind");
     return names[kind];
 }
@@ -69,10 +69,54 @@ static const char *set_time(const struct savings *savings, const char *key, int6
                         units_format_duration(time_ns, text, sizeof(text)));
 }
 
+/* In canonical text, the line with this start and the lines nested in it; "": there is none. */
+static const char *block_of(const char *text, struct arena *arena, const char *start)
+{
+    const char *first = strstr(text, arena_printf(arena, "\n%s", start));
+    if (first == NULL) {
+        return "";
+    }
+    const char *end = strchrnul(first + 1, '\n');
+    while (*end != '\0' && strspn(end + 1, " ") > strspn(start, " ")) {
+        end = strchrnul(end + 1, '\n');
+    }
+    return arena_strndup(arena, first, (size_t)(end - first));
+}
+
+/* True if the scenario has `system.groups`, which may hold a single group. */
+static bool has_groups(const struct savings *savings)
+{
+    return strstr(block_of(savings->spec->canonical, savings->arena, "system:"), "\n  groups:") !=
+           NULL;
+}
+
+/* Sets the repair time of machines, or of an entry of `availability.groups`, as the scenario spells
+ * it: `mttr` conflicts with `repair`, and an entry has a name in the path only if it is in a list.
+ */
+static const char *set_repair(const struct savings *savings, const char *domain, int64_t time_ns)
+{
+    struct arena *arena = savings->arena;
+    const char *block = block_of(savings->spec->canonical, arena, "availability:");
+    const char *path = "availability";
+    bool has_law = strstr(block, "\n  repair:") != NULL;
+    if (domain != NULL) {
+        block = block_of(block, arena, "  groups:");
+        path = "availability.groups";
+        if (strstr(block, "\n    - ") != NULL) {
+            block = block_of(block, arena, arena_printf(arena, "    - name: %s\n", domain));
+            path = arena_printf(arena, "%s.%s", path, domain);
+        }
+        has_law = strstr(block, " repair:") != NULL;
+    }
+    char text[32];
+    return arena_printf(arena, has_law ? "%s.repair={mean: %s}" : "%s.mttr=%s", path,
+                        units_format_duration(time_ns, text, sizeof(text)));
+}
+
 static const char *group_key(const struct savings *savings, const struct spec_group *group,
                              const char *key)
 {
-    return savings->spec->group_count > 1 || spec_is_pod(group)
+    return has_groups(savings)
                ? arena_printf(savings->arena, "system.groups.%s.%s", group->name, key)
                : arena_printf(savings->arena, "system.%s", key);
 }
@@ -131,12 +175,27 @@ static double solve(const struct savings *savings, struct tier tier)
 }
 
 /* The share of the time in which the tier has this number of running nodes. */
-static double time_with(const struct savings *savings, struct tier tier, uint32_t nodes)
+static double time_with(const struct savings *savings, struct spec_fleet fleet, struct tier tier,
+                        uint32_t nodes)
 {
     struct tier more = tier;
     tier.rates.needed = nodes;
     more.rates.needed = nodes + 1;
-    return solve(savings, more) - solve(savings, tier);
+    return solve_in(savings, fleet, more) - solve_in(savings, fleet, tier);
+}
+
+/* What the changed fleet and tier save of the outages that last until a repair. */
+static double lasting_saved(const struct savings *savings, struct spec_fleet fleet,
+                            struct tier changed, const struct costs *costs)
+{
+    const struct tier tier = tier_of(savings, changed.slot);
+    double saved = 0;
+    for (uint32_t nodes = 0; nodes < tier.rates.nodes; nodes++) {
+        const double cost = costs->lasting[nodes];
+        const double before = cost > 0 ? time_with(savings, savings->spec->fleet, tier, nodes) : 0;
+        saved += before > 0 ? cost * (1 - time_with(savings, fleet, changed, nodes) / before) : 0;
+    }
+    return saved;
 }
 
 static struct costs costs_of(const struct savings *savings, const struct tier *tier)
@@ -240,11 +299,10 @@ static void offer_repair(struct savings *savings, struct tier tier, const struct
     struct tier faster = tier;
     struct saving saving = describe(savings, SAVING_REPAIR, tier.group, "half the repair time");
     const char *key =
-        tier.slot == 0
-            ? "availability.mttr"
-            : arena_printf(savings->arena, "availability.nodeGroups.%s.mttr", tier.group->name);
+        arena_printf(savings->arena, "availability.nodeGroups.%s.mttr", tier.group->name);
     faster.rates.mttr_ns = (tier.rates.mttr_ns + 1) / 2;
-    saving.setting = set_time(savings, key, faster.rates.mttr_ns);
+    saving.setting = tier.slot == 0 ? set_repair(savings, NULL, faster.rates.mttr_ns)
+                                    : set_time(savings, key, faster.rates.mttr_ns);
     if (tier.rates.is_replaced) {
         const int64_t toleration_ns = spec_controller_of(tier.group).toleration_ns / 2;
         faster.rates.mttr_ns = min_i64(tier.rates.mttr_ns, SPEC_MACHINE_GRACE_NS + toleration_ns);
@@ -255,14 +313,42 @@ static void offer_repair(struct savings *savings, struct tier tier, const struct
             fleet.groups[0].repair.a = min_i64(fleet.groups[0].repair.a, faster.rates.mttr_ns);
         }
     }
-    double value = solve(savings, tier) - solve_in(savings, fleet, faster);
-    for (uint32_t nodes = 0; nodes < tier.rates.nodes; nodes++) {
-        const double before = costs->lasting[nodes] > 0 ? time_with(savings, tier, nodes) : 0;
-        value += before > 0
-                     ? costs->lasting[nodes] * (1 - time_with(savings, faster, nodes) / before)
-                     : 0;
+    offer(savings, saving,
+          solve(savings, tier) - solve_in(savings, fleet, faster) +
+              lasting_saved(savings, fleet, faster, costs));
+}
+
+/* Zones come first among the failure domains. A Deployment does not await the repair of a rack. */
+static void offer_domain_repair(struct savings *savings, uint32_t index)
+{
+    struct spec_fleet fleet = savings->spec->fleet;
+    struct spec_fleet_groups *domain = &fleet.groups[index];
+    const bool is_zone = index == 0 && fleet.zones.count > 0;
+    const int64_t half_ns = (is_zone ? fleet.zones.mttr_ns : dist_mean(&domain->repair)) / 2;
+    if (half_ns == 0 || (!is_zone && fleet.is_replaced)) {
+        return;
     }
-    offer(savings, saving, value);
+    domain->repair =
+        (struct dist){.kind = DIST_EXPONENTIAL, .a = min_i64(dist_mean(&domain->repair), half_ns)};
+    if (is_zone) {
+        fleet.zones.mttr_ns = half_ns;
+        fleet.zones.replaced_ns = min_i64(fleet.zones.replaced_ns, half_ns);
+    }
+    const struct tier first = tier_of(savings, 0);
+    double value = solve(savings, first) - solve_in(savings, fleet, first);
+    for (uint32_t slot = 0; slot <= fleet.node_group_count; slot++) {
+        const struct tier tier = tier_of(savings, slot);
+        const struct costs costs = costs_of(savings, &tier);
+        value += lasting_saved(savings, fleet, tier, &costs);
+    }
+    /* The machine of pinned pods is a domain that has the rates of the machines. */
+    const bool is_machine = fleet.pinned_to != NULL && strcmp(domain->name, "machine") == 0;
+    const char *setting = is_zone ? set_time(savings, "availability.zones.mttr", half_ns)
+                                  : set_repair(savings, is_machine ? NULL : domain->name, half_ns);
+    const char *change =
+        is_zone ? "half the repair time of a zone"
+                : arena_printf(savings->arena, "half the repair time for '%s'", domain->name);
+    offer(savings, (struct saving){SAVING_REPAIR, "", change, .setting = setting}, value);
 }
 
 bool savings_lacks_pre_vote(const struct spec_group *group)
@@ -289,7 +375,7 @@ static const char *failover_setting(const struct savings *savings, const struct 
         return "Sentinel's down-after-milliseconds";
     }
     return spec_is_pod(group) && spec_controller_of(group).kind == SPEC_DEPLOYMENT
-               ? "Kubernetes' --node-monitor-grace-period"
+               ? "Kubernetes' --node-monitor-grace-period, fixed in squall"
                : "";
 }
 
@@ -346,6 +432,27 @@ static void offer_budget(struct savings *savings, struct tier tier)
     offer(savings, saving, drain.share - (drain.rate_per_h * rollout_h));
 }
 
+/* No episode has shown whether the pods would stop gracefully, so the range starts at 0. */
+static void offer_rolling_update(struct savings *savings, struct tier tier,
+                                 const struct decompose_part *rollouts)
+{
+    if (!spec_is_pod(tier.group)) {
+        return;
+    }
+    const struct spec_controller controller = spec_controller_of(tier.group);
+    const bool stops_too_many = controller.strategy == SPEC_STRATEGY_RECREATE ||
+                                controller.unavailable_max + tier.rates.needed > tier.rates.nodes;
+    if (controller.kind == SPEC_DEPLOYMENT && stops_too_many) {
+        const bool has_probe = spec_program_of(tier.group)->readiness_probe.count > 0;
+        struct saving saving =
+            describe(savings, SAVING_ROLLOUTS, tier.group,
+                     has_probe ? "a rolling update" : "a rolling update with a readiness probe");
+        saving.setting = "RollingUpdate, maxUnavailable: 0";
+        saving.interval = (struct interval){-rollouts->share, 2 * rollouts->error};
+        offer(savings, saving, rollouts->share);
+    }
+}
+
 static void offer_rollouts(struct savings *savings, struct tier tier)
 {
     for (uint32_t i = 0; savings->report != NULL && i < savings->report->part_count; i++) {
@@ -357,6 +464,7 @@ static void offer_rollouts(struct savings *savings, struct tier tier)
                                       2 * savings->spec->fleet.rollout_every_ns);
             saving.interval = (struct interval){-part->error, part->error};
             offer(savings, saving, part->share / 2);
+            offer_rolling_update(savings, tier, part);
         }
     }
 }
@@ -373,6 +481,9 @@ void savings_predict(struct savings *savings)
             offer_repair(savings, tier, &costs);
         }
         offer_failover(savings, tier, &costs);
+    }
+    for (uint32_t i = 0; fleet.groups[i].count > 0; i++) {
+        offer_domain_repair(savings, i);
     }
     offer_budget(savings, first);
     offer_rollouts(savings, first);

@@ -21,10 +21,17 @@ static const char *with_size(struct answering *answering, const struct outcome_d
 static void say_partial(struct answering *answering, const struct outcome_downtime *row)
 {
     struct arena *arena = answering->arena;
-    answer_say(answering, "%sthe failed requests (%s) amount to %s per year: %s",
+    const char *low = downtime_brief(arena, row->failed.low);
+    const char *high = downtime_brief(arena, row->failed.high);
+    const bool has_range = !downtime_is_lower_bound(row) && strcmp(low, high) != 0;
+    answer_say(answering, "%sthe failed requests (%s) amount to %s per year%s: %s",
                with_size(answering, row),
                error_budget_percent(arena, row->failed.value / downtime_s_per_year(1)),
-               downtime_words(arena, row->failed.value), row->partial);
+               downtime_words(arena, row->failed.value),
+               has_range
+                   ? arena_printf(arena, " (%g%% CI: %s to %s)", 100 * row->confidence, low, high)
+                   : "",
+               row->partial);
 }
 
 static void say_change(struct answering *answering, const struct outcome_downtime *row)

@@ -392,10 +392,11 @@ static void add_precision(struct judging *judging, const struct decompose_report
         report->lasting > 0
             ? "the time to repair"
             : units_format_duration(fleet->episodes.window_ns + grace_ns, window, sizeof(window));
-    row->precision_note = arena_printf(
-        arena,
-        "The observed outages give %s. The CI also allows for unseen ones of up to %s. %s +/-%g%%.",
-        downtime_observed_text(arena, row), longest, step, 100 * target);
+    row->precision_note =
+        arena_printf(arena,
+                     "The observed outages give %s. The CI also allows for unseen ones, from 0s to "
+                     "%s. %s +/-%g%%.",
+                     downtime_observed_text(arena, row), longest, step, 100 * target);
     if (advice->window_ns > 0) {
         row->precision_note = arena_printf(
             arena,

@@ -18,6 +18,7 @@ static const struct table_column budget_columns[] = {
     {COLUMN_SHARE, "failed_requests", NULL, NULL, 0},
     {COLUMN_TEXT, NULL, "failed requests", "failed requests", 0},
     {COLUMN_TEXT, NULL, "as time/year", "as time per year", 0},
+    {COLUMN_TEXT, NULL, "CI", "confidence interval", 0},
     {COLUMN_TEXT, "objective", "objective", "objective", 0},
     {COLUMN_SHARE, "miss_chance", NULL, NULL, 0},
     {COLUMN_TEXT, NULL, "chance of a miss", "chance of a miss", 0},
@@ -33,7 +34,8 @@ const struct table_schema error_budgets_table = {
 };
 
 static const struct table_column saving_columns[] = {
-    {COLUMN_NAME, "service", NULL, "service", 0},
+    {COLUMN_NAME, NULL, NULL, "rank and service", 0},
+    {COLUMN_TEXT, "service", NULL, NULL, 0},
     {COLUMN_TEXT, "change", NULL, NULL, 0},
     {COLUMN_TEXT, "group", NULL, NULL, 0},
     {COLUMN_TEXT, "text", "change", "change", 0},
@@ -68,7 +70,22 @@ const char *error_budget_percent(struct arena *arena, double share)
                           : arena_printf(arena, "%.*g%%", share > 0.9 ? 3 : 2, 100 * share);
 }
 
-/* Names the state in which the two figures differ most. */
+static const char *explain_transition(struct arena *arena, const struct decompose_report *report,
+                                      uint32_t index)
+{
+    const struct decompose_class *class_ = &report->fleet.classes[index];
+    const double down = report->estimate.terms[index].share;
+    const double failed = fmax(report->requests->estimate.terms[index].share, 0);
+    const char *event = decompose_is_planned(class_->kind) ? decompose_kind_name(class_->kind)
+                        : class_->after < class_->before   ? "failover"
+                                                           : "restart";
+    return down > failed
+               ? arena_printf(arena, "during a %s, %.0f%% of the requests are served", event,
+                              100 * (1 - (failed / down)))
+               : arena_printf(arena, "availability.up tolerates errors during a %s", event);
+}
+
+/* Names the state or transition in which the two figures differ most. */
 static const char *explain(struct arena *arena, const struct run_spec *spec,
                            const struct decompose_report *report)
 {
@@ -76,6 +93,7 @@ static const char *explain(struct arena *arena, const struct run_spec *spec,
     double most = fabs(report->estimate.steady - requests->estimate.steady);
     double failing = requests->estimate.steady / (1 - report->fleet.down);
     const char *when = "all nodes are up";
+    const char *transition = NULL;
     bool is_overloaded = false;
     for (uint32_t i = 0; i < report->fleet.class_count; i++) {
         const struct decompose_class *class_ = &report->fleet.classes[i];
@@ -83,7 +101,11 @@ static const char *explain(struct arena *arena, const struct run_spec *spec,
         const double gap =
             fabs(report->estimate.terms[i].share - requests->estimate.terms[i].share);
         const uint32_t gone = episode_machines_of(&spec->fleet, class_) - class_->after;
-        if (state->episodes > 0 && gap > most) {
+        if (state->episodes == 0 && gap > most) {
+            most = gap;
+            transition = explain_transition(arena, report, i);
+        } else if (gap > most) {
+            transition = NULL;
             most = gap;
             failing = state->failing / (double)state->episodes;
             is_overloaded = state->is_overloaded;
@@ -94,6 +116,9 @@ static const char *explain(struct arena *arena, const struct run_spec *spec,
                                  : "",
                              gone == 1 ? "is" : "are");
         }
+    }
+    if (transition != NULL) {
+        return transition;
     }
     return arena_printf(arena, "while %s, %s%.*f%% of the requests are served", when,
                         is_overloaded ? "the others lack capacity, and " : "",
@@ -238,6 +263,13 @@ static struct outcome_table *table_of(struct outcome *outcome, const struct tabl
     return &outcome->tables[outcome_table_of(outcome, schema) - outcome->tables];
 }
 
+static const char *range_text(struct arena *arena, struct outcome_range seconds)
+{
+    const char *low = downtime_brief(arena, seconds.low);
+    const char *high = downtime_brief(arena, seconds.high);
+    return strcmp(low, high) == 0 ? low : arena_printf(arena, "%s to %s", low, high);
+}
+
 static void add_rows(struct outcome *outcome, const struct spec_objective *objective,
                      const struct outcome_downtime *row)
 {
@@ -250,6 +282,7 @@ static void add_rows(struct outcome *outcome, const struct spec_objective *objec
         {.number = failed},
         {.text = error_budget_percent(arena, failed)},
         {.text = isnan(failed) ? "unknown" : downtime_words(arena, row->failed.value)},
+        {.text = isnan(failed) ? "unknown" : range_text(arena, row->failed)},
         {.text = error_budget_objective(arena, objective)},
         {.number = row->miss_chance},
         {.text = error_budget_percent(arena, row->miss_chance)},
@@ -262,6 +295,7 @@ static void add_rows(struct outcome *outcome, const struct spec_objective *objec
         const double low = downtime_s_per_year(saving->interval.low);
         const double high = downtime_s_per_year(saving->interval.high);
         const union table_value values[] = {
+            {.text = arena_printf(arena, "%u. %s", i + 1, row->service)},
             {.text = row->service},
             {.text = saving_name(saving->kind)},
             {.text = saving->group},

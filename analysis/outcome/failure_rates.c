@@ -66,8 +66,10 @@ static void add_fleet(struct rates *rates, const struct spec_fleet *fleet)
         const struct spec_machine machine = fleet->each != NULL
                                                 ? fleet->each[i]
                                                 : (struct spec_machine){fleet->life, fleet->repair};
-        add(rates, "a machine fails on average after", DURATION,
-            (double)dist_mean(&machine.life) / 1e9, dist_mean(&machine.repair));
+        add(rates,
+            fleet->is_replaced ? "a machine failure takes a pod away on average after"
+                               : "a machine fails on average after",
+            DURATION, (double)dist_mean(&machine.life) / 1e9, dist_mean(&machine.repair));
     }
     for (const struct spec_fleet_groups *kind = fleet->groups; kind->count > 0; kind++) {
         /* Other names, such as "shared", may be no nouns. */
@@ -83,8 +85,12 @@ static void add_fleet(struct rates *rates, const struct spec_fleet *fleet)
     }
     for (uint32_t i = 0; i < fleet->node_group_count; i++) {
         const struct spec_node_group *group = &fleet->node_groups[i];
-        add(rates, arena_printf(rates->arena, "a node of '%s' fails after", group->name), DURATION,
-            (double)group->mttf_ns / 1e9, group->mttr_ns);
+        add(rates,
+            arena_printf(rates->arena,
+                         group->is_replaced ? "a pod of '%s' is lost after"
+                                            : "a node of '%s' fails after",
+                         group->name),
+            DURATION, (double)group->mttf_ns / 1e9, group->mttr_ns);
     }
     for (uint32_t i = 0; i < fleet->external_count; i++) {
         const struct spec_external *external = &fleet->externals[i];

@@ -67,7 +67,8 @@ static void print_terms(struct printer *printer, const char *name,
     }
     fprintf(printer->out, "    %s%s%u of %u replicas needed\n", name, *name == '\0' ? "" : ", ",
             fleet->needed, fleet->machines);
-    print_row(printer->out, "no quorum", &no_quorum, fleet->down_error > 0 ? "RESTART" : "exact");
+    print_row(printer->out, fleet->needed > 1 ? "no quorum" : "too few nodes are up", &no_quorum,
+              fleet->down_error > 0 ? "RESTART" : "exact");
     for (uint32_t i = 0; i < report->part_count; i++) {
         snprintf(text, sizeof(text), "%llu", (unsigned long long)report->parts[i].episodes);
         print_row(printer->out, describe(report->parts[i].kind), &report->parts[i], text);

@@ -110,8 +110,8 @@ static void show_counts(struct progress *progress, int64_t now)
                 "======================", filled < BAR_WIDTH ? ">" : "",
                 filled < BAR_WIDTH ? BAR_WIDTH - filled - 1 : 0, "");
     }
-    fprintf(stderr, "  %llu/%llu  %.0f %s/s", (unsigned long long)finished,
-            (unsigned long long)progress->total, rate, progress->unit);
+    fprintf(stderr, "  %llu/%llu  %.*f %s/s", (unsigned long long)finished,
+            (unsigned long long)progress->total, rate < 1 ? 2 : 0, rate, progress->unit);
     if (progress->sim_ns > 0) {
         fprintf(stderr, "  %.0f sim-s/s", (double)progress->sim_ns / 1e9 / seconds);
     }

@@ -7,14 +7,16 @@
 void episode_costs_add(struct episode_costs *costs, const struct run_result *record,
                        struct run_result *result)
 {
-    const struct episode_cost cost = {.late = episode_requests(record, EPISODE_LATE),
-                                      .state = episode_requests(record, EPISODE_STATE),
-                                      .observed_ns = episodes_row(record)->outage_ns,
-                                      .is_lasting = episode_fact(record, EPISODE_IS_LASTING),
-                                      .has_failed_exit =
-                                          episode_fact(record, EPISODE_EXITED_GROUP) > 0 &&
-                                          result_first_violation(record) != NULL,
-                                      .is_overloaded = episode_fact(record, EPISODE_IS_OVERLOADED)};
+    const struct episode_cost cost = {
+        .late = episode_requests(record, EPISODE_LATE),
+        .state = episode_requests(record, EPISODE_STATE),
+        .observed_ns = episodes_row(record)->outage_ns,
+        .added_ns = (int64_t)episode_fact(record, EPISODE_ADDED_NS) -
+                    (int64_t)episode_fact(record, EPISODE_TOLERATED_NS),
+        .is_lasting = episode_fact(record, EPISODE_IS_LASTING),
+        .has_failed_exit = episode_fact(record, EPISODE_EXITED_GROUP) > 0 &&
+                           result_first_violation(record) != NULL,
+        .is_overloaded = episode_fact(record, EPISODE_IS_OVERLOADED)};
     const struct warmup warmup = episode_warmup_of(record);
     if (warmup.state == WARMUP_STEADY) {
         costs->steady = warmup.steady;
@@ -169,7 +171,8 @@ static void set_downtime(const struct episode_costs *costs, const struct charge 
     const bool is_tolerated =
         is_scattered(costs) &&
         episode_service_of(&costs->episodes->spec, costs->steady) != EPISODE_DOWN;
-    row->outage_ns = charge->item->observed_ns;
+    const int64_t added_ns = is_validation && costs->steady_ns > 0 ? 0 : charge->item->added_ns;
+    row->outage_ns = charge->item->observed_ns + added_ns;
     if (costs->steady_ns > 0) {
         row->steady_down_ns = (int64_t)(charge->steady * (double)row->steady_ns);
     }
@@ -180,8 +183,9 @@ static void set_downtime(const struct episode_costs *costs, const struct charge 
         const double usual = charge->is_up && failing_share(charge->item) > 0
                                  ? failing_share(charge->item)
                                  : charge->steady;
-        row->outage_ns -=
-            min_i64(max_i64(row->outage_ns, 0), (int64_t)(usual * (double)row->up_ns));
+        /* The usual errors that are not deducted yet. */
+        const int64_t usual_ns = (int64_t)(usual * (double)row->up_ns) + min_i64(added_ns, 0);
+        row->outage_ns -= max_i64(min_i64(row->outage_ns, usual_ns), 0);
         row->steady_down_ns = 0;
     }
     if (charge->item->is_lasting) {
@@ -199,6 +203,11 @@ static void add_metrics(const struct charge *charge, uint32_t index, struct run_
     if (failing_share(charge->item) > 0) {
         (void)snprintf(name, sizeof(name), EPISODE_METRIC_SHARE "%u", index);
         result_add_metric(result, name, failing_share(charge->item));
+    }
+    if (charge->item->state.ok > 0 && charge->item->state.series > 0) {
+        (void)snprintf(name, sizeof(name), EPISODE_METRIC_FAILED_ERROR "%u", index);
+        result_add_metric(result, name,
+                          episode_share_error(charge->item->state) * (double)charge->stay_ns);
     }
     if (charge->item->is_overloaded) {
         (void)snprintf(name, sizeof(name), EPISODE_METRIC_OVERLOADED "%s", charge->row->class_);

@@ -12,7 +12,8 @@
 struct episode_cost {
     struct client_span late;
     struct client_span state; /* pooled with the like episodes of its class */
-    int64_t observed_ns;      /* the outage within its window */
+    int64_t observed_ns;      /* the time that the failed requests of its window amount to */
+    int64_t added_ns;         /* the downtime in its window, less that */
     bool is_lasting;
     bool is_overloaded;
     bool has_failed_exit; /* a program has exited permanently, which has failed a check already */
@@ -33,7 +34,7 @@ void episode_costs_add(struct episode_costs *costs, const struct run_result *rec
 /* Call it after the last record. It marks the rows whose outage lasts until a repair. */
 void episode_costs_pool(struct episode_costs *costs, struct run_result *result);
 /* Sets the rows' outages for the fleet, which `episodes->own` must have solved. Returns the share
- * of the requests that fail. A validation counts every error within a window as downtime, and adds
+ * of the requests that fail. A validation counts steady errors by their share as downtime, and adds
  * no metrics. */
 double episode_costs_apply(const struct episode_costs *costs, const struct spec_fleet *fleet,
                            bool is_validation, struct run_result *result);

@@ -3,6 +3,7 @@
  * The longer run of an episode has the same seed, so it is identical until the window ends. */
 #include "sim/worker/episode_run.h"
 
+#include "analysis/fleet/partial_outage.h"
 #include "analysis/recovery/recovery_rule.h"
 #include "sim/base/order.h"
 #include "sim/base/signature_phrases.h"
@@ -24,9 +25,9 @@
 
 #define EXITED "process.runs " PHRASE_EXITED
 
-static const char *const fact_names[] = {"served",      "lasting", "total",  "partly",
-                                         "overloaded",  "exited",  "warmup", "delay_ns",
-                                         "observed_ns", "thorough"};
+static const char *const fact_names[] = {"served",     "lasting",  "total",       "partly",
+                                         "overloaded", "exited",   "added_ns",    "tolerated_ns",
+                                         "warmup",     "delay_ns", "observed_ns", "thorough"};
 static const char *const count_names[][4] = {
     {"asked", "ok", "slow", "series"},
     {"late.asked", "late.ok", "late.slow", "late.series"},
@@ -179,6 +180,19 @@ static void record_return(const struct observing *observing, struct result_episo
     }
 }
 
+static void record_partial_outages(const struct observing *observing)
+{
+    const struct episode *episode = &observing->episode;
+    const int64_t end_ns = episode->at_ns + episode->window_ns;
+    if (observing->row.at_ns < end_ns &&
+        decompose_is_up(&episode->class_, observing->spec->fleet.services[0].needed)) {
+        const int64_t added_ns = partial_outage_added_ns(observing->spec, &observing->runner->view,
+                                                         observing->row.at_ns, end_ns);
+        set_fact(observing->record, EPISODE_ADDED_NS, (uint64_t)max_i64(added_ns, 0));
+        set_fact(observing->record, EPISODE_TOLERATED_NS, (uint64_t)max_i64(-added_ns, 0));
+    }
+}
+
 static void record_run(const struct observing *observing)
 {
     const struct run_result *result = &observing->runner->result;
@@ -193,6 +207,7 @@ static void record_run(const struct observing *observing)
     }
     record_exit(observing, result_find_violation(result, "process.runs"), "");
     vec_append(&record->episodes, &row);
+    record_partial_outages(observing);
     const int64_t from_ns = observing->spec->warmup_ns + observing->episode.delay_ns;
     const struct client_span steady = client_view_span(
         &observing->runner->view, from_ns + (row.steady_ns / 2), from_ns + row.steady_ns);

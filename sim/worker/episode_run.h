@@ -41,6 +41,8 @@ enum episode_fact {
     EPISODE_IS_PARTLY_SERVED, /* errors remain, but every kind of request can succeed */
     EPISODE_IS_OVERLOADED,    /* most of the remaining errors vanish at half the load */
     EPISODE_EXITED_GROUP,     /* 1 more than EPISODE_METRIC_EXITED */
+    EPISODE_ADDED_NS,         /* by which partial outages raise the row's downtime, ... */
+    EPISODE_TOLERATED_NS,     /* ... or lower it (partial_outage.h) */
     /* The members of episode_warmup_of: */
     EPISODE_WARMUP_STATE,
     EPISODE_WARMUP_DELAY_NS,

@@ -25,6 +25,9 @@ for rate in 2 100; do
     expect_outcome 0 "$(hours 0.25 0.35)" "$(failed 0.5 0.8)" -- run "$@" --set system.nodes=5
 done
 snapshot partial answer
+# All episodes without the stated quorum have one pooled share, yet its interval reaches below it.
+expect_outcome 0 '.downtime[0].failed_seconds_per_year | .low < 0.95 * .value' -- \
+    run retries.yaml --set system.nodes=2 --set 'availability.services=[{name: majority, needed: all}]'
 expect_outcome 99 -- run "$@" --set system.nodes=5 "$(limit failed-requests 0.005%)"
 expect_outcome 0 -- run "$@" --set system.nodes=5 "$(limit failed-requests 0.01%)"
 expect_outcome 1 '.error_budgets[0].miss_chance < 0.002' -- run retries.yaml
@@ -49,6 +52,12 @@ expect_outcome 0 "$(hours 32 33)" "$(failed 5.5 7.5)" "$(cause capacity)" '.savi
 expect_outcome 0 "$(hours 0.01 0.1)" -- run retries.yaml --out slow --set client=null --set availability.mttr=10m \
     --set 'system={model: raft, nodes: 3, options: {electionTimeout: 10s}}' --set 'time={warmup: 2s, limit: 9s}'
 expect_outcome 3 '.downtime == []' -- run "$root/tests/cli/interference/no-steady-state.yaml"
+
+# After a minute without a quorum, TCP has backed off further than in an episode.
+set -- retries.yaml --set 'system={model: raft, nodes: 3, options: {electionTimeout: 6s}}' --set network.default.transport=tcp \
+    --set 'client={route: leader, timeout: 100ms, deadline: 300ms}' --set availability.mttf=20m --set availability.mttr=3m
+expect 3 'episodes\.phase=' -- run "$@"
+expect 0 -- run "$@" --set availability.episodes.phase=3m
 
 # ------------------------------------------------------------------------------------------------- the whole stack
 scenario stack.yaml <<'END'

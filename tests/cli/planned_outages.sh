@@ -48,11 +48,15 @@ expect_outcome 0 "$(cause rollouts 104 365)" "$(cause drains 24 85)" "$(cause no
 # A Deployment starts the new pod first, and replaces a lost one after 350 s.
 expect_outcome 0 '.downtime[0].replicas == 1' "$(cause rollouts 0 0)" "$(cause node-failures 1300 1500)" -- \
     run --set 'system.groups.web.options.controller={kind: Deployment}'
+expect_outcome 0 'any(.savings[]; .setting | startswith("RollingUpdate"))' -- \
+    run --set 'system.groups.web.options.controller={kind: Deployment, strategy: Recreate}' --set availability.drains=null
 # A budget that allows no eviction must not make the drains look harmless.
 expect_outcome 3 'claim("failed-command: episode.planned").result == "UNKNOWN"' -- \
     run --set 'system.disruptionBudgets=[{name: web, minAvailable: 1}]'
 # Requests fail until Kubernetes has noticed the first lost machine, which must not discard the episodes of a second one.
-expect_outcome 0 'all(claims("interference"); .topic != "discarded-episodes")' -- run --set system.groups.web.nodes=2 \
+# Half of them succeed in these 50 s, which count in full for each of 8 failures.
+expect_outcome 0 'all(claims("interference"); .topic != "discarded-episodes")' "$(cause failover 340 450)" -- \
+    run --set system.groups.web.nodes=2 \
     --set "system.groups.web.options.command=[sh, -c, 'echo >index.html; exec busybox httpd -f -p 80']" --set client.retry.maxAttempts=1 \
     --set availability.rollouts=null --set availability.drains=null --set availability.estimator=decompose \
     --set 'availability.episodes={pilot: 0, count: 2, settle: 5s, window: 10s}' --set load.pages.arrivals=uniform

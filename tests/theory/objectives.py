@@ -41,6 +41,11 @@ SYSTEMS = [
     ('more-replicas', calculated(3, crews=1)),
     ('faster-repair', calculated(3, services=[{'name': 'web', 'needed': 'all'}])),
     ('faster-failover', calculated(5, services=[{'name': 'web', 'failover': '30s'}])),
+    ('more-replicas', {**calculated(3), 'system': {'groups': [{'name': 'web', 'model': 'server', 'nodes': 3}]}}),
+    ('faster-repair', calculated(3, repair='4h', services=[{'name': 'web', 'needed': 'all'}])),
+    ('faster-repair', calculated(3, zones={**ZONES, 'count': 1})),
+    ('faster-repair', calculated(3, groups={**ZONES, 'count': 1})),
+    ('faster-repair', calculated(3, groups=[{'name': 'power', 'count': 1, 'mttf': '1y', 'repair': {'mean': '2h'}}])),
     ('third-zone', calculated(3, 3, services=ANY, zones=ZONES, nodeGroups=[DB])),
     ('more-replicas', calculated(3, 1, services=ANY, nodeGroups=[{**DB, 'needed': 'any'}])),
     ('more-replicas', measured('server', 2, {}, FAILOVER)),
@@ -113,7 +118,8 @@ def main():
     check_chance('constant repairs', calculated(1, mttf='240h', repair='10m'),
                  1 - sum(poisson(n, failures) for n in range(5)), 0.01)
     check_chance('majority', calculated(3, mttf='500h'), simulated([(500, 4)] * 3, lambda down: len(down) > 1), 0.08)
-    check_chance('shared zones', SYSTEMS[3][1], simulated([(2160, 4)] * 6 + [(8760, 2)] * 2, is_stack_down), 0.08)
+    check_chance('shared zones', dict(SYSTEMS)['third-zone'],
+                 simulated([(2160, 4)] * 6 + [(8760, 2)] * 2, is_stack_down), 0.08)
     twice = {**FAILOVER, 'route': 'random', 'retry': {'maxAttempts': 2}}
     check_chance('partial outages', measured('server', 3, {}, twice),
                  simulated([(2160, 4)] * 3, lambda down: (len(down) / 3)**2), 0.08)
