@@ -354,7 +354,7 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
 
 /* --------------------------------------------------------------------------------------- finish */
 
-/* If total goodput has not recovered, the rule has yet to find the load. That takes no other run. */
+/* If total goodput has not recovered, the rule has yet to find the load. It needs no other run. */
 static void keep_unrecovered(struct judge *judge, const struct goodput_recovery *recovery)
 {
     struct unrecovered found = {recovery->terms, recovery->finding};

@@ -37,7 +37,7 @@ expect_outcome 0 "$(is api connection-storm)" '.causes[0].text | test(" 1[12].. 
 # A watcher outlives the server, and its lines follow the error.
 expect_outcome 1 "$(is api stopped)" '.causes[0].output | test("RuntimeError: no <rows>.*waiting")' -- killed crash \
     --set "$api.command=[sh, -c, '/usr/bin/python3 -S \$0; echo crashed; echo waiting; exec sleep 9999', ./tier.py]" --format markdown=summary.md
-expect 0 '^\* .*RuntimeError' '!no <rows>' -- cat summary.md
+expect 0 '^\* .*RuntimeError' '!no <rows>' -- cat summary.md # not squall's wording
 expect 0 -- squall report tiers
 expect 0 '<p>[^<]*RuntimeError: no &lt;rows' -- find out/tiers -name '*.html' -exec cat {} +
 
