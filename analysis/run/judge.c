@@ -358,7 +358,8 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
 static void keep_unrecovered(struct judge *judge, const struct goodput_recovery *recovery)
 {
     struct unrecovered found = {recovery->terms, recovery->finding};
-    if (found.finding.flow == NULL && found.terms.flows != NULL && spec_has_programs(judge->run.spec)) {
+    if (found.finding.flow == NULL && found.terms.flows != NULL &&
+        spec_has_programs(judge->run.spec)) {
         found.terms.is_measurement = true;
         found.finding = recovery_of_run(&found.terms, 0);
     }

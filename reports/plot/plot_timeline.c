@@ -74,9 +74,9 @@ static const char *verdict_text(struct report_data *data, const struct timeline 
 {
     const long failed = failed_requests(&timeline->series);
     return !is_pass(timeline->run) ? timeline->run->verdict
-           : failed == 0
-               ? "no check failed"
-               : arena_printf(&data->arena, "%ld request%s failed, counting the warm-up", failed, failed == 1 ? "" : "s");
+           : failed == 0           ? "no check failed"
+                         : arena_printf(&data->arena, "%ld request%s failed, counting the warm-up",
+                                        failed, failed == 1 ? "" : "s");
 }
 
 /* The first kept runs of a cell, with one that did not pass among them when there is one. */
