@@ -136,7 +136,7 @@ static struct step examine(const struct tracing *tracing, const struct request_f
 static struct step next_step(const struct tracing *tracing, uint32_t group)
 {
     const struct flows *flows = tracing->terms->flows;
-    struct step worst = {HOP_IDLE};
+    struct step worst = {.state = HOP_IDLE};
     for (uint32_t i = 0; i < flows->count; i++) {
         const struct request_flow *hop = vec_at(&flows->items, i);
         if (hop->role == FLOW_HOP && hop->caller == group &&
@@ -231,7 +231,7 @@ static void say_step(struct tracing *tracing, const struct step *step, struct ca
  * front of it. */
 static void follow(struct tracing *tracing, struct call_trail *trail)
 {
-    struct step last = {HOP_IDLE};
+    struct step last = {.state = HOP_IDLE};
     uint32_t group = trail->group;
     for (bool goes_on = true; goes_on;) {
         node_set_add(&tracing->visited, group);

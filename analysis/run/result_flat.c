@@ -193,7 +193,8 @@ static const struct field regions_fields[] = {
 
 #define RECORD struct result_note
 static const struct field notes_fields[] = {
-    BELOW(kind, NOTE_RESULT_KIND_COUNT), FIELD(count), FIELD(node), FIELD(subject), FIELD(text), {0}};
+    BELOW(kind, NOTE_RESULT_KIND_COUNT), FIELD(count), FIELD(node), FIELD(subject), FIELD(text),
+    {0}};
 #undef RECORD
 /* clang-format on */
 
