@@ -51,10 +51,12 @@ static void say_change(struct answering *answering, const struct outcome_downtim
                    "A program of '%s' exits and stays down, so give it a restart policy (%s)",
                    best->group, best->setting);
     } else if (row->saving_count > 0 && downtime_s_per_year(best->value) >= 1) {
+        /* A setting whose value is a YAML mapping stands only in the table of changes. */
+        const bool is_plain = *best->setting != '\0' && strchr(best->setting, '{') == NULL;
         answer_say(answering, "%sthe best change%s is %s%s, which saves %s of downtime",
                    isnan(row->miss_chance) ? size : "",
                    *size != '\0' && !isnan(row->miss_chance) ? " there" : "", best->change,
-                   *best->setting != '\0' ? arena_printf(arena, " (%s)", best->setting) : "",
+                   is_plain ? arena_printf(arena, " (%s)", best->setting) : "",
                    downtime_words(arena, downtime_s_per_year(best->value)));
     }
 }
