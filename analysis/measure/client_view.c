@@ -60,8 +60,12 @@ void client_view_read(struct client_view *view, const struct run_spec *spec,
         }
     }
     cut_off_release(&cut_off);
-    if (view->moments.count > 1) {
-        qsort(view->moments.items, view->moments.count, sizeof(struct client_moment), compare);
+    struct client_moment *moments = view->moments.items;
+    for (uint32_t i = 1; i < view->moments.count; i++) {
+        if (compare(&moments[i - 1], &moments[i]) > 0) {
+            qsort(moments, view->moments.count, sizeof(*moments), compare);
+            break;
+        }
     }
 }
 

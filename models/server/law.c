@@ -29,15 +29,14 @@ typedef __int128 wide;
 int64_t law_minus_ln_q40(uint64_t word)
 {
     const uint32_t zeros = (uint32_t)__builtin_clzll(word | 1);
-    unsigned __int128 x = (word | (zeros == 63 ? 1 : 0)) << zeros; /* [1, 2), 63 fraction bits */
+    uint64_t x = (word | (zeros == 63 ? 1 : 0)) << zeros; /* [1, 2), 63 fraction bits */
     int64_t digits = 0;
-    for (uint32_t i = 0; i < DIGITS; i++) {
-        x = x * x >> 63;
-        digits <<= 1;
-        if (x >> 64 != 0) {
-            x >>= 1;
-            digits |= 1;
-        }
+    for (uint32_t i = 0; i < DIGITS; i++) { /* the digits are random, so a branch would be slow */
+        const unsigned __int128 square = (unsigned __int128)x * x;
+        const uint64_t high = (uint64_t)(square >> 64);
+        const uint64_t digit = high >> 63;
+        x = high + ((high + ((uint64_t)square >> 63)) & (digit - 1));
+        digits = (digits << 1) | (int64_t)digit;
     }
     const int64_t minus_log2 = ((int64_t)(zeros + 1) << DIGITS) - digits;
     return (int64_t)((wide)minus_log2 * LN2_Q40 >> DIGITS);
