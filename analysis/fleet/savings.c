@@ -5,6 +5,7 @@
 #include "analysis/fleet/estimators.h"
 #include "analysis/fleet/fleet_quorum.h"
 #include "sim/base/order.h"
+#include "sim/input/yaml.h"
 #include "sim/spec/controller.h"
 #include "sim/spec/pinning.h"
 
@@ -69,48 +70,59 @@ static const char *set_time(const struct savings *savings, const char *key, int6
                         units_format_duration(time_ns, text, sizeof(text)));
 }
 
-/* In canonical text, the line with this start and the lines nested in it; "": there is none. */
-static const char *block_of(const char *text, struct arena *arena, const char *start)
+void savings_init(struct savings *savings)
 {
-    const char *first = strstr(text, arena_printf(arena, "\n%s", start));
-    if (first == NULL) {
-        return "";
-    }
-    const char *end = strchrnul(first + 1, '\n');
-    while (*end != '\0' && strspn(end + 1, " ") > strspn(start, " ")) {
-        end = strchrnul(end + 1, '\n');
-    }
-    return arena_strndup(arena, first, (size_t)(end - first));
+    struct text valid; /* a file name can hold malformed UTF-8 */
+    struct diag ignored;
+    text_init(&valid);
+    diag_init(&ignored);
+    text_add_escaped(&valid, savings->spec->canonical, &(struct text_escape){0, NULL});
+    savings->scenario = yaml_parse("", text_of(&valid), valid.length, savings->arena, &ignored);
+    vec_init(&savings->items, sizeof(struct saving), UINT32_MAX);
+    diag_release(&ignored);
+    text_release(&valid);
 }
 
 /* True if the scenario has `system.groups`, which may hold a single group. */
 static bool has_groups(const struct savings *savings)
 {
-    return strstr(block_of(savings->spec->canonical, savings->arena, "system:"), "\n  groups:") !=
-           NULL;
+    return yaml_find(yaml_find(savings->scenario, "system"), "groups") != NULL;
 }
 
-/* Sets the repair time of machines, or of an entry of `availability.groups`, as the scenario spells
- * it: `mttr` conflicts with `repair`, and an entry has a name in the path only if it is in a list.
- */
+/* Sets the repair time of machines, or of this entry of `availability.groups`, as the scenario
+ * spells it: `mttr` conflicts with `repair`, and an entry has a name in the path only if it is in a
+ * list. */
 static const char *set_repair(const struct savings *savings, const char *domain, int64_t time_ns)
 {
-    struct arena *arena = savings->arena;
-    const char *block = block_of(savings->spec->canonical, arena, "availability:");
+    const struct yaml_node *rates = yaml_find(savings->scenario, "availability");
+    const struct yaml_node *domains = domain != NULL ? yaml_find(rates, "groups") : NULL;
     const char *path = "availability";
-    bool has_law = strstr(block, "\n  repair:") != NULL;
-    if (domain != NULL) {
-        block = block_of(block, arena, "  groups:");
+    if (domains != NULL && domains->kind == YAML_MAPPING) {
+        rates = domains;
         path = "availability.groups";
-        if (strstr(block, "\n    - ") != NULL) {
-            block = block_of(block, arena, arena_printf(arena, "    - name: %s\n", domain));
-            path = arena_printf(arena, "%s.%s", path, domain);
+    }
+    for (uint32_t i = 0; domains != NULL && domains->kind == YAML_SEQUENCE && i < domains->count;
+         i++) {
+        const struct yaml_node *name = yaml_find(domains->items[i], "name");
+        if (name != NULL && strcmp(name->text, domain) == 0) {
+            rates = domains->items[i];
+            path = arena_printf(savings->arena, "availability.groups.%s", domain);
         }
-        has_law = strstr(block, " repair:") != NULL;
     }
     char text[32];
-    return arena_printf(arena, has_law ? "%s.repair={mean: %s}" : "%s.mttr=%s", path,
-                        units_format_duration(time_ns, text, sizeof(text)));
+    return arena_printf(savings->arena,
+                        yaml_find(rates, "repair") != NULL ? "%s.repair={mean: %s}" : "%s.mttr=%s",
+                        path, units_format_duration(time_ns, text, sizeof(text)));
+}
+
+/* True if a value in the tree contains the word. The parser limits the depth. */
+static bool mentions(const struct yaml_node *node, const char *word)
+{
+    bool is_found = node != NULL && node->text != NULL && strstr(node->text, word) != NULL;
+    for (uint32_t i = 0; node != NULL && i < node->count && !is_found; i++) {
+        is_found = mentions(node->items[i], word);
+    }
+    return is_found;
 }
 
 static const char *group_key(const struct savings *savings, const struct spec_group *group,
@@ -369,9 +381,8 @@ static const char *failover_setting(const struct savings *savings, const struct 
                             group->options[i].number / 2);
         }
     }
-    if (group == savings->spec->groups &&
-        strstr(savings->spec->canonical, "down-after-milliseconds") != NULL &&
-        savings->report->has_leader) {
+    if (group == savings->spec->groups && savings->report->has_leader &&
+        mentions(yaml_find(savings->scenario, "system"), "down-after-milliseconds")) {
         return "Sentinel's down-after-milliseconds";
     }
     return spec_is_pod(group) && spec_controller_of(group).kind == SPEC_DEPLOYMENT

@@ -34,9 +34,12 @@ struct savings {
     uint32_t service;
     const struct decompose_report *report; /* may be NULL */
     struct arena *arena;
-    struct vec items; /* struct saving, in no order */
+    const struct yaml_node *scenario; /* for the spelling of settings */
+    struct vec items;                 /* struct saving, in no order */
 };
 
+/* The caller has set the first four members, and releases `items`. */
+void savings_init(struct savings *savings);
 /* Appends the changes that apply. */
 void savings_predict(struct savings *savings);
 /* Has the model a pre-vote option that is switched off? */

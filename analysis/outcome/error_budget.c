@@ -233,7 +233,7 @@ static int compare_savings(const void *left, const void *right)
 static void add_savings(struct judging *judging, struct savings savings,
                         struct outcome_downtime *row)
 {
-    vec_init(&savings.items, sizeof(struct saving), UINT32_MAX);
+    savings_init(&savings);
     if (downtime_is_lower_bound(row)) {
         offer_restart(judging, row->cell, &savings);
     } else if (!row->seconds.is_bound && savings.spec->group_count > 0) {
