@@ -358,11 +358,12 @@ struct outcome_range downtime_sampled(const struct outcome_downtime *row)
     return row->sums->method == ESTIMATE_DECOMPOSE ? downtime_seconds(&sampled) : row->seconds;
 }
 
+/* Student's interval of a few episodes can exceed what their bounds allow. */
 const char *downtime_observed_text(struct arena *arena, const struct outcome_downtime *row)
 {
     const struct outcome_range observed = downtime_sampled(row);
-    const char *low = downtime_brief(arena, observed.low);
-    const char *high = downtime_brief(arena, observed.high);
+    const char *low = downtime_brief(arena, fmax(observed.low, row->seconds.low));
+    const char *high = downtime_brief(arena, fmin(observed.high, row->seconds.high));
     return strcmp(low, high) == 0 ? low : arena_printf(arena, "%s to %s", low, high);
 }
 
