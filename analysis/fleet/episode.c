@@ -140,7 +140,9 @@ uint64_t episode_key(const struct episode_id *id)
 {
     char name[DECOMPOSE_NAME_SIZE];
     decompose_class_name(&id->class_, name);
-    return hash_mix(hash_mix(hash_mix(id->seed, id->stage), hash_text(name)), id->number);
+    const uint64_t key =
+        hash_mix(hash_mix(hash_mix(id->seed, id->stage), hash_text(name)), id->number);
+    return id->longer_ns > 0 ? hash_mix(key, (uint64_t)id->longer_ns) : key;
 }
 
 /* With an automatic window, the first episodes of a class take the whole wait. They show a slow

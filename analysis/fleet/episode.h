@@ -56,6 +56,7 @@ struct episode_id {
     uint64_t seed; /* of the campaign */
     struct decompose_class class_;
     uint32_t number;
+    int64_t longer_ns; /* the transition comes that much later, so earlier losses last longer */
 };
 uint64_t episode_key(const struct episode_id *id);
 

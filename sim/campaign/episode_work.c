@@ -14,6 +14,7 @@
 #include "sim/campaign/reuse_check.h"
 #include "sim/spec/program.h"
 #include "sim/worker/episodes.h"
+#include "sim/worker/long_outages.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/software/inputs.h"
 
@@ -131,6 +132,11 @@ static void add_order(struct round *round, const struct order *order)
     }
 }
 
+static bool is_in_shard(const struct shard *shard, uint32_t class_index, uint32_t number)
+{
+    return (class_index + number) % shard->of == shard->index - 1;
+}
+
 /* Every shard needs the probes. The order of the run reports an error of the design. */
 static void add_episodes(struct round *round, struct order order, bool is_divided)
 {
@@ -146,10 +152,18 @@ static void add_episodes(struct round *round, struct order order, bool is_divide
         add_order(round, &order);
     }
     for (uint32_t i = 0; is_designed && i < episodes->fleet.class_count; i++) {
-        for (uint32_t number = 0; number < episodes->allocation[i]; number++) {
-            order.episode =
-                (struct episode_id){EPISODE_MAIN, order.seed, episodes->fleet.classes[i], number};
-            if (!is_divided || (i + number) % work->shard.of == work->shard.index - 1) {
+        struct episode_id id = {EPISODE_MAIN, order.seed, .class_ = episodes->fleet.classes[i]};
+        for (id.number = 0; id.number < episodes->allocation[i]; id.number++) {
+            order.episode = id;
+            if (!is_divided || is_in_shard(&work->shard, i, id.number)) {
+                add_order(round, &order);
+            }
+        }
+        /* A merge can run nothing, and no shard knows the estimate. */
+        const int64_t phase_ns = is_divided ? long_outages_phase_ns(episodes, i, 0) : 0;
+        for (id.number = 0; phase_ns > 0 && id.number < LONG_OUTAGE_PROBES; id.number++) {
+            order.episode = long_outages_probe(id, phase_ns);
+            if (is_in_shard(&work->shard, i, id.number)) {
                 add_order(round, &order);
             }
         }

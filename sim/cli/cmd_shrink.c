@@ -202,8 +202,8 @@ static bool plan_episode(const struct failure *failure, const char *label, struc
         diagnostics_error(MISTAKE_NO_MATCH, "'%s' has no episode '%s'", spec->name, label);
         return false;
     }
-    *episode = episode_find(failure->cell,
-                            &(struct episode_id){EPISODE_MAIN, failure->seed, class_, number});
+    *episode = episode_find(
+        failure->cell, &(struct episode_id){EPISODE_MAIN, failure->seed, class_, .number = number});
     return true;
 }
 

@@ -72,7 +72,11 @@ static void pool_class(struct episode_cost *items, uint32_t count)
     const bool are_alike = !episode_is_worse(pooled, first, VERDICT_ODDS_ENDED);
     for (uint32_t k = 0; k < count; k++) {
         struct episode_cost *item = &items[k];
-        item->is_overloaded |= overloaded.asked > 0 && !differs(item->state, overloaded);
+        /* An episode with few errors has not tested a lighter load itself. */
+        const bool is_other = episode_errors(item->state) < VERDICT_SAMPLE_MIN
+                                  ? episode_is_worse(item->state, overloaded, VERDICT_ODDS_DEAD)
+                                  : differs(item->state, overloaded);
+        item->is_overloaded |= overloaded.asked > 0 && !is_other;
         if (item->state.asked > 0
                 ? !differs(item->state, pooled)
                 : are_alike && item->late.asked > 0 && !differs(item->late, pooled)) {

@@ -18,7 +18,8 @@
 static const struct run_result *probe(struct episodes *episodes,
                                       const struct decompose_class *class_, uint32_t number)
 {
-    return episodes_fetch(episodes, &(struct episode_id){EPISODE_MAIN, 1, *class_, number});
+    return episodes_fetch(episodes,
+                          &(struct episode_id){EPISODE_MAIN, 1, *class_, .number = number});
 }
 
 /* ------------------------------------------------------------------------------------- quorums */
@@ -170,8 +171,9 @@ static void allocate(struct episodes *episodes)
     memset(episodes->sums, 0, sizeof(episodes->sums));
     for (uint32_t i = 0; i < fleet->class_count; i++) {
         for (uint32_t number = 0; number < asked->pilot && decompose_matters(fleet, i); number++) {
-            const struct run_result *record = episodes_fetch(
-                episodes, &(struct episode_id){EPISODE_PILOT, 0, fleet->classes[i], number});
+            const struct run_result *record =
+                episodes_fetch(episodes, &(struct episode_id){EPISODE_PILOT, 0, fleet->classes[i],
+                                                              .number = number});
             if (record != NULL) {
                 episode_add(&episodes->sums[i], episodes_row(record));
             }
@@ -205,8 +207,9 @@ bool episodes_design(struct episodes *episodes, const struct cell *cell, struct 
     if (!solve(episodes, err)) {
         return false;
     }
-    episodes->is_led = finds_node(episodes, DECOMPOSE_LEADER_LOST) &&
-                       finds_node(episodes, DECOMPOSE_FOLLOWER_LOST);
+    /* Where each node calls itself a leader, this order spares a costly episode. */
+    episodes->is_led = finds_node(episodes, DECOMPOSE_FOLLOWER_LOST) &&
+                       finds_node(episodes, DECOMPOSE_LEADER_LOST);
     if (episodes->is_incomplete || !solve(episodes, err)) {
         return false;
     }

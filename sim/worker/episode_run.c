@@ -41,6 +41,7 @@ struct observing {
     struct run_result *record;
     struct warmup warmup;
     struct state_look look; /* at the longest window so far */
+    bool needs_only_times;
 };
 
 void episode_runner_init(struct episode_runner *runner)
@@ -443,8 +444,12 @@ static void record_state(struct observing *observing)
     set_requests(record, EPISODE_STATE, look.late);
     set_fact(record, EPISODE_IS_SERVED, service == EPISODE_UP);
     set_fact(record, EPISODE_IS_PARTLY_SERVED, look.is_serving && look.serves_each_kind);
+    /* The loss of a single node can fail a check, so each one is tested. Nodes may differ. */
+    const bool asks_why =
+        episode->number == 0 || (episode_is_single_loss(&spec->fleet, &episode->class_) &&
+                                 episode_errors(look.late) >= VERDICT_SAMPLE_MIN);
     if (service == EPISODE_DOWN && look.late.ok + look.late.slow > 0 && episode->lost != 0 &&
-        awaits_repair(observing) && !is_always_down(observing) && episode->number == 0) {
+        awaits_repair(observing) && !is_always_down(observing) && asks_why) {
         set_fact(record, EPISODE_IS_OVERLOADED,
                  state_is_overloaded(observing->runner, spec, *episode, &look));
     }
@@ -468,7 +473,8 @@ static void observe_state(struct observing *observing)
                           !is_always_down(observing);
     const bool is_open = awaits_repair(observing) ? !is_stuck : first.is_serving;
     set_requests(observing->record, EPISODE_LATE, first.late);
-    if (is_open && (has_errors || first.has_near_miss) && observing->warmup.state != WARMUP_OPEN) {
+    if (is_open && (has_errors || first.has_near_miss) && observing->warmup.state != WARMUP_OPEN &&
+        !observing->needs_only_times) {
         record_state(observing);
     }
 }
@@ -494,16 +500,17 @@ struct warmup episode_warmup_of(const struct run_result *record)
                            episode_fact(record, EPISODE_WARMUP_IS_THOROUGH)};
 }
 
-struct episode episode_observe(struct episode_runner *runner, const struct run_spec *spec,
-                               const struct episode_id *id, struct run_result *record)
+static struct episode observe(struct observing observing, const struct episode_id *id)
 {
-    struct observing observing = {runner, spec, .record = record};
+    struct episode_runner *runner = observing.runner;
+    struct run_result *record = observing.record;
     const int64_t started_ns = real_cpu_ns();
     char label[EPISODE_LABEL_SIZE];
     episodes_label(&id->class_, id->number, label);
     runner->runner->episode = label;
     runner->runner->episode_of = id->seed;
-    episode_plan(spec, id->stage, id->seed, &id->class_, id->number, &observing.episode);
+    episode_plan(observing.spec, id->stage, id->seed, &id->class_, id->number, &observing.episode);
+    observing.episode.at_ns += id->longer_ns;
     run_until_settled(&observing);
     record_run(&observing);
     if (id->stage == EPISODE_MAIN && observing.row.has_struck &&
@@ -514,6 +521,19 @@ struct episode episode_observe(struct episode_runner *runner, const struct run_s
     runner->runner->episode = NULL;
     record->cpu_ns = real_cpu_ns() - started_ns;
     return observing.episode;
+}
+
+void episode_observe(struct episode_runner *runner, const struct run_spec *spec,
+                     const struct episode_id *id, struct run_result *record)
+{
+    observe((struct observing){runner, spec, .record = record}, id);
+}
+
+struct episode episode_retrace(struct episode_runner *runner, const struct run_spec *spec,
+                               const struct episode_id *id, struct run_result *record)
+{
+    return observe((struct observing){runner, spec, .record = record, .needs_only_times = true},
+                   id);
 }
 
 /* ------------------------------------------------------------------------------ other commands */
@@ -545,7 +565,7 @@ struct episode episode_find(const struct cell *cell, const struct episode_id *id
     result_init(&record);
     runner_init_watched(&finding.runner, NULL, 0, RUNNER_CLOCK_OFF);
     episode_runner_init(&runner);
-    const struct episode episode = episode_observe(&runner, &cell->spec, id, &record);
+    const struct episode episode = episode_retrace(&runner, &cell->spec, id, &record);
     runner_release(&finding.runner);
     client_view_release(&runner.view);
     result_release(&runner.result);

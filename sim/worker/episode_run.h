@@ -67,9 +67,12 @@ void episode_runner_play(struct episode_runner *runner, const struct run_spec *s
 /* Makes one run, and fills `result` and `view`. */
 void episode_runner_run(struct episode_runner *runner, const struct run_spec *derived,
                         uint64_t seed);
-/* Returns the episode with its final times. The record gets its row, its facts, and its violations,
- * notes, checks and uncharged CPU time. The check EPISODE_CHECK says what did not return. */
-struct episode episode_observe(struct episode_runner *runner, const struct run_spec *spec,
+/* The record gets the episode's row, its facts, and its violations, notes, checks and uncharged CPU
+ * time. The check EPISODE_CHECK says what did not return. */
+void episode_observe(struct episode_runner *runner, const struct run_spec *spec,
+                     const struct episode_id *id, struct run_result *record);
+/* Returns that episode with its final times. The record lacks the error rates. */
+struct episode episode_retrace(struct episode_runner *runner, const struct run_spec *spec,
                                const struct episode_id *id, struct run_result *record);
 uint64_t episode_fact(const struct run_result *record, enum episode_fact fact);
 struct client_span episode_requests(const struct run_result *record, enum episode_count count);

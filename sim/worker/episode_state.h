@@ -7,15 +7,24 @@
 
 #include "sim/worker/episode_run.h"
 
+/* The requests in the last `late_ns` of a window. */
+struct state_sample {
+    int64_t window_ns;
+    int64_t late_ns;
+    struct client_span late;
+};
+
 /* The late part of a window, in which a failover is usually over. */
 struct state_look {
     int64_t window_ns;
+    int64_t late_ns; /* the length of that part */
     struct client_span late;
-    bool is_failing;       /* requests also fail in the second half of that part */
-    bool is_serving;       /* likewise for successes */
-    bool has_ended;        /* the time since the last error is too long for chance */
-    bool serves_each_kind; /* of request, in each load */
-    bool has_near_miss;    /* a request has succeeded with its last attempt */
+    struct state_sample brief; /* of the shortest window that has enough errors to compare */
+    bool is_failing;           /* requests also fail in the second half of that part */
+    bool is_serving;           /* likewise for successes */
+    bool has_ended;            /* the time since the last error is too long for chance */
+    bool serves_each_kind;     /* of request, in each load */
+    bool has_near_miss;        /* a request has succeeded with its last attempt */
     uint64_t events;
 };
 

@@ -17,14 +17,13 @@
 #include "sim/spec/program.h"
 #include "sim/worker/computation_export.h"
 #include "sim/worker/episode_costs.h"
+#include "sim/worker/long_outages.h"
 #include "sim/worker/machine.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #define SERVICE 0
-#define LONG_OUTAGE_PROBES 12
-#define LONG_OUTAGE_SHARE  0.1 /* of the estimate; a smaller error raises no doubt */
 
 /* What the episodes of one seed have shown, apart from their rows. */
 struct session {
@@ -228,58 +227,17 @@ static void doubt_missed(const struct episodes *episodes, struct run_result *res
     }
 }
 
-/* The mean outage of some further episodes with another `phase`. */
-static double probe_outage_h(struct episodes *episodes, struct episode_id id, int64_t phase_ns)
-{
-    struct run_spec spec = *episodes->stated;
-    const struct warmup_memory warmups = episodes->runner->warmups;
-    int64_t sum_ns = 0;
-    spec.fleet.episodes.phase_ns = phase_ns;
-    for (id.number = 0; id.number < LONG_OUTAGE_PROBES; id.number++) {
-        episode_observe(episodes->runner, &spec, &id, &episodes->record);
-        sum_ns += episodes_row(&episodes->record)->outage_ns;
-    }
-    episodes->runner->warmups = warmups; /* it must not refer to this spec */
-    return (double)sum_ns / LONG_OUTAGE_PROBES / 3.6e12;
-}
-
-/* Episodes restore a quorum after seconds. After minutes, the surviving nodes may have backed off
- * for about as long again, as TCP does. That is tested if it could matter to the estimate. */
 static void doubt_short_outages(struct episodes *episodes, struct run_result *result,
                                 struct result_check *row)
 {
-    const struct spec_episodes *asked = &episodes->spec.fleet.episodes;
-    const double tolerance = LONG_OUTAGE_SHARE * episodes->estimate.unavailability;
-    /* Stored episodes must give the same verdict in a merge, which cannot run anything. */
-    if (!asked->is_settle_automatic || episodes_are_stored(&episodes->spec)) {
-        return;
-    }
-    for (uint32_t i = 0; i < episodes->fleet.class_count && !row->is_unknown; i++) {
-        const struct decompose_class *class_ = &episodes->fleet.classes[i];
-        const struct decompose_sums *sums = &episodes->sums[i];
-        if (class_->kind != DECOMPOSE_QUORUM_BACK || class_->before == 0 || sums->hits == 0) {
-            continue;
-        }
-        const struct decompose_class loss = {.kind = DECOMPOSE_QUORUM_LOST,
-                                             .before = class_->after,
-                                             .after = class_->before,
-                                             .group = class_->group};
-        const int64_t stay_ns = fleet_stay_ns(&episodes->spec.fleet, &episodes->fleet, &loss);
-        if (stay_ns <= asked->settle_ns + asked->phase_ns ||
-            class_->rate * (double)min_i64(stay_ns, asked->wait_ns / 2) / 3.6e12 <= tolerance) {
-            continue;
-        }
-        const int64_t phase_s = 2 * stay_ns / NS_PER_S;
-        const struct episode_id id = {EPISODE_MAIN, result->seed, *class_, 0};
-        const double usual_h = sums->outage_h / (double)sums->count;
-        const double longer_h = probe_outage_h(episodes, id, phase_s * NS_PER_S);
-        if (longer_h > 2 * usual_h && class_->rate * (longer_h - usual_h) > tolerance) {
-            set_unknown(result, row);
-            snprintf(row->why, sizeof(row->why),
-                     "the estimate is too low: recovery takes %.0f s after a typical loss of the "
-                     "quorum, but %.0f s in the episodes. Set availability.episodes.phase=%llds",
-                     3600 * longer_h, 3600 * usual_h, (long long)phase_s);
-        }
+    struct long_outage found;
+    if (!row->is_unknown && long_outages_find(episodes, result->seed, &found)) {
+        set_unknown(result, row);
+        snprintf(row->why, sizeof(row->why),
+                 "the estimate is too low: recovery takes %.0f s after a typical loss of the "
+                 "quorum, but %.0f s in the episodes. Set availability.episodes.phase=%llds",
+                 3600 * found.longer_h, 3600 * found.usual_h,
+                 (long long)(found.phase_ns / NS_PER_S));
     }
 }
 
@@ -571,7 +529,7 @@ static bool run_main(struct session *session, struct run_result *result)
     bool *is_decided = calloc(spec->check_count + 1, sizeof(*is_decided));
     ASSERT(is_decided != NULL);
     for (uint32_t i = 0; i < episodes->fleet.class_count; i++) {
-        struct episode_id id = {EPISODE_MAIN, result->seed, episodes->fleet.classes[i], 0};
+        struct episode_id id = {EPISODE_MAIN, result->seed, .class_ = episodes->fleet.classes[i]};
         for (; id.number < episodes->allocation[i]; id.number++) {
             const struct run_result *record = episodes_fetch(episodes, &id);
             if (record != NULL) {
@@ -651,6 +609,9 @@ void episodes_run(struct episodes *episodes, const struct cell *cell, uint64_t s
     add_quorums(episodes, result);
     if (!session.is_unsteady) { /* else nothing shows a recovery, and a doubt says so */
         judge_all(&session, result);
+    }
+    if (episodes->is_incomplete) { /* an episode with a longer outage is missing */
+        result_set_error(result, seed, episodes->error);
     }
     vec_release(&session.costs.items);
     result->cpu_ns += real_cpu_ns() - started_ns;

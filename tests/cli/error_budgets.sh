@@ -48,6 +48,12 @@ expect_outcome 3 "$(hours 8765 8767)" "$(failed 1700 1850)" -- run "$@" --set sy
 expect_outcome 0 "$(hours 32 33)" "$(failed 5.5 7.5)" "$(cause capacity)" '.savings[0].setting == "system.nodes=3"' -- \
     run "$@" --set system.nodes=2
 
+# With this client, the share that fails depends on the instant of the loss. Each episode lacks only capacity.
+expect_outcome 0 "$(cause capacity)" -- run retries.yaml --set 'load.users={rate: 100/s, arrivals: uniform}' \
+    --set 'system.options={serviceTime: 34ms, serviceLaw: deterministic, queueLimit: 1, uses: time}' \
+    --set 'client={route: round-robin, timeout: 102ms, deadline: 306ms, retry: {maxAttempts: 4, backoff: none}}' \
+    --set 'availability.episodes={count: 24, pilot: 0, settle: 2s, window: 4s}'
+
 # ------------------------------------------------------------------------------------------------- slow starts
 expect_outcome 0 "$(hours 0.01 0.1)" -- run retries.yaml --out slow --set client=null --set availability.mttr=10m \
     --set 'system={model: raft, nodes: 3, options: {electionTimeout: 10s}}' --set 'time={warmup: 2s, limit: 9s}'

@@ -103,6 +103,19 @@ expect 0 -- squall run slow.yaml --allow-processes --recheck 0% --out slow
 stored slow "SELECT min(outage_ns) BETWEEN 29e9 AND 31e9 FROM episode WHERE class='leader-lost:2-1'"
 expect_replay 0 .identical -- squall replay slow.yaml --allow-processes --out slow --episode leader-lost:2-1#1
 
+# A client that backs off recovers more slowly from a real outage than from that of an episode. Shards agree.
+sed 's/ 950 / backoff /; s/settle: 2s, window: 2s, //; s/count: 10/count: 4/; s/rate: 10/rate: 1/; /roles:/d' \
+    takeover.yaml >backoff.yaml
+set -- backoff.yaml --allow-processes --recheck 0% --set availability.services.writes.needed=all \
+    --set availability.mttf=1d --set availability.mttr=1m
+expect 3 'episodes\.phase=' -- squall run "$@"
+for shard in 1 2; do
+    expect 0 -- squall run "$@" --shard $shard/2 --record-only --out backoff
+done
+expect 0 -- squall merge backoff
+expect 3 'episodes\.phase=' -- squall gate backoff
+expect 0 -- squall run "$@" --set availability.episodes.phase=2m
+
 # Without roles, the episodes pick any node.
 sed '/roles:/d' takeover.yaml >plain.yaml
 expect 0 ' [0-9.]+ h +6\.305e\+04' '! 3\.153e\+04' -- \

@@ -179,7 +179,8 @@ def compare(squall, directory, configuration):
     done = subprocess.run([squall, 'run', 'scenario.yaml', '--allow-processes', '-j1', '--recheck=0%', '--out=out'],
                           cwd=directory, capture_output=True, text=True,
                           env={**os.environ, 'XDG_CACHE_HOME': str(directory.parent / 'cache')})
-    if done.returncode not in verdicts.VERDICTS:
+    lacks_only_capacity = directory.name.startswith(('limited', 'overloaded'))
+    if done.returncode not in verdicts.VERDICTS or (lacks_only_capacity and done.returncode == 1):
         sys.exit(done.stdout + done.stderr)
     needed, estimate, share, half = read_figures(directory / 'out/results.sqlite')
     failed, seen = read_failed(directory / 'out/results.sqlite')

@@ -421,7 +421,7 @@ static bool derive(const struct replay_arguments *arguments, struct opened *open
             return false;
         }
         const struct episode_id id = {EPISODE_MAIN, arguments->seed, arguments->episode,
-                                      arguments->episode_number};
+                                      .number = arguments->episode_number};
         *episode = episode_find(&opened->plan.cells[arguments->cell], &id);
         episode_derive(spec, episode, &opened->plan.arena, derived);
         *seed = episode->seed;
