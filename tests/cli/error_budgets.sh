@@ -18,7 +18,7 @@ client: {route: random, timeout: 1s, deadline: 6s, retry: {maxAttempts: 3}}
 availability: {mttf: 90d, mttr: 4h, estimator: decompose, episodes: {count: 16, pilot: 0}}
 seeds: 1
 END
-for rate in 2 100; do
+for rate in 100 2; do
     set -- retries.yaml --set load.users.rate=$rate/s
     expect_outcome 1 "$(hours 32 33)" "$(failed 3.3 4.8)" -- run "$@" --set system.nodes=2
     expect_outcome 1 "$(hours 64 65)" "$(failed 0.85 1.2)" '.cells[0].success.value > 0.9998' -- run "$@"
