@@ -557,9 +557,11 @@ static bool load_bins(struct report_series *series, struct results *results, con
     const char *parameters[] = {run_id};
     bool is_fine = results_query(
         results,
-        /* The column `failed` omits unknown outcomes, such as a write that timed out. */
+        /* The column `failed` omits unknown outcomes, such as a write that timed out. A window
+         * in which no request was sent or waiting is not down. */
         "SELECT t_ns, dur_ns, offered, attempts, ok, max(failed, ifnull(offered - ok - queue + "
-        "lag(queue, 1, 0) OVER (ORDER BY t_ns), 0)), p50_ns, p99_ns, up FROM window"
+        "lag(queue, 1, 0) OVER (ORDER BY t_ns), 0)), p50_ns, p99_ns, "
+        "up OR (offered = 0 AND queue = 0) FROM window"
         " WHERE run_id = ?1 ORDER BY t_ns",
         parameters, 1, on_window, &reading, err);
     close_bin(&reading);

@@ -142,6 +142,16 @@ static bool write_faults(const struct figure *figure, const struct report_series
     return is_fine;
 }
 
+/* Availability is judged in longer windows and by send time. The bar shows only those parts of
+ * them in which clients see errors or little goodput, and it lasts until goodput returns. */
+static bool shows_outage(const struct report_bin *bin, bool was_down)
+{
+    if (was_down && bin->ok == 0 && (bin->offered > 0 || !bin->is_up)) {
+        return true;
+    }
+    return !bin->is_up && (bin->failed > 0 || 2 * bin->ok < bin->offered);
+}
+
 /* Stretches of windows that were not up, from the first one in which anybody asked. *any: there
  * are some. */
 static bool write_down(const struct figure *figure, const struct report_series *series, bool *any,
@@ -159,13 +169,12 @@ static bool write_down(const struct figure *figure, const struct report_series *
         if (!is_asked) {
             continue;
         }
-        if (!bin->is_up && !is_down) {
-            text_printf(&csv, "%.9g,", bin->start_s);
+        const bool was_down = is_down;
+        is_down = shows_outage(bin, was_down);
+        if (is_down != was_down) {
+            text_printf(&csv, is_down ? "%.9g," : "%.9g\n", bin->start_s);
             *any = true;
-        } else if (bin->is_up && is_down) {
-            text_printf(&csv, "%.9g\n", bin->start_s);
         }
-        is_down = !bin->is_up;
     }
     if (is_down) {
         text_printf(&csv, "%.9g\n", series->end_s);
@@ -208,8 +217,7 @@ static void add_lanes(struct figure *figure, struct report_data *data,
                        plot_short(data, text, LANE_TEXT));
     }
     if (has_down) {
-        plot_label_add(figure, LEGEND, top + lanes * LANE + LANE / 2, 11, "left",
-                       "unavailable (windows, by send time)");
+        plot_label_add(figure, LEGEND, top + lanes * LANE + LANE / 2, 11, "left", "unavailable");
     }
     if (lanes > 0) {
         plot_label_add(figure, LEFT - 10, top + lanes * LANE / 2, 12, "right",
@@ -481,9 +489,8 @@ static const char *caption_of(struct report_data *data, const struct timeline *t
     return arena_printf(
         &data->arena,
         "Goodput is the rate of successful requests. Shading marks active faults. "
-        "\"Unavailable\" marks windows that do not meet the scenario's availability condition. "
-        "A request counts in the window in which it was sent, so the bar can begin before a fault, "
-        "and end before goodput returns. "
+        "\"Unavailable\" marks times at which requests fail or goodput is under half of the load, "
+        "if the scenario's availability condition is not met. "
         "Latency is measured for successful requests, from their scheduled start. %s%s%s%s All "
         "timelines use the same axes.",
         plot_bin_text(data, &timeline->series),
