@@ -432,7 +432,8 @@ static void add_statements(struct text *out, const struct question *question)
         json_add_string(out, "kind", question_statement_name(at->kind));
         json_add_string(out, "name", at->name);
         add_figure(out, "figure", question, at->metric, at->point);
-        if (at->kind == STATEMENT_MORE || at->kind == STATEMENT_OPEN) {
+        if (at->kind == STATEMENT_MORE || at->kind == STATEMENT_FACTOR ||
+            at->kind == STATEMENT_OPEN) {
             add_figure(out, "other", question, at->metric, at->other);
         } else {
             json_add_raw(out, "other", "null");

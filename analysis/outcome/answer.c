@@ -99,6 +99,22 @@ static const struct outcome_claim *decisive_claim(const struct outcome *outcome)
     return best;
 }
 
+/* A failure elsewhere must not make a doubted configuration look safe. */
+static void say_doubted_cell(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    const struct outcome_claim *best = NULL;
+    for (uint32_t i = 0; i < outcome->claim_count && outcome->status != EXIT_UNKNOWN; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        const bool is_doubt = claim->status == EXIT_UNKNOWN && claim->cell != OUTCOME_WHOLE &&
+                              outcome->cells[claim->cell].status == EXIT_UNKNOWN;
+        best = is_doubt && (best == NULL || rank_of(claim) > rank_of(best)) ? claim : best;
+    }
+    if (best != NULL) {
+        answer_claim(answering, best);
+    }
+}
+
 /* Did a failure occur that the scenario's `expect` demands? */
 static bool is_failure_reproduced(const struct judging *judging)
 {
@@ -249,20 +265,25 @@ static void say_results(struct answering *answering, const struct outcome_claim 
         if (is_sweep && decisive->kind == OUTCOME_THRESHOLD) {
             answer_measurements(answering);
         }
+        if (is_sweep) {
+            say_doubted_cell(answering);
+        }
         return;
     }
     if (has_finding) {
         answer_known_bug(answering);
     }
     const bool has_figures = names_metrics || (!has_finding && !has_no_success);
-    /* What differs between the configurations comes before what holds in all. */
-    if (has_figures && is_sweep) {
+    /* What differs between configurations, or has a caption, comes before what holds in all. */
+    const struct question_metric *first = answering->answer.data->metrics;
+    const bool figures_lead = is_sweep || (first != NULL && first->has_caption);
+    if (has_figures && figures_lead) {
         answer_measurements(answering);
     }
     const bool has_checks = !has_finding && answer_passed_checks(answering);
-    if (has_figures && !is_sweep && (names_metrics || !has_checks)) {
+    if (has_figures && !figures_lead && (names_metrics || !has_checks)) {
         answer_measurements(answering);
-    } else if (has_figures && outcome->cell_count == 1) {
+    } else if (has_figures && !figures_lead && outcome->cell_count == 1) {
         say_errors(answering);
     }
     if (!has_finding) {

@@ -18,6 +18,7 @@ struct answering {
     bool is_status_explained; /* a sentence gives the reason for the exit status */
     bool has_saturation;      /* a sentence names a saturated resource */
     size_t change_end;        /* of the last sentence that compares the two positions of the axis */
+    const bool *named;        /* the cells that answer_with_all named last; NULL: none */
     struct outcome_answer answer;
 };
 
@@ -43,6 +44,12 @@ void answer_measurements(struct answering *answering);
 /* "1, 3 and 5 replicas": the positions of these points. */
 const char *answer_positions(struct answering *answering, const uint32_t *points, uint32_t count);
 
+/* answer_compare.c: says how the figures of two points differ, if they clearly do. */
+void answer_compare(struct answering *answering, const struct question_metric *metric,
+                    uint32_t point, uint32_t other);
+/* Compares the many variants of an estimate at one position. False: nothing was said. */
+bool answer_across(struct answering *answering, const struct question_metric *metric);
+
 /* answer_phrases.c: parts of sentences, in the arena. */
 /* "1 run", "20 runs" */
 const char *answer_runs(struct answering *answering, int64_t runs);
@@ -56,7 +63,7 @@ const char *answer_list(struct answering *answering, const char *const *items, u
 const char *answer_name(struct answering *answering, uint32_t cell);
 /* "with nodes=3, "; "" for OUTCOME_WHOLE and for a campaign of one cell. */
 const char *answer_with(struct answering *answering, uint32_t cell);
-/* The same for one or more cells, by the settings that single them out if those are few. */
+/* answer_cells.c: the same for one or more cells, by the settings that single them out. */
 const char *answer_with_all(struct answering *answering, const bool *is_member);
 /* The name of an outcome_fault that sums up faults of the mix. */
 #define ANSWER_MIX_ROW "(random mix)"
@@ -71,9 +78,14 @@ const char *answer_faults(struct answering *answering);
 struct check_phrases {
     const char *passed;
     const char *failed;
+    const char *runs; /* follows "runs" in the title of a column of failures */
 };
 /* NULL: the check is not built in. */
 const struct check_phrases *check_phrases_find(const char *name);
+
+/* The order in which checks are named: what clients can see comes before a protocol's rules. */
+enum check_rank { CHECK_RANK_LOSS, CHECK_RANK_VISIBLE, CHECK_RANK_INTERNAL, CHECK_RANK_COUNT };
+enum check_rank check_rank_of(const char *name);
 
 /* answer_checks.c: the clause for the failure of any check. */
 const char *answer_failed_phrase(struct answering *answering, const char *name);

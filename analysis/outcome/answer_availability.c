@@ -143,6 +143,21 @@ static void say_cause(struct answering *answering, const struct question_metric 
                first < last ? question->positions[last] : "");
 }
 
+static void say_validated(struct answering *answering)
+{
+    uint32_t count = 0;
+    uint32_t agreeing = 0;
+    for (uint32_t i = 0; i < answering->outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &answering->outcome->claims[i];
+        count += claim->kind == OUTCOME_DECOMPOSITION;
+        agreeing +=
+            claim->kind == OUTCOME_DECOMPOSITION && claim->status == EXIT_HELD && !claim->is_open;
+    }
+    if (count > 0 && agreeing == count) {
+        answer_say(answering, "the validation runs agree with the estimate");
+    }
+}
+
 /* Explains "at most" and "at least". */
 static void say_bounds(struct answering *answering, const struct question_metric *metric)
 {
@@ -258,6 +273,7 @@ bool answer_availability(struct answering *answering)
         answering->answer.is_only_estimate = true;
         answering->answer.remark = "no threshold or check was set";
     }
+    say_validated(answering);
     for (const struct question_metric *metric = first; metric != NULL; metric = metric->next) {
         if (metric->source == QUESTION_ESTIMATE) {
             answer_metric(answering, metric);

@@ -8,6 +8,7 @@
 #include "analysis/measure/partial_recovery.h"
 #include "analysis/metastability/metastability.h"
 #include "analysis/outcome/findings.h"
+#include "sim/base/order.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/lifecycle.h"
 
@@ -63,8 +64,9 @@ static const struct outcome_claim *main_failure(const struct answering *answerin
     const struct outcome_claim *best = NULL;
     for (uint32_t i = 0; i < answering->outcome->claim_count; i++) {
         const struct outcome_claim *claim = &answering->outcome->claims[i];
-        if (is_failed(claim) && (best == NULL || rank_of(answering->judging, claim) >
-                                                     rank_of(answering->judging, best))) {
+        if (is_failed(claim) && !question_repeats_recovery(answering->judging, claim->name) &&
+            (best == NULL ||
+             rank_of(answering->judging, claim) > rank_of(answering->judging, best))) {
             best = claim;
         }
     }
@@ -117,13 +119,13 @@ static bool passed_every_run(const struct answering *answering, const struct out
            row != NULL && row->violated + row->known == 0 && row->runs == cell->runs;
 }
 
-/* Returns false if no other check failed in the same way. */
+/* Returns false if no other check failed. */
 static bool say_other_failures(struct answering *answering, const struct outcome_claim *chosen,
                                const struct subset *failed)
 {
     const struct outcome *outcome = answering->outcome;
-    const char *names[CHECKS_NAMED + 1];
-    const struct outcome_check *last = NULL;
+    const char *clauses[CHECKS_NAMED];
+    bool *is_member = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool));
     uint32_t count = 0;
     for (uint32_t i = 0; i < outcome->check_count; i++) {
         const struct outcome_check *check = &outcome->checks[i];
@@ -132,31 +134,26 @@ static bool say_other_failures(struct answering *answering, const struct outcome
             continue;
         }
         if (count < CHECKS_NAMED) {
-            names[count] = arena_printf(answering->arena, "'%s'", check->name);
+            clauses[count] = arena_printf(answering->arena, "%s in %s",
+                                          answer_failed_phrase(answering, check->name),
+                                          answer_runs(answering, check->violated));
         }
-        last = check;
         count++;
-    }
-    if (count == 1 && outcome->cell_count > 1) {
-        bool *is_member = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool));
-        for (uint32_t i = 0; i < outcome->cell_count; i++) {
-            const struct check_row *row = judging_find_row(answering->judging, i, last->name);
-            is_member[i] = row != NULL && row->violated > 0;
+        for (uint32_t cell = 0; cell < outcome->cell_count; cell++) {
+            const struct check_row *row = judging_find_row(answering->judging, cell, check->name);
+            is_member[cell] |= row != NULL && row->violated > 0;
         }
-        const bool is_same =
-            memcmp(is_member, failed->is_member, outcome->cell_count * sizeof(bool)) == 0;
-        answer_say(answering, "%s%s in %s",
-                   is_same ? "in addition, " : answer_with_all(answering, is_member),
-                   answer_failed_phrase(answering, last->name),
-                   answer_runs(answering, last->violated));
-        return true;
     }
     if (count > CHECKS_NAMED) {
-        names[CHECKS_NAMED] = arena_printf(answering->arena, "%u more", count - CHECKS_NAMED);
+        clauses[CHECKS_NAMED - 1] =
+            arena_printf(answering->arena, "%u other checks failed", count - CHECKS_NAMED + 1);
     }
     if (count > 0) {
-        answer_say(answering, "the %s %s also failed", count == 1 ? "check" : "checks",
-                   answer_list(answering, names, count > CHECKS_NAMED ? CHECKS_NAMED + 1 : count));
+        const bool is_same =
+            memcmp(is_member, failed->is_member, outcome->cell_count * sizeof(bool)) == 0;
+        answer_say(answering, "%s%s",
+                   is_same ? "in addition, " : answer_with_all(answering, is_member),
+                   answer_list(answering, clauses, min_u32(count, CHECKS_NAMED)));
     }
     return count > 0;
 }
@@ -173,6 +170,35 @@ static bool has_other_failure(const struct answering *answering, const struct ou
         }
     }
     return false;
+}
+
+/* The first claim of a check that passed in every run; NULL: it did not. */
+static const struct outcome_claim *passed_claim(const struct outcome *outcome,
+                                                const struct outcome_check *check)
+{
+    const bool is_clean = check->violated + check->known + check->unknown + check->idle == 0;
+    for (uint32_t i = 0; i < outcome->claim_count && is_clean && check->runs == outcome->runs;
+         i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind == OUTCOME_CHECK && !claim->is_open &&
+            strcmp(claim->name, check->name) == 0) {
+            return claim;
+        }
+    }
+    return NULL;
+}
+
+/* The guarantee that remains, if a sweep has only one check apart from the failed one. */
+static void say_remaining(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    for (uint32_t i = 0; outcome->check_count == 2 && i < 2 && outcome->cell_count > 1; i++) {
+        const struct outcome_check *check = &outcome->checks[i];
+        if (passed_claim(outcome, check) != NULL && outcome->status == EXIT_HELD) {
+            answer_say(answering, "in all configurations, %s",
+                       passed_phrase(answering, check->name));
+        }
+    }
 }
 
 bool answer_failed_checks(struct answering *answering)
@@ -234,6 +260,7 @@ bool answer_failed_checks(struct answering *answering)
     } else if (!has_others && *answer_faults(answering) != '\0') {
         answer_say(answering, "the scenario injected %s", answer_faults(answering));
     }
+    say_remaining(answering);
     if (outcome->filesystems.needed != NULL) {
         answer_say(answering, "runs failed only with the file system %s",
                    outcome->filesystems.needed);
@@ -242,22 +269,6 @@ bool answer_failed_checks(struct answering *answering)
 }
 
 /* -------------------------------------------------------------------------------------- passes */
-
-/* The first claim of a check that passed in every run; NULL: it did not. */
-static const struct outcome_claim *passed_claim(const struct outcome *outcome,
-                                                const struct outcome_check *check)
-{
-    const bool is_clean = check->violated + check->known + check->unknown + check->idle == 0;
-    for (uint32_t i = 0; i < outcome->claim_count && is_clean && check->runs == outcome->runs;
-         i++) {
-        const struct outcome_claim *claim = &outcome->claims[i];
-        if (claim->kind == OUTCOME_CHECK && !claim->is_open &&
-            strcmp(claim->name, check->name) == 0) {
-            return claim;
-        }
-    }
-    return NULL;
-}
 
 /* " with power loss", " without injected faults" */
 static const char *conditions_of(struct answering *answering)
@@ -339,19 +350,23 @@ bool answer_passed_checks(struct answering *answering)
     const char **phrases =
         arena_alloc_array(answering->arena, outcome->check_count + 1, sizeof(*phrases));
     const bool has_known_bug = answer_known_bug(answering);
-    phrases[0] = has_known_bug ? NULL : workload_phrase(answering);
-    uint32_t count = phrases[0] != NULL ? 1 : 0;
+    const char *workload = has_known_bug ? NULL : workload_phrase(answering);
+    uint32_t count = 0;
     for (uint32_t i = 0; i < outcome->check_count; i++) {
         const struct outcome_claim *claim = passed_claim(outcome, &outcome->checks[i]);
-        if (claim == NULL) {
-            continue;
+        if (claim != NULL) {
+            answer_cite(answering, question_of(claim), claim);
         }
-        answer_cite(answering, question_of(claim), claim);
-        phrases[count++] = passed_phrase(answering, claim->name);
-        if (strcmp(claim->name, LOST_WRITES) == 0) {
-            const char *lost = phrases[count - 1];
-            memmove(phrases + 1, phrases, (count - 1) * sizeof(*phrases));
-            phrases[0] = lost;
+    }
+    for (enum check_rank rank = 0; rank < CHECK_RANK_COUNT; rank++) {
+        if (rank == CHECK_RANK_VISIBLE && workload != NULL) {
+            phrases[count++] = workload;
+        }
+        for (uint32_t i = 0; i < outcome->check_count; i++) {
+            const struct outcome_check *check = &outcome->checks[i];
+            if (check_rank_of(check->name) == rank && passed_claim(outcome, check) != NULL) {
+                phrases[count++] = passed_phrase(answering, check->name);
+            }
         }
     }
     if (count > CHECKS_NAMED) {

@@ -15,6 +15,7 @@
 #define COUNTS_SAID      12 /* positions that are mere numbers */
 #define NAME_LENGTH_SAID 30 /* of a position in a list of positions */
 #define VARIANTS_SAID    4
+#define FLAT             1.1  /* the ratio within which figures are about the same */
 #define NEGLIGIBLE_S     1e-3 /* of downtime per year */
 
 const char *answer_state(struct answering *answering, struct question_statement statement)
@@ -109,12 +110,90 @@ static const char *named(struct answering *answering, const struct survey *surve
                         question_point_name(answering->answer.data, point, answering->arena));
 }
 
+/* Percentages near an end differ by more than their ratio shows. */
+static bool is_alike(const struct question_metric *metric, uint32_t left, uint32_t right)
+{
+    const double values[] = {metric->figures[left].value, metric->figures[right].value};
+    return has_same_text(&metric->figures[left], &metric->figures[right]) ||
+           (!metric->is_share && values[0] < FLAT * values[1] && values[1] < FLAT * values[0]);
+}
+
+/* "5.2 h to 5.4 h with all 5 settings"; NULL: the positions of this variant differ by more. */
+static const char *flat_series(struct answering *answering, const struct survey *survey,
+                               uint32_t variant)
+{
+    const struct question_figure *figures = survey->metric->figures;
+    const uint32_t count = answering->answer.data->position_count;
+    uint32_t least = variant * count;
+    uint32_t most = least;
+    for (uint32_t i = variant * count; i < (variant + 1) * count; i++) {
+        least = figures[i].value < figures[least].value ? i : least;
+        most = figures[i].value > figures[most].value ? i : most;
+    }
+    const bool is_same = has_same_text(&figures[least], &figures[most]);
+    if (!is_alike(survey->metric, least, most)) {
+        return NULL;
+    }
+    const char *low = value_at(answering, survey, least);
+    return arena_printf(answering->arena, "%s%s%s with all %u settings", low, is_same ? "" : " to ",
+                        is_same ? "" : value_at(answering, survey, most), count);
+}
+
+/* "88 h, 2.6 h and from then on under 1 ms", or "1 ms with nodes=3 and 2 ms with nodes=5" */
+static const char *series_of(struct answering *answering, const struct survey *survey,
+                             uint32_t variant)
+{
+    const struct question *question = answering->answer.data;
+    const uint32_t count = question->position_count;
+    const char *flat = question->unit == NULL ? flat_series(answering, survey, variant) : NULL;
+    if (flat != NULL) {
+        return flat;
+    }
+    const char *values[COUNTS_SAID];
+    for (uint32_t i = 0; i < count; i++) {
+        values[i] = value_at(answering, survey, variant * count + i);
+        if (question->unit == NULL) {
+            values[i] =
+                arena_printf(answering->arena, "%s with %s", values[i], question->positions[i]);
+        }
+    }
+    uint32_t listed = count;
+    while (question->unit != NULL && listed > 1 &&
+           strcmp(values[listed - 1], values[listed - 2]) == 0) {
+        listed--;
+    }
+    if (listed < count) {
+        values[listed - 1] = arena_printf(
+            answering->arena, listed > 1 ? "from then on %s" : "always %s", values[listed - 1]);
+    }
+    return answer_list(answering, values, listed);
+}
+
+/* False: the variants differ at some position. */
+static bool say_alike_series(struct answering *answering, const struct survey *survey)
+{
+    const struct question *question = answering->answer.data;
+    for (uint32_t i = question->position_count; i < question_point_count(question); i++) {
+        if (!is_alike(survey->metric, i % question->position_count, i)) {
+            return false;
+        }
+    }
+    answer_say(answering, "for %s, %s %s", question->variants[0], survey->subject,
+               series_of(answering, survey, 0));
+    answer_say(answering, "it%s about the same for %s", strrchr(survey->subject, ' '),
+               answer_list(answering, question->variants + 1, question->variant_count - 1));
+    return true;
+}
+
 /* One sentence for each variant. Of many variants, those with the extremes at the last position. */
 static void say_series(struct answering *answering, const struct survey *survey)
 {
     const struct question *question = answering->answer.data;
     const struct question_figure *ends = survey->metric->figures + question->position_count - 1;
     const size_t count = question->position_count;
+    if (question->unit == NULL && say_alike_series(answering, survey)) {
+        return;
+    }
     uint32_t lowest = 0;
     uint32_t highest = 0;
     for (uint32_t i = 0; i < question->variant_count; i++) {
@@ -129,25 +208,10 @@ static void say_series(struct answering *answering, const struct survey *survey)
             continue;
         }
         uint32_t points[COUNTS_SAID];
-        const char *values[COUNTS_SAID];
         for (uint32_t i = 0; i < count; i++) {
             points[i] = variant * question->position_count + i;
-            values[i] = value_at(answering, survey, points[i]);
-            if (question->unit == NULL) {
-                values[i] =
-                    arena_printf(answering->arena, "%s with %s", values[i], question->positions[i]);
-            }
         }
-        uint32_t listed = question->position_count;
-        while (question->unit != NULL && listed > 1 &&
-               strcmp(values[listed - 1], values[listed - 2]) == 0) {
-            listed--;
-        }
-        if (listed < count) {
-            values[listed - 1] = arena_printf(
-                answering->arena, listed > 1 ? "from then on %s" : "always %s", values[listed - 1]);
-        }
-        const char *list = answer_list(answering, values, listed);
+        const char *list = series_of(answering, survey, variant);
         const char *name = question->variants[variant];
         if (said++ > 0) {
             answer_say(answering, "for %s, it%s %s", name, strrchr(survey->subject, ' '), list);
@@ -202,7 +266,8 @@ static void say_changes(struct answering *answering, const struct survey *survey
                                  ? arena_printf(arena, "stays at %s", to)
                                  : arena_printf(arena, "goes from %s to %s", from, to);
         changes[i] = question->variant_count > 1
-                         ? arena_printf(arena, "%s (%s)", change, question->variants[i])
+                         ? arena_printf(arena, "%s (%s)", change,
+                                        question_unquoted(arena, question->variants[i]))
                          : change;
     }
     const bool continues =
@@ -251,6 +316,10 @@ void answer_metric(struct answering *answering, const struct question_metric *me
     /* Several metrics of two configurations need their names only once. */
     const bool has_next = metric->next != NULL && metric->next->source == QUESTION_MEASURED;
     const bool is_pair = is_whole && survey.count == 2 && (has_next || answering->change_end > 0);
+    if (metric->source == QUESTION_ESTIMATE && is_whole && question->variant_count > 1 &&
+        answer_across(answering, metric)) {
+        return;
+    }
     if ((is_small_grid || is_pair) && question->position_count == 2) {
         say_changes(answering, &survey);
     } else if ((is_small_grid && strlen(question->positions[0]) <= NAME_LENGTH_SAID) ||
@@ -258,6 +327,9 @@ void answer_metric(struct answering *answering, const struct question_metric *me
         say_series(answering, &survey);
     } else if ((has_rest ? unusual : survey.count) <= NAMES_SAID) {
         say_each(answering, &survey, has_rest);
+        if (is_whole && survey.count == 2) {
+            answer_compare(answering, metric, 0, 1);
+        }
     } else {
         const char *least = named(answering, &survey, STATEMENT_LEAST, survey.least);
         answer_say(answering, "%s between %s and %s", survey.subject, least,
@@ -279,7 +351,10 @@ static void say_single(struct answering *answering)
         }
     }
     const char *faults = answer_faults(answering);
-    if (count > 0 && answering->text.length > 0) {
+    /* The sentence on the checks names the runs and the faults. */
+    const bool checks_follow = count > 0 && answering->answer.data->metrics->has_caption &&
+                               answering->outcome->check_count > 0;
+    if (count > 0 && (answering->text.length > 0 || checks_follow)) {
         answer_say(answering, "%s", answer_list(answering, clauses, count));
     } else if (count > 0) {
         answer_say(answering, "%s in %s%s%s", answer_list(answering, clauses, count),
@@ -294,8 +369,11 @@ void answer_measurements(struct answering *answering)
         say_single(answering);
         return;
     }
-    uint32_t said = 0;
-    for (const struct question_metric *metric = answering->answer.data->metrics;
+    /* Each metric of a larger grid takes two sentences. */
+    const struct question *question = answering->answer.data;
+    const bool is_large = question->variant_count > 1 && question->position_count > 2;
+    uint32_t said = is_large ? 1 : 0;
+    for (const struct question_metric *metric = question->metrics;
          metric != NULL && said < METRICS_SAID; metric = metric->next) {
         if (metric->source == QUESTION_MEASURED) {
             answer_metric(answering, metric);

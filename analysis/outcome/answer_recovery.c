@@ -6,6 +6,7 @@
 
 #include "analysis/metastability/metastability.h"
 #include "analysis/metastability/mitigation_text.h"
+#include "analysis/outcome/captions.h"
 #include "sim/base/base.h"
 
 #include <math.h>
@@ -72,9 +73,12 @@ static const char *trigger_of(struct answering *answering)
         for (uint32_t i = 0; i < spec->fault_count; i++) {
             const struct spec_fault *fault = &spec->faults[i];
             const bool is_spike = fault->action == SPEC_ACTION_SCALE && fault->factor > 1000000;
+            const char *caption = captions_find(asked, fault->name);
             if (fault->is_trigger) {
-                noun = merge(noun, is_spike ? "load spike"
-                                            : answer_fault_noun(answering, actions[fault->action]));
+                noun =
+                    merge(noun, caption != NULL ? caption
+                                : is_spike      ? "load spike"
+                                           : answer_fault_noun(answering, actions[fault->action]));
             }
         }
         for (uint32_t i = 0; i < spec->load_count; i++) {
@@ -187,21 +191,30 @@ static void state(struct answering *answering, enum statement_kind kind, uint32_
     }
 }
 
-/* Says nothing unless one mitigation ended the overload in all runs that did not recover. */
+/* Says nothing unless one mitigation had the same effect in all runs that did not recover. */
 static void say_mitigation(struct answering *answering, const struct subset *subset)
 {
     const struct outcome_cell *cells = answering->outcome->cells;
     const enum spec_probe probe = cells[subset->first].arms.probe;
+    bool is_metastable = true;
+    bool is_permanent = probe != SPEC_PROBE_NONE;
     for (uint32_t i = 0; i < answering->outcome->cell_count; i++) {
         const struct outcome_arms *arms = &cells[i].arms;
-        if (subset->is_member[i] &&
-            (arms->probe != probe || arms->verdicts[OUTCOME_METASTABLE] != arms->stuck)) {
-            return;
+        if (subset->is_member[i]) {
+            is_metastable &=
+                arms->probe == probe && arms->verdicts[OUTCOME_METASTABLE] == arms->stuck;
+            is_permanent &=
+                arms->probe == probe && arms->verdicts[OUTCOME_PERMANENT] == arms->stuck;
         }
     }
-    state(answering, STATEMENT_MITIGATION, subset->first, mitigation_words_of(probe)->name);
-    answer_say(answering, "the failure is metastable: it ended after %s",
-               mitigation_words_of(probe)->event);
+    if (is_metastable) {
+        state(answering, STATEMENT_MITIGATION, subset->first, mitigation_words_of(probe)->name);
+        answer_say(answering, "the failure is metastable: it ended after %s",
+                   mitigation_words_of(probe)->event);
+    } else if (is_permanent) {
+        answer_say(answering, "the failure is permanent: it continued after %s",
+                   mitigation_words_of(probe)->event);
+    }
 }
 
 /* Earlier sentences have named the cells that did not recover, so a long list adds nothing. */

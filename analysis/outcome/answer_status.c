@@ -182,15 +182,17 @@ void answer_claim(struct answering *answering, const struct outcome_claim *claim
         }
     }
     answer_cite(answering, question_of(claim), claim);
-    answer_say(answering, "%s%s%s",
-               claim->status == EXIT_UNKNOWN ? "the result is unknown, because " : "",
-               answer_with(answering, claim->cell), clause_of(answering, claim));
-    if (other_cells == 1) {
-        answer_say(answering, "%sit was crossed too", answer_with_all(answering, is_crossed));
-    } else if (other_cells > 1 && claim->cell != OUTCOME_WHOLE) {
+    if (other_cells > 0 && claim->cell != OUTCOME_WHOLE) {
         is_crossed[claim->cell] = true;
-        answer_say(answering, "%sthat threshold does not hold",
-                   answer_with_all(answering, is_crossed));
+        answer_say(answering, "%sthe threshold '%s' was crossed",
+                   answer_with_all(answering, is_crossed), claim->name);
+    } else {
+        const bool is_unknown = claim->status == EXIT_UNKNOWN;
+        const char *because = is_unknown ? "the result is unknown, because " : "";
+        const char *with = answer_with(answering, claim->cell);
+        const bool is_about_one_cell = is_unknown && outcome->status != EXIT_UNKNOWN;
+        answer_say(answering, "%s%s%s", is_about_one_cell ? with : because,
+                   is_about_one_cell ? because : with, clause_of(answering, claim));
     }
     if (others > 0) {
         answer_say(answering, "%u other %s also crossed a limit", others,

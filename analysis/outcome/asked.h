@@ -33,6 +33,12 @@ enum asked_end {
     ASKED_INTERRUPTED, /* a signal */
 };
 
+/* An entry of the scenario's `captions`. */
+struct asked_caption {
+    const char *subject;
+    const char *text;
+};
+
 struct baseline;
 
 struct asked {
@@ -40,6 +46,8 @@ struct asked {
     const char *file;     /* "" when not known */
     const char *summary;  /* one line; NULL is "" */
     const char *description;
+    const struct asked_caption *captions;
+    uint32_t caption_count;
     const char *yaml;       /* the scenario's text, overrides applied */
     const char *seeds_text; /* "1..20" */
     struct asked_seeds seeds;

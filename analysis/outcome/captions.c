@@ -1,26 +1,25 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Captions change no run, so they are read from the scenario's text. */
+ * Looks up captions, and renames cells with them. */
 #include "analysis/outcome/captions.h"
 
 #include "analysis/outcome/label.h"
 #include "analysis/outcome/question_build.h"
 #include "sim/base/text.h"
-#include "sim/input/yaml.h"
 
-const struct yaml_node *captions_of(const struct asked *asked, struct arena *arena)
+#include <string.h>
+
+const char *captions_find(const struct asked *asked, const char *subject)
 {
-    const bool may_have_any = asked->yaml != NULL && strstr(asked->yaml, "\ncaptions:") != NULL;
-    return may_have_any ? yaml_find(yaml_parse_own(asked->yaml, arena), "captions") : NULL;
+    for (uint32_t i = 0; i < asked->caption_count; i++) {
+        if (strcmp(asked->captions[i].subject, subject) == 0) {
+            return asked->captions[i].text;
+        }
+    }
+    return NULL;
 }
 
-const char *captions_find(const struct yaml_node *captions, const char *subject)
-{
-    const struct yaml_node *caption = yaml_find(captions, subject);
-    return caption == NULL ? NULL : caption->text;
-}
-
-void captions_apply(const struct yaml_node *captions, const char *label, struct outcome_cell *cell,
+void captions_apply(const struct asked *asked, const char *label, struct outcome_cell *cell,
                     struct arena *arena)
 {
     uint32_t kept = 0;
@@ -33,9 +32,9 @@ void captions_apply(const struct yaml_node *captions, const char *label, struct 
         /* The longest sequence of settings with a caption wins. */
         for (const char *last = start; *last != '\0'; last = label_next(last), end++) {
             const size_t length = (size_t)(last - start) + label_setting_length(last);
-            const char *caption = captions_find(captions, arena_strndup(arena, start, length));
+            const char *caption = captions_find(asked, arena_strndup(arena, start, length));
             if (caption != NULL) {
-                setting.value = arena_one_line(arena, caption);
+                setting.value = caption;
                 setting.set = CAPTIONS_SET;
                 has_caption = true;
                 next = end;

@@ -232,9 +232,8 @@ void judge_names(struct judging *judging)
     for (uint32_t i = 0; i < asked->cell_count && names.count < asked->cell_count; i++) {
         name_cell(&naming, i, false);
     }
-    const struct yaml_node *captions = captions_of(asked, &judging->outcome->arena);
-    for (uint32_t i = 0; i < asked->cell_count && captions != NULL; i++) {
-        captions_apply(captions, asked->cells[i].label, &cells[i], &judging->outcome->arena);
+    for (uint32_t i = 0; i < asked->cell_count && asked->caption_count > 0; i++) {
+        captions_apply(asked, asked->cells[i].label, &cells[i], &judging->outcome->arena);
     }
     map_release(&names);
     map_release(&naming.seen);

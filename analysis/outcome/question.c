@@ -37,6 +37,25 @@ const char *question_join(struct arena *arena, const char *left, const char *rig
                             : arena_printf(arena, "%s %s", left, right);
 }
 
+/* True for a name that is one phrase in quotes. */
+static bool is_phrase(const char *name)
+{
+    const size_t length = strlen(name);
+    return length > 2 && name[0] == '\'' && name[length - 1] == '\'' && strstr(name, "' ") == NULL;
+}
+
+const char *question_join_names(struct arena *arena, const char *left, const char *right)
+{
+    return is_phrase(left) && is_phrase(right)
+               ? arena_printf(arena, "%.*s, %s", (int)strlen(left) - 1, left, right + 1)
+               : question_join(arena, left, right);
+}
+
+const char *question_unquoted(struct arena *arena, const char *name)
+{
+    return is_phrase(name) ? arena_strndup(arena, name + 1, strlen(name) - 2) : name;
+}
+
 const char *question_setting_name(struct arena *arena, const struct outcome_setting *setting)
 {
     const bool is_number = strspn(setting->value, "0123456789") > 0;
@@ -54,9 +73,9 @@ const char *question_settings_name(struct arena *arena, const struct outcome_cel
     const char *name = "";
     for (uint32_t i = first; i < end && i < cell->setting_count; i++) {
         const bool has_key = cell->name != cell->settings[i].value;
-        name = question_join(arena, name,
-                             has_key ? question_setting_name(arena, &cell->settings[i])
-                                     : arena_printf(arena, "'%s'", cell->name));
+        name = question_join_names(arena, name,
+                                   has_key ? question_setting_name(arena, &cell->settings[i])
+                                           : arena_printf(arena, "'%s'", cell->name));
     }
     return name;
 }
@@ -67,8 +86,8 @@ const char *question_point_name(const struct question *question, uint32_t point,
     const char *variant = question->variants[point / question->position_count];
     const char *position = question->positions[point % question->position_count];
     return question->unit != NULL && *variant != '\0'
-               ? arena_printf(arena, "%s (%s)", position, variant)
-               : question_join(arena, variant, position);
+               ? arena_printf(arena, "%s (%s)", position, question_unquoted(arena, variant))
+               : question_join_names(arena, variant, position);
 }
 
 uint32_t question_point_of(const struct question *question, const struct outcome_downtime *estimate)
@@ -91,6 +110,7 @@ const char *question_statement_name(enum statement_kind kind)
                                         [STATEMENT_MOST] = "most",
                                         [STATEMENT_MORE] = "more",
                                         [STATEMENT_OPEN] = "open",
+                                        [STATEMENT_FACTOR] = "factor",
                                         [STATEMENT_MAIN_CAUSE] = "main-cause",
                                         [STATEMENT_RECOVERED_AFTER] = "recovered-after",
                                         [STATEMENT_MITIGATION] = "mitigation"};

@@ -31,6 +31,8 @@ enum question_source {
 struct question_metric {
     const char *title; /* a noun: "median latency" */
     enum question_source source;
+    bool has_caption;                /* the scenario has its own words for it */
+    bool is_share;                   /* its figures are percentages, which no factor compares */
     struct question_figure *figures; /* one per point */
     struct question_metric *next;    /* a less important one */
 };
@@ -39,8 +41,9 @@ enum statement_kind {
     STATEMENT_VALUE,
     STATEMENT_LEAST, /* no figure of the metric is lower */
     STATEMENT_MOST,
-    STATEMENT_MORE, /* it is higher than that of `other`, beyond their confidence intervals */
-    STATEMENT_OPEN, /* the confidence intervals allow either order of the two */
+    STATEMENT_MORE,   /* it is higher than that of `other`, beyond their confidence intervals */
+    STATEMENT_OPEN,   /* the confidence intervals allow either order of the two */
+    STATEMENT_FACTOR, /* `name` is its ratio to that of `other` */
     STATEMENT_MAIN_CAUSE,
     STATEMENT_RECOVERED_AFTER,
     STATEMENT_MITIGATION, /* `name` ended the overload */
@@ -51,8 +54,8 @@ struct question_statement {
     enum statement_kind kind;
     const struct question_metric *metric;
     uint32_t point;
-    uint32_t other;   /* MORE and OPEN */
-    const char *name; /* MAIN_CAUSE and MITIGATION */
+    uint32_t other;   /* MORE, FACTOR and OPEN */
+    const char *name; /* FACTOR, MAIN_CAUSE and MITIGATION */
     struct question_statement *next;
 };
 
@@ -61,6 +64,7 @@ struct question {
     const char *unit;       /* "replica" or "rack" if the positions only count those; else NULL */
     const char **positions; /* "3 replicas", "preset=none"; one "" without a sweep */
     const char **variants;  /* "crews=1"; one "" if there are none */
+    const char **settings;  /* estimates: the variants' names without their services */
     uint32_t position_count;
     uint32_t variant_count;
     bool is_curve;           /* the positions are rising replica counts */

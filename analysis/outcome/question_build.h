@@ -15,6 +15,9 @@ struct question *question_of_estimates(struct judging *judging);
 /* question_runs.c: true if the mean recovery takes longer than the scenario allows. */
 bool question_recovers_late(const struct judging *judging, uint32_t cell);
 
+/* question_runs.c: true if the recovery test already reports each failure of this check. */
+bool question_repeats_recovery(const struct judging *judging, const char *check);
+
 /* question_runs.c: true if more than a tenth of the requests failed. */
 bool question_has_many_errors(const struct outcome_cell *cell);
 
@@ -23,6 +26,10 @@ struct question_metric *question_metric(struct question *question, struct arena 
                                         enum question_source source, const char *title);
 /* Joins two parts of a name with a space. Either may be empty. */
 const char *question_join(struct arena *arena, const char *left, const char *right);
+/* The same for names of settings. Two phrases in quotes become one. */
+const char *question_join_names(struct arena *arena, const char *left, const char *right);
+/* A name that stands alone, as in a table, needs no quotes. */
+const char *question_unquoted(struct arena *arena, const char *name);
 /* "preset=none". A value with spaces is quoted, and a swept label needs no key. */
 const char *question_setting_name(struct arena *arena, const struct outcome_setting *setting);
 /* The names of the settings from `first` up to `end`, as far as the cell has them. */

@@ -108,8 +108,8 @@ static struct place place_row(struct deriving *of, const struct outcome_downtime
     const char *replicas =
         counted(of->arena, arena_printf(of->arena, "%u", row->replicas), "replica");
     const char *service = arena_printf(of->arena, "'%s'", row->service);
+    const char *settings = "";
     const char *position = question->is_curve ? replicas : "";
-    const char *variant = of->has_services ? service : "";
     for (uint32_t i = 0; i < cell->setting_count; i++) {
         const struct outcome_setting *setting = &cell->settings[i];
         const enum role role = role_of(of, row, setting);
@@ -126,9 +126,10 @@ static struct place place_row(struct deriving *of, const struct outcome_downtime
             question->unit = counts_domains ? fleet->groups[0].name : NULL;
             position = counts_domains ? counted(of->arena, setting->value, question->unit) : name;
         } else if (role == ROLE_FREE) {
-            variant = question_join(of->arena, variant, name);
+            settings = question_join_names(of->arena, settings, name);
         }
     }
+    const char *variant = question_join_names(of->arena, of->has_services ? service : "", settings);
     if (*position == '\0') {
         /* If the other cells of a sweep have no estimate, no key varies, yet all matter. */
         const bool is_remnant = of->count < of->judging->outcome->cell_count;
@@ -138,8 +139,10 @@ static struct place place_row(struct deriving *of, const struct outcome_downtime
                                     : replicas;
         variant = "";
     }
-    return (struct place){index_of(question->positions, &question->position_count, position),
-                          index_of(question->variants, &question->variant_count, variant)};
+    const struct place place = {index_of(question->positions, &question->position_count, position),
+                                index_of(question->variants, &question->variant_count, variant)};
+    question->settings[place.variant] = settings;
+    return place;
 }
 
 /* The real code counts more than its model, and a calculation more than a sample. */
@@ -266,6 +269,7 @@ struct question *question_of_estimates(struct judging *judging)
     question->unit = question->is_curve ? "replica" : NULL;
     question->positions = arena_alloc_array(arena, count, sizeof(const char *));
     question->variants = arena_alloc_array(arena, count, sizeof(const char *));
+    question->settings = arena_alloc_array(arena, count, sizeof(const char *));
     struct place *places = arena_alloc_array(arena, count, sizeof(*places));
     map_init(&of.roles);
     for (uint32_t i = 0; i < count; i++) {
@@ -276,6 +280,7 @@ struct question *question_of_estimates(struct judging *judging)
         struct question_metric *metric =
             question_metric(question, arena, QUESTION_ESTIMATE,
                             of.rows[i]->is_loss ? "probability of data loss" : "downtime per year");
+        metric->is_share = of.rows[i]->is_loss;
         struct question_figure *figure =
             &metric->figures[places[i].variant * question->position_count + places[i].position];
         if (is_more_reliable(of.rows[i], figure->estimate)) {

@@ -7,6 +7,7 @@
 
 #include "analysis/measure/threshold.h"
 #include "analysis/metastability/metastability.h"
+#include "analysis/outcome/answer.h"
 #include "analysis/outcome/captions.h"
 #include "analysis/outcome/threshold_data.h"
 #include "sim/base/base.h"
@@ -61,35 +62,56 @@ static struct question_figure runs_figure(struct outcome *outcome, uint32_t cell
 
 static const char *check_title(struct arena *arena, const char *name)
 {
-    static const char *const common[][2] = {{"recovers", "runs without timely recovery"},
-                                            {"no-lost-acked-write", "runs with lost writes"},
-                                            {"sound-by-type", "runs with a wrong final value"}};
-    for (uint32_t i = 0; i < ARRAY_COUNT(common); i++) {
-        if (strcmp(name, common[i][0]) == 0) {
-            return common[i][1];
-        }
-    }
-    return text_glob("crash:*", name)
+    const struct check_phrases *phrases = check_phrases_find(name);
+    return phrases != NULL ? question_join(arena, "runs", phrases->runs)
+           : text_glob("crash:*", name)
                ? arena_printf(arena, "runs with a crash (%s)", name + strlen("crash:"))
                : arena_printf(arena, "runs failing %s", name);
 }
 
-static void add_checks(struct question *question, struct judging *judging)
+bool question_repeats_recovery(const struct judging *judging, const char *check)
+{
+    bool repeats = strcmp(check, "recovers") == 0;
+    for (uint32_t cell = 0; cell < judging->outcome->cell_count && repeats; cell++) {
+        const struct check_row *row = judging_find_row(judging, cell, check);
+        repeats =
+            row == NULL || row->violated + row->known <= judging->outcome->cells[cell].arms.stuck;
+    }
+    return repeats;
+}
+
+static void add_check(struct question *question, struct judging *judging,
+                      const struct outcome_check *check)
 {
     struct outcome *outcome = judging->outcome;
-    for (uint32_t i = 0; i < outcome->check_count; i++) {
-        const struct outcome_check *check = &outcome->checks[i];
-        if (check->violated + check->known == 0 || metastability_description(check->name) != NULL) {
-            continue;
+    struct question_metric *metric = question_metric(question, &outcome->arena, QUESTION_CHECK,
+                                                     check_title(&outcome->arena, check->name));
+    for (uint32_t cell = 0; cell < outcome->cell_count; cell++) {
+        const struct check_row *row = judging_find_row(judging, cell, check->name);
+        struct question_figure *figure = &metric->figures[cell];
+        /* A check that every run has, such as that for crashes, has a row only if it failed. */
+        if (row != NULL ? !row->is_idle : !check->is_asked) {
+            *figure = runs_figure(outcome, cell, row == NULL ? 0 : row->violated + row->known);
         }
-        struct question_metric *metric = question_metric(question, &outcome->arena, QUESTION_CHECK,
-                                                         check_title(&outcome->arena, check->name));
-        for (uint32_t cell = 0; cell < outcome->cell_count; cell++) {
-            const struct check_row *row = judging_find_row(judging, cell, check->name);
-            /* A check that every run has, such as that for crashes, has a row only if it failed. */
-            if (row != NULL ? !row->is_idle : !check->is_asked) {
-                metric->figures[cell] =
-                    runs_figure(outcome, cell, row == NULL ? 0 : row->violated + row->known);
+        const bool is_doubted =
+            outcome->cells[cell].status == EXIT_UNKNOWN || (row != NULL && row->unknown > 0);
+        if (row != NULL && row->is_idle) {
+            *figure = (struct question_figure){.text = "not tested", .value = NAN, .cell = cell};
+        } else if (figure->text != NULL && !figure->is_failed && is_doubted) {
+            figure->text = question_join(&outcome->arena, figure->text, "(inconclusive)");
+        }
+    }
+}
+
+static void add_checks(struct question *question, struct judging *judging)
+{
+    for (enum check_rank rank = 0; rank < CHECK_RANK_COUNT; rank++) {
+        for (uint32_t i = 0; i < judging->outcome->check_count; i++) {
+            const struct outcome_check *check = &judging->outcome->checks[i];
+            if (check_rank_of(check->name) == rank && check->violated + check->known > 0 &&
+                metastability_description(check->name) == NULL &&
+                !question_repeats_recovery(judging, check->name)) {
+                add_check(question, judging, check);
             }
         }
     }
@@ -144,11 +166,20 @@ static bool is_in_microseconds(const struct spec_threshold *threshold)
     return threshold->limit.metric == THRESHOLD_GAUGE && text_glob("*-us", threshold->gauge.name);
 }
 
+/* The mean of a gauge whose samples are 0 or 1. */
+static bool is_fraction(const struct spec_threshold *threshold)
+{
+    const char *name = threshold->gauge.name;
+    return name != NULL && threshold->limit.aggregation == THRESHOLD_AVG &&
+           (strcmp(name, "client.stale") == 0 || strcmp(name, "client.taken-again") == 0);
+}
+
 static const char *noun_of(struct arena *arena, const struct spec_threshold *threshold)
 {
     static const char *const nouns[THRESHOLD_METRIC_COUNT] = {
         [THRESHOLD_RECOVERY] = "recovery time",
         [THRESHOLD_AMPLIFICATION] = "number of attempts per request",
+        [THRESHOLD_VISIBILITY] = "time until a write is visible",
         [THRESHOLD_DROPPED] = "unsent requests",
         [THRESHOLD_ABANDONED] = "abandoned requests",
         [THRESHOLD_IN_FLIGHT] = "number of in-flight requests"};
@@ -170,7 +201,12 @@ static const char *noun_of(struct arena *arena, const struct spec_threshold *thr
     if (metric == THRESHOLD_GAUGE || metric == THRESHOLD_COUNTER) {
         static const char *const common[][2] = {{"client.lost-writes", "lost writes"},
                                                 {"client.behind-us", "staleness of reads"},
-                                                {"client.stale", "fraction of stale reads"},
+                                                {"client.stale", "share of stale reads"},
+                                                {"quorum.read-latency-us", "read latency"},
+                                                {"quorum.write-latency-us", "write latency"},
+                                                {"raft.commit-us", "commit time"},
+                                                {"raft.election-time-us", "election time"},
+                                                {"raft.split-votes", "split votes"},
                                                 {"nodes.agreed-after-us", "time to converge"}};
         const char *name = threshold->gauge.name;
         for (uint32_t i = 0; i < ARRAY_COUNT(common); i++) {
@@ -213,20 +249,42 @@ static const char *aggregated(struct arena *arena, const struct threshold *limit
                                               : noun;
 }
 
-/* The caption of the threshold's key, or else of its gauge; NULL: none. */
-static const char *caption_of(const struct yaml_node *captions,
-                              const struct spec_threshold *threshold)
+/* The caption of the threshold's key, or else of its gauge; NULL: none. A gauge can have the name
+ * of a metric, as `harvest` does, and the caption then belongs to the metric. */
+static const char *caption_of(const struct asked *asked, const struct spec_threshold *threshold)
 {
-    const char *own = captions_find(captions, threshold->text);
-    return own != NULL || threshold->gauge.name == NULL
-               ? own
-               : captions_find(captions, threshold->gauge.name);
+    const struct run_spec *spec = asked->cells[0].spec;
+    const char *own = captions_find(asked, threshold->text);
+    const char *gauge = own == NULL ? threshold->gauge.name : NULL;
+    for (uint32_t i = 0; i < spec->threshold_count && gauge != NULL; i++) {
+        gauge = strcmp(spec->thresholds[i].text, gauge) == 0 ? NULL : gauge;
+    }
+    return gauge != NULL ? captions_find(asked, gauge) : own;
+}
+
+/* True if a threshold with the same key has another aggregation. A minimum does not count. */
+static bool has_sibling(const struct judging *judging, const struct spec_threshold *own)
+{
+    for (uint32_t i = 0; i < judging->measurements.count; i++) {
+        const struct spec_threshold *other =
+            ((const struct measurement *)vec_at(&judging->measurements, i))->threshold;
+        if (other->limit.aggregation != THRESHOLD_MIN && strcmp(other->text, own->text) == 0 &&
+            (other->limit.aggregation != own->limit.aggregation ||
+             other->limit.percentile_milli != own->limit.percentile_milli)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* "p99 latency (region ireland)". Thresholds with the same title measure the same. */
-static const char *title_of(struct arena *arena, const struct yaml_node *captions,
-                            const struct spec_threshold *threshold)
+static const char *title_of(const struct judging *judging, const struct spec_threshold *threshold)
 {
+    struct arena *arena = &judging->outcome->arena;
+    const char *own = captions_find(judging->asked, threshold->text);
+    if (own != NULL) {
+        return has_sibling(judging, threshold) ? aggregated(arena, &threshold->limit, own) : own;
+    }
     const char *scope = "";
     for (const char *at = threshold->text + strcspn(threshold->text, "{"); *at == '{' || *at == ',';
          at += strcspn(at, ",}")) {
@@ -238,12 +296,10 @@ static const char *title_of(struct arena *arena, const struct yaml_node *caption
             scope = question_join(arena, scope, tag);
         }
     }
-    const char *caption = caption_of(captions, threshold);
-    const char *title =
-        aggregated(arena, &threshold->limit,
-                   caption != NULL ? arena_one_line(arena, caption) : noun_of(arena, threshold));
-    const bool is_complete = *scope == '\0' || captions_find(captions, threshold->text) != NULL;
-    return is_complete ? title : arena_printf(arena, "%s (%s)", title, scope);
+    const char *caption = caption_of(judging->asked, threshold);
+    const char *noun = caption != NULL ? caption : noun_of(arena, threshold);
+    const char *title = is_fraction(threshold) ? noun : aggregated(arena, &threshold->limit, noun);
+    return *scope == '\0' ? title : arena_printf(arena, "%s (%s)", title, scope);
 }
 
 /* The seconds in one unit of the threshold's values; 0: they are no durations. */
@@ -261,7 +317,7 @@ static const char *value_text(struct arena *arena, const struct spec_threshold *
     if (isinf(value)) {
         return "unbounded";
     }
-    if (threshold_is_share(limit)) {
+    if (threshold_is_share(limit) || is_fraction(threshold)) {
         return question_percent(arena, value);
     }
     if (unit_s_of(threshold) > 0) {
@@ -280,13 +336,16 @@ static const char *value_text(struct arena *arena, const struct spec_threshold *
     return arena_printf(arena, fabs(value) < 100 ? "%.3g%s" : "%.0f%s", value, is_rate ? "/s" : "");
 }
 
-static void add_measurement(struct question *question, struct arena *arena,
-                            const struct yaml_node *captions, const struct measurement *measured)
+static void add_measurement(struct question *question, const struct judging *judging,
+                            const struct measurement *measured)
 {
+    struct arena *arena = &judging->outcome->arena;
     const struct spec_threshold *threshold = measured->threshold;
-    struct question_figure *figure =
-        &question_metric(question, arena, QUESTION_MEASURED, title_of(arena, captions, threshold))
-             ->figures[measured->cell];
+    struct question_metric *metric =
+        question_metric(question, arena, QUESTION_MEASURED, title_of(judging, threshold));
+    struct question_figure *figure = &metric->figures[measured->cell];
+    metric->has_caption = caption_of(judging->asked, threshold) != NULL;
+    metric->is_share = threshold_is_share(&threshold->limit) || is_fraction(threshold);
     const char *text = value_text(arena, threshold, measured->value);
     /* A rate that is rounded to the limit of its threshold would contradict the verdict. */
     const double distance = 100 * fabs(measured->value - threshold->limit.value);
@@ -304,35 +363,48 @@ static void add_measurement(struct question *question, struct arena *arena,
     figure->is_failed |= measured->is_crossed;
 }
 
-/* True for a minimum that only brackets another aggregation of the same metric. */
-static bool is_bracket(const struct judging *judging, const struct measurement *measured)
+enum rank { CROSSED, CAPTIONED, USUAL, OMITTED };
+
+static bool is_crossed_anywhere(const struct judging *judging, const struct spec_threshold *own)
 {
-    const struct run_spec *spec = judging->asked->cells[measured->cell].spec;
-    const struct spec_threshold *own = measured->threshold;
-    for (uint32_t i = 0; i < spec->threshold_count && own->limit.aggregation == THRESHOLD_MIN;
-         i++) {
-        if (spec->thresholds[i].limit.aggregation != THRESHOLD_MIN &&
-            strcmp(spec->thresholds[i].text, own->text) == 0) {
+    for (uint32_t i = 0; i < judging->measurements.count; i++) {
+        const struct measurement *other = vec_at(&judging->measurements, i);
+        if (other->is_crossed && strcmp(other->threshold->text, own->text) == 0) {
             return true;
         }
     }
     return false;
 }
 
+/* A minimum next to another aggregation only brackets it. A scenario that has words for some
+ * metrics keeps the others for its own checking. */
+static enum rank rank_of(const struct judging *judging, const struct measurement *measured,
+                         bool has_captions)
+{
+    const struct spec_threshold *threshold = measured->threshold;
+    const bool has_caption = caption_of(judging->asked, threshold) != NULL;
+    const bool is_minor =
+        (threshold->limit.aggregation == THRESHOLD_MIN && has_sibling(judging, threshold)) ||
+        (has_captions && !has_caption);
+    return measured->is_crossed                                   ? CROSSED
+           : is_minor && !is_crossed_anywhere(judging, threshold) ? OMITTED
+           : has_caption                                          ? CAPTIONED
+                                                                  : USUAL;
+}
+
 static void add_thresholds(struct question *question, struct judging *judging)
 {
-    struct arena *arena = &judging->outcome->arena;
-    const struct yaml_node *captions = captions_of(judging->asked, arena);
+    bool has_captions = false;
+    for (uint32_t i = 0; i < judging->measurements.count; i++) {
+        const struct measurement *measured = vec_at(&judging->measurements, i);
+        has_captions |= caption_of(judging->asked, measured->threshold) != NULL;
+    }
     /* Within a rank, the metrics keep the scenario's order. */
-    enum { CROSSED, CAPTIONED, USUAL, BRACKET };
-    for (int rank = CROSSED; rank <= BRACKET; rank++) {
+    for (enum rank rank = CROSSED; rank < OMITTED; rank++) {
         for (uint32_t i = 0; i < judging->measurements.count; i++) {
             const struct measurement *measured = vec_at(&judging->measurements, i);
-            if (rank == (measured->is_crossed                                ? CROSSED
-                         : is_bracket(judging, measured)                     ? BRACKET
-                         : caption_of(captions, measured->threshold) != NULL ? CAPTIONED
-                                                                             : USUAL)) {
-                add_measurement(question, arena, captions, measured);
+            if (rank == rank_of(judging, measured, has_captions)) {
+                add_measurement(question, judging, measured);
             }
         }
     }
@@ -374,8 +446,10 @@ static void add_success(struct question *question, struct outcome *outcome)
         const struct outcome_cell *cell = &outcome->cells[i];
         if (cell->offered > 0) {
             const double success = (double)cell->ok / (double)cell->offered;
-            question_metric(question, &outcome->arena, QUESTION_MEASURED, SUCCESS_RATE)
-                ->figures[i] = (struct question_figure){
+            struct question_metric *metric =
+                question_metric(question, &outcome->arena, QUESTION_MEASURED, SUCCESS_RATE);
+            metric->is_share = true;
+            metric->figures[i] = (struct question_figure){
                 .text = question_percent(&outcome->arena, success), .value = success, .cell = i};
         }
     }
@@ -424,7 +498,7 @@ static void add_latency(struct question *question, struct judging *judging, uint
     }
 }
 
-/* True if the success rates differ by less than one percentage point. */
+/* True if the success rates differ by less than 5 percentage points. */
 static bool has_even_success(const struct outcome *outcome)
 {
     struct interval range = {1, 0};
@@ -433,7 +507,7 @@ static bool has_even_success(const struct outcome *outcome)
         const double success = cell->offered > 0 ? (double)cell->ok / (double)cell->offered : 0;
         range = (struct interval){fmin(range.low, success), fmax(range.high, success)};
     }
-    return range.high - range.low < 0.01;
+    return range.high - range.low < 0.05;
 }
 
 static void add_requests(struct question *question, struct outcome *outcome, uint32_t index)
@@ -462,6 +536,19 @@ static void add_requests(struct question *question, struct outcome *outcome, uin
     }
 }
 
+static void add_open_runs(struct question *question, struct outcome *outcome)
+{
+    bool has_any = false;
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        has_any |= outcome->cells[i].unknown + outcome->cells[i].error > 0;
+    }
+    for (uint32_t i = 0; i < outcome->cell_count && has_any; i++) {
+        question_metric(question, &outcome->arena, QUESTION_DETAIL, "runs without a verdict")
+            ->figures[i] =
+            runs_figure(outcome, i, outcome->cells[i].unknown + outcome->cells[i].error);
+    }
+}
+
 struct question *question_of_runs(struct judging *judging)
 {
     struct outcome *outcome = judging->outcome;
@@ -480,22 +567,16 @@ struct question *question_of_runs(struct judging *judging)
     add_thresholds(question, judging);
     demote_lone_figures(question);
     const bool names_nothing = question->metrics == NULL && !outcome->is_estimate;
-    if (names_nothing || hides_errors(judging)) {
-        add_success(question, outcome);
-    }
     if (names_nothing && outcome->cell_count > 1 && has_even_success(outcome)) {
         add_latency(question, judging, 50, "median latency of successes");
         add_latency(question, judging, 99, "p99 latency of successes");
     }
+    if (names_nothing || hides_errors(judging)) {
+        add_success(question, outcome);
+    }
     for (uint32_t i = 0; i < outcome->cell_count && names_nothing; i++) {
         add_requests(question, outcome, i);
     }
-    for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        const int64_t open = outcome->cells[i].unknown + outcome->cells[i].error;
-        if (open > 0) {
-            question_metric(question, arena, QUESTION_DETAIL, "runs without a verdict")
-                ->figures[i] = runs_figure(outcome, i, open);
-        }
-    }
+    add_open_runs(question, outcome);
     return question;
 }

@@ -99,7 +99,7 @@ struct question_table question_list_of(const struct question *question, struct a
     struct question_table table = table_new(arena, question_point_count(question), columns);
     for (uint32_t point = 0; point < table.row_count; point++) {
         uint32_t column = 0;
-        table.rows[point] = question_point_name(question, point, arena);
+        table.rows[point] = question_unquoted(arena, question_point_name(question, point, arena));
         for (const struct question_metric *metric = question->metrics; metric != NULL;
              metric = metric->next, column++) {
             table.columns[column] = metric->title;
@@ -137,10 +137,11 @@ struct question_table question_table_of(const struct question *question, struct 
             strncmp(names[i], names[0], key) == 0 && strrchr(names[i], '=') == names[i] + key - 1;
     }
     for (uint32_t i = 0; i < columns; i++) {
-        table.columns[i] = names[i] + (has_one_key && i > 0 ? key : 0);
+        table.columns[i] = question_unquoted(arena, names[i] + (has_one_key && i > 0 ? key : 0));
     }
     for (uint32_t row = 0; row < table.row_count; row++) {
-        table.rows[row] = (are_positions_rows ? question->positions : question->variants)[row];
+        table.rows[row] = question_unquoted(
+            arena, (are_positions_rows ? question->positions : question->variants)[row]);
         for (uint32_t i = 0; i < columns; i++) {
             table.figures[row * columns + i] =
                 &metric->figures[are_positions_rows ? i * positions + row : row * positions + i];

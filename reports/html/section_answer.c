@@ -41,9 +41,12 @@ bool section_answer(struct page *page, struct err *err)
 {
     (void)err;
     /* Estimates and outage tests lead with their own sections. */
-    if (page->outcome == NULL || page->outcome->cell_count == 1 || page->has_experiment ||
-        page->context->fleet.point_count > 0 ||
+    if (page->outcome == NULL || page->has_experiment || page->context->fleet.point_count > 0 ||
         outcome_table_of(page->outcome, &outages_table)->row_count > 0) {
+        return true;
+    }
+    if (page->outcome->cell_count == 1) {
+        page_figures(page, PLOT_OF_ANSWER);
         return true;
     }
     text_add(&page->text, "<h2 id=\"answer\">Comparison</h2>\n<div class=\"wide\">\n");

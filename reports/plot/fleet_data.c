@@ -4,9 +4,13 @@
 #include "reports/plot/fleet_curves.h"
 #include "reports/plot/fleet_story.h"
 
+#include "analysis/outcome/downtime.h"
+#include "analysis/outcome/question.h"
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 
 #include <math.h>
+#include <string.h>
 
 #define TARGET   0.1 /* half-width for which the price is told */
 #define HITS_MIN 30  /* an interval from fewer is not to be believed */
@@ -47,18 +51,33 @@ void curve_widen(double *low, double *high, double value)
     }
 }
 
+/* Of too many lines, those of the service that the answer begins with; NULL: those of all. */
+static const char *only_service(const struct curves *curves)
+{
+    const struct outcome *outcome = curves->context->outcome;
+    const struct question_statement *first =
+        outcome != NULL && outcome->answer.data != NULL ? outcome->answer.data->statements : NULL;
+    const struct outcome_downtime *row =
+        first != NULL ? first->metric->figures[first->point].estimate : NULL;
+    const bool has_variants = curves->fleet->series_count > curves->fleet->service_count;
+    return row != NULL && has_variants && curves->fleet->series_count > CURVES_MAX ? row->service
+                                                                                   : NULL;
+}
+
 void curves_choose(struct curves *curves)
 {
     const struct report_fleet *fleet = curves->fleet;
+    const char *only = only_service(curves);
     const uint32_t services = fleet->service_count > 0 ? fleet->service_count : 1;
     const uint32_t variants = (fleet->series_count + services - 1) / services;
-    const uint32_t room = CURVES_MAX / services > 0 ? CURVES_MAX / services : 1;
+    const uint32_t room = only != NULL ? CURVES_MAX : max_u32(CURVES_MAX / services, 1);
     for (uint32_t i = 0; i < fleet->series_count; i++) {
         uint32_t variant = i / services;
         bool is_wanted = variants <= room;
         for (uint32_t k = 0; k < room && !is_wanted; k++) {
             is_wanted = variant == (room == 1 ? 0 : k * (variants - 1) / (room - 1));
         }
+        is_wanted = is_wanted && (only == NULL || strcmp(fleet->series[i].service, only) == 0);
         if (is_wanted && curves->line_count < CURVES_MAX) {
             curves->lines[curves->line_count++] =
                 (struct curve){.series = &fleet->series[i], .index = i};

@@ -2,7 +2,7 @@
  *
  * The figures that answer a sweep's question, as bars: one row for each configuration, and one
  * panel for each of the first metrics. Each bar has its figure next to it, so the panels need no
- * axes. */
+ * axes. Without a sweep, the rows are the metrics with captions, if they share a unit. */
 #include "reports/plot/plot.h"
 
 #include "analysis/outcome/outages.h"
@@ -180,10 +180,37 @@ static bool has_bars(const struct plot_context *context)
 {
     const struct question *question =
         context->outcome != NULL ? context->outcome->answer.data : NULL;
-    return question != NULL && question_point_count(question) > 1 && question->metrics != NULL &&
+    return question != NULL && question->metrics != NULL &&
            question->metrics->source != QUESTION_DETAIL && !question->is_curve &&
            question->unit == NULL && !context->fleet.is_loss &&
            outcome_table_of(context->outcome, &outages_table)->row_count == 0;
+}
+
+/* The end of a figure's text tells its kind of unit. */
+static int unit_of(const char *text)
+{
+    const char last = text[strlen(text) - 1];
+    return strchr(text, '/') != NULL ? '/' : last >= '0' && last <= '9' ? '0' : last;
+}
+
+/* The table of a single configuration; no rows: it has nothing to compare. */
+static struct question_table metrics_table(const struct question *question, struct arena *arena)
+{
+    const struct question_table list = question_list_of(question, arena);
+    uint32_t count = 0;
+    for (const struct question_metric *metric = question->metrics;
+         metric != NULL && metric->has_caption; metric = metric->next, count++) {
+        if (unit_of(metric->figures->text) != unit_of(question->metrics->figures->text)) {
+            return (struct question_table){0};
+        }
+    }
+    const char **heads = arena_alloc_array(arena, 1, sizeof(*heads));
+    *heads = "";
+    return (struct question_table){.rows = list.columns,
+                                   .columns = heads,
+                                   .figures = list.figures,
+                                   .row_count = count > 1 ? count : 0,
+                                   .column_count = 1};
 }
 
 bool plot_answer(struct plot_context *context, struct err *err)
@@ -193,11 +220,17 @@ bool plot_answer(struct plot_context *context, struct err *err)
     }
     struct arena *arena = &context->data->arena;
     const struct question *question = context->outcome->answer.data;
-    struct bars bars = {.data = context->data, .table = question_list_of(question, arena)};
+    const bool is_single = question_point_count(question) == 1;
+    struct bars bars = {.data = context->data,
+                        .table = (is_single ? metrics_table : question_list_of)(question, arena)};
+    if (bars.table.row_count == 0) {
+        return true;
+    }
     double least_ends[PANELS_MAX] = {0};
     uint32_t column = 0;
     for (const struct question_metric *metric = question->metrics;
-         metric != NULL && bars.panel_count < PANELS_MAX; metric = metric->next, column++) {
+         metric != NULL && bars.panel_count < min_u32(bars.table.column_count, PANELS_MAX);
+         metric = metric->next, column++) {
         if (metric->source != QUESTION_DETAIL) {
             bars.columns[bars.panel_count] = column;
             least_ends[bars.panel_count++] = metric->source == QUESTION_CHECK ? 1 : 0;
@@ -209,9 +242,11 @@ bool plot_answer(struct plot_context *context, struct err *err)
     figure_init(figure, context->folder, PLOT_ANSWER, context->format, WIDTH, height);
     text_init(&bars.csv);
     text_add(&bars.csv, "left_px,right_px,y_px,color,configuration,metric,value\n");
-    plot_label_add(figure, MARGIN, 22, 15, "left",
-                   arena_printf(arena, "%s: %s by configuration", context->data->scenario,
-                                bars.panel_count > 1 ? "results" : question->metrics->title));
+    plot_label_add(
+        figure, MARGIN, 22, 15, "left",
+        arena_printf(arena, "%s: %s%s", context->data->scenario,
+                     bars.panel_count > 1 || is_single ? "results" : question->metrics->title,
+                     is_single ? "" : " by configuration"));
     plot_label_add(figure, MARGIN, 44, 12, "left textcolor rgb '#555555'", key_of(&bars));
     add_names(&bars);
     for (uint32_t i = 0; i < bars.panel_count; i++) {
@@ -224,7 +259,7 @@ bool plot_answer(struct plot_context *context, struct err *err)
                 ".csv' using 1:3:1:2:($3 - 8):($3 + 8):4 with boxxyerror fillstyle solid 1 "
                 "noborder linecolor rgb variable\n",
                 WIDTH, height);
-    const struct plot_figure about = {.title = "Results by configuration",
+    const struct plot_figure about = {.title = is_single ? "Results" : "Results by configuration",
                                       .caption =
                                           "Each figure covers all seeds of its configuration."};
     const bool is_fine =

@@ -8,7 +8,9 @@
 #include "analysis/outcome/status.h"
 #include "sim/base/base.h"
 #include "sim/base/host_view.h"
+#include "sim/base/text.h"
 #include "sim/campaign/stopping.h"
+#include "sim/input/about.h"
 #include "sim/input/redaction.h"
 #include "sim/worker/run/runner.h"
 
@@ -64,6 +66,21 @@ static const char *text_to_store(struct plan *plan)
                : redaction_apply(scenario_file(plan->scenario), plan->canonical, &plan->arena);
 }
 
+static void add_captions(struct plan *plan, struct asked *asked)
+{
+    const struct yaml_node *map = yaml_find(scenario_tree(plan->scenario), "captions");
+    const uint32_t count = map != NULL ? map->count : 0;
+    struct asked_caption *captions = arena_alloc_array(&plan->arena, count + 1, sizeof(*captions));
+    for (uint32_t i = 0; i < count; i++) {
+        const char *text = about_text(map, map->keys[i]->text);
+        if (*text != '\0') {
+            captions[asked->caption_count++] =
+                (struct asked_caption){map->keys[i]->text, arena_one_line(&plan->arena, text)};
+        }
+    }
+    asked->captions = captions;
+}
+
 bool question_of_plan(struct plan *plan, const struct question_options *options,
                       struct results *results, struct asked *asked, struct err *err)
 {
@@ -81,6 +98,7 @@ bool question_of_plan(struct plan *plan, const struct question_options *options,
         .cell_count = plan->cell_count,
         .is_part = options->set_count > 0,
     };
+    add_captions(plan, asked);
     for (uint32_t i = 0; i < plan->cell_count; i++) {
         const struct cell *cell = &plan->cells[i];
         asked->cells[i] = (struct asked_cell){

@@ -47,7 +47,7 @@ static void check_sizes(const struct plan *plan, struct diag *diag)
     }
 }
 
-/* Does the cell have these whole settings, this threshold, or a threshold on this gauge? */
+/* Does the cell have these whole settings, this fault, this threshold, or one on this gauge? */
 static bool has_subject(const struct cell *cell, const char *subject)
 {
     const size_t length = strlen(subject);
@@ -60,6 +60,9 @@ static bool has_subject(const struct cell *cell, const char *subject)
         const struct spec_threshold *threshold = &cell->spec.thresholds[i];
         is_found = strcmp(threshold->text, subject) == 0 ||
                    (threshold->gauge.name != NULL && strcmp(threshold->gauge.name, subject) == 0);
+    }
+    for (uint32_t i = 0; i < cell->spec.fault_count && !is_found; i++) {
+        is_found = strcmp(cell->spec.faults[i].name, subject) == 0;
     }
     return is_found;
 }
@@ -75,7 +78,7 @@ static void check_captions(const struct plan *plan, struct diag *diag)
         }
         if (!is_found) {
             diag_warn(diag, key->place, key->width, MISTAKE_UNKNOWN_CONFIGURATION,
-                      "this caption has no effect, because no label or threshold has '%s'",
+                      "this caption has no effect, because no label, fault or threshold has '%s'",
                       key->text);
         }
     }

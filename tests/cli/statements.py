@@ -2,10 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Draws a sweep, runs it, and checks the answer against the results file or a closed form.
 
-    statements.py curve|rates|recovery SEED"""
+    statements.py curve|variants|rates|latency|recovery SEED"""
 import json
 import math
 import random
+import re
 import sqlite3
 import subprocess
 import sys
@@ -24,6 +25,22 @@ def draw_curve(rng):
     rng.shuffle(sweep)
     return {'system': {'model': 'server', 'nodes': 3}, 'sweep': dict(sweep),
             'availability': {'life': {'mean': '100h'}, 'repair': {'mean': '1h'}, 'estimator': 'exact'}}
+
+
+def draw_variants(rng):
+    """Two services, or many curves, are compared at one replica count."""
+    scenario = draw_curve(rng)
+    services = rng.choice([['any', 'majority'], ['majority', 'any'], ['majority']])
+    scenario['availability']['services'] = [{'name': name, 'needed': name} for name in services]
+    scenario['sweep']['availability.repair.mean'] = [
+        f'{n}h' for n in rng.sample(range(1, 30), rng.choice([2, 3]) if len(services) > 1 else 6)]
+    return scenario
+
+
+def draw_latency(rng):
+    return {'system': {'model': 'server', 'nodes': 1}, 'time': {'warmup': '0s', 'limit': '2s'},
+            'load': {'users': {'rate': '5/s'}}, 'thresholds': {'latency': ['max < 1s']},
+            'sweep': {'system.options.serviceTime': [f'{n}ms' for n in rng.sample([2, 9, 40, 150], 2)]}}
 
 
 def draw_rates(rng):
@@ -47,28 +64,49 @@ def draw_recovery(rng):
                       'faults.stall.duration': rng.sample(['3s', '5s', '8s'], 2)}}
 
 
-def true_value(kind, database, label):
+def true_value(kind, database, label, variant):
     def select(sql):
         return database.execute(f'{sql} JOIN cell USING(cell_id) WHERE label = ?', [label]).fetchall()
     if kind == 'rates':
         return select('SELECT 1.0 * sum(ok) / sum(offered) FROM run')[0][0]
+    if kind == 'latency':
+        return select('SELECT max(p99_ns) / 1e9 FROM window JOIN run USING(run_id)')[0][0]
     if kind == 'recovery':
         times = dict(select('SELECT arm, arm.recovery_ns FROM arm JOIN run USING(run_id)'))
         return next((times[arm] / 1e9 for arm in ('trigger', 'doubled') if times.get(arm) is not None), None)
     settings = dict(select('SELECT name, value FROM cell_param'))
     nodes, repair_h = int(settings['system.nodes']), int(settings['availability.repair.mean'][:-1])
     up = 100 / (100 + repair_h)
-    return YEAR_S * sum(math.comb(nodes, k) * up**k * (1 - up)**(nodes - k) for k in range(nodes // 2 + 1))
+    needed = 1 if variant.startswith("'any'") else nodes // 2 + 1
+    return YEAR_S * sum(math.comb(nodes, k) * up**k * (1 - up)**(nodes - k) for k in range(needed))
+
+
+def key_of(figure):
+    return figure['cell'], figure['variant']
+
+
+def check_crossed(outcome, truths, scenario):
+    """The settings that the first sentence names select exactly the configurations below the limit."""
+    limit = int(re.search(r'\d+', scenario['thresholds']['success'][0])[0]) / 100
+    crossed = {cell for (cell, _), truth in truths.items() if truth <= limit}
+    named = re.match(r'With ((?:(?!with |\(| such ).)*?), the threshold .* was crossed', outcome['answer']['text'])
+    if named and len(crossed) > 1:
+        terms = [re.split(r'=|, | or ', term) for term in re.split(r',? and ', named[1])]
+        assert crossed == {index for index, cell in enumerate(outcome['cells']) if all(
+            any(f'{key}={value}' in cell['label'].split() for value in values) for key, *values in terms)}
 
 
 def check_statement(statement, truths, scenario, text):
     kind, figure = statement['kind'], statement['figure']
-    value = truths[figure['cell']]
+    value = truths[key_of(figure)]
     if kind in ('least', 'most'):
         assert value == (min if kind == 'least' else max)(truths.values())
         assert figure['position'] in text
     elif kind == 'more':
-        assert value > truths[statement['other']['cell']]
+        assert value > truths[key_of(statement['other'])]
+    elif kind == 'factor':
+        assert math.isclose(float(statement['name']), value / truths[key_of(statement['other'])], rel_tol=0.05)
+        assert f'{statement["name"]} times as high' in text
     elif kind == 'mitigation':
         assert value is None and statement['name'] == scenario['metastability']['probe']['kind']
     else:
@@ -78,7 +116,8 @@ def check_statement(statement, truths, scenario, text):
 
 def main(kind, seed):
     name = f'{kind}-{seed}'
-    draw = {'curve': draw_curve, 'rates': draw_rates, 'recovery': draw_recovery}[kind]
+    draw = {'curve': draw_curve, 'variants': draw_variants, 'rates': draw_rates, 'latency': draw_latency,
+            'recovery': draw_recovery}[kind]
     scenario = {'squall': 2, 'name': name, 'seeds': 1, **draw(random.Random(name))}
     Path(f'{name}.yaml').write_text(json.dumps(scenario))
     run = subprocess.run(['squall', 'run', f'{name}.yaml', '-j1', '--recheck', '0%', '--format', f'json={name}.json'],
@@ -89,9 +128,13 @@ def main(kind, seed):
     answer, database = outcome['answer'], sqlite3.connect(f'out/{name}/results.sqlite')
     truths = {}
     for figure in answer['figures']:
-        truth = truths[figure['cell']] = true_value(kind, database, outcome['cells'][figure['cell']]['label'])
-        assert figure['value'] == truth or math.isclose(figure['value'], truth, rel_tol=1e-5), (figure, truth)
-    assert len(truths) == math.prod(len(values) for key, values in scenario['sweep'].items() if 'estimator' not in key)
+        label = outcome['cells'][figure['cell']]['label']
+        truth = truths[key_of(figure)] = true_value(kind, database, label, figure['variant'])
+        tolerance = 0.02 if kind == 'latency' else 1e-5  # latencies are stored in histograms
+        assert figure['value'] == truth or math.isclose(figure['value'], truth, rel_tol=tolerance), (figure, truth)
+    services = len(scenario.get('availability', {}).get('services', ['majority']))
+    assert len(truths) == services * math.prod(
+        len(values) for key, values in scenario['sweep'].items() if 'estimator' not in key)
     kinds = [statement['kind'] for statement in answer['statements']]
     assert kinds
     for statement in answer['statements']:
@@ -100,6 +143,10 @@ def main(kind, seed):
         values = list(truths.values())
         assert kinds.count('more') == sum(after > before for before, after in zip(values, values[1:]))
         assert ('least' in kinds) == ('more' in kinds)
+    if kind == 'rates':
+        check_crossed(outcome, truths, scenario)
+    if kind == 'latency':
+        assert 'factor' in kinds
     if kind == 'recovery':
         assert ('mitigation' in kinds) == (None in truths.values())
     assert not (faults := list(readable.faults(run.stdout, outcome))), faults

@@ -60,8 +60,8 @@ LAYERS = {
     'analysis/history/': ['sim/base/', 'sim/spec/', 'analysis/history/', 'sim/include/'],
     'analysis/check/': ['sim/base/', 'sim/spec/', 'analysis/check/', 'analysis/history/', 'analysis/measure/',
                         'analysis/recovery/fault_span.h', 'analysis/run/result.h', 'sim/include/'],
-    'analysis/outcome/captions.c': ['sim/base/', 'analysis/outcome/', 'sim/input/yaml.h'],  # reads the stored scenario
-    'analysis/fleet/savings.c': ['sim/base/', 'sim/spec/', 'analysis/fleet/', 'sim/input/yaml.h'],  # likewise
+    # It reads the stored scenario.
+    'analysis/fleet/savings.c': ['sim/base/', 'sim/spec/', 'analysis/fleet/', 'sim/input/yaml.h'],
     'analysis/': ['sim/base/', 'sim/spec/', 'sim/fault/fleet.h', 'analysis/', 'sim/include/'],
     'reports/text/': ['sim/base/', 'sim/spec/', 'analysis/', 'reports/text/'],
     'reports/': ['sim/base/', 'analysis/results/results.h', 'analysis/statistics/statistics.h',

@@ -125,10 +125,10 @@ static const struct schema_key root_keys[] = {
      .form = SCHEMA_MAP,
      .type = SCHEMA_TEXT,
      .description = "Your words for the summary and the report. A key is one or more adjacent "
-                    "settings of a configuration's label, the key of a threshold without its tag "
-                    "'cell', or the name of "
-                    "its gauge or counter. Metrics with captions come first. Labels do not change, "
-                    "and 'extends' inherits no captions",
+                    "settings of a configuration's label, the name of a fault, the key of a "
+                    "threshold without its tag 'cell', or the name of its gauge or counter. "
+                    "If some metrics have captions, the answer shows only those, and those that "
+                    "cross a threshold. Labels do not change, and 'extends' inherits no captions",
      .example = "{nodes=1: no replication}"},
     {.name = "labels",
      .form = SCHEMA_MAP,
