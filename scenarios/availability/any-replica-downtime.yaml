@@ -3,10 +3,9 @@ name: any-replica-downtime
 formerName: the-talk
 summary: Downtime per year when any one of 1 to 10 replicas suffices
 description: >
-  Machines fail independently with MTTF 99 h and MTTR 1 h, so all n are down 0.01^n of the time.
-  Downtime per year (365.25 days) is 87.66 h for 1 machine, 52.60 min for 2, 31.56 s for 3 and 315.6
-  fs for 10. Importance sampling and RESTART splitting must agree with the exact Markov chain.
-  Direct simulation would need 1.5e21 events for 10 machines.
+  How much downtime remains if any one replica can serve? Each machine is up 99% of the time, and
+  fails independently. One is down for 88 h per year, two for 53 min and three for 32 s. Each
+  further replica divides the downtime by 100.
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 3}
 availability:

@@ -2,11 +2,10 @@ squall: 2
 name: availability-of-1-3-5-7-replicas
 summary: Downtime per year of 1 to 7 Raft replicas, including failover
 description: >
-  How much availability does replication add? SQLite on libraft runs on 1, 3, 5 and 7 machines (MTTF
-  99 h, MTTR 1 h). The Markov chain gives 87.66 h, 2.612 h, 5.181 min and 10.78 s per year without a
-  majority. From 5 replicas on, clients see more: leader elections, measured in short episodes of
-  the real code, cost minutes per year at any size. With `preVote: false`, each rejoining node
-  deposes the leader, which costs far more.
+  How much availability does replication add? SQLite on libraft runs on machines that are up 99% of
+  the time. One replica is down for 88 h per year, 3 for under 3 h, 5 for 6 to 9 min, and 7 for
+  about 2 min. A model without failover predicts 11 s for 7, but leader elections cost more than
+  that.
 labels: {class: availability, tier: pr}
 time: {warmup: 3s, limit: 15s, cpuLimit: 60s, window: 1s}
 system:

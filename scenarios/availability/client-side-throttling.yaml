@@ -2,11 +2,9 @@ squall: 2
 name: client-side-throttling
 summary: Client-side throttling raises the goodput of an overloaded server
 description: >
-  Adaptive throttling from the Google SRE book, chapter 21. A request costs the server 5 ms, a
-  rejection costs 2 ms, and the offered load is 400/s. Without throttling, goodput is far below the
-  capacity. Clients that send K times the accepted rate get more with K = 2, and most with K = 1.1.
-  With K = 1.1 the rate grows by only 10% per window, so the window here is 20 s instead of the
-  book's 2 min.
+  Does client-side throttling help an overloaded server? Yes, because even rejections cost it time.
+  Without throttling, about 17% of requests succeed. If clients send only twice what is accepted,
+  about 35% do, and at 1.1 times over 45%. Source: the Google SRE book, chapter 21.
 labels: {class: availability, tier: pr}
 time: {warmup: 4m, limit: 6m, window: 1s}
 system:
@@ -36,3 +34,8 @@ seeds: 1..2
 sweep:
   client.rateLimiter.type: [none, throttling]
   client.rateLimiter.multiplier: [2, 1.1]
+captions:
+  type=none: no throttling
+  type=throttling: throttling
+  multiplier=2: factor 2
+  multiplier=1.1: factor 1.1

@@ -2,11 +2,9 @@ squall: 2
 name: common-cause
 summary: Correlated failures limit the availability that replicas can add
 description: >
-  A fraction of machine failures has a common cause and stops all machines (Marshall-Olkin or
-  beta-factor model). Each machine stays 99% available. With 5 machines and 1% common failures, all
-  are down 2.0253e-5 of the time instead of 1e-10, and the majority is lost 8.9426e-5 instead of
-  9.8506e-6. Even 0.01% reduces ten nines to seven. More machines help little: the probability that
-  all are down is about fraction / (n * repair rate). Importance sampling confirms the exact chain.
+  How much do failures with a common cause cost? Each machine is up 99% of the time, and some of the
+  failures stop all machines at once. A majority of 5 is down for 5.2 min per year without such
+  failures, and for 47 min if they are 1% of all. More replicas then help little.
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 5}
 availability:
@@ -22,6 +20,8 @@ sweep:
   availability.shocks.share: [0%, 0.01%, 0.1%, 1%, 10%]
   availability.estimator: [exact, is]
 thresholds:
+  "downtime{service:majority,method:exact,machines:5,cell:share=0%}": ["value == 5.2min"]
+  "downtime{service:majority,method:exact,machines:5,cell:share=1%}": ["value == 47min"]
   "unavailability{service:any-copy,method:exact,machines:3,cell:share=0.01%}": ["value == 1.3381e-6"]
   "unavailability{service:majority,method:exact,machines:3,cell:share=0.01%}": ["value == 2.9879e-4"]
   "unavailability{service:any-copy,method:exact,machines:3,cell:share=0.1%}": ["value == 4.3813e-6"]
@@ -42,3 +42,9 @@ thresholds:
   "unavailability{service:majority,method:is,against:exact}": ["value > 0.9", "value < 1.1"]
 expect: pass
 seeds: 1..5
+captions:
+  share=0%: no common cause
+  share=0.01%: 0.01% common
+  share=0.1%: 0.1% common
+  share=1%: 1% common
+  share=10%: 10% common

@@ -2,9 +2,9 @@ squall: 2
 name: connection-resets
 summary: Connection resets fail 10% of requests unless gRPC retries them
 description: >
-  A NAT, firewall or load balancer resets all client connections once per second. In-flight requests
-  fail with an unknown outcome. Requests take 100 ms, so 10% fail without retries. gRPC reports
-  UNAVAILABLE and its retryPolicy resends the call, so all requests succeed.
+  What do connection resets cost? A firewall or load balancer resets all connections once per
+  second, and requests take 100 ms. Without retries, 10% of requests fail. With gRPC's retry policy,
+  over 99.9% succeed.
 labels: {class: availability, tier: pr}
 time: {warmup: 2s, limit: 62s, window: 1s}
 system:
@@ -28,3 +28,6 @@ thresholds:
 seeds: 1..2
 sweep:
   client.retry.preset: [none, grpc]
+captions:
+  preset=none: no retries
+  preset=grpc: gRPC retries

@@ -3,11 +3,10 @@ name: content-addressing-corrupt-nodes
 formerName: content-or-place
 summary: Content addressing detects corrupt responses and survives an outage
 description: >
-  Compares lookup by content hash with lookup by location. From 3 s on, 2 of 5 nodes return wrong
-  bytes. One is the publisher, which later goes down for 10 s. Hash lookup detects the corruption
-  and fetches elsewhere: few operations fail, all updates, but pointers cached for 1 s cause stale
-  reads. Forbidding stale reads gives linearizability and many more failures. Lookup by location
-  fails as often and accepts corrupt data, as does hash lookup without verification.
+  Does lookup by content hash protect clients from corrupt nodes? Two of 5 nodes return wrong bytes,
+  and the publisher goes down for 10 s. Only verified lookup without stale reads is linearizable.
+  Cached pointers keep failures under 8%, but return stale data. Lookup by location or without
+  verification accepts corrupt data.
 labels: {class: availability, tier: pr}
 time: {warmup: 1s, limit: 25s}
 system:

@@ -2,12 +2,9 @@ squall: 2
 name: copysets
 summary: Replica placement decides the risk of data loss in a power outage
 description: >
-  If 1% of nodes fail simultaneously, does any chunk lose all 3 replicas? Loss probabilities for
-  1,000 and 5,000 nodes: random placement 85.4% and 100%; a ring window of 10, 2.96% and 17.45%; 5
-  permutations 0.112% and 0.79%; 1 permutation 0.024% and 0.157%. These come from a separate
-  simulation and match within 0.3 points. The formula 1 - (1 - q)^sets ignores overlap and gives
-  3.20% and 19.1% for the ring. Source: Cidon et al., "Copysets" (ATC 2013), whose 22.8% uses a
-  window of 11.
+  How does replica placement affect data loss if 1% of nodes fail at once? Among 1,000 nodes, random
+  placement loses some chunk with a probability of about 85%. A window of 10 neighbors lowers that
+  to 3%, and copysets to about 0.1%. Source: Cidon et al., "Copysets" (ATC 2013).
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 3}
 availability:
@@ -31,3 +28,8 @@ sweep:
 zip: {placements: [availability.placement, thresholds]}
 expect: pass
 seeds: 1..10
+captions:
+  nodes=500: 500 nodes
+  nodes=1000: 1,000 nodes
+  nodes=2000: 2,000 nodes
+  nodes=5000: 5,000 nodes

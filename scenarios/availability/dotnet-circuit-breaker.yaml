@@ -3,10 +3,9 @@ name: dotnet-circuit-breaker
 formerName: ten-percent
 summary: The .NET circuit breaker turns 15% errors into 87% failures
 description: >
-  The .NET standard handler (AddStandardResilienceHandler) opens its circuit breaker for 5 s when
-  10% of at least 100 attempts fail. At a 5% error rate, its 3 retries hide the errors, and the
-  breaker opens by accident in about 1 of 20 runs. At 15%, retries alone would fail only 1 request
-  in 2,000. But the breaker is open most of the time, so most requests fail.
+  Can a circuit breaker make an outage worse? Yes. At an error rate of 15%, the retries of .NET's
+  standard handler alone let over 99.8% of requests succeed. Its circuit breaker is then open most
+  of the time, and under 15% succeed. At an error rate of 5%, it does no harm.
 labels: {class: availability, tier: pr}
 time: {warmup: 5s, limit: 125s, window: 1s}
 system:
@@ -33,3 +32,8 @@ seeds: 1..3
 sweep:
   system.options.errors: [5%, 15%]
   client.circuitBreaker.enabled: [true, false]
+captions:
+  errors=5%: 5% errors
+  errors=15%: 15% errors
+  enabled=true: circuit breaker
+  enabled=false: no circuit breaker

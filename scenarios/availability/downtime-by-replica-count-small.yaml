@@ -3,10 +3,10 @@ name: downtime-by-replica-count-small
 formerName: four-stories-small
 summary: Downtime per year under four assumptions, for 1 to 7 replicas
 description: >
-  A shorter downtime-by-replica-count, with 4 cluster sizes and fewer episodes. One machine is down
-  for 87.66 h per year. With 7 machines, downtime per year is 315.6 ns if any copy suffices and
-  10.78 s if a majority is needed. It is 11 to 18 min for SQLite on libraft, and about 40 min if 1%
-  of failures have a common cause.
+  How much do the assumptions change the downtime of 7 replicas? If any copy suffices, it is far
+  below 1 ms per year. If a majority is needed, it is 11 s. The failovers of real libraft code make
+  it 11 to 18 min, and failures with a common cause add even more. downtime-by-replica-count has
+  more sizes.
 extends: downtime-by-replica-count.yaml
 labels: {class: availability, tier: pr}
 availability:

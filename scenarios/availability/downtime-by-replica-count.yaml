@@ -3,11 +3,10 @@ name: downtime-by-replica-count
 formerName: four-stories
 summary: Downtime per year under four assumptions, for 1 to 10 replicas
 description: >
-  Machines have MTTF 99 h and MTTR 1 h. With 10 machines, downtime per year is 315.6 fs if any copy
-  suffices and 762.7 ms if a majority is needed. SQLite on libraft with a 6 s election timeout and
-  pre-vote stays at about 15 min from 7 machines on, close to the chain with a 10 s failover. A
-  common cause for 1% of failures gives about 45 min. The libraft curve is measured; the others are
-  exact. downtime-by-replica-count-small is a shorter version.
+  How much do the assumptions change the downtime of 1 to 10 replicas? If any copy suffices or only
+  a majority is needed, 10 replicas are down for under 1 s per year. The failovers of real libraft
+  code, or failures with a common cause, set a floor of minutes. downtime-by-replica-count-small is
+  a shorter version.
 labels: {class: availability, tier: nightly}
 time: {warmup: 12s, limit: 40s, cpuLimit: 60s, window: 1s}
 system:

@@ -2,10 +2,9 @@ squall: 2
 name: election-after-crash
 summary: libraft wastes one election term after every leader crash
 description: >
-  The leader of 5 nodes crashes. A libraft follower that has heard from a leader refuses all
-  votes until its own timer expires, so no node wins the first term. With a one-way latency of 0.01
-  T, the election takes 2.356 election timeouts T on average. The formula in Ongaro's dissertation
-  gives 0.971 T. With pre-vote, the third of the four timeouts decides and no term is wasted.
+  How long does libraft take to replace a crashed leader? Followers refuse all votes until their own
+  timers expire, so the first term has no winner, and the election takes about 470 ms. With
+  pre-vote, almost no term is wasted, and it takes about 290 ms.
 labels: {class: availability, tier: pr}
 time: {warmup: 0s, limit: 8s, cpuLimit: 60s, window: 1s}
 system:
@@ -30,3 +29,8 @@ sweep:
     - {"gauge{name:raft.election-time-us,from:3s}": ["avg > 457000", "avg < 485300"], "counter{name:raft.split-votes,from:3s}": ["count >= 1", "count < 1.03"]}
     - {"gauge{name:raft.election-time-us,from:3s}": ["avg > 270000", "avg < 310000"], "counter{name:raft.split-votes,from:3s}": ["count < 0.1"]}
 zip: {votes: [system.options.preVote, thresholds]}
+captions:
+  preVote=false: no pre-vote
+  preVote=true: pre-vote
+  "gauge{name:raft.election-time-us,from:3s}": mean election time
+  "counter{name:raft.split-votes,from:3s}": number of wasted terms per run

@@ -2,11 +2,9 @@ squall: 2
 name: election-timeouts
 summary: libraft election times and split votes match Ongaro's formula
 description: >
-  Compares libraft's first election after a cold start with chapter 9 of Ongaro's dissertation. Of n
-  servers, s are up. Timeouts are uniform in [T, 2T] and one-way latency is l T. A vote splits with
-  p = P(Binomial(s, l) >= s - n/2), and an election takes (1 + 1/(s + 1) + l) / (1 - p) + l
-  timeouts. For p up to 0.2, times match within 3% and split votes within 4 standard errors. In the
-  last configurations the formula is only an upper bound.
+  Do libraft's elections follow the formula in chapter 9 of Ongaro's dissertation? The sweep varies
+  the cluster size, the number of absent servers and the latency. Election times and split votes
+  match while splits are rare. Where they are frequent, the formula is an upper bound.
 labels: {class: availability, tier: nightly}
 time: {warmup: 0s, limit: 8s, cpuLimit: 60s, window: 1s}
 system:

@@ -2,11 +2,9 @@ squall: 2
 name: eleven-nines
 summary: Three independent content-addressed sites reach eleven nines
 description: >
-  Any site can serve content-addressed data. Three sites of 99%, 99.99% and 99.999% are all down
-  1e-11 of the time, 0.3 ms per year. That is 10,000 times better than one site of 99.99999%. It
-  requires transparent failover: the upper confidence bound allows for failed reads that are too
-  rare to observe. It also requires independence: one shared outage of 1 h in 11 years leaves five
-  nines, however many sites are added.
+  Can three ordinary sites beat one excellent site? Yes, if any of them can serve and they fail
+  independently. Sites with two, four and five nines together reach about eleven nines, against
+  seven for the single site. One shared outage of 1 h in 11 years leaves only five.
 labels: {class: availability, tier: nightly}
 time: {warmup: 500ms, limit: 5s, cpuLimit: 60s, window: 1s}
 system:

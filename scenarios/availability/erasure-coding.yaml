@@ -3,11 +3,9 @@ name: erasure-coding
 formerName: erasure
 summary: Downtime of five k-of-n erasure codes
 description: >
-  An erasure code needs k of n machines, each independent with MTTF 99 h and MTTR 1 h.
-  Unavailability is the binomial tail: 1.96e-5 for 4 of 6, 1.21e-6 for 6 of 9, 1.20e-7 for 9 of 13,
-  7.47e-8 for 8 of 12 and 1.86e-7 for 10 of 14. The number of tolerated failures matters most. At
-  equal tolerance, fewer machines are better. Three full copies need 3 times the storage and give
-  1e-6.
+  Which erasure code has the least downtime? A code needs k of n machines, each of which is up 99%
+  of the time. The number of failures that it tolerates matters most, so 4 of 6 is the worst. At
+  equal tolerance, fewer machines are better, so 8 of 12 is the best.
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 6}
 availability:

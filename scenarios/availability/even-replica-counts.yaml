@@ -3,10 +3,9 @@ name: even-replica-counts
 formerName: even-is-worse
 summary: Four replicas lose their quorum twice as often as three
 description: >
-  Clusters of 3 and 4 both lose their majority when 2 machines fail, and 4 machines have more pairs.
-  With 99% available machines, unavailability is 5.9203e-4 for 4 and 2.98e-4 for 3, a factor of
-  1.99. Six are 1.985 times worse than 5, and 2 are twice as bad as 1. Importance sampling finds the
-  same factors as the exact chain.
+  Is a fourth replica worth adding? No. Clusters of 3 and 4 both lose their majority when 2 machines
+  fail, and 4 machines do that twice as often. Every even count has twice the downtime of the odd
+  count before it.
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 3}
 availability:

@@ -2,10 +2,9 @@ squall: 2
 name: failover-floor
 summary: Leader failover time sets a downtime floor for any replica count
 description: >
-  With an MTTF of 99 h, the leader fails once per 99 h at any cluster size. A 10 s failover
-  therefore costs 2.806e-5 of the time, or 14.76 min per year. From 5 replicas on, this exceeds the
-  downtime from losing the quorum. The failover time is measured in episodes of libraft with a 6 s
-  election timeout and pre-vote, and compared with the exact chain for 10 s.
+  Can more replicas remove all downtime? No. The leader fails equally often at any cluster size, and
+  each failover of libraft takes about 10 s here. From 5 replicas on, failover is the largest cause,
+  and 7 replicas are still down for 13 to 18 min per year.
 labels: {class: availability, tier: pr}
 time: {warmup: 12s, limit: 40s, cpuLimit: 60s, window: 1s}
 system:

@@ -3,11 +3,8 @@ name: failover-time-comparison
 formerName: variants
 summary: A failover of 10 s instead of 30 s saves 30 minutes per year
 description: >
-  Three machines (MTTF 99 h, MTTR 1 h) need a majority and a leader. Exact unavailability is
-  3.268734e-4 with a 10 s failover and 3.846105e-4 with 30 s, a difference of 30.37 min per year.
-  Direct simulation adds seeds until each estimate is within 1.5%. Both configurations see the same
-  failures, so their difference is known precisely; independent seeds would need far more runs.
-  Estimates and difference must match the exact chain.
+  How much downtime does a faster failover save? Three machines are each up 99% of the time, and
+  need a majority and a leader. A failover of 10 s instead of 30 s saves about 30 min per year.
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 3}
 availability:
@@ -26,3 +23,6 @@ thresholds:
   "downtime{service:writes,cell:failover=10s,than:failover=30s}": ["value < -30min @ 95%", "value > -30.8min @ 95%"]
 expect: pass
 seeds: 1..40
+captions:
+  failover=10s: 10 s failover
+  failover=30s: 30 s failover

@@ -3,11 +3,9 @@ name: failure-correlation
 formerName: correlation
 summary: Availability by replica count and pairwise failure correlation
 description: >
-  The number of failed machines is beta-binomial, with one correlation between any two (Bakkaloglu
-  et al., CMU-CS-02-129). Machines are 99% available. At 1% correlation, all 5 are down 1.1164e-8 of
-  the time instead of 1e-10, and the majority is lost 5.5522e-5 instead of 9.8506e-6. At 10% the
-  values are 1.6778e-5 and 1.3717e-3, and 9 machines reach 3.2 nines instead of 7.9. Nothing is
-  simulated, because a correlation does not specify when failures occur.
+  How much does a correlation between failures cost? Each machine is up 99% of the time. A majority
+  of 5 is down for 5.2 min per year if they fail independently, for 29 min at a correlation of 1%,
+  and for 12 h at 10%. The model is from Bakkaloglu et al. (CMU-CS-02-129).
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 5}
 availability:
@@ -22,6 +20,9 @@ sweep:
   system.nodes: [1, 3, 5, 7, 9]
   availability.correlation: [0%, 0.1%, 1%, 5%, 10%, 30%]
 thresholds:
+  "downtime{service:majority,machines:5,cell:correlation=0%}": ["value == 5.2min"]
+  "downtime{service:majority,machines:5,cell:correlation=1%}": ["value == 29min"]
+  "downtime{service:majority,machines:5,cell:correlation=10%}": ["value == 12h"]
   "unavailability{service:any-copy,machines:3,cell:correlation=0.1%}": ["value == 1.3164e-6"]
   "unavailability{service:majority,machines:3,cell:correlation=0.1%}": ["value == 3.2707e-4"]
   "unavailability{service:any-copy,machines:3,cell:correlation=1%}": ["value == 5.8912e-6"]
@@ -46,3 +47,10 @@ thresholds:
   "unavailability{service:majority,machines:5,cell:correlation=30%}": ["value == 5.2429e-3"]
 expect: pass
 seeds: 1
+captions:
+  correlation=0%: independent failures
+  correlation=0.1%: 0.1% correlation
+  correlation=1%: 1% correlation
+  correlation=5%: 5% correlation
+  correlation=10%: 10% correlation
+  correlation=30%: 30% correlation

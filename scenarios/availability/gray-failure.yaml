@@ -2,11 +2,9 @@ squall: 2
 name: gray-failure
 summary: "Gray failure: small health checks pass while large requests fail"
 description: >
-  A monitor writes to 3 nodes of SQLite on libraft 5 times per second and reports an outage after 3
-  consecutive failures. It detects the loss of the majority at 10 s. At 35 s, client links slow to
-  400 kbit/s for 15 s. Health checks of 100 bytes still pass while half of the 16 KiB user requests
-  fail. Monitor and users disagree 29% of the time, or 7% with 16 KiB checks. Source: Huang et al.,
-  "Gray Failure" (HotOS 2017).
+  Do health checks notice a slow network? Small checks still pass while the users' large requests
+  fail. The monitor then misses an outage for about 30% of the run. With checks as large as the
+  requests, that falls below 10%. Source: Huang et al., "Gray Failure" (HotOS 2017).
 labels: {class: availability, tier: pr}
 time: {warmup: 5s, limit: 65s, window: 100ms}
 system: {model: raft-sqlite, nodes: 3}
@@ -48,3 +46,4 @@ sweep:
 captions:
   valueSize=100B: health checks of 100 B
   valueSize=16KiB: health checks of 16 KiB
+  gray: share of time with an unnoticed outage

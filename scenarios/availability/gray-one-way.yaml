@@ -2,11 +2,10 @@ squall: 2
 name: gray-one-way
 summary: "Gray failure: health checks miss a one-way partition to clients"
 description: >
-  A load balancer checks 4 servers twice per second. At 10 s, 2 servers fail for 10 s: it reports
-  them, but clients are affected for less than 1 s. At 30 s, its responses to clients are dropped
-  for 10 s while all health checks pass. Each mismatch covers about 17% of the run. The success rate
-  of 90% overstates health, because blocked users send fewer requests; user-uptime is 80% to 84%.
-  Source: Huang et al., "Gray Failure" (HotOS 2017).
+  Do health checks notice that responses do not reach the clients? No. A load balancer's responses
+  are dropped for 10 s while all its checks pass, so an outage goes unnoticed for about 18% of the
+  run. The success rate hides part of it, because blocked users send fewer requests. Source: Huang
+  et al., "Gray Failure" (HotOS 2017).
 labels: {class: availability, tier: pr}
 time: {warmup: 5s, limit: 65s, window: 100ms}
 system:
@@ -42,3 +41,7 @@ thresholds:
   "mcr{window:10s}": ["rate < 10%"]
 expect: pass
 seeds: 1..3
+captions:
+  gray: share of time with an unnoticed outage
+  user-uptime: uptime that users saw
+  yield: success rate

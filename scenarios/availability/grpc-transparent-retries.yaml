@@ -3,11 +3,9 @@ name: grpc-transparent-retries
 formerName: full-inbox
 summary: gRPC transparent retries hide a server with a full input queue
 description: >
-  One of 8 servers is starved of CPU and rejects requests before the application sees them
-  (REFUSED_STREAM). gRPC resends such a request once, without counting it as an attempt or a failure
-  (proposal A6). One attempt succeeds 87.5% of the time, or 98.4% with a transparent retry. With
-  retryThrottling alone, the failures drain the tokens and retries barely help. With both, the
-  success rate is nearly 100% at 1.14 attempts per request.
+  Do gRPC's transparent retries hide an overloaded server? One of 8 servers rejects requests before
+  its application sees them. Without transparent retries, under 89% of requests succeed, even with a
+  throttled retry policy. With them, over 98% do, and with both over 99.9%.
 labels: {class: availability, tier: pr}
 time: {warmup: 2s, limit: 42s, window: 1s}
 system:
@@ -46,3 +44,8 @@ seeds: 1..2
 sweep:
   client.retry.preset: [none, grpc-throttling]
   client.retry.transparent: [true, false]
+captions:
+  preset=none: no retry policy
+  preset=grpc-throttling: throttled retries
+  transparent=true: transparent retries
+  transparent=false: no transparent retries

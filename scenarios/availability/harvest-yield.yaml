@@ -2,10 +2,9 @@ squall: 2
 name: harvest-yield
 summary: "One shard of 50 is down: partial results or no results"
 description: >
-  Every query needs all 50 unreplicated shards, and one shard is down. A frontend that returns
-  partial results has a yield of 100% (queries served) and a harvest of 98% (data covered). A
-  frontend that requires complete results has a yield of 0%. Source: Fox and Brewer, "Harvest,
-  Yield, and Scalable Tolerant Systems" (HotOS 1999).
+  Should a query fail if one of its 50 shards is down? A frontend that requires complete results
+  serves no query. One that returns partial results serves all, with 98% of the data. Source: Fox
+  and Brewer, "Harvest, Yield, and Scalable Tolerant Systems" (HotOS 1999).
 labels: {class: availability, tier: pr}
 time: {warmup: 2s, limit: 12s, window: 100ms}
 system:
@@ -31,10 +30,15 @@ client: {timeout: 1s, deadline: none, retry: {preset: none}}
 faults:
   - {name: shard-down, kind: NodeChaos, action: kill, mode: all, selector: {node: shards-7}, at: 1s, duration: forever}
 thresholds:
-  "harvest{cell:harvestMin=50%}": ["rate == 98%"]
   "yield{cell:harvestMin=50%}": ["rate == 100%"]
   "yield{cell:harvestMin=100%}": ["rate == 0%"]
+  "harvest{cell:harvestMin=50%}": ["rate == 98%"]
   "user-uptime{cell:harvestMin=100%}": ["rate == 0%"]
 seeds: 1..2
 sweep:
   system.groups[0].options.harvestMin: [50%, 100%]
+captions:
+  harvestMin=50%: partial results
+  harvestMin=100%: only complete results
+  yield: share of queries served (yield)
+  harvest: share of data covered (harvest)

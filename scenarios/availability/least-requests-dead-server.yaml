@@ -3,12 +3,9 @@ name: least-requests-dead-server
 formerName: fast-failures
 summary: Least-requests load balancing favors a server that fails fast
 description: >
-  One of 8 servers is down and refuses connections immediately. It has no in-flight requests, so a
-  least-requests balancer such as Envoy prefers it. The success rate is 87.5% with round-robin, and
-  between 76.6% and 87.5% with least-requests. Envoy's outlier detection ejects the server for 30 s
-  after 5 errors, and nearly all requests succeed. Istio's default retries on another server and
-  hides the failure. gRPC clients skip servers that refuse connections, but not servers that return
-  errors.
+  Which load balancing copes with a dead server? One of 8 servers refuses connections. Round-robin
+  loses one request in 8. Least-requests loses more, because the dead server looks idle. With
+  Envoy's outlier detection or Istio's retries, over 99.9% succeed.
 labels: {class: availability, tier: pr}
 time: {warmup: 2s, limit: 32s, window: 1s}
 system:
@@ -45,3 +42,10 @@ sweep:
   client.retry.preset: [none, istio]
   client.route: [least-requests, round-robin]
   client.outlierDetection.enabled: [true, false]
+captions:
+  preset=none: no retries
+  preset=istio: Istio retries
+  route=least-requests: least-requests
+  route=round-robin: round-robin
+  enabled=true: outlier detection
+  enabled=false: no outlier detection

@@ -3,10 +3,9 @@ name: lifetime-distributions
 formerName: laws
 summary: Availability depends on MTTF and MTTR, not on their distribution
 description: >
-  Three machines (MTTF 99 h, MTTR 1 h) fail by exponential, Weibull, gamma, lognormal or empirical
-  distributions. With a repair crew per machine, renewal theory gives a majority unavailability of
-  2.98e-4 for all five, and RESTART splitting must reproduce it. With one shared crew, only the
-  exponential case has an exact chain (5.998189e-4). The other distributions are within 10% of it.
+  Does the distribution of machine lifetimes change the downtime? Hardly. Three machines fail by
+  five distributions with the same mean, and the downtime of their majority is about the same for
+  all. Sharing one repair crew doubles it.
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 3}
 availability:
@@ -34,5 +33,7 @@ captions:
   "life=#3:mean": gamma
   "life=#4:mean": lognormal
   "life=#5:points": empirical
+  crews=unlimited: a crew per machine
+  crews=1: one shared crew
 expect: pass
 seeds: 1..6

@@ -2,10 +2,10 @@ squall: 2
 name: maintenance
 summary: Weekly maintenance raises downtime from 2.6 h to 3.7 h per year
 description: >
-  Each of 3 machines (99% available) is taken down for 1 h per week, one at a time and only when all
-  are up. A failure during maintenance loses the majority. This adds 1.3e-4 to an unavailability of
-  2.98e-4: 3.7 h per year instead of 2.6 h. Daily maintenance adds 9e-4 and quadruples the downtime.
-  No exact chain exists, so direct simulation and RESTART splitting must both find these values.
+  How much downtime does rolling maintenance add? Each of 3 machines is taken down for 1 h in turn,
+  and a failure during that hour loses the majority. With yearly maintenance, the service is down
+  for about 2.6 h per year. Weekly maintenance makes that about 3.7 h, and daily maintenance about
+  10 h.
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 3}
 availability:
@@ -25,3 +25,7 @@ thresholds:
   "unavailability{service:majority,cell:every=8766h}": ["value > 2.7e-4 @ 95%", "value < 3.3e-4 @ 95%"]
 expect: pass
 seeds: 1..300
+captions:
+  every=24h: daily maintenance
+  every=168h: weekly maintenance
+  every=8766h: yearly maintenance

@@ -3,10 +3,9 @@ name: majority-quorum-downtime
 formerName: majority
 summary: Downtime per year of a majority quorum of 1 to 10 machines
 description: >
-  Machines fail independently with MTTF 99 h and MTTR 1 h. A majority is unavailable for 87.66 h per
-  year with 1 machine, 2.612 h with 3, 5.181 min with 5, 10.78 s with 7 and 384.5 ms with 9. Each
-  even count is worse than the preceding odd one. The exact chain is compared with importance
-  sampling and with direct simulation, which sees too few outages from 7 machines on.
+  How long is a majority of machines down, if each is up 99% of the time? One machine is down for 88
+  h per year, 3 for 2.6 h, 5 for 5.2 min and 7 for 11 s. Each even count is worse than the odd count
+  before it.
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 3}
 availability:

@@ -2,11 +2,10 @@ squall: 2
 name: pbs-disk
 summary: "Stale reads with partial quorums: LinkedIn disk latencies (PBS)"
 description: >
-  Three replicas use the LinkedIn disk latency fits of Bailis et al., "Probabilistically Bounded
-  Staleness" (VLDB 2012). A client reads each key as soon as its write is acknowledged. Results must
-  match a separate simulation of the paper's formulas: p99.9 latency within 4%, stale reads within 1
-  point, and 99.9% t-visibility within 12%. Overlapping quorums give no stale reads. As a
-  cross-check, over 0.1% of reads are stale at 0.88 times the t-visibility, and fewer at 1.12 times.
+  How often is a read stale right after a write, with a read quorum R and a write quorum W of 3
+  replicas? With LinkedIn's disk latencies and R = W = 1, about 56% are. Waiting before the read
+  lowers that, and overlapping quorums prevent it. The thresholds come from the formulas of Bailis
+  et al., "Probabilistically Bounded Staleness" (VLDB 2012).
 labels: {class: availability, tier: nightly}
 time: {warmup: 0s, limit: 100s, cpuLimit: 600s, window: 10m}
 system:
@@ -51,9 +50,20 @@ sweep:
     - {"gauge{name:client.stale}": ["avg > 0.001"]}
     - {"gauge{name:client.stale}": ["avg < 0.001"]}
     - {"gauge{name:client.stale}": ["avg > 0.0637", "avg < 0.0837"]}
-    - {"gauge{name:quorum.read-latency-us}": ["p(99.9) > 627", "p(99.9) < 679"], "gauge{name:quorum.write-latency-us}": ["p(99.9) > 20016", "p(99.9) < 21684"], "visibility": ["p(99.9) > 41.8ms @ 95%", "p(99.9) < 53.2ms @ 95%"]}
-    - {"gauge{name:quorum.read-latency-us}": ["p(99.9) > 1560", "p(99.9) < 1690"], "gauge{name:quorum.write-latency-us}": ["p(99.9) > 10557", "p(99.9) < 11437"], "visibility": ["p(99.9) > 12.496ms @ 95%", "p(99.9) < 15.904ms @ 95%"]}
-    - {"gauge{name:quorum.read-latency-us}": ["p(99.9) > 1560", "p(99.9) < 1690"], "gauge{name:quorum.write-latency-us}": ["p(99.9) > 20016", "p(99.9) < 21684"], "gauge{name:client.stale}": ["max == 0"], "visibility": ["max == 0s"]}
-    - {"gauge{name:quorum.read-latency-us}": ["p(99.9) > 3965", "p(99.9) < 4295"], "gauge{name:quorum.write-latency-us}": ["p(99.9) > 10557", "p(99.9) < 11437"], "gauge{name:client.stale}": ["max == 0"], "visibility": ["max == 0s"]}
-    - {"gauge{name:quorum.read-latency-us}": ["p(99.9) > 627", "p(99.9) < 679"], "gauge{name:quorum.write-latency-us}": ["p(99.9) > 105984", "p(99.9) < 114816"], "gauge{name:client.stale}": ["max == 0"], "visibility": ["max == 0s"]}
+    - {"gauge{name:quorum.read-latency-us}": ["p(99.9) > 627", "p(99.9) < 679"], "gauge{name:quorum.write-latency-us}": ["p(99.9) > 20016", "p(99.9) < 21684"], "visibility": ["p(99.9) > 41.8ms @ 95%", "p(99.9) < 53.2ms @ 95%"], "gauge{name:client.stale}": ["avg < 0.4"]}
+    - {"gauge{name:quorum.read-latency-us}": ["p(99.9) > 1560", "p(99.9) < 1690"], "gauge{name:quorum.write-latency-us}": ["p(99.9) > 10557", "p(99.9) < 11437"], "visibility": ["p(99.9) > 12.496ms @ 95%", "p(99.9) < 15.904ms @ 95%"], "gauge{name:client.stale}": ["avg < 0.4"]}
+    - {"gauge{name:quorum.read-latency-us}": ["p(99.9) > 1560", "p(99.9) < 1690"], "gauge{name:quorum.write-latency-us}": ["p(99.9) > 20016", "p(99.9) < 21684"], "gauge{name:client.stale}": ["avg == 0"], "visibility": ["max == 0s"]}
+    - {"gauge{name:quorum.read-latency-us}": ["p(99.9) > 3965", "p(99.9) < 4295"], "gauge{name:quorum.write-latency-us}": ["p(99.9) > 10557", "p(99.9) < 11437"], "gauge{name:client.stale}": ["avg == 0"], "visibility": ["max == 0s"]}
+    - {"gauge{name:quorum.read-latency-us}": ["p(99.9) > 627", "p(99.9) < 679"], "gauge{name:quorum.write-latency-us}": ["p(99.9) > 105984", "p(99.9) < 114816"], "gauge{name:client.stale}": ["avg == 0"], "visibility": ["max == 0s"]}
 zip: {quorums: [system.options.readQuorum, system.options.writeQuorum, load.pairs.thinkTime, time.limit, thresholds]}
+captions:
+  readQuorum=1 writeQuorum=1 thinkTime=0s limit=250s: R=1, W=1
+  readQuorum=1 writeQuorum=1 thinkTime=44528us limit=9156s: R=1, W=1, read 45 ms later
+  readQuorum=1 writeQuorum=1 thinkTime=56672us limit=11584s: R=1, W=1, read 57 ms later
+  readQuorum=1 writeQuorum=1 thinkTime=10000us limit=2250s: R=1, W=1, read 10 ms later
+  readQuorum=1 writeQuorum=2 thinkTime=0s limit=500s: R=1, W=2
+  readQuorum=2 writeQuorum=1 thinkTime=0s limit=270s: R=2, W=1
+  readQuorum=2 writeQuorum=2 thinkTime=0s limit=530s: R=2, W=2
+  readQuorum=3 writeQuorum=1 thinkTime=0s limit=300s: R=3, W=1
+  readQuorum=1 writeQuorum=3 thinkTime=0s limit=1200s: R=1, W=3
+  client.stale: share of stale reads

@@ -2,10 +2,9 @@ squall: 2
 name: pbs-strict
 summary: Overlapping quorums (R + W > N) prevent stale reads under faults
 description: >
-  Twenty clients use 20 keys on 3 replicas with the latencies of pbs-disk, while nodes crash, lose
-  power and are partitioned. Three overlapping quorum settings give no stale read in about a million
-  operations. Blocking read repair also makes each key linearizable. The last configuration has R =
-  W = 1 and is expected to fail.
+  Do overlapping quorums prevent stale reads despite faults? Three replicas crash, lose power and
+  are partitioned. If the read quorum R and the write quorum W add up to more than 3, no read is
+  stale, and each key is linearizable. With R = W = 1, reads miss acknowledged writes.
 labels: {class: availability, tier: pr}
 time: {warmup: 0s, limit: 16s, cpuLimit: 120s, window: 1s}
 system:
@@ -53,8 +52,13 @@ sweep:
   system.options.readQuorum: [2, 3, 1, 1]
   system.options.writeQuorum: [2, 1, 3, 1]
   thresholds:
-    - {"gauge{name:client.stale}": ["max == 0"]}
-    - {"gauge{name:client.stale}": ["max == 0"]}
-    - {"gauge{name:client.stale}": ["max == 0"]}
+    - {"gauge{name:client.stale}": ["avg == 0"]}
+    - {"gauge{name:client.stale}": ["avg == 0"]}
+    - {"gauge{name:client.stale}": ["avg == 0"]}
     - {"gauge{name:client.stale}": ["avg > 0.001"]}
 zip: {quorums: [system.options.readQuorum, system.options.writeQuorum, thresholds]}
+captions:
+  readQuorum=2 writeQuorum=2: R=2, W=2
+  readQuorum=3 writeQuorum=1: R=3, W=1
+  readQuorum=1 writeQuorum=3: R=1, W=3
+  readQuorum=1 writeQuorum=1: R=1, W=1

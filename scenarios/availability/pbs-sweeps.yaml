@@ -2,11 +2,10 @@ squall: 2
 name: pbs-sweeps
 summary: Stale reads by replica count and write latency (PBS, R = W = 1)
 description: >
-  What determines staleness when R = W = 1 and a read follows its write immediately? One sweep
-  varies the replica count with the latencies of pbs-disk. Another varies mean write latency from
-  0.25 to 10 ms, with other delays at 1 ms. Stale read rates are within 1 point of a separate
-  simulation of Bailis et al., "Probabilistically Bounded Staleness" (VLDB 2012). With 10 ms writes,
-  99.9% of reads see a write after 63.8 ms, within 12%.
+  What makes reads stale if reads and writes each wait for only one replica? A client reads each key
+  right after writing it. More replicas and slower writes both raise the share of stale reads.
+  Waiting 1 ms after a fast write removes nearly all of them. The thresholds come from the formulas
+  of Bailis et al., "Probabilistically Bounded Staleness" (VLDB 2012).
 labels: {class: availability, tier: pr}
 time: {warmup: 0s, limit: 20s, cpuLimit: 120s, window: 10s}
 system:

@@ -2,11 +2,9 @@ squall: 2
 name: rack-and-power
 summary: A second power feed can increase the downtime of a majority
 description: >
-  Six 99% available machines are spread over 3 racks and 1 or 2 power feeds. A rack fails for 4 h
-  every 10,000 h, a feed for 2 h every 50,000 h. A second feed lowers the probability of fewer than
-  3 machines from 4.13e-5 to 3.81e-6. But either feed now takes down the majority: 1.291 h per year
-  instead of 56 min. If 10% of machine failures affect the whole rack, no exact chain applies, and
-  RESTART splitting estimates the result within 10% to 20%.
+  Does a second power feed reduce downtime? Not for a majority. Six machines stand in 3 racks, on 1
+  or 2 feeds. With two feeds, the loss of either stops half of the machines, so a majority is down
+  more often. A service that needs only half of the machines gains.
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 6}
 availability:
@@ -37,3 +35,8 @@ thresholds:
   "unavailability{service:majority,method:restart,cell:count=2 share=10%}": ["value > 1.8e-4", "value < 2.2e-4"]
 expect: pass
 seeds: 1..2
+captions:
+  count=1: one feed
+  count=2: two feeds
+  share=0%: independent machines
+  share=10%: 10% rack-wide failures

@@ -2,9 +2,9 @@ squall: 2
 name: racks
 summary: Downtime of 9 machines placed in 1, 3 or 9 racks
 description: >
-  Nine 99% available machines are placed in 1, 3 or 9 racks. A rack fails for 4 h every 10,000 h.
-  Downtime per year is 3.505 h in one rack, 1.179 min in 3 racks and 466.3 ms in 9 racks. Importance
-  sampling agrees with the exact chain, even for the loss of all copies in 9 racks (1.418e-18).
+  Over how many racks should 9 machines be spread? A rack fails for 4 h every 10,000 h. In one rack,
+  any service is down for 3.5 h per year. In 3 racks, a majority is down for about 1 min, and in 9
+  racks for under 1 s. A service that needs only one copy gains even more.
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 9}
 availability:

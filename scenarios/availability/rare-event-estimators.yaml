@@ -3,10 +3,10 @@ name: rare-event-estimators
 formerName: twenty-nines
 summary: Importance sampling and RESTART estimate an unavailability of 1e-20
 description: >
-  Ten 99% available machines are all down 1e-20 of the time, or 315.6 fs per year. Importance
-  sampling and RESTART splitting must match the exact chain within 12%, also when the setup changes.
-  One machine more or less is a factor of 100. One repair crew gives 3.611609e-14 and two give
-  7.087075e-17. A common cause for 0.01% of failures reduces twenty nines to seven.
+  Can a simulation estimate an outage that is too rare to observe? Ten machines that are each up 99%
+  of the time are all down for far less than 1 ms per year. Importance sampling and RESTART
+  splitting both match the exact result. Shared repair crews raise the downtime, and failures with a
+  common cause raise it far more.
 labels: {class: availability, tier: soak}
 system: {model: raft, nodes: 10}
 availability:

@@ -3,10 +3,9 @@ name: read-write-quorum-sizes
 formerName: quorums
 summary: Quorum sizes trade read availability against write availability
 description: >
-  Of 5 machines (99% available), an operation that needs 1 to 5 of them is unavailable 1e-10,
-  4.96e-8, 9.8506e-6, 9.801496e-4 and 4.900995e-2 of the time. Reads see writes when R + W > 5. With
-  R = 1 and W = 5, downtime per year is 3.156 ms for reads and 429.6 h for writes. R = W = 3
-  minimizes the worse of the two, at 5.181 min. Importance sampling confirms the binomial tail.
+  How does the size of a quorum affect its downtime? Each of 5 machines is up 99% of the time. An
+  operation that needs one of them is down for 3.2 ms per year, one that needs 3 for 5.2 min, and
+  one that needs all for 18 days. A small read quorum is therefore paid for by the writes.
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 5}
 availability:

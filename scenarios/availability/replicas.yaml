@@ -2,10 +2,9 @@ squall: 2
 name: replicas
 summary: Measured availability of 1 to 7 Raft nodes under frequent crashes
 description: >
-  Clusters of 1, 3, 5 and 7 nodes crash and restart independently. MTTF (120 s) and MTTR (12 s) are
-  accelerated so that direct simulation sees enough outages. One node is down about 10% of the time.
-  A majority is down far less, but leader elections add downtime. The report plots unavailability
-  with its 95% confidence interval against two textbook formulas.
+  How available are 1, 3, 5 and 7 Raft nodes that crash every 2 min? The crashes are this frequent
+  so that a direct simulation sees enough outages. One node is available 84% to 97% of the time, and
+  7 nodes over 96.5%. Leader elections cause downtime at any size.
 labels: {class: availability, tier: nightly}
 time: {warmup: 5s, limit: 605s, cpuLimit: 120s, window: 1s}
 system:
@@ -42,3 +41,8 @@ expect: pass
 seeds: 1..20
 sweep:
   system.nodes: [1, 3, 5, 7]
+captions:
+  nodes=1: 1 node
+  nodes=3: 3 nodes
+  nodes=5: 5 nodes
+  nodes=7: 7 nodes

@@ -3,9 +3,9 @@ name: shard-placement-rack-loss
 formerName: thirty-shards
 summary: Rack-aware placement keeps 30 Raft shards up through a rack loss
 description: >
-  Thirty shards have 3 replicas each, and 30 of the 90 machines lose power permanently. If each rack
-  has one replica of every shard, all shards survive the loss of a rack. Losing 30 random machines
-  stops about 25% of the shards. If the replicas of a shard share a rack, 33% of the shards are
+  Does placement matter when a third of all machines is lost? Thirty shards have 3 replicas each. If
+  each shard loses only one replica, as with rack-aware placement, all keep serving. If random
+  machines are lost, 15% to 35% of requests fail. If replicas share a rack, a third of the shards is
   lost.
 labels: {class: availability, tier: pr}
 time: {warmup: 10s, limit: 15s}
@@ -36,3 +36,6 @@ thresholds:
   "success{cell:any third}": ["rate > 65%", "rate < 85%"]
   "success{cell:whole shards}": ["rate > 60%", "rate < 70%"]
 seeds: 1..5
+captions:
+  success: success rate
+  shards-out: share of unavailable shards

@@ -2,12 +2,10 @@ squall: 2
 name: tail-at-scale
 summary: Hedged requests cut tail latency for 5% more load
 description: >
-  A client sends a second request to another server when a response is slower than its 95th
-  percentile. With lognormal service times (sigma 1), p99.9 latency falls from over 12 to under 7
-  times the mean, for 5% more attempts. The percentile comes from the last 1,000 attempts, so the
-  policy also fits a service that is 3 times slower. Without enough samples, or with
-  `hedgingPercentile: none`, the long `hedgingDelay` applies. Source: Dean and Barroso, "The Tail at
-  Scale" (CACM 2013).
+  How much do hedged requests cut tail latency? A client sends a second request when a response is
+  slower than its 95th percentile. For a service time of 10 ms, the p99.9 latency falls from over
+  120 ms to under 70 ms, for about 5% more attempts. Source: Dean and Barroso, "The Tail at Scale"
+  (CACM 2013).
 labels: {class: availability, tier: pr}
 time: {warmup: 5s, limit: 65s, window: 1s}
 system:
@@ -40,3 +38,8 @@ seeds: 1..2
 sweep:
   system.options.serviceTime: [10ms, 30ms]
   client.hedging.hedgingPercentile: [none, 95%]
+captions:
+  serviceTime=10ms: 10 ms service
+  serviceTime=30ms: 30 ms service
+  hedgingPercentile=none: no hedging
+  hedgingPercentile=95%: hedging

@@ -2,10 +2,9 @@ squall: 2
 name: too-many-clients
 summary: A database connection limit fails 33% of requests at low load
 description: >
-  A database accepts 100 connections, the default max_connections of PostgreSQL, and 150 clients
-  keep their connections open. The last 50 are rejected on every attempt ("sorry, too many clients
-  already"). As a result, 33% of operations fail while the database is nearly idle. With a pool of
-  100 connections, or without the limit, all operations succeed.
+  What happens if clients need more connections than a database allows? With 150 clients and
+  PostgreSQL's default limit of 100, a third of the requests fail although the database is nearly
+  idle. With 100 clients, or without the limit, over 99.9% succeed.
 labels: {class: availability, tier: pr}
 time: {warmup: 10s, limit: 70s, window: 1s}
 system:
@@ -38,3 +37,8 @@ seeds: 1..2
 sweep:
   system.host.connections: [100, unlimited]
   client.callers: [150, 100]
+captions:
+  connections=100: limit of 100
+  connections=unlimited: no limit
+  callers=150: 150 clients
+  callers=100: 100 clients

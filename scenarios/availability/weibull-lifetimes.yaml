@@ -3,10 +3,9 @@ name: weibull-lifetimes
 formerName: weibull
 summary: Weibull lifetimes give the same availability as exponential ones
 description: >
-  With a repair crew per machine, renewal theory states that availability depends only on MTTF /
-  (MTTF + MTTR). Here lifetimes are Weibull with shape 0.7, so failures come in bursts, and repair
-  times are lognormal with sigma 1. Unavailability is still 0.01^n for any copy and the binomial
-  tail for a majority. RESTART splitting must reproduce these values.
+  Do failures that come in bursts change the downtime? Not if each machine has its own repair crew.
+  With Weibull lifetimes and lognormal repair times, the downtime equals that of exponential ones
+  with the same means. A majority of 5 machines is still down for 5.2 min per year.
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 3}
 availability:

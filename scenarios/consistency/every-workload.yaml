@@ -2,11 +2,9 @@ squall: 2
 name: every-workload
 summary: "Eight workloads on Raft: retries need sessions to be linearizable"
 description: >
-  Runs registers, compare-and-set, lists, sets, counters, queues, logs and unique IDs on SQLite with
-  libraft. The network drops 2% of client messages, the leader loses power, and clients retry until
-  they get a response. With sessions, every history is linearizable. Without them, retried
-  operations apply twice. Compare-and-set, lists, counters, queues and logs reveal this; registers
-  and sets do not.
+  Which operations break if a retry is applied twice? Eight workloads run on Raft while messages are
+  lost and clients retry. With sessions, which deduplicate retries, every history is linearizable.
+  Without them, compare-and-set, lists, counters, queues and logs are not.
 labels: {class: consistency, tier: pr}
 time: {warmup: 1s, limit: 8s}
 system: {model: raft-sqlite, nodes: 3}
@@ -31,3 +29,14 @@ expect:
     - sessions=false type=queue
     - sessions=false type=log
 seeds: 1..3
+captions:
+  sessions=true: sessions
+  sessions=false: no sessions
+  type=register: register
+  type=compare-and-set: compare-and-set
+  type=set: set
+  type=counter: counter
+  type=queue: queue
+  type=log: log
+  type=append: list
+  type=unique-ids: unique IDs

@@ -2,9 +2,9 @@ squall: 2
 name: lease-and-drift
 summary: Clock drift extends a primary's lease and causes stale reads
 description: >
-  A primary stops serving after 5 s without contact with a backup, and a backup takes over after 5 s
-  of silence. This is safe while clocks agree. A slow clock gives the partitioned primary an extra
-  0.5 s. In that time it returns values that its successor has already overwritten.
+  Is a primary's lease safe if its clock is slow? No. A partitioned primary stops serving after 5 s,
+  when a backup takes over. With a clock that is 10% slow, it serves for too long, and returns
+  values that its successor has overwritten.
 labels: {class: consistency, tier: pr}
 time: {warmup: 1s, limit: 12s, window: 100ms}
 system:

@@ -2,10 +2,10 @@ squall: 2
 name: local-reads
 summary: Local reads on a primary return writes that a failover rolls back
 description: >
-  A primary acknowledges a write when both backups have it. Reads either wait for replication too,
-  or return unreplicated writes, like MongoDB's read concern `local`. One backup is partitioned, the
-  primary loses power, and that backup takes over. With local reads, clients have seen writes that
-  no longer exist.
+  Can a read on the primary return a write that is later rolled back? Yes, if it does not wait for
+  replication, like MongoDB's read concern `local`. The primary loses power, and a lagging backup
+  takes over. Clients have then seen writes that do not exist. Reads that wait for replication are
+  correct.
 labels: {class: consistency, tier: pr}
 time: {warmup: 1s, limit: 10s, window: 100ms}
 system: {model: primary-backup, nodes: 3}
@@ -21,3 +21,6 @@ sweep:
   system.options.reads: [stable, local]
 expect: {violated: [strict-serializable], cells: [reads=local]}
 seeds: 1..10
+captions:
+  reads=stable: replicated reads
+  reads=local: local reads

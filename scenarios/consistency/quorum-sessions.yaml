@@ -2,9 +2,9 @@ squall: 2
 name: quorum-sessions
 summary: A read quorum of 1 breaks read-your-writes and monotonic reads
 description: >
-  Each key has 3 replicas, writes wait for 2, and clients contact any node. With a read quorum of 1,
-  clients miss their own writes and see values go backward. With a read quorum of 2, every read
-  overlaps the last write and sessions are causally consistent. Replicas converge in both cases.
+  Do clients see their own writes with a read quorum of 1? No. Each key has 3 replicas and writes
+  wait for 2, so a read can miss the last write, and values can go backward. With a read quorum of
+  2, all session guarantees hold.
 labels: {class: consistency, tier: pr}
 time: {warmup: 1s, limit: 11s, window: 100ms}
 system: {model: quorum, nodes: 3, options: {writeQuorum: 2, observe: replicas}}
@@ -25,8 +25,12 @@ checks:
   - always: {consistency: pram}
   - always: {consistency: causal}
 thresholds:
-  "gauge{name:client.versions-behind}": ["p(99) <= 3"]
+  "gauge{name:client.versions-behind}": ["avg < 1"]
 sweep:
   system.options.readQuorum: [1, 2]
 expect: {violated: [read-your-writes, monotonic-reads, pram, causal], cells: [readQuorum=1]}
 seeds: 1..10
+captions:
+  readQuorum=1: read quorum 1
+  readQuorum=2: read quorum 2
+  "gauge{name:client.versions-behind}": mean lag in writes

@@ -2,10 +2,9 @@ squall: 2
 name: retries-without-sessions
 summary: Retries without deduplication apply a write twice
 description: >
-  The network drops 2% of messages between clients and the store. A client that times out cannot
-  know whether the request or the response was lost, and retries. A store that remembers the last
-  operation of each session applies it once. A store without sessions appends the element twice,
-  which violates even read uncommitted.
+  What happens if a client retries a write whose response was lost? A store without sessions applies
+  it twice, which violates even read uncommitted. A store that remembers the last operation of each
+  session applies it once. This holds for Raft and for primary-backup.
 labels: {class: consistency, tier: pr}
 time: {warmup: 1s, limit: 10s, window: 100ms}
 system: {model: raft-sqlite, nodes: 3}
@@ -21,3 +20,8 @@ sweep:
   system.model: [raft-sqlite, primary-backup]
 expect: {violated: [read-uncommitted], cells: [sessions=false]}
 seeds: 1..10
+captions:
+  sessions=true: sessions
+  sessions=false: no sessions
+  model=raft-sqlite: Raft
+  model=primary-backup: primary-backup

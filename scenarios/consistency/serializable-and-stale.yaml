@@ -2,9 +2,9 @@ squall: 2
 name: serializable-and-stale
 summary: Lease reads on a suspended leader break strict serializability
 description: >
-  A leader is suspended together with its clock. When it resumes, it trusts an expired lease and
-  serves stale reads to transactions. The transactions still fit one serial order, so the history is
-  serializable. That order contradicts real time, so strict serializability fails in every run.
+  Can transactions be serializable and still stale? Yes. A suspended leader trusts its expired lease
+  and serves old values. The transactions fit one serial order, but that order contradicts real
+  time, so they are not strictly serializable. Reads through the log avoid this.
 labels: {class: consistency, tier: pr}
 time: {warmup: 1s, limit: 13s, window: 100ms}
 system: {model: raft-sqlite, nodes: 3}
@@ -20,3 +20,6 @@ sweep:
   system.options.reads: [log, lease]
 expect: {violated: [strict-serializable], cells: [reads=lease]}
 seeds: 1..10
+captions:
+  reads=log: log reads
+  reads=lease: lease reads

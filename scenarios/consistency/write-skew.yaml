@@ -2,9 +2,9 @@ squall: 2
 name: write-skew
 summary: Snapshot isolation allows write skew; serializable does not
 description: >
-  Under snapshot isolation, two concurrent transactions with disjoint writes both commit, although
-  each read data that the other changed. The transaction checker finds such a pair as a violation of
-  serializability. It finds no violation of snapshot isolation.
+  Is snapshot isolation serializable? No. Two concurrent transactions can both commit although each
+  read data that the other changed. This write skew violates serializability, but not snapshot
+  isolation.
 labels: {class: consistency, tier: pr}
 time: {warmup: 1s, limit: 10s, window: 100ms}
 system: {model: raft-sqlite, nodes: 3}
@@ -18,3 +18,6 @@ sweep:
   system.options.isolation: [serializable, snapshot]
 expect: {violated: [serializable], cells: [isolation=snapshot]}
 seeds: 1..10
+captions:
+  isolation=serializable: serializable isolation
+  isolation=snapshot: snapshot isolation

@@ -2,11 +2,9 @@ squall: 2
 name: disk-error
 summary: libraft 0.15.0 crashes with a use-after-free on a disk error (EIO)
 description: >
-  0.1% of log writes fail with EIO. libraft 0.15.0 then uses freed memory or frees a block twice,
-  and the process dies with SIGSEGV or SIGABRT. In some runs, an entry is committed that only 1 of 3
-  disks has. In some of those, an fsync after a failed one succeeded without the data, as on Linux
-  (`failedSync`). Version 0.18.1 is only partly fixed: some runs fail the assertion `index > 0` in
-  logTermOf. The scenario passes when it reproduces the bug, and is skipped with other versions.
+  Does libraft 0.15.0 survive a failed write to its log? No. After EIO it uses freed memory, and the
+  process crashes. Some runs first commit an entry that a majority has not stored. The scenario is
+  skipped with other versions.
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 2s, limit: 60s, cpuLimit: 60s, window: 100ms}
 system:

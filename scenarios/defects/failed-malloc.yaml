@@ -2,11 +2,9 @@ squall: 2
 name: failed-malloc
 summary: libraft 0.15.0 stops permanently after a failed malloc
 description: >
-  On 1 of 3 nodes, malloc returns NULL for 50 ms, as it can under `ulimit -v` or
-  vm.overcommit_memory=2. In most runs, libraft 0.15.0 stops participating permanently
-  (`raft.stays-available`). The process stays alive, so no supervisor restarts it. When a second
-  node crashes, the cluster loses its majority. In the control configuration the process is killed
-  instead, as by the OOM killer. It restarts, and the second crash causes only a brief outage.
+  Does libraft 0.15.0 survive a failed malloc? Often not. It stops permanently while its process
+  stays alive, so no supervisor restarts it. When a second node crashes, the cluster has no
+  majority. If the process is killed instead, it restarts and the cluster recovers.
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 2s, limit: 30s, window: 100ms}
 system: {model: raft, nodes: 3, options: {preVote: true}}

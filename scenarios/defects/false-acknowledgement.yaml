@@ -2,11 +2,10 @@ squall: 2
 name: false-acknowledgement
 summary: libraft 0.15.0 commits entries that a majority has not stored
 description: >
-  A libraft 0.15.0 follower responds to AppendEntries with its last stored index, even if its log
-  ends in stale entries of an older term. The leader counts these as replicated and commits without
-  a majority. Crashes, partitions and slow disks trigger the bug. The check compares every commit
-  with the simulated disks, and detects it much sooner than clients would. Fixed upstream after
-  0.15.0. The scenario passes when it reproduces the bug, and is skipped with other versions.
+  Does libraft 0.15.0 commit only entries that a majority has stored? No. A follower reports its
+  last stored index even if its log ends in stale entries, and the leader counts those as
+  replicated. The check compares each commit with the simulated disks. Later versions have a fix.
+  The scenario is skipped with other versions.
 labels: {class: defect, tier: pr, library: libraft, recommended: "yes"}
 time: {warmup: 2s, limit: 60s, cpuLimit: 60s, window: 100ms}
 system:

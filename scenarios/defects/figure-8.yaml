@@ -2,11 +2,9 @@ squall: 2
 name: figure-8
 summary: libraft 0.15.0 commits entries of an older term (Raft Figure 8)
 description: >
-  A new libraft 0.15.0 leader commits entries of an older term by counting replicas, without an
-  entry of its own term. Figure 8 of the Raft paper shows that a later leader can overwrite such
-  entries. A load of 2 writes per second leaves enough time after an election to expose the bug.
-  Fixed upstream by a no-op entry at the start of each term. The scenario passes when it reproduces
-  the bug, and is skipped with other versions.
+  Does libraft 0.15.0 follow the commit rule of Figure 8 in the Raft paper? No. A new leader commits
+  entries of an older term by counting replicas, although a later leader could overwrite them. Later
+  versions have a fix. The scenario is skipped with other versions.
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 2s, limit: 60s, cpuLimit: 60s, window: 100ms}
 system:

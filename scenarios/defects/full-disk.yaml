@@ -2,11 +2,9 @@ squall: 2
 name: full-disk
 summary: A libraft 0.15.0 leader does not recover from a full disk, and later crashes
 description: >
-  The disk of 1 of 3 nodes is full for 15 s. On a follower this is harmless. A libraft 0.15.0 leader
-  keeps leading: it discards entries that its followers already have, and appends others. Requests
-  fail even after space returns, and it later dies of a double free (SIGABRT). Since 0.18 the leader
-  steps down, and with 0.18.1 the same seeds cause only a brief election. Sources: canonical/dqlite
-  issue 283 and canonical/raft pull 321. Skipped with other versions.
+  Does a libraft 0.15.0 cluster survive a disk that is full for 15 s? On a follower, it is harmless.
+  A leader keeps leading, fails requests even after space returns, and then crashes. Version 0.18
+  steps down instead (canonical/raft pull 321). The scenario is skipped with other versions.
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 2s, limit: 50s, cpuLimit: 60s}
 system:
@@ -27,3 +25,6 @@ checks:
 sweep: {faults.full.selector.role: [leader, follower]}
 expect: {violated: ["crash:SIGABRT", "crash:SIGSEGV", recovers], cells: [role=leader], library: "libraft 0.15.0"}
 seeds: 1..20
+captions:
+  role=leader: full disk on the leader
+  role=follower: full disk on a follower

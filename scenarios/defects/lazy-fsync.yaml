@@ -2,12 +2,10 @@ squall: 2
 name: lazy-fsync
 summary: Acknowledging before fsync loses Raft writes in one power loss
 description: >
-  NATS JetStream 2.12.1 acknowledges writes immediately and syncs every 2 min (nats-io/nats-server
-  issues 7564 and 7567, found by Jepsen). `noSync` makes libraft's log do the same. Two of 5 nodes
-  are partitioned, and a third loses power and forgets acknowledged entries. These three then form a
-  majority. Half of the runs lose acknowledged writes, and libraft later stops on a conflicting
-  entry (`raft.stays-available`). `raft.committed-durable` inspects the disks and fails at the first
-  commit of every run. With fsync, nothing is lost.
+  Can one power loss lose Raft writes if the log is not synced? Yes. A node forgets entries that it
+  has acknowledged, and then forms a majority with two nodes that never had them. With fsync,
+  nothing is lost. Jepsen found the same in NATS JetStream 2.12.1 (nats-io/nats-server issues 7564
+  and 7567).
 labels: {class: defect, tier: pr}
 time: {warmup: 2s, limit: 40s}
 system: {model: raft, nodes: 5}
@@ -30,3 +28,6 @@ expect:
   violated: [raft.committed-durable, no-lost-acked-write, raft.stays-available]
   cells: [noSync=true]
 seeds: 1..20
+captions:
+  noSync=true: no fsync
+  noSync=false: fsync

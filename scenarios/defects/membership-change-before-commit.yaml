@@ -2,12 +2,10 @@ squall: 2
 name: membership-change-before-commit
 summary: libraft loses acknowledged writes when a new leader changes the members too early
 description: >
-  Does a new leader wait for a commit in its own term before it changes the members? Not in libraft
-  0.15.0 to 0.22.1 (membershipCanChangeConfiguration). The isolated leader n1 removes n2 from four
-  voters. n2 or n3 is elected, and n4 is cut off before it stores an entry of the new term. The new
-  leader removes n1, which needs only n2 and n3. When n1 reaches n4 again, the two form a second
-  majority, and the writes of one side are lost. In the control configuration, n4 is cut off 300 ms
-  later, so it has an entry of the new term and does not vote for n1.
+  Is it safe for a new libraft leader to change the members at once? Not in versions 0.15.0 to
+  0.22.1, which do not wait for a commit in the new term. If the node n4 is cut off before it stores
+  an entry of that term, it forms a second majority with the old leader, and acknowledged writes are
+  lost. If it is cut off 300 ms later, nothing is lost.
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 1s, limit: 24s}
 system: {model: raft, nodes: 4}

@@ -3,13 +3,10 @@ name: membership-change-split-brain
 formerName: two-majorities
 summary: Split brain in libraft after two membership changes
 description: >
-  Reproduces the 2015 bug in Raft's single-server membership change
-  (https://groups.google.com/g/raft-dev/c/t4xj6dJTP6E). During a partition, leader n1 promotes n5,
-  while the other voters elect n2, which removes n1. Then n1, n4 and n5 form one majority, and n2
-  and n3 another. Both accept writes, and one side's are lost. The fix requires a new leader to
-  commit an entry of its own term first. libraft lacks it, but here client writes have the same
-  effect (the control configuration). Version 0.18.1 passes with this timing, but still has the bug:
-  see membership-change-before-commit. Skipped unless the version is 0.15.0.
+  Can two membership changes split a libraft cluster? Yes. During a partition, the old leader adds a
+  member while a new leader removes one. Each then has its own majority, and the writes of one side
+  are lost. A write between the changes prevents this. This is the 2015 bug in Raft's membership
+  change (https://groups.google.com/g/raft-dev/c/t4xj6dJTP6E).
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 1s, limit: 40s}
 system:

@@ -2,11 +2,9 @@ squall: 2
 name: membership-rollback
 summary: libraft 0.15.0 crashes when a membership change is rolled back
 description: >
-  A partitioned leader is told to remove a member, and the change reaches only its own log. After
-  the partition, a newer leader rolls it back. The old leader looks up the previous configuration in
-  an entry that a snapshot has removed, and libraft 0.15.0 crashes. The control configuration keeps
-  more trailing entries and does not crash. The same seeds pass with libraft 0.18.1. Sources:
-  canonical/raft issues 250 and 323. Skipped with other versions.
+  Can libraft 0.15.0 roll back a membership change? Not if a snapshot has removed the previous
+  configuration from its log: the old leader then crashes. With a longer log, it does not. Sources:
+  canonical/raft issues 250 and 323. The scenario is skipped with other versions.
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 2s, limit: 30s}
 system:
@@ -25,3 +23,6 @@ checks:
 sweep: {system.options.snapshotTrailing: [200, 2048]}
 expect: {violated: ["crash:SIGSEGV", "crash:SIGABRT"], cells: [snapshotTrailing=200], library: "libraft 0.15.0"}
 seeds: 1..20
+captions:
+  snapshotTrailing=200: log of 200 entries
+  snapshotTrailing=2048: log of 2,048 entries

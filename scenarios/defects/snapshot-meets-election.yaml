@@ -2,11 +2,10 @@ squall: 2
 name: snapshot-meets-election
 summary: libraft 0.15.0 sends a stray message after installing a snapshot
 description: >
-  The leader dies while a follower writes a snapshot to a slow disk, and the follower becomes a
-  candidate. libraft 0.15.0 then reads the leader's address from memory that now holds votes, and
-  responds to a nonexistent server. In a real process that value is a pointer. The fault waits for
-  the snapshot's fsync, so it hits in every run. The control configuration has a faster disk.
-  Sources: canonical/raft issues 339 and 343, fixed after 0.15.0. Skipped with other versions.
+  What if the leader dies while a follower writes a snapshot? With a slow disk, the follower becomes
+  a candidate meanwhile. libraft 0.15.0 then reads the leader's address from reused memory, and
+  sends a message to a server that does not exist. Sources: canonical/raft issues 339 and 343. The
+  scenario is skipped with other versions.
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 2s, limit: 30s}
 system:

@@ -2,11 +2,9 @@ squall: 2
 name: snapshot-meets-snapshot
 summary: libraft 0.22 crashes if a snapshot arrives while it writes its own
 description: >
-  Can a follower receive the leader's snapshot while it writes its own? Not in libraft 0.22.1. The
-  follower postpones the installation. When its own snapshot is durable, takeSnapshotCb in legacy.c
-  clears the pointer to the postponed request, and then dereferences it. Here the follower has a slow
-  disk, and a short partition makes it fall behind the leader's log. In the control configuration the
-  leader keeps a longer log, so it sends no snapshot.
+  Can a follower receive the leader's snapshot while it writes its own? Not in libraft 0.22.1, which
+  postpones the installation and then crashes on a cleared pointer (takeSnapshotCb). With a longer
+  log, the leader sends no snapshot. The scenario is skipped with other versions.
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 2s, limit: 15s}
 system:

@@ -2,11 +2,10 @@ squall: 2
 name: transfer-second-vote
 summary: libraft elects two leaders in one term after two leadership transfers
 description: >
-  Can a node vote twice in one term? In libraft 0.15.0 and 0.18.1 it can, because electionVote
-  exempts the target of a pending transfer (is_transferee). n1 transfers to n3, whose vote request
-  is delayed until that transfer has expired. n1 then transfers to n2, which becomes a candidate in
-  the same term. n1 votes for n3 and then for n2, and both lead. In the control configuration, the
-  request of n2 arrives after its transfer has expired too.
+  Can a node vote twice in one term? In libraft 0.15.0 and 0.18.1 it can, because it always votes
+  for the target of a pending leadership transfer. After two transfers in a row, both targets can
+  win the same term. If the second vote request arrives after its transfer has expired, nothing goes
+  wrong.
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 1s, limit: 10s}
 system: {model: raft, nodes: 3}

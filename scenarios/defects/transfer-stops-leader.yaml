@@ -2,12 +2,9 @@ squall: 2
 name: transfer-stops-leader
 summary: libraft 0.18.1 stops permanently when it wins an election during its own transfer
 description: >
-  Can leadership return to a node that has just given it away? Not safely in libraft 0.18.1. n1
-  transfers to n2 but does not hear from n2, so its transfer stays pending. Leadership moves on to
-  n3 and back to n1. raft_barrier refuses the new leader's first entry because of the pending
-  transfer, and convertToLeader returns that error. n1 becomes unavailable until it restarts. In
-  the control configuration, the transfer has expired by then. Version 0.15.0 writes no such entry,
-  so the scenario needs a build with RAFT_PREFIX, and is skipped otherwise.
+  Can leadership return to a node that has just given it away? Not in libraft 0.18.1. If its
+  transfer is still pending, the node refuses its own first entry and stops until it is restarted.
+  If the transfer has expired, nothing goes wrong. The scenario is skipped with other versions.
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 1s, limit: 10s}
 system: {model: raft, nodes: 3}

@@ -2,12 +2,10 @@ squall: 2
 name: wal-reset
 summary: SQLite's WAL-reset bug loses writes during a concurrent checkpoint
 description: >
-  Reproduces sqlite.org/wal.html#walresetbug, present from 3.7.0 to 3.51.2, including Debian's
-  3.40.1. A second connection starts a checkpoint just as a commit resets the WAL, and marks new
-  pages as already copied. Acknowledged writes vanish or the database is corrupted, and no call
-  fails. In the control configuration only the writer checkpoints. No power is lost; restarts only
-  trigger the integrity check. With a fixed SQLite all runs pass (see
-  docs/internals/built-in-models.md). Skipped with other versions.
+  Can a concurrent checkpoint make SQLite lose writes? Yes, in versions 3.7.0 to 3.51.2
+  (sqlite.org/wal.html#walresetbug). If a second connection starts a checkpoint just as a commit
+  resets the WAL, acknowledged writes vanish or the database is corrupted. No call fails, and no
+  power is lost. The scenario is skipped with other versions.
 labels: {class: defect, tier: pr, library: sqlite, recommended: "yes"}
 time: {warmup: 1s, limit: 22s}
 system:
@@ -24,3 +22,6 @@ checks:
 sweep: {system.options.checkpointers: [0, 1]}
 expect: {violated: [sqlite.integrity, no-lost-acked-write], cells: [checkpointers=1], library: "sqlite 3.7.0..3.51.2"}
 seeds: 1..100
+captions:
+  checkpointers=0: only the writer checkpoints
+  checkpointers=1: a second connection checkpoints

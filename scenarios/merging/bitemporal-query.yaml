@@ -3,11 +3,10 @@ name: bitemporal-query
 formerName: known-at-noon
 summary: A bitemporal store shows what a partitioned region knew at the time
 description: >
-  Bob's access is revoked in Ireland during a partition. At 30 s, Virginia is asked whether Bob may
-  read a document, and allows it. The store records when each fact became valid and when each node
-  learned it. A later query therefore has two results: allowed according to Virginia's knowledge at
-  30 s, and denied according to current knowledge. Access follows from a recursive rule over nested
-  groups. `squall replay --trace text` shows the results.
+  Can a store tell later what a region knew at the time? Bob's access is revoked in Ireland during a
+  partition, so Virginia still grants it at 30 s. The store records when each node learned each
+  fact. A later query finds 1 grant according to what Virginia knew then, and 0 according to what is
+  known now.
 labels: {class: merging, tier: pr}
 time: {warmup: 5s, limit: 60s}
 regions:
@@ -48,8 +47,12 @@ thresholds:
   "gauge{name:facts.answers-3}": ["max == 0"]
   "gauge{name:facts.answers-4}": ["max == 2"]
 captions:
-  facts.answers-1: number of grants for Bob at 30 s
-  facts.answers-2: number as known then
-  facts.answers-3: number as known now
-  facts.answers-4: number of permitted readers
+  "gauge{name:facts.answers-1}": number of Bob's grants in Virginia at 30 s
+  "gauge{name:facts.answers-2}": number by what was known then
+  "gauge{name:facts.answers-3}": number by what is known now
+  noon: query
+  known-then: query
+  known-now: query
+  who-else: query
+  bob-leaves: change of access
 seeds: 1..3

@@ -3,9 +3,8 @@ name: causal-consistency-partition
 formerName: islands
 summary: A CRDT stays causal across a partition; an async primary does not
 description: >
-  Europe and Japan are partitioned for 10 s, with clients in 4 regions. A CRDT store is causally
-  consistent on each side and after the partition heals. An asynchronous primary-backup store has a
-  primary on each side, and each side is consistent by itself. After healing, one side's writes are
+  Which store stays causally consistent across a partition of 10 s? A CRDT store does. An
+  asynchronous primary-backup store has a primary on each side. After healing, one side's writes are
   lost while writes that depended on them remain.
 labels: {class: merging, tier: pr}
 time: {warmup: 2s, limit: 30s}
@@ -34,3 +33,6 @@ sweep:
 zip: {store: [system.model, system.options, client.route, checks]}
 expect: {violated: [causal], cells: [model=primary-backup]}
 seeds: 1..5
+captions:
+  model=crdt route=nearest: CRDT
+  model=primary-backup route=leader: asynchronous primary

@@ -3,11 +3,9 @@ name: change-log-power-loss
 formerName: log-of-changes
 summary: Views built from synced change logs survive crashes and power loss
 description: >
-  The `living` model derives registers, counters, sets, lists and queues from change logs. Nodes
-  crash, lose power and are partitioned, and then all lose power together. Clients retry on other
-  nodes. With fsync before each response, no acknowledged change is lost, retries apply once, and
-  all nodes converge. Without fsync, the last changes are lost unless the page cache had written
-  them back.
+  Do views that are built from change logs survive crashes and power loss? With fsync before each
+  response, registers, counters, sets, logs and queues all end with the correct value. Without
+  fsync, the counter loses its last increments.
 labels: {class: merging, tier: pr}
 time: {warmup: 1s, limit: 12s}
 system: {model: living, nodes: 4, options: {interval: 200ms}}

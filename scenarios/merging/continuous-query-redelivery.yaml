@@ -3,11 +3,10 @@ name: continuous-query-redelivery
 formerName: fire-and-forget
 summary: Continuous queries redeliver missed results after a partition
 description: >
-  Three nodes of the `living` model count clicks and push changes to one dashboard each, normally
-  within 2 ms. One dashboard is partitioned for 10 s, and another ignores results for 10 s. Missed
-  results are resent with the current count, so every change is delivered exactly once. A dashboard
-  limited to 10 results per second gets 2 changes per result, 2 s late. Summing over 10 pages
-  changes neither the result count nor the delay.
+  How late do the results of a continuous query arrive? Three nodes count clicks and push each
+  change to a dashboard, normally within 5 ms. A dashboard that accepts only 10 results per second
+  gets them over 1 s late. After a partition of 10 s, the missed results are sent again, and no
+  backlog remains.
 labels: {class: merging, tier: pr}
 time: {warmup: 2s, limit: 60s}
 system:
@@ -39,9 +38,11 @@ sweep:
 zip: {query: ['system.groups[0].options.resultRate', 'system.groups[0].options.groupBy']}
 thresholds:
   "gauge{name:living.result-age-us,until:10s,cell:resultRate=0/s}": ["max < 5000"]
-  "gauge{name:living.result-age-us,until:10s,cell:resultRate=10/s}": ["med > 1000000"]
+  "gauge{name:living.result-age-us,from:1s,until:10s,cell:resultRate=0/s}": ["med < 5000"]
+  "gauge{name:living.result-age-us,from:1s,until:10s,cell:resultRate=10/s}": ["med > 1000000"]
   "gauge{name:living.result-age-us,from:20s,until:35s}": ["max > 10000000"]
-  "gauge{name:living.results-waiting}": ["max > 4", "last == 0"]
+  "gauge{name:living.results-waiting}": ["max > 4"]
+  "gauge{name:living.results-waiting,from:1s}": ["last == 0"]
   "counter{name:living.results-missed}": ["count > 50"]
   "counter{name:living.reminders}": ["count > 10"]
   "counter{name:living.results-shared,cell:resultRate=10/s}": ["count > 1000"]
@@ -49,6 +50,9 @@ captions:
   resultRate=0/s groupBy=1: every result
   resultRate=10/s groupBy=1: 10 results per second
   resultRate=0/s groupBy=10: groups of 10
-  living.result-age-us: age of results
-  living.results-waiting: backlog of results
+  "gauge{name:living.result-age-us,from:1s,until:10s}": median delay of results
+  "gauge{name:living.result-age-us,from:20s,until:35s}": longest delay after the partition
+  "gauge{name:living.results-waiting,from:1s}": final backlog
+  not-now: a dashboard that pauses
+  again: a dashboard that pauses
 seeds: 1..3

@@ -3,11 +3,10 @@ name: crdt-confluence
 formerName: any-order
 summary: Monotonic queries need no coordination; others depend on order
 description: >
-  Three nodes respond locally and replicate later. The same updates are delivered in 4 orders. A
-  total count and the set of reporters only grow, so every order gives the same result and early
-  results stay valid (the CALM theorem). The set of missing reporters and the last writer depend on
-  the order, so these queries need coordination. The `confluence` check names two orders that
-  disagree, and `squall replay` shows both.
+  Which queries need coordination? Three nodes receive the same updates in different orders. A total
+  and the set of nodes that have reported only grow, so the order does not matter (the CALM
+  theorem). The set of missing nodes and the last writer depend on the order, so they need
+  coordination.
 labels: {class: merging, tier: pr}
 time: {warmup: 1s, limit: 9s}
 system: {model: crdt, nodes: 3, options: {interval: 300ms}}

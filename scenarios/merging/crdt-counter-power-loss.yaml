@@ -3,10 +3,8 @@ name: crdt-counter-power-loss
 formerName: blackout
 summary: CRDT counters lose increments in a power loss without fsync
 description: >
-  Five nodes count locally and gossip every 200 ms. Then all lose power. In-memory counters are
-  lost. On disk without fsync, the latest increments can be lost. With fsync before each response,
-  nothing is lost. A node restarts from its disk under a new identity, so its new increments are
-  never mistaken for earlier ones.
+  Does a CRDT counter survive if all nodes lose power? Only with fsync before each response.
+  Counters in memory are lost, and counters on disk without fsync can lose their latest increments.
 labels: {class: merging, tier: pr}
 time: {warmup: 1s, limit: 10s}
 system: {model: crdt, nodes: 5, options: {type: counter, interval: 200ms}}
@@ -21,3 +19,7 @@ checks:
 sweep: {system.options.storage: [memory, written, synced]}
 expect: {violated: [sound-by-type], cells: [storage=memory, storage=written]}
 seeds: 1..5
+captions:
+  storage=memory: memory only
+  storage=written: disk without fsync
+  storage=synced: disk with fsync

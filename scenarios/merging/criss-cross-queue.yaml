@@ -2,10 +2,9 @@ squall: 2
 name: criss-cross-queue
 summary: A mergeable queue delivers elements twice to workers on any node
 description: >
-  Four nodes merge continuously, which creates criss-cross histories. The merges never lose or
-  duplicate an element. But workers on different nodes can take the same element before a merge.
-  More frequent merges make that rarer. Producers can use any node. If all workers use one node, no
-  element is delivered twice, and a partition only delays elements from other nodes.
+  Does a mergeable queue deliver each element once? Not if workers use different nodes, since two
+  can take an element before the nodes merge. With a merge every second, over 40% of deliveries are
+  repeats. With one every 100 ms, 10% to 30% are. If all workers use one node, next to none is.
 labels: {class: merging, tier: pr}
 time: {warmup: 1s, limit: 14s}
 system: {model: branch, nodes: 4, options: {type: queue}}
@@ -28,5 +27,8 @@ thresholds:
   "gauge{name:client.taken-again,cell:interval=100ms}": ["avg > 0.1", "avg < 0.3"]
   "gauge{name:client.taken-again,cell:workers=first}": ["avg < 0.001"]
 captions:
-  client.taken-again: fraction of elements taken again
+  interval=1s workers=random: any node, merges every 1 s
+  interval=100ms workers=random: any node, merges every 100 ms
+  interval=1s workers=first: all workers on one node
+  client.taken-again: share of repeated deliveries
 seeds: 1..2

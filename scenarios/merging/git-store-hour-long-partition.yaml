@@ -3,11 +3,9 @@ name: git-store-hour-long-partition
 formerName: hour-away
 summary: A merging store loses no writes in a one-hour region partition
 description: >
-  Ireland is partitioned for 1 h and loses power 5 min before the end. No write is lost, because all
-  are synced before the response. Registers written on both sides conflict, and both values are kept
-  until the next write. Half of the reads are stale, by up to 1 h. TCP backoff delays convergence by
-  another 45 s. With git's defaults (`--set system.options.fsync=default --set
-  system.options.syncNames=false`), the last 30 s before the power loss can be lost.
+  Does a git-based store keep working while a region is cut off for 1 h? Yes. Over 99.5% of requests
+  succeed, and the replicas converge on the correct values within 2 min of healing. Registers that
+  both sides wrote conflict, and keep both values. Counters merge without conflicts.
 labels: {class: merging, tier: pr}
 time: {warmup: 1m, limit: 70m}
 regions:
@@ -36,6 +34,7 @@ zip: {values: [system.options.type, load.virginia.workload.type, load.ireland.wo
 thresholds:
   "success": ["rate > 99.5%"]
   "counter{name:branch.conflicts,from:65m,cell:type=register}": ["count > 30"]
+  "counter{name:branch.conflicts,cell:type=register}": ["count > 30"]
   "counter{name:branch.conflicts,cell:type=counter}": ["count < 0.1"]
   "gauge{name:client.stale,until:65m,cell:type=register}": ["avg > 0.3"]
   "gauge{name:client.behind-us,cell:type=register}": ["max < 3600000000"]
@@ -43,4 +42,7 @@ thresholds:
 captions:
   type=register virginia=register ireland=register: registers
   type=counter virginia=counter ireland=counter: counters
+  success: success rate
+  "counter{name:branch.conflicts}": number of conflicts
+  "gauge{name:nodes.agreed-after-us,from:65m}": time to converge after healing
 seeds: 1..1

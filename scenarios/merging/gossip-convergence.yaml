@@ -3,10 +3,9 @@ name: gossip-convergence
 formerName: rounds
 summary: Gossip convergence time grows with the logarithm of cluster size
 description: >
-  The cluster is split in half for 20 s while clients write 500 new keys. Each node gossips with one
-  peer per second on average. After healing, the time to converge grows only slowly from 4 to 64
-  nodes, as predicted by `squall predict --law gossip nodes=64 apart=32`. Sending full states takes
-  the same time as deltas and 3 times the bytes. gossip-convergence-1000-nodes is a larger version.
+  How does the time for gossip to converge grow with the cluster? The cluster is split in half for
+  20 s while clients write. After healing, 4 nodes converge in about 1 s, and 64 nodes in about 3 s.
+  Sending full states instead of deltas is no faster, and costs more traffic.
 labels: {class: merging, tier: pr}
 time: {warmup: 1s, limit: 35s}
 system: {model: crdt, nodes: 4, options: {type: last-writer, interval: 1s, pauses: random}}
@@ -30,3 +29,11 @@ thresholds:
   "counter{name:gossip.sent-bytes,cell:nodes=64 send=deltas}": ["count < 1600000"]
   "counter{name:gossip.sent-bytes,cell:nodes=64 send=states}": ["count > 4000000"]
 seeds: 1..20
+captions:
+  "gauge{name:nodes.agreed-after-us,from:21s}": mean time to converge
+  "counter{name:gossip.sent-bytes}": gossip traffic per run
+  send=deltas: deltas
+  send=states: full states
+  nodes=4: 4 nodes
+  nodes=16: 16 nodes
+  nodes=64: 64 nodes

@@ -3,10 +3,9 @@ name: gossip-topologies
 formerName: topologies
 summary: "Gossip convergence by topology: mesh, grid, tree, ring and line"
 description: >
-  Thirty-six nodes edit the same sets with 20% message loss and no retransmission. Every 200 ms,
-  each node synchronizes with a random neighbor. Convergence after the last edit is fastest in a
-  full mesh, followed by a grid, a tree, a ring and a line. Bandwidth is nearly equal, because nodes
-  receive only updates that they lack.
+  Which topology lets gossip converge fastest? Thirty-six nodes edit the same sets and lose 20% of
+  their messages. A full mesh converges within 1.2 s. A grid, a tree and a ring are slower, and a
+  line takes over 5 s.
 labels: {class: merging, tier: pr}
 time: {warmup: 1s, limit: 20s}
 system: {model: crdt, nodes: 36, options: {type: set, interval: 200ms}}
@@ -28,3 +27,10 @@ thresholds:
   "gauge{name:nodes.agreed-after-us,from:5s,cell:topology=ring}": ["avg > 3000000", "avg < 4500000"]
   "gauge{name:nodes.agreed-after-us,from:5s,cell:topology=line}": ["avg > 5000000", "avg < 8000000"]
 seeds: 1..10
+captions:
+  topology=all: full mesh
+  topology=grid: grid
+  topology=tree: tree
+  topology=ring: ring
+  topology=line: line
+  "gauge{name:nodes.agreed-after-us,from:5s}": mean time to converge

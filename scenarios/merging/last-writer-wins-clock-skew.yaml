@@ -1,13 +1,12 @@
 squall: 2
 name: last-writer-wins-clock-skew
 formerName: clocks-apart
-summary: Clock skew makes last-writer-wins lose 10% of updates
+summary: Clock skew makes last-writer-wins lose updates
 description: >
-  Ireland's clock is 200 ms behind Virginia's. With last-writer-wins by wall-clock time, a later
-  update from Ireland is acknowledged but loses to an earlier one. About 10% of updates are lost
-  this way or through concurrency. With causal ordering none is lost: each update names those it
-  replaces, and concurrent updates are both kept. `squall replay --trace text --cell order=clocks`
-  lists each lost update.
+  Does last-writer-wins lose updates if clocks differ? Yes. Ireland's clock is 200 ms behind
+  Virginia's, so a later update can lose to an earlier one, and a client can miss its own write.
+  Each run loses over 25 updates on average. With causal order, none is lost, because concurrent
+  updates are both kept.
 labels: {class: merging, tier: pr}
 time: {warmup: 2s, limit: 32s}
 regions:
@@ -35,6 +34,5 @@ captions:
   order=clocks: wall-clock order
   order=causes: causal order
   facts.lost: lost updates
-  facts.beside: concurrent values kept
 expect: {violated: [read-your-writes], cells: [order=clocks]}
 seeds: 1..10

@@ -3,11 +3,9 @@ name: mergeable-types-under-faults
 formerName: each-type
 summary: Seven mergeable data types converge under random faults
 description: >
-  Four nodes respond locally and merge, through a 4 s partition and random crashes, power losses and
-  network faults. For every data type, replicas converge and no acknowledged update is lost,
-  duplicated or resurrected. Power loss is harmless because files and directories are synced. With
-  git's defaults (`--set system.options.fsync=default --set system.options.syncNames=false`),
-  acknowledged updates are lost.
+  Do mergeable data types end with the correct value despite random faults? Four nodes respond
+  locally and merge later, through partitions, crashes and power losses. All seven types converge,
+  and no run loses, duplicates or resurrects an update.
 labels: {class: merging, tier: pr}
 time: {warmup: 1s, limit: 15s}
 system:
@@ -25,6 +23,9 @@ checks:
   - always: sound-by-type
   - always: model.always
   - sometimes: {probe: branch.criss-cross}
+thresholds:
+  violations: ["rate <= 0%"]
+  success: ["rate > 90%"]
 sweep:
   type=system.options.type: [register, counter, set, log, queue, rope, tree]
   load.all.workload.type: [register, counter, members, log, queue, text, mixed]
@@ -37,4 +38,6 @@ captions:
   type=set workload.type=members: set
   type=rope workload.type=text: rope
   type=tree workload.type=mixed: tree
+  violations: share of runs with a failed check
+  success: success rate
 seeds: 1..200

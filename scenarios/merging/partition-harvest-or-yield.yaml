@@ -3,11 +3,9 @@ name: partition-harvest-or-yield
 formerName: harvest-or-yield
 summary: During a partition, a store gives up completeness or availability
 description: >
-  Two of 5 `living` nodes are partitioned for 20 s. If all keep serving, yield is 100%, harvest
-  falls to 60% and 40% on the two sides, and reads are up to 20 s stale. With `harvestMin: 50%`, the
-  minority rejects reads: 10% of operations fail and harvest stays at 60% or more. With `100%`, all
-  reads fail during the partition and none is more than 3 s stale. The `harvest` chart shows the
-  trade-off (Fox and Brewer, 1999).
+  Should a partitioned store serve incomplete results? Two of 5 nodes are cut off for 20 s. If any
+  result will do, all requests succeed, but they cover under 88% of the data. If results must be
+  complete, under 80% succeed. Fox and Brewer (1999) call the two measures yield and harvest.
 labels: {class: merging, tier: pr}
 time: {warmup: 5s, limit: 60s}
 system: {model: living, nodes: 5}
@@ -38,3 +36,9 @@ thresholds:
   "gauge{name:living.view-age-us,from:15s,until:36s,cell:harvestMin=0%}": ["max > 19000000"]
   "gauge{name:living.view-age-us,from:45s}": ["max < 1100000"]
 seeds: 1..3
+captions:
+  harvestMin=0%: any result
+  harvestMin=50%: at least half of the data
+  harvestMin=100%: only complete results
+  yield: share of requests served (yield)
+  harvest: share of data covered (harvest)

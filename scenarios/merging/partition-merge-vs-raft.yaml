@@ -3,11 +3,9 @@ name: partition-merge-vs-raft
 formerName: minute-apart
 summary: "CAP trade-off: a merging store and Raft in a one-minute partition"
 description: >
-  Five nodes run in Virginia (3) and Ireland (2), and Ireland is partitioned for 1 min. A git-based
-  merging store keeps serving both regions, but is not linearizable: reads are 1 s stale normally
-  and up to 1 min stale in the partition, and writes conflict. Nodes converge seconds after healing.
-  Raft (`model=raft`) has no stale reads or conflicts, but Ireland's clients get no service during
-  the partition and wait about 100 ms otherwise.
+  What does a store give up when Ireland is cut off for 1 min? A merging store serves over 99.9% of
+  Ireland's requests, but is not linearizable, and its reads are over 50 s stale. Raft is
+  linearizable and never stale, but serves under 45% of Ireland's requests.
 labels: {class: merging, tier: pr}
 time: {warmup: 5s, limit: 100s}
 regions:
@@ -42,5 +40,7 @@ thresholds:
 captions:
   model=branch route=nearest: merging store
   model=raft route=leader: Raft
+  "success{region:ireland}": success rate in Ireland
+  "gauge{name:client.behind-us}": maximum staleness of reads
 expect: {violated: [linearizable], cells: [model=branch]}
 seeds: 1..3

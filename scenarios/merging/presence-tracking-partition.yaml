@@ -3,11 +3,10 @@ name: presence-tracking-partition
 formerName: who-is-online
 summary: Presence tracking shows ghost users after a partition or crash
 description: >
-  Five chat servers track 600 online users by gossip, like Phoenix Tracker. Two servers are
-  partitioned for 1 min. For 30 s, departed users stay listed, over 100 at the peak, and new ones
-  are missing. Then over 150 are missing until TCP reconnects, about 20 s after healing. After a
-  server crash, its 120 users stay listed for 30 s. Shorter periods cut both delays to 3 s, but
-  double the bytes and drop the users of a server that pauses for 3 s.
+  For how long does a presence list show users who have left? Five chat servers track users by
+  gossip, like Phoenix Tracker. With a timeout of 30 s, over 100 departed users stay listed during a
+  partition, and over 80 after a crash. A timeout of 3 s removes most of them, but costs more
+  traffic.
 labels: {class: merging, tier: pr}
 time: {warmup: 5s, limit: 330s, window: 1s}
 system: {model: presence, nodes: 5}
@@ -29,6 +28,9 @@ thresholds:
   "gauge{name:presence.ghosts,from:60s,until:90s}": ["max < 30"]
   "gauge{name:presence.missing,from:60s,until:90s}": ["max < 30"]
   "gauge{name:presence.ghosts,from:90s,until:120s,cell:downPeriod=30s}": ["max > 100"]
+  "gauge{name:presence.ghosts,from:90s,until:120s,cell:downPeriod=3s}": ["max < 100"]
+  "gauge{name:presence.ghosts,from:226s,until:248s,cell:downPeriod=30s}": ["max > 80"]
+  "gauge{name:presence.ghosts,from:226s,until:248s,cell:downPeriod=3s}": ["max < 30"]
   "gauge{name:presence.ghosts,from:125s,until:150s}": ["max < 30"]
   "gauge{name:presence.missing,from:125s,until:150s}": ["min > 150"]
   "gauge{name:presence.missing,from:185s,until:220s}": ["max < 30"]
@@ -40,7 +42,7 @@ thresholds:
 captions:
   downPeriod=30s broadcastPeriod=1500ms maxSilentPeriods=10: 30 s timeout
   downPeriod=3s broadcastPeriod=500ms maxSilentPeriods=2: 3 s timeout
-  "gauge{name:presence.ghosts,from:90s,until:120s}": number of departed users listed in the partition
-  "gauge{name:presence.missing,from:125s,until:150s}": number of users missing late in the partition
-  gossip.sent-bytes: gossip bytes
+  "gauge{name:presence.ghosts,from:90s,until:120s}": peak of departed users listed in the partition
+  "gauge{name:presence.ghosts,from:226s,until:248s}": peak after the crash
+  "counter{name:gossip.sent-bytes}": gossip traffic per run
 seeds: 1..3

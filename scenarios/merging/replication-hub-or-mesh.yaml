@@ -1,12 +1,11 @@
 squall: 2
 name: replication-hub-or-mesh
 formerName: hub-or-all
-summary: "Hub or mesh, pull or push: staleness, bandwidth and conflicts"
+summary: "Hub or mesh, pull or push: staleness and bandwidth"
 description: >
-  Six nodes pull once per second from any peer or from a hub, and optionally push each commit. With
-  pulls only, 40% of reads are stale and convergence takes seconds. Pushing removes stale reads, but
-  costs 1.5 to 2 times the bytes and raises conflicts from 400 to 700 per 1,000 writes. A hub halves
-  the bytes but is a single point of failure: while it is down for 5 s, half of the reads are stale.
+  Should replicas pull or push, and through a hub or a mesh? With pulls only, over 20% of reads are
+  stale. Pushing each commit cuts that to under 1%, but costs more traffic. A hub needs less traffic
+  than a mesh, but over 35% of reads are stale while it is down.
 labels: {class: merging, tier: pr}
 time: {warmup: 2s, limit: 30s}
 system: {model: branch, nodes: 6}
@@ -30,6 +29,7 @@ thresholds:
   "gauge{name:client.stale,until:5s,cell:atOnce=true}": ["avg < 0.01"]
   "gauge{name:client.stale,from:14s,until:19s,cell:topology=hub}": ["avg > 0.35"]
   "gauge{name:client.stale,from:14s,until:19s,cell:topology=all atOnce=true}": ["avg < 0.05"]
+  "gauge{name:client.stale,from:14s,until:19s,cell:topology=all atOnce=false}": ["avg > 0.2"]
   "counter{name:branch.conflicts,cell:atOnce=false}": ["count < 240"]
   "counter{name:branch.conflicts,cell:topology=all atOnce=true}": ["count > 240"]
   "counter{name:branch.sent-bytes,cell:topology=all}": ["count > 3300000"]
@@ -39,4 +39,7 @@ captions:
   topology=hub: hub
   atOnce=false: pull only
   atOnce=true: push
+  "gauge{name:client.stale,until:5s}": share of stale reads
+  "gauge{name:client.stale,from:14s,until:19s}": share while the first node (the hub) is down
+  "counter{name:branch.sent-bytes}": traffic per run
 seeds: 1..2

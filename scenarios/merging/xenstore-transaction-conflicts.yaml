@@ -1,13 +1,12 @@
 squall: 2
 name: xenstore-transaction-conflicts
 formerName: faster-others
-summary: Merging concurrent transactions cuts aborts from 47% to 3.6%
+summary: Merging concurrent transactions avoids most aborts and stays correct
 description: >
-  Compares three commit strategies for a git-backed Xen store at 20, 50 and 100 transactions per
-  second. `set` never aborts, and overwrites 60% of commits at 100/s. `test-and-set` aborts on any
-  concurrent change, and more often at a higher load. `merge` aborts only on the same value and
-  keeps snapshot isolation. With `fsync: false`, commits are shorter and fewer abort. `mergeValues:
-  true` never aborts, but gives up snapshot isolation.
+  How should a git-backed Xen store commit concurrent transactions? `set` never aborts, but
+  overwrites other commits and violates snapshot isolation. `test-and-set` aborts on any concurrent
+  change: over 40% of transactions at 100/s. `merge` aborts only on the same value, under 5%, and
+  keeps snapshot isolation.
 labels: {class: merging, tier: pr}
 time: {warmup: 1s, limit: 6s}
 system: {model: tree, nodes: 1}
@@ -30,3 +29,11 @@ sweep:
   system.options.strategy: [set, test-and-set, merge]
 expect: {violated: [snapshot-isolation], cells: [strategy=set]}
 seeds: 1..10
+captions:
+  rate=20/s: 20/s
+  rate=50/s: 50/s
+  rate=100/s: 100/s
+  strategy=set: set
+  strategy=test-and-set: test-and-set
+  strategy=merge: merge
+  "failures{status:txn-conflict}": share of aborted transactions

@@ -3,11 +3,9 @@ name: xenstore-watches-after-crash
 formerName: told-after-a-crash
 summary: Watches miss changes after a crash unless the store persists them
 description: >
-  Three Xen domains watch their configuration while the store and the domains crash, lose power and
-  are partitioned. A store that persists its watches never omits a change, although it may deliver
-  one twice. A store that forgets them, like the usual xenstored, restarts and looks healthy but
-  sends no more notifications. Each domain detects this by comparing its notifications with the
-  store.
+  Do watches still report changes after the store crashes? Only if the store persists them. A store
+  that forgets them, like the usual xenstored, restarts and looks healthy, but its watchers miss
+  changes.
 labels: {class: merging, tier: pr}
 time: {warmup: 1s, limit: 12s}
 system: {model: tree, nodes: 4, options: {interval: 200ms}}
@@ -26,3 +24,6 @@ sweep:
   system.options.keepWatches: [true, false]
 expect: {violated: [tree.watch-told], cells: [keepWatches=false]}
 seeds: 1..10
+captions:
+  keepWatches=true: persisted watches
+  keepWatches=false: watches in memory

@@ -2,12 +2,10 @@ squall: 2
 name: aws-2025-lease-collapse
 summary: "AWS 2025 outage: EC2 lease renewals collapse after DynamoDB returns"
 description: >
-  Models the outage of 20 October 2025 (aws.amazon.com/message/101925). DynamoDB is unreachable for
-  155 min, and the leases of 1,200 servers expire. Renewing all takes 300 s, more than twice the
-  2 min timeout, so work is requeued behind stale copies until a restart: metastable. With a queue
-  limit of 300, like the fix that AWS announced, leases recover in 4 min. A fleet of 450 also
-  recovers. Fleet size, service time and timeout are assumed. Compare `squall predict --law batch
-  items=1200 service=1s workers=4 timeout=2m`.
+  Why did EC2 stay down after DynamoDB returned on 20 October 2025? In this model, all leases have
+  expired, and renewals time out in the queue and are sent again. With 1,200 servers, only a restart
+  ends this. A queue limit or a smaller fleet lets it recover. The sizes and times are assumed.
+  Source: aws.amazon.com/message/101925.
 labels: {class: metastable, tier: pr}
 time: {warmup: 20m, limit: 5h, cpuLimit: 120s, window: 1m}
 system:
@@ -52,3 +50,6 @@ sweep:
 captions:
   queueLimit=0: unlimited queue
   queueLimit=300: queue of 300
+  members=450: 450 servers
+  members=1200: 1,200 servers
+  no-such-name: DynamoDB outage

@@ -2,9 +2,10 @@ squall: 2
 name: brooker-collapse-table
 summary: Probability of retry collapse by base load and spike size (Brooker)
 description: >
-  Runs brooker-simple-collapse at 20 to 50 requests per second with 5 s spikes of an extra 30/s to
-  60/s. For the four combinations that peak at 80/s, the original simulator fails to recover with
-  probability 0, 0.25, 0.70 and 1. The thresholds are binomial bands around these values.
+  Does the base load or the spike decide whether retries cause a collapse? This is
+  brooker-simple-collapse with spikes of 5 s. Four combinations peak at 80/s. With a base load of
+  20/s, under 5% of their runs collapse, and with 50/s over 95% do. This agrees with Brooker's own
+  simulator.
 labels: {class: metastable, tier: soak}
 time: {warmup: 5s, limit: 80s, window: 1s}
 system:

@@ -2,11 +2,10 @@ squall: 2
 name: brooker-simple-collapse
 summary: "Brooker's collapse model: a load spike starts a lasting retry storm"
 description: >
-  Reproduces simple_collapse_sim from Brooker's simulator_example. Latency is 1 s plus 10 ms per
-  in-flight request. Clients time out after 3 s and make 3 attempts. The load of 40/s spikes to
-  80/s. As in the original, every run recovers from a 2 s spike and none from a 10 s spike;
-  brooker-collapse-table covers 5 s. Without retries, all runs recover. Disabling retries
-  temporarily ends the storm.
+  How long may a load spike last before retries keep a server down? Latency grows with the number of
+  in-flight requests, and the load doubles for a while. With 3 attempts, the server recovers from a
+  spike of 2 s, but not from one of 10 s. Without retries, it always recovers. Source:
+  simple_collapse_sim in Brooker's simulator_example.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 80s, window: 1s}
 system:
@@ -41,3 +40,8 @@ seeds: 1..10
 sweep:
   load.spike.duration: [2s, 10s]
   client.retry.maxAttempts: [1, 3]
+captions:
+  duration=2s: 2 s spike
+  duration=10s: 10 s spike
+  maxAttempts=1: no retries
+  maxAttempts=3: 3 attempts

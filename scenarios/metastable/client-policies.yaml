@@ -2,11 +2,9 @@ squall: 2
 name: client-policies
 summary: Which client libraries' retry policies recover from a server pause
 description: >
-  A server with a capacity of 300/s and a queue of 600 pauses for 10 s. Clients time out after 1 s
-  and use the policies of gRPC, the AWS SDKs, Envoy, Istio, Linkerd, Finagle, resilience4j, .NET or
-  Hystrix (`squall explain preset`). At 60/s all recover. At 180/s, retry budgets, circuit breakers
-  or not retrying timeouts save all but gRPC hedging. Hedging duplicates every request after 500 ms,
-  and retryThrottling does not count slow responses as failures.
+  Which client libraries let a server recover from a pause of 10 s? Clients use the retry policies
+  of gRPC, the AWS SDKs, Envoy and others (`squall explain preset`). At 60/s, all recover. At 180/s,
+  all do except gRPC hedging, which duplicates every slow request.
 labels: {class: metastable, tier: pr, recommended: "yes"}
 time: {warmup: 5s, limit: 120s, window: 1s}
 system:

@@ -2,12 +2,10 @@ squall: 2
 name: dd1-retries
 summary: Retry storm in a D/D/1 queue matches the closed-form tipping point
 description: >
-  A server at 67% load recovers from a pause of 1.15 s, but not of 1.3 s. This is a deterministic
-  hotos-retries, with timeout T = 1 s and one retry. At utilization rho above 1/2, the shortest
-  pause that prevents recovery is T [1 + rho (1 - rho)^2 / (3 rho^2 - 3 rho + 1)]. At 200/s this is
-  1.222 s. `squall tip dd1-retries --set system.options.serviceTime=1ms --load 520/s..950/s/10
-  --trigger 0.9s..1.6s --tolerance 2ms --seeds 1` matches the formula. `squall map dd1-retries`
-  plots all loads and pauses.
+  How long a pause can a server with one retry survive? Arrivals and service times are constant, and
+  the server is two thirds busy. It recovers from a pause of 1.15 s, but not from one of 1.3 s.
+  Queueing theory puts the tipping point between the two. `squall tip` searches for it, and `squall
+  map` plots other loads.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 40s, window: 500ms}
 system:
@@ -36,3 +34,6 @@ expect: {verdicts: {metastable: [1300ms], stable: all}}
 seeds: 1..2
 sweep:
   faults.freeze.duration: [1150ms, 1300ms]
+captions:
+  duration=1150ms: 1.15 s pause
+  duration=1300ms: 1.3 s pause

@@ -2,11 +2,10 @@ squall: 2
 name: dynamodb-2015-membership
 summary: "DynamoDB 2015 outage: membership requests overload a metadata service"
 description: >
-  Models the outage of 20 September 2015 (aws.amazon.com/message/5467D2). After a 10 s disruption,
-  660 of 1,200 storage servers request their membership simultaneously. At 20 ms each, the 13.2 s of
-  work exceeds twice the 6 s timeout, so retries never end and healthy servers fail too. A restart
-  does not help: the verdict is permanent. With smaller memberships (5 ms) or a 15 s timeout, all
-  recover. Only the 55% is published; server counts and times are assumed.
+  Why did DynamoDB's metadata service not recover on 20 September 2015? In this model, hundreds of
+  storage servers request their membership at once. With large responses and a short timeout, the
+  retries never end, even after a restart. Smaller responses or a longer timeout let it recover. The
+  sizes and times are assumed. Source: aws.amazon.com/message/5467D2.
 labels: {class: metastable, tier: pr}
 time: {warmup: 90s, limit: 600s, cpuLimit: 120s, window: 5s}
 system:
@@ -42,3 +41,9 @@ seeds: 1..2
 sweep:
   system.groups[1].options.serviceTime: [5ms, 20ms]
   system.groups[0].client.timeout: [6s, 15s]
+captions:
+  serviceTime=5ms: small responses (5 ms)
+  serviceTime=20ms: large responses (20 ms)
+  timeout=6s: 6 s timeout
+  timeout=15s: 15 s timeout
+  disruption: disruption

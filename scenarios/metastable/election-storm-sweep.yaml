@@ -3,11 +3,10 @@ name: election-storm-sweep
 formerName: election-storm-region
 summary: Raft election storms by timeout, burst length and fsync latency
 description: >
-  Sweeps election-storm with unlimited retries over election timeout, burst length (4, 8 or 16 s)
-  and p99 fsync latency. With either election timeout, the system does not recover from bursts of
-  8 s or more. With a p99 of 200 ms and the longer timeout, 4 s is enough, because a slow leader
-  stays longer. With a p99 of 4 s, elections start without any burst and even 10 writes per second
-  fail: unstable.
+  Which write bursts start a lasting Raft election storm? This sweeps election-storm with unlimited
+  retries. Bursts of 8 s or more do so with either election timeout. With slower disks and the
+  longer timeout, 4 s is enough. With a p99 fsync latency of 4 s, the cluster fails even without a
+  burst.
 labels: {class: metastable, tier: soak}
 time: {warmup: 6s, limit: 60s, cpuLimit: 120s, window: 500ms}
 system:

@@ -2,11 +2,10 @@ squall: 2
 name: election-storm
 summary: A write burst on slow disks starts a lasting Raft election storm
 description: >
-  Based on etcd issue 10902, with libraft. An 8 s write burst saturates the disks, so votes wait
-  behind log writes and elections time out. With 3 attempts per request, the cluster recovers in
-  about 10 s. With unlimited retries, goodput stays at zero and the leader changes every 20 s until
-  retries are disabled: metastable. A 5 s election timeout, as etcd recommends, reduces 6 elections
-  to 1 but does not end the retry storm. See also election-storm-sweep.
+  Does a Raft cluster recover from a write burst on slow disks? Votes wait behind log writes, so
+  elections time out. With 3 attempts per request, it recovers. With unlimited retries, it stays
+  down until retries are turned off. A longer election timeout does not help. Source: etcd issue
+  10902.
 labels: {class: metastable, tier: pr}
 time: {warmup: 6s, limit: 60s, cpuLimit: 120s, window: 500ms}
 system:

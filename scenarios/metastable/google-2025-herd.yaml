@@ -2,12 +2,10 @@ squall: 2
 name: google-2025-herd
 summary: "Google Cloud 2025 outage: restarting tasks form a thundering herd"
 description: >
-  Models the Service Control outage of 12 June 2025
-  (status.cloud.google.com/incidents/ow5i3PPK96RduMcb1SsW). All tasks crash, restart together and
-  load a table, with a 5 s timeout. A region of 4,000 tasks recovers in seconds. With 12,000 tasks
-  and immediate retries, the 12 s of work never completes, and a restart repeats it: permanent. Full
-  jitter with a 20 s cap or a start spread over 10 s recovers. `squall predict --law batch
-  items=12000 service=10ms workers=10 timeout=5s` gives minimums of 14 s and 7 s.
+  Why did a large Google Cloud region not recover on 12 June 2025? In this model, all tasks restart
+  together and load the same table. 4,000 tasks recover. 12,000 tasks with immediate retries never
+  finish, even after a restart. Backoff with jitter or a staggered start lets them recover. Source:
+  status.cloud.google.com/incidents/ow5i3PPK96RduMcb1SsW.
 labels: {class: metastable, tier: pr}
 time: {warmup: 40s, limit: 300s, cpuLimit: 120s, window: 2s}
 system:
@@ -45,3 +43,11 @@ sweep:
   system.groups[0].options.members: [4000, 12000]
   system.groups[0].client.retry.initialBackoff: [0s, 20s]
   system.groups[0].options.rejoinTime: [0s, 10s]
+captions:
+  members=4000: 4,000 tasks
+  members=12000: 12,000 tasks
+  initialBackoff=0s: no backoff
+  initialBackoff=20s: backoff
+  rejoinTime=0s: simultaneous start
+  rejoinTime=10s: staggered start
+  crash: crash of all tasks

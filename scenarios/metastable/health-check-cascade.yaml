@@ -2,11 +2,10 @@ squall: 2
 name: health-check-cascade
 summary: Health checks eject overloaded servers and cause a cascading failure
 description: >
-  Resembles incidents at Google (12 March 2019), Kinesis (November 2020) and AWS network load
-  balancers (October 2025). Four of 10 servers, with a total capacity of 1,000/s, are down for 20 s.
-  The rest fail their health checks and are ejected, and each server that rejoins is overloaded
-  again. At 700/s, about 3 servers are in service and goodput stays below 20% until load is shed.
-  The system recovers at 500/s, or with Envoy's panic threshold of 50%.
+  Can health checks keep a service down? Four of 10 servers are down for 20 s. The others are
+  overloaded, fail their checks and are ejected, and each one that rejoins is overloaded again. At
+  700/s, this lasts until load is shed. The service recovers at 500/s, or with Envoy's panic
+  threshold.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 90s, window: 1s}
 system:
@@ -44,3 +43,9 @@ seeds: 1..4
 sweep:
   load.users.rate: [500/s, 700/s]
   system.groups[0].options.panicThreshold: [0%, 50%]
+captions:
+  rate=500/s: 500/s
+  rate=700/s: 700/s
+  panicThreshold=0%: no panic threshold
+  panicThreshold=50%: panic threshold 50%
+  zone-down: loss of 4 servers

@@ -2,11 +2,10 @@ squall: 2
 name: hotos-link-imbalance
 summary: An MRU connection pool moves all traffic to the slowest link
 description: >
-  The Facebook link imbalance from Bronson et al., "Metastable Failures in Distributed Systems"
-  (HotOS 2021, section 2.4). Connections are hashed onto 4 links. A 0.5 s burst opens thousands of
-  connections, and those on the busiest link finish last. A most-recently-used pool then reuses only
-  these: that link's traffic grows from 30% to 100% and all requests time out. With `mru`, 17 of the
-  first 20 seeds need a restart. With `lru` or `random`, all recover.
+  Can a connection pool keep one network link overloaded? After a burst, the connections on the
+  busiest link finish last. A pool that reuses the most recent connection then sends everything over
+  that link, and usually stays down until a restart. Other pools recover. Source: Bronson et al.,
+  "Metastable Failures in Distributed Systems" (HotOS 2021).
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 60s, window: 1s}
 system:
@@ -51,3 +50,7 @@ expect: {violated: [metastable], cells: [selection=mru]}
 seeds: 1..10
 sweep:
   system.groups[0].options.selection: [mru, lru, random]
+captions:
+  selection=mru: most recently used
+  selection=lru: least recently used
+  selection=random: random choice

@@ -2,12 +2,10 @@ squall: 2
 name: hotos-look-aside-cache
 summary: A flushed look-aside cache never refills while its database times out
 description: >
-  From Bronson et al., "Metastable Failures in Distributed Systems" (HotOS 2021, section 2.2). A
-  database serves 300/s behind a cache with 90% hits, for a nominal capacity of 3,000/s. No client
-  retries. After a flush, loads somewhat above the database's capacity make every miss time out, so
-  the cache stays empty until load is shed. Caching late responses fixes this: `--set
-  'system.groups[0].options.fillAfterTimeout=true' --set time.limit=500s --set
-  metastability.within=480s` is stable even at 2,900/s, where refilling takes minutes.
+  Does a look-aside cache refill after a flush? Its database serves 300/s. At 290/s it does. At
+  340/s and 2,900/s, the misses time out, so the cache stays empty until load is shed. At 3,100/s,
+  the system fails even without a flush. Source: Bronson et al., "Metastable Failures in Distributed
+  Systems" (HotOS 2021).
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 40s, window: 1s}
 system:
@@ -47,3 +45,9 @@ expect: {verdicts: {metastable: [rate=340/s, rate=2900/s], unstable: [rate=3100/
 seeds: 1..2
 sweep:
   load.users.rate: [290/s, 340/s, 2900/s, 3100/s]
+captions:
+  flush: cache flush
+  rate=290/s: load 290/s
+  rate=340/s: load 340/s
+  rate=2900/s: load 2900/s
+  rate=3100/s: load 3100/s

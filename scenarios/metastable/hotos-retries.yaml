@@ -2,11 +2,10 @@ squall: 2
 name: hotos-retries
 summary: One retry halves the load at which a database recovers from an outage
 description: >
-  From Bronson et al., "Metastable Failures in Distributed Systems" (HotOS 2021, section 2.1). A
-  database with a capacity of 300/s is unreachable for 10 s, and clients retry once after 1 s. Above
-  the hidden capacity of 150/s, goodput stays at zero: 160/s and 280/s are metastable. At 140/s the
-  backlog drains slowly. Without the retry, all three loads recover. `squall map hotos-retries --set
-  client.retry.maxAttempts=2` plots other loads and outages; dd1-retries is faster.
+  At which load does one retry keep a database down after an outage of 10 s? Its capacity is 300/s.
+  With one retry, it recovers at 140/s, but not at 160/s or 280/s, where retries alone fill it.
+  Without the retry, it recovers at all three loads. Source: Bronson et al., "Metastable Failures in
+  Distributed Systems" (HotOS 2021).
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 240s, window: 1s}
 system:
@@ -41,3 +40,10 @@ seeds: 1..2
 sweep:
   load.application.rate: [140/s, 160/s, 280/s]
   client.retry.maxAttempts: [1, 2]
+captions:
+  rate=140/s: 140/s
+  rate=160/s: 160/s
+  rate=280/s: 280/s
+  maxAttempts=1: no retry
+  maxAttempts=2: one retry
+  outage: outage

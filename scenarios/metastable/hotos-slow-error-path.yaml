@@ -2,11 +2,10 @@ squall: 2
 name: hotos-slow-error-path
 summary: An expensive error path sustains overload without any retries
 description: >
-  From Bronson et al., "Metastable Failures in Distributed Systems" (HotOS 2021, section 2.3). A
-  server with a capacity of 300/s rejects requests when 100 are queued, and a rejection costs 3
-  times as much as a success. After a 2 s pause at 150/s, it rejects everything until the load drops
-  below 100/s: metastable. At 90/s, or with cheap rejections, it recovers in seconds. Compare
-  `squall predict --law error-path capacity=300/s cost=300% load=150/s`.
+  Can a server stay overloaded without any retries? Yes, if a rejection costs more than a success.
+  After a pause of 2 s at 150/s, this server rejects everything until load is shed. At 90/s, or with
+  cheap rejections, it recovers. Source: Bronson et al., "Metastable Failures in Distributed
+  Systems" (HotOS 2021).
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 80s, window: 1s}
 system:
@@ -32,3 +31,8 @@ seeds: 1..3
 sweep:
   load.application.rate: [90/s, 150/s]
   system.options.errorCost: [1666us, 10ms]
+captions:
+  rate=90/s: 90/s
+  rate=150/s: 150/s
+  errorCost=1666us: cheap rejections
+  errorCost=10ms: costly rejections

@@ -1,12 +1,11 @@
 squall: 2
 name: hysteresis
-summary: A server collapses at 310/s but recovers only at 140/s with one retry
+summary: A server at 40% load recovers with one retry, but not with two
 description: >
-  Reproduces figure 2 of Bronson et al., "Metastable Failures in Distributed Systems" (HotOS 2021).
-  `squall hysteresis hysteresis --load 50/s..310/s/27` raises and lowers the load on a server with a
-  capacity of 300/s. It collapses above its capacity, and recovers only below half of it with one
-  retry, or a third with two. The queue is bounded so that the backlog does not hide the recovery
-  point. `squall run` injects a 10 s outage at 120/s: stable with one retry, metastable with two.
+  How many retries can a server at 40% of its capacity afford? After an outage of 10 s, it recovers
+  with one retry, but not with two. `squall hysteresis hysteresis --load 50/s..310/s/27` raises and
+  lowers the load, and shows that a collapsed server recovers only far below its capacity. Source:
+  Bronson et al., "Metastable Failures in Distributed Systems" (HotOS 2021).
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 80s, window: 1s}
 system:
@@ -35,3 +34,7 @@ expect: {verdicts: {metastable: [maxAttempts=3], stable: all}}
 seeds: 1..2
 sweep:
   client.retry.maxAttempts: [2, 3]
+captions:
+  maxAttempts=2: one retry
+  maxAttempts=3: two retries
+  outage: outage

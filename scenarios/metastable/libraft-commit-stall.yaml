@@ -2,11 +2,9 @@ squall: 2
 name: libraft-commit-stall
 summary: libraft 0.15.0 stops committing after a load spike with retries
 description: >
-  libraft 0.15.0 commits only when a quorum has reached the leader's latest index, so it commits
-  nothing while entries arrive faster than one round trip (60 ms). The load of 20/s spikes to 200/s
-  for 3 s, and clients time out after 1 s. With unlimited retries, goodput stays at zero after the
-  spike. The control run without the spike is healthy, and temporarily disabling retries restores
-  service: metastable. With 3 attempts per request, the store recovers.
+  Does libraft 0.15.0 recover from a load spike of 3 s? It commits nothing while entries arrive
+  faster than one round trip. With unlimited retries, that state lasts until retries are turned off.
+  With 3 attempts per request, it recovers.
 labels: {class: metastable, tier: pr, flagship: "yes", recommended: "yes"}
 time: {warmup: 6s, limit: 60s, cpuLimit: 120s, window: 500ms}
 system:
@@ -46,3 +44,6 @@ expect: {verdicts: {metastable: [maxAttempts=unlimited], stable: all}, library: 
 seeds: 1..10
 sweep:
   client.retry.maxAttempts: [unlimited, 3]
+captions:
+  maxAttempts=unlimited: unlimited retries
+  maxAttempts=3: 3 attempts

@@ -2,12 +2,10 @@ squall: 2
 name: mm30-retries
 summary: Retry storm in a pool of 30 workers (M/M/30) after a 2 s pause
 description: >
-  Thirty workers serve 300 queries per second, and clients retry once after 1 s. `squall predict
-  mm30-retries` gives a hidden capacity of 150/s and collapse without a trigger from 292/s (Bronson
-  et al., HotOS 2021). At 280/s, a 2 s pause is metastable in every run. Use this scenario with
-  `squall map` and `squall tip`. Near 150/s recovery takes minutes, so extend the runs: `--set
-  time.limit=500s --load 140/s,148/s,152/s --trigger 1s,2s,4s` brackets the hidden capacity between
-  148/s and 152/s.
+  Does a busy pool of 30 workers recover from a pause of 2 s? No. It serves 300/s and receives
+  280/s, and one retry per request keeps it overloaded until load is shed. Use this scenario with
+  `squall predict`, `squall map` and `squall tip` to find the loads and pauses that it survives.
+  Source: Bronson et al., "Metastable Failures in Distributed Systems" (HotOS 2021).
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 40s, window: 500ms}
 system:

@@ -2,12 +2,10 @@ squall: 2
 name: osdi-garbage-collection
 summary: Garbage collection keeps a Java server overloaded after a spike
 description: >
-  From Huang et al., "Metastable Failures in the Wild" (OSDI 2022, section 5; code:
-  lexiangh/Metastability). A server with a 256 MB heap and 100 threads sees a spike from 220/s to
-  260/s. GC time rises from 58% to 90%, and the queue grows to 55,400 until the load falls to 140/s.
-  A restart restores service: metastable. A spike of 10/s is harmless. Pause times, service time and
-  queued request size are fitted to the published results. Compare `squall predict --law gc heap=170
-  service=690us pause=380ms pausePerRequest=530us workers=100 load=220/s`.
+  Can garbage collection keep a Java server overloaded after a spike? Yes. Queued requests fill the
+  heap, which makes each collection slower. After a spike of 40/s, GC takes about 90% of the time
+  until a restart. A spike of 10/s is harmless. The model is fitted to the published results.
+  Source: Huang et al., "Metastable Failures in the Wild" (OSDI 2022).
 labels: {class: metastable, tier: pr}
 time: {warmup: 30s, limit: 1200s, cpuLimit: 120s, window: 5s}
 system:
@@ -40,9 +38,12 @@ expect: {verdicts: {metastable: [rate=40/s], stable: all}}
 thresholds:
   "gauge{cell:rate=40/s,name:server.gc-share,from:60s,until:240s}": ["avg > 560", "avg < 610"]
   "gauge{cell:rate=40/s,name:server.gc-share,from:500s,until:1200s}": ["avg > 890", "avg < 910"]
+  "gauge{cell:rate=10/s,name:server.gc-share,from:500s,until:1200s}": ["avg < 700"]
   "gauge{cell:rate=40/s,name:server.queue,until:960s}": ["max > 50000"]
 seeds: 1
 sweep:
   load.spike.rate: [10/s, 40/s]
 captions:
-  server.gc-share: GC time in ms/s
+  rate=10/s: spike of 10/s
+  rate=40/s: spike of 40/s
+  "gauge{name:server.gc-share,from:500s,until:1200s}": GC time after the spike (ms per s)

@@ -2,11 +2,10 @@ squall: 2
 name: osdi-mongodb-retries
 summary: MongoDB retry storm after a 10 s CPU restriction (OSDI 2022)
 description: >
-  Models figure 5 of Huang et al., "Metastable Failures in the Wild" (OSDI 2022). Clients insert
-  6,670 times per second (38% utilization), time out after 3 s and make 5 attempts. With CPU limited
-  to 20% for 10 s, the server does not recover until retries are disabled. It recovers with 22.5%,
-  with 9 s, or at 75% of the load, as in the figure's other panels. Each configuration gave the same
-  verdict in 10 seeds.
+  How small a change decides whether a retry storm lasts? In this model of MongoDB, the CPU is
+  limited to 20% for 10 s, and the server stays down until retries are turned off. It recovers with
+  a limit of 22.5%, with 9 s, or with a quarter less load. Source: Huang et al., "Metastable
+  Failures in the Wild" (OSDI 2022).
 labels: {class: metastable, tier: pr}
 time: {warmup: 1s, limit: 17s, cpuLimit: 120s, window: 500ms}
 system:
@@ -38,3 +37,11 @@ sweep:
   faults[0].factor: [20%, 22.5%]
   faults[0].duration: [9s, 10s]
   load.inserts.rate: [5000/s, 6667/s]
+captions:
+  factor=20%: 20% CPU
+  factor=22.5%: 22.5% CPU
+  duration=9s: for 9 s
+  duration=10s: for 10 s
+  rate=5000/s: 5,000/s
+  rate=6667/s: 6,667/s
+  docker-cpus: CPU limit

@@ -2,12 +2,9 @@ squall: 2
 name: policies-by-store
 summary: Retry policies against three stores after an 8 s pause of all nodes
 description: >
-  Each store has a capacity of about 60 writes per second and receives 40/s from 25 clients. All
-  nodes pause for 8 s. A single server does not recover under policies that resend slow requests:
-  naive, hedging, and Envoy, whose limits apply per client. Raft and primary-backup fail over and
-  reject the backlog, so only naive retries are metastable; hedging degrades primary-backup. With a
-  20 s election or lease timeout they behave like the server. The table gives the reason for each
-  result.
+  Does the safety of a retry policy depend on the store? All nodes of three stores pause for 8 s. A
+  single server stays down under naive retries, hedging and Envoy. Raft and primary-backup fail over
+  and reject their backlog, so only naive retries keep them down. Hedging degrades primary-backup.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 60s, window: 1s}
 system:

@@ -3,11 +3,9 @@ name: priority-load-shedding
 formerName: priorities
 summary: Priority load shedding protects users from a batch job
 description: >
-  A service with a capacity of 300/s receives 200/s from users through a gateway. A batch job adds
-  600/s for 10 s. If the job is marked sheddable, the service rejects it from a queue length of 20
-  and users are unaffected. At equal priority, most user requests are rejected too. Priorities
-  follow the SRE book's criticality and Netflix's gateway. The job is configured as a detector, so
-  all metrics cover users only.
+  Does load shedding by priority protect users from a batch job? The job overloads a service for 10
+  s. If it is marked sheddable, over 99.9% of the users' requests succeed. At equal priority, under
+  90% do. All metrics cover only the users.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 40s, window: 1s}
 system:
@@ -54,3 +52,6 @@ expect: pass
 seeds: 1..5
 sweep:
   load.job.client.priority: [sheddable, critical]
+captions:
+  priority=sheddable: sheddable job
+  priority=critical: job at equal priority

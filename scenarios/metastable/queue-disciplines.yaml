@@ -2,11 +2,9 @@ squall: 2
 name: queue-disciplines
 summary: LIFO, deadline and CoDel queues end a retry storm that FIFO sustains
 description: >
-  A server at 90% utilization pauses for 10 s. Clients time out after 1 s and retry once. A FIFO
-  queue never recovers, because every response is late. LIFO recovers immediately, as does
-  earliest-deadline-first that drops requests with less than 20 ms left. CoDel takes about 20 s.
-  FIFO also recovers behind an adaptive concurrency limit (Netflix's Vegas). All configurations see
-  the same arrivals and service times.
+  Which queue lets a server recover from a retry storm? A server at 90% utilization pauses for 10 s,
+  and clients retry once. A FIFO queue never recovers, because every response is late. LIFO, CoDel,
+  earliest deadline first and an adaptive concurrency limit all recover.
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 150s, window: 1s}
 system:
@@ -38,3 +36,9 @@ zip: {queue: [system.options.discipline, system.options.limiter]}
 sweep:
   system.options.discipline: [fifo, lifo, codel, deadline, fifo]
   system.options.limiter: [none, none, none, none, vegas]
+captions:
+  discipline=fifo limiter=none: FIFO
+  discipline=lifo limiter=none: LIFO
+  discipline=codel limiter=none: CoDel
+  discipline=deadline limiter=none: earliest deadline first
+  discipline=fifo limiter=vegas: FIFO with an adaptive limit

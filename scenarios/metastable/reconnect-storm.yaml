@@ -2,11 +2,9 @@ squall: 2
 name: reconnect-storm
 summary: TLS handshakes of 2,000 reconnecting clients keep a server down
 description: >
-  After a 10 s outage, 2,000 clients reconnect. Each TLS handshake costs 2 ms of CPU time, 4 s in
-  total. Clients that abandon an attempt after 1 s keep the server busy with wasted handshakes, and
-  a restart repeats the storm: permanent. With 400 clients it recovers. With gRPC's connection
-  backoff (doc/connection-backoff.md: factor 1.6, up to 2 min, with jitter), all clients reconnect
-  within seconds.
+  Can reconnecting clients keep a server down? After an outage, 2,000 clients start TLS handshakes
+  and abandon them after 1 s. The wasted handshakes never end, even after a restart. With gRPC's
+  connection backoff of up to 2 min, or without handshakes, the server recovers.
 labels: {class: metastable, tier: pr}
 time: {warmup: 20s, limit: 80s, window: 1s}
 system:
@@ -41,3 +39,6 @@ sweep:
 captions:
   enabled=true: handshakes
   enabled=false: no handshakes
+  maxBackoff=1s: backoff up to 1 s
+  maxBackoff=2m: backoff up to 2 min
+  away: outage

@@ -2,11 +2,10 @@ squall: 2
 name: redis-full-resync
 summary: A Redis replica loops in full resync when its output buffer overflows
 description: >
-  Models redis issues 2315, 4697 and 11534. A 5 s partition forces a full resync of 8 GB, which
-  takes 187 s. If writes exceed client-output-buffer-limit meanwhile, the resync restarts. At 0.448
-  MB/s of writes the replica recovers. At 0.512 MB/s it does not recover until writes are reduced:
-  metastable. A soft limit of 512 MB instead of 64 MB fixes this. `squall predict --law resync
-  size=8GB save=120MB/s send=200MB/s load=100MB/s` gives the boundary of 0.505 MB/s.
+  Can a Redis replica resync forever? In this model, a partition forces a full resync of 8 GB. If
+  the writes meanwhile exceed the output buffer limit, the resync starts again. With 64 MB, 7 writes
+  per second are safe and 8 are not. A limit of 512 MB fixes this. Sources: redis issues 2315, 4697
+  and 11534.
 labels: {class: metastable, tier: pr}
 time: {warmup: 30s, limit: 900s, cpuLimit: 120s, window: 5s}
 system:
@@ -38,3 +37,8 @@ seeds: 1..2
 sweep:
   load.writes.rate: [7/s, 8/s]
   system.options.bufferSoft: [64MB, 512MB]
+captions:
+  rate=7/s: 7 writes/s
+  rate=8/s: 8 writes/s
+  bufferSoft=64MB: 64 MB buffer
+  bufferSoft=512MB: 512 MB buffer

@@ -3,11 +3,9 @@ name: retry-after-pushback
 formerName: pushback
 summary: Server pushback (Retry-After) ends a retry storm if clients obey it
 description: >
-  A rejection costs 2 ms on a server with a capacity of 300/s. After a 3 s spike, 150/s with 4
-  attempts sustains the overload. A pushback of 6 s (grpc-retry-pushback-ms, x-amz-retry-after)
-  leaves time for 2 attempts, and gRPC-style and AWS-style clients recover in seconds. "Never retry"
-  works only for gRPC. Sending the queue's drain time does not help, because it is too short.
-  Clients that time out receive no pushback, so at 220/s it may not be enough.
+  Does server pushback (Retry-After) end a retry storm? Only if it is long enough and the clients
+  obey it. A wait of 6 s works for gRPC-style and AWS-style clients. "Never retry" works only for
+  gRPC. The queue's drain time is too short to help.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 50s, window: 1s}
 system:
@@ -40,3 +38,11 @@ seeds: 1..2
 sweep:
   system.options.pushback: [wait, never, drain, none]
   client.retry.pushback: [exact, bounded, ignore]
+captions:
+  options.pushback=wait: wait 6 s
+  options.pushback=never: never retry
+  options.pushback=drain: wait for the drain
+  options.pushback=none: no pushback
+  retry.pushback=exact: gRPC client
+  retry.pushback=bounded: AWS client
+  retry.pushback=ignore: client ignores it

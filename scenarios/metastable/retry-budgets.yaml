@@ -2,11 +2,9 @@ squall: 2
 name: retry-budgets
 summary: Per-client retry budgets fail to stop a storm with 60 clients
 description: >
-  Finagle and Linkerd allow retries for 20% of recent requests plus 10 per second. A server with a
-  capacity of 300/s receives 180/s and pauses for 10 s. Clients make up to 5 attempts. Without a
-  budget, the server does not recover. One client with a budget sends at most 226/s, and it
-  recovers. With 60 clients or sidecars, the minimum allowances add up to 600/s and the budget has
-  no effect.
+  Does a retry budget in each client stop a retry storm? A server pauses for 10 s, and stays down
+  without a budget. One client with Finagle's budget lets it recover. With 60 clients, their minimum
+  allowances add up, and the server stays down again.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 120s, window: 1s}
 system:
@@ -42,3 +40,8 @@ seeds: 1..3
 sweep:
   client.retry.budget.type: [none, ratio]
   client.callers: [1, 60]
+captions:
+  type=none: no budget
+  type=ratio: budget
+  callers=1: 1 client
+  callers=60: 60 clients

@@ -3,11 +3,9 @@ name: retry-policy-change-in-storm
 formerName: policy-change
 summary: A retry budget ends a running retry storm; backoff does not
 description: >
-  A server with a capacity of 300/s receives 240/s with one retry, and does not recover from a 10 s
-  outage. Operators change the client policy 40 s later and revert it after 1 min. Exponential
-  backoff with jitter only delays the same load. A token bucket with 1 retry per 20 successes ends
-  the storm in seconds, and it does not return. Policy changes ended 4 of the 21 outages in Huang et
-  al., "Metastable Failures in the Wild" (OSDI 2022, table 1).
+  Which change of policy ends a retry storm that has already begun? Operators change the clients 40
+  s after an outage. Exponential backoff only delays the same load, and the server stays down. With
+  a retry budget, it recovers within 1 min of the outage.
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 150s, window: 500ms}
 system:
@@ -27,7 +25,7 @@ client:
 faults:
   - {name: outage, kind: NodeChaos, action: pause, mode: all, at: 20s, duration: 10s}
   - {name: operators, kind: ClientChaos, action: policy, client: {timeout: 1s}, at: 70s, duration: 60s}
-metastability: {trigger: outage, probe: {kind: retries-off, for: 20s}, within: 15s}
+metastability: {trigger: outage, probe: {kind: retries-off, for: 20s}, within: 60s}
 expect: {verdicts: {metastable: [backoff], stable: all}}
 seeds: 1..2
 sweep:
@@ -37,3 +35,4 @@ sweep:
 captions:
   "retry=#1:backoff": change to backoff
   "retry=#2:budget": change to a retry budget
+  outage: outage

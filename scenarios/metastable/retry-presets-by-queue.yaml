@@ -2,11 +2,10 @@ squall: 2
 name: retry-presets-by-queue
 summary: Six retry policies against four queue disciplines on a Raft store
 description: >
-  SQLite on libraft receives 200/s of a possible 245/s through a queueing frontend, and its leader
-  pauses for 10 s. With FIFO, gRPC's policy and the AWS retry budgets recover. Naive retries do not,
-  nor does Envoy's single retry, whose limit applies to each of 100 proxies. LIFO and
-  earliest-deadline-first recover under every policy without client changes. CoDel tolerates one
-  retry but not unlimited retries.
+  Should a retry storm be fixed in the clients or in the queue? The leader of a busy Raft store
+  pauses for 10 s. With a FIFO queue, naive retries and Envoy's policy keep it down, while gRPC's
+  and AWS's recover. LIFO and earliest deadline first recover under every policy. CoDel fails only
+  with naive retries.
 labels: {class: metastable, tier: soak}
 time: {warmup: 4s, limit: 36s, cpuLimit: 120s, window: 500ms}
 system:

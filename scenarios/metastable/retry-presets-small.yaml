@@ -2,10 +2,10 @@ squall: 2
 name: retry-presets-small
 summary: Naive and gRPC retries against FIFO and deadline queues on Raft
 description: >
-  Four configurations of retry-presets-by-queue. After the leader pauses, naive retries keep a FIFO
-  queue full of abandoned requests indefinitely. gRPC's policy recovers because it does not retry
-  timeouts. Naive retries also recover if the queue serves the earliest deadline first and drops
-  expired requests.
+  Should a retry storm be fixed in the clients or in the queue? Either works. After the leader
+  pauses, naive retries keep a FIFO queue full of abandoned requests. gRPC's policy recovers,
+  because it does not retry timeouts. So does a queue that drops expired requests.
+  retry-presets-by-queue has more cases.
 labels: {class: metastable, tier: pr}
 time: {warmup: 4s, limit: 36s, cpuLimit: 120s, window: 500ms}
 system:
@@ -49,3 +49,8 @@ seeds: 1..2
 sweep:
   system.groups[0].options.discipline: [fifo, deadline]
   client.retry.preset: [naive, grpc]
+captions:
+  discipline=fifo: FIFO queue
+  discipline=deadline: deadline queue
+  preset=naive: naive retries
+  preset=grpc: gRPC retries

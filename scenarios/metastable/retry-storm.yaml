@@ -2,11 +2,9 @@ squall: 2
 name: retry-storm
 summary: Naive retries keep a Raft store down after a 10 s leader pause
 description: >
-  A replicated SQL store runs near its CPU capacity at 120 requests per second, and its leader
-  pauses for 10 s. With naive retries, goodput stays at zero after the pause. The control run
-  without the pause is healthy, and 75 s without retries drains the log and restores service:
-  metastable. With full jitter and a retry budget (`aws-standard`), the same store recovers by
-  itself within 15 s.
+  Does a busy Raft store recover after its leader pauses for 10 s? With naive retries it does not:
+  it stays down until retries are turned off. With jitter and a retry budget (`aws-standard`), the
+  same store recovers by itself.
 labels: {class: metastable, tier: pr, recommended: "yes"}
 time: {warmup: 5s, limit: 45s, cpuLimit: 120s, window: 500ms}
 system:
@@ -39,3 +37,6 @@ expect: {verdicts: {metastable: [preset=naive], stable: all}}
 seeds: 1..5
 sweep:
   client.retry.preset: [naive, aws-standard]
+captions:
+  preset=naive: naive retries
+  preset=aws-standard: jitter and a retry budget

@@ -2,11 +2,9 @@ squall: 2
 name: roblox-log-store
 summary: "Roblox 2021 outage: BoltDB's free list turns 16 kB appends into 8 MB"
 description: >
-  Models the Raft log store in the Roblox outage of October 2021 (postmortem of January 2022) with
-  `bolt-log`, squall's own copy-on-write B+tree. A 16 kB append writes 9 pages. A blocked snapshot
-  lets the log grow by a million entries. Truncation at 130 s frees a million pages of the 4.15 GB
-  file, and every commit then writes 8 MB; Roblox reported 7.8 MB. A restart at 140 s does not help.
-  Compaction at 150 s does.
+  Why did Roblox's Raft log store write megabytes for each small append in October 2021? In this
+  model of BoltDB, truncating a long log frees a million pages, and every commit then writes the
+  whole free list. A commit grows from 37 kB to 8 MB. A restart does not help, but compaction does.
 labels: {class: metastable, tier: pr}
 time: {warmup: 1s, limit: 160s, cpuLimit: 120s, window: 1s}
 system:
@@ -57,9 +55,11 @@ thresholds:
   "gauge{name:bolt.file-bytes,from:152s}": ["max < 70000000"]
 captions:
   "gauge{name:bolt.bytes-per-commit,from:120s,until:130s}": commit size before truncation
-  "gauge{name:bolt.bytes-per-commit,from:131s,until:140s}": commit size after truncation
-  "gauge{name:bolt.bytes-per-commit,from:143s,until:150s}": commit size after the restart
-  "gauge{name:bolt.bytes-per-commit,from:152s}": commit size after compaction
-  "gauge{name:bolt.free-pages,from:131s,until:140s}": number of free pages after truncation
+  "gauge{name:bolt.bytes-per-commit,from:131s,until:140s}": size after truncation
+  "gauge{name:bolt.bytes-per-commit,from:143s,until:150s}": size after a restart
+  "gauge{name:bolt.bytes-per-commit,from:152s}": size after compaction
+  snapshot-blocked: a blocked snapshot
+  snapshot-done: log truncation
+  compaction: compaction
 expect: pass
 seeds: 1

@@ -2,12 +2,9 @@ squall: 2
 name: roblox-slow-leader
 summary: "Roblox 2021 outage: Raft commits take 2 s under some leaders only"
 description: >
-  In the Roblox outage of October 2021, commits took 2 to 3 s under some Consul leaders. Here real
-  libraft runs on a model of BoltDB. Two of 5 nodes have 100,000 free pages, so each write takes 80
-  ms (Roblox's page count and disk speed, both divided by 10). Commits take seconds if one of them
-  leads, and milliseconds otherwise. Restarts at 52 s and 80 s only pick a new leader. Compaction at
-  100 s makes every leader fast. The scenario needs libraft 0.15.0, whose commits wait for the
-  leader's own disk.
+  Why were commits slow under only some leaders in Roblox's outage of October 2021? Here libraft
+  0.15.0 runs on a model of BoltDB, and the nodes n1 and n2 have many free pages. Commits take over
+  2 s if one of them leads, and under 50 ms otherwise. Compaction makes every leader fast.
 labels: {class: metastable, tier: pr}
 time: {warmup: 60s, limit: 122s, cpuLimit: 120s, window: 1s}
 system:
@@ -49,10 +46,9 @@ thresholds:
   "gauge{name:raft.commit-us,from:108s}": ["avg < 50000"]
   "gauge{name:bolt.free-pages,from:108s}": ["max < 20000"]
 captions:
-  "gauge{name:raft.commit-us,node:n1,from:62s,until:80s}": commit time under n1 (many free pages)
-  "gauge{name:raft.commit-us,node:n2,from:62s,until:80s}": commit time under n2 (many free pages)
-  "gauge{name:raft.commit-us,node:n3,from:62s,until:80s}": commit time under n3
-  "gauge{name:raft.commit-us,node:n4,from:62s,until:80s}": commit time under n4
-  "gauge{name:raft.commit-us,from:108s}": commit time after compaction
+  "gauge{name:raft.commit-us,node:n1,from:62s,until:80s}": mean commit time under n1 (many free pages)
+  "gauge{name:raft.commit-us,node:n3,from:62s,until:80s}": mean under n3 (few free pages)
+  "gauge{name:raft.commit-us,from:108s}": mean after compaction
+  compaction: compaction
 expect: {library: "libraft 0.15.0"}
 seeds: 1..4,13 # these seeds elect each of n1 to n4, before and after the kill

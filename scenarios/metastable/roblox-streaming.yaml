@@ -2,12 +2,10 @@ squall: 2
 name: roblox-streaming
 summary: "Roblox 2021 outage: streaming contention hides a slow log store"
 description: >
-  Combines both causes of the Roblox outage of October 2021. A model of Consul's streaming publishes
-  each write to 1,200 subscribers through one contended channel, in front of the libraft cluster of
-  roblox-slow-leader. Writes take about 2 s under any leader. Streaming is disabled at 85 s. Writes
-  then take tens of milliseconds under n3, n4 and n5, but still over 2 s under n1 and n2, whose log
-  files have many free pages. The scenario needs libraft 0.15.0, whose commits wait for the leader's
-  own disk.
+  Why did turning off Consul's streaming not end Roblox's outage of October 2021? In this model,
+  streaming makes writes take about 2 s under any leader, which hides the cause in
+  roblox-slow-leader. Without streaming, commits take under 0.3 s on a healthy leader, but still
+  over 2 s on one with many free pages.
 labels: {class: metastable, tier: pr}
 time: {warmup: 60s, limit: 110s, cpuLimit: 120s, window: 1s}
 system:
@@ -52,10 +50,9 @@ thresholds:
   "gauge{name:raft.commit-us,node:store-3,from:90s,until:110s}": ["max < 300000"]
   "gauge{name:raft.commit-us,node:store-4,from:90s,until:110s}": ["max < 300000"]
 captions:
-  "gauge{name:publisher.write-us,from:68s,until:85s}": write time with streaming
-  "gauge{name:publisher.write-us,from:90s,until:110s}": write time without streaming (slowest leader)
-  "gauge{name:raft.commit-us,node:store-1,from:90s,until:110s}": commit time under n1
-  "gauge{name:raft.commit-us,node:store-3,from:90s,until:110s}": commit time under n3
-  "gauge{name:raft.commit-us,node:store-4,from:90s,until:110s}": commit time under n4
+  "gauge{name:publisher.write-us,from:68s,until:85s}": longest write with streaming
+  "gauge{name:raft.commit-us,node:store-1,from:90s,until:110s}": mean commit time without it on a leader with many free pages
+  "gauge{name:raft.commit-us,node:store-3,from:90s,until:110s}": longest on a healthy leader
+  streaming-off: the end of streaming
 expect: {library: "libraft 0.15.0"}
 seeds: 1..4

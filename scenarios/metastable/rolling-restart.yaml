@@ -2,11 +2,9 @@ squall: 2
 name: rolling-restart
 summary: A rolling restart in batches of 25% starts a lasting retry storm
 description: >
-  Eight servers with a capacity of 100/s each receive 640/s, and each restart takes 10 s. Restarting
-  2 at a time builds queues until requests time out. Retries raise the load to 1,920/s, and the
-  system does not recover until load is shed. Restarting 1 at a time is safe, as is a budget of 1
-  retry per 10 successes. Compare outage CAS1 in Huang et al., "Metastable Failures in the Wild"
-  (OSDI 2022), and Slack's outage of 22 February 2022.
+  How many servers can a rolling restart take down at once? Eight servers are 80% busy. Restarting 2
+  at a time causes timeouts, and the retries keep the service down until load is shed. Restarting 1
+  at a time is safe, and so is a retry budget.
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 130s, window: 1s}
 system:
@@ -32,3 +30,9 @@ seeds: 1..2
 sweep:
   faults.rollout.batch: [1, 25%]
   client.retry.budget.type: [none, token-bucket]
+captions:
+  batch=1: 1 at a time
+  batch=25%: 2 at a time
+  type=none: no retry budget
+  type=token-bucket: retry budget
+  rollout: rolling restart

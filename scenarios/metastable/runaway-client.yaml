@@ -2,11 +2,9 @@ squall: 2
 name: runaway-client
 summary: Per-client rate limits protect users from a runaway script
 description: >
-  One hundred users send 200/s to a server with a capacity of 300/s. A script adds 1,000/s for 10 s.
-  Without a rate limit, the users' retries sustain the overload indefinitely. One shared token
-  bucket (as in an Amazon API Gateway stage) allows recovery, but the script takes the users' tokens
-  while it runs. With a bucket per client (as in nginx limit_req), users are unaffected. The script
-  is configured as a detector, so all metrics cover users only.
+  Which rate limit protects users from a runaway script? The script floods a server for 10 s.
+  Without a limit, under 50% of the users' requests succeed. With one shared limit, 75% to 95% do,
+  because the script takes their tokens. With a limit per client, over 99% do.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 60s, window: 1s}
 system:

@@ -2,11 +2,9 @@ squall: 2
 name: slack-2022-scatter
 summary: "Slack 2022 outage: cache restarts overload scatter queries"
 description: >
-  Models Slack's incident of 22 February 2022. Cache nodes are replaced by empty ones, 25% at a
-  time. Each miss queries all 8 database shards, and responses later than 1 s are not cached. At 300
-  requests per second, the cache refills in time. At 800/s, all shards stay overloaded until the
-  load is shed to 11%. If a miss queries only the shard that has the key, the replacement has no
-  visible effect.
+  Why did replacing cache nodes overload Slack's database on 22 February 2022? In this model, each
+  cache miss queries all 8 shards. At 300/s, the cache refills in time. At 800/s, the shards stay
+  overloaded until load is shed. If a miss queries only one shard, the replacement is harmless.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 70s, window: 1s}
 system:
@@ -52,3 +50,12 @@ seeds: 1..2
 sweep:
   load.users.rate: [300/s, 800/s]
   system.groups[2].options.fanOut: [all, one]
+captions:
+  rate=300/s: 300/s
+  rate=800/s: 800/s
+  fanOut=all: misses query all shards
+  fanOut=one: misses query one shard
+  step-1: cache replacement
+  step-2: cache replacement
+  step-3: cache replacement
+  step-4: cache replacement

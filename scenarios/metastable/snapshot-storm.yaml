@@ -2,10 +2,10 @@ squall: 2
 name: snapshot-storm
 summary: A slow snapshot transfer causes endless Raft elections
 description: >
-  A rejoining member needs a 1.6 MB snapshot over a 4 Mbit/s link. Heartbeats queue behind it, so
-  the member starts an election and deposes the leader, and the transfer restarts. The leader keeps
-  changing, the member never catches up, and many operations fail. Pre-vote or a 40 Mbit/s link
-  prevents this. Similar reports: hashicorp/raft issue 212 and baidu/braft issue 423.
+  Can a slow snapshot transfer cause endless elections? Yes. Heartbeats queue behind the snapshot,
+  so the member starts an election, and the transfer begins again. It never catches up, and no
+  leader lasts. Pre-vote prevents this. Similar reports: hashicorp/raft issue 212 and baidu/braft
+  issue 423.
 labels: {class: metastable, tier: pr}
 time: {warmup: 2s, limit: 120s, cpuLimit: 60s}
 system:
@@ -30,3 +30,6 @@ checks:
 sweep: {system.options.preVote: [false, true]}
 expect: {violated: [members-caught-up, leader-stays], cells: [preVote=false]}
 seeds: 1..20
+captions:
+  preVote=false: no pre-vote
+  preVote=true: pre-vote

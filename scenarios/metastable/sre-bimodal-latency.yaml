@@ -2,10 +2,9 @@ squall: 2
 name: sre-bimodal-latency
 summary: "5% hanging requests exhaust a thread pool and fail 81% of requests"
 description: >
-  From the Google SRE book, chapter 22. A frontend with 1,000 threads receives 1,000 queries per
-  second of 100 ms each. One of 20 backends stops, so 5% of queries hang until their 100 s deadline.
-  They would need 5,000 threads. The frontend rejects 80.4% of all queries, as the Erlang B formula
-  predicts, and the success rate is 18.6%. With a 1 s deadline, only the affected 5% fail.
+  What happens to a frontend if 5% of its queries hang? With a deadline of 100 s, they use up its
+  1,000 threads, and only about 19% of all requests succeed. With a deadline of 1 s, 95% succeed.
+  Source: the Google SRE book, chapter 22.
 labels: {class: metastable, tier: pr}
 time: {warmup: 200s, limit: 610s, cpuLimit: 120s, window: 5s}
 system:
@@ -40,3 +39,6 @@ thresholds:
 seeds: 1..2
 sweep:
   system.groups[0].client.timeout: [100s, 1s]
+captions:
+  timeout=100s: 100 s deadline
+  timeout=1s: 1 s deadline

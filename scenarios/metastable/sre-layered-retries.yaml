@@ -2,11 +2,10 @@ squall: 2
 name: sre-layered-retries
 summary: Retries in three tiers keep a database down at 8% utilization
 description: >
-  From the Google SRE book, chapter 22. Users, a frontend and a backend each make 4 attempts, so one
-  request can become 64 queries. A database with a capacity of 1,000/s pauses for 10 s. Its hidden
-  capacity is 15.6/s, or 62.5/s if the backend does not retry. Both configurations recover at 12/s,
-  one at 20/s, and neither at 80/s. The mitigation is load shedding: at 80/s, disabling only the
-  users' retries (`probe: retries-off`) gives the verdict permanent.
+  At which load do retries in three tiers keep a database down? Each tier makes 4 attempts, so one
+  request can become 64 queries. The database serves 1,000/s, and pauses for 10 s. It recovers at
+  12/s, but not at 20/s. If the backend does not retry, it recovers at 20/s, but not at 80/s.
+  Source: the Google SRE book, chapter 22.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 90s, cpuLimit: 120s, window: 1s}
 system:
@@ -51,3 +50,9 @@ seeds: 1..3
 sweep:
   load.users.rate: [12/s, 20/s, 80/s]
   system.groups[1].client.retry.maxAttempts: [1, 4]
+captions:
+  rate=12/s: 12/s
+  rate=20/s: 20/s
+  rate=80/s: 80/s
+  maxAttempts=1: two tiers retry
+  maxAttempts=4: three tiers retry

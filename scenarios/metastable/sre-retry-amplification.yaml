@@ -3,12 +3,10 @@ name: sre-retry-amplification
 formerName: sre-10100-over-10000
 summary: Retries amplify a 1% overload every second (Google SRE book)
 description: >
-  From the Google SRE book, chapter 22. A backend serves 10,000 queries per second and rejects the
-  rest. Clients offer 10,100/s and retry every second, so the load grows by 100/s each second;
-  sre-retry-equilibrium shows where it settles. Attempts per request must be within 1% of the
-  predicted 1.094, 1.222 and 1.326 for limits of 2, 3 and 10. A 10% retry budget makes 10 attempts
-  as harmless as 2. With `--set network.clients.jitter=0s`, the same requests always fail and the
-  load stays at 11,000/s.
+  How much load do retries add to a backend that is 1% over its capacity? With up to 2, 3 and 10
+  attempts, they add about 9%, 22% and 33% in this short run. A retry budget keeps it under 11% for
+  all three. sre-retry-equilibrium shows where the load settles. Source: the Google SRE book,
+  chapter 22.
 labels: {class: metastable, tier: pr}
 time: {warmup: 25s, limit: 45s, window: 1s}
 system:
@@ -45,3 +43,9 @@ seeds: 1..2
 sweep:
   client.retry.budget.type: [none, token-bucket]
   client.retry.maxAttempts: [2, 3, 10]
+captions:
+  type=none: no budget
+  type=token-bucket: retry budget
+  maxAttempts=2: 2 attempts
+  maxAttempts=3: 3 attempts
+  maxAttempts=10: 10 attempts

@@ -3,10 +3,9 @@ name: sre-retry-equilibrium
 formerName: sre-10100-equilibrium
 summary: Steady-state retry load of a backend that is 1% over capacity
 description: >
-  Runs sre-retry-amplification until the load settles. An offered load of 10,100/s on a capacity of
-  10,000/s becomes 11,105, 12,734, 14,608 and 27,051 attempts per second with at most A = 2, 3, 4
-  and 10 attempts. These solve 10,100 (1 - f^A) = 10,000 for the rejected fraction f. Attempts per
-  request in the last 100 s must be within 1% of 1.099, 1.258, 1.440 and 2.634.
+  Where does the retry load settle on a backend that is 1% over its capacity? This is
+  sre-retry-amplification with a longer run. With up to 2, 3, 4 and 10 attempts, a request takes
+  about 1.1, 1.3, 1.4 and 2.6 attempts on average, as theory predicts.
 labels: {class: metastable, tier: soak}
 time: {warmup: 350s, limit: 450s, cpuLimit: 120s, window: 1s}
 system:
@@ -41,3 +40,8 @@ thresholds:
 seeds: 1..2
 sweep:
   client.retry.maxAttempts: [2, 3, 4, 10]
+captions:
+  maxAttempts=2: 2 attempts
+  maxAttempts=3: 3 attempts
+  maxAttempts=4: 4 attempts
+  maxAttempts=10: 10 attempts

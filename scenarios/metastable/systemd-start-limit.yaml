@@ -3,11 +3,9 @@ name: systemd-start-limit
 formerName: start-limit
 summary: systemd's start limit turns a 10 s storage delay into a lasting outage
 description: >
-  All hosts lose power for 5 s, and their storage returns 10 s after them. The store exits when it
-  cannot open its log. systemd restarts it after 100 ms and gives up after 5 starts in 10 s
-  (StartLimitBurst, StartLimitIntervalSec), so the outage lasts until a manual restart. Doubling
-  delays does not help. Without a start limit, the store recovers soon after its storage, also with
-  Kubernetes-style backoff.
+  Does a service recover if its storage is 10 s late after a power loss? Not with systemd's
+  default limit of 5 starts, which are used up before the storage returns. Longer delays between the
+  starts do not help. Without a start limit, it recovers.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 70s, window: 500ms}
 system:
@@ -30,3 +28,10 @@ seeds: 1..3
 sweep:
   system.host.restart.limit: [5, unlimited]
   system.host.restart.maxDelay: [100ms, 30s]
+captions:
+  limit=5: limit of 5 starts
+  limit=unlimited: no start limit
+  maxDelay=100ms: fixed delay
+  maxDelay=30s: doubling delay
+  power: power loss
+  storage: power loss

@@ -2,11 +2,10 @@ squall: 2
 name: trigger-by-amplification
 summary: Load and capacity triggers against both kinds of amplification
 description: >
-  Covers the four combinations in Huang et al., "Metastable Failures in the Wild" (OSDI 2022,
-  section 3). A server with a capacity of 100/s receives 70/s. For 5 s, the trigger raises load or
-  lowers capacity. The overload is sustained by retries (hidden capacity 50/s) or by a costly error
-  path (66.7/s). Triggers that leave more than 1 s of backlog are metastable in all four
-  combinations. Smaller triggers recover, as do all runs without amplification.
+  What does a metastable failure need? It needs both a large trigger and an amplifier. The trigger
+  is more load or less capacity for 5 s. The amplifier is retries or costly errors. All four
+  combinations keep the server down. With a small trigger, or without an amplifier, it recovers.
+  Source: Huang et al., "Metastable Failures in the Wild" (OSDI 2022).
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 80s, window: 500ms}
 system:

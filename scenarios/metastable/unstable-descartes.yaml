@@ -2,11 +2,9 @@ squall: 2
 name: unstable-descartes
 summary: The DesCartes retry storm demo is unstable, not metastable
 description: >
-  Reproduces metastable_retry_storm.rs from DesCartes: capacity 10/s, a 4 s timeout and 3 retries.
-  Its load of 9.3/s exceeds the 8.85/s at which the system collapses without a trigger. Without the
-  spike, runs collapse sooner or later: unstable. At 7/s the system is metastable, and at 2.4/s it
-  is stable. A 10% retry budget stabilizes both lower loads; at 9.3/s the verdict then varies by
-  seed.
+  Is the retry storm demo of DesCartes metastable? No. At its load of 9.3/s, the server collapses
+  even without the spike, so it is unstable. At 7/s it is metastable, and at 2.4/s it recovers. A
+  retry budget makes 7/s safe. Source: metastable_retry_storm.rs in DesCartes.
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 1000s, window: 1s}
 system:
@@ -50,3 +48,9 @@ seeds: 1..10
 sweep:
   load.clients.rate: [2.4/s, 7/s, 9.3/s]
   client.retry.budget.type: [none, token-bucket]
+captions:
+  rate=2.4/s: 2.4/s
+  rate=7/s: 7/s
+  rate=9.3/s: 9.3/s
+  type=none: no budget
+  type=token-bucket: retry budget

@@ -2,11 +2,9 @@ squall: 2
 name: unstable-happy-simulator
 summary: The happy-simulator metastability demo is unstable, not metastable
 description: >
-  Reproduces examples/metastable_state.py from happy-simulator: capacity 10/s, load 9/s, a 500 ms
-  timeout and 5 attempts. The timeout equals the mean latency, so every control run collapses
-  without the spike: unstable. `squall predict --capacity 10/s --timeout 500ms --retries 4 --load
-  9/s` gives a maximum load of 5.4/s for random arrivals. At 1/s, below the hidden capacity of 2/s,
-  the server recovers from the spike.
+  Is the metastability demo of happy-simulator metastable? No. At its load of 9/s, the server cannot
+  meet the timeout even without the spike, so it is unstable. At 1/s, it recovers from the spike.
+  Source: examples/metastable_state.py in happy-simulator.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 200s, window: 1s}
 system:
@@ -44,3 +42,8 @@ seeds: 1..10
 sweep:
   load.clients.rate: [1/s, 9/s]
   client.retry.maxAttempts: [1, 5]
+captions:
+  rate=1/s: 1/s
+  rate=9/s: 9/s
+  maxAttempts=1: no retries
+  maxAttempts=5: 5 attempts

@@ -2,10 +2,8 @@ squall: 2
 name: unstable-metafor
 summary: The Metafor README example is unstable, not metastable
 description: >
-  Reproduces the example in Metafor's README: capacity 10/s, a queue of 100, load 9.5/s, a 3 s
-  timeout and 4 retries. `squall predict` shows that the system collapses without a trigger above
-  8.57/s, and every control run does: unstable. With a spike of 85.5/s, the same clients are
-  metastable at 6.5/s. They are stable at 1.9/s, below the hidden capacity of 2/s.
+  Is the example in Metafor's README metastable? No. At its load of 9.5/s, the server collapses even
+  without a spike, so it is unstable. At 6.5/s it is metastable, and at 1.9/s it recovers.
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 500s, window: 1s}
 system:
@@ -42,3 +40,7 @@ expect: {verdicts: {unstable: [rate=9.5/s], metastable: [rate=6.5/s], stable: [r
 seeds: 1..10
 sweep:
   load.clients.rate: [1.9/s, 6.5/s, 9.5/s]
+captions:
+  rate=1.9/s: load 1.9/s
+  rate=6.5/s: load 6.5/s
+  rate=9.5/s: load 9.5/s

@@ -1,11 +1,10 @@
 squall: 2
 name: acks-all
-summary: Synchronous replication loses no writes, but one backup blocks all
+summary: Synchronous replication loses no writes, but stalls without one node
 description: >
-  Uses the setup of async-loses-writes, but the primary acknowledges a write only when all backups
-  have it. No acknowledged write is lost when the primary loses power. In exchange, one slow or
-  failed backup blocks all writes until it recovers. Compare the throughput charts of the two
-  scenarios.
+  Does synchronous replication keep writes when the primary fails? The primary acknowledges a write
+  only when all backups have it, and then loses power. No acknowledged write is lost. The price is
+  that requests fail until the node is back. async-loses-writes is the asynchronous counterpart.
 labels: {class: replication, tier: pr}
 time: {warmup: 1s, limit: 20s, window: 100ms}
 system:

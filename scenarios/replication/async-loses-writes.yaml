@@ -2,10 +2,9 @@ squall: 2
 name: async-loses-writes
 summary: Asynchronous replication loses acknowledged writes on failover
 description: >
-  A primary acknowledges writes before its 2 backups have them. The primary loses power, and a
-  backup takes over when the lease expires. Writes that were acknowledged but not yet replicated are
-  lost. The scenario passes when it reproduces this data loss. acks-all is the synchronous
-  counterpart.
+  Does asynchronous replication lose writes on failover? Yes. A primary acknowledges writes before
+  its 2 backups have them, and then loses power. A backup takes over without the latest writes.
+  acks-all is the synchronous counterpart.
 labels: {class: replication, tier: pr, recommended: "yes"}
 time: {warmup: 1s, limit: 20s, window: 100ms}
 system:

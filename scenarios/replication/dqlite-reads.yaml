@@ -2,11 +2,10 @@ squall: 2
 name: dqlite-reads
 summary: dqlite-style local reads are stale after the leader is suspended
 description: >
-  SQLite runs on dqlite's VFS with page-level replication. One leader is killed, and the next is
-  suspended for 5 s. Replicas agree, stay uncorrupted and keep all acknowledged writes. With
-  `localReads`, as in the dqlite 1.11 server, the leader contacts its peers only when it lags its
-  own log. A resumed leader therefore serves stale reads until it learns of its successor. To
-  clients, writes then appear lost. With a barrier per query, all reads are correct.
+  Are local reads on the leader safe, as dqlite 1.11 does them? No. A leader is suspended for 5 s,
+  and then serves stale reads until it learns of its successor. To clients, acknowledged writes
+  appear lost, although the replicas have them. With a barrier before each query, all reads are
+  correct.
 labels: {class: replication, tier: pr}
 time: {warmup: 1s, limit: 20s, window: 100ms}
 system: {model: raft-dqlite, nodes: 3}
@@ -32,3 +31,6 @@ sweep:
   system.options.localReads: [false, true]
 expect: {violated: [linearizable, no-lost-acked-write], cells: [localReads=true]}
 seeds: 1..10
+captions:
+  localReads=false: barrier per query
+  localReads=true: local reads

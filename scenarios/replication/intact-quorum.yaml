@@ -2,9 +2,9 @@ squall: 2
 name: intact-quorum
 summary: Raft under random faults on a minority of nodes, 10,000 seeds
 description: >
-  Each seed selects random faults, their intensity, and 3 of 5 replicas that stay unaffected. Every
-  acknowledged write must survive. `make soak` runs all 10,000 seeds; a few seeds give little
-  evidence.
+  Does Raft keep its writes while a majority stays healthy? Each seed injects random faults into 2
+  of 5 replicas. No acknowledged write is lost. `make soak` runs all 10,000 seeds, since a few give
+  little evidence.
 labels: {class: replication, tier: soak}
 time: {warmup: 2s, limit: 40s, cpuLimit: 60s, window: 100ms}
 system:

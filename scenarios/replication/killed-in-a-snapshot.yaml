@@ -2,11 +2,9 @@ squall: 2
 name: killed-in-a-snapshot
 summary: A follower killed during snapshot transfer stalls without TCP
 description: >
-  A lagging follower needs a snapshot and is killed again 90 ms after it restarts, during the
-  transfer. With datagrams, the leader waits 30 s for the snapshot and sends nothing else. With TCP,
-  the broken connection notifies the leader, and the follower catches up within 1 s. The second
-  fault waits for an event and targets the same node, so its timing is right in every run.
-  libraft 0.22 no longer waits for a follower that does not respond.
+  Does a follower catch up if it is killed while it receives a snapshot? With TCP it does, because
+  the broken connection notifies the leader. With datagrams, the leader keeps waiting for the
+  transfer and sends nothing else, so the follower stays behind. libraft 0.22 does not wait.
 labels: {class: replication, tier: pr}
 time: {warmup: 1s, limit: 30s}
 system: {model: raft, nodes: 3, options: {snapshotThreshold: 20, snapshotTrailing: 4}}
@@ -28,3 +26,6 @@ checks:
 sweep: {network.default.transport: [datagram, tcp]}
 expect: {violated: [members-caught-up], cells: [transport=datagram], library: "libraft 0.15..0.18"}
 seeds: 1..20
+captions:
+  transport=datagram: datagrams
+  transport=tcp: TCP

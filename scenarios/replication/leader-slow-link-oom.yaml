@@ -3,10 +3,9 @@ name: leader-slow-link-oom
 formerName: slow-link-of-the-leader
 summary: A Raft leader with a slow link runs out of memory
 description: >
-  The leader's link is slow from 5 s on while clients keep writing. Uncommitted entries accumulate
-  in its memory (`process.memory`) until it reaches 32 MiB and is killed. With a client circuit
-  breaker (`client.circuitBreaker`), the leader survives and needs 6 MiB. Similar reports:
-  canonical/dqlite issue 276 and cockroachdb/cockroach issue 90314.
+  Can a slow link crash a Raft leader? Yes. Clients keep writing, so uncommitted entries fill the
+  leader's 32 MiB of memory, and it is killed with SIGKILL. A circuit breaker in the clients
+  prevents this. Similar reports: canonical/dqlite issue 276 and cockroachdb/cockroach issue 90314.
 labels: {class: replication, tier: pr}
 time: {warmup: 2s, limit: 40s, window: 1s}
 system:
@@ -24,3 +23,6 @@ checks:
 sweep: {client.circuitBreaker.enabled: [false, true]}
 expect: {violated: ["crash:SIGKILL"], cells: [enabled=false]}
 seeds: 1..10
+captions:
+  enabled=false: no circuit breaker
+  enabled=true: circuit breaker

@@ -3,12 +3,10 @@ name: leadership-transfer-slow-disk
 formerName: hand-over-to-whom
 summary: libraft can transfer leadership to a follower with a slow disk
 description: >
-  The leader transfers leadership without naming a target, and one follower's fsync takes 400 ms.
-  libraft picks the first follower to which it has sent all entries, whether or not they are stored.
-  If n2 is the slow one, clients are unaffected. If it is n1, nearly half of all requests fail from
-  then on. Name the target (`value: 2`) to avoid this. libraft 0.18 waits until the target has
-  stored everything, but chooses it the same way (canonical/raft pull 477). libraft 0.22 prefers a
-  follower that has stored everything.
+  Can libraft hand leadership to a node with a slow disk? Yes. Without a named target, it picks the
+  first follower to which it has sent all entries. If that is the slow one, the success rate falls
+  below 95%. If the slow disk is on another follower, it stays above 99.9%. Name the target to avoid
+  this.
 labels: {class: replication, tier: pr}
 time: {warmup: 2s, limit: 30s}
 system: {model: raft, nodes: 3}
@@ -29,7 +27,9 @@ thresholds:
   "success{cell:node=n1}": ["rate < 95%"]
   "success{cell:node=n2}": ["rate > 99.9%"]
 captions:
-  node=n1: slow disk on the new leader n1
-  node=n2: slow disk on the follower n2
+  node=n1: slow disk on the new leader
+  node=n2: slow disk on a follower
+  hand-over: leadership transfer
+  n3-leads: leadership transfer
 expect: {library: "libraft 0.15..0.18"}
 seeds: 1..20

@@ -1,11 +1,10 @@
 squall: 2
 name: loss-in-bursts
-summary: Bursty packet loss deposes Raft leaders; uniform 1% loss does not
+summary: Bursty packet loss fails Raft requests; uniform 1% loss does not
 description: >
-  Three nodes lose 1% of their messages in three patterns. TCP repairs single losses and bursts of
-  4 within milliseconds. Bursts of 100 (the Gilbert-Elliott model of tc-netem) stall a connection
-  for seconds: the retransmission timer doubles, and the link leaves its bad state only as messages
-  are sent. Leaders are then deposed and writes fail.
+  Does it matter to Raft whether packet loss comes in bursts? Three nodes lose 1% of their messages.
+  TCP repairs single losses and bursts of 4, and over 99.5% of requests succeed. Bursts of 100 stall
+  a connection for so long that the success rate falls below 97%.
 labels: {class: replication, tier: pr}
 time: {warmup: 5s, limit: 40s}
 system: {model: raft, nodes: 3}

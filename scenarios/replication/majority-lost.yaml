@@ -2,10 +2,9 @@ squall: 2
 name: majority-lost
 summary: Forced recovery after quorum loss can lose acknowledged writes
 description: >
-  Two of 3 nodes lose their disks, so no leader can be elected. An operator makes the survivor the
-  whole cluster (`recover`, libraft's raft_recover) and adds the other two back with empty disks.
-  The cluster then tolerates the loss of the survivor. If the survivor was partitioned just before
-  the failure, writes acknowledged without it are lost permanently. Otherwise nothing is lost.
+  Is forced recovery after the loss of a quorum safe? Two of 3 nodes lose their disks, and an
+  operator rebuilds the cluster from the survivor. If the survivor was cut off for 2 s before, the
+  writes of that time are lost. If it was up to date, nothing is lost.
 labels: {class: replication, tier: pr}
 time: {warmup: 2s, limit: 40s}
 system: {model: raft-sqlite, nodes: 3}

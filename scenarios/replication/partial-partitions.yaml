@@ -2,10 +2,10 @@ squall: 2
 name: partial-partitions
 summary: Raft and primary-backup under Jepsen's partial partitions
 description: >
-  Five nodes are partitioned for 10 s into halves, a bridge or a ring of majorities, as in Jepsen.
-  Raft loses no writes and serves most requests. A primary that waits for one backup stays available
-  through split brain, and loses acknowledged writes on healing. A primary that waits for all
-  backups loses nothing but is unavailable.
+  Which stores keep their writes under Jepsen's partial partitions? Five nodes are split into
+  halves, a bridge or a ring. A primary that waits for one backup stays available, but loses
+  acknowledged writes. Raft loses none, and serves over 80% of requests. A primary that waits for
+  all backups loses none, but serves under 80%.
 labels: {class: replication, tier: pr}
 time: {warmup: 2s, limit: 30s, window: 100ms}
 system: {model: raft, nodes: 5}
@@ -35,5 +35,8 @@ captions:
   "store=#1:model": Raft
   "store=#2:model": primary awaits one backup
   "store=#3:model": primary awaits all backups
+  shape=halves: halves
+  shape=bridge: bridge
+  shape=majorities-ring: ring
 expect: {violated: [no-lost-acked-write, linearizable], cells: [store=#2:model]}
 seeds: 1..5

@@ -2,9 +2,9 @@ squall: 2
 name: planned-restart
 summary: Transferring leadership before a restart avoids failed requests
 description: >
-  The Raft leader restarts every 4 s, as in an upgrade. A kill and a clean shutdown have the same
-  effect, because followers wait for an election timeout either way: nearly half of the operations
-  fail. If leadership is transferred 1 s before the shutdown, almost none fail.
+  How should a Raft leader be restarted? It restarts every 4 s, as in an upgrade. After a kill or a
+  clean shutdown, followers wait for an election timeout, and under 70% of requests succeed. If
+  leadership is transferred first, over 99.9% succeed.
 labels: {class: replication, tier: pr}
 time: {warmup: 2s, limit: 40s}
 system: {model: raft-sqlite, nodes: 3}
@@ -28,3 +28,9 @@ thresholds:
   "success{cell:leader=stopped}": ["rate < 70%"]
   "success{cell:leader=hands-over}": ["rate > 99.9%"]
 seeds: 1..20
+captions:
+  leader=killed: kill
+  leader=stopped: clean shutdown
+  leader=hands-over+stopped: transfer, then shutdown
+  stopped: shutdown
+  hands-over: leadership transfer

@@ -3,12 +3,10 @@ name: raft-region-partition
 formerName: region-cut
 summary: Multi-region Raft serves only the majority side of a partition
 description: >
-  Five replicas run in Virginia (3), Ireland and California, and one region is partitioned for 20 s.
-  Only clients on Virginia's side are served, even if others have a local replica. A lease read
-  takes one round trip to the leader; a write adds one to the nearest majority. Latencies are AWS
-  measurements by cloudping.co (2019). With `--set system.options.preVote=false`, rejoining replicas
-  force an election. Writes are few because libraft 0.15.0 stalls above one write per round trip
-  (see libraft-commit-stall).
+  Who is still served when a region of a Raft cluster is cut off for 20 s? Three of 5 replicas are
+  in Virginia, and the others in Ireland and California. Whether Ireland or Virginia is cut off,
+  over 90% of Virginia's requests succeed, and under 80% of Ireland's. A local replica does not help
+  the minority. Latencies are from cloudping.co (2019).
 labels: {class: replication, tier: pr}
 time: {warmup: 10s, limit: 80s}
 regions:
@@ -47,3 +45,8 @@ thresholds:
 sweep:
   cut=faults.cut.selector.region: [ireland, virginia]
 seeds: 1..10
+captions:
+  cut=ireland: Ireland cut off
+  cut=virginia: Virginia cut off
+  "success{region:ireland}": success rate in Ireland
+  "success{region:virginia}": success rate in Virginia

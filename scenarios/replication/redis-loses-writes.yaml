@@ -2,10 +2,9 @@ squall: 2
 name: redis-loses-writes
 summary: Redis loses acknowledged writes on failover, even with WAIT 1
 description: >
-  An unmodified redis-server has 2 replicas. Some replicas are partitioned from the primary, which
-  keeps acknowledging writes until an operator promotes n2. Writes that n2 had not received are
-  lost. With WAIT 1, fewer runs lose writes: those in which only the other replica had them. With
-  WAIT 2 none is lost, but no write succeeds while a replica is unreachable.
+  Does WAIT prevent lost writes in a Redis failover? An unmodified primary is cut off from some of
+  its 2 replicas, and an operator promotes one. Without WAIT and with WAIT 1, acknowledged writes
+  are lost. With WAIT 2 none is lost, but no write succeeds while a replica is unreachable.
 labels: {class: replication, tier: pr, recommended: "yes"}
 time: {warmup: 1s, limit: 9s, window: 100ms}
 system:
@@ -38,3 +37,7 @@ checks:
   - always: {invariant: process.runs}
 expect: {violated: [no-lost-acked-write], cells: [wait=0, wait=1]}
 seeds: 1..20
+captions:
+  wait=0: no WAIT
+  wait=1: WAIT 1
+  wait=2: WAIT 2

@@ -2,9 +2,8 @@ squall: 2
 name: suspended-leader
 summary: Lease reads are stale after the leader's VM is suspended
 description: >
-  A leader serves reads locally while it holds a lease of 90% of the election timeout. It stops for
-  5 s and the others elect a new leader. A paused process sees from its clock that the lease has
-  expired. A suspended or migrated virtual machine does not, because its clock stopped too, and it
+  Are lease reads safe when the leader stops for 5 s? A paused process sees from its clock that its
+  lease has expired. A suspended virtual machine does not, because its clock stopped too, and it
   serves stale reads. Reads through the log are correct in both cases.
 labels: {class: replication, tier: pr}
 time: {warmup: 1s, limit: 15s, window: 100ms}
@@ -28,3 +27,8 @@ sweep:
   system.options.reads: [log, lease]
 expect: {violated: [linearizable], cells: [action=suspend reads=lease]}
 seeds: 1..10
+captions:
+  action=pause: paused process
+  action=suspend: suspended VM
+  reads=log: log reads
+  reads=lease: lease reads

@@ -3,9 +3,9 @@ name: tcp-backoff-after-partition
 formerName: after-the-cut
 summary: TCP retransmission backoff delays Raft recovery after a partition
 description: >
-  All links between 3 Raft nodes are partitioned for 20 s. With datagrams, the store recovers as
-  soon as a leader is elected. With TCP, the retransmission timer has doubled throughout the
-  partition (RFC 6298). The next message can be delayed by as long as the partition lasted.
+  How soon does Raft recover after a partition of 20 s? With datagrams it takes under 4 s. With TCP
+  it always takes longer, because the retransmission timer has kept doubling during the partition
+  (RFC 6298).
 labels: {class: replication, tier: pr}
 time: {warmup: 5s, limit: 70s}
 system: {model: raft, nodes: 3}
@@ -22,3 +22,6 @@ thresholds:
 sweep:
   network.default.transport: [datagram, tcp]
 seeds: 1..10
+captions:
+  transport=datagram: datagrams
+  transport=tcp: TCP

@@ -2,10 +2,9 @@ squall: 2
 name: thousand-leases
 summary: "500 of 1,000 machines lose their leases in a partition and recover"
 description: >
-  One thousand machines serve only while they hold a 10 s lease from one of 3 managers. Half are
-  partitioned from the managers for 20 s. Exactly these 500 lose their leases. After healing they
-  retry, and all serve again within seconds. Per-machine values are summarized as minimum, median
-  and maximum.
+  What happens when half of a fleet cannot renew its leases? One thousand machines serve only while
+  they hold a lease, and 500 are cut off from the managers for 20 s. Exactly these 500 lose their
+  leases, and 10% to 30% of all requests fail. Goodput recovers after the partition.
 labels: {class: replication, tier: pr}
 time: {warmup: 6s, limit: 50s}
 system:
@@ -27,6 +26,9 @@ faults:
 checks:
   - eventually: {predicate: "goodput >= 0.99 * baseline", after: last-fault, within: 5s, name: recovers}
 thresholds:
-  "counter{name:lease.lapsed}": ["count >= 500", "count <= 500"]
   "success": ["rate > 70%", "rate < 90%"]
+  "counter{name:lease.lapsed}": ["count >= 500", "count <= 500"]
 seeds: 1..10
+captions:
+  "counter{name:lease.lapsed}": number of lapsed leases per run
+  success: success rate

@@ -2,10 +2,10 @@ squall: 2
 name: cold-cache-burst
 summary: "Cache stampede: single flight protects a database from a cold cache"
 description: >
-  A burst of 1,000 simultaneous requests hits an empty cache in front of a database with a capacity
-  of 200 queries per second. The misses are 5 s of work, and clients time out after 3 s. Single
-  flight fetches each key once. With only reads (YCSB workload C), nearly all requests succeed. With
-  5% updates (B) the result is nearly as good. With 50% updates (A) it helps little.
+  Does single flight protect a database from a cold cache? A burst of 1,000 requests hits an empty
+  cache, and the misses are more work than fits into the timeout. Without single flight, under 65%
+  succeed. Fetching each key only once raises that to over 99% for reads, but helps little if half
+  of the requests are updates.
 labels: {class: start, tier: pr, recommended: "yes"}
 time: {warmup: 1s, limit: 15s, window: 100ms}
 system:
@@ -35,3 +35,9 @@ sweep:
   system.groups[0].options.singleFlight: [false, true]
 zip: {workload: [load.push.workload.readProportion, load.push.workload.updateProportion]}
 seeds: 1..5
+captions:
+  readProportion=100% updateProportion=0%: only reads
+  readProportion=95% updateProportion=5%: 5% updates
+  readProportion=50% updateProportion=50%: 50% updates
+  singleFlight=false: no single flight
+  singleFlight=true: single flight

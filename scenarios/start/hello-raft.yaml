@@ -2,10 +2,9 @@ squall: 2
 name: hello-raft
 summary: A five-node SQLite and Raft cluster without faults; start here
 description: >
-  Five nodes run a replicated SQL store built from unmodified libraft and SQLite. No faults are
-  injected. Clients read and update for 10 s of simulated time. The history is checked for
-  linearizability, and the replicas' databases are compared with each other. Read this file first:
-  it is a minimal complete scenario.
+  Does a replicated SQL store work when nothing fails? Five nodes run unmodified libraft and SQLite,
+  and clients read and update. No write is lost, and the history is linearizable. Read this file
+  first: it is a minimal complete scenario.
 labels: {class: start, tier: pr, recommended: "yes"}
 time: {warmup: 2s, limit: 12s, window: 100ms}
 system:

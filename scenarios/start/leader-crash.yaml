@@ -2,10 +2,10 @@ squall: 2
 name: leader-crash
 summary: A Raft cluster survives a leader crash and random faults
 description: >
-  The leader of 5 replicas is killed. Each seed also enables a random subset of faults (swarm
-  testing): crashes, pauses, partitions, message loss and delay, slow disks and power loss. Every
-  acknowledged write must survive, every key must be linearizable, and the store must recover within
-  10 s of the last fault. Run this scenario first after changing the code under test.
+  Does a Raft cluster keep its data when the leader crashes? The leader of 5 replicas is killed, and
+  each seed adds random faults such as pauses, partitions and power loss. No acknowledged write is
+  lost, the history is linearizable, and the store recovers. Run this scenario first after changing
+  the code under test.
 labels: {class: start, tier: pr, recommended: "yes"}
 time: {warmup: 2s, limit: 40s, cpuLimit: 60s, window: 100ms}
 system:

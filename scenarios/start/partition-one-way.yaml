@@ -2,10 +2,9 @@ squall: 2
 name: partition-one-way
 summary: Raft stays linearizable when a one-way partition isolates the leader
 description: >
-  The leader receives messages, but its own are dropped, as with a failing switch. The followers
-  elect a new leader. The old one must not acknowledge anything, and steps down when the link heals.
-  Clients reach all nodes, so a stale read would be detected. With TCP, the link stays silent for a
-  while after healing, and the old leader's newer term then causes one more election.
+  Does Raft stay correct if the leader can receive but not send? Its messages are dropped for 6 s,
+  as with a failing switch, while clients still reach every node. The followers elect a new leader.
+  No acknowledged write is lost, and the history stays linearizable.
 labels: {class: start, tier: pr, recommended: "yes"}
 time: {warmup: 2s, limit: 25s, window: 100ms}
 system:

@@ -1,13 +1,11 @@
 squall: 2
 name: three-tiers
-summary: Retries multiply across web, cache and store tiers during failover
+summary: Retries in a middle tier barely help during a database failover
 description: >
-  Web servers, a cache and a replicated SQL store are each called with 3 attempts, so one request
-  can become 27 during a leader election. Cache retries raise the store's peak load further, and
-  barely improve the success rate. Retry in one tier only. `squall replay three-tiers --trace text
-  --from 11s --until 12s` shows the attempts. No acknowledged write is lost and keys stay
-  linearizable, but not with `--set system.groups[1].nodes=2` or `--set
-  system.groups[1].options.lease=false`.
+  Do retries in a cache help while the database behind it fails over? Requests pass through web
+  servers and a cache to a replicated SQL store, whose leader is killed. Users and web servers
+  already retry, so further retries in the cache barely change the success rate. No acknowledged
+  write is lost.
 labels: {class: start, tier: pr, recommended: "yes"}
 time: {warmup: 3s, limit: 30s, cpuLimit: 60s, window: 100ms}
 system:
@@ -62,3 +60,6 @@ expect: pass
 seeds: 1..10
 sweep:
   system.groups[1].client.retry.maxAttempts: [1, 3]
+captions:
+  maxAttempts=1: no cache retries
+  maxAttempts=3: cache retries

@@ -2,11 +2,9 @@ squall: 2
 name: every-crash-raft
 summary: libraft's log survives a power loss at every disk operation
 description: >
-  Power is cut after each disk change of 20 writes, and the node restarts from each resulting disk
-  state. Unsynced changes are all lost or all kept, or one alone is lost, kept or torn. Small
-  segments and frequent snapshots add file creation, renames and removals. Both log stores survive
-  every state, and the summary reports whether the enumeration was complete. With `noSync`,
-  acknowledged writes are lost, and a log with holes refuses to start.
+  Does libraft's log survive a power loss at any moment? Power is cut after each disk change in
+  turn, and the node restarts from what the disk kept. Both log stores survive every such state.
+  Without fsync, acknowledged writes are lost.
 labels: {class: storage, tier: pr}
 time: {warmup: 500ms, limit: 2s}
 system:
@@ -27,3 +25,8 @@ expect:
   violated: [no-lost-acked-write, sqlite.integrity, "crash:SIGSEGV"]
   cells: [noSync=true]
 seeds: 1..650
+captions:
+  logStore=segments: segment files
+  logStore=bolt: B+tree file
+  noSync=false: fsync
+  noSync=true: no fsync

@@ -2,11 +2,9 @@ squall: 2
 name: every-crash
 summary: Which SQLite journal and synchronous settings survive power loss
 description: >
-  Power is cut after each disk change in turn. Unsynced data is lost, kept, or partly kept with torn
-  sectors. The results match SQLite's documentation. `extra` survives everything. `full` can roll
-  back a commit in journal mode `delete`, but not in `truncate` or `persist`. With `normal`, WAL
-  loses acknowledged writes without corruption, while a rollback journal can be corrupted. `off`
-  guarantees nothing.
+  Which SQLite settings survive a power loss? Power is cut after each disk change in turn.
+  `synchronous=extra` is always safe, and `full` is safe except with `journal=delete`. `normal` and
+  `off` lose acknowledged writes or corrupt the database. This agrees with SQLite's documentation.
 labels: {class: storage, tier: pr, recommended: "yes"}
 time: {warmup: 100ms, limit: 800ms}
 system:

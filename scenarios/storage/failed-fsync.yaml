@@ -2,11 +2,10 @@ squall: 2
 name: failed-fsync
 summary: SQLite in WAL mode loses later commits after a failed fsync
 description: >
-  10% of fsync calls fail, and then power is lost. Linux marks the affected pages clean, so the next
-  fsync succeeds without them (Rebello et al., "Can Applications Recover from fsync Failures?",
-  USENIX ATC 2020). Without powersafe overwrite, SQLite pads each WAL commit to a sector boundary.
-  If that padding is lost, recovery stops there and drops all later commits. Nothing is lost if the
-  pages stay dirty or padding is off.
+  Can a failed fsync make SQLite lose later commits? Some fsync calls fail, and then power is lost.
+  Yes, if the kernel marks the failed pages clean, as Linux does, and SQLite pads its WAL because
+  powersafe overwrite is off. Otherwise nothing is lost. Source: Rebello et al., "Can Applications
+  Recover from fsync Failures?" (USENIX ATC 2020).
 labels: {class: storage, tier: pr}
 time: {warmup: 1s, limit: 12s, window: 100ms}
 system:
@@ -26,3 +25,8 @@ sweep:
   system.options.powersafeOverwrite: [false, true]
 expect: {violated: [no-lost-acked-write], cells: [failedSync=clean powersafeOverwrite=false]}
 seeds: 1..40
+captions:
+  failedSync=clean: pages marked clean
+  failedSync=dirty: pages stay dirty
+  powersafeOverwrite=false: padded WAL
+  powersafeOverwrite=true: unpadded WAL

@@ -2,10 +2,9 @@ squall: 2
 name: power-loss
 summary: A Raft cluster keeps acknowledged writes when all nodes lose power
 description: >
-  All 5 nodes of the replicated store lose power simultaneously and repeatedly, during commits.
-  Unsynced data is lost or torn, and the page cache restarts cold. The databases must stay
-  uncorrupted and keep every acknowledged write, because the Raft log is synced before each
-  response.
+  Does a Raft cluster keep its writes if all nodes lose power at once? Five nodes lose power
+  repeatedly during commits, and unsynced data is lost or torn. No acknowledged write is lost,
+  because the Raft log is synced before each response.
 labels: {class: storage, tier: pr, recommended: "yes"}
 time: {warmup: 2s, limit: 40s, window: 100ms}
 system:

@@ -2,11 +2,9 @@ squall: 2
 name: raft-log-in-bolt
 summary: The leader-crash scenario with a BoltDB-style Raft log
 description: >
-  Runs leader-crash with libraft's log, term and vote in one copy-on-write B+tree file with 2 syncs
-  per commit (`models/boltlog`). A snapshot every 64 entries causes frequent log truncation and
-  snapshot installation. The last commit survives any torn write. All Raft invariants pass, except
-  the one that libraft 0.15.0 violates with any log store. libraft 0.22 crashes if it receives a
-  snapshot while it writes its own.
+  Does libraft keep its data with a BoltDB-style log? This is leader-crash with the log in one
+  copy-on-write B+tree file, and with frequent snapshots. No acknowledged write is lost. Some runs
+  hit a known bug that libraft 0.15.0 has with any log store: see false-acknowledgement.
 labels: {class: storage, tier: pr}
 extends: ../start/leader-crash.yaml
 system:

@@ -2,9 +2,9 @@ squall: 2
 name: redis-appendfsync
 summary: Redis with appendfsync everysec loses writes in a power loss
 description: >
-  An unmodified redis-server with an append-only file loses power. With `appendfsync always`, every
-  acknowledged write survives. With `everysec`, the last second of writes is lost. Redis then often
-  fails to restart, because the disk wrote later pages first and left a hole in the file.
+  Does Redis keep acknowledged writes in a power loss? An unmodified redis-server with an
+  append-only file loses power. With `appendfsync always`, every write survives. With `everysec`,
+  the latest writes are lost, and Redis can fail to restart.
 labels: {class: storage, tier: pr, recommended: "yes"}
 time: {warmup: 1s, limit: 7s, window: 100ms}
 system:
@@ -23,3 +23,6 @@ checks:
   - always: {invariant: process.runs}
 expect: {violated: [no-lost-acked-write, process.runs], cells: ["arguments=#2"]}
 seeds: 1..20
+captions:
+  "arguments=#1:n1": appendfsync always
+  "arguments=#2:n1": appendfsync everysec

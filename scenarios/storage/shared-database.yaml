@@ -2,10 +2,9 @@ squall: 2
 name: shared-database
 summary: SQLite with concurrent writers, readers and backups in power losses
 description: >
-  One SQLite database has 3 writers, 2 readers, and a connection that takes and verifies a backup
-  twice per second. Power fails repeatedly. In WAL mode, readers and writers do not block each
-  other. With a rollback journal, commits wait for readers and a few operations time out. In both
-  modes, no acknowledged write may be lost and no read may be stale.
+  Which SQLite journal mode suits concurrent writers, readers and backups? They share one database
+  while power fails repeatedly. WAL mode is faster, because readers and writers do not block each
+  other. Neither mode loses an acknowledged write or corrupts the database.
 labels: {class: storage, tier: pr}
 time: {warmup: 1s, limit: 20s}
 system:
@@ -24,3 +23,6 @@ checks:
 sweep: {system.options.journal: [wal, truncate]}
 expect: pass
 seeds: 1..20
+captions:
+  journal=wal: WAL
+  journal=truncate: rollback journal

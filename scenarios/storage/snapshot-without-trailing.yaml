@@ -2,10 +2,9 @@ squall: 2
 name: snapshot-without-trailing
 summary: A libraft snapshot without trailing entries loses writes
 description: >
-  libraft treats a snapshot with 0 trailing entries like one from the leader: it replaces the whole
-  log. This discards acknowledged entries that arrived while the snapshot was written. The loss
-  appears only when all nodes lose power simultaneously. With 1 trailing entry, nothing is lost.
-  Source: snapshot_put in libraft's docs/io.rst.
+  Is it safe to keep no log entries behind a libraft snapshot? No. libraft then replaces the whole
+  log, including entries that arrived while the snapshot was written. If all nodes lose power, those
+  acknowledged writes are lost. With one trailing entry, nothing is lost.
 labels: {class: storage, tier: pr}
 time: {warmup: 1s, limit: 15s}
 system:
@@ -22,3 +21,6 @@ checks:
 sweep: {system.options.snapshotTrailing: [0, 1]}
 expect: {violated: [no-lost-acked-write], cells: [snapshotTrailing=0]}
 seeds: 1..20
+captions:
+  snapshotTrailing=0: no trailing entries
+  snapshotTrailing=1: one trailing entry

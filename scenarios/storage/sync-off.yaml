@@ -2,10 +2,9 @@ squall: 2
 name: sync-off
 summary: SQLite with synchronous=OFF loses writes in a power loss
 description: >
-  A single SQLite server with PRAGMA synchronous=OFF loses power. SQLite acknowledges writes before
-  they reach the disk, so acknowledged writes are lost or the database is corrupted. The scenario
-  passes when it reproduces this data loss. To prevent the loss, set `system.options.synchronous` to
-  `full` and `system.options.journal` to `wal`.
+  Does SQLite with `synchronous=OFF` survive a power loss? No. It acknowledges writes before they
+  reach the disk, so they are lost or the database is corrupted. To prevent this, set
+  `system.options.synchronous` to `full` and `system.options.journal` to `wal`.
 labels: {class: storage, tier: pr, recommended: "yes"}
 time: {warmup: 1s, limit: 12s, window: 100ms}
 system:

@@ -3,9 +3,9 @@ name: distant-datacenter-latency
 formerName: way-of-the-light
 summary: Routing through a distant data center multiplies latency by 6
 description: >
-  A client in London sends messages to Amsterdam, 360 km away, either directly or through a service
-  in Stockholm. No component is slow and no fault is injected. Propagation delay alone makes the
-  indirect route more than 6 times slower.
+  What does a detour through a distant data center cost? A client in London sends messages to
+  Amsterdam, directly or through a service in Stockholm. No component is slow. Distance alone raises
+  the median latency from under 8 ms to over 50 ms.
 labels: {class: merging, tier: pr}
 time: {warmup: 1s, limit: 11s}
 regions:

@@ -3,12 +3,10 @@ name: region-partition-eight-stores
 formerName: one-partition
 summary: "Eight stores in one partition: availability, staleness, lost writes"
 description: >
-  Three regions are partitioned from each other for 1 min. Consensus, a quorum store and a single
-  server serve one region, without lost writes or stale reads. A fully synchronous primary serves
-  none. An asynchronous primary serves all through split brain, then silently loses the writes of
-  all sides but one. Merging stores serve all with stale data and count conflicts: the git store
-  keeps the side with more writes, the CRDT and `living` models the newest write. TCP backoff can
-  delay convergence by 30 s. `squall report` shows one row per store.
+  Which stores stay available when three regions are cut off from each other for 1 min, and at what
+  price? Consensus, a quorum store and a single server serve only one region, but lose no write and
+  are never stale. The asynchronous primary and the merging stores serve everywhere, with reads that
+  are over 50 s stale. Two of them lose writes: the asynchronous primary and the git store.
 labels: {class: merging, tier: pr}
 time: {warmup: 5s, limit: 130s}
 regions:
@@ -96,3 +94,7 @@ thresholds:
   "gauge{name:nodes.agreed-after-us,cell:living}": ["max < 40000000"]
 expect: pass
 seeds: 1..2
+captions:
+  success: success rate
+  "counter{name:client.lost-writes}": number of lost writes per run
+  "gauge{name:client.behind-us}": maximum staleness of reads
