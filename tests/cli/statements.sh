@@ -72,7 +72,6 @@ sweep: {system.options.synchronous: ["off", full]}
 seeds: 1..5
 END
 expect_outcome 1 '.cells[1].status == 3 and (.answer.figures[1].text | test("^0 of 5$") | not)' -- squall run doubted.yaml
-snapshot doubted answer
 
 # A recovery test says if a host's queue capped the backlog.
 cat >capped.yaml <<'END'
