@@ -4,8 +4,6 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 
-#include <math.h>
-
 #define HOUR_NS   3.6e12
 #define TOLERANCE 0.1 /* of the estimate; a smaller error raises no doubt */
 
@@ -24,9 +22,10 @@ int64_t long_outages_phase_ns(const struct episodes *episodes, uint32_t index,
                                          .group = class_->group};
     const int64_t stay_ns = fleet_stay_ns(&episodes->spec.fleet, &episodes->fleet, &loss);
     const double backoff_h = (double)min_i64(stay_ns, asked->wait_ns / 2) / HOUR_NS;
-    const bool may_matter =
-        stay_ns > asked->settle_ns + asked->phase_ns &&
-        class_->rate * backoff_h > TOLERANCE * fmax(unavailability, episodes->fleet.down);
+    const double least =
+        unavailability > episodes->fleet.down ? unavailability : episodes->fleet.down;
+    const bool may_matter = stay_ns > asked->settle_ns + asked->phase_ns &&
+                            class_->rate * backoff_h > TOLERANCE * least;
     return may_matter ? 2 * stay_ns / NS_PER_S * NS_PER_S : 0;
 }
 
