@@ -53,6 +53,11 @@ bool plugin_is_any_loaded(void)
     return plugins.count > 0;
 }
 
+bool plugin_has_model(const struct sq_model *model)
+{
+    return find(model) != NULL;
+}
+
 struct statics *plugin_statics(const struct sq_model *model)
 {
     const struct plugin *plugin = find(model);

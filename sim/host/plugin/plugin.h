@@ -23,6 +23,8 @@ const struct sq_model *plugin_load(const char *path, struct err *err);
 bool plugin_check(const struct sq_model *model, const char *path, struct err *err);
 /* Has plugin_load loaded a model in this process? */
 bool plugin_is_any_loaded(void);
+/* False: the model is built in. */
+bool plugin_has_model(const struct sq_model *model);
 /* Static variables of the plug-in that has the model, when its ordinary calls are simulated; NULL:
  * they are not, or the model is built in. */
 struct statics *plugin_statics(const struct sq_model *model);
