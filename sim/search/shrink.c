@@ -83,7 +83,7 @@ bool shrink_attempt(struct shrink *shrink, const struct yaml_node *const *trees,
         seeds[seed_count] = seed;
         seed_count += seed != shrink->run.seed ? 1 : 0;
     }
-    const uint64_t before = shrink->run.operations;
+    const uint64_t before = effort->allows_more_operations ? UINT64_MAX : shrink->run.operations;
     const struct trials_question question = {
         .trees = trees,
         .tree_count = count,
@@ -165,20 +165,10 @@ static bool changes_program(const struct shrink *shrink, const struct yaml_node 
                 : tree_edit_at(tree, "system.options.command") == NULL);
 }
 
-/* A program that cannot start needs the setting, so that error does not end the search. */
 static bool is_needless(struct shrink *shrink, const struct yaml_node *tree)
 {
-    struct trials *trials = &shrink->trials;
-    if (trials->is_over || changes_program(shrink, tree)) {
-        return false;
-    }
-    const bool fails =
-        shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = SEEDS_FEW});
-    if (trials->err.code != ERR_NONE && trials->err.id == MISTAKE_RUN_NOT_POSSIBLE.id) {
-        trials->err = (struct err){0};
-        trials->is_over = trials->runs >= trials->runs_max;
-    }
-    return fails;
+    return !changes_program(shrink, tree) &&
+           shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = SEEDS_FEW});
 }
 
 /* Without these options, a program fails for other reasons under the same name. */
@@ -279,7 +269,9 @@ static void leave_settings_out(struct shrink *shrink)
                                            "workload.zipfTheta",
                                            "workload.valueSize",
                                            NULL};
-    static const char *const of_faults[] = {"mode", "selector", "target", NULL};
+    /* Without its selector, a fault would choose among several nodes at random. */
+    static const char *const of_faults[] = {"target", NULL};
+    static const char *const of_faults_of_one_node[] = {"mode", "selector", "target", NULL};
     static const char *const others[] = {"regions", "network", "dns", "disk", "client", "swarm"};
     const struct yaml_node *loads = tree_edit_at(shrink->tree, "load");
     struct vec paths; /* const char * */
@@ -296,7 +288,8 @@ static void leave_settings_out(struct shrink *shrink)
         add_paths(shrink, &paths, path, of_loads);
     }
     for (uint32_t i = 0; i < fault_count(shrink); i++) {
-        add_paths(shrink, &paths, arena_printf(&shrink->arena, "faults[%u]", i), of_faults);
+        add_paths(shrink, &paths, arena_printf(&shrink->arena, "faults[%u]", i),
+                  shrink->run.node_count > 1 ? of_faults : of_faults_of_one_node);
     }
     remove_keys(shrink, &paths, is_needless);
     vec_release(&paths);
@@ -517,6 +510,7 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
     report_progress(shrink, options, &last);
     for (uint32_t round = 0; round < ROUNDS && !shrink->trials.is_over; round++) {
         const struct shrink_size before = last;
+        shrink_targets(shrink);
         shrink_nodes(shrink);
         report_progress(shrink, options, &last);
         shrink_times(shrink);
@@ -540,6 +534,7 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
         is_needless(shrink, tree_edit_drop(&shrink->arena, shrink->tree, "seedsPerBoot"));
     }
     shrink_pause_times(shrink);
+    shrink_leave_room(shrink);
 }
 
 /* Adds a comment of any number of lines. */

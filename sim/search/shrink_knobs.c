@@ -5,7 +5,9 @@
 #include "sim/search/shrink_knobs.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/host/plugin/plugin.h"
 #include "sim/search/tree_edit.h"
 
 #include <stdlib.h>
@@ -13,6 +15,8 @@
 
 #define INSTANTS_MAX 256
 #define SETTLE_NS    (10 * NS_PER_MS) /* time for a process to become ready again */
+#define ROOM_NS      NS_PER_S
+#define EARLIER_MAX  10 /* operations */
 
 static void add_value(struct shrink_knob *knob, int64_t value, int64_t below)
 {
@@ -58,6 +62,91 @@ static const struct yaml_node *put_count(struct shrink *shrink, const struct shr
 }
 
 /* ---------------------------------------------------------------------------------------- nodes */
+
+/* The scenario in which a fault spares one of the nodes that it lists, or NULL. */
+static const struct yaml_node *without_target(struct shrink *shrink, const char *fault,
+                                              uint32_t spared)
+{
+    struct arena *arena = &shrink->arena;
+    const char *path = arena_printf(arena, "%s.selector.node", fault);
+    const char *mode = arena_printf(arena, "%s.mode", fault);
+    const struct yaml_node *names = tree_edit_at(shrink->tree, path);
+    const char *word = tree_edit_text(shrink->tree, mode);
+    if (names == NULL || names->count < 2 || spared >= names->count || word == NULL ||
+        strcmp(word, "all") != 0) {
+        return NULL;
+    }
+    const struct yaml_node **kept =
+        arena_alloc_array(arena, names->count, sizeof(const struct yaml_node *));
+    for (uint32_t i = 0; i + 1 < names->count; i++) {
+        kept[i] = names->items[i < spared ? i : i + 1];
+    }
+    const struct yaml_node *tree = tree_edit_put_node(
+        arena, shrink->tree, path, tree_edit_list(arena, kept, names->count - 1));
+    return names->count == 2 && tree != NULL ? tree_edit_drop(arena, tree, mode) : tree;
+}
+
+void shrink_targets(struct shrink *shrink)
+{
+    const struct yaml_node *faults = tree_edit_at(shrink->tree, "faults");
+    for (uint32_t i = 0; faults != NULL && i < faults->count; i++) {
+        const char *fault = arena_printf(&shrink->arena, "faults[%u]", i);
+        const struct yaml_node *tree = NULL;
+        for (uint32_t spared = 0; (tree = without_target(shrink, fault, spared)) != NULL;) {
+            spared += !shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = 1});
+        }
+    }
+}
+
+/* The number of names with this prefix in a list such as "n1,n2". */
+static uint32_t count_names(const char *names, const char *prefix)
+{
+    uint32_t count = 0;
+    for (const char *at = names; *at != '\0'; at += strspn(at, ",")) {
+        count += strncmp(at, prefix, strlen(prefix)) == 0;
+        at += strcspn(at, ",");
+    }
+    return count;
+}
+
+/* The most nodes with this prefix that faults have taken away at the same time. */
+static uint32_t count_lost_nodes(const struct vec *faults, const char *prefix)
+{
+    uint32_t most = 0;
+    for (uint32_t i = 0; i < faults->count; i++) {
+        const int64_t at_ns = ((const struct result_fault *)vec_at(faults, i))->start_ns;
+        uint32_t count = 0;
+        for (uint32_t k = 0; k < faults->count; k++) {
+            const struct result_fault *fault = vec_at(faults, k);
+            if (strcmp(fault->kind, "NodeChaos") == 0 && fault->start_ns <= at_ns &&
+                at_ns <= fault->end_ns) {
+                count += count_names(fault->target, prefix);
+            }
+        }
+        most = max_u32(most, count);
+    }
+    return most;
+}
+
+/* squall does not know which faults a plugin tolerates, and even a correct one may lose data with
+ * its last node or with a majority. So the faults must still spare what they have spared. */
+static uint32_t fewest_nodes(struct shrink *shrink, const struct run_spec *spec, uint32_t index,
+                             uint64_t nodes)
+{
+    const char *name =
+        tree_edit_text(shrink->tree, arena_printf(&shrink->arena, "system.groups[%u].name", index));
+    const struct spec_group *group = spec->groups;
+    for (uint32_t i = 0; name != NULL && i < spec->group_count; i++) {
+        group = strcmp(spec->groups[i].name, name) == 0 ? &spec->groups[i] : group;
+    }
+    const uint32_t lost = count_lost_nodes(
+        &shrink->run.faults,
+        spec->group_count > 1 ? arena_printf(&shrink->arena, "%s-", group->name) : "");
+    if (!plugin_has_model(group->model) || lost >= nodes) {
+        return 1;
+    }
+    return (uint64_t)lost * 2 < nodes ? (lost * 2) + 1 : lost + 1;
+}
 
 /* Rewrites a list such as "[n1, n2]" to use names up to `count`. A fault on a removed node moves to
  * one of them. */
@@ -131,7 +220,7 @@ void shrink_nodes(struct shrink *shrink)
         if (written != NULL && !units_u64(written, &nodes, NULL)) {
             continue;
         }
-        for (uint32_t count = 1; count < nodes; count++) {
+        for (uint32_t count = fewest_nodes(shrink, spec, i, nodes); count < nodes; count++) {
             add_value(&knob, count, (int64_t)nodes);
         }
         lower_copies(shrink, arena_printf(&shrink->arena, "%s.copies", path));
@@ -418,4 +507,58 @@ void shrink_times(struct shrink *shrink)
         before_ns = shrink_gap(shrink, before_ns, next_ns, shrink->seeds);
         next_ns = next_instant(shrink, before_ns);
     }
+}
+
+/* ------------------------------------------------------------------------------- room for a fix */
+
+/* The scenario with everything delayed, after a small copy of the first load at its old time. */
+static const struct yaml_node *with_earlier_load(struct shrink *shrink, const struct run_spec *spec)
+{
+    struct arena *arena = &shrink->arena;
+    const struct yaml_node *tree = shrink->tree;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        tree = tree_edit_put(arena, tree,
+                             arena_printf(arena, "load.%s.startTime", spec->loads[i].name),
+                             duration_text(shrink, spec->loads[i].start_ns));
+    }
+    const char *first = arena_printf(arena, "load.%s", spec->loads[0].name);
+    const char *path = arena_printf(arena, "%s-before", first);
+    tree = close_gap(shrink, &(struct shrink_knob){.base = tree}, ROOM_NS);
+    tree = tree_edit_put_node(
+        arena, tree, "load",
+        tree_edit_with(arena, tree_edit_at(tree, "load"), path + strlen("load."), "{}"));
+    const struct shrink_knob burst = {
+        .base = tree_edit_put_node(arena, tree, path, tree_edit_at(tree, first)),
+        .path = path,
+        .at_ns = spec->loads[0].start_ns};
+    return burst.base != NULL
+               ? put_burst(shrink, &burst, (int64_t)min_u64(shrink->run.operations, EARLIER_MAX))
+               : NULL;
+}
+
+/* The smallest run has its first fault just after an acknowledgment, or before it. A corrected
+ * plugin would acknowledge nothing in time, and its verdict would be UNKNOWN. */
+void shrink_leave_room(struct shrink *shrink)
+{
+    const int64_t first_ns = first_fault(shrink->tree);
+    struct trials_plan opened;
+    if (shrink->threshold != NULL || first_ns == INT64_MAX ||
+        !trials_open(shrink->trials.file, shrink->tree, &opened, NULL)) {
+        return;
+    }
+    const struct run_spec *spec = &opened.plan.cells[0].spec;
+    bool has_plugin = false;
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        has_plugin = has_plugin || plugin_has_model(spec->groups[i].model);
+    }
+    if (has_plugin && spec->load_count > 0) {
+        const struct shrink_knob faults = {.base = shrink->tree, .at_ns = first_ns};
+        const struct yaml_node *trees[] = {
+            spec->loads[0].start_ns < first_ns ? close_gap(shrink, &faults, ROOM_NS) : NULL,
+            with_earlier_load(shrink, spec)};
+        shrink_attempt(
+            shrink, trees, ARRAY_COUNT(trees),
+            &(struct shrink_effort){.seeds = shrink->seeds, .allows_more_operations = true});
+    }
+    trials_close(&opened);
 }

@@ -34,6 +34,7 @@ struct shrink {
 struct shrink_effort {
     uint32_t seeds;            /* seeds to try: the run's own, then further ones */
     bool has_fewer_operations; /* require fewer operations; else at most as many */
+    bool allows_more_operations;
 };
 
 /* Tries the scenarios. The first that violates the check with no more operations becomes the
@@ -57,11 +58,14 @@ struct shrink_knob {
 /* Finds the lowest of the values that still violates the check. Returns false if none does. */
 bool shrink_lower(struct shrink *shrink, struct shrink_knob *knob);
 
-/* The reduction passes, in order: fewer nodes per group; fewer and simpler operations; earlier
- * times and an earlier end; only an earlier end. */
+/* The reduction passes, in order: fewer nodes per fault; fewer nodes per group; fewer and simpler
+ * operations; earlier times and an earlier end; only an earlier end. */
+void shrink_targets(struct shrink *shrink);
 void shrink_nodes(struct shrink *shrink);
 void shrink_loads(struct shrink *shrink);
 void shrink_times(struct shrink *shrink);
 void shrink_end(struct shrink *shrink);
+/* The last pass: gives the requests to a plugin time to succeed before the first fault. */
+void shrink_leave_room(struct shrink *shrink);
 
 #endif

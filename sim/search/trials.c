@@ -7,6 +7,7 @@
 #include "analysis/outcome/crossing.h"
 #include "sim/base/base.h"
 #include "sim/base/cpu_recording.h"
+#include "sim/base/hash.h"
 #include "sim/worker/capacity.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/interrupt.h"
@@ -122,6 +123,38 @@ static const struct result_violation *find_crossing(const struct run_spec *spec,
     return crossing;
 }
 
+/* All aborts have the same check, so a crash is told by its signature. */
+static uint64_t failure_of(const struct result_violation *violation)
+{
+    return hash_text(text_glob("crash:*", violation->check) ? violation->signature.text
+                                                            : violation->check);
+}
+
+static void remember_original(struct trials *trials, const struct run_result *result)
+{
+    for (uint32_t i = 0; !trials->has_original && i < result->violations.count; i++) {
+        ASSERT(i < ARRAY_COUNT(trials->failures));
+        trials->failures[trials->failure_count++] = failure_of(vec_at(&result->violations, i));
+    }
+    trials->has_original = true;
+}
+
+/* A new failure may be the cause of the wanted one, as when a crash loses a write. */
+static bool has_new_failure(const struct trials *trials, const struct run_result *result)
+{
+    for (uint32_t i = 0; trials->has_original && i < result->violations.count; i++) {
+        const struct result_violation *violation = vec_at(&result->violations, i);
+        bool is_old = violation->is_known;
+        for (uint32_t k = 0; k < trials->failure_count; k++) {
+            is_old = is_old || trials->failures[k] == failure_of(violation);
+        }
+        if (!is_old || violation == trials_violation(trials->check, result)) {
+            return !is_old;
+        }
+    }
+    return false;
+}
+
 static void on_delivery(void *context, const struct delivery *delivery)
 {
     struct batch *batch = context;
@@ -148,9 +181,10 @@ static void on_delivery(void *context, const struct delivery *delivery)
     }
     const uint64_t operations = result->offered + result->cut_off;
     if ((violation == NULL && !is_dead) || operations > batch->question->operations_max ||
-        (batch->question->needs_success && result->ok == 0)) {
+        (batch->question->needs_success && result->ok == 0) || has_new_failure(trials, result)) {
         return;
     }
+    remember_original(trials, result);
     struct trials_run *run = batch->run;
     batch->is_found = true;
     run->tree = batch->origins[delivery->order.cell];
@@ -207,6 +241,7 @@ static void run_batch(struct batch *batch)
         .windows = JUDGE_WINDOWS_NONE,
         .is_in_order = true,
         .trusts_forks = true, /* the failure is known already */
+        .delivers_failures = trials->has_original,
         .next = next_order,
         .find_recording = find_recording,
         .on_delivery = on_delivery,

@@ -15,6 +15,11 @@ struct trials {
         check[RESULT_NAME_SIZE];
     /* Instead, the run must fail no check, and cross the only threshold of its scenario. */
     bool wants_crossing;
+    /* Set by the first run that is found. A later one is rejected if it first fails in a way that
+     * is not among these, or if its worker fails. */
+    bool has_original;
+    uint64_t failures[RESULT_VIOLATIONS_MAX];
+    uint32_t failure_count;
     uint32_t jobs;
     uint64_t runs;       /* runs used so far */
     uint64_t runs_max;   /* the run budget */

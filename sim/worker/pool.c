@@ -341,8 +341,12 @@ static bool bury(struct pool *pool, struct worker *worker, struct err *err)
     if (worker->order_count == 0) {
         return true;
     }
-    const bool is_repeated = !worker->is_retired && is_refused(worker, status);
-    if (!is_repeated && !worker->is_retired) {
+    bool is_repeated = !worker->is_retired && is_refused(worker, status);
+    if (is_repeated && worker->orders[0].is_repeated && pool->options->delivers_failures) {
+        is_repeated = false;
+        result_set_error(&pool->result, worker->orders[0].seed, MISTAKE_RUN_NOT_POSSIBLE.id);
+        deliver(pool, worker, &(struct answer){0});
+    } else if (!is_repeated && !worker->is_retired) {
         set_death(&pool->result, &pool->options->plan->cells[worker->orders[0].cell].spec, worker,
                   status);
         deliver(pool, worker, &(struct answer){0});
@@ -398,7 +402,9 @@ static bool take_answer(struct pool *pool, struct worker *worker, const struct a
     if (answer->kind == ANSWER_REFUSAL || answer->kind == ANSWER_BUG) {
         memcpy(worker->refusal, bytes, size);
         worker->refusal[size - 1] = '\0';
-        return answer->kind == ANSWER_REFUSAL || fail_with_bug(pool, worker, err);
+        return answer->kind == ANSWER_REFUSAL ||
+               (pool->options->delivers_failures && worker->order_count > 0) ||
+               fail_with_bug(pool, worker, err);
     }
     if (!result_decode(&pool->result, bytes, size, err)) {
         return false;

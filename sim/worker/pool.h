@@ -21,11 +21,11 @@ struct order {
     uint64_t seed;
     uint64_t seed_index; /* in the plan */
     uint32_t cell;
-    uint16_t is_recheck;   /* run it twice and compare the digests */
-    uint16_t keep_windows; /* keep its time series whatever the verdict */
-    uint32_t is_repeated;  /* the machine has failed it once; the pool knows */
-    uint16_t is_told;      /* say what led to its first violation (result->moments) */
-    uint16_t may_tell;     /* likewise, for a few orders, whose repetition also confirms them */
+    uint16_t is_recheck;     /* run it twice and compare the digests */
+    uint16_t keep_windows;   /* keep its time series whatever the verdict */
+    uint32_t is_repeated;    /* the machine has failed it once; the pool knows */
+    uint16_t is_told;        /* say what led to its first violation (result->moments) */
+    uint16_t may_tell;       /* likewise, for a few orders, whose repetition also confirms them */
     uint16_t told_threshold; /* else to the crossing of this threshold: its index + 1; 0: none */
     uint64_t recording_size; /* the bytes that follow the order; the pool knows */
     enum order_part part;
@@ -54,12 +54,13 @@ struct pool_options {
     uint32_t set_count;
     uint32_t jobs;
     enum judge_windows windows;
-    bool is_in_order;  /* deliver in the order of the orders, whatever takes long */
-    bool trusts_forks; /* no unforked run confirms the failure of a forked run */
-    bool confirms_speed; /* see speed_variants.h */
+    bool is_in_order;       /* deliver in the order of the orders, whatever takes long */
+    bool trusts_forks;      /* no unforked run confirms the failure of a forked run */
+    bool delivers_failures; /* an order that fails twice is a VERDICT_ERROR, and the pool goes on */
+    bool confirms_speed;    /* see speed_variants.h */
     enum point_figure point_figure; /* POINT_NONE: the cells are not those of an experiment */
     struct episode_cache **episode_caches; /* by cell; it and its items may be NULL */
-    uint32_t ahead;    /* orders at a worker, at most; 1 .. 8; 0: 8 */
+    uint32_t ahead;                        /* orders at a worker, at most; 1 .. 8; 0: 8 */
     /* False: no more orders for now. It is asked again after each delivery; the pool ends when all
      * are delivered. */
     bool (*next)(void *context, struct order *order);
