@@ -180,7 +180,9 @@ void episode_judge(const struct run_spec *spec, const struct episode *episode,
         episode->class_.before == episode_machines_of(&spec->fleet, &episode->class_);
     /* Requests to a lost machine keep failing until Kubernetes has noticed it. */
     const int64_t settling_ns = onset_ns - warmup_ns - (was_whole ? 0 : episode_grace_ns(spec));
-    row->is_settled = !was_up || is_served(spec, view, onset_ns - settling_ns / 4, onset_ns);
+    /* An episode that a limit has cut is discarded like one that had not settled. */
+    row->is_settled =
+        !run->is_cut && (!was_up || is_served(spec, view, onset_ns - settling_ns / 4, onset_ns));
     row->is_recovered =
         !run->is_cut &&
         (!is_up || is_served(spec, view, until_ns - asked->window_ns / 4, until_ns));

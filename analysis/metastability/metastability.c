@@ -20,6 +20,7 @@
 #include "analysis/metastability/mitigation_text.h"
 #include "analysis/metastability/trigger.h"
 #include "analysis/metastability/window_sum.h"
+#include "analysis/run/own_limits.h"
 #include "analysis/run/run_verdict.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
@@ -395,6 +396,10 @@ void metastability_add_arm(const struct run_spec *spec, enum run_arm arm,
     } else {
         judge_recovery(spec, run, &series, &control, made);
     }
+    if (made->outcome != ARM_HELD && made->outcome != ARM_RECOVERED &&
+        own_limits_explain(spec, run)) {
+        made->outcome = ARM_CUT;
+    }
     count(made, &series, &control);
     struct result_arm *trigger = vec_at(&result->arms, 0);
     if (arm == ARM_CONTROL && trigger->arm == ARM_TRIGGER) {
@@ -635,10 +640,12 @@ static void add_doubt(struct text *out, const struct run_spec *spec,
     } else if (result->is_cut) {
         text_add(out, "a CPU or event limit ended the run");
     } else if (outcome_of(result, ARM_CONTROL) == ARM_CUT) {
-        text_add(out, "a CPU or event limit ended the control run");
+        text_add(out, "the control run reached a limit of squall");
+    } else if (outcome_of(result, ARM_TRIGGER) == ARM_CUT) {
+        text_add(out, "the run reached a limit of squall");
     } else {
-        text_add(out, "the trigger was not injected or was still active at the end, or a CPU or "
-                      "event limit ended the run of double length");
+        text_add(out, "the trigger was not injected or was still active at the end, or the run of "
+                      "double length reached a limit of squall");
     }
 }
 

@@ -66,7 +66,7 @@ void mitigation_text_add(struct text *out, const struct run_spec *spec,
     } else if (probe->outcome == ARM_DEGRADED) {
         text_add(out, "The system recovered only partly or briefly after ");
     } else {
-        text_add(out, "A CPU or event limit ended the run that tested ");
+        text_add(out, "A limit of squall was reached in the run that tested ");
     }
     add_mitigation(out, spec, result);
     if (probe->outcome == ARM_DRAINING || probe->outcome == ARM_DEGRADED) {

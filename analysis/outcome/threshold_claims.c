@@ -8,6 +8,7 @@
 #include "analysis/outcome/compare.h"
 #include "analysis/fleet/objective.h"
 #include "analysis/outcome/crossing.h"
+#include "analysis/run/own_limits.h"
 #include "sim/base/base.h"
 #include "sim/spec/boot.h"
 #include "sim/spec/interference.h"
@@ -188,24 +189,31 @@ static void doubt_if_withheld(const struct judging *judging, const struct limit 
     }
 }
 
-/* The requests may have failed only because squall made their server fail, or could not log in. */
+/* The requests may have failed only because of squall. */
 static void doubt_if_refused(struct judging *judging, const struct limit *limit,
                              struct threshold_outcome *judged)
 {
     if (judged->verdict != THRESHOLD_CROSSED || strstr(limit->spec->text, "lost-writes") != NULL) {
         return;
     }
+    const struct outcome_cell *cell = &judging->outcome->cells[limit->cell];
+    struct own_limits_counts counts = {.failed = (uint64_t)(cell->offered - cell->ok),
+                                       .timeouts = (uint64_t)cell->unanswered[SQ_E_TIMEOUT]};
+    bool has_lost_service = false;
     struct judging_rows row = judging_select(
         judging, limit->cell,
-        "SELECT DISTINCT t.subject, t.kind FROM note t CROSS JOIN run r USING(run_id) "
-        "WHERE r.cell_id=?1");
+        "SELECT t.subject, t.kind, sum(t.n) FROM note t CROSS JOIN run r USING(run_id) "
+        "WHERE r.cell_id=?1 GROUP BY 1, 2");
     while (judging_next(&row)) {
-        if (interference_reach_of(row.values[1].text) == REACH_SERVICE &&
-            !spec_accepts(judging->asked->cells[row.cell].spec, row.values[1].text,
-                          row.values[0].text)) {
-            judged->verdict = THRESHOLD_UNDECIDED;
-            judged->reason = "squall made a program fail, or could not log in";
-        }
+        const enum own_limits_effect effect = own_limits_effect_of(
+            judging->asked->cells[row.cell].spec, row.values[1].text, row.values[0].text);
+        has_lost_service |= effect == OWN_LIMITS_SERVICE;
+        counts.rejected += effect == OWN_LIMITS_REQUESTS ? (uint64_t)row.values[2].integer : 0;
+    }
+    if (has_lost_service || own_limits_cover(counts)) {
+        judged->verdict = THRESHOLD_UNDECIDED;
+        judged->reason = has_lost_service ? "squall made a program fail, or could not log in"
+                                          : "squall itself failed the requests";
     }
 }
 

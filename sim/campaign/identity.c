@@ -338,7 +338,7 @@ static int64_t analysis_version_of(const struct run_spec *spec)
 }
 
 /* A check of recovery leaves out what `accept` lists (analysis/recovery/recovery_review.h). An
- * accepted lookup excuses no failure of a program (program_excuse_failure). */
+ * accepted lookup or limit excuses no failure of a program (program_excuse_failure). */
 static uint64_t with_exemptions(const struct run_spec *spec, uint64_t hash)
 {
     const bool is_checked = part_checks_recovery(spec) || episodes_are_asked(spec);
@@ -347,8 +347,10 @@ static uint64_t with_exemptions(const struct run_spec *spec, uint64_t hash)
         const bool is_exemption =
             kind == INTERFERENCE_UNTESTED_LOAD || kind == INTERFERENCE_UNTESTED_REQUEST ||
             kind == INTERFERENCE_UNTESTED_SERVICE || kind == INTERFERENCE_WRONG_QUORUM;
-        if ((is_checked && is_exemption) ||
-            (kind == INTERFERENCE_REFUSED_LOOKUP && catalog_runs_programs(spec))) {
+        const bool is_excuse = kind == INTERFERENCE_REFUSED_LOOKUP ||
+                               (interference_reach_of(spec->accepted[i].word) == REACH_SERVICE &&
+                                interference_row_of(kind)->family == FAMILY_LIMIT);
+        if ((is_checked && is_exemption) || (is_excuse && catalog_runs_programs(spec))) {
             hash = hash_mix(hash_mix(hash, hash_text(spec->accepted[i].word)),
                             hash_text(spec->accepted[i].subject));
         }

@@ -472,7 +472,7 @@ static void bury(struct node *node)
     node->last_words = (struct node_last_words){0};
     world->signature = death.signature;
     if (death.how != NULL && world->observer->on_always != NULL &&
-        !program_excuse_failure(&node->env, death.how)) {
+        !program_excuse_failure(&node->env, death.how, death.text)) {
         world->observer->on_always(world->observer->context, node->index, world_now(world),
                                    world_event(world), death.how, death.text);
     }

@@ -2,11 +2,13 @@
 #include "sim/host/program/program_load.h"
 
 #include "sim/base/base.h"
+#include "sim/base/secrets.h"
 #include "sim/client/workload.h"
 #include "sim/fault/fault.h"
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/program/program.h"
+#include "sim/host/program/services.h"
 #include "sim/spec/http_aws.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/part.h"
@@ -19,6 +21,9 @@
 
 #define THREAD_LIMIT_SUBJECT "clone (too many threads or processes)"
 #define REFUSAL_SIGNATURE    "(refusal) " /* no check has this name */
+#define AFTER_LIMIT          " after a node reached squall's limit on "
+#define FILES                "open files and sockets"
+#define THREADS              "threads and processes"
 
 const char *program_workload(struct sq_env *env, const struct sq_request *request, uint64_t key)
 {
@@ -73,7 +78,10 @@ bool program_http_expects(struct sq_env *env, const struct spec_http_wire *wire,
     const struct world *world = node_of(env)->world;
     const struct spec_http_request *request =
         &world->spec->loads[wire->load].requests[wire->request];
-    const bool is_listed = spec_http_has(&request->success, status);
+    /* These redirects ask for the same write at another place. */
+    const bool is_unwritten =
+        request->operation == SPEC_HTTP_WRITE && (status == 307 || status == 308);
+    const bool is_listed = spec_http_has(&request->success, status) && !is_unwritten;
     if (!is_listed || !request->doubts_redirects || status == HTTP_NOT_MODIFIED) {
         return is_listed;
     }
@@ -154,10 +162,8 @@ bool program_blame_thread_limit(struct sq_env *env, const char *event)
                    THREAD_LIMIT_SUBJECT)) {
         return false;
     }
-    char text[192];
-    (void)snprintf(
-        text, sizeof(text),
-        "%.96s after a node reached squall's limit on threads and processes, in the group", event);
+    char text[288];
+    (void)snprintf(text, sizeof(text), "%.160s" AFTER_LIMIT THREADS ", in the group", event);
     program_interfere(env, INTERFERENCE_THREAD_LIMIT, text);
     return true;
 }
@@ -165,7 +171,7 @@ bool program_blame_thread_limit(struct sq_env *env, const char *event)
 void program_reach_file_limit(struct sq_env *env)
 {
     program_interfere(env, INTERFERENCE_FILE_LIMIT,
-                      "a program reached squall's limit on open files and sockets, in the group");
+                      "a program reached squall's limit on " FILES ", in the group");
 }
 
 void program_reach_io_limit(struct sq_env *env, const char *what)
@@ -247,21 +253,50 @@ static bool excuse_lookup(struct sq_env *env)
     return false;
 }
 
-bool program_excuse_failure(struct sq_env *env, const char *name)
+/* The first failure after a limit replaces the text of the limit's note. False: there is none. */
+static bool blame_limit(struct sq_env *env, enum interference_kind kind, const char *failure)
+{
+    const struct node *node = node_of(env);
+    const struct vec *notes = &node->world->notes.items;
+    for (uint32_t i = 0; i < notes->count; i++) {
+        struct notes_item *note = vec_at(notes, i);
+        if (note->kind != interference_note(kind) || note->node != env->self) {
+            continue;
+        }
+        if (strstr(note->text, AFTER_LIMIT) == NULL) {
+            (void)snprintf(note->text, sizeof(note->text),
+                           "%.160s" AFTER_LIMIT "%s, in the group '%s'", failure,
+                           kind == INTERFERENCE_FILE_LIMIT ? FILES : THREADS, node->group->name);
+        }
+        if (!spec_accepts(node->world->spec, interference_row_of(kind)->word, node->group->name)) {
+            services_on_limit_failure(node->world);
+        }
+        return true;
+    }
+    return false;
+}
+
+bool program_excuse_failure(struct sq_env *env, const char *name, const char *text)
 {
     const struct world *world = node_of(env)->world;
     if (world->setup_group != NULL ||          /* a failed setup leaves nothing to run */
         strcmp(name, "process.agrees") == 0) { /* a refused call does not justify other data */
         return false;
     }
-    if (excuse_refusal(env) || (strcmp(name, "process.runs") == 0 && excuse_lookup(env)) ||
-        notes_has(&world->notes, interference_note(INTERFERENCE_FILE_LIMIT), env->self,
-                  node_of(env)->group->name)) {
+    const bool has_ended = strcmp(name, "process.runs") == 0;
+    if (excuse_refusal(env) || (has_ended && excuse_lookup(env))) {
         return true;
     }
-    char text[96];
-    (void)snprintf(text, sizeof(text), "the check '%.64s' failed", name);
-    return program_blame_thread_limit(env, text);
+    char failure[192];
+    if (has_ended && text != NULL) { /* a semicolon starts the program's last output */
+        text = secrets_mask(text);
+        (void)snprintf(failure, sizeof(failure), "%.*s", (int)strcspn(text, ";\n"), text);
+    } else {
+        (void)snprintf(failure, sizeof(failure), "the check '%.64s' failed", name);
+    }
+    return blame_limit(env, INTERFERENCE_FILE_LIMIT, failure) ||
+           (program_blame_thread_limit(env, failure) &&
+            blame_limit(env, INTERFERENCE_THREAD_LIMIT, failure));
 }
 
 void *program_sibling_state(struct sq_env *env, uint32_t index)

@@ -57,8 +57,8 @@ struct signature program_sign_refusal(const char *failure, const char *refusal);
 const char *program_refused_node(struct sq_env *env);
 /* True if the node has reached one of those limits in this run, or if the current violation has
  * that signature. A failure of the check `name` is then recorded as interference, and the caller
- * must not report it. */
-bool program_excuse_failure(struct sq_env *env, const char *name);
+ * must not report it. `text` describes the failure, and may be NULL. */
+bool program_excuse_failure(struct sq_env *env, const char *name, const char *text);
 /* env->state of the index-th other container of the pod that is running; NULL: there are fewer. */
 void *program_sibling_state(struct sq_env *env, uint32_t index);
 /* The same for the other containers on the node's Docker host. */

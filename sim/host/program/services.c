@@ -46,6 +46,8 @@ struct service {
 
 struct services {
     bool has_violation; /* which no entry of `knownDefects` can cover */
+    bool has_limit_failure;
+    uint64_t limit_failure_event;
     bool is_recorded;
     bool is_waiting;
     bool were_waiting;
@@ -252,6 +254,21 @@ void services_on_violation(const struct node *node, const char *name)
             service_of(node)->failed_incarnation = node->env.incarnation;
         }
     }
+}
+
+void services_on_limit_failure(const struct world *world)
+{
+    if (!world->services->has_limit_failure) {
+        world->services->has_limit_failure = true;
+        world->services->limit_failure_event = world_event(world);
+    }
+}
+
+uint64_t services_limit_failure_event(const struct world *world)
+{
+    const struct services *services = world->services;
+    return services != NULL && services->has_limit_failure ? services->limit_failure_event
+                                                           : UINT64_MAX;
 }
 
 void services_report_error(struct sq_env *env, const char *text, const struct signature *signature)

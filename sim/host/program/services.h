@@ -67,4 +67,9 @@ bool services_record(struct world *world);
 
 void services_observe(const struct world *world, const struct part_observer *observer);
 
+/* A program has failed at one of squall's own limits, so any later violation may be its result. */
+void services_on_limit_failure(const struct world *world);
+/* The event of the first such failure; UINT64_MAX: there was none. */
+uint64_t services_limit_failure_event(const struct world *world);
+
 #endif

@@ -11,6 +11,7 @@
 
 #include "analysis/metastability/feedback.h"
 #include "analysis/metastability/metastability.h"
+#include "analysis/run/own_limits.h"
 #include "analysis/run/result_flat.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
@@ -108,6 +109,19 @@ static void adopt_memory_excess(const struct run_result *arm, struct run_result 
     }
 }
 
+/* The summary must name the limit that has left an arm without an outcome. */
+static void adopt_own_limits(const struct run_spec *spec, const struct run_result *arm,
+                             struct run_result *result)
+{
+    for (uint32_t i = 0; i < arm->notes.count; i++) {
+        const struct result_note *note = vec_at(&arm->notes, i);
+        if (own_limits_effect_of(spec, note_kind_name(note->kind), note->subject) !=
+            OWN_LIMITS_NONE) {
+            result_add_note(result, note);
+        }
+    }
+}
+
 void arms_run(struct arms *arms, const struct run_spec *spec, struct run_result *result,
               arms_run_fn *run, void *context)
 {
@@ -127,6 +141,9 @@ void arms_run(struct arms *arms, const struct run_spec *spec, struct run_result 
         metastability_add_arm(&current, arm, is_known ? arms->control : &arms->result, result);
         limit_note_adopt(is_known ? arms->control : &arms->result, result);
         adopt_memory_excess(is_known ? arms->control : &arms->result, result);
+        if (result_arm_find(result, arm)->outcome == ARM_CUT) {
+            adopt_own_limits(spec, is_known ? arms->control : &arms->result, result);
+        }
         computation_adopt(is_known ? arms->control : &arms->result, result);
         metastability_extend_probe(spec, &current, result);
     }

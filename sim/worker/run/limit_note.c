@@ -5,9 +5,12 @@
 #include "analysis/run/run_verdict.h"
 #include "sim/base/units.h"
 #include "sim/client/load.h"
+#include "sim/client/stub.h"
 #include "sim/core/request_flows.h"
 #include "sim/host/node.h"
 #include "sim/host/program/pauses.h"
+#include "sim/host/program/program_load.h"
+#include "sim/host/program/services.h"
 #include "sim/spec/interference.h"
 #include "sim/worker/crash/stack_text.h"
 
@@ -159,7 +162,12 @@ bool limit_note_has_lost_program(const struct world *world)
 {
     for (uint32_t i = 0; i < world->notes.items.count; i++) {
         const struct notes_item *note = vec_at(&world->notes.items, i);
-        if (reach_of(limit_note_kind_of(world, note)) == REACH_SERVICE) {
+        const char *word = note_kind_name(limit_note_kind_of(world, note));
+        if (interference_reach_of(word) != REACH_SERVICE) {
+            continue;
+        }
+        const bool is_limit = interference_row_of(interference_find(word))->family == FAMILY_LIMIT;
+        if (!is_limit || !spec_accepts(world->spec, word, note->subject)) {
             return true;
         }
     }
@@ -187,8 +195,53 @@ static bool voids_run(const struct world *world, const struct result_note *note)
            (world->stop_asked && note->kind == interference_note(INTERFERENCE_IO_LIMIT));
 }
 
+void limit_note_blame_threads(struct world *world)
+{
+    const struct run_spec *spec = world->spec;
+    bool has_failed_request = false;
+    for (uint32_t i = 0; world->services != NULL && i < spec->load_count; i++) {
+        const struct spec_client *client = &spec->loads[i].client;
+        const struct stub_count *count = &world_calls(world, i)[client->target_group];
+        has_failed_request |= count->ok < count->sent;
+    }
+    for (uint32_t i = 0; has_failed_request && i < world->node_count; i++) {
+        (void)program_blame_thread_limit(&world->nodes[i].env, "requests failed");
+    }
+}
+
+/* The first violation of a check that follows the event, or NULL. */
+static const struct result_violation *find_late_violation(const struct run_result *result,
+                                                          uint64_t event)
+{
+    const struct result_violation *violations = result->violations.items;
+    for (uint32_t i = 0; i < result->violations.count; i++) {
+        bool is_late = !violations[i].is_known && violations[i].event >= event &&
+                       strcmp(violations[i].check, "process.agrees") != 0;
+        for (uint32_t k = 0; k < i; k++) {
+            is_late = is_late && strcmp(violations[k].check, violations[i].check) != 0;
+        }
+        if (is_late) {
+            return &violations[i];
+        }
+    }
+    return NULL;
+}
+
+/* Without the limit, the program would have kept its memory, and its callers their server. */
+static void withdraw_consequences(const struct world *world, struct run_result *result)
+{
+    const uint64_t event = services_limit_failure_event(world);
+    const struct result_violation *late = NULL;
+    while (event != UINT64_MAX && (late = find_late_violation(result, event)) != NULL) {
+        char check[RESULT_NAME_SIZE];
+        result_copy_text(check, sizeof(check), late->check);
+        run_verdict_withdraw(result, check, "it failed after squall's limit made a program fail");
+    }
+}
+
 void limit_note_discard(const struct world *world, struct run_result *result)
 {
+    withdraw_consequences(world, result);
     uint32_t first = NOTE_KIND_COUNT;
     for (uint32_t i = 0; i < result->notes.count; i++) {
         const struct result_note *note = vec_at(&result->notes, i);

@@ -17,7 +17,11 @@ void limit_note_collect_stack(struct world *world);
 void limit_note_add(const struct world *world, struct run_result *result);
 /* The text that names a file that the run's bundle lacks, or NULL. */
 const char *limit_note_lacking(const struct run_result *result);
-/* Voids the result if the reach of one of its notes demands that. */
+/* Call it before the run is judged. A program at the limit on threads may refuse requests without
+ * failing a check, so this adds the doubt if any request has failed. */
+void limit_note_blame_threads(struct world *world);
+/* Withdraws the violations that follow a program's failure at a limit. Voids the result if the
+ * reach of one of its notes demands that. */
 void limit_note_discard(const struct world *world, struct run_result *result);
 /* Makes a run UNKNOWN that says nothing about the program. It keeps only its digest, its length,
  * its costs and the notes whose reach is at least REACH_CUT. */
@@ -30,7 +34,7 @@ void limit_note_set_killed(struct run_result *result, const struct run_spec *spe
 /* The kind under which the results list a note. A rejected login is only an error of the server if
  * its group has served a load in this run, because the credentials are then right. */
 uint32_t limit_note_kind_of(const struct world *world, const struct notes_item *note);
-/* True if a refusal by squall has made a program fail, or if its clients could not log in. */
+/* True if a refusal or a limit of squall has hit a program, or if its clients could not log in. */
 bool limit_note_has_lost_program(const struct world *world);
 /* True if the run has ended because its recording of CPU time is full. */
 bool limit_note_has_full_recording(const struct world *world);

@@ -387,6 +387,7 @@ void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *res
     const struct ordering_again again = {run_again, runner};
     limit_note_collect_stack(world);
     world_finish(world);
+    limit_note_blame_threads(world);
     struct reference_run *reference = reference_run_new(runner);
     struct judge_end end = {
         .digest = runner_digest(runner),

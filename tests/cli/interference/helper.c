@@ -122,7 +122,7 @@ static int fill_connections(long count)
 {
     static const char data[65536];
     const struct sockaddr_in address = {
-        .sin_family = AF_INET, .sin_port = htons(8080), .sin_addr = {htonl(INADDR_LOOPBACK)}};
+        .sin_family = AF_INET, .sin_port = htons(8081), .sin_addr = {htonl(INADDR_LOOPBACK)}};
     const int listener = socket(AF_INET, SOCK_STREAM, 0);
     if (bind(listener, (const struct sockaddr *)&address, sizeof(address)) != 0 ||
         listen(listener, (int)count) != 0) {
