@@ -39,7 +39,11 @@ static const struct yaml_node *apply_removals(const struct yaml_node *merged,
     for (uint32_t i = 0; change->kind == YAML_MAPPING && i < change->count; i++) {
         const struct yaml_node *key = change->keys[i];
         const struct yaml_node *old = yaml_find(base, key->text);
-        if (old == NULL) {
+        /* Such a mapping changes the groups of a Compose file or of manifests, which are read
+         * later. Its nulls remove their keys. */
+        const bool is_change =
+            strcmp(key->text, "groups") == 0 && change->items[i]->kind == YAML_MAPPING;
+        if (old == NULL || is_change) {
             continue;
         }
         const struct yaml_node *value =
@@ -51,6 +55,12 @@ static const struct yaml_node *apply_removals(const struct yaml_node *merged,
         }
     }
     return merged;
+}
+
+const struct yaml_node *base_groups_overlay(const struct yaml_node *base,
+                                            const struct yaml_node *change, struct arena *arena)
+{
+    return apply_removals(yaml_overlay(arena, base, change, &expand_restart), base, change, arena);
 }
 
 static void report_unknown(const struct merge *merge, const struct yaml_node *name)
@@ -92,10 +102,7 @@ static void merge_group(struct merge *merge, const struct yaml_node *name,
     merge->is_changed[at] = true;
     const struct yaml_node *old = merge->groups[at];
     merge->groups[at] =
-        group == NULL || is_complete
-            ? group
-            : apply_removals(yaml_overlay(merge->arena, old, group, &expand_restart), old, group,
-                             merge->arena);
+        group == NULL || is_complete ? group : base_groups_overlay(old, group, merge->arena);
 }
 
 static void merge_list_item(struct merge *merge, const struct yaml_node *group)

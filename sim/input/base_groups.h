@@ -21,4 +21,8 @@ const struct yaml_node *base_groups_merge(const struct yaml_node *base,
                                           const struct yaml_node *tree, const char *source,
                                           struct arena *arena, struct diag *diag);
 
+/* Lays `change` over `base`, which is a scenario or a group. A null removes a key of the base. */
+const struct yaml_node *base_groups_overlay(const struct yaml_node *base,
+                                            const struct yaml_node *change, struct arena *arena);
+
 #endif

@@ -139,7 +139,7 @@ static const struct yaml_node *resolve(struct scenario *scenario, const struct y
     scenario->base = version_fill_base(&version, base, arena);
     base = below != own ? scenario->base : base;
     tree = base_groups_merge(base, tree, "the base scenario", arena, diag);
-    return yaml_overlay(arena, base, tree, &expand_restart);
+    return base_groups_overlay(base, tree, arena);
 }
 
 /* ------------------------------------------------------------------------------- axes, seeds */

@@ -54,6 +54,19 @@ END
 printf 'squall: 2\n%s\nsystem: {groups: {a: {model: raft, nodes: 3}}}\n' "$rest" >alone.yaml
 expect 2 @wrong-type -- squall check alone.yaml
 
+# ---------------------------------------------------------------------------------------------- null outside the groups
+top='squall: 2
+name: test
+system: {model: server, nodes: 1}'
+printf '%s\n' "$top" 'load: {a: {rate: 1/s}}' >without.yaml
+printf '%s\n' "$top" 'load: {a: {rate: 1/s, workload: {recordCount: 5}}, b: {rate: 2/s}}' 'thresholds: {success: ["rate > 1%"]}' >with.yaml
+printf '%s\n' 'extends: with.yaml' 'load: {a: {workload: null}, b: null}' 'thresholds: null' >removes.yaml
+holds 'null removes a key' [ "$(squall check --normalise removes.yaml 2>&1)" = "$(squall check --normalise without.yaml)" ]
+sed -i 's/^squall: 2/squall: 1/' with.yaml
+squall check --normalise removes.yaml >before.txt 2>"$log"
+expect 0 -- squall check --upgrade --in-place with.yaml removes.yaml
+holds 'an upgrade keeps the removals' [ "$(squall check --normalise removes.yaml 2>"$log")" = "$(<before.txt)" ]
+
 # ---------------------------------------------------------------------------------------------- other commands
 child 'a: {nodes: 5}'
 expect 0 'nodes: 7' 'electionTimeout: 2s' -- squall check --normalise child.yaml --set system.groups.a.nodes=7

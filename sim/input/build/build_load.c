@@ -17,8 +17,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define NO_RATE   INT64_MIN
-#define VUS_MAX   1000000
+#define NO_RATE INT64_MIN
+#define VUS_MAX 1000000
 
 struct rates {
     int64_t unit_ns; /* of bare numbers */
@@ -220,7 +220,7 @@ static void read_proportions(struct build *build, struct view view, struct spec_
                            "'%s' requires the type register", keys[i]);
         }
     }
-    if (!is_exact || total != 1000000) {
+    if (sum.length > 0 && (!is_exact || total != 1000000)) { /* else the load itself is invalid */
         build_complain(build, view, "updateProportion", MISTAKE_INCONSISTENT_VALUES,
                        "readProportion and updateProportion%s must sum to 100%%, not %s",
                        load->insert_proportion + load->scan_proportion + load->modify_proportion > 0
