@@ -145,6 +145,10 @@ owners 'action: kill, duration: 1s' '70:700 70:600'
 owners 'action: delete' '99:2770 99:660'
 owners "$lose" '99:2770 99:660'
 owners 'action: delete' '70:700 70:600' --set "$options.fsGroupChangePolicy=OnRootMismatch"
+# It does not apply to a hostPath.
+system "$(fault 'action: kill, duration: 1s')"
+container db "user: '70:70', fsGroup: 99, mounts: {/data: 'shared-claim:host_data'}" 'say $(stat -c %g:%a /data); idle'
+facts 0:755 0:755 --
 
 # ---------------------------------------------------------------------------------------------- durability
 # Three containers append to one file, and the init container has a file of its own. Only their first start writes.

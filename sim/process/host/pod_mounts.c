@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 
 #define PROJECTED "projected:"
+#define HOST_PATH SPEC_SHARED_CLAIM "host_" /* Kubernetes does not apply fsGroup to it */
 #define FILE_MODE 0644
 
 enum fs_pod_kind pod_mounts_kind(const char *source)
@@ -246,11 +247,12 @@ void pod_mounts_describe(struct sq_env *env, const char *source, struct fs_point
 {
     const struct spec_program *options = program_options(env);
     const enum fs_pod_kind kind = pod_mounts_kind(source);
+    const bool is_host_path = strncmp(source, HOST_PATH, strlen(HOST_PATH)) == 0;
     ASSERT(kind != FS_POD_NONE);
     point->source = FS_SOURCE_SHARED;
     point->shared_name = source;
     point->pod = (struct fs_pod_point){.kind = kind,
-                                       .has_group = options->fs_group[0] != '\0',
+                                       .has_group = options->fs_group[0] != '\0' && !is_host_path,
                                        .trusts_root = options->fs_group_policy ==
                                                       SPEC_FS_GROUP_ON_ROOT_MISMATCH,
                                        .group = (uint32_t)strtoul(options->fs_group, NULL, 10)};
