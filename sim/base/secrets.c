@@ -5,11 +5,15 @@
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/text.h"
+#include "sim/base/url.h"
 #include "sim/base/vec.h"
 
 #include <string.h>
 
-#define MASK "***"
+#define MASK       "***"
+#define CUT        "..." /* ends an excerpt */
+#define ISSUED_MAX 256
+#define LOWER_CASE "abcdefghijklmnopqrstuvwxyz"
 
 /* The secrets of one scenario file. */
 struct list {
@@ -23,6 +27,8 @@ static struct arena memory;
 static struct list *lists;
 static struct list *selected;
 static struct vec masked; /* const char *; NULL: it is published */
+static struct text issued[ISSUED_MAX];
+static uint64_t issued_count;
 
 void secrets_select(const char *file)
 {
@@ -80,6 +86,31 @@ void secrets_add(const char *name, const char *value)
     text_release(&reference);
 }
 
+static void keep_issued(const char *value)
+{
+    bool is_new = strlen(value) >= SECRETS_MASKED_MIN;
+    for (uint64_t i = 0; i < issued_count && i < ISSUED_MAX && is_new; i++) {
+        is_new = strcmp(text_of(&issued[i]), value) != 0;
+    }
+    if (is_new) {
+        struct text *oldest = &issued[issued_count++ % ISSUED_MAX];
+        text_clear(oldest);
+        text_add(oldest, value);
+    }
+}
+
+void secrets_add_issued(const char *value)
+{
+    const char *space = strrchr(value, ' '); /* after a scheme, such as "Bearer" */
+    struct text encoded;
+    text_init(&encoded);
+    url_add_encoded(&encoded, value);
+    keep_issued(value);
+    keep_issued(space != NULL ? space + 1 : value);
+    keep_issued(text_of(&encoded));
+    text_release(&encoded);
+}
+
 const struct secret *secrets_list(uint32_t *count)
 {
     *count = selected != NULL ? selected->secrets.count : 0;
@@ -103,7 +134,27 @@ void secrets_publish(const char *text)
     }
 }
 
-/* Values may overlap, so all of them are first overwritten with NUL bytes in a copy. */
+/* Overwrites the value with NUL bytes in a copy of the text, which it makes if it is empty. An
+ * excerpt may have cut the value. */
+static void erase(struct text *copy, const char *text, const char *value)
+{
+    char start[SECRETS_MASKED_MIN + 1] = "";
+    memcpy(start, value, SECRETS_MASKED_MIN);
+    for (const char *at = strstr(text, start); at != NULL; at = strstr(at + 1, start)) {
+        size_t length = SECRETS_MASKED_MIN;
+        while (value[length] != '\0' && at[length] == value[length]) {
+            length++;
+        }
+        /* The value's own next character may be a dot. */
+        if (value[length] == '\0' || strncmp(at + length, CUT, strlen(CUT)) == 0 ||
+            strncmp(at + length - 1, CUT, strlen(CUT)) == 0) {
+            text_add(copy, copy->length == 0 ? text : "");
+            memset(copy->data + (at - text), 0, length);
+        }
+    }
+}
+
+/* Values may overlap, so all of them are first erased. */
 const char *secrets_mask(const char *text)
 {
     static struct text result;
@@ -111,11 +162,12 @@ const char *secrets_mask(const char *text)
     text_init(&copy);
     for (uint32_t i = 0; i < masked.count && text != NULL; i++) {
         const char *value = *(const char **)vec_at(&masked, i);
-        for (const char *at = value != NULL ? strstr(text, value) : NULL; at != NULL;
-             at = strstr(at + 1, value)) {
-            text_add(&copy, copy.length == 0 ? text : "");
-            memset(copy.data + (at - text), 0, strlen(value));
+        if (value != NULL) {
+            erase(&copy, text, value);
         }
+    }
+    for (uint64_t i = 0; i < issued_count && i < ISSUED_MAX && text != NULL; i++) {
+        erase(&copy, text, text_of(&issued[i]));
     }
     if (copy.length == 0) {
         return text;
@@ -130,4 +182,67 @@ const char *secrets_mask(const char *text)
     }
     text_release(&copy);
     return text_of(&result);
+}
+
+static bool is_published(const char *value)
+{
+    for (uint32_t i = 0; i < masked.count; i++) {
+        const char *own = *(const char **)vec_at(&masked, i);
+        if (own != NULL && strcmp(own, value) == 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Env files also hold words such as "products" and "localhost". */
+static bool is_plain_name(const struct secret *secret, const char *text, const char *at)
+{
+    const char *after = at + secret->length;
+    return strspn(secret->value, LOWER_CASE) == secret->length &&
+           ((at > text && at[-1] == '/') || strspn(after, "/=:") > 0 ||
+            strncmp(after, "\":", 2) == 0);
+}
+
+/* The longest masked value at this place of a request, or NULL. */
+static const struct secret *value_in_request(const char *text, const char *at)
+{
+    uint32_t count = 0;
+    const struct secret *secrets = secrets_list(&count);
+    const struct secret *found = NULL;
+    for (uint32_t i = 0; i < count; i++) {
+        const struct secret *own = &secrets[i];
+        if (*at == *own->value && (found == NULL || own->length > found->length) &&
+            strncmp(at, own->value, own->length) == 0 && !is_plain_name(own, text, at) &&
+            !is_published(own->value)) {
+            found = own;
+        }
+    }
+    return found;
+}
+
+static void add_request(struct text *out, const char *text, bool masks)
+{
+    for (const char *at = text; *at != '\0';) {
+        const bool is_reference =
+            strncmp(at, SECRETS_PREFIX, strlen(SECRETS_PREFIX)) == 0 && strchr(at, '>') != NULL;
+        const struct secret *own = is_reference ? NULL : value_in_request(text, at);
+        const size_t length = is_reference ? strcspn(at, ">") + 1 : own != NULL ? own->length : 1;
+        if (own != NULL || (is_reference && masks)) {
+            text_add(out, masks ? MASK : own->reference);
+        } else {
+            text_add_bytes(out, at, length);
+        }
+        at += length;
+    }
+}
+
+void secrets_add_referring(struct text *out, const char *text)
+{
+    add_request(out, text, false);
+}
+
+void secrets_add_masked(struct text *out, const char *text)
+{
+    add_request(out, text, true);
 }

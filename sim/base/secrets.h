@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The values that this process has read from Secrets and env files
- * (docs/reference/output-formats.md). The list is global, because all outputs must mask them. No
- * simulated event depends on it. */
+ * The values that this process has read from Secrets, secret files and env files, and those that
+ * logins have returned (docs/reference/output-formats.md). The list is global, because all outputs
+ * must mask them. No simulated event depends on it. */
 #ifndef SQUALL_BASE_SECRETS_H
 #define SQUALL_BASE_SECRETS_H
+
+#include "sim/base/text.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -23,6 +25,9 @@ struct secret {
 void secrets_select(const char *file);
 /* Copies both. A second value of a name gets a numbered reference. */
 void secrets_add(const char *name, const char *value);
+/* Masks a token or cookie that a server has issued, also as a part of a URL. Only the latest ones
+ * are kept. They outlast their run, because its story comes from a repetition. */
+void secrets_add_issued(const char *value);
 /* In the order of their reading. The array is valid until the next secrets_add. */
 const struct secret *secrets_list(uint32_t *count);
 /* True if any scenario has some. */
@@ -33,5 +38,11 @@ void secrets_publish(const char *text);
 /* Replaces each long enough line of any scenario's values with `***`. Returns `text`, or a copy
  * that is valid until the next call. */
 const char *secrets_mask(const char *text);
+
+/* Appends a part of an HTTP request, with a reference in place of each masked value of the selected
+ * scenario. A plain word that serves as a name or as a segment of a path stays. */
+void secrets_add_referring(struct text *out, const char *text);
+/* The same with `***` for each reference, so it gives the same for a redacted scenario. */
+void secrets_add_masked(struct text *out, const char *text);
 
 #endif

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/base/url.h"
 
+#include <stdlib.h>
 #include <string.h>
+
+#define UNRESERVED "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~"
 
 /* The rest of "SCHEME://HOST..." or "//HOST...". NULL: the URL names no host. */
 static const char *after_host(const char *url)
@@ -71,4 +74,27 @@ void url_add_target(struct text *target, const char *url, const char *base)
     }
     remove_dot_segments(target->data + start);
     target->length = start + strlen(target->data + start);
+}
+
+void url_add_encoded(struct text *out, const char *text)
+{
+    for (; *text != '\0'; text++) {
+        if (strchr(UNRESERVED, *text) != NULL) {
+            text_add_bytes(out, text, 1);
+        } else {
+            text_printf(out, "%%%02X", (unsigned char)*text);
+        }
+    }
+}
+
+void url_add_decoded(struct text *out, const char *text)
+{
+    for (; *text != '\0'; text++) {
+        char byte = *text;
+        if (byte == '%' && strspn(text + 1, "0123456789abcdefABCDEF") >= 2) {
+            byte = (char)strtol((const char[]){text[1], text[2], '\0'}, NULL, 16);
+            text += 2;
+        }
+        text_add_bytes(out, &byte, 1);
+    }
 }

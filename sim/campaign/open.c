@@ -13,6 +13,7 @@
 #include "sim/base/map.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/outfile.h"
+#include "sim/base/secrets.h"
 #include "sim/base/vec.h"
 #include "sim/host/plugin/plugin.h"
 #include "sim/input/estimator.h"
@@ -361,14 +362,16 @@ int open_plan(struct opened *opened, const char *path, const struct plan_options
     return open_scenario(opened, options, &diag);
 }
 
-/* Loading the scenario file reads the secrets that a stored text refers to. */
+/* Loading the scenario file reads the secrets that a stored text refers to, and those that
+ * its programs could print. */
 static bool find_secrets(const char *path, const char *yaml, struct diag *diag)
 {
     struct arena arena;
     struct diag unread;
     arena_init(&arena);
     diag_init(&unread);
-    if (redaction_undo(path, yaml, &arena) == NULL) {
+    if (redaction_undo(path, yaml, &arena) == NULL ||
+        (redaction_is_applied(yaml) && !secrets_exist())) {
         scenario_free(scenario_load(path, catalog_get(), &unread));
     }
     const bool is_found = redaction_undo(path, yaml, &arena) != NULL;

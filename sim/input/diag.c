@@ -19,6 +19,7 @@
 #include "sim/base/secrets.h"
 #include "sim/base/vec.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <string.h>
@@ -432,6 +433,42 @@ static void print_line(const struct diag_entry *entry, const char *line, size_t 
     fputc('\n', out);
 }
 
+static bool declares_secret(const char *line)
+{
+    for (const char *at = strstr(line, "kind"); at != NULL; at = strstr(at, "kind")) {
+        at += strlen("kind");
+        at += strspn(at, "\"': \t");
+        if (strncmp(at, "Secret", strlen("Secret")) == 0 &&
+            !isalpha((unsigned char)at[strlen("Secret")])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* True if the line's YAML document has a Kubernetes Secret. After a syntax error, its values are
+ * unknown. */
+static bool is_in_secret(const struct diag_source *source, uint32_t line)
+{
+    struct text all;
+    struct text own;
+    bool is_found = false;
+    text_init(&all);
+    text_init(&own);
+    text_add_bytes(&all, source->text, source->size);
+    const char *rest = text_of(&all);
+    for (uint32_t number = 1; text_next_line(&rest, &own); number++) {
+        const bool starts_document = strncmp(text_of(&own), "---", 3) == 0;
+        if (starts_document && number > line) {
+            break;
+        }
+        is_found = (is_found && !starts_document) || declares_secret(text_of(&own));
+    }
+    text_release(&own);
+    text_release(&all);
+    return is_found;
+}
+
 static void print_entry(const struct diag *diag, const struct diag_entry *entry, const char *kind,
                         FILE *out)
 {
@@ -449,7 +486,7 @@ static void print_entry(const struct diag *diag, const struct diag_entry *entry,
     fprintf(out, ":%" PRIu32 ":%" PRIu32 ": %s: %s\n", entry->place.line, entry->place.column, kind,
             entry->text);
     const struct diag_source *source = find_source(diag, entry->place.file);
-    if (source != NULL) {
+    if (source != NULL && !is_in_secret(source, entry->place.line)) {
         size_t size = 0;
         const char *line = find_line(source, entry->place.line, &size);
         struct text copy;

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A redacted text ends with a comment that holds the hash of the original. */
+ * A redacted text ends with a comment that holds the hash of the original. It does so even
+ * without references, because the output of a repeated run may contain the value of a file. */
 #include "sim/input/redaction.h"
 
 #include "sim/base/hash.h"
 #include "sim/base/secrets.h"
+#include "sim/base/url.h"
 #include "sim/input/convert.h"
 #include "sim/input/kubernetes/value.h"
 #include "sim/spec/http_session.h"
@@ -19,7 +21,9 @@
 #define VALUE_KEYS "environment|files|volumeFiles|password"
 #define TEXT_KEYS                                                                                  \
     VALUE_KEYS "|command|arguments|entrypoint|test|postStart|preStop|headers|commands|compare|"    \
-               "roleCommand|body"
+               "roleCommand|body|contains|path"
+
+#define ENCODED_BYTES_MAX 1024 /* a longer value is no part of a request */
 
 struct rewriting {
     struct arena *arena;
@@ -34,6 +38,22 @@ void redaction_add(const char *name, const char *value, struct arena *arena)
     secrets_add(name, value);
     secrets_add(
         name, convert_literal(arena, yaml_scalar_new(arena, (struct spec_place){0}, value))->text);
+    if (strlen(value) < SECRETS_MASKED_MIN || strlen(value) > ENCODED_BYTES_MAX) {
+        return;
+    }
+    struct text form;
+    text_init(&form);
+    url_add_encoded(&form, value);
+    if (strcmp(text_of(&form), value) != 0) {
+        secrets_add(arena_printf(arena, "%s:url", name), text_of(&form));
+    }
+    text_clear(&form);
+    text_add_json(&form, value);
+    if (form.length > strlen(value) + 2) {
+        secrets_add(arena_printf(arena, "%s:json", name),
+                    arena_strndup(arena, form.data + 1, form.length - 2));
+    }
+    text_release(&form);
 }
 
 /* ------------------------------------------------------------------------------------- scalars */
@@ -64,7 +84,7 @@ static void hide(const struct rewriting *rewriting, const char *text, const char
                  struct text *out)
 {
     const bool is_value = kubernetes_is_one_of(key, VALUE_KEYS);
-    const bool is_request = kubernetes_is_one_of(key, "headers|body");
+    const bool is_request = kubernetes_is_one_of(key, "headers|body|contains");
     const bool is_form = strcmp(key, "test") == 0 && kubernetes_is_one_of(text, "CMD-SHELL|NONE");
     for (const char *at = text; *at != '\0';) {
         const struct secret *own = is_form ? NULL : value_at(rewriting, text, at, is_value);
@@ -115,7 +135,9 @@ static const struct yaml_node *rewrite_scalar(const struct rewriting *rewriting,
 {
     struct text text;
     text_init(&text);
-    if (rewriting->hides) {
+    if (rewriting->hides && strcmp(key, "path") == 0) {
+        secrets_add_referring(&text, node->text); /* as in the request's name (part.c) */
+    } else if (rewriting->hides) {
         hide(rewriting, node->text, key, &text);
     } else {
         reveal(rewriting, node, &text);
@@ -204,9 +226,8 @@ const char *redaction_apply(const char *file, const char *text, struct arena *ar
     const struct yaml_node *tree = yaml_parse_own(text, arena);
     const struct yaml_node *hidden =
         rewrite_scenario((struct rewriting){.arena = arena, .hides = true}, tree);
-    return hidden == tree ? text
-                          : arena_printf(arena, "%s%s", print_tree(hidden, arena),
-                                         trailer_of(print_tree(tree, arena), arena));
+    return arena_printf(arena, "%s%s", print_tree(hidden, arena),
+                        trailer_of(print_tree(tree, arena), arena));
 }
 
 bool redaction_is_applied(const char *text)

@@ -7,9 +7,11 @@
 
 #include "sim/input/yaml.h"
 
-/* Calls secrets_add, also for the form that the value has in a program's options. */
+/* Calls secrets_add, also for the forms that the value has in a program's options, in a URL
+ * and in JSON. */
 void redaction_add(const char *name, const char *value, struct arena *arena);
-/* For the canonical text of the scenario `file`. Returns `text` itself if it has no secrets. */
+/* For the canonical text of the scenario `file`. Returns `text` itself if its system has no
+ * secrets. */
 const char *redaction_apply(const char *file, const char *text, struct arena *arena);
 bool redaction_is_applied(const char *text);
 /* The inverse of redaction_apply. NULL: the values have changed since, or `file` has not been

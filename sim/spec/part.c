@@ -2,6 +2,7 @@
 #include "sim/spec/part.h"
 
 #include "sim/base/base.h"
+#include "sim/base/secrets.h"
 #include "sim/base/units.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
@@ -109,11 +110,16 @@ void part_request_name(const struct spec_load *load, uint32_t index, char name[P
     }
     const struct spec_http_request *request = &load->requests[index];
     const bool has_name = request->name != NULL;
-    const int length = snprintf(name, PART_NAME_SIZE, "%s/%s%s%s", load->name,
-                                has_name ? request->name : request->method, has_name ? "" : " ",
-                                has_name ? "" : request->path);
+    struct text path;
+    text_init(&path);
+    secrets_add_masked(&path, has_name ? "" : request->path);
+    const int length =
+        snprintf(name, PART_NAME_SIZE, "%s/%s%s%s", load->name,
+                 has_name ? request->name : request->method, has_name ? "" : " ", text_of(&path));
+    const bool is_masked = strstr(text_of(&path), "***") != NULL; /* and so may equal another */
+    text_release(&path);
     const size_t room = PART_NAME_SIZE - sizeof(" #4294967295");
-    if ((size_t)length > room || is_ambiguous(load, request)) {
+    if ((size_t)length > room || is_masked || is_ambiguous(load, request)) {
         size_t end = (size_t)length < room ? (size_t)length : room;
         while (((unsigned char)name[end] & 0xc0) == 0x80) {
             end--; /* do not split a character */

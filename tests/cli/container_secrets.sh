@@ -81,6 +81,14 @@ expect 2 @invalid-value '!ZqM' -- squall check s.yaml
 echo 'ZqMarker on a line' >>app.env
 expect 2 '!ZqM' -- squall import services.yml
 
+# Bare carriage returns end the lines of an env file, unless it has line feeds too.
+echo 'services: {app: {image: box, env_file: app.env}}' >lines.yml
+printf 'squall: 2\nname: s\nsystem: {compose: {files: lines.yml, imagePath: images}}\n' >lines.yaml
+printf '# note\rA=one\rB=two\r' >app.env
+expect 0 'A: .?one.?$' 'B: .?two.?$' -- squall check --normalise lines.yaml
+printf 'C=three\nD=four\n' >>app.env
+expect 2 @invalid-encoding 'app.env:1:' -- squall check lines.yaml
+
 # An imported scenario refers to a password, or else warns.
 echo 'services: {db: {image: postgres, environment: {POSTGRES_PASSWORD: "${SHORT}"}}}' >db.yml
 expect 0 '!@not-imported' -- sh -c 'squall import db.yml >db.yaml'

@@ -9,12 +9,15 @@
 #include "sim/base/base.h"
 #include "sim/base/host_view.h"
 #include "sim/input/compose/system.h"
+#include "sim/input/redaction.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #define TMPFS_DEFAULTS "noexec,mode=image" /* those of Docker and its runtime */
+
+#define SECRET_BYTES_MAX (1 << 20)
 
 enum mount_kind {
     KIND_VOLUME,
@@ -435,6 +438,27 @@ static const struct yaml_node *add_mount(struct compose_map *map, const struct y
                                     convert_scalar(map->arena, mount->node, mount->target)));
 }
 
+/* Programs remove a final line break. A missing file is reported with its mount. */
+static void add_secret_file(struct compose_map *map, const char *name, const char *path)
+{
+    struct stat status;
+    const bool is_small_file = stat(host_view_examine(path), &status) == 0 &&
+                               S_ISREG(status.st_mode) && status.st_size <= SECRET_BYTES_MAX;
+    FILE *file = is_small_file ? fopen(host_view_read(path), "rbe") : NULL;
+    if (file == NULL) {
+        return;
+    }
+    char *value = arena_alloc(map->arena, (size_t)status.st_size + 1);
+    size_t length = fread(value, 1, (size_t)status.st_size, file);
+    (void)fclose(file);
+    while (length > 0 && strchr(" \t\r\n", value[length - 1]) != NULL) {
+        value[--length] = '\0';
+    }
+    if (strlen(value) == length) { /* the file is text */
+        redaction_add(arena_printf(map->arena, "secrets/%s", name), value, map->arena);
+    }
+}
+
 /* `section` is "configs" or "secrets". `directory` is where a relative target goes. */
 static const struct yaml_node *add_files(struct compose_map *map, const struct yaml_node *service,
                                          const char *section, const char *directory,
@@ -452,6 +476,9 @@ static const struct yaml_node *add_files(struct compose_map *map, const struct y
             .is_read_only = true};
         compose_check_keys(map, "configs", convert_scalar(map->arena, use, name), entry);
         if (*convert_text(entry, "file") != '\0') {
+            if (strcmp(section, "secrets") == 0) {
+                add_secret_file(map, name, convert_text(entry, "file"));
+            }
             options =
                 add_mount(map, options, &mount, relative_path(map, convert_text(entry, "file")));
         } else if (convert_at(entry, "content") != NULL) {

@@ -119,10 +119,13 @@ static const char *substitute_braced(struct template *template, const char *open
     const char *close = closing_brace(open);
     const bool has_operator = strspn(after + (*after == ':' ? 1 : 0), "-+?") > 0;
     if (length == 0 || close == NULL || (after != close && !has_operator)) {
+        const bool is_secret = template->origin->text == NULL; /* a statement of an env file */
         reading_fail(template->reading, template->origin, MISTAKE_INVALID_VALUE,
                      "invalid interpolation at '$%.*s': write '${NAME}' or '${NAME:-default}', or "
                      "'$$' for a dollar sign",
-                     (int)(close == NULL ? strcspn(open, " \n") : (size_t)(close + 1 - open)),
+                     (int)(is_secret       ? 1
+                           : close == NULL ? strcspn(open, " \n")
+                                           : (size_t)(close + 1 - open)),
                      open);
         return NULL;
     }
@@ -405,6 +408,30 @@ static void read_statement(struct env_file *file, bool is_raw)
     }
 }
 
+/* A file without line feeds ends its lines with carriage returns. In any other file, Compose would
+ * make the rest of such a line a part of a value or comment. */
+static void repair_line_ends(struct env_file *file, struct text *content)
+{
+    const char *feed = strchr(text_of(content), '\n');
+    const bool has_feeds = feed != NULL && feed[1] != '\0';
+    struct yaml_node line = file->statement;
+    bool is_blank = true;
+    for (size_t i = 0; i < content->length; i++) {
+        char *at = content->data + i;
+        if (*at == '\r' && !has_feeds) {
+            *at = '\n';
+        } else if (*at == '\r' && !is_blank &&
+                   strchr("\r\n", at[1 + strspn(at + 1, " \t")]) == NULL) {
+            reading_fail(file->reading, &line, MISTAKE_INVALID_ENCODING,
+                         "this line has a carriage return without a line feed: give all lines of "
+                         "the file the same ending");
+            return;
+        }
+        line.place.line += *at == '\n';
+        is_blank = *at == '\n' || (is_blank && strchr(BLANKS, *at) != NULL);
+    }
+}
+
 void reading_load_variables(struct reading *reading, const struct yaml_node *path, bool is_raw,
                             struct reading_scope *scope)
 {
@@ -426,6 +453,7 @@ void reading_load_variables(struct reading *reading, const struct yaml_node *pat
                                 .counted = text_of(&content),
                                 .statement = {.place = {path->text, 1, 1}, .width = 1}};
         reading->visit_count += content.length / 64;
+        repair_line_ends(&file, &content);
         while (!reading->has_failed && find_statement(&file) && reading_spend(reading, path)) {
             read_statement(&file, is_raw);
         }

@@ -3,6 +3,8 @@
  * A text may span several pieces of the body, so the window keeps the end of the previous ones. */
 #include "sim/process/protocol/http_content.h"
 
+#include "sim/base/secrets.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -97,6 +99,7 @@ void http_content_describe(const struct http_content *content, const struct http
     if (title != NULL && title[1] != '<') {
         add_field(text, "title", title + 1, strcspn(title + 1, "<"));
     } else {
+        start = secrets_mask(start); /* before the field cuts a value */
         add_field(text, "body", start, strlen(start));
     }
 }
