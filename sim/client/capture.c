@@ -3,14 +3,15 @@
 
 #include "sim/base/base.h"
 #include "sim/base/json.h"
+#include "sim/base/url.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
 
-#define VALUE_BYTES_MAX   16384
-#define COOKIES_BYTES_MAX 65536
-#define SPACE             " \t\r\n"
+#define VALUE_BYTES_MAX 16384
+
+#define SPACE " \t\r\n"
 
 bool capture_header(const char **headers, const char *name, struct text *value)
 {
@@ -31,66 +32,25 @@ bool capture_header(const char **headers, const char *name, struct text *value)
 
 /* ------------------------------------------------------------------------------------- cookies */
 
-/* The pair whose name is the first `length` bytes of `name`, or else the end of the text. */
-static const char *find_cookie(const char *at, const char *name, size_t length)
-{
-    while (*at != '\0' && (strncmp(at, name, length) != 0 || at[length] != '=')) {
-        at += strcspn(at, ";");
-        at += strspn(at, "; ");
-    }
-    return at;
-}
-
-static void remove_cookie(struct text *cookies, const char *pair)
-{
-    const char *old = find_cookie(text_of(cookies), pair, strcspn(pair, "=;"));
-    if (*old != '\0') {
-        const char *rest = old + strcspn(old, ";");
-        size_t kept = (size_t)(old - cookies->data);
-        rest += strspn(rest, "; ");
-        kept -= *rest == '\0' && kept > 0 ? strlen("; ") : 0;
-        cookies->length = kept + strlen(rest);
-        memmove(cookies->data + kept, rest, strlen(rest) + 1);
-    }
-}
-
-void capture_set_cookie(struct text *cookies, const char *pair)
-{
-    const size_t length = strcspn(pair, ";");
-    remove_cookie(cookies, pair);
-    if (strcspn(pair, "=") + 1 < length && cookies->length + length < COOKIES_BYTES_MAX) {
-        text_printf(cookies, "%s%.*s", cookies->length > 0 ? "; " : "", (int)length, pair);
-    }
-}
-
-void capture_cookies(struct text *cookies, const struct capture_response *response)
+void capture_cookies(struct text *jar, const struct capture_response *response,
+                     struct cookies_request request)
 {
     struct text line;
     text_init(&line);
     for (const char *rest = response->headers; capture_header(&rest, "set-cookie", &line);) {
-        bool is_deleted = false;
-        for (const char *at = strchr(text_of(&line), ';'); at != NULL; at = strchr(at, ';')) {
-            at += strspn(at, "; ");
-            is_deleted |= strncasecmp(at, "max-age=", strlen("max-age=")) == 0 &&
-                          strtol(at + strlen("max-age="), NULL, 10) <= 0;
-        }
-        (is_deleted ? remove_cookie : capture_set_cookie)(cookies, text_of(&line));
+        cookies_store(jar, text_of(&line), request);
     }
     text_release(&line);
 }
 
 /* Decodes the value, as a script does that copies it into a header. */
-static void from_cookie(const struct text *cookies, const char *name, struct text *value)
+static void from_cookie(const struct text *jar, const char *name, struct text *value)
 {
-    const char *at = find_cookie(text_of(cookies), name, strlen(name));
-    for (at += *at != '\0' ? strlen(name) + 1 : 0; *at != '\0' && *at != ';'; at++) {
-        char byte = *at;
-        if (byte == '%' && strspn(at + 1, "0123456789abcdefABCDEF") >= 2) {
-            byte = (char)strtol((const char[]){at[1], at[2], '\0'}, NULL, 16);
-            at += 2;
-        }
-        text_add_bytes(value, &byte, 1);
-    }
+    struct text encoded;
+    text_init(&encoded);
+    cookies_add_value(&encoded, text_of(jar), name);
+    url_add_decoded(value, text_of(&encoded));
+    text_release(&encoded);
 }
 
 /* -------------------------------------------------------------------------------------- bodies */

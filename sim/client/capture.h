@@ -5,6 +5,7 @@
 #define SQUALL_SIM_CAPTURE_H
 
 #include "sim/base/text.h"
+#include "sim/client/cookies.h"
 #include "sim/spec/http_session.h"
 
 #define CAPTURE_WORD SPEC_CAPTURE_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZ-"
@@ -26,9 +27,8 @@ bool capture_attribute(const char *at, const char *name, struct text *value);
 /* False: the value is absent, empty, too long, or has a control character. */
 bool capture_value(const struct spec_http_capture *capture, const struct capture_response *response,
                    const struct text *cookies, struct text *value);
-/* `cookies` is the value of a Cookie header. Adds or replaces the first "name=value" of `pair`. */
-void capture_set_cookie(struct text *cookies, const char *pair);
-/* Applies the Set-Cookie headers. Of their attributes, only a Max-Age that deletes counts. */
-void capture_cookies(struct text *cookies, const struct capture_response *response);
+/* Applies the Set-Cookie headers to a jar. */
+void capture_cookies(struct text *jar, const struct capture_response *response,
+                     struct cookies_request request);
 
 #endif

@@ -6,6 +6,7 @@
 
 #include "sim/base/order.h"
 #include "sim/base/secrets.h"
+#include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/base/url.h"
 #include "sim/client/finder.h"
@@ -17,7 +18,7 @@
 
 #define LEASE_NS_MAX (10 * NS_PER_S)
 #define EXCERPT_MAX  80
-#define UNRESERVED   SPEC_CAPTURE_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZ-.~"
+#define MOVES_MAX    5
 
 enum escape { ESCAPE_NONE, ESCAPE_URL, ESCAPE_JSON };
 enum page { PAGE_OF_INSERT, PAGE_AFTER_REDIRECT, PAGE_OF_FIND, PAGE_COUNT };
@@ -193,13 +194,12 @@ static void fill(const struct session *session, const struct session_turn *turn,
             text_add_bytes(out, text, 1);
             continue;
         }
-        for (; *value != '\0'; value++) {
-            if (escape == ESCAPE_URL && strchr(UNRESERVED, *value) == NULL) {
-                text_printf(out, "%%%02X", (unsigned char)*value);
-            } else {
-                text_add(out, escape == ESCAPE_JSON && strchr("\"\\", *value) != NULL ? "\\" : "");
-                text_add_bytes(out, value, 1);
-            }
+        if (escape == ESCAPE_URL) {
+            url_add_encoded(out, value);
+        }
+        for (; escape != ESCAPE_URL && *value != '\0'; value++) {
+            text_add(out, escape == ESCAPE_JSON && strchr("\"\\", *value) != NULL ? "\\" : "");
+            text_add_bytes(out, value, 1);
         }
         text = strchr(text, '}');
     }
@@ -232,44 +232,52 @@ static void write_path(struct session *session, const struct session_turn *turn,
     }
 }
 
-static void set_cookies(struct text *cookies, const char *pairs)
+/* The programs' clocks have also run before time 0. */
+static struct cookies_request cookies_request_of(const struct session *session, const char *target)
 {
-    for (pairs += strspn(pairs, "; "); *pairs != '\0'; pairs += strspn(pairs, "; ")) {
-        capture_set_cookie(cookies, pairs);
-        pairs += strcspn(pairs, ";");
-    }
+    const struct world *world = session->world;
+    return (struct cookies_request){target, (TIME_EPOCH_NS + world->startup_ns + world_now(world)) /
+                                                NS_PER_S};
 }
 
-/* The server's cookies replace those of the same name in the request. */
-static void write_headers(struct session *session, const struct session_turn *turn,
+/* Returns true if the lines have a Content-Type. An empty one is not sent. */
+static bool write_headers(struct session *session, const struct session_turn *turn,
                           const char *lines)
 {
+    struct text written;
     struct text cookies;
+    bool has_type = false;
+    text_init(&written);
     text_init(&cookies);
     text_clear(&session->headers);
     text_clear(&session->scratch);
     fill(session, turn, lines, ESCAPE_NONE, &session->scratch);
     for (char *line = session->scratch.data; *line != '\0'; line += strlen(line) + strlen("\r\n")) {
         line[strcspn(line, "\r")] = '\0';
+        has_type |= strncasecmp(line, "content-type:", strlen("content-type:")) == 0;
         if (strncasecmp(line, "cookie:", strlen("cookie:")) == 0) {
-            set_cookies(&cookies, line + strlen("cookie:"));
-        } else {
+            text_printf(&written, "%s;", line + strlen("cookie:"));
+        } else if (strcasecmp(line, "content-type: ") != 0) {
             text_printf(&session->headers, "%s\r\n", line);
         }
     }
-    set_cookies(&cookies, text_of(&session->cookies));
+    cookies_add_header(&cookies, text_of(&session->cookies), text_of(&written),
+                       cookies_request_of(session, text_of(&session->path)));
     if (cookies.length > 0) {
         text_printf(&session->headers, "Cookie: %s\r\n", text_of(&cookies));
     }
     text_release(&cookies);
+    text_release(&written);
+    return has_type;
 }
 
-static void write_body(struct session *session, const struct session_turn *turn, const char *body)
+static void write_body(struct session *session, const struct session_turn *turn, const char *body,
+                       bool has_type)
 {
     const char *headers = text_of(&session->headers);
     const char *start = body + strspn(body, " \t\r\n");
     struct text *type = &session->scratch;
-    if (!capture_header(&headers, "content-type", type)) {
+    if (!capture_header(&headers, "content-type", type) && !has_type) {
         const bool is_json =
             *start == '[' || (*start == '{' && spec_placeholder_length(start) == 0);
         text_add(type, is_json ? "application/json" : "application/x-www-form-urlencoded");
@@ -330,11 +338,14 @@ enum session_step session_next(struct session *session, struct session_turn *tur
     if (turn->login_step == 0 && turn->redirect != NULL) {
         *request = (struct spec_http_request){
             .method = "GET", .path = turn->redirect, .headers = spec->find->headers};
+    } else if (turn->login_step == 0 && turn->moved != NULL) {
+        request->path = turn->moved;
     }
     write_path(session, turn, request->path);
-    write_headers(session, turn, request->headers);
+    (void)snprintf(turn->target, sizeof(turn->target), "%s", text_of(&session->path));
+    const bool has_type = write_headers(session, turn, request->headers);
     if (request->body != NULL) {
-        write_body(session, turn, request->body);
+        write_body(session, turn, request->body, has_type);
         request->body = text_of(&session->body);
     }
     request->path = text_of(&session->path);
@@ -362,6 +373,25 @@ static enum session_result keep_captures(struct session *session,
             arena_strdup(&session->world->arena, text_of(&session->scratch));
     }
     return response->is_expected ? SESSION_SUCCEEDED : SESSION_FAILED;
+}
+
+/* The application may have signed these with one of its secrets. */
+static void mask_credentials(struct session *session, const struct spec_http_request *step,
+                             const struct capture_response *response)
+{
+    struct text *value = &session->scratch;
+    for (const char *rest = response->headers; capture_header(&rest, "set-cookie", value);) {
+        const size_t start = strcspn(text_of(value), "=;");
+        if (text_of(value)[start] == '=') {
+            value->data[strcspn(value->data, ";")] = '\0';
+            secrets_add_issued(value->data + start + 1);
+        }
+    }
+    for (uint32_t i = 0; i < step->capture_count; i++) {
+        if (capture_value(&step->captures[i], response, &session->cookies, value)) {
+            secrets_add_issued(text_of(value));
+        }
+    }
 }
 
 static enum session_result take_login(struct session *session,
@@ -395,7 +425,8 @@ static const char *redirect_of(struct session *session, const struct session_tur
         return NULL;
     }
     text_clear(&session->path);
-    url_add_target(&session->path, text_of(&session->scratch), turn->asked->path);
+    url_add_target(&session->path, text_of(&session->scratch),
+                   turn->moved != NULL ? turn->moved : turn->asked->path);
     return text_of(&session->path);
 }
 
@@ -494,16 +525,37 @@ static enum session_result acknowledge(struct session *session, struct session_t
     return SESSION_SUCCEEDED;
 }
 
+/* After a 307 or 308, nothing is written yet, and the same request goes to the new place (RFC 9110,
+ * 15.4). */
+static bool follow_move(struct session *session, struct session_turn *turn,
+                        const struct capture_response *response)
+{
+    const bool is_move = response->status == 307 || response->status == 308;
+    const char *target =
+        is_move && turn->asked == session->spec->insert && turn->move_count < MOVES_MAX
+            ? redirect_of(session, turn, response)
+            : NULL;
+    if (target != NULL) {
+        turn->moved = arena_strdup(&session->world->arena, target);
+        turn->move_count++;
+    }
+    return target != NULL;
+}
+
 enum session_result session_receive(struct session *session, struct session_turn *turn,
                                     const struct capture_response *response)
 {
     const bool is_current = turn->generation == session->generation;
     session_yield(session, turn);
-    if (turn->lease != 0 && (turn->lease != session->lease || !is_current)) {
-        return SESSION_CONTINUES;
+    const bool is_outdated = turn->lease != 0 && (turn->lease != session->lease || !is_current);
+    if (is_current && !is_outdated) {
+        capture_cookies(&session->cookies, response, cookies_request_of(session, turn->target));
     }
-    if (is_current) {
-        capture_cookies(&session->cookies, response);
+    if (turn->login_step > 0) {
+        mask_credentials(session, &session->spec->login[turn->login_step - 1], response);
+    }
+    if (is_outdated) {
+        return SESSION_CONTINUES;
     }
     if (turn->login_step > 0) {
         return take_login(session, response);
@@ -515,6 +567,9 @@ enum session_result session_receive(struct session *session, struct session_turn
         return SESSION_UNUSUAL;
     }
     const bool is_sent_away = redirects_to_login(session, turn, response);
+    if (!is_sent_away && follow_move(session, turn, response)) {
+        return SESSION_CONTINUES;
+    }
     if (!is_sent_away && is_final_read(turn) &&
         finder_take(&session->finder, spec_record_value(turn->wire.key), response,
                     world_now(session->world))) {

@@ -22,8 +22,11 @@ struct session_turn {
     uint64_t generation; /* of the login, when that exchange began */
     uint64_t lease;
     const char *redirect; /* the page that tells how an insert ended; NULL: none */
-    bool is_find;         /* the session interprets the body */
-    bool is_sample;       /* the caller sets it for a response before the first fault */
+    const char *moved;    /* where a 307 or 308 has sent the insert; NULL: nowhere */
+    uint32_t move_count;
+    char target[256]; /* the start of the current exchange's path, for its cookies */
+    bool is_find;     /* the session interprets the body */
+    bool is_sample;   /* the caller sets it for a response before the first fault */
     bool was_rejected;
     bool has_fetched;
 };

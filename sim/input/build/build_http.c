@@ -5,6 +5,7 @@
 #include "sim/input/build/build_http.h"
 
 #include "sim/base/map.h"
+#include "sim/base/secrets.h"
 #include "sim/base/vec.h"
 #include "sim/input/build/build_session.h"
 #include "sim/input/language.h"
@@ -61,7 +62,8 @@ static const struct schema_key request_keys[] = {
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,
      .description = "HTTP statuses that count as success, such as 200 or 2xx. The default is 2xx "
-                    "and 3xx, or only 2xx with 'operation'. By default, a page that redirects "
+                    "and 3xx, or only 2xx with 'operation', and also 303 for an insert. By "
+                    "default, a page that redirects "
                     "only after the first fault has failed. Any other status is counted as an "
                     "error such as http-503",
      .example = "[2xx, 404]"},
@@ -228,8 +230,9 @@ static bool has_control(const char *text)
 
 static void check_path(struct build *build, struct view view, const char *path)
 {
-    if ((path[0] != '/' && spec_placeholder_length(path) == 0) || has_control(path) ||
-        strpbrk(path, " \t") != NULL) {
+    const bool has_start = path[0] == '/' || spec_placeholder_length(path) > 0 ||
+                           text_glob(SECRETS_PREFIX "*>*", path);
+    if (!has_start || has_control(path) || strpbrk(path, " \t") != NULL) {
         build_complain(build, view, "path", MISTAKE_INVALID_VALUE,
                        "a path must start with '/', and must not contain spaces or control "
                        "characters: write %%20 for a space");
@@ -371,6 +374,9 @@ static struct spec_http_request read_request(struct build *build, struct view vi
     read_statuses(build, view, "success", &request.success);
     if (!view_has(view, "success")) {
         spec_http_add(&request.success, 200, request.operation == SPEC_HTTP_OTHER ? 399 : 299);
+        if (build_session_is(view, "insert")) {
+            spec_http_add(&request.success, 303, 303);
+        }
         request.doubts_redirects = strchr(request.path, '{') == NULL; /* it is always one page */
     } else if (view_count(view, "success") == 0) {
         build_complain(build, view, "success", MISTAKE_TOO_SMALL,
