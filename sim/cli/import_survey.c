@@ -106,7 +106,7 @@ static bool is_mail_server(const char *name)
     for (uint32_t i = 0; i < count; i++) {
         if (strcmp(secrets_mask(secrets[i].value), name) == 0 &&
             web_matches(secrets[i].reference, "*/*host*|*/*server*|*/*addr*|*/*endpoint*") &&
-            !web_matches(secrets[i].value, "localhost|127.*|*/*|*@*")) {
+            !web_matches(secrets[i].value, "localhost|127.*|*/*|*@*|*%*")) {
             if (!web_matches(strchr(secrets[i].reference, '/'), "*mail*|*smtp*")) {
                 return false;
             }

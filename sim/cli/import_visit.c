@@ -7,12 +7,13 @@
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/program/exchange.h"
+#include "sim/input/source.h"
 #include "sim/run.h"
 
 #include <string.h>
 
-#define TIMEOUT_NS      (3 * NS_PER_S) /* as that of the test's client */
-#define REPLY_BYTES_MAX (8U << 20)
+#define TIMEOUT_NS      (3 * NS_PER_S)   /* as that of the test's client */
+#define REPLY_BYTES_MAX SOURCE_BYTES_MAX /* as for an OpenAPI document in a file */
 
 struct call {
     struct exchange exchange; /* first, so that the two pointers convert */

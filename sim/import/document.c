@@ -6,6 +6,7 @@
 #include "sim/import/script.h"
 #include "sim/input/json_stream.h"
 #include "sim/input/table/cell.h"
+#include "sim/input/yaml_manifests.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -241,6 +242,19 @@ const struct yaml_node *document_parse(const char *path, const char *text, bool 
     const struct yaml_node *sequence = is_fine ? sequence_of(&documents, arena) : NULL;
     vec_release(&documents);
     return sequence;
+}
+
+const struct yaml_node *document_parse_large(const char *path, const char *text,
+                                             struct arena *arena, struct diag *diag)
+{
+    struct text own;
+    text_init(&own);
+    text_printf(&own, "%s\n", text);
+    adapt(own.data);
+    own.length = strlen(own.data);
+    const struct yaml_node *documents = yaml_parse_manifests(path, &own, NULL, arena, diag);
+    text_release(&own);
+    return documents;
 }
 
 const struct yaml_node *document_unwrap(const struct yaml_node *documents, struct arena *arena)

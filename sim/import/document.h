@@ -13,6 +13,9 @@ bool document_is_table(const char *path, const char *text);
  * script_parse. */
 const struct yaml_node *document_parse(const char *path, const char *text, bool has_requests,
                                        struct arena *arena, struct diag *diag);
+/* The same for YAML or JSON with the limits of yaml_manifests.h. The sequence may be empty. */
+const struct yaml_node *document_parse_large(const char *path, const char *text,
+                                             struct arena *arena, struct diag *diag);
 /* The same sequence, with each Kubernetes List replaced by its items. */
 const struct yaml_node *document_unwrap(const struct yaml_node *documents, struct arena *arena);
 

@@ -41,6 +41,7 @@ struct loader {
     bool has_failed;
     bool has_no_places;
     bool is_compose;
+    bool is_large;    /* the limits of a file of manifests also apply to the tree */
     bool is_manifest; /* as a Compose file, but without its tags, and a key may be repeated */
 };
 
@@ -385,8 +386,10 @@ static const struct yaml_node *copy_node(struct loader *loader, int id, uint32_t
 {
     const yaml_node_t *from = yaml_document_get_node(&loader->document, id);
     ASSERT(from != NULL);
-    if (depth > YAML_DEPTH_MAX) {
-        return refuse_depth(loader, from->start_mark, YAML_DEPTH_MAX);
+    const uint32_t depth_max = loader->is_large ? YAML_MANIFEST_DEPTH_MAX : YAML_DEPTH_MAX;
+    const uint32_t count_max = loader->is_large ? YAML_MANIFEST_NODES_MAX : YAML_NODES_MAX;
+    if (depth > depth_max) {
+        return refuse_depth(loader, from->start_mark, depth_max);
     }
     if (loader->head_node_count > YAML_MANIFEST_NODES_MAX) {
         return refuse_count(loader, from->start_mark, YAML_MANIFEST_NODES_MAX);
@@ -398,15 +401,15 @@ static const struct yaml_node *copy_node(struct loader *loader, int id, uint32_t
     if (head != NULL) {
         return head;
     }
-    if (++loader->node_count > YAML_NODES_MAX && !loader->has_no_places) {
-        return refuse_count(loader, from->start_mark, YAML_NODES_MAX);
+    if (++loader->node_count > count_max && !loader->has_no_places) {
+        return refuse_count(loader, from->start_mark, count_max);
     }
     struct yaml_node *node = arena_alloc(loader->arena, sizeof(*node));
     const bool has_own_tags = loader->is_compose && !loader->is_manifest;
     if (has_tag(from) && !(has_own_tags && read_compose_tag(from, &node->tag))) {
         return fail(loader, from->start_mark, MISTAKE_UNSUPPORTED_YAML,
                     has_own_tags ? "unknown tag: Compose has '!reset' and '!override'"
-                                       : "tags ('!') are not supported");
+                                 : "tags ('!') are not supported");
     }
     node->place = place_of(loader, from->start_mark);
     node->width = 1;
@@ -655,6 +658,7 @@ const struct yaml_node *yaml_parse_manifests(const char *file, const struct text
                             .arena = arena,
                             .diag = diag,
                             .is_skipped = is_skipped,
+                            .is_large = is_skipped == NULL,
                             .is_compose = true,
                             .is_manifest = true};
     return parse_documents(&loader, (struct source){text_of(content), content->length});

@@ -14,8 +14,8 @@
 typedef bool yaml_is_skipped(const struct yaml_node *head);
 
 /* Returns the sequence of the documents in `content`, which source_load has read from `file`. As in
- * kubectl, the last value of a repeated key wins. Of a skipped object, only the head remains. NULL:
- * `diag` says why. */
+ * kubectl, the last value of a repeated key wins. Of a skipped object, only the head remains.
+ * Without `is_skipped`, only the limits above apply. NULL: `diag` says why. */
 const struct yaml_node *yaml_parse_manifests(const char *file, const struct text *content,
                                              yaml_is_skipped *is_skipped, struct arena *arena,
                                              struct diag *diag);

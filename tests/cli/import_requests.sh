@@ -76,6 +76,9 @@ expect_outcome 0 "$kept" -- one kill-web
 expect_json 0 '.checks == null' '.load.web.requests | map(.path) == ["/v/notes"]' -- imported 'NO_IDS: 1, LIMIT: 200' --openapi /rare
 expect 0 @no-effect -- imported '' --openapi /absent
 expect 2 @wrong-file-kind -- imported '' --openapi compose.yaml
+echo '{"openapi": "3.1.0", "paths": {' >www/openapi.json
+expect 0 @not-imported "/openapi.json .*'web'" -- imported ''
+rm www/openapi.json
 
 # ------------------------------------------------------------------------------------------------- curl
 site='curl http://localhost:8080/v'
@@ -85,7 +88,8 @@ expect_json 0 "$writes"'.requests | map(.operation) == ["insert", "find"]' 'tost
 expect 0 '!ZqM' '!web-writes' '^--curl:1:.* 401' -- imported 'LOGIN: 1, CLOSED: 1' --curl "$write $stale"
 printf '%s\n' "$site/login --json '{\"password\": \"x\"}'" "$write $stale" "$site/notes/17 $stale" >commands
 expect 0 @not-imported '!@missing-load' '!ZqM' '!web-reads' '/v/register' 'Bearer .token.' 'web-writes' -- imported 'LOGIN: 1' --curl - <commands
-expect 0 'web-reads' '!@missing-load' -- imported '' --curl "$site/notes"
+echo "$site/notes" >'curl commands'
+expect 0 'web-reads' '!@missing-load' -- imported '' --curl 'curl commands'
 echo '<input type="hidden" name="csrf" value="a+b">' >www/form
 expect_json 0 "$writes"'.login | map(.path) == ["/v/register", "/v/login", "/form"]' -- imported 'LOGIN: 1' \
     --curl "$site/register -d password=x" --curl "$site/notes -e http://localhost:8080/form -d 'csrf=old&text=hi' $stale"

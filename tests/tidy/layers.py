@@ -46,7 +46,7 @@ LAYERS = {
     'sim/import/': IMPORT,
     'sim/import/import.c': [*IMPORT, 'sim/import/tools/columns.h'],  # to explain an unknown table
     'sim/import/tools/': [*IMPORT, 'sim/import/tools/'],
-    'sim/import/web/': [*IMPORT, 'sim/import/web/', 'sim/client/capture.h'],
+    'sim/import/web/': [*IMPORT, 'sim/import/web/', 'sim/client/capture.h', 'sim/client/cookies.h'],
     'sim/import/deployment/': [*IMPORT, 'sim/import/web/', 'sim/import/deployment/'],
     'sim/cli/': ['sim/', 'analysis/', 'reports/', 'models/models.h', 'sim/include/'],
     'models/': ['sim/include/squall.h', 'models/'],

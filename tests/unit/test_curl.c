@@ -50,6 +50,9 @@ static const char *const forms[] = {
     "curl 'http://h:81/a?b[]=%20&c' \\\n-X 'POST' \\\n-H 'Content-Type: a/b' \\\n-H "
     "'Content-Length: 9' \\\n-H 'Host: h:81' \\\n-H 'Cookie: s=1' \\\n--data-binary "
     "$'{\"t\":\"it\\'s \\\\\"\\u00e9!\"\\n}'",
+    /* Postman for PowerShell */
+    "curl 'http://h:81/a?b[]=%20&c' `\n--header 'Content-Type: a/b' `\n--header 'Cookie: s=1' "
+    "`\n--data '{\"t\":\"it'\\''s \\\"é!\"\n}'",
     /* A README */
     "# a comment\n$ curl -sSXPOST --url=h:81/a?b[]=%20\\&c --header \"Content-Type:a/b\" -bs=1 -d "
     "'{\"t\":\"it'\\''s \\\"é!\"\n}'",
@@ -112,7 +115,7 @@ TEST(curl, options_take_effect_or_are_reported)
         read_text(&reading, "curl -LG h -u a:b -d x=1 --data-urlencode 'y=a b' -o file");
     REQUIRE(request != NULL);
     CHECK(request->method == NULL && request->body == NULL);
-    CHECK_TEXT(request->path, "/?x=1&y=a%20b");
+    CHECK_TEXT(request->path, "/?x=1&y=a+b");
     CHECK_TEXT(web_get(&request->headers, "authorization"), "Basic YTpi");
     CHECK_EQUAL(reading.warnings, 2);
     arena_release(&reading.arena);
@@ -138,6 +141,9 @@ TEST(curl, files_and_shell_syntax_are_refused)
                                         "curl ftp://h",
                                         "curl h h",
                                         "curl -s",
+                                        "curl h -u ann",
+                                        "curl h -F a",
+                                        "Invoke-WebRequest -Uri http://h",
                                         "curl h -H $'A: b\\r\\nC: d'",
                                         "curl h -d $'\\0'"};
     struct reading reading;

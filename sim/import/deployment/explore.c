@@ -284,6 +284,13 @@ static void keep_pages(struct search *search, const struct page *first)
 
 /* ------------------------------------------------------------------------------------- OpenAPI */
 
+/* A page of Swagger UI has the same words. */
+static bool is_document(const char *body)
+{
+    return body[strspn(body, " \t\r\n")] != '<' && strstr(body, "paths") != NULL &&
+           (strstr(body, "openapi") != NULL || strstr(body, "swagger") != NULL);
+}
+
 static void find_document(struct explore *explore, const struct service *owner,
                           const struct web_session *session)
 {
@@ -292,8 +299,8 @@ static void find_document(struct explore *explore, const struct service *owner,
          i <= ARRAY_COUNT(document_paths) && api == NULL &&
          explore->document_count < EXPLORE_DOCUMENTS_MAX;
          i++) {
-        const struct web_response response =
-            fetch(*session, i == 0 ? explore->document_path : document_paths[i - 1]);
+        const char *path = i == 0 ? explore->document_path : document_paths[i - 1];
+        const struct web_response response = fetch(*session, path);
         if (response.status == 0) {
             return;
         }
@@ -302,6 +309,16 @@ static void find_document(struct explore *explore, const struct service *owner,
         api = response.status == 200 && strstr(response.body, "paths") != NULL
                   ? openapi_parse("openapi.yaml", response.body, session->arena, &unread)
                   : NULL;
+        const char *reason = unread.count > 0 && (i == 0 || is_document(response.body))
+                                 ? unread.entries[0].text
+                             : i == 0 && response.status != 200 && response.status != 404
+                                 ? arena_printf(session->arena, "the status is %u", response.status)
+                                 : NULL;
+        if (reason != NULL && explore->unread_document == NULL) {
+            explore->unread_document = arena_printf(
+                session->arena, "cannot use the OpenAPI document at %s of the service '%s': %s",
+                path, owner->name, reason);
+        }
         diag_release(&unread);
         if (api != NULL) {
             explore->documents[explore->document_count++] =

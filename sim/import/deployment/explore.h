@@ -45,7 +45,8 @@ struct explore {
         bool is_used;
     } documents[EXPLORE_DOCUMENTS_MAX];
     uint32_t document_count;
-    struct explore_paths calls; /* in the scripts of any service, which may call another one */
+    const char *unread_document; /* why the first served one could not be used; NULL: none */
+    struct explore_paths calls;  /* in the scripts of any service, which may call another one */
     struct explore_use {
         bool is_used;
         const char *problem; /* NULL: none is known */

@@ -433,7 +433,19 @@ static void warn_of_samples(struct import *import, const struct import_options *
     }
     bool is_used = options->openapi == NULL;
     for (uint32_t i = 0; i < explore->document_count; i++) {
-        is_used |= explore->documents[i].is_named && explore->documents[i].is_used;
+        const struct explore_document *document = &explore->documents[i];
+        is_used |= document->is_named && document->is_used;
+        if (!document->is_named && !document->is_used) {
+            import_note(import, "The OpenAPI document of '%s' is not used, because %s.",
+                        document->owner->name,
+                        document->api->count == 0
+                            ? "it has no GET, POST or PUT"
+                            : "no service with an HTTP load serves its paths");
+        }
+    }
+    if (explore->unread_document != NULL) {
+        diag_warn(import->diag, (struct spec_place){import->path, 0, 0}, 1, MISTAKE_NOT_IMPORTED,
+                  "%s", explore->unread_document);
     }
     if (!is_used) {
         diag_warn(import->diag, (struct spec_place){options->openapi, 0, 0}, 1, MISTAKE_NO_EFFECT,

@@ -22,6 +22,7 @@ struct splitter {
     const char *at;
     struct text word;
     bool has_word;
+    bool is_powershell;
     const char *problem;
     struct vec *words;
     struct arena *arena;
@@ -120,7 +121,13 @@ static void add_quoted(struct splitter *splitter)
     splitter->has_word = true;
     while (*splitter->at != quote && splitter->problem == NULL) {
         const char *at = splitter->at;
-        if (*at == '\0' || (quote == '"' && expands(at))) {
+        if (*at == '`' && quote == '"' && splitter->is_powershell && at[1] != '\0') {
+            add(splitter, (char)(at[1] == 'n'   ? '\n'
+                                 : at[1] == 'r' ? '\r'
+                                 : at[1] == 't' ? '\t'
+                                                : at[1]));
+            splitter->at += 2;
+        } else if (*at == '\0' || (quote == '"' && expands(at))) {
             splitter->problem = *at == '\0' ? UNCLOSED : NEEDS_SHELL;
         } else if (*at == '\\' && has_escapes) {
             add_escape(splitter);
@@ -143,6 +150,8 @@ static void split_bash(struct splitter *splitter)
         const char *at = splitter->at;
         if (*at == '\'' || *at == '"' || strncmp(at, "$'", 2) == 0) {
             add_quoted(splitter);
+        } else if (strncmp(at, "\\\n", 2) == 0 || strncmp(at, "`\n", 2) == 0) {
+            splitter->at += 2;
         } else if (expands(at) || strchr("|<>()", *at) != NULL) {
             splitter->problem = NEEDS_SHELL;
         } else if (*at == '#' && !splitter->has_word) {
@@ -150,8 +159,6 @@ static void split_bash(struct splitter *splitter)
         } else if (*at == ' ' || *at == '\t') {
             end_word(splitter);
             splitter->at++;
-        } else if (strncmp(at, "\\\n", 2) == 0) {
-            splitter->at += 2;
         } else {
             splitter->at += *at == '\\' && at[1] != '\0';
             add(splitter, *splitter->at++);
@@ -213,7 +220,9 @@ const char *command_words_next(const char **text, struct vec *words, struct aren
 {
     struct splitter splitter = {.at = *text, .words = words, .arena = arena};
     text_init(&splitter.word);
-    (is_for_cmd(*text, arena) ? split_cmd : split_bash)(&splitter);
+    /* Postman's form for PowerShell has the quotes of bash, and backticks at the ends of lines. */
+    splitter.is_powershell = text_glob("* `", arena_strndup(arena, *text, strcspn(*text, "\n")));
+    (!splitter.is_powershell && is_for_cmd(*text, arena) ? split_cmd : split_bash)(&splitter);
     end_word(&splitter);
     text_release(&splitter.word);
     *text = splitter.at + strspn(splitter.at, " \t\n;&");

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Splits pasted commands into words, with the quoting of bash or of Windows' cmd. It runs and
- * expands nothing. */
+ * Splits pasted commands into words, with the quoting of bash, PowerShell or Windows' cmd. It runs
+ * and expands nothing. */
 #ifndef SQUALL_IMPORT_COMMAND_WORDS_H
 #define SQUALL_IMPORT_COMMAND_WORDS_H
 

@@ -3,13 +3,15 @@
  * An unknown option is an error, because it may change the request or take the next word. */
 #include "sim/import/web/curl.h"
 
+#include "sim/base/url.h"
 #include "sim/import/web/command_words.h"
+#include "sim/import/web/curl_form.h"
 #include "sim/input/kubernetes/value.h"
 
 #include <string.h>
+#include <unistd.h>
 
 #define FILE_BYTES_MAX ((size_t)256 << 10)
-#define BOUNDARY       "squall-boundary"
 #define CAPITALS       "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 /* They concern the connection or the browser's cache, or describe the browser. */
 #define DROPPED_HEADERS                                                                            \
@@ -20,11 +22,13 @@ enum effect {
     EFFECT_NONE, /* the server gets the same request */
     EFFECT_IGNORED,
     EFFECT_GET,
+    EFFECT_PATH_AS_IS,
     /* The rest take a value. */
     EFFECT_IGNORED_VALUE,
     EFFECT_URL,
     EFFECT_METHOD,
     EFFECT_HEADER,
+    EFFECT_OWN_HEADER, /* -H replaces it */
     EFFECT_COOKIE,
     EFFECT_USER,
     EFFECT_RAW,
@@ -32,6 +36,7 @@ enum effect {
     EFFECT_JSON,
     EFFECT_ENCODED,
     EFFECT_FORM,
+    EFFECT_FORM_STRING,
 };
 
 static const struct option {
@@ -40,26 +45,28 @@ static const struct option {
     const char *prefix; /* of a header's value */
 } options[] = {
     {"--compressed|-g|--globoff|-s|--silent|-S|--show-error|-v|--verbose|-i|--include|-f|--fail|--"
-     "http1.1|--path-as-is|--basic",
+     "http1.1|--basic",
      EFFECT_NONE, ""},
     {"-L|--location|-k|--insecure|--http2|--http3|-0|--http1.0", EFFECT_IGNORED, ""},
     {"-G|--get", EFFECT_GET, ""},
+    {"--path-as-is", EFFECT_PATH_AS_IS, ""},
     {"-o|--output|-w|--write-out|-m|--max-time|--connect-timeout|--retry|-c|--cookie-jar|-x|--"
      "proxy|--resolve|--cacert",
      EFFECT_IGNORED_VALUE, ""},
     {"--url", EFFECT_URL, ""},
     {"-X|--request", EFFECT_METHOD, ""},
     {"-H|--header", EFFECT_HEADER, ""},
-    {"-A|--user-agent", EFFECT_HEADER, "User-Agent: "},
-    {"-e|--referer", EFFECT_HEADER, "Referer: "},
-    {"--oauth2-bearer", EFFECT_HEADER, "Authorization: Bearer "},
+    {"-A|--user-agent", EFFECT_OWN_HEADER, "User-Agent: "},
+    {"-e|--referer", EFFECT_OWN_HEADER, "Referer: "},
+    {"--oauth2-bearer", EFFECT_OWN_HEADER, "Authorization: Bearer "},
     {"-b|--cookie", EFFECT_COOKIE, "Cookie: "},
-    {"-u|--user", EFFECT_USER, "Authorization: Basic "},
+    {"-u|--user", EFFECT_USER, ""},
     {"--data-raw", EFFECT_RAW, ""},
     {"-d|--data|--data-binary|--data-ascii", EFFECT_DATA, ""},
     {"--json", EFFECT_JSON, ""},
     {"--data-urlencode", EFFECT_ENCODED, ""},
     {"-F|--form", EFFECT_FORM, ""},
+    {"--form-string", EFFECT_FORM_STRING, ""},
 };
 
 struct reader {
@@ -67,9 +74,12 @@ struct reader {
     struct diag *diag;
     struct spec_place place;
     struct web_request request;
+    struct web_pairs own;   /* the headers that curl adds, unless -H names them */
+    struct web_pairs named; /* by -H, with any value */
     const char *url;
     const char *type; /* of the body, unless a header gives it */
     bool is_get;
+    bool keeps_dots;
 };
 
 static bool refuse(const struct reader *reader, const char *reason)
@@ -84,54 +94,84 @@ static bool set_header(struct reader *reader, const char *name, const char *valu
            refuse(reader, "it has too many headers");
 }
 
-/* "Name:" removes a header, and "Name;" sends an empty one. */
-static bool add_header(struct reader *reader, const char *line)
+/* "Name:" removes one of curl's own headers, and "Name;" sends an empty one. */
+static bool add_header(struct reader *reader, const char *line, bool is_own)
 {
     const size_t length = strspn(line, CAPITALS "abcdefghijklmnopqrstuvwxyz0123456789-_.");
     if (length == 0 || strspn(line + length, ":;") == 0 || strpbrk(line, "\r\n") != NULL) {
         return refuse(reader, "a header is not one line of the form 'Name: value'");
     }
     const char *name = arena_strndup(reader->arena, line, length);
-    const char *value = line + length + 1 + strspn(line + length + 1, " ");
-    const char *old = web_get(&reader->request.headers, name);
-    if (*old != '\0' && *value != '\0') {
-        value = arena_printf(reader->arena, "%s%c %s", old, web_matches(name, "cookie") ? ';' : ',',
-                             value);
+    const char *value = line + length + 1 + strspn(line + length + 1, " \t");
+    struct web_pairs *headers = is_own ? &reader->own : &reader->request.headers;
+    const char *old = web_get(headers, name);
+    const bool is_cookie = web_matches(name, "cookie");
+    if (web_matches(name, DROPPED_HEADERS)) {
+        return true;
     }
-    return web_matches(name, DROPPED_HEADERS) ||
-           set_header(reader, name, *value != '\0' || line[length] == ';' ? value : NULL);
+    if (*old != '\0' && (!is_own || is_cookie)) {
+        value = *value == '\0'
+                    ? old
+                    : arena_printf(reader->arena, "%s%c %s", old, is_cookie ? ';' : ',', value);
+    }
+    const bool is_sent = *value != '\0' || line[length] == ';';
+    return (web_set(headers, name, is_sent ? value : NULL) &&
+            (is_own || web_set(&reader->named, name, "named"))) ||
+           refuse(reader, "it has too many headers");
+}
+
+static bool add_user(struct reader *reader, const char *credentials)
+{
+    return strchr(credentials, ':') != NULL
+               ? add_header(reader,
+                            arena_printf(reader->arena, "Authorization: Basic %s",
+                                         kubernetes_encode(reader->arena, credentials)),
+                            true)
+               : refuse(reader, "curl would ask for a password. Write -u USER:PASSWORD");
+}
+
+static bool append_body(struct reader *reader, const char *type, const char *data)
+{
+    const char *old = reader->request.body;
+    if (old != NULL && strcmp(type, reader->type) != 0) {
+        return refuse(reader, "it mixes several kinds of data");
+    }
+    reader->type = type;
+    reader->request.body = old == NULL
+                               ? data
+                               : arena_printf(reader->arena, "%s%s%s", old,
+                                              web_matches(type, "*urlencoded") ? "&" : "", data);
+    return true;
+}
+
+static bool add_part(struct reader *reader, const char *argument, bool is_literal)
+{
+    struct web_part part;
+    const char *problem = curl_form_read(reader->arena, argument, is_literal, &part);
+    if (problem != NULL) {
+        return refuse(reader, problem);
+    }
+    struct text text;
+    text_init(&text);
+    web_add_part(reader->arena, &text, part);
+    return append_body(reader, WEB_MULTIPART, text_finish(&text, reader->arena));
 }
 
 static bool add_data(struct reader *reader, enum effect effect, const char *data)
 {
     struct arena *arena = reader->arena;
-    const char *old = reader->request.body;
     const char *value = strchr(data, '=') != NULL ? strchr(data, '=') + 1 : data;
-    const bool is_file = effect == EFFECT_FORM      ? value == data || strspn(value, "@<") > 0
-                         : effect == EFFECT_ENCODED ? value == data && strchr(data, '@') != NULL
-                                                    : effect != EFFECT_RAW && *data == '@';
-    const char *type = effect == EFFECT_FORM   ? "multipart/form-data; boundary=" BOUNDARY
-                       : effect == EFFECT_JSON ? "application/json"
-                                               : "application/x-www-form-urlencoded";
-    if (is_file || (old != NULL && strcmp(type, reader->type) != 0)) {
-        return refuse(reader, is_file ? "it reads its data from a file. Write the data itself"
-                                      : "it mixes several kinds of data");
+    if (effect == EFFECT_ENCODED ? value == data && strchr(data, '@') != NULL
+                                 : effect != EFFECT_RAW && *data == '@') {
+        return refuse(reader, "it reads its data from a file. Write the data itself");
     }
     if (effect == EFFECT_ENCODED) {
         data = arena_printf(arena, "%.*s%s", *data == '=' ? 0 : (int)(value - data), data,
-                            web_encode(arena, value));
-    } else if (effect == EFFECT_FORM) {
-        data = arena_printf(
-            arena, "--" BOUNDARY "\r\nContent-Disposition: form-data; name=\"%.*s\"\r\n\r\n%s\r\n",
-            (int)(value - data - 1), data, value);
+                            web_replace(arena, web_encode(arena, value), "%20", "+"));
     }
-    reader->type = type;
-    reader->request.body =
-        old == NULL ? data
-                    : arena_printf(arena, "%s%s%s", old,
-                                   effect == EFFECT_FORM || effect == EFFECT_JSON ? "" : "&", data);
-    return effect != EFFECT_JSON || *web_get(&reader->request.headers, "accept") != '\0' ||
-           set_header(reader, "Accept", type);
+    return effect != EFFECT_JSON ? append_body(reader, "application/x-www-form-urlencoded", data)
+                                 : append_body(reader, "application/json", data) &&
+                                       add_header(reader, "Accept: application/json", true);
 }
 
 static bool set_url(struct reader *reader, const char *url)
@@ -155,6 +195,9 @@ static bool apply(struct reader *reader, const struct option *option, const char
     case EFFECT_GET:
         reader->is_get = true;
         break;
+    case EFFECT_PATH_AS_IS:
+        reader->keeps_dots = true;
+        break;
     case EFFECT_URL:
         return set_url(reader, value);
     case EFFECT_METHOD:
@@ -162,18 +205,20 @@ static bool apply(struct reader *reader, const struct option *option, const char
         return kubernetes_is_one_of(value, "GET|POST|PUT|PATCH|DELETE") ||
                refuse(reader, "its method is not GET, POST, PUT, PATCH or DELETE");
     case EFFECT_HEADER:
+        return add_header(reader, value, false);
+    case EFFECT_OWN_HEADER:
     case EFFECT_COOKIE:
+        return add_header(reader, arena_printf(reader->arena, "%s%s", option->prefix, value), true);
     case EFFECT_USER:
-        return add_header(reader, arena_printf(reader->arena, "%s%s", option->prefix,
-                                               option->effect == EFFECT_USER
-                                                   ? kubernetes_encode(reader->arena, value)
-                                                   : value));
+        return add_user(reader, value);
     case EFFECT_RAW:
     case EFFECT_DATA:
     case EFFECT_JSON:
     case EFFECT_ENCODED:
-    case EFFECT_FORM:
         return add_data(reader, option->effect, value);
+    case EFFECT_FORM:
+    case EFFECT_FORM_STRING:
+        return add_part(reader, value, option->effect == EFFECT_FORM_STRING);
     }
     return true;
 }
@@ -248,14 +293,30 @@ static bool read_url(struct reader *reader)
     if (*host == '\0' || text_glob("*:", host)) {
         return refuse(reader, "it has no HTTP URL");
     }
-    reader->request.path = escaped_path(arena, repaired_pairs(arena, url + strlen(host)));
-    return (at == NULL ||
-            add_header(reader, arena_printf(
-                                   arena, "Authorization: Basic %s",
-                                   kubernetes_encode(
-                                       arena, arena_strndup(arena, host, (size_t)(at - host)))))) &&
-           (*web_get(headers, "host") != '\0' ||
-            add_header(reader, arena_printf(arena, "Host: %s", at != NULL ? at + 1 : host)));
+    const char *path = escaped_path(arena, repaired_pairs(arena, url + strlen(host)));
+    reader->request.path =
+        reader->keeps_dots ? path : web_resolve(arena, arena_printf(arena, "//host%s", path), "/");
+    if (at != NULL && *web_get(&reader->own, "authorization") == '\0') {
+        const char *user = arena_strndup(arena, host, (size_t)(at - host));
+        struct text credentials;
+        text_init(&credentials);
+        url_add_decoded(&credentials, user);
+        text_add(&credentials, strchr(user, ':') == NULL ? ":" : "");
+        (void)add_user(reader, text_finish(&credentials, arena));
+    }
+    return *web_get(headers, "host") != '\0' ||
+           set_header(reader, "Host", at != NULL ? at + 1 : host);
+}
+
+static bool add_own_headers(struct reader *reader)
+{
+    bool is_fine = true;
+    for (uint32_t i = 0; i < reader->own.count && is_fine; i++) {
+        const char *name = reader->own.names[i];
+        is_fine = *web_get(&reader->named, name) != '\0' ||
+                  set_header(reader, name, reader->own.values[i]);
+    }
+    return is_fine;
 }
 
 /* cmd cannot quote CR. Firefox omits a file's content together with the end of its line. */
@@ -276,6 +337,25 @@ static const char *repaired_parts(struct arena *arena, const char *body)
     return text_finish(&out, arena);
 }
 
+/* An empty type makes a load send none. A form needs its boundary under any type. */
+static bool set_type(struct reader *reader, bool is_form)
+{
+    const char *type = web_get(&reader->request.headers, "content-type");
+    if (is_form && *type != '\0' && !web_matches(type, "multipart/form-data*")) {
+        reader->request.body =
+            web_replace(reader->arena, reader->request.body, "\r\nContent-Disposition: form-data;",
+                        "\r\nContent-Disposition: attachment;");
+    }
+    if (is_form && *type != '\0' && !web_matches(type, "*boundary=*")) {
+        type = arena_printf(reader->arena, "%s; boundary=" WEB_BOUNDARY, type);
+    } else if (is_form || *web_get(&reader->named, "content-type") == '\0') {
+        type = reader->type;
+    } else if (*type != '\0') {
+        return true;
+    }
+    return set_header(reader, "Content-Type", type);
+}
+
 static bool read_command(struct reader *reader, const char **word)
 {
     struct arena *arena = reader->arena;
@@ -291,8 +371,13 @@ static bool read_command(struct reader *reader, const char **word)
         }
     }
     if (reader->is_get && request->body != NULL && reader->url != NULL) {
-        reader->url = arena_printf(arena, "%s%c%s", reader->url,
-                                   strchr(reader->url, '?') != NULL ? '&' : '?', request->body);
+        const char *url = arena_strndup(arena, reader->url, strcspn(reader->url, "#"));
+        const char *query = strchr(url, '?');
+        reader->url = arena_printf(arena, "%s%s%s", url,
+                                   query == NULL                                ? "?"
+                                   : text_glob("*&", query) || query[1] == '\0' ? ""
+                                                                                : "&",
+                                   request->body);
         request->body = NULL;
     }
     const char *method = request->method != NULL ? request->method
@@ -302,18 +387,25 @@ static bool read_command(struct reader *reader, const char **word)
     const char *type = web_get(&request->headers, "content-type");
     const bool is_form = request->body != NULL && text_glob("multipart/*", reader->type);
     if (is_form) {
-        request->body = arena_printf(arena, "%s--" BOUNDARY "--\r\n", request->body);
+        request->body = arena_printf(arena, "%s" WEB_PARTS_END, request->body);
     } else if (request->body != NULL && web_matches(type, "multipart/*")) {
         request->body = repaired_parts(arena, request->body);
     } else if (request->body != NULL && web_matches(type, "*urlencoded*")) {
         request->body = repaired_pairs(arena, request->body);
     }
-    return read_url(reader) && (request->body == NULL || (*type != '\0' && !is_form) ||
-                                set_header(reader, "Content-Type", reader->type));
+    return read_url(reader) && add_own_headers(reader) &&
+           (request->body == NULL || set_type(reader, is_form));
 }
 
 static bool read_text(struct reader start, const char *text, struct curl_commands *commands)
 {
+    const char *first = text + strspn(text, " \t\n");
+    if (web_matches(first, "invoke-webrequest *|invoke-restmethod *") ||
+        (*first == '$' && (strstr(text, "Invoke-WebRequest") != NULL ||
+                           strstr(text, "Invoke-RestMethod") != NULL))) {
+        return refuse(&start,
+                      "it is a script for PowerShell. In the browser, choose 'Copy as cURL'");
+    }
     const uint32_t before = commands->count;
     bool is_fine = true;
     struct vec words;
@@ -344,7 +436,8 @@ static bool read_text(struct reader start, const char *text, struct curl_command
 bool curl_read(const char *argument, struct curl_commands *commands, struct arena *arena,
                struct diag *diag)
 {
-    const bool is_text = web_matches(argument, "*curl *|*curl.exe *|*://*");
+    const bool is_text =
+        access(argument, F_OK) != 0 && web_matches(argument, "*curl *|*curl.exe *|*://*");
     const char *file = is_text ? "--curl" : strcmp(argument, "-") == 0 ? "/dev/stdin" : argument;
     const struct reader start = {.arena = arena, .diag = diag, .place = {file, 1, 1}, .type = ""};
     struct text content;

@@ -19,8 +19,8 @@ struct curl_commands {
     uint32_t count;
 };
 
-/* `argument` is a file, "-" for standard input, or the commands themselves. False: `diag` has the
- * reason. */
+/* `argument` is a file, "-" for standard input, or else the commands themselves. False: `diag`
+ * has the reason. */
 bool curl_read(const char *argument, struct curl_commands *commands, struct arena *arena,
                struct diag *diag);
 

@@ -4,6 +4,7 @@
  * record too, and must do so in a new session. A list must hold more records than a run writes. */
 #include "sim/import/web/journey.h"
 
+#include "sim/base/secrets.h"
 #include "sim/base/units.h"
 #include "sim/client/capture.h"
 #include "sim/import/web/openapi.h"
@@ -667,7 +668,16 @@ struct journey journey_try(const struct web_session *start, const struct journey
 
 /* ------------------------------------------------------------------------------------ scenario */
 
-/* Sets `*exposed` to the name of a credential that stays as it is. */
+static const char *referring(struct arena *arena, const char *text)
+{
+    struct text out;
+    text_init(&out);
+    secrets_add_referring(&out, text);
+    return text_finish(&out, arena);
+}
+
+/* A credential gets a reference even for a short value. Sets `*exposed` to the name of one that is
+ * no known secret. */
 static const char *hidden(struct arena *arena, const char *name, const char *value,
                           const char **exposed)
 {
@@ -677,7 +687,9 @@ static const char *hidden(struct arena *arena, const char *name, const char *val
         strcmp(web_decode(arena, value), OPENAPI_PASSWORD) == 0) {
         return value;
     }
-    *exposed = reference == NULL ? name : *exposed;
+    const bool is_known =
+        reference != NULL || text_glob("*" SECRETS_PREFIX "*>", referring(arena, value));
+    *exposed = is_known ? *exposed : name;
     return reference != NULL ? web_replace(arena, value, token, reference) : value;
 }
 
@@ -685,21 +697,34 @@ static void put_request(const struct journey *journey, struct web_request reques
                         struct outline *list, const char **exposed)
 {
     struct arena *arena = list->arena;
-    struct web_fields query = web_fields_parse(arena, request.path);
     struct web_fields fields = web_fields_of(arena, &request);
     for (uint32_t i = 0; i < fields.count && fields.text == request.body; i++) {
         fields.items[i].replacement =
             hidden(arena, fields.items[i].name, fields.items[i].value, exposed);
     }
     web_fields_apply(&fields, &request);
+    request.path = referring(arena, request.path);
+    request.body = request.body != NULL ? referring(arena, request.body) : NULL;
     for (uint32_t i = 0; i < request.headers.count; i++) {
-        request.headers.values[i] =
-            hidden(arena, request.headers.names[i], request.headers.values[i], exposed);
+        const char *name = request.headers.names[i];
+        const char *value = hidden(arena, name, request.headers.values[i], exposed);
+        request.headers.values[i] = web_matches(name, "host") ? value : referring(arena, value);
     }
-    const struct web_field *token = web_fields_find(&query, WEB_CREDENTIALS);
-    *exposed = token != NULL ? token->name : *exposed;
+    const struct web_fields query = web_fields_parse(arena, request.path);
+    for (uint32_t i = 0; i < query.count; i++) {
+        const struct web_field *field = &query.items[i];
+        if (web_matches(field->name, WEB_CREDENTIALS) &&
+            !text_glob(SECRETS_PREFIX "*>", field->value)) {
+            *exposed = field->name;
+        }
+    }
     if (*web_get(&request.headers, "host") == '\0') {
         (void)web_set(&request.headers, "Host", journey->host);
+    }
+    /* Only a load with a session would label the body. */
+    if (journey->login_count == 0 && journey->find.path == NULL &&
+        *web_get(&request.headers, "content-type") == '\0') {
+        (void)web_set(&request.headers, "Content-Type", NULL);
     }
     (void)web_put(&request, list);
 }

@@ -58,7 +58,7 @@ static struct web_response find_csrf(struct web_session *session, struct web_req
     const struct web_response response = web_send(session, page);
     struct web_fields members = web_fields_parse(arena, response.body);
     struct web_fields cookies =
-        web_fields_parse(arena, web_replace(arena, session->cookies, "; ", "&"));
+        web_fields_parse(arena, web_replace(arena, web_cookies(session, "", NULL), "; ", "&"));
     const struct web_field *member = web_fields_find(&members, WEB_CSRF);
     const struct web_field *cookie = web_fields_find(&cookies, "xsrf*|csrf*|*csrf*token");
     const char *sources[] = {

@@ -4,6 +4,7 @@
 #include "sim/import/web/web.h"
 
 #include "sim/base/json_writer.h"
+#include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/base/url.h"
 #include "sim/client/capture.h"
@@ -128,23 +129,36 @@ const char *web_encode(struct arena *arena, const char *text)
 {
     struct text out;
     text_init(&out);
-    for (const unsigned char *at = (const unsigned char *)text; *at != '\0'; at++) {
-        text_printf(&out, isalnum(*at) || strchr("-._~", *at) != NULL ? "%c" : "%%%02X", *at);
-    }
+    url_add_encoded(&out, text);
     return text_finish(&out, arena);
 }
 
 const char *web_decode(struct arena *arena, const char *text)
 {
-    char *plain = arena_alloc(arena, strlen(text) + 1);
-    for (char *out = plain; *text != '\0'; out++, text++) {
-        *out = (char)(*text == '+' ? ' ' : *text);
-        if (*text == '%' && isxdigit((unsigned char)text[1]) && isxdigit((unsigned char)text[2])) {
-            *out = (char)strtol((const char[]){text[1], text[2], '\0'}, NULL, 16);
-            text += 2;
-        }
+    struct text out;
+    text_init(&out);
+    url_add_decoded(&out, web_replace(arena, text, "+", " "));
+    return text_finish(&out, arena);
+}
+
+/* Browsers and curl escape only these characters in the names of a form. */
+static const char *part_name(struct arena *arena, const char *name)
+{
+    name = web_replace(arena, web_replace(arena, name, "\r", "%0D"), "\n", "%0A");
+    return web_replace(arena, name, "\"", "%22");
+}
+
+void web_add_part(struct arena *arena, struct text *body, struct web_part part)
+{
+    text_printf(body, "--" WEB_BOUNDARY "\r\nContent-Disposition: form-data; name=\"%s\"",
+                part_name(arena, part.name));
+    if (part.file != NULL) {
+        text_printf(body, "; filename=\"%s\"", part_name(arena, part.file));
     }
-    return plain;
+    if (part.type != NULL) {
+        text_printf(body, "\r\nContent-Type: %s", part.type);
+    }
+    text_printf(body, "\r\n\r\n%s\r\n", part.value);
 }
 
 void web_set_body(struct arena *arena, struct web_request *request, const struct web_pairs *fields,
@@ -304,21 +318,23 @@ static const char *filled(const struct web_session *session, const char *text, b
     return text;
 }
 
-/* The server's cookies replace those of the same name in the request. */
-static const char *merged_cookies(const struct web_session *session, const char *written)
+/* A survey is short, so only a cookie that is deleted expires. */
+static struct cookies_request cookies_request_of(const char *target)
 {
-    const char *pairs = arena_printf(session->arena, "%s;%s", written,
-                                     session->cookies != NULL ? session->cookies : "");
-    struct text all;
-    text_init(&all);
-    for (; *(pairs += strspn(pairs, "; ")) != '\0'; pairs += strcspn(pairs, ";")) {
-        capture_set_cookie(&all, pairs);
-    }
-    pairs = text_finish(&all, session->arena);
-    return *pairs != '\0' ? pairs : NULL;
+    return (struct cookies_request){target, TIME_EPOCH_NS / NS_PER_S};
 }
 
-static const char *message_of(const struct web_session *session, const struct web_request *request)
+const char *web_cookies(const struct web_session *session, const char *written, const char *target)
+{
+    struct text all;
+    text_init(&all);
+    cookies_add_header(&all, session->cookies != NULL ? session->cookies : "", written,
+                       cookies_request_of(target));
+    return text_finish(&all, session->arena);
+}
+
+static const char *message_of(const struct web_session *session, const struct web_request *request,
+                              const char *target)
 {
     struct web_pairs headers = request->headers;
     const char *body = filled(session, request->body != NULL ? request->body : "",
@@ -326,12 +342,15 @@ static const char *message_of(const struct web_session *session, const struct we
     if (*web_get(&headers, "host") == '\0') {
         (void)web_set(&headers, "Host", session->host != NULL ? session->host : "localhost");
     }
-    (void)web_set(&headers, "Cookie", merged_cookies(session, web_get(&headers, "cookie")));
+    const char *cookies = web_cookies(session, web_get(&headers, "cookie"), target);
+    (void)web_set(&headers, "Cookie", *cookies != '\0' ? cookies : NULL);
+    if (*web_get(&headers, "content-type") == '\0') {
+        (void)web_set(&headers, "Content-Type", NULL);
+    }
     struct text out;
     text_init(&out);
     text_printf(&out, "%s %s HTTP/1.1\r\nConnection: close\r\n",
-                request->method != NULL ? request->method : "GET",
-                filled(session, request->path, request->path[0] == '/'));
+                request->method != NULL ? request->method : "GET", target);
     for (uint32_t i = 0; i < headers.count; i++) {
         text_printf(&out, "%s: %s\r\n", headers.names[i],
                     filled(session, headers.values[i], false));
@@ -346,11 +365,13 @@ static const char *message_of(const struct web_session *session, const struct we
 struct web_response web_send(struct web_session *session, const struct web_request *request)
 {
     struct survey_visit *visit = session->visit;
+    const char *target = filled(session, request->path, request->path[0] == '/');
     const struct survey_reply reply =
-        visit->send(visit, session->node, session->port, message_of(session, request));
+        visit->send(visit, session->node, session->port, message_of(session, request, target));
     const struct web_response response = parse(&reply, session->arena);
     struct text cookies = cookies_of(session);
-    capture_cookies(&cookies, &(struct capture_response){.headers = response.headers});
+    capture_cookies(&cookies, &(struct capture_response){.headers = response.headers},
+                    cookies_request_of(target));
     session->cookies = text_finish(&cookies, session->arena);
     /* Some servers exit at a request that they do not expect. */
     visit->wait(visit, reply.has_ended_node ? RESTART_NS : PAUSE_NS);

@@ -9,6 +9,9 @@
 #include "sim/import/survey.h"
 
 #define WEB_PAIRS_MAX 32
+#define WEB_BOUNDARY  "squall-boundary"
+#define WEB_MULTIPART "multipart/form-data; boundary=" WEB_BOUNDARY
+#define WEB_PARTS_END "--" WEB_BOUNDARY "--\r\n"
 
 /* Headers or placeholders. Names match regardless of case. */
 struct web_pairs {
@@ -35,6 +38,14 @@ struct web_request {
     const char *restarted; /* afterRestartOf */
 };
 
+/* A field of a multipart form. */
+struct web_part {
+    const char *name;
+    const char *value;
+    const char *file; /* NULL: it is no file */
+    const char *type; /* NULL: none */
+};
+
 struct web_response {
     uint32_t status;     /* 0: there was none */
     const char *headers; /* lines */
@@ -49,7 +60,7 @@ struct web_session {
     const struct survey_node *node;
     uint16_t port;
     const char *host;    /* for requests without that header; NULL: localhost */
-    const char *cookies; /* as a header has them; NULL: none */
+    const char *cookies; /* a jar (cookies.h); NULL: none */
     struct web_pairs values;
 };
 
@@ -74,10 +85,14 @@ const char *web_replace(struct arena *arena, const char *text, const char *old,
                         const char *replacement);
 const char *web_encode(struct arena *arena, const char *text);
 const char *web_decode(struct arena *arena, const char *text);
+/* The last part must be followed by WEB_PARTS_END. */
+void web_add_part(struct arena *arena, struct text *body, struct web_part part);
 /* Sets the body and its type to JSON or to a form. */
 void web_set_body(struct arena *arena, struct web_request *request, const struct web_pairs *fields,
                   bool is_json);
 
+/* The Cookie header for a request with its own cookies `written`. A NULL target gets all. */
+const char *web_cookies(const struct web_session *session, const char *written, const char *target);
 struct web_response web_send(struct web_session *session, const struct web_request *request);
 /* "": there is none. */
 const char *web_header(struct arena *arena, const struct web_response *response, const char *name);

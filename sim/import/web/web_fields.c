@@ -83,8 +83,8 @@ static void add_parts(struct web_fields *fields)
         at += strlen(start);
         const char *value = at + strcspn(at, "\"");
         const char *name = arena_strndup(fields->arena, at, (size_t)(value - at));
-        if (text_glob("\"\r\n\r\n*\r\n--*", value)) { /* a file has further attributes */
-            value += strlen("\"\r\n\r\n");
+        if (text_glob("\"\r\n*", value) && text_glob("*\r\n\r\n*\r\n--*", value)) { /* no file */
+            value = strstr(value, "\r\n\r\n") + strlen("\r\n\r\n");
             at = strstr(value, "\r\n--");
             add(fields, form_field(fields->arena, name), value, (size_t)(at - value));
         }
