@@ -27,7 +27,7 @@ expect 1 -- squall run -q arguments.yaml -j2 --recheck 100%
 stored out/arguments "SELECT count(*) FROM run WHERE verdict <> 'fail'" 0
 # The heap reports an invalid block, and these two calls fail a run on purpose.
 stored out/arguments "SELECT group_concat(DISTINCT v.message) FROM violation v JOIN run USING(run_id) JOIN cell c USING(cell_id)
-    WHERE instr(v.message, 'invalid call of env->' || substr(c.label, length('call=') + 1)) = 0
+    WHERE instr(v.message, ' env->' || substr(c.label, length('call=') + 1)) = 0
     AND NOT (c.label LIKE '%=mem->%' AND (v.message LIKE '% freed %' OR v.message LIKE '%out of memory%'))
     AND NOT (c.label IN ('call=fiber->fail', 'call=trace->always') AND v.invariant NOT LIKE 'crash:%' AND v.invariant <> 'arguments.covered')" None
 

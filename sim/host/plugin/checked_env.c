@@ -442,7 +442,7 @@ static void *checked_try_realloc(struct sq_env *env, void *pointer, size_t size)
 
 /* ---------------------------------------------------------------------------------------- calls */
 
-/* The parts of `caller` are in net_call.c. A zeroed address reaches nobody, and only the engine's
+/* The parts of `caller` are in net_call.c. A zeroed address gets no reply, and only the engine's
  * own handshakes have the attempt 0. */
 static bool is_return_address(const struct node *node, struct sq_reply_to to)
 {

@@ -17,7 +17,7 @@ void limit_note_collect_stack(struct world *world);
 void limit_note_add(const struct world *world, struct run_result *result);
 /* The text that names a file that the run's bundle lacks, or NULL. */
 const char *limit_note_lacking(const struct run_result *result);
-/* Call it before the run is judged. A program at the limit on threads may refuse requests without
+/* Call it before the final checks. A program at the limit on threads may refuse requests without
  * failing a check, so this adds the doubt if any request has failed. */
 void limit_note_blame_threads(struct world *world);
 /* Withdraws the violations that follow a program's failure at a limit. Voids the result if the
