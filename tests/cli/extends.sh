@@ -62,7 +62,7 @@ printf '%s\n' "$top" 'load: {a: {rate: 1/s}}' >without.yaml
 printf '%s\n' "$top" 'load: {a: {rate: 1/s, workload: {recordCount: 5}}, b: {rate: 2/s}}' 'thresholds: {success: ["rate > 1%"]}' >with.yaml
 printf '%s\n' 'extends: with.yaml' 'load: {a: {workload: null}, b: null}' 'thresholds: null' >removes.yaml
 holds 'null removes a key' [ "$(squall check --normalise removes.yaml 2>&1)" = "$(squall check --normalise without.yaml)" ]
-sed -i 's/^squall: 2/squall: 1/' with.yaml
+sed -i 's/^squall: 2/squall: 1/; s/a: {workload: null}, //' with.yaml removes.yaml
 squall check --normalise removes.yaml >before.txt 2>"$log"
 expect 0 -- squall check --upgrade --in-place with.yaml removes.yaml
 holds 'an upgrade keeps the removals' [ "$(squall check --normalise removes.yaml 2>"$log")" = "$(<before.txt)" ]
