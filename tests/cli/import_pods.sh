@@ -50,6 +50,8 @@ expect_json 0 "$writes" -- imported localhost:5000/v/notes
 # ------------------------------------------------------------------------------------------------- volumes
 expect_outcome 0 '.outages[0].data == "kept"' -- one delete-db
 expect_outcome 1 '.outages[0].data == "lost"' -- one delete-db --set system.kubernetes.ignore=hostPath
+# Only the restart of the application's container before the final reads wipes the notes.
+expect_outcome 1 '.causes[0] | .service == "web" and .kind == "lost-writes"' -- one partition-db --set system.groups.web.options.environment.WIPES=1
 rm k8s/front.yaml k8s/ingress.yaml
 echo '{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: c}, spec: {accessModes: [ReadWriteOnce]}}' >k8s/claim.yaml
 store 'persistentVolumeClaim: {claimName: c}'

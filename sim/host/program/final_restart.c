@@ -4,6 +4,7 @@
 #include "sim/base/units.h"
 #include "sim/core/world.h"
 #include "sim/host/node.h"
+#include "sim/host/pod/pod.h"
 #include "sim/host/program/operator.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/http_session.h"
@@ -30,7 +31,8 @@ static bool advance_node(struct node *node)
         return true;
     }
     const bool is_back = node->env.incarnation != restart->incarnation && node->state == NODE_UP &&
-                         (!restart->was_listening || services_is_listening(node));
+                         (!restart->was_listening || services_is_listening(node)) &&
+                         !(pod_has(node) && pod_awaits_ready(node));
     if (is_back || now_ns >= restart->due_ns) {
         restart->phase = FINAL_RESTART_DONE;
     }

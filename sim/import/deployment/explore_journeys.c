@@ -8,6 +8,7 @@
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/import/web/web_fields.h"
+#include "sim/input/yaml_text.h"
 #include "sim/spec/installer.h"
 
 #include <stdlib.h>
@@ -44,8 +45,16 @@ static uint64_t reached_by(const struct explore *explore, const struct explore_s
                                  journey->reached);
 }
 
-/* The services that may hold a record in memory on its way to a store, as YAML. NULL: none does.
- * Pods are left to the cases that delete and replace them. */
+/* The kubelet may leave the container of a bare Pod stopped. */
+static bool is_restartable(const struct deployment *deployment, const struct service *service)
+{
+    const struct service *main =
+        service->pod != NULL ? deployment_find(deployment, service->pod) : service;
+    const char *policy = yaml_find_text(yaml_find(main->group, "options"), "restartPolicy");
+    return !service->is_job && (policy == NULL || strcmp(policy, "Always") == 0);
+}
+
+/* The services that may hold a record in memory on its way to a store, as YAML. NULL: none does. */
 static const char *holders_of(const struct explore *explore, const struct explore_site *site,
                               const struct journey *journey)
 {
@@ -57,7 +66,7 @@ static const char *holders_of(const struct explore *explore, const struct explor
         const struct service *service = &deployment->services[i];
         const bool is_store = service->store.is_server || service->store.protocol != NULL;
         if ((reached & dependencies_bit(deployment, service)) != 0 && !is_store &&
-            !service->is_job && service->pod == NULL) {
+            is_restartable(deployment, service)) {
             const char *name = outline_quote(deployment->arena, service->name);
             names = names != NULL ? arena_printf(deployment->arena, "%s, %s", names, name) : name;
         }
