@@ -109,7 +109,7 @@ expect_json 0 "$writes"'.login | map(.path) == ["/initdb"]' '.load["web-reads"] 
     -- imported 'EMPTY: 1' --curl 'curl localhost:8080/initdb' --curl "$write"
 expect_outcome 0 "$kept" -- one kill-db
 # An installer is not the application. Its form becomes a set-up step, after which the server is away.
-expect 0 -- imported 'WIZARD: 1'
+expect 0 'warning: .*/install' '!warning: .* db' -- imported 'WIZARD: 1'
 expect_outcome 3 '.claims[.answer.claim].topic == "untested-load"' '.answer.text | test("/install.*--curl")' -- one kill-db
 install='curl localhost:8080/install -d password=x'
 expect_json 0 "$writes"'.login | map(.path) == ["/install", "/v/login?password=admin"]' '.load.web == null' \

@@ -164,6 +164,8 @@ void deployment_write_traffic(const struct deployment *deployment, struct outlin
 /* The CPU limit, and the causes of UNKNOWN that the survey has shown to be harmless. */
 void deployment_write_limits(const struct deployment *deployment, struct outline *scenario);
 void deployment_write_test(const struct deployment *deployment, struct outline *scenario);
+/* The path of the set-up page that the service shows instead of its application, or NULL. */
+const char *deployment_installer(const struct service *service);
 /* The stores behind the HTTP loads that none of their requests has reached. NULL: there is none. */
 const char *deployment_unreached(const struct deployment *deployment);
 /* Appends comments on the services that get no load or no durability check. */

@@ -10,6 +10,7 @@
 #include "sim/import/deployment/start_race.h"
 #include "sim/input/outages.h"
 #include "sim/input/redaction.h"
+#include "sim/spec/installer.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -244,13 +245,29 @@ static uint64_t stores_behind(const struct deployment *deployment, const struct 
                : 0;
 }
 
+const char *deployment_installer(const struct service *service)
+{
+    const char *path = NULL;
+    for (uint32_t i = 0; i < service->request_count && service->journeys == NULL; i++) {
+        const struct service_request *request = &service->requests[i];
+        if (installer_has_path(request->path) || installer_has_title(request->title)) {
+            path = request->path;
+        } else if (strcmp(request->path, "/") == 0) {
+            return NULL;
+        }
+    }
+    return service->no_load == NULL ? path : NULL;
+}
+
 const char *deployment_unreached(const struct deployment *deployment)
 {
     uint64_t needed = 0;
     uint64_t reached = 0;
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         const struct service *service = &deployment->services[i];
-        needed |= service->is_explored ? stores_behind(deployment, service) : 0;
+        needed |= service->is_explored && deployment_installer(service) == NULL
+                      ? stores_behind(deployment, service)
+                      : 0;
         reached |= service->reached;
     }
     return names_of(deployment, needed & ~reached);

@@ -392,6 +392,12 @@ static void warn_of_service(struct import *import, const struct service *service
                   "load omits it. Its store may lack a schema",
                   service->name, service->broken_path);
     }
+    if (deployment_installer(service) != NULL) {
+        diag_warn(import->diag, place, 1, MISTAKE_MISSING_LOAD,
+                  "the service '%s' only shows its set-up page %s, so the verdict is UNKNOWN. Give "
+                  "squall that form's request with --curl",
+                  service->name, deployment_installer(service));
+    }
     if (service->refused_write != NULL) {
         diag_warn(import->diag, place, 1, MISTAKE_MISSING_LOAD,
                   "the service '%s' refused %s, so its data is not tested. Give squall a write "
