@@ -14,6 +14,7 @@
  * update before it counts as one comparison. */
 #include "analysis/check/check.h"
 
+#include "analysis/check/losses.h"
 #include "analysis/measure/freshness.h"
 #include "analysis/run/result.h"
 #include "sim/base/base.h"
@@ -29,6 +30,7 @@ struct lost_write {
      * returns what other loads wrote to that store. The value 0 marks a key that is added to. */
     struct map written;
     struct map visited; /* for freshness_count_missed */
+    struct losses losses;
     bool is_begun;
     uint32_t unseen; /* bits by workload: its acknowledged updates are not register writes */
 };
@@ -40,6 +42,9 @@ static void release(struct check *check)
         freshness_release(&state->freshness);
         map_release(&state->written);
         map_release(&state->visited);
+        vec_release(&state->losses.writes);
+        map_release(&state->losses.missed);
+        vec_release(&state->losses.stops);
     }
 }
 
@@ -50,13 +55,46 @@ static void begin(struct check *check)
         freshness_init(&state->freshness);
         map_init(&state->written);
         map_init(&state->visited);
+        vec_init(&state->losses.writes, sizeof(struct losses_write), UINT32_MAX);
+        map_init(&state->losses.missed);
+        vec_init(&state->losses.stops, sizeof(struct sq_life_event), UINT32_MAX);
         state->is_begun = true;
     }
     freshness_begin(&state->freshness);
     state->unseen = 0;
     map_clear(&state->written);
     map_clear(&state->visited);
+    vec_clear(&state->losses.writes);
+    map_clear(&state->losses.missed);
+    vec_clear(&state->losses.stops);
     check->missed_writes = 0;
+}
+
+const struct losses *losses_of(const struct check *check)
+{
+    return &((const struct lost_write *)check->state)->losses;
+}
+
+static void on_life(struct check *check, const struct sq_life_event *life)
+{
+    struct lost_write *state = check->state;
+    if (check->run->spec->outage != NULL && life->what >= SQ_LIFE_CRASH) {
+        vec_append(&state->losses.stops, life);
+    }
+}
+
+static void record(struct check *check, const struct sq_operation *operation,
+                   struct freshness_verdict verdict)
+{
+    struct losses *losses = &((struct lost_write *)check->state)->losses;
+    if (operation->kind == SQ_KV_UPDATE && operation->outcome == SQ_OUTCOME_OK) {
+        const struct losses_write write = {operation->id,
+                                           operation->load % check->run->spec->load_count,
+                                           operation->invoked, operation->completed};
+        vec_append(&losses->writes, &write);
+    } else if (verdict.is_stale && map_find(&losses->missed, verdict.update) == NULL) {
+        map_put(&losses->missed, verdict.update, (uint64_t)operation->invoked);
+    }
 }
 
 static void on_invoke(struct check *check, const struct sq_operation *operation)
@@ -102,6 +140,9 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
         freshness_on_complete(&state->freshness, history, operation->id);
     check->comparisons += verdict.is_judged;
     const struct run_spec *spec = check->run->spec;
+    if (spec->outage != NULL) {
+        record(check, operation, verdict);
+    }
     if (operation->step_count > 0 && operation->outcome == SQ_OUTCOME_OK) {
         const struct spec_load *load = &spec->loads[operation->load % spec->load_count];
         const bool is_unseen =
@@ -209,6 +250,7 @@ const struct check_ops check_no_lost_acked_write = {
     .state_size = sizeof(struct lost_write),
     .release = release,
     .begin = begin,
+    .on_life = on_life,
     .on_invoke = on_invoke,
     .on_complete = on_complete,
     .finish = finish,

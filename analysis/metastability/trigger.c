@@ -36,8 +36,8 @@ struct fault_span trigger_of(const struct run_spec *spec, const struct run_resul
 }
 
 /* A load that is still overloaded needs no reference, and explains all other failures. */
-void trigger_review(const struct metrics *metrics, const struct flows *flows,
-                    struct run_result *run)
+struct unrecovered trigger_review(const struct metrics *metrics, const struct flows *flows,
+                                  struct run_result *run)
 {
     const struct run_spec *spec = metrics->spec;
     const struct spec_metastability *asked = &spec->metastability;
@@ -45,7 +45,7 @@ void trigger_review(const struct metrics *metrics, const struct flows *flows,
     const int64_t since_ns = max_i64(trigger.end_ns, spec->relief.until_ns);
     const int64_t last_ns = max_i64(metrics->end_ns - (2 * asked->hold_ns), since_ns);
     if (trigger.count == 0 || !fault_span_is_over(&trigger)) {
-        return;
+        return (struct unrecovered){0};
     }
     const struct recovery_terms terms = {
         .spec = spec,
@@ -72,4 +72,6 @@ void trigger_review(const struct metrics *metrics, const struct flows *flows,
     } else {
         call_notes_add(&terms, run);
     }
+    return run->lag.state == RECOVERY_NEVER ? (struct unrecovered){terms, finding}
+                                            : (struct unrecovered){0};
 }

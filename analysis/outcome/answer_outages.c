@@ -212,6 +212,31 @@ static void say_single_points(struct answering *answering, const struct outage_r
     vec_release(&names);
 }
 
+/* "the node app-1", which need not be the one that a case took away */
+static const char *name_failed_nodes(struct answering *answering)
+{
+    struct vec names;
+    vec_init(&names, sizeof(const char *), UINT32_MAX);
+    const char *last = "";
+    struct judging_rows row = judging_select(
+        answering->judging, OUTCOME_WHOLE,
+        "SELECT DISTINCT r.cell_id, v.node FROM run r CROSS JOIN violation v USING(run_id) "
+        "WHERE r.verdict='fail' AND v.invariant='" OUTAGE_RUNS_CHECK "' "
+        "AND NOT v.known AND v.node<>'' ORDER BY 2");
+    while (judging_next(&row)) {
+        if (strcmp(row.values[1].text, last) != 0) {
+            last = arena_strdup(answering->arena, row.values[1].text);
+            vec_append(&names, (const void *)&last);
+        }
+    }
+    const char *text = names.count == 0 ? "a service"
+                                        : arena_printf(answering->arena, "the node%s %s",
+                                                       names.count > 1 ? "s" : "",
+                                                       outage_list(answering->arena, &names));
+    vec_release(&names);
+    return text;
+}
+
 bool answer_outages(struct answering *answering)
 {
     const struct outage_review review = outage_review_load(answering->judging);
@@ -230,7 +255,8 @@ bool answer_outages(struct answering *answering)
         answer_say(answering, "a check of the data failed in %s", damaged);
     }
     if (failed != NULL) {
-        answer_say(answering, "a service exited or did not recover in %s", failed);
+        answer_say(answering, "%s exited or did not recover in %s", name_failed_nodes(answering),
+                   failed);
     }
     if (stuck != NULL) {
         answer_say(answering, "requests did not recover in time after %s", stuck);

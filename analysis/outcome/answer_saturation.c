@@ -8,6 +8,7 @@
 #include "analysis/measure/partial_recovery.h"
 #include "analysis/outcome/feedback_table.h"
 #include "analysis/run/usage_names.h"
+#include "sim/spec/cause_note.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
 
@@ -113,13 +114,23 @@ static void say_error(struct answering *answering, const struct run_spec *spec)
     }
 }
 
+/* A restarted store is busy too, but that does not explain a service that is gone or stuck. */
+static bool has_other_cause(const struct answering *answering)
+{
+    return judging_sum(judging_select(
+               answering->judging, answering->answer.cell,
+               "SELECT count(*) FROM run r CROSS JOIN note n USING(run_id) WHERE r.cell_id=?1 AND "
+               "r.verdict='fail' AND n.kind='" NOTE_CAUSE_WORD "' AND "
+               "n.subject IN ('stopped', 'missing-calls')")) > 0;
+}
+
 void answer_saturation(struct answering *answering)
 {
     if (answering->has_saturation || !is_timing_failure(answering)) {
         return;
     }
     const struct run_spec *spec = answering->judging->asked->cells[answering->answer.cell].spec;
-    if (!spec_has_programs(spec)) {
+    if (!spec_has_programs(spec) || (spec->outage != NULL && has_other_cause(answering))) {
         return;
     }
     const union table_value *row = find_busiest(answering, answering->answer.cell);

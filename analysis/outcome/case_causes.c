@@ -2,6 +2,7 @@
 #include "analysis/outcome/case_causes.h"
 
 #include "analysis/outcome/outage_review.h"
+#include "sim/base/color_codes.h"
 #include "sim/spec/cause_note.h"
 
 static const struct table_column columns[CAUSE_COLUMNS] = {
@@ -22,7 +23,8 @@ struct cause {
     union table_value values[CAUSE_COLUMNS];
 };
 
-/* The first violation of each cell's first failed run. */
+/* The first violation of each cell's first failed run. A control may have withdrawn the loss that
+ * a note explains, or shown that the system fails even without its trigger. */
 static const char failures_sql[] =
     "SELECT r.cell_id, ifnull(c.node, ''), ifnull(c.subject, 'check'), "
     "coalesce(nullif(c.text, ''), v.message), "
@@ -32,7 +34,9 @@ static const char failures_sql[] =
     "FROM (SELECT cell_id, run_id, min(seed) FROM run WHERE verdict='fail' GROUP BY 1) r "
     "CROSS JOIN violation v ON v.run_id=r.run_id AND v.ord=(SELECT min(ord) FROM violation w "
     "WHERE w.run_id=r.run_id AND NOT w.known) "
-    "LEFT JOIN note c ON c.run_id=r.run_id AND c.kind='" NOTE_CAUSE_WORD "' ORDER BY 1";
+    "LEFT JOIN note c ON c.run_id=r.run_id AND c.kind='" NOTE_CAUSE_WORD "' "
+    "AND v.invariant<>'unstable' "
+    "AND (c.subject<>'" NOTE_CAUSE_LOSS "' OR v.invariant='no-lost-acked-write') ORDER BY 1";
 
 static const char storms_sql[] =
     "SELECT r.cell_id, n.node, n.kind, n.text, '', n.subject, min(r.seed) FROM note n "
@@ -62,6 +66,19 @@ static const char *case_name(const struct judging *judging, uint32_t cell)
     return outage != NULL && !has_other_setting ? outage->name : name;
 }
 
+/* The first line of a message, with the lines of a program's output that follow it. */
+static const char *first_line(struct arena *arena, const char *message)
+{
+    const char *text = arena_strndup(arena, message, strcspn(message, "\n"));
+    for (const char *at = strchr(message, '\n'); at != NULL; at = strchr(at, '\n')) {
+        at += strspn(at, "\n ");
+        if (*at == '|') {
+            text = arena_printf(arena, "%s %.*s", text, (int)strcspn(at, "\n"), at);
+        }
+    }
+    return color_codes_remove(arena_strdup(arena, text));
+}
+
 static void read_causes(struct judging *judging, const char *sql, struct vec *causes)
 {
     struct arena *arena = &judging->outcome->arena;
@@ -78,9 +95,8 @@ static void read_causes(struct judging *judging, const char *sql, struct vec *ca
             {[CAUSE_CASE] = {.text = case_name(judging, row.cell)},
              [CAUSE_SERVICE] = {.text = judging_text(judging, in[SERVICE].text)},
              [CAUSE_KIND] = {.text = judging_text(judging, in[KIND].text)},
-             [CAUSE_TEXT] = {.text =
-                                 arena_strndup(arena, in[TEXT].text, strcspn(in[TEXT].text, "\n"))},
-             [CAUSE_OUTPUT] = {.text = judging_text(judging, in[OUTPUT].text)},
+             [CAUSE_TEXT] = {.text = first_line(arena, in[TEXT].text)},
+             [CAUSE_OUTPUT] = {.text = color_codes_remove(arena_strdup(arena, in[OUTPUT].text))},
              [CAUSE_SENTENCE] = {.text = ""}}};
         vec_append(causes, &cause);
     }

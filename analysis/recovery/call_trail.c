@@ -178,6 +178,20 @@ static bool say_broken(struct tracing *tracing, uint32_t index, struct call_trai
     return is_down;
 }
 
+/* The service at fault is the subject. */
+static void say_errors(struct tracing *tracing, const struct step *step, bool blames_caller)
+{
+    struct text *text = &tracing->text;
+    const char *caller = name_of(tracing, step->hop->caller);
+    const char *callee = name_of(tracing, step->hop->callee);
+    text_printf(text, blames_caller ? "%s keeps sending " : "%s answers ",
+                blames_caller ? caller : callee);
+    recovery_name_kind(step->kind, text);
+    text_printf(text, blames_caller ? " that %s rejects with %s" : " from %s with %s",
+                blames_caller ? callee : caller,
+                step->kind->last_error[0] != '\0' ? step->kind->last_error : "errors");
+}
+
 static void say_step(struct tracing *tracing, const struct step *step, struct call_trail *trail)
 {
     struct text *text = &tracing->text;
@@ -213,10 +227,7 @@ static void say_step(struct tracing *tracing, const struct step *step, struct ca
         trail->witness = step->hop->callee;
         /* HTTP tells whose mistake it is. A store's error is mostly about the call. */
         trail->group = text_glob("HTTP 5*", step->kind->last_error) ? trail->witness : trail->group;
-        text_printf(text, "%s answers ", callee);
-        recovery_name_kind(step->kind, text);
-        text_printf(text, " from %s with %s", caller,
-                    step->kind->last_error[0] != '\0' ? step->kind->last_error : "errors");
+        say_errors(tracing, step, trail->group == step->hop->caller);
         break;
     case HOP_UNCONNECTED:
         trail->kind = "failed-connections";

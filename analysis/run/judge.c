@@ -369,8 +369,7 @@ static void keep_unrecovered(struct judge *judge, const struct goodput_recovery 
 }
 
 static struct goodput_recovery judge_recovery(struct judge *judge, const struct spec_check *asked,
-                                              const struct judge_end *end,
-                                              struct result_check *row)
+                                              const struct judge_end *end, struct result_check *row)
 {
     const struct goodput_recovery_question question = goodput_recovery_asked(asked);
     const struct goodput_recovery recovery =
@@ -478,8 +477,7 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
             continue;
         }
         if (spec_is_outage_check(spec, asked)) {
-            const bool is_hurried =
-                judge_outage(judge, end, result);
+            const bool is_hurried = judge_outage(judge, end, result);
             is_late = is_late || is_hurried;
             late_count += is_hurried ? 1 : 0;
             continue;
@@ -561,12 +559,16 @@ void judge_finish(struct judge *judge, const struct judge_end *end, struct run_r
     result->is_cut = has_limit(end);
     metrics_finish(&judge->measures.run.metrics, end->sim_ns, result);
     judge->measures.run.flows = end->flows;
-    if (judge->run.spec->metastability.is_asked) {
-        trigger_review(&judge->measures.run.metrics, end->flows, result);
-    }
+    const struct unrecovered lagging =
+        judge->run.spec->metastability.is_asked
+            ? trigger_review(&judge->measures.run.metrics, end->flows, result)
+            : (struct unrecovered){0};
     if (!judge->is_series_only) {
         judge->run.faults.stalled_until_ns = end->stalled_until_ns;
         judge_rest(judge, end, result);
+    }
+    if (judge_first_violation(judge) == NULL) { /* the other arms may yet fail the run */
+        judge->unrecovered = lagging;
     }
     run_verdict_decide(result, (struct run_verdict_causes){judge_first_violation(judge),
                                                            has_limit(end) ? end->limit : NULL,

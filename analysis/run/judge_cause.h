@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What a judge knows about the cause of a failed recovery. */
+ * What a judge knows about the cause of a failure. */
 #ifndef SQUALL_ANALYSIS_JUDGE_CAUSE_H
 #define SQUALL_ANALYSIS_JUDGE_CAUSE_H
 
@@ -10,5 +10,9 @@ struct judge;
 
 /* The first finding that failed the run, or NULL. It is valid as long as the run's flows are. */
 const struct unrecovered *judge_unrecovered(const struct judge *judge);
+/* For an outage test whose first violation is a lost write. The result must have the windows of its
+ * hops. False: nothing shows which service has lost it. */
+bool judge_explain_loss(const struct judge *judge, const struct run_result *result,
+                        struct call_trail *trail);
 
 #endif

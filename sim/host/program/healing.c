@@ -43,6 +43,21 @@ void healing_on_connect(struct node *node, sq_node peer, bool is_accepted)
     (is_accepted ? node_set_remove : node_set_add)(&healing->refusers, peer);
 }
 
+const char *healing_name_refuser(struct sq_env *env)
+{
+    const struct node *node = node_of(env);
+    struct world *world = node->world;
+    for (uint32_t i = 0; i < world->node_count && world->services != NULL; i++) {
+        const struct healing *healing = services_healing(node);
+        if (healing->refused_incarnation == env->incarnation &&
+            node_set_has(&healing->refusers, i)) {
+            return arena_printf(&world->arena, " (%s had refused its latest connection)",
+                                world->nodes[i].env.name);
+        }
+    }
+    return "";
+}
+
 /* Time 0 cannot wait for a server that has no readiness condition, so it may still be starting. */
 static bool was_refused_by_starter(const struct node *node)
 {

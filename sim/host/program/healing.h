@@ -47,6 +47,8 @@ void healing_on_success(struct sq_env *env, bool is_completion);
 /* Reports a covered exit, and ends the node's process. */
 _Noreturn void healing_restart(struct sq_env *env, int status,
                                const struct lifecycle_failure *failure);
+/* Text that follows a clause, and names a peer that has refused the node; "": none has. */
+const char *healing_name_refuser(struct sq_env *env);
 
 /* ------------------------------------------------------------------------------ for the engine */
 

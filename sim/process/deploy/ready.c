@@ -7,6 +7,7 @@
 
 #include "sim/base/units.h"
 #include "sim/host/program/first_boot.h"
+#include "sim/host/program/healing.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
@@ -132,7 +133,8 @@ static void report(struct process *process, const char *phrase)
     char text[READY_NAME_SIZE + VIOLATION_BYTES];
     ready_name_waiter(process->env, name, sizeof(name));
     (void)snprintf(text, sizeof(text), "%s %.420s%s", name, phrase,
-                   startup_awaits(process->env) ? "" : lifecycle_hint(process->env));
+                   startup_awaits(process->env) ? healing_name_refuser(process->env)
+                                                : lifecycle_hint(process->env));
     inspect_unready(process);
     log_flush(process, 0);
     ready_fail(process, text, (struct signature_program){.phrase = phrase},

@@ -8,20 +8,20 @@
  * Go prints the function and its place on two lines. */
 #include "sim/process/deploy/sanitizer_report.h"
 
+#include "sim/base/color_codes.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#define DIGITS      "0123456789"
-#define LETTERS     "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-#define LINE_SIZE   2048
-#define GO_TOOL     "Go race detector"
-#define UB_TOOL     "UndefinedBehaviorSanitizer"
-#define UB_MARK     ": runtime error: "
-#define RULE        "=================="
-#define COLOR_START "\\x1b["
+#define DIGITS    "0123456789"
+#define LETTERS   "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+#define LINE_SIZE 2048
+#define GO_TOOL   "Go race detector"
+#define UB_TOOL   "UndefinedBehaviorSanitizer"
+#define UB_MARK   ": runtime error: "
+#define RULE      "=================="
 
 enum { RANK_RUNTIME = 1, RANK_LIBRARY, RANK_NO_SOURCE, RANK_PROGRAM };
 
@@ -39,17 +39,6 @@ static void copy(char *to, size_t room, const char *from, size_t length)
     }
     memcpy(to, from, length);
     to[length] = '\0';
-}
-
-static void remove_colors(const char *line, char plain[LINE_SIZE])
-{
-    copy(plain, LINE_SIZE, line, LINE_SIZE);
-    for (char *at = plain; (at = strstr(at, COLOR_START)) != NULL;) {
-        const char *end = at + strlen(COLOR_START);
-        end += strspn(end, DIGITS ";");
-        end += *end == 'm' ? 1 : 0;
-        memmove(at, end, strlen(end) + 1);
-    }
 }
 
 /* Keeps the leading words, up to the first that may be a value, a path or a function. */
@@ -271,9 +260,9 @@ static bool read_start(struct sanitizer_report *report, const char *line)
 bool sanitizer_report_read(struct sanitizer_report *report, const char *line)
 {
     char plain[LINE_SIZE];
-    if (strstr(line, COLOR_START) != NULL) {
-        remove_colors(line, plain);
-        line = plain;
+    if (strstr(line, COLOR_CODE_START) != NULL) {
+        copy(plain, LINE_SIZE, line, LINE_SIZE);
+        line = color_codes_remove(plain);
     }
     if (read_start(report, line)) {
         return false;

@@ -82,6 +82,7 @@ void cause_export(const struct runner *runner, struct run_result *result)
     storm_add_notes(world->spec, result);
     const struct result_violation *first = result_first_violation(result);
     const struct unrecovered *unrecovered = judge_unrecovered(runner->judge);
+    struct call_trail loss;
     if (unrecovered != NULL) {
         const struct call_trail trail = call_trail_follow(unrecovered, result);
         add_cause(world, &trail, result);
@@ -91,5 +92,7 @@ void cause_export(const struct runner *runner, struct run_result *result)
         const struct call_trail trail = {"stopped", world->nodes[first->node].group_index,
                                          .node = first->node};
         add_cause(world, &trail, result);
+    } else if (judge_explain_loss(runner->judge, result, &loss)) {
+        add_cause(world, &loss, result);
     }
 }

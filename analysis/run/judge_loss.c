@@ -1,0 +1,186 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Names the service that lost writes. A stop that has destroyed the latest lost record lies between
+ * that record and the next one that survived. Without such a stop, the record was never stored. */
+#include "analysis/check/losses.h"
+#include "analysis/run/judge_state.h"
+#include "sim/base/order.h"
+#include "sim/base/units.h"
+#include "sim/spec/cause_note.h"
+#include "sim/spec/http_session.h"
+#include "sim/spec/outage_test.h"
+#include "sim/spec/program.h"
+
+#include <inttypes.h>
+
+/* The latest lost writes of one load, without a survivor between them. */
+struct gap {
+    const struct spec_load *load; /* NULL: nothing was lost */
+    sq_time first_ns;             /* the acknowledgment of the oldest one */
+    sq_time last_ns;              /* the invocation of the latest one */
+    sq_time until_ns;             /* that one was lost by then */
+    bool has_all;                 /* no earlier record has survived */
+};
+
+/* Only records are all read back. A register's write may have been overwritten unseen. */
+static struct gap find_gap(const struct run_spec *spec, const struct losses *losses)
+{
+    struct gap gap = {0};
+    const struct losses_write *writes = losses->writes.items;
+    uint32_t last = losses->writes.count;
+    while (last > 0 && map_find(&losses->missed, writes[last - 1].id) == NULL) {
+        last--;
+    }
+    if (last-- == 0) {
+        return gap;
+    }
+    gap.load = &spec->loads[writes[last].load];
+    gap.first_ns = writes[last].completed;
+    gap.last_ns = writes[last].invoked;
+    gap.until_ns = (sq_time)*map_find(&losses->missed, writes[last].id);
+    gap.has_all = gap.load->session != NULL && gap.load->session->insert != NULL;
+    for (uint32_t i = last + 1; i < losses->writes.count && gap.has_all; i++) {
+        if (writes[i].load == writes[last].load && writes[i].invoked > writes[last].completed) {
+            gap.until_ns = min_i64(gap.until_ns, writes[i].completed);
+        }
+    }
+    for (uint32_t i = last; i-- > 0 && gap.has_all;) {
+        if (writes[i].load == writes[last].load) {
+            gap.has_all = map_find(&losses->missed, writes[i].id) != NULL;
+            gap.first_ns = gap.has_all ? writes[i].completed : gap.first_ns;
+        }
+    }
+    return gap;
+}
+
+/* The first stop that may have destroyed the write. NULL: there is none. `*is_alone`: no other
+ * service can have lost it. A store's own load involves no other service. */
+static const struct sq_life_event *find_stop(const struct check_run *run,
+                                             const struct losses *losses, const struct gap *gap,
+                                             bool *is_alone)
+{
+    const struct sq_life_event *first = NULL;
+    *is_alone = true;
+    for (uint32_t i = 0; i < losses->stops.count; i++) {
+        const struct sq_life_event *stop = vec_at(&losses->stops, i);
+        const uint32_t group = run->nodes[stop->node].group;
+        if (stop->time >= gap->last_ns && stop->time <= gap->until_ns &&
+            (gap->load->requests != NULL || group == gap->load->client.target_group)) {
+            first = first != NULL ? first : stop;
+            *is_alone &= group == run->nodes[first->node].group;
+        }
+    }
+    return first;
+}
+
+static const char *phrase_of(const struct check_run *run, const struct sq_life_event *stop)
+{
+    const struct spec_outage *outage = run->spec->outage;
+    const uint32_t group = run->nodes[stop->node].group;
+    if (stop->what == SQ_LIFE_POWER && outage->kind != OUTAGE_NODE_LOSS) {
+        return "a power loss drops what it has not synced to its disk";
+    }
+    if (run->end >= 0 && stop->time >= run->end) {
+        return "they did not outlast its graceful restart before the final reads";
+    }
+    if (outage->kind >= OUTAGE_FRESH ||
+        spec_group_of_service(run->spec, outage->service) != group) {
+        return "they did not outlast its restart";
+    }
+    if (outage->kind > OUTAGE_RECREATE) {
+        return "a new pod has only the data of its persistent volumes";
+    }
+    return outage->kind == OUTAGE_RECREATE ||
+                   spec_program_of(&run->spec->groups[group])->pod[0] != '\0'
+               ? "a new container has only the data of its volumes"
+               : "a kill drops what it has only in memory";
+}
+
+static void say_stop(const struct check_run *run, const struct gap *gap,
+                     const struct sq_life_event *stop, struct text *text)
+{
+    const struct spec_group *group = &run->spec->groups[run->nodes[stop->node].group];
+    const int64_t age_ms = max_i64(stop->time - gap->first_ns, 0) / NS_PER_MS;
+    text_printf(text, "%s lost ", group->name);
+    if (gap->has_all) {
+        text_add(text, "all earlier writes");
+    } else if (gap->first_ns < gap->last_ns) {
+        text_printf(text, "the writes of the last %" PRId64 ".%" PRId64 "s", age_ms / 1000,
+                    age_ms % 1000 / 100);
+    } else {
+        text_add(text, "acknowledged writes");
+    }
+    text_printf(text, " at %" PRId64 "s: %s%s", stop->time / NS_PER_S, phrase_of(run, stop),
+                group->count - group->spare_count > 1 ? ", and no replica restored them" : "");
+}
+
+static bool has_trouble(const struct traffic_counts *counts)
+{
+    return counts->failed_connections > 0 || counts->failures > 0 ||
+           (counts->in_flight > 0 && counts->responses == 0);
+}
+
+/* The only hop between programs that failed during the gap, or NULL. */
+static const struct result_hop *find_failed_hop(const struct run_result *result,
+                                                const struct gap *gap)
+{
+    const struct result_hop *found = NULL;
+    for (uint32_t i = 0; i < result->hop_windows.count; i++) {
+        const struct result_hop_window *window = vec_at(&result->hop_windows, i);
+        const struct result_hop *hop = vec_at(&result->hops, window->hop);
+        if (!hop->is_load && has_trouble(&window->counts) && window->t_ns <= gap->last_ns &&
+            window->t_ns + window->duration_ns > min_i64(gap->first_ns, gap->last_ns)) {
+            if (found != NULL && found != hop) {
+                return NULL;
+            }
+            found = hop;
+        }
+    }
+    return found;
+}
+
+static bool explain(const struct check *check, const struct run_result *result,
+                    struct call_trail *trail, struct text *text)
+{
+    const struct check_run *run = check->run;
+    const struct gap gap = find_gap(run->spec, losses_of(check));
+    if (gap.load == NULL) {
+        return false;
+    }
+    bool is_alone = false;
+    const struct sq_life_event *stop = find_stop(run, losses_of(check), &gap, &is_alone);
+    if (stop != NULL) {
+        trail->group = run->nodes[stop->node].group;
+        say_stop(run, &gap, stop, text);
+        return is_alone;
+    }
+    const struct result_hop *hop =
+        gap.load->requests != NULL ? find_failed_hop(result, &gap) : NULL;
+    if (hop != NULL) {
+        trail->group = spec_group_of_service(run->spec, hop->caller);
+        text_printf(text,
+                    "%s acknowledged writes from %" PRId64 "s to %" PRId64
+                    "s although its calls to %s were failing, and did not store them later",
+                    hop->caller, min_i64(gap.first_ns, gap.last_ns) / NS_PER_S,
+                    gap.last_ns / NS_PER_S, hop->callee);
+    }
+    return hop != NULL;
+}
+
+bool judge_explain_loss(const struct judge *judge, const struct run_result *result,
+                        struct call_trail *trail)
+{
+    const struct result_violation *first = result_first_violation(result);
+    struct text text;
+    bool is_found = false;
+    text_init(&text);
+    *trail = (struct call_trail){NOTE_CAUSE_LOSS, .node = SQ_NODE_NONE};
+    for (uint32_t i = 0; i < judge->active_count && first != NULL && !is_found; i++) {
+        const struct check *check = judge->active[i];
+        is_found = check->ops == &check_no_lost_acked_write &&
+                   strcmp(check->name, first->check) == 0 && explain(check, result, trail, &text);
+    }
+    result_copy_text(trail->text, sizeof(trail->text), text_of(&text));
+    text_release(&text);
+    return is_found;
+}
