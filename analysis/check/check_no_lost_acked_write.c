@@ -11,9 +11,11 @@
  * others before it is acknowledged is left to `linearizable`.
  *
  * What counts as lost is what freshness.h calls stale. Each read that has an acknowledged
- * update before it counts as one comparison. */
+ * update before it counts as one comparison. With `exceptLast`, a read may miss the updates of
+ * loss_window.h. */
 #include "analysis/check/check.h"
 
+#include "analysis/check/loss_window.h"
 #include "analysis/check/losses.h"
 #include "analysis/measure/freshness.h"
 #include "analysis/run/result.h"
@@ -31,6 +33,7 @@ struct lost_write {
     struct map written;
     struct map visited; /* for freshness_count_missed */
     struct losses losses;
+    struct loss_windows windows;
     bool is_begun;
     uint32_t unseen; /* bits by workload: its acknowledged updates are not register writes */
 };
@@ -45,6 +48,7 @@ static void release(struct check *check)
         vec_release(&state->losses.writes);
         map_release(&state->losses.missed);
         vec_release(&state->losses.stops);
+        loss_windows_release(&state->windows);
     }
 }
 
@@ -58,12 +62,14 @@ static void begin(struct check *check)
         vec_init(&state->losses.writes, sizeof(struct losses_write), UINT32_MAX);
         map_init(&state->losses.missed);
         vec_init(&state->losses.stops, sizeof(struct sq_life_event), UINT32_MAX);
+        loss_windows_init(&state->windows);
         state->is_begun = true;
     }
     freshness_begin(&state->freshness);
     state->unseen = 0;
     map_clear(&state->written);
     map_clear(&state->visited);
+    loss_windows_begin(&state->windows, check->asked != NULL ? check->asked->except_last_ns : 0);
     vec_clear(&state->losses.writes);
     map_clear(&state->losses.missed);
     vec_clear(&state->losses.stops);
@@ -81,6 +87,7 @@ static void on_life(struct check *check, const struct sq_life_event *life)
     if (check->run->spec->outage != NULL && life->what >= SQ_LIFE_CRASH) {
         vec_append(&state->losses.stops, life);
     }
+    loss_windows_on_life(&state->windows, check->run, life);
 }
 
 static void record(struct check *check, const struct sq_operation *operation,
@@ -95,6 +102,11 @@ static void record(struct check *check, const struct sq_operation *operation,
     } else if (verdict.is_stale && map_find(&losses->missed, verdict.update) == NULL) {
         map_put(&losses->missed, verdict.update, (uint64_t)operation->invoked);
     }
+}
+
+static void on_fault(struct check *check)
+{
+    loss_windows_on_fault(&((struct lost_write *)check->state)->windows, check->run);
 }
 
 static void on_invoke(struct check *check, const struct sq_operation *operation)
@@ -132,12 +144,30 @@ static const struct spec_load *load_of_record(const struct run_spec *spec,
     return load->session != NULL && load->session->insert != NULL ? load : NULL;
 }
 
+/* A read is stale only if it misses an update that no crash may lose. */
+static struct freshness_verdict judge_read(struct lost_write *state,
+                                           const struct kv_history *history,
+                                           const struct sq_operation *operation)
+{
+    struct freshness_verdict verdict =
+        freshness_on_complete(&state->freshness, history, operation->id);
+    if (operation->kind == SQ_KV_UPDATE && operation->outcome == SQ_OUTCOME_OK) {
+        loss_windows_on_ack(&state->windows, operation->completed);
+    }
+    if (verdict.is_stale && state->windows.length_ns > 0) {
+        const uint64_t missed = freshness_find_missed(&state->freshness, history, operation->id,
+                                                      loss_windows_have, &state->windows);
+        verdict.is_stale = missed != UINT64_MAX;
+        verdict.update = verdict.is_stale ? missed : verdict.update;
+    }
+    return verdict;
+}
+
 static void on_complete(struct check *check, const struct sq_operation *operation)
 {
     struct lost_write *state = check->state;
     const struct kv_history *history = &check->run->history;
-    struct freshness_verdict verdict =
-        freshness_on_complete(&state->freshness, history, operation->id);
+    const struct freshness_verdict verdict = judge_read(state, history, operation);
     check->comparisons += verdict.is_judged;
     const struct run_spec *spec = check->run->spec;
     if (spec->outage != NULL) {
@@ -235,6 +265,11 @@ static void finish(struct check *check)
 {
     const struct lost_write *state = check->state;
     const struct run_spec *spec = check->run->spec;
+    if (state->windows.windows.count > 0 && !state->windows.has_older_write) {
+        check_lacks_evidence(check,
+                             "'exceptLast' allowed every crash to lose all writes before it; "
+                             "shorten it, or inject the faults later");
+    }
     for (uint32_t i = 0; i < spec->load_count && check->comparisons > 0; i++) {
         const struct spec_load *load = &spec->loads[i];
         if ((state->unseen >> load->workload & 1) != 0 && !is_covered(spec, load->workload)) {
@@ -251,6 +286,7 @@ const struct check_ops check_no_lost_acked_write = {
     .release = release,
     .begin = begin,
     .on_life = on_life,
+    .on_fault = on_fault,
     .on_invoke = on_invoke,
     .on_complete = on_complete,
     .finish = finish,

@@ -148,6 +148,24 @@ struct freshness_lag freshness_lag_of(const struct freshness *freshness,
     return lag;
 }
 
+uint64_t freshness_find_missed(
+    const struct freshness *freshness, const struct kv_history *history, uint64_t id,
+    bool (*is_excused)(const void *context, const struct kv_operation *update), const void *context)
+{
+    const struct freshness_past *pasts = freshness->operations.items;
+    const uint64_t written = written_at(freshness, history, kv_history_at(history, id));
+    for (uint64_t at = pasts[id].last; at != NOBODY; at = pasts[at].last) {
+        const struct kv_operation *update = kv_history_at(history, at);
+        if (update->finish <= written) {
+            break;
+        }
+        if (update->start >= written && !is_excused(context, update)) {
+            return at;
+        }
+    }
+    return NOBODY;
+}
+
 /* `visited` has, for each update, the oldest value that a read after it has returned. A read that
  * is no older stops there, so repeated stale reads cost little. */
 uint64_t freshness_count_missed(const struct freshness *freshness, const struct kv_history *history,

@@ -73,6 +73,13 @@ struct freshness_verdict freshness_on_complete(struct freshness *freshness,
 /* Of a read that is OK. Takes as long as there are versions. */
 struct freshness_lag freshness_lag_of(const struct freshness *freshness,
                                       const struct kv_history *history, uint64_t id);
+/* The first update that such a read misses and that `is_excused` does not accept; UINT64_MAX: none.
+ */
+uint64_t freshness_find_missed(const struct freshness *freshness, const struct kv_history *history,
+                               uint64_t id,
+                               bool (*is_excused)(const void *context,
+                                                  const struct kv_operation *update),
+                               const void *context);
 /* Counts the updates that such a read misses and that no earlier call has counted. `visited` starts
  * empty and belongs to these calls. */
 uint64_t freshness_count_missed(const struct freshness *freshness, const struct kv_history *history,

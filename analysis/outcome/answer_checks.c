@@ -9,7 +9,9 @@
 #include "analysis/metastability/metastability.h"
 #include "analysis/outcome/findings.h"
 #include "sim/base/order.h"
+#include "sim/base/units.h"
 #include "sim/spec/interference.h"
+#include "sim/spec/judging.h"
 #include "sim/spec/lifecycle.h"
 
 #include <string.h>
@@ -26,6 +28,18 @@ static enum outcome_question question_of(const struct outcome_claim *claim)
 static const char *passed_phrase(struct answering *answering, const char *name)
 {
     const struct check_phrases *phrases = check_phrases_find(name);
+    const struct asked *asked = answering->judging->asked;
+    int64_t except_ns = 0;
+    for (uint32_t i = 0; i < asked->cell_count && strcmp(name, LOST_WRITES) == 0; i++) {
+        for (uint32_t k = 0; k < asked->cells[i].spec->check_count; k++) {
+            except_ns = max_i64(except_ns, asked->cells[i].spec->checks[k].except_last_ns);
+        }
+    }
+    if (except_ns > 0) {
+        char text[UNITS_BYTES];
+        return arena_printf(answering->arena, "no crash lost an acknowledged write older than %s",
+                            units_format_duration(except_ns, text, sizeof(text)));
+    }
     return phrases != NULL ? phrases->passed
                            : arena_printf(answering->arena, "the check '%s' passed", name);
 }

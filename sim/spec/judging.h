@@ -72,6 +72,8 @@ struct spec_check {
     int64_t hold_ns; /* minimum duration; 0: one availability window */
     /* minimum success rate before the first fault, out of 2^32; below it the result is unknown */
     uint64_t baseline_min;
+    /* no-lost-acked-write: a crash may lose the writes of this last period before it */
+    int64_t except_last_ns;
     /* ALWAYS: all are NULL for a built-in check. */
     const struct spec_sql *sql;
     const struct spec_command *command;

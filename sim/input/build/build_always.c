@@ -40,6 +40,15 @@ static const struct schema_key always_keys[] = {
                     "acknowledged element. For 'no-lost-acked-write': time for which the final "
                     "reads wait for the next missing record of an HTTP insert. Default: 1m",
      .example = "5m"},
+    {.name = "exceptLast",
+     .type = SCHEMA_DURATION,
+     .min = NS_PER_MS,
+     .max = DAY,
+     .description =
+         "For 'no-lost-acked-write', and a store that syncs periodically: a crash may lose "
+         "the writes of this last period before it, and no older one. Time with a pause, "
+         "or with a fault of a disk, CPU or clock, does not count",
+     .example = "2s"},
     {.name = "sql",
      .type = SCHEMA_TEXT,
      .description =
@@ -405,6 +414,11 @@ void build_always(struct build *build, struct view view, struct spec_check *chec
     } else {
         const char *invariant = view_text(view, "invariant");
         check->name = invariant != NULL ? invariant : view_text(view, "consistency");
+    }
+    check->except_last_ns = view_number(view, "exceptLast", 0);
+    if (check->except_last_ns != 0 && strcmp(check->name, "no-lost-acked-write") != 0) {
+        build_complain(build, view, "exceptLast", MISTAKE_MISSING_PREREQUISITE,
+                       "'exceptLast' requires the invariant 'no-lost-acked-write'");
     }
     check->within_ns = view_number(view, "within", 0);
     if (check->within_ns != 0 && !awaits_elements(build->spec, check)) {
