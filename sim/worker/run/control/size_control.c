@@ -3,7 +3,8 @@
  * The resident sizes and the free memory that programs read are estimates, because the real figures
  * depend on the host. Most programs only report them. To find those that act on them, a run with a
  * poor estimate is repeated with the host's figures. A campaign needs one such control that changes
- * no event, and one that reproduces each kind of failure. */
+ * no event. Without that, it needs one that reproduces each kind of failure, and so does the exit
+ * of a node that has read a poor estimate. */
 #include "sim/worker/run/control/controls.h"
 
 #include "analysis/check/signature.h"
@@ -69,17 +70,21 @@ static bool rejects_differently(const struct run_result *own, const struct run_r
     return false;
 }
 
+static bool has_ended_after_reading(const struct run_result *result, struct node *node)
+{
+    const struct result_violation *failure = result_first_violation(result);
+    return failure != NULL && strcmp(failure->check, "process.runs") == 0 &&
+           error_kib_of(node) > 0 && strcmp(node->env.name, failure->node_name) == 0;
+}
+
 /* The node whose readings may have changed the run, or NULL. Any error may explain its failure, or
  * rejected requests. A low estimate may have hidden both. */
 static struct node *find_suspect(struct world *world, const struct run_result *result)
 {
-    const struct result_violation *failure = result_first_violation(result);
-    const bool has_ended = failure != NULL && strcmp(failure->check, "process.runs") == 0;
     struct node *worst = &world->nodes[0];
     for (uint32_t i = 0; i < world->node_count; i++) {
         struct node *node = &world->nodes[i];
-        if ((has_ended && error_kib_of(node) > 0 &&
-             strcmp(node->env.name, failure->node_name) == 0) ||
+        if (has_ended_after_reading(result, node) ||
             (operator_memory(node)->has_low_estimate && result->seed == CONTROL_SEED)) {
             return node;
         }
@@ -160,8 +165,10 @@ static bool is_needed(const struct control_subject *subject)
     const uint64_t system = key_of(subject->cell);
     const bool is_kind_cleared =
         ledger_has(ledger, LEDGER_SIZES_INERT, hash_mix(system, kind_of(result)));
-    const bool is_system_cleared =
-        result_first_violation(result) == NULL && ledger_has(ledger, LEDGER_SIZES_INERT, system);
+    bool is_system_cleared = ledger_has(ledger, LEDGER_SIZES_INERT, system);
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        is_system_cleared &= !has_ended_after_reading(result, &world->nodes[i]);
+    }
     return !is_kind_cleared && !is_system_cleared;
 }
 
