@@ -6,6 +6,7 @@
 #include "sim/base/units.h"
 #include "sim/fault/fault.h"
 #include "sim/host/program/operator.h"
+#include "sim/host/program/operator_ready.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/services.h"
 #include "sim/spec/interference.h"
@@ -109,6 +110,7 @@ void healing_on_fault(const struct node *node)
         healing->steady_ns = uptime_ns(node);
     }
     healing->has_met_fault = true;
+    healing->repeats = 0;
     healing->fault_ns = world_now(node->world);
 }
 
@@ -157,6 +159,21 @@ void healing_on_success(struct sq_env *env, bool is_completion)
     }
 }
 
+static void count_repeat(struct node *node, const struct lifecycle_failure *failure)
+{
+    struct healing *healing = services_healing(node);
+    const bool is_alike = healing->failure != NULL &&
+                          strcmp(healing->failure->signature.text, failure->signature.text) == 0;
+    const bool is_own = uptime_ns(node) < VERDICT_STABLE_NS &&
+                        !disturbance_of(node->world).is_active &&
+                        services_has_sound_dependencies(node);
+    if (!is_alike || healing->repeats == 0) {
+        healing->repeats = 0;
+        healing->repeated_from_ns = world_now(node->world);
+    }
+    healing->repeats = is_own ? healing->repeats + 1 : 0;
+}
+
 static void record_error(struct node *node, const struct lifecycle_failure *failure)
 {
     struct world *world = node->world;
@@ -165,6 +182,7 @@ static void record_error(struct node *node, const struct lifecycle_failure *fail
     if (was_refused_by_starter(node)) {
         healing->waiting_incarnation = node->env.incarnation;
     }
+    count_repeat(node, failure);
     healing->late_errors += world->is_auditing ? 1 : 0;
     healing->failure = lifecycle_copy_failure(world, failure);
 }
@@ -206,6 +224,16 @@ bool healing_is_unstable(const struct node *node)
                                      : uptime_ns(node) < stable_ns(node));
 }
 
+/* A start may fail until a stale lock expires, so the loop must have lasted as long as a recovery
+ * may. */
+bool healing_is_stuck(const struct node *node)
+{
+    const struct healing *healing = services_healing(node);
+    const int64_t lasted_ns = node->supervisor.started_ns - healing->repeated_from_ns;
+    return healing->repeats >= VERDICT_LOOP_FAILURES_MAX && lasted_ns >= VERDICT_WITHIN_NS &&
+           healing->healed_incarnation == node->env.incarnation && healing_is_unstable(node);
+}
+
 /* The node's backoff can follow that of a dependency. */
 int64_t healing_delay_ns(const struct node *node)
 {
@@ -219,16 +247,18 @@ void healing_report_loop(struct node *node)
     const struct healing *healing = services_healing(node);
     struct world *world = node->world;
     char duration[32];
+    const bool is_stuck = healing_is_stuck(node);
     if (healing->failure == NULL || !healing_is_unstable(node) ||
-        healing->late_errors < VERDICT_LOOP_FAILURES) {
+        (healing->late_errors < VERDICT_LOOP_FAILURES && !is_stuck)) {
         return;
     }
-    units_format_duration((world_now(world) - world->limit_ns) / NS_PER_S * NS_PER_S, duration,
+    const int64_t from_ns = is_stuck ? healing->repeated_from_ns : world->limit_ns;
+    units_format_duration((world_now(world) - from_ns) / NS_PER_S * NS_PER_S, duration,
                           sizeof(duration));
     program_violate(
         &node->env,
-        arena_printf(&world->arena,
-                     "the node kept exiting, %u times in the final %s without faults: %s",
-                     healing->late_errors, duration, healing->failure->text),
+        arena_printf(
+            &world->arena, "the node kept exiting, %u times in the final %s without faults: %s",
+            is_stuck ? healing->repeats : healing->late_errors, duration, healing->failure->text),
         healing->failure->signature);
 }

@@ -23,6 +23,9 @@ struct healing {
     uint32_t waiting_incarnation; /* the latest that exited after such a refusal */
     uint32_t healed_incarnation;  /* the latest whose exit was healed */
     uint32_t late_errors;         /* exits with an error after the time limit */
+    /* The latest exits in a row that had the same error, without a fault or a broken dependency. */
+    uint32_t repeats;
+    int64_t repeated_from_ns;
     bool has_met_fault;
     int64_t fault_ns;       /* when the latest fault of the run began */
     int64_t calm_uptime_ns; /* the longest life that ended with an error, and in which none began */
@@ -61,6 +64,8 @@ void healing_note_restart(const struct node *node, const char *verb, const char 
 int64_t healing_proof_ns(int64_t life_ns);
 /* True if the node has exited with an error or too early, and has not run for long enough since. */
 bool healing_is_unstable(const struct node *node);
+/* True if its starts have failed alike for so long that the end of the run need not wait for it. */
+bool healing_is_stuck(const struct node *node);
 /* The time that the node may need beyond its `readyTimeout`, to return and to prove stable. */
 int64_t healing_delay_ns(const struct node *node);
 /* Call at the end of the run. Fails process.runs if the node keeps exiting. */

@@ -503,6 +503,20 @@ bool services_is_sound(struct node *node)
     return node->state == NODE_UP && !has_failed(node) && find_defect(node) == NULL;
 }
 
+bool services_has_sound_dependencies(struct node *node)
+{
+    struct world *world = node->world;
+    bool are_sound = true;
+    for (sq_node i = 0; i < world->node_count; i++) {
+        struct node *other = &world->nodes[i];
+        const bool is_needed = other != node && is_service(other) &&
+                               !lifecycle_has_completed(other) && depends_on(node, other);
+        are_sound &=
+            !is_needed || (services_is_sound(other) && services_wait_of(other) == SERVICES_NO_WAIT);
+    }
+    return are_sound;
+}
+
 /* True for a program without `oneShot` that is no server, and whose exit with 0 was expected. */
 static bool is_unmarked_job(const struct node *node)
 {
@@ -535,7 +549,8 @@ static bool may_recover(struct node *node)
         return services_can_wait(node->world);
     }
     return is_service(node) && !service_of(node)->was_abandoned &&
-           (node->state == NODE_UP || node->supervisor.is_pending) && find_defect(node) != NULL;
+           (node->state == NODE_UP || node->supervisor.is_pending) && find_defect(node) != NULL &&
+           !any_dependency(node, healing_is_stuck);
 }
 
 bool services_have_settled(const struct world *world)

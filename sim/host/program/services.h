@@ -59,6 +59,9 @@ bool services_has_violation(const struct world *world);
 /* True if the node depends on a program that is permanently down, or has been reported. */
 bool services_lacks_dependency(struct node *node);
 
+/* True if all other services on which the node depends are running and healthy. */
+bool services_has_sound_dependencies(struct node *node);
+
 /* Two closing steps (sim/run.c). The first waits for broken nodes. The second records the state of
  * each node, before a test command can destroy it, and returns false. */
 bool services_begin_waiting(struct world *world);
