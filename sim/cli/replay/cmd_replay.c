@@ -184,7 +184,8 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
     replayed.warnings = text_of(&doubts.warnings);
     replayed.digest = result->digest;
     replayed.status = !is_whole || decided == VERDICT_PASS ? EXIT_HELD
-                      : decided == VERDICT_UNKNOWN ? EXIT_UNKNOWN : EXIT_CHECK_FAILED;
+                      : decided == VERDICT_UNKNOWN         ? EXIT_UNKNOWN
+                                                           : EXIT_CHECK_FAILED;
     const int status = exit_worse(compared, replay_compare(arguments, &opened->plan, &replayed));
     text_release(&doubts.warnings);
     return is_crossed && arguments->is_bisecting ? exit_worse(status, EXIT_CHECK_FAILED) : status;
@@ -522,13 +523,24 @@ static void retest(void *context, const struct run_spec *spec, struct run_result
 static void finish_run(struct ending ending, bool is_whole, struct run_result *result)
 {
     const bool has_controls = is_whole && replay_extent(ending.arguments) != SEED_WITHOUT_CONTROLS;
-    const struct seed_options options = {
-        .extent = has_controls ? SEED_WITHOUT_ARMS : SEED_WITHOUT_CONTROLS,
-        .on_judged = on_judged,
-        .retest = has_all_stages(ending.arguments) ? retest : NULL,
-        .context = &ending};
+    const struct seed_options options = {.extent = has_controls ? SEED_WITHOUT_ARMS
+                                                                : SEED_WITHOUT_CONTROLS,
+                                         .on_judged = on_judged,
+                                         .retest = has_all_stages(ending.arguments) ? retest : NULL,
+                                         .context = &ending};
     replay_stacks_collect(ending.run->runner->world, ending.arguments->wants_stacks);
     seed_run_end(ending.run, options, result);
+}
+
+/* The search for the guilty fault of real programs takes several reruns. */
+static void announce_failure(const struct seed_request *run, const struct run_result *result)
+{
+    const struct result_violation *first = result_first_violation(result);
+    if (first != NULL && result->faults.count > 1 && catalog_runs_programs(run->spec)) {
+        (void)fflush(stdout);
+        (void)fprintf(stderr, "squall: the check %s failed. Reruns now look for the cause.\n",
+                      first->check);
+    }
 }
 
 /* Appends the stories of a whole run. */
@@ -536,6 +548,7 @@ static void explain_run(const struct seed_request *run, struct replay_arguments 
                         bool has_arms, struct run_result *result, struct text *story)
 {
     if (has_stories(arguments)) {
+        announce_failure(run, result);
         replay_stories_write(run, result, arguments, story);
     }
     if (has_arms) {

@@ -75,6 +75,40 @@ static void record(struct recorder *recorder, struct world *world, bool continue
     recorder_end(recorder, world);
 }
 
+struct prefix_watch {
+    struct trace_sink sink;
+    const struct trace *trace;
+    struct run_prefix *prefix;
+};
+
+static void watch_prefix(struct trace_sink *sink, uint64_t number,
+                         const struct trace_record *record, const void *subject)
+{
+    const struct prefix_watch *watch = CONTAINER_OF(sink, struct prefix_watch, sink);
+    (void)number;
+    (void)record;
+    (void)subject;
+    watch->prefix->is_repeated |= watch->trace->count == watch->prefix->records &&
+                                  watch->trace->digest == watch->prefix->digest;
+}
+
+/* Continues the run of a story as far as the search asks. */
+static void end_repetition(const struct seed_request *telling, struct cause_search search)
+{
+    struct world *world = telling->runner->world;
+    bool is_running = search.digest == NULL && search.prefix != NULL;
+    while (is_running && world->trace.count < search.prefix->records) {
+        is_running = world_run(world, INT64_MAX, world_event(world) + 1) == WORLD_RUNNING;
+    }
+    if (search.digest != NULL) {
+        *search.digest = rerun_complete(telling);
+    } else if (search.prefix != NULL && world->trace.count < search.prefix->records) {
+        (void)rerun_complete(telling);
+    } else {
+        rerun_stop(telling);
+    }
+}
+
 /* True if the story has a cause on disk. */
 static bool trace_violation(const struct seed_request *telling,
                             const struct result_violation *violation, struct cause_search search,
@@ -94,6 +128,10 @@ static bool trace_violation(const struct seed_request *telling,
     pause_story_choose(&pauses, world, &focus);
     story_init(&whole);
     rerun_begin(telling);
+    struct prefix_watch watch = {{watch_prefix, NULL}, &world->trace, search.prefix};
+    if (search.prefix != NULL) {
+        trace_sink_add(&world->trace, &watch.sink);
+    }
     recorder_begin(&recorder, world, &whole, &focus);
     role_lines_begin(&lines, world, &focus);
     pause_story_begin(&pauses, world);
@@ -101,7 +139,7 @@ static bool trace_violation(const struct seed_request *telling,
     if (is_surveyed) {
         disk_survey_begin(&survey, world, NULL);
     }
-    record(&recorder, world, search.digest != NULL);
+    record(&recorder, world, search.digest != NULL || search.prefix != NULL);
     role_lines_end(&lines, &whole);
     pause_story_end(&pauses, world, &whole);
     pod_story_end(&pods);
@@ -113,10 +151,9 @@ static bool trace_violation(const struct seed_request *telling,
     if (is_surveyed) {
         disk_survey_end(&survey);
     }
-    if (search.digest != NULL) {
-        *search.digest = rerun_complete(telling);
-    } else {
-        rerun_stop(telling);
+    end_repetition(telling, search);
+    if (search.prefix != NULL) {
+        trace_sink_remove(&world->trace, &watch.sink);
     }
     const bool has_cause = is_surveyed && add_causes(telling, violation, &survey, search, &whole);
     if (is_surveyed) {

@@ -16,13 +16,21 @@
 /* A run with more events takes over a second or two, so it gets a story only in a long campaign. */
 #define FAILURE_TRACE_RUN_EVENTS 2000000
 
+/* The beginning of a run, up to and including a record of its trace. */
+struct run_prefix {
+    uint64_t records;
+    uint64_t digest;
+    bool is_repeated; /* the run of a story began alike */
+};
+
 /* The search for a violation's cause on disk, and for its guilty fault. */
 struct cause_search {
     uint32_t reruns_max;
     struct text *json; /* NULL, or a text that gets the result of the first search */
     /* If it is not NULL, the repetition may continue to its end, and store its digest here. */
     uint64_t *digest;
-    const struct vec *faults; /* struct result_fault, of the run; NULL: none is a suspect */
+    struct run_prefix *prefix; /* likewise, but only as far as this reaches */
+    const struct vec *faults;  /* struct result_fault, of the run; NULL: none is a suspect */
     uint32_t fault_reruns_max;
     struct text *fault_json; /* as `json` */
     /* A check without a command has a story of its own. If this is not NULL, it gets a second one

@@ -3,6 +3,7 @@
  * The removal of one injection shifts the later ones, which then hit other requests. So a rerun
  * omits all injections from some point on, and bisection finds the point at which the check begins
  * to fail. The two runs on either side are equal up to the guilty injection, and have no later one.
+ * That injection is usually an early one, so the bisection tries those first.
  *
  * Later requests may repair the damage, and that injection may only have kept them away. So a
  * command also examines the state before it, in a rerun whose loads stop there. If that fails,
@@ -18,6 +19,7 @@
 #include "sim/client/load.h"
 #include "sim/spec/mix.h"
 #include "sim/spec/program.h"
+#include "sim/worker/run/rerun.h"
 #include "sim/worker/run/seed_run.h"
 #include "sim/worker/trace_format.h"
 
@@ -114,14 +116,10 @@ static enum rerun_outcome outcome_of(const struct guilt *guilt, struct run_resul
                                                                        : RERUN_UNDECIDED;
 }
 
-static enum rerun_outcome run_with_veto(struct guilt *guilt, struct run_result *result)
+/* Makes the rest of a run that has begun. */
+static void continue_with_veto(struct guilt *guilt, struct run_result *result)
 {
-    struct runner *runner = guilt->run->runner;
-    struct world *world = runner->world;
-    guilt->reruns++;
-    runner->account.counts[CPU_REPETITIONS]++;
-    result_clear(result);
-    seed_run_begin(guilt->run);
+    struct world *world = guilt->run->runner->world;
     fault_set_veto(world->faults, &guilt->veto);
     if (guilt->recording != NULL) {
         exchanges_begin(guilt->recording, world);
@@ -131,10 +129,74 @@ static enum rerun_outcome run_with_veto(struct guilt *guilt, struct run_result *
     world_run(world, INT64_MAX, UINT64_MAX);
     if (guilt->recording != NULL) {
         exchanges_end(guilt->recording);
-        guilt->recording = NULL;
     }
     fault_set_veto(world->faults, NULL);
     seed_run_end(guilt->run, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, result);
+}
+
+static void continue_in_twin(void *context, uint32_t way, struct run_result *result)
+{
+    struct guilt *guilt = context;
+    struct runner *runner = guilt->run->runner;
+    (void)way;
+    runner->charged_ns = runner_cpu_ns(runner); /* a fork has its own clock */
+    runner->cell = guilt->run->cell;
+    runner->is_watched = false; /* its parent watches it */
+    continue_with_veto(guilt, result);
+    vec_clear(&guilt->bytes);
+    if (guilt->recording != NULL && guilt->recording->items.count > 0) {
+        const struct vec *items = &guilt->recording->items;
+        vec_append_all(&guilt->bytes, items->items,
+                       items->count * (uint32_t)sizeof(struct exchange));
+    }
+    world_stop(runner->world);
+    runner_charge(runner, runner->purpose);
+}
+
+/* False: the rerun must start from its beginning. */
+static bool run_in_twin(struct guilt *guilt, struct run_result *result)
+{
+    struct runner *runner = guilt->run->runner;
+    runner_charge(runner, runner->purpose);
+    const struct fork_job job = {.go_on = continue_in_twin,
+                                 .context = guilt,
+                                 .cpu_limit_ns = guilt->run->spec->cpu_limit_ns,
+                                 .bytes = &guilt->bytes,
+                                 .account = &runner->account};
+    if (!fork_point_run(&guilt->boot, job, result) || result->verdict == VERDICT_ERROR) {
+        return false;
+    }
+    if (guilt->recording != NULL) {
+        exchanges_begin(guilt->recording, runner->world);
+        exchanges_end(guilt->recording);
+    }
+    if (guilt->recording != NULL && guilt->bytes.count > 0) {
+        vec_append_all(&guilt->recording->items, guilt->bytes.items,
+                       guilt->bytes.count / (uint32_t)sizeof(struct exchange));
+    }
+    return true;
+}
+
+/* The reruns share their boot. The story's own run is not forked. */
+static enum rerun_outcome run_with_veto(struct guilt *guilt, struct run_result *result)
+{
+    struct runner *runner = guilt->run->runner;
+    if (guilt->reruns++ == 0) {
+        seed_run_begin(guilt->run);
+        if (world_boot(runner->world)) {
+            fork_point_open(&guilt->boot, runner->world);
+        }
+        rerun_stop(guilt->run); /* only twins continue it */
+    }
+    runner->account.counts[CPU_REPETITIONS]++;
+    result_clear(result);
+    if (!run_in_twin(guilt, result)) {
+        fork_point_close(&guilt->boot);
+        result_clear(result);
+        seed_run_begin(guilt->run);
+        continue_with_veto(guilt, result);
+    }
+    guilt->recording = NULL;
     return outcome_of(guilt, result);
 }
 
@@ -143,7 +205,8 @@ static void bisect(struct guilt *guilt, uint32_t reruns_max, struct run_result *
     bool has_passed = false;
     while (guilt->cleared < guilt->failing && guilt->reruns < reruns_max) {
         struct exchanges exchanges;
-        guilt->kept = guilt->cleared + ((guilt->failing - guilt->cleared) / 2);
+        guilt->kept = min_u32(guilt->cleared + ((guilt->failing - guilt->cleared) / 2),
+                              2 * (guilt->cleared + 1));
         guilt->recording = &exchanges;
         const enum rerun_outcome outcome = run_with_veto(guilt, result);
         if (outcome == RERUN_FAILS) {
@@ -223,6 +286,7 @@ void guilt_init(struct guilt *guilt, const struct seed_request *run,
                                     ? 0
                                     : min_u32(search.fault_reruns_max, GUILT_RERUNS_MAX);
     result_init(&result);
+    vec_init(&guilt->bytes, 1, UINT32_MAX);
     bisect(guilt, reruns_max, &result);
     if (guilt->verdict == GUILT_CONFIRMED && guilt->is_command && guilt->failing > 1 &&
         run->spec->load_count > 0) {
@@ -231,6 +295,8 @@ void guilt_init(struct guilt *guilt, const struct seed_request *run,
     if (guilt->verdict == GUILT_CONFIRMED) {
         find_needed(guilt, reruns_max, &result);
     }
+    fork_point_close(&guilt->boot);
+    vec_release(&guilt->bytes);
     result_release(&result);
 }
 

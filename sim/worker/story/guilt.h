@@ -5,6 +5,7 @@
 #define SQUALL_WORKER_GUILT_H
 
 #include "sim/fault/veto.h"
+#include "sim/worker/fork_point.h"
 #include "sim/worker/story/exchanges.h"
 #include "sim/worker/story/failure_trace.h"
 
@@ -36,7 +37,9 @@ struct guilt {
     struct result_violation violation;
     enum guilt_verdict verdict;
     uint32_t reruns;
+    struct fork_point boot;      /* the run at time 0, from which the reruns continue */
     struct exchanges *recording; /* of the current rerun, or NULL */
+    struct vec bytes;            /* the items of that recording, on their way from a twin */
     /* CONFIRMED: the requests that follow in place of the guilty injection. */
     struct exchanges instead;
 };
