@@ -15,13 +15,15 @@
 #include "sim/base/units.h"
 #include "sim/spec/lookup.h"
 #include "sim/spec/mix.h"
+#include "sim/spec/node_names.h"
 #include "sim/spec/step.h"
 #include "sim/spec/verdict.h"
 
 #include <string.h>
 
-#define ITEMS_MAX   4 /* in one line */
-#define ACTIONS_MAX 64
+#define ITEMS_MAX        4 /* in one line */
+#define ACTIONS_MAX      64
+#define EXPIRIES_PER_RUN 3 /* a shorter run has hardly room for a pause that outlasts one */
 
 /* Collects "a, b, c and 2 more". */
 struct listing {
@@ -229,6 +231,113 @@ static void describe_faults(struct testing *testing)
     }
 }
 
+static bool may_be_killed(const struct run_spec *spec, const struct spec_group *group)
+{
+    const struct node_set nodes = node_set_range(group->first, group->count);
+    bool is_found = false;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        const struct spec_fault *fault = &spec->faults[i];
+        is_found |= fault->mixed != NULL && fault->action == SPEC_ACTION_KILL &&
+                    node_set_meets(&fault->selector.nodes, &nodes);
+    }
+    return is_found;
+}
+
+/* The first cell that has the mix, or NULL. */
+static const struct run_spec *find_mixed(const struct asked *asked)
+{
+    for (uint32_t i = 0; i < asked->cell_count; i++) {
+        if (asked->cells[i].spec->mix != NULL) {
+            return asked->cells[i].spec;
+        }
+    }
+    return NULL;
+}
+
+static void describe_kills(struct testing *testing, const struct run_spec *spec)
+{
+    struct listing spared = {.arena = testing->arena};
+    struct map killed;
+    map_init(&killed);
+    struct judging_rows row =
+        judging_select(testing->judging, OUTCOME_WHOLE,
+                       "SELECT DISTINCT r.cell_id, f.target FROM fault f CROSS JOIN run r "
+                       "USING(run_id) WHERE f.action='kill'");
+    while (judging_next(&row)) {
+        for (const char *at = row.values[1].text; *at != '\0'; at += strspn(at, ",")) {
+            map_put(&killed, hash_bytes(at, strcspn(at, ",")), 0);
+            at += strcspn(at, ",");
+        }
+    }
+    for (const struct spec_group *group = spec->groups; group < spec->groups + spec->group_count;
+         group++) {
+        bool was_killed = false;
+        for (uint32_t i = group->first; i < group->first + group->count; i++) {
+            char room[SPEC_NODE_NAME_SIZE];
+            const char *name = spec_node_name(spec, group, i, room);
+            was_killed |= map_find(&killed, hash_bytes(name, strlen(name))) != NULL;
+        }
+        if (!was_killed && may_be_killed(spec, group)) {
+            add_item(&spared, group->name);
+        }
+    }
+    map_release(&killed);
+    if (spared.count > 0) {
+        judging_observation(testing->judging, "kills",
+                            arena_printf(testing->arena, "none hit the group%s %s",
+                                         plural(spared.count), text_of_listing(&spared)));
+    }
+}
+
+/* The largest value in the last column of the rows. */
+static int64_t largest_of(struct judging_rows row)
+{
+    int64_t largest = 0;
+    while (judging_next(&row)) {
+        largest = max_i64(largest, row.values[1].integer);
+    }
+    return largest;
+}
+
+static void describe_expiry(struct testing *testing, const struct run_spec *spec)
+{
+    struct judging *judging = testing->judging;
+    char text[UNITS_BYTES];
+    const int64_t expiry_ns =
+        NS_PER_MS *
+        largest_of(judging_select(
+            judging, OUTCOME_WHOLE,
+            "SELECT r.cell_id, CAST(max(m.value) AS INTEGER) FROM run r CROSS JOIN "
+            "metric m ON m.run_id=r.run_id AND m.name='" STEP_METRIC_EXPIRY "' GROUP BY 1"));
+    if (expiry_ns == 0 ||
+        expiry_ns <
+            largest_of(judging_select(
+                judging, OUTCOME_WHOLE,
+                "SELECT r.cell_id, coalesce(max(f.end_ns-f.start_ns), 0) FROM fault f CROSS "
+                "JOIN run r USING(run_id) WHERE f.action IN ('pause', 'suspend') GROUP BY 1"))) {
+        return;
+    }
+    judging_observation(
+        judging, "expiry",
+        arena_printf(testing->arena,
+                     "no pause outlasted the expiry time of %s in the programs' calls, so the loss "
+                     "of a lock was not tested; run more seeds%s",
+                     units_format_duration(expiry_ns, text, sizeof(text)),
+                     spec->outage == NULL && spec->limit_ns < EXPIRIES_PER_RUN * expiry_ns
+                         ? ", and raise time.limit"
+                         : ""));
+}
+
+/* What chance has left out. A failure matters more. */
+static void describe_mix(struct testing *testing)
+{
+    const struct run_spec *spec = find_mixed(testing->judging->asked);
+    if (spec != NULL && spec->group_count > 1 && testing->judging->outcome->failing == 0) {
+        describe_kills(testing, spec);
+        describe_expiry(testing, spec);
+    }
+}
+
 /* The distinct steps with at least this many hits in one run. */
 static long long count_steps(struct judging *judging, int hits)
 {
@@ -381,6 +490,7 @@ static void describe_programs(struct testing *testing)
 void testing_describe(struct testing *testing)
 {
     describe_requests(testing);
+    describe_mix(testing);
     describe_faults(testing);
     describe_steps(testing);
     describe_recovery(testing);

@@ -10,6 +10,7 @@
 #include "sim/fault/process.h"
 #include "sim/host/node.h"
 #include "sim/spec/fault_step.h"
+#include "sim/spec/outage_test.h"
 
 /* A server that calls no other group has the weight 1. Its gaps are mostly between disk calls. */
 #define APPLICATION_WEIGHT 8
@@ -22,8 +23,9 @@ void aim_begin(struct fault_set *set)
     bool is_needed =
         spec->fault_count > 0 && !spec->fleet.is_asked && spec_has_several_services(spec);
     for (uint32_t i = 0; i < spec->fault_count; i++) {
-        is_needed |= spec->faults[i].when.kind == SPEC_EVENT_MESSAGE;
-        /* The cases of an outage test share their beginning, so all or none count steps. */
+        /* The cases of an outage test share their beginning, in which all or none count steps. */
+        is_needed |= spec->faults[i].when.kind == SPEC_EVENT_MESSAGE &&
+                     world_now(set->world) >= spec_case_start_ns(spec);
         is_needed |= spec->faults[i].aim_window_ns > 0 && spec->outage == NULL;
     }
     set->steps = is_needed ? traffic_steps(set->world) : NULL;
@@ -40,6 +42,22 @@ static bool has_group(const struct node_set *nodes, const struct spec_group *gro
     return node_set_meets(nodes, &own);
 }
 
+/* True from the send of a request until its response is read. */
+static bool is_in_use(struct step step)
+{
+    return step.is_callee ? step.point != STEP_AFTER_SEND
+                          : step.point == STEP_AFTER_SEND || step.point == STEP_BEFORE_RECEIVE;
+}
+
+static bool has_point(const struct spec_event *when, struct step step)
+{
+    const uint32_t points = when->what & ~STEP_OUTLASTS_EXPIRY;
+    if (points != when->what && (step.is_callee || step.kind->sets_expiry)) {
+        return false; /* it is less likely to hold a lock than in its other calls */
+    }
+    return points == STEP_IN_USE ? is_in_use(step) : points == 0 || (points >> step.point & 1) != 0;
+}
+
 static bool matches(const struct run_spec *spec, const struct spec_fault *fault, struct step step)
 {
     const struct spec_event *when = &fault->when;
@@ -51,10 +69,24 @@ static bool matches(const struct run_spec *spec, const struct spec_fault *fault,
         return false;
     }
     return when->kind != SPEC_EVENT_MESSAGE ||
-           ((when->what == 0 || (when->what >> step.point & 1) != 0) &&
+           (has_point(when, step) &&
             (when->peers == NULL ||
              (!hop->is_load && has_group(when->peers, &spec->groups[peer]))) &&
             text_glob(when->name, step.kind->name));
+}
+
+/* A request that fails on its way to an application causes none of that application's calls, and a
+ * proxy may then avoid it for long. So only the last hops count in the second half of the time. */
+static uint64_t weight_in_use(const struct fault_process *process, struct step step)
+{
+    const struct world *world = process->set->world;
+    const struct spec_fault *fault = process->fault;
+    const int64_t until_ns = min_i64(fault->until_ns, world->spec->limit_ns);
+    const bool is_late = 2 * world_now(world) >= fault->from_ns + until_ns;
+    if (is_late && process->set->steps->calls_others[step.kind->hop->callee]) {
+        return 0;
+    }
+    return step.is_callee ? 1 : APPLICATION_WEIGHT;
 }
 
 /* A window spares servers, whose callers must also meet the loss of an idle connection. */
@@ -62,6 +94,9 @@ static uint64_t weight_of(const struct fault_process *process, struct step step)
 {
     if (!matches(process->set->world->spec, process->fault, step)) {
         return 0;
+    }
+    if (spec_trigger_has(process->fault, STEP_IN_USE) && process->fault->when.mean_wait_ns > 0) {
+        return weight_in_use(process, step);
     }
     return process->set->steps->calls_others[steps_group(step)]
                ? APPLICATION_WEIGHT
@@ -94,13 +129,31 @@ static bool is_drawn(struct fault_process *process, struct step step, int64_t wa
     return rng_chance(&process->who, chance < limit ? (uint64_t)chance : limit);
 }
 
+/* An outage test prolongs its run instead of limiting the fault (deadline.h). */
+static int64_t expiry_ns_of(const struct fault_process *process, sq_node node)
+{
+    const struct world *world = process->set->world;
+    const int64_t until_ns = min_i64(process->fault->until_ns, world->spec->limit_ns);
+    return steps_expiry_ns(&process->set->steps->expiries[node],
+                           world->spec->outage != NULL ? INT64_MAX : until_ns - world_now(world));
+}
+
+int64_t aim_added_ns(const struct fault_process *process)
+{
+    return spec_trigger_has(process->fault, STEP_OUTLASTS_EXPIRY) && process->source != SQ_NODE_NONE
+               ? expiry_ns_of(process, process->source)
+               : 0;
+}
+
 /* True if the visit counts as an event of the fault. */
 static bool takes(struct fault_process *process, const struct step_visit *visit)
 {
     const struct spec_fault *fault = process->fault;
     struct aim *aim = &process->aim;
     if (weight_of(process, visit->step) == 0 ||
-        (fault->when.peers != NULL && !node_set_has(fault->when.peers, visit->peer))) {
+        (fault->when.peers != NULL && !node_set_has(fault->when.peers, visit->peer)) ||
+        (spec_trigger_has(fault, STEP_OUTLASTS_EXPIRY) &&
+         expiry_ns_of(process, visit->node) == 0)) {
         return false;
     }
     if (aim->was_taken == NULL) {
@@ -131,6 +184,17 @@ static bool listens(const struct fault_process *process, sq_node node)
             : process->aim.is_in_window;
     return is_armed && !process->set->is_healed && node_set_has(&sources_of(fault)->nodes, node) &&
            (process->only == SQ_NODE_NONE || process->only == node);
+}
+
+/* The other nodes must make progress, so that one of them can take the expired lock. */
+static bool is_awaiting_expiry(const struct fault_set *set)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < set->count && !is_found; i++) {
+        const struct fault_process *process = &set->processes[i];
+        is_found = process->is_active && spec_trigger_has(process->fault, STEP_OUTLASTS_EXPIRY);
+    }
+    return is_found;
 }
 
 bool aim_listens_to(const struct fault_set *set, sq_node node)
@@ -173,6 +237,9 @@ static bool triggers(struct fault_process *process, const struct step_visit *vis
 
 void aim_on_visit(struct fault_set *set, const struct step_visit *visit)
 {
+    if (is_awaiting_expiry(set)) {
+        return;
+    }
     for (uint32_t i = 0; i < set->count; i++) {
         struct fault_process *process = &set->processes[i];
         if (listens(process, visit->node) && triggers(process, visit)) {
@@ -228,6 +295,13 @@ void aim_export(const struct fault_set *set,
                              steps_describe(world, step, group->name)),
                 hits);
         }
+    }
+    int64_t expiry_ns = 0;
+    for (sq_node i = 0; set->steps != NULL && i < world->node_count; i++) {
+        expiry_ns = max_i64(expiry_ns, steps_expiry_ns(&set->steps->expiries[i], INT64_MAX));
+    }
+    if (expiry_ns > 0) {
+        add(context, STEP_METRIC_EXPIRY, (uint64_t)(expiry_ns / NS_PER_MS));
     }
     if (set->stops > 0) {
         add(context, STEP_METRIC_STOPS, set->stops);

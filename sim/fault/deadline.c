@@ -13,6 +13,7 @@
 #include "sim/host/traffic/traffic.h"
 #include "sim/host/usage.h"
 #include "sim/spec/fault_background.h"
+#include "sim/spec/fault_step.h"
 #include "sim/spec/verdict.h"
 
 #define POLL_NS     NS_PER_S
@@ -63,6 +64,7 @@ void deadline_set_case(struct deadline *deadline, const struct run_spec *spec)
     deadline->outage.kind = spec->outage->kind;
     deadline->outage.name = spec->outage->name;
     deadline->outage.service = spec->outage->service;
+    deadline->outage.full_seed = spec->outage->full_seed;
     deadline->spec.faults = spec->faults;
     deadline->spec.renewal = spec->renewal;
     deadline->spec.canonical = spec->canonical;
@@ -163,6 +165,21 @@ static bool follow_backlog(struct watch *watch)
            backlog >= (VERDICT_UNUSUAL_FACTOR * watch->usual_backlog) + VERDICT_FAILURES_MIN;
 }
 
+/* Only the run shows whether these faults occur, and how long they last. */
+static void follow_late_faults(const struct watch *watch)
+{
+    const struct fault_set *set = watch->world->faults;
+    for (uint32_t i = 0; i < set->count; i++) {
+        const struct fault_process *process = &set->processes[i];
+        if (spec_trigger_has(process->fault, STEP_IN_USE | STEP_OUTLASTS_EXPIRY) &&
+            process->began_ns >= 0 && !process->fault->has_no_end) {
+            const int64_t end_ns = process->is_active ? world_now(watch->world) : process->began_ns;
+            prolong(watch, ((end_ns / POLL_NS) + 1) * POLL_NS + watch->deadline->outage.within_ns +
+                               OUTAGES_CALM_NS);
+        }
+    }
+}
+
 static void follow(struct watch *watch)
 {
     struct world *world = watch->world;
@@ -196,6 +213,7 @@ static void poll_nodes(void *context, struct sched_event *event)
     if (world->is_auditing || world_now(world) >= world->limit_ns) {
         return;
     }
+    follow_late_faults(watch);
     follow(watch);
     event = sched_push(&world->sched, world_now(world) + POLL_NS, NULL);
     event->fire = poll_nodes;

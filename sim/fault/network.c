@@ -25,6 +25,7 @@
 #include "sim/fault/firewall.h"
 #include "sim/host/node.h"
 #include "sim/spec/fault_ports.h"
+#include "sim/spec/fault_step.h"
 
 #define FEW_NODES 64
 #define MILLION   1000000
@@ -479,6 +480,15 @@ void revert_links(struct fault_process *process, struct node *node)
     }
 }
 
+/* The argument of traffic_order_reset. */
+static uint32_t draw_cut(struct fault_process *process)
+{
+    const bool is_cut = spec_trigger_has(process->fault, STEP_IN_USE) &&
+                        process->aim.visit.step.point == STEP_BEFORE_RECEIVE &&
+                        rng_chance(&process->what, RNG_ALWAYS / 2);
+    return is_cut ? 1 + (uint32_t)rng_below(&process->what, UINT32_MAX) : 0;
+}
+
 /* Resets the node's connections to the other side. The call for the first node also resets those of
  * the affected clients. At a step, only its connection is reset. */
 void strike_reset(struct fault_process *process, struct node *node)
@@ -486,7 +496,7 @@ void strike_reset(struct fault_process *process, struct node *node)
     const struct world *world = process->set->world;
     if (process->aim.has_visit) {
         if (node->index == node_set_first(&process->struck) && is_reset(process)) {
-            traffic_order_reset(process->aim.visit.end);
+            traffic_order_reset(process->aim.visit.end, draw_cut(process));
         }
         return;
     }

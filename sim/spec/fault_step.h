@@ -7,6 +7,7 @@
 #include "sim/spec/client_group.h"
 #include "sim/spec/lifecycle.h"
 #include "sim/spec/controller.h"
+#include "sim/spec/step.h"
 
 /* True if the system has several services that are real programs, so that one can call another. */
 static inline bool spec_has_several_services(const struct run_spec *spec)
@@ -27,6 +28,12 @@ static inline bool spec_is_sudden_stop(const struct spec_fault *fault)
     const bool pauses_process =
         traits->life == FAULT_LIFE_FREEZE && traits->scope != FAULT_SCOPE_HOST;
     return fault->grace_ns == 0 && (spec_removes_node(fault->action) || pauses_process);
+}
+
+/* `bits` are STEP_IN_USE or STEP_OUTLASTS_EXPIRY. */
+static inline bool spec_trigger_has(const struct spec_fault *fault, uint32_t bits)
+{
+    return fault->when.kind == SPEC_EVENT_MESSAGE && (fault->when.what & bits) != 0;
 }
 
 static inline bool spec_awaits_steps(const struct spec_fault *fault)

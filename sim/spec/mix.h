@@ -10,7 +10,10 @@
  *
  * Likewise, 2 in 5 seeds of a system with several services are step seeds. Most of their faults
  * are aimed at steps (step.h), which needs traffic that other faults seldom hold up. Pauses
- * have their own seeds, because the other nodes must make progress during a pause. */
+ * have their own seeds, because the other nodes must make progress during a pause.
+ *
+ * Every tenth seed of programs that call each other is a reset seed. It stops no process, because a
+ * restart would erase what the resets have leaked. */
 #ifndef SQUALL_SPEC_MIX_H
 #define SQUALL_SPEC_MIX_H
 
@@ -24,7 +27,15 @@
 #define SPEC_MIX_LEVELS   3      /* of a fault's frequency, and of its severity */
 #define SPEC_MIX_VARIANTS (SPEC_MIX_LEVELS * SPEC_MIX_LEVELS)
 
-#define SPEC_MIX_RACE_PERIOD 5 /* seeds, unless the mix has no other faults */
+#define SPEC_MIX_RACE_PERIOD  5 /* seeds, unless the mix has no other faults */
+#define SPEC_MIX_RESET_PERIOD 10
+#define SPEC_MIX_RESET_SEED   3
+
+/* The seeds that leave this remainder. A period of 0 has none. */
+struct spec_mix_seeds {
+    uint32_t period;
+    uint32_t remainder;
+};
 
 /* An option whose value each seed draws. */
 struct spec_varied {
@@ -48,7 +59,7 @@ struct spec_mixed {
     const struct spec_varied *unless;     /* not NULL: the fault is off if this option ... */
     const char *unless_value;             /* ... has this value */
     bool is_for_races;
-    uint32_t step_seed; /* not 0: the first step seed that enables it */
+    struct spec_mix_seeds seeds; /* if there are any, they alone enable it */
 };
 
 struct spec_mix {
@@ -57,6 +68,7 @@ struct spec_mix {
     uint32_t race_period; /* its multiples are the race seeds; 0: there are none */
     bool omits_races;     /* they would apply, but the fault models do not list them */
     bool has_step_seeds;
+    bool has_reset_seeds;
 };
 
 static inline bool spec_mix_is_race_seed(const struct run_spec *spec, uint64_t seed)
@@ -98,11 +110,15 @@ static inline int spec_mix_variant(const struct run_spec *spec, const struct spe
     struct rng density = rng_stream(seed, "mix", 0, "density");
     struct rng coin = rng_stream(seed, mixed->set, 0, "mix set");
     const bool is_race = spec_mix_is_race_seed(spec, seed);
-    const bool is_step = spec_mix_is_step_seed(spec, seed);
-    const bool is_ordinary = !mixed->is_for_races && mixed->step_seed == 0;
-    const uint64_t others = is_race || is_step ? 1 : 1 + rng_below(&density, 3);
-    const bool is_own =
-        mixed->is_for_races ? is_race : seed % SPEC_MIX_RACE_PERIOD == mixed->step_seed;
+    const bool is_reset =
+        spec->mix->has_reset_seeds && seed % SPEC_MIX_RESET_PERIOD == SPEC_MIX_RESET_SEED;
+    const bool is_special = is_race || is_reset || spec_mix_is_step_seed(spec, seed);
+    const struct spec_mix_seeds own = mixed->seeds;
+    const bool is_ordinary = !mixed->is_for_races && own.period == 0;
+    const uint64_t others = is_reset && fault->kind == SPEC_NODE_CHAOS ? 0
+                            : is_special                               ? 1
+                                                                       : 1 + rng_below(&density, 3);
+    const bool is_own = own.period > 0 ? seed % own.period == own.remainder : is_race;
     const uint64_t sixths = is_ordinary ? others : is_own ? 6 : 0;
     if ((mixed->set[0] != '\0' && rng_below(&coin, 6) >= sixths) ||
         (mixed->unless != NULL &&
@@ -112,7 +128,7 @@ static inline int spec_mix_variant(const struct run_spec *spec, const struct spe
     struct rng variant = rng_stream(seed, fault->name, 0, "mix variant");
     const int drawn = (int)rng_below(&variant, (uint64_t)SPEC_MIX_VARIANTS);
     const int rarest = SPEC_MIX_VARIANTS - SPEC_MIX_LEVELS + drawn % SPEC_MIX_LEVELS;
-    return (is_race || is_step) && is_ordinary ? rarest : drawn;
+    return is_special && is_ordinary ? rarest : drawn;
 }
 
 /* The largest value that a numeric option of a group has in any run. */

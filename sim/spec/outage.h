@@ -12,6 +12,8 @@
 
 /* Requests run for this long before the fault, and again after the time allowed for recovery. */
 #define OUTAGES_CALM_NS (10 * NS_PER_S)
+/* The resets of busy connections last this long if they are not a full case. */
+#define OUTAGES_RESETS_NS (20 * NS_PER_S)
 /* The metric of a run that holds `backoff_ns`. */
 #define OUTAGE_BACKOFF_METRIC "restart_backoff_ns"
 

@@ -1,4 +1,4 @@
-# Seeds 2 and 4 of the fault mix aim at the messages between several services.
+# Seeds 2 and 4 of the fault mix aim at the messages between several services. Seed 1 kills each, and seed 3 resets busy connections.
 squall: 2
 name: step-seeds
 time: {warmup: 0s, limit: 4s}

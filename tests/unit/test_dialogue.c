@@ -326,6 +326,35 @@ TEST(dialogue, calls_have_their_names_and_replies_in_any_split)
     }
 }
 
+/* The words are separated by one space. */
+static uint32_t expiry_ms_of_redis(const char *command)
+{
+    struct call_name name = {0};
+    for (uint64_t i = 0; *command != '\0'; i++) {
+        const char *word = command;
+        command += strcspn(command, " ");
+        call_name_add_redis(&name, (struct call_argument){word, i, *command == '\0'});
+        command += strspn(command, " ");
+    }
+    return name.expiry_ms;
+}
+
+TEST(dialogue, calls_have_their_expiry_times_of_up_to_2_minutes)
+{
+    CHECK_EQUAL(expiry_ms_of_redis("SET lock 7 NX EX 30"), 30000);
+    CHECK_EQUAL(expiry_ms_of_redis("set lock 7 px 1500 nx"), 1500);
+    CHECK_EQUAL(expiry_ms_of_redis("SETEX lock 120 7"), 120000);
+    CHECK_EQUAL(expiry_ms_of_redis("PEXPIRE lock 250"), 250);
+    CHECK_EQUAL(expiry_ms_of_redis("SET page 7 EX 121"), 0);
+    CHECK_EQUAL(expiry_ms_of_redis("SET page 7 EXAT 30"), 0);
+    CHECK_EQUAL(expiry_ms_of_redis("RPUSH words a EX 30"), 0);
+    CHECK_EQUAL(call_name_of_sql("UPDATE l SET until = now() + interval '10 seconds'").expiry_ms,
+                10000);
+    CHECK_EQUAL(call_name_of_sql("DELETE FROM l WHERE at < NOW() - INTERVAL 1 MINUTE").expiry_ms,
+                60000);
+    CHECK_EQUAL(call_name_of_sql("SELECT now() - interval '1 day'").expiry_ms, 0);
+}
+
 static void damage(struct script *script, struct rng *rng)
 {
     static const uint8_t special[] = "\0\xff\xfe\xfb\r\n*$-09:ZE";

@@ -3,12 +3,14 @@
 
 #include "sim/base/order.h"
 #include "sim/host/traffic/parser.h"
+#include "sim/spec/step.h"
 
 #include <string.h>
 
 #define LETTERS      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 #define IDENTIFIER   LETTERS "0123456789_"
 #define BLANKS       " \t\r\n"
+#define MS_PER_S     1000
 #define VERB_MAX     24
 #define SQL_PING_MAX 32 /* characters, as in "SELECT 1+1 AS result" */
 
@@ -49,6 +51,15 @@ static bool is_among(const char *word, const char *list)
         }
     }
     return false;
+}
+
+/* `text` starts with the number of units. */
+static void set_expiry(struct call_name *name, const char *text, uint32_t unit_ms)
+{
+    uint64_t count = 0;
+    if (parser_number(text, 10, &count) != NULL && count <= STEP_EXPIRY_MS_MAX / unit_ms) {
+        name->expiry_ms = (uint32_t)count * unit_ms;
+    }
 }
 
 struct call_name call_name_of(const char *verb, const char *object)
@@ -106,6 +117,24 @@ static const char *find_object(const char *text, bool may_be_function)
     return may_be_function ? function : "";
 }
 
+/* As in `now() + interval '30 seconds'`, or `NOW() - INTERVAL 1 MINUTE` where an age is compared.
+ */
+static void find_interval(struct call_name *name, const char *statement)
+{
+    const char *count = strcasestr(statement, "interval");
+    if (count == NULL) {
+        return;
+    }
+    count += strlen("interval");
+    count += strspn(count, BLANKS "'");
+    const char *unit = count + strspn(count, "0123456789" BLANKS "'");
+    if (parser_skip(unit, "s") != NULL) {
+        set_expiry(name, count, MS_PER_S);
+    } else if (parser_skip(unit, "min") != NULL) {
+        set_expiry(name, count, 60 * MS_PER_S);
+    }
+}
+
 struct call_name call_name_of_table(const char *statement)
 {
     struct call_name name;
@@ -138,6 +167,7 @@ struct call_name call_name_of_sql(const char *statement)
     const bool loads_types = parser_skip(object, "pg_type") != NULL; /* for a new connection */
     name.purpose = is_ping || is_framing || loads_types ? PURPOSE_UPKEEP : PURPOSE_WORK;
     set_object(&name, object, strspn(object, has_channel ? IDENTIFIER ":.-" : IDENTIFIER));
+    find_interval(&name, statement);
     return name;
 }
 
@@ -199,6 +229,24 @@ static void keep_least_key(struct call_name *name, const char *key)
     }
 }
 
+/* The time follows the key, or an option of SET or GETEX. */
+static void find_expiry(struct call_name *name, struct call_argument argument)
+{
+    char word[sizeof("PEXPIRE ")] = "";
+    for (size_t i = 0; i + 1 < sizeof(word) && argument.text[i] > ' '; i++) {
+        word[i] = (char)(argument.text[i] & ~' ');
+    }
+    const bool is_set = parser_skip(name->text, "set ") != NULL && argument.index >= 3;
+    const bool is_option = is_set || parser_skip(name->text, "getex ") != NULL;
+    if (name->expiry_unit_ms != 0 && argument.index == name->expiry_place) {
+        set_expiry(name, argument.text, name->expiry_unit_ms);
+    } else if (argument.index == 0 ? is_among(word, " SETEX PSETEX EXPIRE PEXPIRE ")
+                                   : is_option && is_among(word, " EX PX ")) {
+        name->expiry_unit_ms = word[0] == 'P' ? 1 : MS_PER_S;
+        name->expiry_place = argument.index == 0 ? 2 : argument.index + 1;
+    }
+}
+
 void call_name_add_redis(struct call_name *name, struct call_argument argument)
 {
     const bool is_option_of_set = argument.index == 3 && parser_skip(name->text, "set ") != NULL;
@@ -216,4 +264,5 @@ void call_name_add_redis(struct call_name *name, struct call_argument argument)
     } else if (is_option_of_set) {
         name->storage = STORAGE_NONE; /* its key may expire */
     }
+    find_expiry(name, argument);
 }

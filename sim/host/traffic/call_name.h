@@ -25,6 +25,9 @@ struct call_name {
     bool is_preparation;       /* of the statement with this name and purpose, which is upkeep */
     enum call_storage storage; /* of a Redis command */
     uint32_t key_place;        /* likewise: where its key is, while its arguments arrive */
+    uint32_t expiry_ms;        /* that the call sets, at most STEP_EXPIRY_MS_MAX; 0: none */
+    uint32_t expiry_unit_ms;   /* not 0: the argument `expiry_place` is an expiry time */
+    uint64_t expiry_place;
 };
 
 /* A verb and an object, which ends at the first character that is no visible ASCII. */

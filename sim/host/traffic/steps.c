@@ -2,6 +2,8 @@
 #include "sim/host/traffic/steps.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
+#include "sim/base/units.h"
 #include "sim/core/world.h"
 
 #include <string.h>
@@ -68,6 +70,23 @@ uint32_t steps_group(struct step step)
 {
     ASSERT(step.is_callee || !step.kind->hop->is_load);
     return step.is_callee ? step.kind->hop->callee : step.kind->hop->caller;
+}
+
+void steps_add_expiry(struct step_expiries *expiries, uint32_t ms)
+{
+    ASSERT(ms > 0 && ms <= STEP_EXPIRY_MS_MAX);
+    uint32_t *longest_ms = &expiries->ms[31 - __builtin_clz(ms)];
+    *longest_ms = max_u32(*longest_ms, ms);
+}
+
+int64_t steps_expiry_ns(const struct step_expiries *expiries, int64_t limit_ns)
+{
+    int64_t longest_ns = 0;
+    for (uint32_t i = 0; i < STEPS_EXPIRY_CLASSES; i++) {
+        const int64_t ns = expiries->ms[i] * NS_PER_MS;
+        longest_ns = ns < limit_ns ? max_i64(longest_ns, ns) : longest_ns;
+    }
+    return longest_ns;
 }
 
 const char *steps_describe(struct world *world, struct step step, const char *subject)

@@ -10,15 +10,17 @@
 #include "sim/host/traffic/traffic.h"
 #include "sim/spec/step.h"
 
-#define STEPS_KINDS_MAX 256
-#define STEPS_PER_KIND  (2 * STEP_POINTS)
-#define STEPS_MAX       (STEPS_KINDS_MAX * STEPS_PER_KIND)
+#define STEPS_KINDS_MAX      256
+#define STEPS_PER_KIND       (2 * STEP_POINTS)
+#define STEPS_MAX            (STEPS_KINDS_MAX * STEPS_PER_KIND)
+#define STEPS_EXPIRY_CLASSES 17 /* the bits of STEP_EXPIRY_MS_MAX */
 
 struct step_kind {
     const struct traffic_hop *hop;
     char name[REQUEST_KIND_SIZE];
     uint64_t messages[2]; /* requests and replies since time 0 */
     uint32_t hits[STEPS_PER_KIND];
+    bool sets_expiry;
 };
 
 struct step {
@@ -35,10 +37,16 @@ struct step_visit {
     struct traffic_end end;
 };
 
+/* The expiry times that a node has sent: the longest for each power of 2. */
+struct step_expiries {
+    uint32_t ms[STEPS_EXPIRY_CLASSES];
+};
+
 struct steps {
     struct step_kind kinds[STEPS_KINDS_MAX];
     uint32_t kind_count;
-    bool *calls_others; /* by group: it has sent a request to another group */
+    bool *calls_others;             /* by group: it has sent a request to another group */
+    struct step_expiries *expiries; /* by node */
 };
 
 /* Finds or adds a kind. On a hop with many kinds, new ones keep only their verb. NULL: the table is
@@ -51,6 +59,9 @@ uint32_t steps_number(const struct steps *steps, struct step step);
 uint64_t steps_occurrences(struct step step);
 /* The group whose program takes the step. */
 uint32_t steps_group(struct step step);
+void steps_add_expiry(struct step_expiries *expiries, uint32_t ms);
+/* The longest expiry time that is shorter than the limit; 0: there is none. */
+int64_t steps_expiry_ns(const struct step_expiries *expiries, int64_t limit_ns);
 /* "before api-1 receives the reply to 'COMMIT' from db", in the world's arena. */
 const char *steps_describe(struct world *world, struct step step, const char *subject);
 
@@ -66,8 +77,10 @@ bool traffic_wants_steps(struct sq_env *env);
 void traffic_visit(struct traffic_end end, enum step_point point, struct sq_buffer head);
 /* True while threads must stay at their steps, because a fault is due. */
 bool traffic_holds_steps(struct sq_env *env);
-/* A fault marks a connection, and the thread that waits at its step resets it. */
-void traffic_order_reset(struct traffic_end end);
+/* A fault marks a connection, and the thread that waits at its step resets it. A `cut` other than 0
+ * chooses a part of the unread bytes that the program still gets. */
+void traffic_order_reset(struct traffic_end end, uint32_t cut);
 bool traffic_must_reset(struct traffic_end end);
+uint32_t traffic_kept_bytes(struct traffic_end end, uint32_t unread);
 
 #endif

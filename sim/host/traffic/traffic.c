@@ -57,6 +57,7 @@ struct traffic_tap {
     int64_t held;  /* abandoned requests that the callee may still work on */
     bool is_answered;
     bool must_reset[2];     /* by `is_callee` */
+    uint32_t cut;           /* as in traffic_order_reset */
     struct step_kind *kind; /* of the latest request; NULL: it has no steps */
     struct call_log calls;
     struct dialogue dialogue;
@@ -212,6 +213,10 @@ static void on_event(struct dialogue *dialogue, enum dialogue_event event,
     if (event == DIALOGUE_REQUEST) {
         if (hop->flow != UINT32_MAX && dialogue->protocol != NULL) {
             reached_on_call(tap->traffic->reached, tap->callee, &origin->name);
+        }
+        if (origin->name.expiry_ms > 0 && tap->kind != NULL && tap->caller != SQ_NODE_NONE) {
+            steps_add_expiry(&tap->traffic->steps->expiries[tap->caller], origin->name.expiry_ms);
+            tap->kind->sets_expiry = true;
         }
         counts->requests++;
         counts->in_flight++;
@@ -630,6 +635,8 @@ struct steps *traffic_steps(struct world *world)
         traffic->steps = arena_alloc(&world->arena, sizeof(*traffic->steps));
         traffic->steps->calls_others =
             arena_alloc_array(&world->arena, world->spec->group_count, sizeof(bool));
+        traffic->steps->expiries =
+            arena_alloc_array(&world->arena, world->node_count, sizeof(struct step_expiries));
     }
     return traffic->steps;
 }
@@ -676,16 +683,24 @@ bool traffic_holds_steps(struct sq_env *env)
     return aim_is_due(node_of(env)->world->faults, env->self);
 }
 
-void traffic_order_reset(struct traffic_end end)
+void traffic_order_reset(struct traffic_end end, uint32_t cut)
 {
     if (tap_of(end) != NULL) {
         end.tap->must_reset[end.is_callee] = true;
+        end.tap->cut = cut;
     }
 }
 
 bool traffic_must_reset(struct traffic_end end)
 {
     return tap_of(end) != NULL && end.tap->must_reset[end.is_callee];
+}
+
+uint32_t traffic_kept_bytes(struct traffic_end end, uint32_t unread)
+{
+    return tap_of(end) != NULL && end.tap->cut != 0 && unread > 1
+               ? 1 + (end.tap->cut % (unread - 1))
+               : 0;
 }
 
 /* ------------------------------------------------------------------------------------- windows */

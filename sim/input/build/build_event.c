@@ -86,9 +86,12 @@ static const struct schema_key event_keys[] = {
     {.name = "step",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_CHOICE,
-     .choices = "before-send|after-send|before-receive|after-receive",
-     .description = "Moments at which 'message' triggers the fault. A reset before a send or a "
-                    "receive loses that message. Default: all",
+     .choices = "before-send|after-send|before-receive|after-receive|in-use",
+     .description =
+         "Moments at which 'message' triggers the fault. A reset before a send or a "
+         "receive loses that message. The word 'in-use' means the moments from a "
+         "request's send until its response is read. Half of its resets before a receive "
+         "deliver a part of the message. Default: all",
      .example = "before-receive"},
     {.name = "peer",
      .type = SCHEMA_TEXT,
@@ -103,6 +106,14 @@ static const struct schema_key event_keys[] = {
                     "rare steps as often as frequent ones. It prefers programs that call another "
                     "group. By default, every matching step counts",
      .example = "500ms"},
+    {.name = "outlastExpiry",
+     .type = SCHEMA_BOOLEAN,
+     .description =
+         "With 'message', a node whose Redis or SQL calls have set an expiry time of up to "
+         "2 minutes triggers the fault in its other calls. The fault lasts longer by the longest "
+         "such time that "
+         "passes before the end of 'between'. Meanwhile, no step triggers a fault",
+     .example = "true"},
     {.name = "furtherIo",
      .type = SCHEMA_COUNT,
      .max = 1000000,

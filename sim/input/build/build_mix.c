@@ -7,6 +7,7 @@
 #include "sim/input/mix.h"
 
 #include "sim/base/vec.h"
+#include "sim/input/build/build_mix_plan.h"
 #include "sim/input/language.h"
 #include "sim/input/outages.h"
 #include "sim/spec/client_group.h"
@@ -24,8 +25,6 @@
 #define FAULT_TIMEOUTS_MIN 10 /* in a shorter period, the faults scale to a shorter time */
 #define ACTION_NODES_MAX   5
 #define PERCENT            100
-#define RACE_FACTOR_MAX    10 /* of the loads */
-#define RACE_USERS         8  /* of closed loads */
 
 enum aim {
     AIM_ANY,
@@ -50,12 +49,14 @@ struct row {
     const char *name;
     const char *set;  /* NULL: the name */
     const char *also; /* a second kind that its nodes must tolerate, or NULL */
-    const char *like; /* not NULL: for race or step seeds, and skipped with this fault */
+    const char *like; /* not NULL: for particular seeds, and skipped with this fault */
     const char *keys;
     enum aim aim;
     uint32_t every;
     uint32_t lasts;
-    uint32_t step_seed;
+    enum plan_kind plan;
+    struct spec_mix_seeds seeds;
+    bool has_schedule; /* among its keys */
     bool is_default;
     bool aims_at_storage;
     bool is_repair; /* it happens once, at the start of the quiet period */
@@ -97,7 +98,14 @@ static const struct row rows[] = {
     {.name = (word),                                                                               \
      .aim = AIM_STEP,                                                                              \
      .like = (other),                                                                              \
-     .step_seed = (seed),                                                                          \
+     .seeds = {SPEC_MIX_RACE_PERIOD, (seed)},                                                      \
+     .lasts = (percent),                                                                           \
+     .keys = (text)},
+#define MIX_OWN(word, other, kind, whom, percent, text)                                            \
+    {.name = (word),                                                                               \
+     .aim = AIM_##whom,                                                                            \
+     .like = (other),                                                                              \
+     .plan = PLAN_##kind,                                                                          \
      .lasts = (percent),                                                                           \
      .keys = (text)},
 #include "sim/input/mix.def"
@@ -161,34 +169,6 @@ static void choose(const char *keys, uint32_t variant, struct text *out)
     }
 }
 
-/* The factor, in percent, that raises the loads to this many requests per timeout, and closed loads
- * to RACE_USERS users. It is 100% if they are that high already, or have no constant rate. */
-static int64_t race_factor(const struct mixer *mixer, int64_t requests)
-{
-    const struct run_spec *spec = mixer->build->spec;
-    const int64_t wanted_per_1000s = requests * 1000 * NS_PER_S / mixer->timeout_ns;
-    int64_t factor = (int64_t)RACE_FACTOR_MAX * PERCENT;
-    int64_t rate_per_1000s = 0;
-    int64_t users = 0;
-    for (uint32_t i = 0; i < spec->load_count; i++) {
-        const struct spec_load *load = &spec->loads[i];
-        if (load->executor == SPEC_CONSTANT_VUS) {
-            users += load->vus;
-        } else if (load->executor == SPEC_CONSTANT_ARRIVAL_RATE && load->utilization == 0) {
-            rate_per_1000s += load->rate_per_1000s;
-        } else {
-            return PERCENT;
-        }
-    }
-    if (rate_per_1000s > 0 && rate_per_1000s * factor > wanted_per_1000s * PERCENT) {
-        factor = wanted_per_1000s * PERCENT / rate_per_1000s;
-    }
-    if (users * factor > (int64_t)RACE_USERS * PERCENT) {
-        factor = (int64_t)RACE_USERS * PERCENT / users;
-    }
-    return factor > PERCENT ? factor : PERCENT;
-}
-
 static void add_keys(const struct mixer *mixer, const struct draft *draft, uint32_t variant,
                      struct text *out)
 {
@@ -198,7 +178,9 @@ static void add_keys(const struct mixer *mixer, const struct draft *draft, uint3
     for (const char *at = text_of(&chosen); *at != '\0'; at++) {
         char *end = NULL;
         if (*at == '#') {
-            text_printf(out, "%" PRId64 "%%", race_factor(mixer, strtol(at + 1, &end, 10)));
+            text_printf(out, "%" PRId64 "%%",
+                        mix_race_factor(mixer->build->spec, strtol(at + 1, &end, 10) * 1000 *
+                                                                NS_PER_S / mixer->timeout_ns));
             at = end - 1;
         } else if (*at == '@') {
             add_duration(out, mixer->timeout_ns * strtol(at + 1, &end, 10) / PERCENT);
@@ -225,6 +207,9 @@ static void add_schedule(const struct mixer *mixer, const struct row *row, uint3
     int64_t lasts_ns =
         mixer->timeout_ns * row->lasts / PERCENT * severities[variant % SPEC_MIX_LEVELS] / PERCENT;
     lasts_ns = lasts_ns < most_ns ? lasts_ns : most_ns / NS_PER_US * NS_PER_US;
+    if (row->has_schedule) {
+        return;
+    }
     if (row->is_repair) {
         text_add(out, ", at: ");
         add_duration(out, mixer->quiet_from_ns - 1);
@@ -278,8 +263,8 @@ static struct spec_mixed *add_fault(struct mixer *mixer, const struct draft *dra
     diag_init(&diag);
     build.diag = &diag;
     mixed->set = draft->row.set != NULL ? draft->row.set : draft->row.name;
-    mixed->is_for_races = draft->row.like != NULL && draft->row.aim != AIM_STEP;
-    mixed->step_seed = draft->row.step_seed;
+    mixed->is_for_races = draft->row.like != NULL && draft->row.seeds.period == 0;
+    mixed->seeds = draft->row.seeds;
     for (uint32_t i = 0; i < SPEC_MIX_VARIANTS && diag.count + diag.warning_count == 0; i++) {
         mixed->texts[i] = write_variant(mixer, draft, i);
         const struct yaml_node *node =
@@ -338,35 +323,10 @@ static bool tolerates(const struct mixer *mixer, uint32_t entry, const struct ro
             (kind->is_default && !view_has(model, "tolerates")));
 }
 
-static bool has_leader(const struct spec_group *group)
-{
-    if (spec_runs_programs(group)) {
-        bool has_roles = protocol_traits[spec_program_of(group)->protocol].has_roles;
-        for (uint32_t i = 0; i < spec_part_count(group); i++) {
-            has_roles |= spec_program_of(spec_part(group, i))->roles.count > 0 ||
-                         spec_program_of(spec_part(group, i))->role_command[0] != '\0';
-        }
-        return has_roles;
-    }
-    const uint32_t roles = spec_roles(group->model);
-    return roles == 0 || (roles & (1U << SQ_ROLE_LEADER)) != 0;
-}
-
-static bool reports_installs(const struct sq_model *model)
-{
-    for (uint32_t i = 0; i < spec_name_count(model); i++) {
-        if (model->names[i].kind == SQ_NAME_PROBE &&
-            strcmp(model->names[i].name, "snapshot.installed") == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool is_aimed_at(const struct row *row, const struct spec_group *group)
 {
     if (row->aim == AIM_INSTALLER) {
-        return group->model != NULL && reports_installs(group->model);
+        return group->model != NULL && mix_reports_installs(group->model);
     }
     if (row->aim == AIM_POD) {
         const struct spec_controller controller = spec_controller_of(spec_part(group, 0));
@@ -462,7 +422,7 @@ static void add_row(struct mixer *mixer, const struct row *kind, const struct ro
         if (is_meant) {
             names = arena_printf(build->arena, "%s%s%s", names, names[0] == '\0' ? "" : ", ",
                                  build->entries[i].name);
-            is_led |= has_leader(group);
+            is_led |= mix_has_leader(group);
             has_programs |= spec_runs_programs(group);
         }
     }
@@ -548,8 +508,8 @@ static void add_races(struct mixer *mixer)
         return;
     }
     for (const struct row *row = rows; row < rows + ARRAY_COUNT(rows); row++) {
-        if (row->like != NULL && row->aim != AIM_STEP && !skips_fault(mixer, row->name) &&
-            !skips_fault(mixer, row->like)) {
+        if (row->like != NULL && row->aim != AIM_STEP && row->plan == PLAN_NONE &&
+            !skips_fault(mixer, row->name) && !skips_fault(mixer, row->like)) {
             add_row(mixer, kind, row);
         }
     }
@@ -569,24 +529,72 @@ static void add_races(struct mixer *mixer)
     }
 }
 
-/* A client program that must tolerate faults is an application too. An outage test has no step
- * seeds, and aims its ordinary faults. */
+/* A client program that must tolerate faults is an application too. */
+static bool has_calls(const struct mixer *mixer)
+{
+    bool has_any = spec_has_several_services(mixer->build->spec);
+    for (uint32_t i = 0; i < mixer->build->entry_count; i++) {
+        has_any |= spec_is_client_group(group_of(mixer, i)) &&
+                   view_count(mixer->models[i], "tolerates") > 0;
+    }
+    return has_any;
+}
+
+/* An outage test has no step seeds, and aims its ordinary faults. */
 static void add_steps(struct mixer *mixer)
 {
-    const struct build *build = mixer->build;
     const uint32_t first = mixer->faults.count;
-    bool has_calls = spec_has_several_services(build->spec);
-    for (uint32_t i = 0; i < build->entry_count; i++) {
-        has_calls |= spec_is_client_group(group_of(mixer, i)) &&
-                     view_count(mixer->models[i], "tolerates") > 0;
-    }
     for (const struct row *row = rows; row < rows + ARRAY_COUNT(rows); row++) {
-        if (row->aim == AIM_STEP && has_calls && build->spec->outage == NULL &&
+        if (row->seeds.period > 0 && has_calls(mixer) && mixer->build->spec->outage == NULL &&
             !skips_fault(mixer, row->name) && !skips_fault(mixer, row->like)) {
             add_row(mixer, kind_of(row->like), row);
         }
     }
     mixer->mix->has_step_seeds = mixer->faults.count > first;
+}
+
+/* With a single group, the other faults of this kind suffice. */
+static void add_for_each_group(struct mixer *mixer, const struct row *row)
+{
+    struct build *build = mixer->build;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < build->entry_count; i++) {
+        count += is_meant_for(mixer, i, kind_of(row->like), row);
+    }
+    for (uint32_t i = 0; i < build->entry_count && count > 1; i++) {
+        struct draft draft = {*row, arena_printf(build->arena, "group: %s", build->entries[i].name),
+                              ""};
+        draft.row.set = row->name;
+        draft.row.name = arena_printf(build->arena, "%s%s", prefix_of(mixer, i), row->name);
+        if (is_meant_for(mixer, i, kind_of(row->like), row)) {
+            add_fault(mixer, &draft, &(const char *){NULL});
+        }
+    }
+}
+
+static void add_planned(struct mixer *mixer, struct row row)
+{
+    struct build *build = mixer->build;
+    const struct spec_outage *outage = build->spec->outage;
+    const struct mix_setting setting = {
+        build->spec, mixer->from_ns, mixer->quiet_from_ns, has_calls(mixer),
+        .may_prolong = outage != NULL && outage->is_automatic && !view_has(mixer->view, "quiet")};
+    const struct mix_plan plan = mix_plan_of(row.plan, &setting, build->arena);
+    const uint32_t first = mixer->faults.count;
+    row.seeds = plan.seeds;
+    row.has_schedule = plan.schedule != NULL;
+    row.keys =
+        row.has_schedule ? arena_printf(build->arena, "%s, %s", row.keys, plan.schedule) : row.keys;
+    if (row.seeds.period == 0 || skips_fault(mixer, row.name) || skips_fault(mixer, row.like)) {
+        return;
+    }
+    if (row.plan == PLAN_EACH_GROUP) {
+        add_for_each_group(mixer, &row);
+    } else {
+        add_row(mixer, kind_of(row.like), &row);
+    }
+    mixer->mix->has_reset_seeds |=
+        row.plan == PLAN_RESETS && outage == NULL && mixer->faults.count > first;
 }
 
 /* ----------------------------------------------------------------------------- operator actions */
@@ -825,6 +833,9 @@ void build_mix(struct build *build)
     }
     add_races(&mixer);
     add_steps(&mixer);
+    for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
+        add_planned(&mixer, rows[i]);
+    }
     spec->fault_count = mixer.faults.count;
     vec_push(&mixer.faults); /* the array is never empty */
     spec->faults =

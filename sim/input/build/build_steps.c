@@ -68,6 +68,17 @@ static void read_message(struct build *build, struct view view, struct spec_faul
     for (uint32_t i = 0; i < view_count(when, "step"); i++) {
         event->what |= 1U << view_item_number(when, "step", i);
     }
+    if ((event->what & STEP_IN_USE) != 0 && event->what != STEP_IN_USE) {
+        build_complain(build, when, "step", MISTAKE_INCONSISTENT_VALUES,
+                       "'in-use' stands for several steps: remove it, or the others");
+    }
+    if (view_number(when, "outlastExpiry", 0) != 0) {
+        event->what |= STEP_OUTLASTS_EXPIRY;
+        if (!view_has(view, "duration")) {
+            build_complain(build, when, "outlastExpiry", MISTAKE_MISSING_PREREQUISITE,
+                           "'outlastExpiry' requires the fault's 'duration'");
+        }
+    }
     event->peers = read_peers(build, when);
     event->mean_wait_ns = view_number(when, "meanWait", 0);
     check_programs(build, view, event->is_every_step ? "crashAt" : "when", &event->selector);
@@ -83,7 +94,7 @@ static void read_message(struct build *build, struct view view, struct spec_faul
 
 void build_steps(struct build *build, struct view view, struct spec_fault *fault)
 {
-    static const char *const keys[] = {"step", "peer", "meanWait"};
+    static const char *const keys[] = {"step", "peer", "meanWait", "outlastExpiry"};
     const struct view when = view_at(view, "when");
     if (build->diag->count > 0) { /* the groups or the schedule may be incomplete */
         return;

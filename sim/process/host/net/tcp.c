@@ -463,7 +463,7 @@ static void on_options(struct process *process, uint32_t socket)
     tcp_timer_run(process, socket);
 }
 
-/* A reset follows the data that was sent, and replaces the data that was not yet read. */
+/* A reset follows the data that was sent, and replaces all or the end of the unread data. */
 static void on_step(struct process *process, struct shm_record_message step, struct sq_buffer head)
 {
     struct shm_socket *own = tcp_socket(process, step.socket);
@@ -473,9 +473,10 @@ static void on_step(struct process *process, struct shm_record_message step, str
     }
     process->shm->holds_message = traffic_holds_steps(process->env);
     if (traffic_must_reset(stream->traffic) && own->state == SOCKET_OPEN) {
+        const uint32_t kept = traffic_kept_bytes(stream->traffic, shm_unread(own));
         traffic_fail(stream->traffic);
         close_stream(process, step.socket, own->state, true);
-        shm_queue_truncate(process->shm, &own->queue, 0);
+        shm_queue_truncate(process->shm, &own->queue, kept);
         own->tcp.has_fin = false;
         set_error(process, own, ECONNRESET);
     }

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * How the faults of the mix depend on the system. That includes the seeds and times of those that
+ * no coin enables (MIX_OWN in sim/input/mix.def). An outage test has only one or two seeds, so it
+ * needs other plans than a search. */
+#ifndef SQUALL_INPUT_BUILD_MIX_PLAN_H
+#define SQUALL_INPUT_BUILD_MIX_PLAN_H
+
+#include "sim/spec/mix.h"
+
+enum plan_kind {
+    PLAN_NONE,
+    PLAN_EACH_GROUP, /* once for each group, so that chance leaves none out */
+    PLAN_EXPIRY,
+    PLAN_RESETS, /* where no restart follows */
+    PLAN_IDLE,   /* so that some of those resets meet replicas that have only sent heartbeats */
+};
+
+/* What the plans depend on. */
+struct mix_setting {
+    const struct run_spec *spec;
+    int64_t from_ns;
+    int64_t quiet_from_ns;
+    bool has_calls;   /* between services, or from clients that must tolerate faults */
+    bool may_prolong; /* late faults prolong the run (sim/fault/deadline.h) */
+};
+
+struct mix_plan {
+    struct spec_mix_seeds seeds; /* none: the system does not get the fault */
+    /* The keys of its times. NULL: those of any fault of the mix. */
+    const char *schedule;
+};
+
+struct mix_plan mix_plan_of(enum plan_kind kind, const struct mix_setting *setting,
+                            struct arena *arena);
+/* True if one of the group's nodes can be a leader. */
+bool mix_has_leader(const struct spec_group *group);
+bool mix_reports_installs(const struct sq_model *model);
+/* The factor, in percent, that raises the loads to this rate, and closed loads to a few users. It
+ * is 100% if they are that high already, or have no constant rate. */
+int64_t mix_race_factor(const struct run_spec *spec, int64_t wanted_per_1000s);
+
+#endif
