@@ -157,7 +157,8 @@ static void take_unread_crash(struct judging *judging, uint32_t cell, const stru
     const struct run_spec *spec = judging->asked->cells[cell].spec;
     /* An outage test also stops services without data. Its power losses test the stores. */
     if (spec->outage != NULL && spec->outage->service != NULL &&
-        (spec->outage->kind == OUTAGE_KILL || spec->outage->kind >= OUTAGE_DELETE || !has_update) &&
+        (spec->outage->kind == OUTAGE_KILL || spec->outage->kind >= OUTAGE_RESTART ||
+         !has_update) &&
         !spec_is_written(spec, spec->outage->service)) {
         return;
     }

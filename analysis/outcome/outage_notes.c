@@ -183,7 +183,10 @@ static void add_case(struct judging *judging, const struct outage_case *outage)
         (outage->slowest != NULL && outage->slowest->worst.recovery >= RECOVERY_LATE);
     const char *noun = outage_case_noun(outage);
     add_note(
-        judging, is_fresh ? "fresh-power-loss" : "random",
+        judging,
+        is_fresh                       ? "fresh-power-loss"
+        : outage->kind == OUTAGE_RESET ? "reset"
+                                       : "random",
         arena_printf(
             arena, "%c%s%s: %s%s%s.%s", noun[0] - 'a' + 'A', noun + 1,
             *outage->setting != '\0' ? arena_printf(arena, " (%s)", outage->setting) : "",
@@ -224,6 +227,29 @@ static void add_pod_case(struct judging *judging, const struct outage_case *outa
                               is_during ? outage_away_phrase(arena, &worst->worst)
                                         : "some requests failed"));
     }
+}
+
+static void add_slow_restart(struct judging *judging, const struct outage_case *outage)
+{
+    struct arena *arena = &judging->outcome->arena;
+    add_note(judging, "slow-restart",
+             arena_printf(arena,
+                          "After a short restart of %s, %s took %s to recover. Look for a slow "
+                          "start, or a long backoff in its clients.",
+                          outage->spec->outage->service,
+                          outage->late_calls != NULL ? outage->late_calls : "requests",
+                          outage_seconds(arena, outage_recovery_ns(outage))));
+}
+
+static void add_omitted(struct judging *judging, const struct spec_outage *outage)
+{
+    add_note(judging, "omitted",
+             arena_printf(&judging->outcome->arena,
+                          "This smoke test omitted random faults, the scenario's own faults, the "
+                          "power loss just after installation, short restarts%s%s and outages over "
+                          "10 s. A full test adds them.",
+                          judging->asked->seeds.count == 1 ? ", further seeds" : "",
+                          outage->may_end_early ? ", the wait for late crashes" : ""));
 }
 
 /* A note that quotes the server may add advice for a wrong login. */
@@ -280,9 +306,11 @@ static void add_backoff(struct judging *judging, uint32_t cell)
     }
 }
 
+/* No seed runs a short restart at full length. */
 static void add_observed(struct judging *judging, const struct spec_outage *outage)
 {
     struct arena *arena = &judging->outcome->arena;
+    bool has_restarts = false;
     int64_t full_s = INT64_MAX;
     int64_t other_s = INT64_MAX;
     struct judging_rows row = judging_select(judging, OUTCOME_WHOLE,
@@ -293,14 +321,18 @@ static void add_observed(struct judging *judging, const struct spec_outage *outa
                                              outage->full_seed, OUTAGE_METRIC_PREFIX);
     while (judging_next(&row)) {
         int64_t *least_s = row.values[1].integer != 0 ? &full_s : &other_s;
-        *least_s = min_i64(*least_s, row.values[2].integer);
+        const bool is_restart =
+            judging->asked->cells[row.cell].spec->outage->kind == OUTAGE_RESTART;
+        has_restarts |= is_restart && outage->may_end_early;
+        *least_s = is_restart && outage->may_end_early ? *least_s
+                                                       : min_i64(*least_s, row.values[2].integer);
     }
     const bool has_full = full_s != INT64_MAX;
     if (!has_full && other_s == INT64_MAX) {
         return;
     }
-    const bool is_cut =
-        outage->may_end_early && other_s < min_i64(full_s, outage->within_ns / NS_PER_S);
+    const bool is_cut = outage->may_end_early && !outage->is_smoke &&
+                        other_s < min_i64(full_s, outage->within_ns / NS_PER_S);
     const char *rest = !is_cut    ? ""
                        : has_full ? arena_printf(arena, ", and %" PRId64 "s with seed %" PRIu64,
                                                  full_s, outage->full_seed)
@@ -309,8 +341,18 @@ static void add_observed(struct judging *judging, const struct spec_outage *outa
                                                  " (outages.fullSeed)",
                                                  outage->full_seed);
     add_note(judging, is_cut && !has_full ? "observed-briefly" : "observed",
-             arena_printf(arena, "Recovery was observed for at least %" PRId64 "s in each run%s.",
-                          min_i64(full_s, other_s), rest));
+             arena_printf(arena, "Recovery was observed for at least %" PRId64 "s in each run%s%s.",
+                          min_i64(full_s, other_s), rest,
+                          has_restarts ? ", except after short restarts" : ""));
+}
+
+static const struct spec_outage *first_full_case(const struct outage_review *review)
+{
+    uint32_t i = 0;
+    while (i + 1 < review->case_count && review->cases[i].kind == OUTAGE_RESTART) {
+        i++;
+    }
+    return review->cases[i].spec->outage;
 }
 
 static void load(struct judging *judging, uint32_t cell)
@@ -320,10 +362,12 @@ static void load(struct judging *judging, uint32_t cell)
     add_roles(judging, &review);
     add_data_limits(judging, &review);
     for (uint32_t i = 0; i < review.case_count; i++) {
-        if (review.cases[i].kind >= OUTAGE_FRESH) {
+        if (review.cases[i].kind >= OUTAGE_RESET) {
             add_case(judging, &review.cases[i]);
         } else if (review.cases[i].kind >= OUTAGE_ROLLOUT) {
             add_pod_case(judging, &review.cases[i]);
+        } else if (outage_is_slow_restart(&review.cases[i])) {
+            add_slow_restart(judging, &review.cases[i]);
         }
         add_image_defect(judging, &review.cases[i]);
         const struct outage_load *slowest = review.cases[i].slowest;
@@ -338,8 +382,12 @@ static void load(struct judging *judging, uint32_t cell)
             add_changed_page(judging, i);
         }
     }
+    const struct spec_outage *outage = judging->asked->cells[0].spec->outage;
+    if (cell == 0 && outage != NULL && outage->is_smoke) {
+        add_omitted(judging, outage);
+    }
     if (review.case_count > 0) {
-        add_observed(judging, review.cases[0].spec->outage);
+        add_observed(judging, first_full_case(&review));
     }
 }
 

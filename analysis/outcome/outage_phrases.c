@@ -17,10 +17,12 @@ const char *outage_kind_noun(enum spec_outage_kind kind)
         [OUTAGE_PARTITION] = "partition",
         [OUTAGE_POWER_LOSS] = "power loss",
         [OUTAGE_RECREATE] = "recreation",
+        [OUTAGE_RESTART] = "short restart",
         [OUTAGE_DELETE] = "deletion",
         [OUTAGE_ROLLOUT] = "rollout",
         [OUTAGE_DRAIN] = "drain",
         [OUTAGE_NODE_LOSS] = "node loss",
+        [OUTAGE_RESET] = "resets of busy connections",
         [OUTAGE_FRESH] = "power loss just after installation",
         [OUTAGE_RANDOM] = "random faults",
     };

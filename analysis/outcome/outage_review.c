@@ -136,6 +136,18 @@ bool outage_is_slower(const struct outage_load *left, const struct outage_load *
                           right != NULL ? &right->worst : &undecided);
 }
 
+int64_t outage_recovery_ns(const struct outage_case *outage)
+{
+    const int64_t loads_ns = outage->slowest != NULL ? outage->slowest->worst.recovery_ns : -1;
+    return loads_ns < 0 ? -1 : max_i64(loads_ns, outage->late_calls_ns);
+}
+
+bool outage_is_slow_restart(const struct outage_case *outage)
+{
+    return outage != NULL && outage->kind == OUTAGE_RESTART &&
+           outage_recovery_ns(outage) > VERDICT_LONG_GRACE_NS;
+}
+
 enum outage_impact outage_impact_on(const struct outage_case *outage, uint32_t load)
 {
     const struct outage_load *own = outage != NULL ? &outage->loads[load] : NULL;

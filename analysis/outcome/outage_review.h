@@ -101,6 +101,11 @@ const struct outage_load *outage_hardest_hit(const struct outage_case *outage);
 /* True if `left` recovered more slowly. NULL stands for an undecided recovery. */
 bool outage_is_slower(const struct outage_load *left, const struct outage_load *right);
 
+/* The time until the loads and the calls between programs had recovered; -1: they did not. */
+int64_t outage_recovery_ns(const struct outage_case *outage);
+/* True for a short restart that clients needed far longer to recover from. `outage` may be NULL. */
+bool outage_is_slow_restart(const struct outage_case *outage);
+
 /* outage_phrases.c: words for people, in the arena. */
 /* "kill", "power loss", ... */
 const char *outage_kind_noun(enum spec_outage_kind kind);

@@ -37,6 +37,7 @@ static const struct table_column service_columns[] = {
     {COLUMN_TEXT, "data", NULL, NULL, 0},
     [OUTAGES_DATA_TEXT] = {COLUMN_TEXT, "data_text", "data", "data", 0},
     {COLUMN_TEXT, "lost_in", NULL, NULL, 0},
+    {COLUMN_SECONDS, "restart_recovery_s", NULL, NULL, 0},
 };
 
 static const char *const role_words[] = {[ROLE_UNKNOWN] = "unknown",
@@ -51,10 +52,12 @@ static const char *const kind_words[] = {[OUTAGE_KILL] = "kill",
                                          [OUTAGE_PARTITION] = "partition",
                                          [OUTAGE_POWER_LOSS] = "power-loss",
                                          [OUTAGE_RECREATE] = "recreate",
+                                         [OUTAGE_RESTART] = "restart",
                                          [OUTAGE_DELETE] = "delete",
                                          [OUTAGE_ROLLOUT] = "rollout",
                                          [OUTAGE_DRAIN] = "drain",
                                          [OUTAGE_NODE_LOSS] = "node-loss",
+                                         [OUTAGE_RESET] = "reset",
                                          [OUTAGE_FRESH] = "fresh-power-loss",
                                          [OUTAGE_RANDOM] = "random"};
 
@@ -155,6 +158,11 @@ static const char *background_text(struct arena *arena, const struct outage_serv
             return "redundancy lost";
         }
     }
+    const struct outage_case *restart = service->cases[OUTAGE_RESTART];
+    if (outage_is_slow_restart(restart)) {
+        return arena_printf(arena, "%s (short restart: %s)", outage_seconds(arena, recovery_ns),
+                            outage_seconds(arena, outage_recovery_ns(restart)));
+    }
     return recovery_ns > slowest->worst.recovery_ns ? outage_seconds(arena, recovery_ns)
                                                     : outage_recovery_phrase(arena, slowest);
 }
@@ -194,6 +202,7 @@ static void add_service(struct judging *judging, const struct outage_service *se
     const char *data = service->data == DATA_NOT_TESTED ? "not tested"
                        : service->is_tested_alone       ? "kept (store alone)"
                                                         : outage_data_word(service->data);
+    const struct outage_case *restart = service->cases[OUTAGE_RESTART];
     const char *lost_in = "";
     uint32_t kinds = 0;
     for (uint32_t kind = 0; kind < OUTAGE_FRESH; kind++) {
@@ -218,6 +227,7 @@ static void add_service(struct judging *judging, const struct outage_service *se
         {.text = outage_data_word(service->data)},
         {.text = kinds != 0 ? with_cases(arena, data, kinds) : data},
         {.text = lost_in},
+        seconds_of(restart != NULL ? outage_recovery_ns(restart) : -1),
     };
     outcome_table_add(judging->table, arena, OUTCOME_WHOLE, values, ARRAY_COUNT(values));
 }

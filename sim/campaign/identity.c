@@ -80,11 +80,14 @@ static const struct {
                {"outages", "partition"},
                {"outages", "powerLoss"},
                {"outages", "recreate"},
+               {"outages", "restart"},
                {"outages", "delete"},
                {"outages", "rollout"},
                {"outages", "drain"},
                {"outages", "nodeLoss"},
+               {"outages", "reset"},
                {"outages", "freshPowerLoss"},
+               {"outages", "extraSeed"},
                {"metastability", "gate"}};
 
 static bool is_key(const char *line, const char *key)

@@ -44,7 +44,7 @@ static bool read_merged(struct plan *plan, struct results *results, uint64_t *en
     }
     bool is_fine = true;
     for (uint32_t i = 0; i < plan->cell_count && is_fine; i++) {
-        if (asked.cells[i].spared > 0) {
+        if (plan->seed_count - asked.cells[i].spared < stopping_seed_count(plan, i)) {
             ends[i] = 0;
         } else if (ids[i] != 0 && ends[i] < plan->seed_count) {
             is_fine = find_end(plan, results, ids[i], &ends[i], err);

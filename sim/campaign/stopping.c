@@ -11,10 +11,12 @@
 #include "analysis/outcome/gate.h"
 #include "sim/base/base.h"
 #include "sim/spec/outage_test.h"
+#include "sim/spec/program.h"
 
 #include <stdlib.h>
 
-#define POWER_MAX 50
+#define POWER_MAX  50
+#define RANK_USUAL (UINT64_C(1) << 63) /* a preferred cell lacks this bit */
 
 uint64_t stopping_look(uint32_t power)
 {
@@ -90,11 +92,46 @@ static void rank_cells(struct stopping *stopping)
     const struct cell *cells = stopping->plan->cells;
     for (uint64_t i = 0, first = 0; i < stopping->plan->cell_count; i++) {
         const struct run_spec *spec = &cells[i].spec;
-        const uint64_t group =
-            spec_case_start_ns(spec) > 0 ? spec_group_of_service(spec, spec->outage->service) : 0;
+        const uint64_t group = spec_case_start_ns(spec) == 0 ? 0
+                               : spec->outage->service != NULL
+                                   ? spec_group_of_service(spec, spec->outage->service)
+                                   : NODE_SET_MAX;
         first = spec_cases_share_boot(spec, &cells[first].spec) ? first : i;
-        stopping->cells[i].rank = (((first * (NODE_SET_MAX + 1)) + group) << 32) + i;
+        stopping->cells[i].rank = RANK_USUAL + (((first * (NODE_SET_MAX + 1)) + group) << 32) + i;
     }
+}
+
+/* The seed chooses the node that is away. Web servers are all alike, but any other program may have
+ * roles that the scenario does not declare. */
+static bool depends_on_chance(const struct run_spec *spec)
+{
+    const char *service = spec->outage->service;
+    const struct spec_group *part = service != NULL ? spec_find_part(spec, service) : NULL;
+    if (part == NULL) {
+        return spec->outage->kind == OUTAGE_RANDOM;
+    }
+    const bool is_web =
+        spec_runs_programs(part) && spec_program_of(part)->protocol == SPEC_PROTOCOL_HTTP &&
+        spec_program_of(part)->roles.count == 0 && spec_program_of(part)->role_command[0] == '\0';
+    return part->count - part->spare_count > 1 && !is_web;
+}
+
+uint64_t stopping_seed_count(const struct plan *plan, uint32_t cell)
+{
+    const struct run_spec *spec = &plan->cells[cell].spec;
+    const uint64_t count = plan->seed_count;
+    const bool omits_last =
+        spec->outage != NULL && spec->outage->has_extra_seed && count > plan->regressions + 1 &&
+        plan_seed(plan, count - 1) == spec->outage->extra_seed && !depends_on_chance(spec);
+    return omits_last ? count - 1 : count;
+}
+
+const char *stopping_reason(const struct plan *plan)
+{
+    const struct run_spec *spec = &plan->cells[0].spec;
+    return spec->outage != NULL           ? "their cases omit outages.extraSeed"
+           : spec->metastability.has_gate ? "metastability.gate has decided"
+                                          : "estimates have reached availability.precision";
 }
 
 void stopping_init(struct stopping *stopping, const struct plan *plan)
@@ -111,7 +148,8 @@ void stopping_init(struct stopping *stopping, const struct plan *plan)
         cell->is_sequential =
             fleet->is_asked && fleet->is_sequential && fleet->estimator != SPEC_ESTIMATOR_DECOMPOSE;
         cell->is_gated = gate_is_asked(&plan->cells[i].spec);
-        cell->end = plan->seed_count;
+        cell->end = stopping_seed_count(plan, i);
+        stopping->spared += plan->seed_count - cell->end;
         cell->look = cell->is_sequential && plan->seed_count > 1 ? 1 : plan->seed_count;
         if (cell->is_gated) {
             cell->look = STOPPING_STEP < plan->seed_count ? STOPPING_STEP : plan->seed_count;
@@ -123,12 +161,21 @@ void stopping_init(struct stopping *stopping, const struct plan *plan)
 void stopping_go_blind(struct stopping *stopping, const uint64_t *ends)
 {
     stopping->heap_count = 0;
+    stopping->spared = 0;
     for (uint32_t i = 0; i < stopping->plan->cell_count; i++) {
-        const uint64_t all = stopping->plan->seed_count;
+        const uint64_t all = stopping_seed_count(stopping->plan, i);
         const uint64_t end = ends == NULL || ends[i] > all ? all : ends[i];
         stopping->cells[i] =
             (struct stopping_cell){.end = end, .look = end, .rank = stopping->cells[i].rank};
         make_ready(stopping, i);
+    }
+}
+
+void stopping_prefer(struct stopping *stopping, uint32_t cell)
+{
+    stopping->cells[cell].rank &= ~RANK_USUAL;
+    for (uint32_t at = stopping->heap_count / 2; at-- > 0;) {
+        sift_down(stopping, at);
     }
 }
 

@@ -41,11 +41,18 @@ struct stopping {
     uint64_t spared; /* runs that are not needed */
 };
 
+/* The number of seeds that a cell can need. A case of an outage test omits `outages.extraSeed` if
+ * that is the last of several, unless the case depends much on chance. */
+uint64_t stopping_seed_count(const struct plan *plan, uint32_t cell);
 void stopping_init(struct stopping *stopping, const struct plan *plan);
+/* Why a campaign of this plan spares runs. */
+const char *stopping_reason(const struct plan *plan);
 void stopping_release(struct stopping *stopping);
 /* Before the first run: who does not see all runs stops no cell, and does those of its first
  * ends[cell] seeds; NULL: of all. */
 void stopping_go_blind(struct stopping *stopping, const uint64_t *ends);
+/* Before the first run: the cell precedes the others with each seed. */
+void stopping_prefer(struct stopping *stopping, uint32_t cell);
 /* The next run; false: there is none, or all wait for runs that are not in. */
 bool stopping_next(struct stopping *stopping, uint32_t *cell, uint64_t *seed_index);
 /* A run of that cell is in `results`. False: they cannot be read. */

@@ -7,6 +7,7 @@
 #include "sim/base/diagnostics.h"
 #include "sim/campaign/job_export.h"
 #include "sim/campaign/question.h"
+#include "sim/campaign/stopping.h"
 #include "sim/campaign/shard.h"
 #include "sim/search/corpus.h"
 #include "sim/spec/program.h"
@@ -160,7 +161,10 @@ static void print_episodes(const struct plan *plan)
 
 static void print_plan(struct plan *plan, const struct arguments *arguments)
 {
-    const double runs = (double)plan->seed_count * plan->cell_count;
+    double runs = 0;
+    for (uint32_t i = 0; i < plan->cell_count; i++) {
+        runs += (double)stopping_seed_count(plan, i);
+    }
     const double cost_s = find_cost_s(plan, arguments->out);
     printf("%s  %u %s × %llu %s (%s) = %.0f runs\n", plan->name, plan->cell_count,
            plan->cell_count == 1 ? "configuration" : "configurations",

@@ -55,7 +55,7 @@ static void print_rows(struct live_rows *live, struct outcome *outcome, const st
 /* NULL: the case belongs to no row. */
 static uint32_t *missing_of(struct live_rows *live, const struct run_spec *spec)
 {
-    return spec_case_start_ns(spec) > 0
+    return spec_case_start_ns(spec) > 0 && spec->outage->service != NULL
                ? &live->missing[min_u64(spec_group_of_service(spec, spec->outage->service),
                                         NODE_SET_MAX)]
                : NULL;

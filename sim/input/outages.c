@@ -17,6 +17,9 @@
 
 /* A power loss and a recreation test the data, so the service need not stay away for long. */
 #define BRIEF         "5s"
+#define RESTART_NS    (2 * NS_PER_S) /* long enough for an attempt to reconnect to fail */
+#define SMOKE_NS      (10 * NS_PER_S)
+#define NO_SEED       UINT64_MAX      /* no scenario can name it as its full seed */
 #define GRACE_NS      (10 * NS_PER_S) /* Docker's default */
 #define GRACE_NS_MAX  (86400 * NS_PER_S)
 #define REPEAT_NS_MIN (4 * NS_PER_S)
@@ -44,11 +47,16 @@ static const struct kind {
                            "kind: NodeChaos, action: power-loss, unsynced: lost", true},
     [OUTAGE_RECREATE] = {"recreate", "recreate", "kind: NodeChaos, action: kill, recreate: true",
                          true},
+    [OUTAGE_RESTART] = {"restart", "restart", "kind: NodeChaos, action: kill", false},
     [OUTAGE_DELETE] = {"delete", "delete", "kind: NodeChaos, action: delete, mode: all", false},
     [OUTAGE_ROLLOUT] = {"rollout", "rollout", "kind: NodeChaos, action: rollout", false},
     [OUTAGE_DRAIN] = {"drain", "drain",
                       "kind: NodeChaos, action: drain, mode: rolling, interval: 0s", false},
     [OUTAGE_NODE_LOSS] = {"nodeLoss", "node-loss", "kind: NodeChaos, action: node-loss", false},
+    [OUTAGE_RESET] = {"reset", "reset",
+                      "kind: NetworkChaos, action: reset, clients: true, when: {message: '*', "
+                      "step: in-use, meanWait: 250ms, again: true}",
+                      false},
     [OUTAGE_FRESH] = {"freshPowerLoss", "fresh-power-loss",
                       "kind: NodeChaos, action: power-loss, unsynced: lost", true},
 };
@@ -77,6 +85,22 @@ static int64_t number_at(const struct schema_object *object, const struct yaml_n
 static int64_t setting_of(const struct yaml_node *tree, const char *name)
 {
     return number_at(&outages_object, yaml_find(tree, "outages"), name);
+}
+
+static bool is_smoke(const struct yaml_node *tree)
+{
+    return setting_of(tree, "smoke") != 0;
+}
+
+/* The key is `minDuration` or `maxDuration`. */
+static int64_t duration_ns(const struct yaml_node *tree, const char *key)
+{
+    return min_i64(setting_of(tree, key), is_smoke(tree) ? SMOKE_NS : INT64_MAX);
+}
+
+static int64_t resets_ns(const struct yaml_node *tree)
+{
+    return min_i64(setting_of(tree, "maxDuration"), is_smoke(tree) ? OUTAGES_RESETS_NS : INT64_MAX);
 }
 
 static bool is_automatic(const struct yaml_node *tree)
@@ -293,16 +317,19 @@ struct outage_cases outages_cases(const struct yaml_node *tree, struct arena *ar
     }
     struct vec cases;
     vec_init(&cases, sizeof(struct spec_outage), UINT32_MAX);
-    for (enum spec_outage_kind kind = OUTAGE_KILL; kind < OUTAGE_FRESH; kind++) {
-        add_kind(&cases, tree, kind, arena);
-    }
-    if (setting_of(tree, kinds[OUTAGE_FRESH].key) != 0) {
-        add_case(&cases,
-                 (struct spec_outage){.kind = OUTAGE_FRESH, .name = kinds[OUTAGE_FRESH].prefix});
+    for (enum spec_outage_kind kind = OUTAGE_KILL; kind < OUTAGE_RANDOM; kind++) {
+        if (is_smoke(tree) && (kind == OUTAGE_RESTART || kind == OUTAGE_FRESH)) {
+            continue;
+        }
+        if (kind < OUTAGE_RESET) {
+            add_kind(&cases, tree, kind, arena);
+        } else if (setting_of(tree, kinds[kind].key) != 0) {
+            add_case(&cases, (struct spec_outage){.kind = kind, .name = kinds[kind].prefix});
+        }
     }
     const struct yaml_node *faults = yaml_find(tree, "faults");
     const bool is_random = is_on(tree, "faultMix") || is_on(tree, "swarm");
-    if (is_random || (faults != NULL && faults->count > 0)) {
+    if (!is_smoke(tree) && (is_random || (faults != NULL && faults->count > 0))) {
         add_case(&cases, (struct spec_outage){.kind = OUTAGE_RANDOM,
                                               .name = is_random ? "random" : "faults"});
     }
@@ -310,7 +337,9 @@ struct outage_cases outages_cases(const struct yaml_node *tree, struct arena *ar
         arena_alloc_array(arena, cases.count + 1, sizeof(struct spec_outage)), cases.count};
     struct spec_outage common = {.within_ns = outages_within_ns(tree),
                                  .may_end_early = may_end_early(tree),
-                                 .full_seed = (uint64_t)setting_of(tree, "fullSeed"),
+                                 .has_extra_seed = convert_at(tree, "outages.extraSeed") != NULL,
+                                 .extra_seed = (uint64_t)setting_of(tree, "extraSeed"),
+                                 .is_smoke = is_smoke(tree),
                                  .full_ns_min = length_ns(tree, setting_of(tree, "maxDuration")),
                                  .is_automatic = is_automatic(tree)};
     for (uint32_t i = 0; i < cases.count; i++) {
@@ -318,6 +347,10 @@ struct outage_cases outages_cases(const struct yaml_node *tree, struct arena *ar
         common.kind = own->kind;
         common.name = own->name;
         common.service = own->service;
+        /* The service's kill already shows a late crash. */
+        common.full_seed = common.is_smoke || own->kind == OUTAGE_RESTART
+                               ? NO_SEED
+                               : (uint64_t)setting_of(tree, "fullSeed");
         result.items[i] = common;
     }
     vec_release(&cases);
@@ -392,12 +425,12 @@ static int64_t turnover_ns(const struct yaml_node *tree, const struct spec_outag
 int64_t outages_limit_ns(const struct yaml_node *tree, struct arena *arena)
 {
     const struct outage_cases cases = outages_cases(tree, arena);
-    int64_t away_ns = setting_of(tree, "maxDuration");
+    int64_t away_ns = resets_ns(tree); /* no kill lasts longer */
     for (uint32_t i = 0; i < cases.count; i++) {
         if (cases.items[i].kind == OUTAGE_RECREATE) {
             away_ns = max_i64(away_ns, grace_ns(tree, &cases.items[i]));
         } else if (cases.items[i].kind == OUTAGE_NODE_LOSS) {
-            away_ns = max_i64(away_ns, NOTICE_NS + setting_of(tree, "maxDuration"));
+            away_ns = max_i64(away_ns, NOTICE_NS + duration_ns(tree, "maxDuration"));
         } else if (is_for_pods(cases.items[i].kind)) {
             away_ns = max_i64(away_ns, turnover_ns(tree, &cases.items[i]));
         }
@@ -482,7 +515,8 @@ static const struct yaml_node *victims_of(const struct yaml_node *tree,
     for (uint32_t i = 0; i < groups->count; i++) {
         const struct yaml_node *group = groups->items[i];
         if (outage->service != NULL ? is_named(group, outage->service)
-                                    : is_service(group) || is_set_up_job(groups, group)) {
+                                    : is_service(group) || (outage->kind == OUTAGE_FRESH &&
+                                                            is_set_up_job(groups, group))) {
             names[count++] = yaml_scalar_new(arena, place, yaml_text_at(group, "name"));
         }
     }
@@ -519,7 +553,7 @@ static const struct yaml_node *with_start(const struct yaml_node *fault,
         when = with(arena, when, "selector", yaml_find(fault, "selector"));
     }
     const char *end =
-        duration_text(arena, start_ns(tree) + REPEAT_NS_MIN + setting_of(tree, "maxDuration") / 3);
+        duration_text(arena, start_ns(tree) + REPEAT_NS_MIN + duration_ns(tree, "maxDuration") / 3);
     return with(arena, with(arena, fault, "when", when), "between",
                 yaml_parse_own(arena_printf(arena, "[%s, %s]", start, end), arena));
 }
@@ -529,8 +563,9 @@ static const struct yaml_node *fault_of(const struct yaml_node *tree,
 {
     const struct kind *kind = &kinds[outage->kind];
     const int64_t extra_ns = outage->kind == OUTAGE_NODE_LOSS ? NOTICE_NS : 0;
-    const int64_t most_ns = extra_ns + setting_of(tree, "maxDuration");
-    const int64_t least_ns = extra_ns + setting_of(tree, "minDuration");
+    const int64_t most_ns = min_i64(extra_ns + duration_ns(tree, "maxDuration"),
+                                    outage->kind == OUTAGE_RESTART ? RESTART_NS : INT64_MAX);
+    const int64_t least_ns = extra_ns + duration_ns(tree, "minDuration");
     const char *duration = kind->hits_all        ? BRIEF ", mode: all"
                            : least_ns >= most_ns ? duration_text(arena, most_ns)
                                                  : arena_printf(arena, "{min: %s, max: %s}",
@@ -542,6 +577,12 @@ static const struct yaml_node *fault_of(const struct yaml_node *tree,
         arena_printf(arena, "{name: %s, %s, duration: %s}", name, kind->fault, duration), arena);
     fault =
         with(arena, fault, "selector", with(arena, NULL, "group", victims_of(tree, outage, arena)));
+    if (outage->kind == OUTAGE_RESET) {
+        const char *period = arena_printf(arena, "[%s, %s]", duration_text(arena, start_ns(tree)),
+                                          duration_text(arena, start_ns(tree) + resets_ns(tree)));
+        return with(arena, with(arena, fault, "duration", NULL), "between",
+                    yaml_parse_own(period, arena));
+    }
     if (is_for_pods(outage->kind) && outage->kind != OUTAGE_NODE_LOSS) {
         fault = with(arena, fault, "duration", NULL);
     }

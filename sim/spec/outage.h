@@ -22,15 +22,18 @@ enum spec_outage_kind {
     OUTAGE_PARTITION,  /* from all other nodes and the clients */
     OUTAGE_POWER_LOSS, /* after the disks have settled */
     OUTAGE_RECREATE,   /* a new container, with the old volumes */
+    OUTAGE_RESTART,    /* a kill that is over after a moment */
     OUTAGE_DELETE,     /* all pods of a workload simultaneously */
     OUTAGE_ROLLOUT,
     OUTAGE_DRAIN,     /* the machines of all its pods, one after the other */
     OUTAGE_NODE_LOSS, /* the machine of one pod */
+    OUTAGE_RESET,     /* of the busy connections of all services */
     OUTAGE_FRESH,     /* all nodes lose power just after their first boot */
     OUTAGE_RANDOM,    /* "random": `faultMix` or `swarm`. "faults": only those of `faults`. */
 };
 
-/* Every kind but OUTAGE_RANDOM has exactly one fault, which only a power loss repeats. */
+/* Every kind but OUTAGE_RANDOM has exactly one fault, which only a power loss and a reset
+ * repeat. */
 struct spec_outage {
     enum spec_outage_kind kind;
     const char *name; /* of the case, such as "kill-db" */
@@ -42,6 +45,9 @@ struct spec_outage {
     bool may_end_early;
     uint64_t full_seed;  /* which still gets the whole time for recovery */
     int64_t full_ns_min; /* and lasts at least this long */
+    bool has_extra_seed; /* which only the cases that depend on chance run (stopping.h) */
+    uint64_t extra_seed;
+    bool is_smoke;
     /* With `within: auto`, a run raises `within_ns` and the following (sim/fault/deadline.h). */
     bool is_automatic;
     int64_t due_ns;     /* a recovery until this instant is in time, even beyond `within_ns` */

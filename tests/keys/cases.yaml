@@ -454,7 +454,7 @@ contexts:
       load.*.rate: 3/s
       faults: null
       outages: {kill: [], partition: [], powerLoss: [], minDuration: 1s, maxDuration: 2s, within: 1s}
-  - {keys: "outages.{kill,partition,powerLoss,recreate}", values: [[store]]}
+  - {keys: "outages.{kill,partition,powerLoss,recreate,restart}", values: [[store]]}
   - {keys: "outages.{freshPowerLoss,minDuration,maxDuration,case}", with: {outages.kill: all}}
   - {keys: outages.minDuration, values: [2s]}
   - {keys: outages.maxDuration, values: [1s]}
@@ -969,6 +969,15 @@ exceptions:
   - keys: outages.startRaces
     kinds: anywhere
     reason: It needs services that race, which tests/cli/import_requests.sh has.
+  - keys: "outages.{extraSeed,smoke}"
+    kinds: anywhere
+    reason: They need long runs of programs, which tests/cli/outages_smoke.sh has.
+  - keys: "outages.reset faults[].when.outlastExpiry"
+    kinds: anywhere
+    reason: They need programs that call each other, which tests/cli/field_faults.sh has.
+  - keys: "checks[].always.exceptLast"
+    kinds: anywhere
+    reason: It needs a store that syncs periodically, which tests/cli/periodic_sync.sh has.
   - keys: outages.fullSeed
     kinds: anywhere
     reason: It needs long runs of programs, which tests/cli/outages_speed.sh has.

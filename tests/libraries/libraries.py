@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Tests squall's verdicts on programs with real client libraries, and on their broken twins.
 
-Each program is imported from a Compose file, and its server is killed and partitioned. A program must pass if its work
-resumes on Linux, and must fail otherwise. If squall cannot parse the broken hop, it may name it as not tested instead.
-programs/programs.yml describes how to add a program."""
+Each program is imported from a Compose file, and its server is killed, restarted and partitioned. Its busy connections are
+reset too. A program must pass if its work resumes on Linux, and must fail otherwise. If squall cannot parse the broken hop, it
+may name it as not tested instead. programs/programs.yml describes how to add a program."""
 import argparse
 import concurrent.futures
 import json
@@ -98,9 +98,11 @@ def simulate(options, program, project, form, recovers):
     settings = [f'system.compose.variables.BROKEN={int(form == "twin")}']
     if not options.all_cases:
         settings += [f'outages.kill=[{program.callee}]', f'outages.partition=[{program.callee}]', 'faultMix=false',
-                     'outages.powerLoss=[]', 'outages.recreate=[]', 'outages.freshPowerLoss=false']
+                     f'outages.restart=[{program.callee}]', 'outages.powerLoss=[]', 'outages.recreate=[]',
+                     'outages.freshPowerLoss=false']
     if options.as_native:
-        settings += ['outages.partition=[]', f'outages.maxDuration={native.OUTAGE_S}s']
+        settings += ['outages.partition=[]', 'outages.restart=[]', 'outages.reset=false',
+                     f'outages.maxDuration={native.OUTAGE_S}s']
     result, cpu_s = call_squall(options, project, 'run', 'scenario.yaml', '--restart', '--format=json', '--jobs=1',
                                 f'--seeds=1..{options.seeds}', *(f'--set={setting}' for setting in settings))
     (project / f'{form}.json').write_text(result.stdout)

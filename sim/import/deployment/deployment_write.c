@@ -5,6 +5,7 @@
 
 #include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/import/deployment/connection_cases.h"
 #include "sim/import/deployment/installation.h"
 #include "sim/import/deployment/known_defects.h"
 #include "sim/import/deployment/start_race.h"
@@ -594,17 +595,11 @@ static void put_outages(const struct deployment *deployment, struct outline *sce
         outline_put(outages, "recreate", arena_printf(deployment->arena, "[%s]", recreate),
                     "a new container keeps only its volumes");
     }
+    connection_cases_put(deployment, outages);
     outline_put(outages, "freshPowerLoss", "true", "a power loss just after installation");
-    for (uint32_t i = 0; i < deployment->service_count; i++) {
-        const struct service *service = &deployment->services[i];
-        if (service->raced != 0) {
-            outline_put(
-                outline_at(outages, "startRaces"), quoted(deployment, service->name),
-                arena_printf(deployment->arena, "[%s]", start_race_stores(deployment, service)),
-                "in that case it does not wait, as in the Compose file");
-        }
-    }
+    start_race_put_outages(deployment, outages);
     outline_put(outages, "within", "auto", "or the time in which requests must succeed again");
+    outline_put(outages, "extraSeed", "2", "only for random faults, and for nodes with roles");
     outline_put(scenario, "faultMix", "{timeout: 6s}", "the last case has random faults");
 }
 
@@ -656,6 +651,7 @@ void deployment_write_test(const struct deployment *deployment, struct outline *
         outline_put(outline_item(outline_list(scenario, "checks")), "always",
                     "{invariant: no-lost-acked-write}", NULL);
     }
+    connection_cases_put_checks(deployment, scenario);
     put_client(scenario);
     put_outages(deployment, scenario);
     known_defects_put(deployment, scenario);

@@ -164,3 +164,16 @@ const char *start_race_stores(const struct deployment *deployment, const struct 
     }
     return names;
 }
+
+void start_race_put_outages(const struct deployment *deployment, struct outline *outages)
+{
+    struct arena *arena = deployment->arena;
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct service *service = &deployment->services[i];
+        if (service->raced != 0) {
+            outline_put(outline_at(outages, "startRaces"), outline_quote(arena, service->name),
+                        arena_printf(arena, "[%s]", start_race_stores(deployment, service)),
+                        "in that case it does not wait, as in the Compose file");
+        }
+    }
+}

@@ -23,5 +23,7 @@ void start_race_put(const struct deployment *deployment, const struct service *s
                     struct outline *options);
 /* The stores for which the service must wait, as the items of a YAML list. NULL: there is none. */
 const char *start_race_stores(const struct deployment *deployment, const struct service *service);
+/* Writes `startRaces`. */
+void start_race_put_outages(const struct deployment *deployment, struct outline *outages);
 
 #endif

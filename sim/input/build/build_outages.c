@@ -39,6 +39,13 @@ static const struct schema_key outages_keys[] = {
      .description = "Services or clusters whose containers are all replaced, as by 'docker compose "
                     "up --force-recreate --no-deps SERVICE'",
      .example = "[stores, api]"},
+    {.name = "restart",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .initial = "[]",
+     .description = "Services of which one node is killed for only 2 s. A client that waits long "
+                    "before it reconnects then stands out",
+     .example = "[db]"},
     {.name = "delete",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
@@ -66,6 +73,13 @@ static const struct schema_key outages_keys[] = {
      .description =
          "Workloads of which one pod's machine is lost for 1 minute, plus the time of a kill",
      .example = "[db]"},
+    {.name = "reset",
+     .type = SCHEMA_BOOLEAN,
+     .initial = "false",
+     .description =
+         "Whether one case keeps resetting the connections of all services while they are "
+         "in use, for 'maxDuration'. Some resets cut a message",
+     .example = "true"},
     {.name = "freshPowerLoss",
      .type = SCHEMA_BOOLEAN,
      .initial = "true",
@@ -112,6 +126,21 @@ static const struct schema_key outages_keys[] = {
          "has worked for 20 s. The default is the scenario's first seed. It is 'all' if the "
          "scenario has 'time.limit' or thresholds, so every run lasts until the limit",
      .example = "all"},
+    {.name = "extraSeed",
+     .type = SCHEMA_COUNT,
+     .max = INT64_MAX,
+     .description =
+         "If this seed is the last of several, only the cases that depend much on chance "
+         "run it: 'random', and those of a group with several nodes that have roles",
+     .example = "2"},
+    {.name = "smoke",
+     .type = SCHEMA_BOOLEAN,
+     .initial = "false",
+     .description =
+         "Omits the cases 'random', 'faults' and 'fresh-power-loss', the short restarts, "
+         "outages longer than 10 s and the wait for late crashes. `squall run --smoke` "
+         "sets it",
+     .example = "true"},
     {.name = "case",
      .type = SCHEMA_TEXT,
      .description = "The only case to run. By default, each case is a configuration with the label "
@@ -185,6 +214,7 @@ void build_outages(struct build *build)
     check_services(build, view, "partition");
     check_services(build, view, "powerLoss");
     check_services(build, view, "recreate");
+    check_services(build, view, "restart");
     check_services(build, view, "delete");
     check_services(build, view, "rollout");
     check_services(build, view, "drain");
