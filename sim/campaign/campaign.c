@@ -43,6 +43,7 @@
 #define COMMIT_NS          INT64_C(1000000000)
 #define COMMIT_NS_MAX      (10 * COMMIT_NS)
 #define KEEP_WINDOWS_SEEDS 3
+#define ANNOUNCED_MAX      5 /* failures that are printed as they come */
 #define LOCKED_SAID        2 /* so often a short reader is met without a word */
 #define SOURCE_AHEAD       2 /* what comes next depends on what comes out */
 
@@ -66,8 +67,8 @@ struct campaign {
     struct stopping stopping;
     const struct results_identity *identities; /* of the plan's cells */
     struct results_found *found;               /* those that the file had */
-    bool *has_asks;   /* of each cell: the file knows which metrics its runs have */
-    bool is_unproven; /* ended before it was known whether other builds have stored the same */
+    bool *has_asks;    /* of each cell: the file knows which metrics its runs have */
+    bool is_unproven;  /* ended before it was known whether other builds have stored the same */
     struct order held; /* it waits for the episodes of its seed, if `is_held` */
     bool is_held;
     uint64_t prepared_index; /* of the seed whose episodes ran last, plus 1 */
@@ -455,6 +456,21 @@ static bool is_futile(const struct run_spec *spec, const struct run_result *resu
            !spec_accepts(spec, interference_row_of(kind)->word, "");
 }
 
+/* The summary may be minutes away. */
+static void announce_failure(const struct campaign *campaign, const struct delivery *delivery)
+{
+    const struct cell *cell = &campaign->plan->cells[delivery->order.cell];
+    const bool is_wanted = campaign->options->starts_with_failures ||
+                           (campaign->progress.is_terminal && catalog_runs_programs(&cell->spec) &&
+                            campaign->options->source == NULL);
+    if (is_wanted && !campaign->options->is_quiet && campaign->progress.failing <= ANNOUNCED_MAX) {
+        progress_clear_line();
+        (void)fprintf(stderr, "  FAIL %s: %s%sseed %llu\n", delivery->result->reason, cell->label,
+                      cell->label[0] != '\0' ? ", " : "",
+                      (unsigned long long)delivery->result->seed);
+    }
+}
+
 static void on_delivery(void *context, const struct delivery *delivery)
 {
     struct campaign *campaign = context;
@@ -505,6 +521,7 @@ static void on_delivery(void *context, const struct delivery *delivery)
     campaign->progress.sim_ns += result->sim_ns;
     if (result->verdict == VERDICT_FAIL || result->verdict == VERDICT_ERROR) {
         progress_fail(&campaign->progress, result->reason);
+        announce_failure(campaign, delivery);
     }
     const struct campaign_source *source = campaign->options->source;
     if (source != NULL) {
@@ -552,6 +569,27 @@ static void take_shard(struct campaign *campaign)
         }
     }
     campaign->progress.total = campaign->total;
+}
+
+static bool prefer_label(void *context, const struct results_row *row)
+{
+    struct campaign *campaign = context;
+    for (uint32_t i = 0; i < campaign->plan->cell_count; i++) {
+        if (strcmp(campaign->plan->cells[i].label, row->values[0].text) == 0) {
+            stopping_prefer(&campaign->stopping, i);
+        }
+    }
+    return true;
+}
+
+/* The cells of changed code are new ones, so their labels identify them. */
+static bool prefer_failures(struct campaign *campaign, struct err *err)
+{
+    return !campaign->options->starts_with_failures ||
+           results_query(campaign->results,
+                         "SELECT label FROM outcome_cell JOIN cell c USING(cell_id) WHERE EXISTS "
+                         "(SELECT 1 FROM run r WHERE r.cell_id=c.cell_id AND verdict='fail')",
+                         NULL, 0, prefer_label, campaign, err);
 }
 
 static const char *iso_now(char out[32])
@@ -697,8 +735,8 @@ bool campaign_run(struct results *results, struct plan *plan,
     };
     struct timespec began;
     clock_gettime(CLOCK_REALTIME, &began);
-    bool is_fine = register_cells(&campaign, &pool, err) && run_all(&campaign, &pool, err) &&
-                   !campaign.is_failed &&
+    bool is_fine = prefer_failures(&campaign, err) && register_cells(&campaign, &pool, err) &&
+                   run_all(&campaign, &pool, err) && !campaign.is_failed &&
                    software_record_programs(results, plan, outcome->cell_ids, &began, err);
     progress_end(&campaign.progress);
     stopping_release(&campaign.stopping);

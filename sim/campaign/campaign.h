@@ -43,6 +43,9 @@ struct campaign_options {
     struct shard shard;                   /* without a source: only the runs of this part */
     const uint64_t *ends; /* of a shard: only the first ends[cell] seeds; NULL: all */
     bool tells_failures;  /* the caller will store stories, so workers may begin with that */
+    /* The cells that failed in the file's last outcome run first, and failures are printed at once.
+     */
+    bool starts_with_failures;
     /* The first seed of the cell is in the file. It may be NULL. False ends the campaign. */
     bool (*on_first_seed)(void *context, uint32_t cell, bool is_new, struct err *err);
     void *context;

@@ -17,10 +17,12 @@
 #include "sim/campaign/progress.h"
 #include "sim/campaign/question.h"
 #include "sim/campaign/rounds.h"
+#include "sim/campaign/stopping.h"
 #include "sim/cli/live_rows.h"
 #include "sim/cli/open_bundle.h"
 #include "sim/cli/run_cost.h"
 #include "sim/cli/run_coverage.h"
+#include "sim/cli/run_options.h"
 #include "sim/search/corpus.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/versions.h"
@@ -55,6 +57,7 @@ enum {
     KEY_RECHECK,
     KEY_SERIES,
     KEY_QUICK,
+    KEY_SMOKE,
     KEY_LABEL,
     KEY_MIN_RUNS,
     KEY_FORMAT,
@@ -86,6 +89,8 @@ static const struct argp_option options[] = {
      0},
     {"out", 'o', "DIR", 0, "directory for results.sqlite (default out/NAME)", 0},
     {"quick", KEY_QUICK, NULL, 0, "run only the first ten seeds", 0},
+    {"smoke", KEY_SMOKE, NULL, 0,
+     "run a short form of an outage test, and first the cases that failed last time", 0},
     {"no-regressions", KEY_NO_REGRESSIONS, NULL, 0, "skip the seeds of " CORPUS_FILE, 0},
     {"baseline", KEY_BASELINE, "OLD", 0,
      BASELINE_HELP "; OLD is read before anything is written to it", 0},
@@ -113,10 +118,11 @@ struct arguments {
     bool is_resume;
     bool has_coverage;
     bool is_quick;
+    bool is_smoke;
     bool has_no_regressions;
     bool is_quiet;
     bool has_details;
-    uint32_t recheck;
+    uint32_t recheck; /* UINT32_MAX while it is not set */
     enum judge_windows windows;
     const char *out;
     const char *baseline;
@@ -129,29 +135,6 @@ struct arguments {
     bool is_until_precise;
     struct outputs outputs;
 };
-
-static uint32_t parse_percent(struct argp_state *state, const char *text)
-{
-    char *end;
-    long value = strtol(text, &end, 10);
-    if (end == text || value < 0 || value > 100 || (*end != '\0' && strcmp(end, "%") != 0)) {
-        usage_error(state, MISTAKE_INVALID_VALUE, "'%s' is not a percentage such as 5%%", text);
-    }
-    return (uint32_t)value;
-}
-
-static enum judge_windows parse_series(struct argp_state *state, const char *text)
-{
-    static const char *const words[] = {"none", "failing", "all"};
-    for (uint32_t i = 0; i < ARRAY_COUNT(words); i++) {
-        if (strcmp(words[i], text) == 0) {
-            return (enum judge_windows)i;
-        }
-    }
-    usage_error(state, MISTAKE_UNKNOWN_VALUE, "--keep-series takes failing, all or none, not '%s'",
-                text);
-    return JUDGE_WINDOWS_FAILING;
-}
 
 /* What only one of many machines is asked. */
 static error_t parse_part(int key, const char *argument, struct argp_state *state)
@@ -197,9 +180,8 @@ static void check_arguments(struct argp_state *state, const struct arguments *ar
     if (arguments->is_quiet && arguments->has_details) {
         usage_error(state, MISTAKE_CONFLICTING_OPTIONS, "give only one of --quiet and --details");
     }
-    if (arguments->is_record_only &&
-        (arguments->outputs.count > 0 || arguments->baseline != NULL || arguments->runs_min > 0 ||
-         arguments->has_details)) {
+    if (arguments->is_record_only && (arguments->outputs.count > 0 || arguments->baseline != NULL ||
+                                      arguments->runs_min > 0 || arguments->has_details)) {
         usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
                     "--record-only evaluates nothing: give --format, --details, --baseline and "
                     "--min-runs to `squall gate`");
@@ -231,10 +213,10 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         arguments->has_coverage = true;
         return 0;
     case KEY_RECHECK:
-        arguments->recheck = parse_percent(state, argument);
+        arguments->recheck = run_options_parse_percent(state, argument);
         return 0;
     case KEY_SERIES:
-        arguments->windows = parse_series(state, argument);
+        arguments->windows = run_options_parse_series(state, argument);
         return 0;
     case 'o':
         arguments->out = argument;
@@ -244,6 +226,10 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case KEY_QUICK:
         arguments->is_quick = true;
+        return 0;
+    case KEY_SMOKE:
+        arguments->is_smoke = true;
+        run_options_set_smoke(state);
         return 0;
     case KEY_NO_REGRESSIONS:
         arguments->has_no_regressions = true;
@@ -263,6 +249,9 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_SUCCESS:
         check_arguments(state, arguments);
+        if (arguments->recheck == UINT32_MAX) {
+            arguments->recheck = arguments->is_smoke ? 0 : 5;
+        }
         return 0;
     default:
         return parse_part(key, argument, state);
@@ -316,13 +305,6 @@ static void print_head(const struct entry *entry, const struct shard *shard, FIL
     fflush(out);
 }
 
-static const char *why_spared(const struct plan *plan)
-{
-    return plan->cells[0].spec.metastability.has_gate
-               ? "metastability.gate has decided"
-               : "estimates have reached availability.precision";
-}
-
 /* What there is to say of runs that were not made now. `lacking`: those that the file lacks. */
 static void print_missing(const struct campaign_outcome *outcome, unsigned long long lacking,
                           const struct arguments *arguments, const struct plan *plan, FILE *out)
@@ -347,7 +329,7 @@ static void print_missing(const struct campaign_outcome *outcome, unsigned long 
     }
     if (outcome->spared > 0 && !arguments->is_quiet) {
         fprintf(out, "  %llu runs were not needed: %s\n", (unsigned long long)outcome->spared,
-                why_spared(plan));
+                stopping_reason(plan));
     }
     if (outcome->skipped > 0 && !arguments->is_quiet) {
         fprintf(out, "  %llu of the runs were reused; use --restart to discard them\n",
@@ -422,6 +404,7 @@ static bool tell_failures(const struct ended *ended, struct outcome *outcome, st
         arguments->windows == JUDGE_WINDOWS_NONE) {
         return true;
     }
+    (void)fflush(arguments->outputs.text);
     progress_init(&progress, 0, arguments->is_quiet);
     progress.activity = "repeating the first failures to explain them";
     const bool is_stored =
@@ -475,7 +458,9 @@ static void print_end(const struct ended *ended, const struct outcome *outcome,
                 ended->arguments->is_quiet ? "" : "  ", ended->plan->name, (long long)outcome->runs,
                 outcome->runs == 1 ? "run" : "runs", ended->path, outcome->status);
     } else if (ended->arguments->is_quiet) {
-        fprintf(out, "%s: ", ended->plan->name);
+        fprintf(out, "%s%s: ", ended->plan->name,
+                ended->arguments->is_smoke ? " (smoke test, without random faults or long outages)"
+                                           : "");
         text_verdict(outcome, out);
     } else {
         if (ended->arguments->has_details) {
@@ -504,6 +489,7 @@ static bool run_plan(struct folder *folder, struct entry *entry, const struct ar
         .command_line = arguments->command_line,
         .shard = arguments->shard,
         .tells_failures = arguments->windows != JUDGE_WINDOWS_NONE && !arguments->has_coverage,
+        .starts_with_failures = arguments->is_smoke,
     };
     struct campaign_outcome campaign = {0};
     struct plan *plan = &entry->opened.plan;
@@ -620,6 +606,9 @@ static void open_one(struct entry *entry, const char *file, const struct argumen
                                         .seeds = arguments->seeds,
                                         .is_quick = arguments->is_quick};
     entry->status = open_input(&entry->opened, file, NULL, &plan_options);
+    if (entry->status == EXIT_HELD && arguments->is_smoke) {
+        entry->status = run_options_apply_smoke(&entry->opened, arguments->seeds != NULL);
+    }
     if (entry->status == EXIT_HELD && arguments->seeds == NULL && !arguments->has_no_regressions) {
         entry->status = add_regressions(entry, file, shared_options.set_count > 0);
         if (entry->status != EXIT_HELD) {
@@ -673,7 +662,7 @@ static void close_entries(struct vec *entries)
 static int open_baselines(const struct vec *entries, const struct arguments *arguments)
 {
     const char *name = arguments->baseline;
-    const bool is_chosen = arguments->seeds != NULL || arguments->is_quick;
+    const bool is_chosen = arguments->seeds != NULL || arguments->is_quick || arguments->is_smoke;
     struct err err = {0};
     int status = EXIT_HELD;
     for (uint32_t i = 0; i < entries->count && name != NULL && status == EXIT_HELD; i++) {
@@ -822,14 +811,14 @@ int cmd_run(int argc, char **argv)
 {
     static const struct argp_child children[] = {
         {.argp = &workers_argp}, {.argp = &set_argp}, {.argp = &trust_argp}, {0}};
-    static const struct argp argp = {
-        options, parse, "SCENARIO...|BUNDLE", doc, children, NULL, NULL};
+    static const struct argp argp = {options, parse, "SCENARIO...|BUNDLE", doc, children,
+                                     NULL,    NULL};
     struct text command_line;
     text_init(&command_line);
     add_command_line(&command_line, "run", argv);
     struct arguments arguments = {
         .fail_fast = UINT64_MAX,
-        .recheck = 5,
+        .recheck = UINT32_MAX,
         .windows = JUDGE_WINDOWS_FAILING,
         .command_line = text_of(&command_line),
     };

@@ -61,7 +61,16 @@ def run_on_terminal(command, directory):
     return first_row or time.monotonic()
 
 
-def measure(title, squall, directory, source):
+def measure_smoke(title, squall, directory):
+    """The caches are warm, as after an edit."""
+    before_s = reaped_cpu_s()
+    subprocess.run([squall, 'run', 'test.yaml', '--allow-processes', '--restart', '--smoke'], cwd=directory,
+                   capture_output=True)
+    reap_orphans()
+    print(f'{title} with --smoke: {reaped_cpu_s() - before_s:.1f} CPU s')
+
+
+def measure(title, squall, directory, source, has_smoke=False):
     """Returns the CPU seconds and the findings."""
     with tempfile.TemporaryDirectory() as os.environ['XDG_CACHE_HOME']:
         before_s, began = reaped_cpu_s(), time.monotonic()
@@ -73,6 +82,8 @@ def measure(title, squall, directory, source):
                                      '--format', 'json=outcome.json'], directory)
         reap_orphans()
         cpu_s, wall_s = reaped_cpu_s() - before_s, time.monotonic() - began
+        if has_smoke:
+            measure_smoke(title, squall, directory)
     outcome = json.loads((directory / 'outcome.json').read_text())['outcomes'][0]
     findings = [[row[key] for key in FINDINGS] for row in outcome['outages']]
     print(f'{title}: {cpu_s:.1f} CPU s, of which import {import_s:.1f}; first row after {first_row - began:.0f} s, '
@@ -84,7 +95,7 @@ def measure(title, squall, directory, source):
 
 def compare_builds(arguments, name, directory):
     source = {'shop': shop, 'etcd': etcd}[name](directory)
-    new_s, new = measure(name, arguments.squall, directory, source)
+    new_s, new = measure(name, arguments.squall, directory, source, has_smoke=True)
     if not arguments.old_squall:
         return bool(new)
     old_s, old = measure(f'{name}, old build', arguments.old_squall, directory, source)
