@@ -83,7 +83,8 @@ done
 guess '{r: {image: redis, command: [redis-cli, -h, other, ping]}}' '.load == null'
 pair='r1: {image: redis, command: --appendonly yes}, r2: {image: redis, command: --appendonly yes'
 guess "{$pair}}" '.load | map(.target) == ["r1", "r2"]'
-guess "{$pair --replicaof r1 6379}}" '.load | map(.target) == ["r1"]'
+guess "{$pair --replicaof r1 6379}}" '.load | map(.target) == ["r1"]' '.checks[1].always.name == "r2-agrees"'
+guess '{a: {image: a, ports: [80], depends_on: [r]}, r: {image: redis}}' '.outages | .restart == ["r"] and .reset and .extraSeed == 2'
 guess "{$pair --replicaof r1 6379}, s: {image: redis, command: redis-sentinel /s.conf}}" '.load | map(.target) == ["r1-cluster"]'
 guess "{r1: {image: redis, container_name: main, command: --appendonly yes}, r2: {image: redis, command: --replicaof main 6379},
     s: {image: redis, command: redis-sentinel /s.conf}}" '.load | map(.target) == ["r1-cluster"]'
