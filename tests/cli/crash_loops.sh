@@ -20,6 +20,7 @@ system:
                                 [ $n = 1 ] || [ $n -gt $((STARTS + 1)) ] || { echo locked; exit 1; }; exec busybox sleep 9999']
 faults: [{name: f, kind: NodeChaos, action: kill, at: 5s, duration: 1s}]
 checks: [always: process.runs]
+accept: [nothing-checked]
 seeds: 1
 END
 expect_outcome 1 'claim("process.runs").status == 1' -- run --out stuck
