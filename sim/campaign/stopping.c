@@ -101,7 +101,7 @@ static void rank_cells(struct stopping *stopping)
     }
 }
 
-/* The seed chooses the node that is away. Web servers are all alike, but any other program may have
+/* The seed chooses the node that is away. Web servers are identical, but any other program may have
  * roles that the scenario does not declare. */
 static bool depends_on_chance(const struct run_spec *spec)
 {

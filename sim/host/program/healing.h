@@ -64,7 +64,7 @@ void healing_note_restart(const struct node *node, const char *verb, const char 
 int64_t healing_proof_ns(int64_t life_ns);
 /* True if the node has exited with an error or too early, and has not run for long enough since. */
 bool healing_is_unstable(const struct node *node);
-/* True if its starts have failed alike for so long that the end of the run need not wait for it. */
+/* True if its starts have had one error for so long that the run need not wait for it. */
 bool healing_is_stuck(const struct node *node);
 /* The time that the node may need beyond its `readyTimeout`, to return and to prove stable. */
 int64_t healing_delay_ns(const struct node *node);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * How the faults of the mix depend on the system. That includes the seeds and times of those that
- * no coin enables (MIX_OWN in sim/input/mix.def). An outage test has only one or two seeds, so it
- * needs other plans than a search. */
+ * are not enabled at random (MIX_OWN in sim/input/mix.def). An outage test has only one or two
+ * seeds, so it needs other plans than a search. */
 #ifndef SQUALL_INPUT_BUILD_MIX_PLAN_H
 #define SQUALL_INPUT_BUILD_MIX_PLAN_H
 

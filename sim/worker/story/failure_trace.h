@@ -20,7 +20,7 @@
 struct run_prefix {
     uint64_t records;
     uint64_t digest;
-    bool is_repeated; /* the run of a story began alike */
+    bool is_repeated; /* the run of a story had this prefix */
 };
 
 /* The search for a violation's cause on disk, and for its guilty fault. */
