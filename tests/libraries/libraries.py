@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Tests squall's verdicts on programs with real client libraries, and on their broken twins.
 
-Each program is imported from a Compose file, and its server is killed, restarted and partitioned. Its busy connections are
-reset too. A program must pass if its work resumes on Linux, and must fail otherwise. If squall cannot parse the broken hop, it
-may name it as not tested instead. programs/programs.yml describes how to add a program."""
+Each program is imported from a Compose file, and its server is killed, restarted and partitioned. Its busy connections
+are reset too. A program must pass if its work resumes on Linux, and must fail otherwise. If squall cannot parse the
+broken hop, it may name it as not tested instead. programs/programs.yml describes how to add a program."""
 import argparse
 import concurrent.futures
 import json
