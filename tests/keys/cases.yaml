@@ -969,9 +969,11 @@ exceptions:
   - keys: outages.startRaces
     kinds: anywhere
     reason: It needs services that race, which tests/cli/import_requests.sh has.
-  - keys: "outages.{extraSeed,smoke}"
+  - keys: outages.extraSeed
+    reason: It applies only to the last of several seeds, which tests/cli/outages_smoke.sh has.
+  - keys: outages.smoke
     kinds: anywhere
-    reason: They need long runs of programs, which tests/cli/outages_smoke.sh has.
+    reason: It needs long runs of programs, which tests/cli/outages_smoke.sh has.
   - keys: "outages.reset faults[].when.outlastExpiry"
     kinds: anywhere
     reason: They need programs that call each other, which tests/cli/field_faults.sh has.
