@@ -30,6 +30,12 @@ expect 1 no-lost-acked-write -- squall replay small.yaml
 expect 0 -- squall run small.yaml --set system.options.wait=true
 expect 0 -- squall run mirror.yaml --set system.options.wait=true --seeds 1..5
 
+# The one seed of the result must not leave the test of fsync to chance.
+sed 's/action: kill/action: power-loss/' mirror.yaml >power.yaml
+expect 0 -- squall shrink -q power.yaml --seed 1 -o small.yaml
+expect 0 'unsynced: lost' -- cat small.yaml
+expect 0 -- squall run small.yaml --set system.options.wait=true --seeds 2..2
+
 # With all nodes down, shrink tries a single one, which then crashes or ends its worker.
 sed -i '/name: cut/d; s/selector: {node: n1}/mode: all/' mirror.yaml
 while read -r action; do
