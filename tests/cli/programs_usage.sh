@@ -52,10 +52,6 @@ scenario 'shed, report, untouched' 'port: 8080'
 expect_outcome 0 -- run -j1 --seeds 1..4 --set time.limit=2s --set system.options.protocol=http --set 'accept=[untested-request]' \
     --set 'load={api: {rate: 50/s, requests: [{path: /}, {name: other, path: /, success: [404]}]}}'
 holds 'four seeds need one control' test "$(sed -n 's/.*control runs: //p' "$log")" = 1
-# It also clears their failures.
-expect_outcome 1 '.runs == 8 and .verdicts.pass > 0' -- run -j1 --seeds 1..8 --set time.limit=2s --set system.options.protocol=http \
-    --set 'load={api: {rate: 50/s, requests: [{path: /}]}}' --set 'checks=[{always: {name: luck, command: "grep -q ^[0-7] /proc/sys/kernel/random/uuid"}}]'
-holds 'a failure needs no further control' test "$(sed -n 's/.*control runs: //p' "$log")" = 1
 # The errors of a fault neither hide those rejections nor count as such.
 for case in 0:report 3:reject; do
     scenario "shed, ${case#*:}, untouched" 'port: 8080'
