@@ -260,12 +260,17 @@ static void follow(struct tracing *tracing, struct call_trail *trail)
     }
 }
 
-/* True if the finding is a hop whose callee blames the calls, as for a stale token. */
+/* True if the finding is a hop whose callee blames the calls, as for a stale token or a write to a
+ * replica. */
 static bool is_rejected(const struct tracing *tracing)
 {
     const struct step step = {.hop = tracing->finding->flow};
-    return step.hop->role == FLOW_HOP &&
-           text_glob("HTTP 4*", most_failed(tracing, step)->last_error);
+    if (step.hop->role != FLOW_HOP) {
+        return false;
+    }
+    const char *error = most_failed(tracing, step)->last_error;
+    return *error != '\0' && !text_glob("HTTP 5*", error) &&
+           traffic_of(tracing, step.hop, tracing->late).errors > 0;
 }
 
 struct call_trail call_trail_follow(const struct unrecovered *unrecovered,

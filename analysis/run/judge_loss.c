@@ -73,14 +73,15 @@ static const struct sq_life_event *find_stop(const struct check_run *run,
     return first;
 }
 
-static const char *phrase_of(const struct check_run *run, const struct sq_life_event *stop)
+static const char *phrase_of(const struct check_run *run, int64_t limit_ns,
+                             const struct sq_life_event *stop)
 {
     const struct spec_outage *outage = run->spec->outage;
     const uint32_t group = run->nodes[stop->node].group;
     if (stop->what == SQ_LIFE_POWER && outage->kind != OUTAGE_NODE_LOSS) {
         return "a power loss drops what it has not synced to its disk";
     }
-    if (run->end >= 0 && stop->time >= run->end) {
+    if (stop->time >= limit_ns) {
         return "they did not outlast its graceful restart before the final reads";
     }
     if (outage->kind >= OUTAGE_FRESH ||
@@ -96,7 +97,7 @@ static const char *phrase_of(const struct check_run *run, const struct sq_life_e
                : "a kill drops what it has only in memory";
 }
 
-static void say_stop(const struct check_run *run, const struct gap *gap,
+static void say_stop(const struct check_run *run, int64_t limit_ns, const struct gap *gap,
                      const struct sq_life_event *stop, struct text *text)
 {
     const struct spec_group *group = &run->spec->groups[run->nodes[stop->node].group];
@@ -110,7 +111,8 @@ static void say_stop(const struct check_run *run, const struct gap *gap,
     } else {
         text_add(text, "acknowledged writes");
     }
-    text_printf(text, " at %" PRId64 "s: %s%s", stop->time / NS_PER_S, phrase_of(run, stop),
+    text_printf(text, " at %" PRId64 "s: %s%s", stop->time / NS_PER_S,
+                phrase_of(run, limit_ns, stop),
                 group->count - group->spare_count > 1 ? ", and no replica restored them" : "");
 }
 
@@ -139,7 +141,7 @@ static const struct result_hop *find_failed_hop(const struct run_result *result,
     return found;
 }
 
-static bool explain(const struct check *check, const struct run_result *result,
+static bool explain(const struct check *check, int64_t limit_ns, const struct run_result *result,
                     struct call_trail *trail, struct text *text)
 {
     const struct check_run *run = check->run;
@@ -151,7 +153,7 @@ static bool explain(const struct check *check, const struct run_result *result,
     const struct sq_life_event *stop = find_stop(run, losses_of(check), &gap, &is_alone);
     if (stop != NULL) {
         trail->group = run->nodes[stop->node].group;
-        say_stop(run, &gap, stop, text);
+        say_stop(run, limit_ns, &gap, stop, text);
         return is_alone;
     }
     const struct result_hop *hop =
@@ -167,8 +169,8 @@ static bool explain(const struct check *check, const struct run_result *result,
     return hop != NULL;
 }
 
-bool judge_explain_loss(const struct judge *judge, const struct run_result *result,
-                        struct call_trail *trail)
+bool judge_explain_loss(const struct judge *judge, int64_t limit_ns,
+                        const struct run_result *result, struct call_trail *trail)
 {
     const struct result_violation *first = result_first_violation(result);
     struct text text;
@@ -178,7 +180,8 @@ bool judge_explain_loss(const struct judge *judge, const struct run_result *resu
     for (uint32_t i = 0; i < judge->active_count && first != NULL && !is_found; i++) {
         const struct check *check = judge->active[i];
         is_found = check->ops == &check_no_lost_acked_write &&
-                   strcmp(check->name, first->check) == 0 && explain(check, result, trail, &text);
+                   strcmp(check->name, first->check) == 0 &&
+                   explain(check, limit_ns, result, trail, &text);
     }
     result_copy_text(trail->text, sizeof(trail->text), text_of(&text));
     text_release(&text);

@@ -74,6 +74,8 @@ lose()
 expect_outcome 1 "$(is store lost-writes)" -- lose power-loss-store store.UNSYNCED=1
 expect_outcome 1 "$(is web lost-writes)" -- lose kill-web web.FLUSH_MS=2000
 expect_outcome 1 "$(is web lost-writes)" -- lose kill-store web.SWALLOWS=1
+expect_outcome 1 "$(is web lost-writes)" '.causes[0].text | test("final reads")' -- lose kill-web web.WIPES=1 \
+    --set "load.app.requests=${records/find,/find, afterRestartOf: web,}"
 expect_outcome 1 "$(is '' check)" -- lose fresh-power-loss store.UNSYNCED=1 # either service may be at fault
 
 # The bug of an image decides nothing, but only a repetition without it can pass.

@@ -92,7 +92,7 @@ void cause_export(const struct runner *runner, struct run_result *result)
         const struct call_trail trail = {"stopped", world->nodes[first->node].group_index,
                                          .node = first->node};
         add_cause(world, &trail, result);
-    } else if (judge_explain_loss(runner->judge, result, &loss)) {
+    } else if (judge_explain_loss(runner->judge, world->limit_ns, result, &loss)) {
         add_cause(world, &loss, result);
     }
 }
