@@ -269,8 +269,11 @@ static bool is_rejected(const struct tracing *tracing)
         return false;
     }
     const char *error = most_failed(tracing, step)->last_error;
-    return *error != '\0' && !text_glob("HTTP 5*", error) &&
-           traffic_of(tracing, step.hop, tracing->late).errors > 0;
+    if (text_glob("HTTP *", error)) {
+        return text_glob("HTTP 4*", error);
+    }
+    /* A store's latest error may date from its start. */
+    return *error != '\0' && traffic_of(tracing, step.hop, tracing->late).errors > 0;
 }
 
 struct call_trail call_trail_follow(const struct unrecovered *unrecovered,
