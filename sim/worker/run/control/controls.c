@@ -14,6 +14,18 @@ static const struct {
 #undef CONTROL
 };
 
+/* The finding also explains the other checks that could not be made, better than they can. */
+static void doubt_checks(const struct control_finding *finding, struct run_result *result)
+{
+    const struct result_check *named = result_check_row(result, finding->name);
+    for (uint32_t i = 0; i < result->checks.count; i++) {
+        struct result_check *row = vec_at(&result->checks, i);
+        if (row == named || row->is_unknown) {
+            run_verdict_doubt(result, row, finding->note.text);
+        }
+    }
+}
+
 static void apply(enum control_effect effect, const struct control_finding *finding,
                   struct run_result *result)
 {
@@ -33,7 +45,7 @@ static void apply(enum control_effect effect, const struct control_finding *find
             run_verdict_adopt(result, finding->repetition);
             result_release(finding->repetition);
         } else {
-            run_verdict_doubt(result, result_check_row(result, finding->name), finding->note.text);
+            doubt_checks(finding, result);
         }
         break;
     case CONTROL_ADDS_METRIC:
