@@ -341,7 +341,8 @@ static void add_observed(struct judging *judging, const struct spec_outage *outa
                                                  " (outages.fullSeed)",
                                                  outage->full_seed);
     add_note(judging, is_cut && !has_full ? "observed-briefly" : "observed",
-             arena_printf(arena, "Recovery was observed for at least %" PRId64 "s in each run%s%s.",
+             arena_printf(arena,
+                          "Each run continued for at least %" PRId64 "s after its faults%s%s.",
                           min_i64(full_s, other_s), rest,
                           has_restarts ? ", except after short restarts" : ""));
 }

@@ -146,7 +146,7 @@ static void add_missing_calls(const struct run_spec *spec, const struct recovery
     text_printf(text, " did not recover: in the last %" PRId64 "s that squall watched, ",
                 (length_ns + (NS_PER_S / 2)) / NS_PER_S);
     if (calls->usual.count == 0) {
-        text_add(text, "none was in force, although one is without faults");
+        text_add(text, "the caller had not renewed its subscription or blocking call");
         return;
     }
     if (calls->is_silent) {

@@ -44,7 +44,7 @@ static void violate(struct judge *judge, const struct verdict_on_load *load)
     /* squall's own limit does not apply to what clients cannot see, because it watches for longer.
      */
     if (load->outage.recovery >= RECOVERY_LATE || !judge->run.spec->outage->is_automatic) {
-        text_printf(&message, "; the limit is %s",
+        text_printf(&message, ", and recovery may take %s",
                     units_format_duration((load->times->due_ns - load->times->end_ns) / NS_PER_MS *
                                               NS_PER_MS,
                                           within, sizeof(within)));
