@@ -17,6 +17,7 @@
 
 #include "analysis/check/loss_window.h"
 #include "analysis/check/losses.h"
+#include "analysis/check/missed_writes.h"
 #include "analysis/measure/freshness.h"
 #include "analysis/run/result.h"
 #include "sim/base/base.h"
@@ -34,6 +35,10 @@ struct lost_write {
     struct map visited; /* for freshness_count_missed */
     struct losses losses;
     struct loss_windows windows;
+    struct map behind; /* object -> the update that its last read missed, plus 1; 0: none */
+    uint64_t behind_count;
+    uint64_t reappeared; /* reads that returned the update that the read before it had missed */
+    bool has_unwritten;
     bool is_begun;
     uint32_t unseen; /* bits by workload: its acknowledged updates are not register writes */
 };
@@ -49,6 +54,7 @@ static void release(struct check *check)
         map_release(&state->losses.missed);
         vec_release(&state->losses.stops);
         loss_windows_release(&state->windows);
+        map_release(&state->behind);
     }
 }
 
@@ -63,6 +69,7 @@ static void begin(struct check *check)
         map_init(&state->losses.missed);
         vec_init(&state->losses.stops, sizeof(struct sq_life_event), UINT32_MAX);
         loss_windows_init(&state->windows);
+        map_init(&state->behind);
         state->is_begun = true;
     }
     freshness_begin(&state->freshness);
@@ -73,6 +80,9 @@ static void begin(struct check *check)
     vec_clear(&state->losses.writes);
     map_clear(&state->losses.missed);
     vec_clear(&state->losses.stops);
+    map_clear(&state->behind);
+    state->behind_count = state->reappeared = 0;
+    state->has_unwritten = false;
     check->missed_writes = 0;
 }
 
@@ -163,6 +173,28 @@ static struct freshness_verdict judge_read(struct lost_write *state,
     return verdict;
 }
 
+static void follow_missed(struct lost_write *state, const struct kv_history *history,
+                          const struct kv_operation *read, struct freshness_verdict verdict)
+{
+    const uint64_t *known = map_find(&state->behind, read->object);
+    const uint64_t missed = known != NULL ? *known : 0;
+    if (verdict.is_stale) {
+        state->behind_count += missed == 0;
+        map_put(&state->behind, read->object, verdict.update + 1);
+    } else if (missed > 0 && verdict.update + 1 >= missed) {
+        state->reappeared += read->value == kv_history_at(history, missed - 1)->value;
+        state->behind_count--;
+        map_put(&state->behind, read->object, 0);
+    }
+}
+
+bool missed_writes_look_stale(const struct check *check, uint64_t *behind)
+{
+    const struct lost_write *state = check->state;
+    *behind = state->behind_count;
+    return state->reappeared > state->behind_count && !state->has_unwritten;
+}
+
 static void on_complete(struct check *check, const struct sq_operation *operation)
 {
     struct lost_write *state = check->state;
@@ -179,12 +211,17 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
             load->workload != SPEC_WORKLOAD_REGISTER && load->update_proportion > 0;
         state->unseen |= (uint32_t)is_unseen << load->workload;
     }
-    if (!verdict.is_judged || (!verdict.is_stale && !is_unwritten(state, operation))) {
+    if (!verdict.is_judged) {
         return;
     }
+    const struct kv_operation *mine = kv_history_at(history, operation->id);
+    follow_missed(state, history, mine, verdict);
+    if (!verdict.is_stale && !is_unwritten(state, operation)) {
+        return;
+    }
+    state->has_unwritten |= !verdict.is_stale;
     check->missed_writes +=
         freshness_count_missed(&state->freshness, history, operation->id, &state->visited);
-    const struct kv_operation *mine = kv_history_at(history, operation->id);
     const struct kv_operation *update = kv_history_at(history, verdict.update);
     const uint32_t ids[] = {(uint32_t)verdict.update, (uint32_t)operation->id};
     struct check_place place = {.time = operation->completed,

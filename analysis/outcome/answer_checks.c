@@ -8,6 +8,7 @@
 #include "analysis/measure/partial_recovery.h"
 #include "analysis/metastability/metastability.h"
 #include "analysis/outcome/findings.h"
+#include "analysis/outcome/stale_reads.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/spec/interference.h"
@@ -27,7 +28,7 @@ static enum outcome_question question_of(const struct outcome_claim *claim)
 
 static const char *passed_phrase(struct answering *answering, const char *name)
 {
-    const struct check_phrases *phrases = check_phrases_find(name);
+    const struct check_phrases *phrases = stale_reads_chosen_phrases(answering->answer.data, name);
     const struct asked *asked = answering->judging->asked;
     int64_t except_ns = 0;
     for (uint32_t i = 0; i < asked->cell_count && strcmp(name, LOST_WRITES) == 0; i++) {
@@ -46,7 +47,7 @@ static const char *passed_phrase(struct answering *answering, const char *name)
 
 const char *answer_failed_phrase(struct answering *answering, const char *name)
 {
-    const struct check_phrases *phrases = check_phrases_find(name);
+    const struct check_phrases *phrases = stale_reads_chosen_phrases(answering->answer.data, name);
     if (strncmp(name, "crash:", strlen("crash:")) == 0) {
         return arena_printf(answering->arena, "a process crashed (%s)", name + strlen("crash:"));
     }
@@ -110,6 +111,7 @@ struct subset {
     bool *is_member;
     int64_t runs;
     int64_t violated;
+    int64_t undecided;
     int64_t lost_most;
     bool is_lost_unknown;
 };
@@ -121,6 +123,7 @@ static void add_cell(const struct answering *answering, const struct outcome_cla
     subset->is_member[claim->cell] = true;
     subset->runs += answering->outcome->cells[claim->cell].runs;
     subset->violated += row->violated;
+    subset->undecided += row->unknown;
     subset->lost_most = row->lost_most > subset->lost_most ? row->lost_most : subset->lost_most;
     subset->is_lost_unknown |= row->lost_most == 0;
 }
@@ -215,6 +218,19 @@ static void say_remaining(struct answering *answering)
     }
 }
 
+static void say_stale_reads(struct answering *answering)
+{
+    const struct stale_reads runs = stale_reads_count(answering->judging);
+    if (runs.stale > 0 && runs.stale == runs.failed) {
+        answer_say(answering, "later reads returned some of these writes, %s",
+                   runs.behind == 0 ? "so the reads may only have been stale"
+                                    : "but others may be lost");
+    } else if (runs.stale > runs.behind) {
+        answer_say(answering, "in %s, the reads may only have been stale",
+                   answer_runs(answering, runs.stale - runs.behind));
+    }
+}
+
 bool answer_failed_checks(struct answering *answering)
 {
     const struct outcome *outcome = answering->outcome;
@@ -258,6 +274,15 @@ bool answer_failed_checks(struct answering *answering)
     answer_say(answering, "%s%s in %lld of %s%s", answer_with_all(answering, failed.is_member),
                is_partial ? PARTIAL_RECOVERY_PHRASE : answer_failed_phrase(answering, chosen->name),
                (long long)failed.violated, answer_total(answering, failed.runs), amount);
+    if (failed.undecided > 0) {
+        answer_say(answering, "this check was undecided in %s",
+                   failed.undecided == 1 ? "1 other run"
+                                         : arena_printf(answering->arena, "%lld other runs",
+                                                        (long long)failed.undecided));
+    }
+    if (strcmp(chosen->name, LOST_WRITES) == 0) {
+        say_stale_reads(answering);
+    }
     if (is_partial) {
         answer_say(answering, "in the shortest, %s", chosen->message);
     }

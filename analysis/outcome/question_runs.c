@@ -9,6 +9,7 @@
 #include "analysis/metastability/metastability.h"
 #include "analysis/outcome/answer.h"
 #include "analysis/outcome/captions.h"
+#include "analysis/outcome/stale_reads.h"
 #include "analysis/outcome/threshold_data.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
@@ -60,9 +61,10 @@ static struct question_figure runs_figure(struct outcome *outcome, uint32_t cell
                                     .is_failed = count > 0};
 }
 
-static const char *check_title(struct arena *arena, const char *name)
+static const char *check_title(struct judging *judging, const char *name)
 {
-    const struct check_phrases *phrases = check_phrases_find(name);
+    struct arena *arena = &judging->outcome->arena;
+    const struct check_phrases *phrases = stale_reads_choose_phrases(judging, name);
     return phrases != NULL ? question_join(arena, "runs", phrases->runs)
            : text_glob("crash:*", name)
                ? arena_printf(arena, "runs with a crash (%s)", name + strlen("crash:"))
@@ -85,7 +87,7 @@ static void add_check(struct question *question, struct judging *judging,
 {
     struct outcome *outcome = judging->outcome;
     struct question_metric *metric = question_metric(question, &outcome->arena, QUESTION_CHECK,
-                                                     check_title(&outcome->arena, check->name));
+                                                     check_title(judging, check->name));
     for (uint32_t cell = 0; cell < outcome->cell_count; cell++) {
         const struct check_row *row = judging_find_row(judging, cell, check->name);
         struct question_figure *figure = &metric->figures[cell];
@@ -99,6 +101,9 @@ static void add_check(struct question *question, struct judging *judging,
             *figure = (struct question_figure){.text = "not tested", .value = NAN, .cell = cell};
         } else if (figure->text != NULL && !figure->is_failed && is_doubted) {
             figure->text = question_join(&outcome->arena, figure->text, "(inconclusive)");
+        } else if (figure->text != NULL && row != NULL && row->unknown > 0) {
+            figure->text = arena_printf(&outcome->arena, "%s (%lld undecided)", figure->text,
+                                        (long long)row->unknown);
         }
     }
 }

@@ -20,6 +20,7 @@
 
 #include "analysis/check/known.h"
 #include "analysis/check/signature.h"
+#include "analysis/check/missed_writes.h"
 #include "analysis/measure/freshness.h"
 #include "analysis/measure/goodput_recovery.h"
 #include "analysis/metastability/trigger.h"
@@ -435,6 +436,10 @@ static void add_row(struct judge *judge, const struct check *check, struct run_r
     }
     if (check->missed_writes > 0) {
         result_add_metric(result, FRESHNESS_MISSED_METRIC, (double)check->missed_writes);
+        uint64_t behind = 0;
+        if (missed_writes_look_stale(check, &behind)) {
+            result_add_metric(result, MISSED_WRITES_STALE_METRIC, (double)behind);
+        }
     }
     if ((check->unobserved & EVIDENCE_HANDOVER) != 0) {
         result_add_metric(result, EVIDENCE_METRIC_NO_HANDOVER, 1);

@@ -7,6 +7,7 @@
 #include "analysis/measure/partial_recovery.h"
 #include "analysis/metastability/metastability.h"
 #include "analysis/outcome/answer.h"
+#include "analysis/outcome/stale_reads.h"
 #include "analysis/outcome/baseline.h"
 #include "analysis/outcome/judging.h"
 #include "reports/text/check_failure.h"
@@ -133,7 +134,8 @@ static void print_counts(const struct page *page, const struct outcome_check *ch
         fprintf(page->out, ", not exercised in %lld of %u configurations", (long long)check->idle,
                 page->outcome->cell_count);
     }
-    const struct check_phrases *phrases = check_phrases_find(check->name);
+    const struct check_phrases *phrases =
+        stale_reads_chosen_phrases(page->outcome->answer.data, check->name);
     if (check_failure_is_partial(page->outcome, check)) {
         fputs(": " PARTIAL_RECOVERY_PHRASE, page->out);
     } else if (phrases != NULL && check->known == 0 && check->unknown == 0 && check->idle == 0) {

@@ -3,8 +3,8 @@ name: dqlite-reads
 summary: dqlite-style local reads are stale after the leader is suspended
 description: >
   Are local reads on the leader safe, as dqlite 1.11 does them? No. A leader is suspended for 5 s,
-  and then serves stale reads until it learns of its successor. To clients, acknowledged writes
-  appear lost, although the replicas have them. With a barrier before each query, all reads are
+  and then serves stale reads until it learns of its successor. These reads miss acknowledged
+  writes, although the replicas have them. With a barrier before each query, all reads are
   correct.
 labels: {class: replication, tier: pr}
 time: {warmup: 1s, limit: 20s, window: 100ms}

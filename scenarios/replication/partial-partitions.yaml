@@ -3,9 +3,9 @@ name: partial-partitions
 summary: Raft and primary-backup under Jepsen's partial partitions
 description: >
   Which stores keep their writes under Jepsen's partial partitions? Five nodes are split into
-  halves, a bridge or a ring. A primary that waits for one backup stays available, but loses
-  acknowledged writes. Raft loses none, and serves over 80% of requests. A primary that waits for
-  all backups loses none, but serves under 80%.
+  halves, a bridge or a ring. A primary that waits for one backup stays available, but its reads
+  miss acknowledged writes. Raft loses none, and serves over 80% of requests. A primary that waits
+  for all backups loses none, but serves under 80%.
 labels: {class: replication, tier: pr}
 time: {warmup: 2s, limit: 30s, window: 100ms}
 system: {model: raft, nodes: 5}
