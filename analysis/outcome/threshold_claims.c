@@ -115,6 +115,16 @@ static void name_worst_run(struct judging *judging, const struct limit *limit,
     }
 }
 
+/* True for a latency that would be higher if the clients had waited longer. */
+static bool is_cut_by_timeouts(const struct limit *limit, double observed)
+{
+    struct threshold reached = limit->spec->limit;
+    reached.comparison = THRESHOLD_LESS_EQUAL;
+    reached.value = observed;
+    return reached.metric == THRESHOLD_LATENCY &&
+           threshold_judge(&reached, limit->data).is_timed_out;
+}
+
 static void claim_limit(struct judging *judging, const struct limit *limit,
                         const struct threshold_outcome *judged)
 {
@@ -259,12 +269,13 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
             is_judged[i] = true;
         }
         if (is_of_runs && !isnan(judged.observed)) {
-            const struct measurement measured = {.cell = cell,
-                                                 .threshold = limit.spec,
-                                                 .value = judged.observed,
-                                                 .is_crossed = !limit.spec->is_elsewhere &&
-                                                               judged.verdict == THRESHOLD_CROSSED,
-                                                 .is_lower_bound = judged.is_timed_out};
+            const struct measurement measured = {
+                .cell = cell,
+                .threshold = limit.spec,
+                .value = judged.observed,
+                .is_crossed = !limit.spec->is_elsewhere && judged.verdict == THRESHOLD_CROSSED,
+                .is_lower_bound =
+                    judged.is_timed_out || is_cut_by_timeouts(&limit, judged.observed)};
             vec_append(&judging->measurements, &measured);
         }
     }
