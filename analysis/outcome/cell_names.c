@@ -164,7 +164,21 @@ static const char *readable_value(struct arena *arena, const char *value)
     return text_finish(&text, arena);
 }
 
-/* Sets the names and the settings. `has_words`: numbered values are replaced. */
+/* "a, b" for the list ["a", b], and "none" for an empty one. Other values stay as they are. */
+static const char *without_brackets(struct arena *arena, const char *value)
+{
+    if (*value != '[' || value[strlen(value) - 1] != ']') {
+        return value;
+    }
+    static const struct text_escape unquoted[] = {{'"', ""}, {0, NULL}};
+    struct text text;
+    text_init(&text);
+    text_add_escaped(&text, arena_strndup(arena, value + 1, strlen(value) - 2), unquoted);
+    const char *items = text_finish(&text, arena);
+    return *items == '\0' ? "none" : items;
+}
+
+/* Sets the names and the settings. `has_words`: numbered values and lists are replaced. */
 static void name_cell(struct naming *naming, uint32_t index, bool has_words)
 {
     struct arena *arena = &naming->judging->outcome->arena;
@@ -193,6 +207,7 @@ static void name_cell(struct naming *naming, uint32_t index, bool has_words)
         setting->set = set_of(asked, whole);
         setting->key = clear_key(arena, key, setting->set, asked->spec->load_count > 1);
         setting->value = nested == NULL ? rest + (*rest == '=') : readable_value(arena, plain + 1);
+        setting->value = has_words ? without_brackets(arena, setting->value) : setting->value;
         const char *space = at == asked->label ? "" : " ";
         cell->name = arena_printf(arena, "%s%s%s%s%s", cell->name, space, setting->key,
                                   *rest == '=' ? "=" : "", setting->value);

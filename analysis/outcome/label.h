@@ -10,7 +10,11 @@
 /* The length of the setting that starts at `setting`, without the space after it. */
 static inline size_t label_setting_length(const char *setting)
 {
-    const char *at = setting + strcspn(setting, " ");
+    /* The items of a list may look like settings: "arguments=[--a=1, --b=2]". */
+    const char *value = setting + strcspn(setting, " =");
+    const char *close = strncmp(value, "=[", 2) == 0 ? strchr(value, ']') : NULL;
+    const char *at = close != NULL ? close : setting;
+    at += strcspn(at, " ");
     while (*at == ' ' && at[1 + strcspn(at + 1, " =")] != '=') {
         at += 1 + strcspn(at + 1, " ");
     }

@@ -35,3 +35,6 @@ checks:
   - always: {invariant: process.agrees}
 expect: {violated: [process.agrees], cells: [at=4s]}
 seeds: 1..3
+captions:
+  at=4s: silenced in the partition
+  at=1s: silenced before it

@@ -53,3 +53,6 @@ thresholds:
   success: ["rate > 50%"]
 expect: {violated: [no-lost-acked-write], cells: ["flush=--FlushToDisk=false"]}
 seeds: 1..3
+captions:
+  flush=--FlushToDisk=false: Flush()
+  flush=--FlushToDisk=true: Flush(true)

@@ -29,3 +29,6 @@ thresholds:
 accept: [ignored-cpu]  # the starts compute for longer than the run lasts, but the question is about the disk
 expect: {violated: [process.runs], cells: [BEFORE_START=true]}
 seeds: 1..5
+captions:
+  BEFORE_START=true: no sync
+  BEFORE_START=sync: sync before the start

@@ -33,3 +33,6 @@ expect:
   cells: [snapshots=3]
   library: [etcd ..3.4.24, etcd 3.5.0..3.5.7]
 seeds: 1..5
+captions:
+  snapshots=3: frequent snapshots
+  snapshots=100000: rare snapshots

@@ -28,3 +28,6 @@ expect:
   cells: [etcd-3.4.16]
   library: [etcd 3.4.21..3.4, etcd 3.5.5..]  # the control must have the fix
 seeds: 1..10
+captions:
+  "command=[etcd-3.4.16]": etcd 3.4.16
+  "command=[etcd]": etcd with the fix

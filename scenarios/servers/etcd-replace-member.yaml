@@ -43,3 +43,6 @@ expect:
   violated: [has-quorum]
   cells: [removal=10s]
 seeds: 1..5
+captions:
+  removal=10s: add first
+  removal=2s: remove first

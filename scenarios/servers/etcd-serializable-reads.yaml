@@ -14,3 +14,6 @@ sweep:
   system.options.reads: [any, primary]
 expect: {violated: [linearizable], cells: [reads=any]}
 seeds: 1..10
+captions:
+  reads=any: serializable reads
+  reads=primary: default reads

@@ -28,3 +28,6 @@ expect:
   cells: [trigger=slow]
   library: [etcd 3.4.20..3.4.41, etcd 3.5.0..3.5.27, etcd 3.6.0..3.6.8]
 seeds: 1..10
+captions:
+  trigger=slow+slow2+slow3+slow4+mute: growing delay
+  trigger=mute: no delay

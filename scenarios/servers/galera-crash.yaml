@@ -16,3 +16,6 @@ sweep:
 expect: {violated: [no-lost-acked-write], cells: [flush=0]}
 seeds: 1..3
 seedsPerBoot: 1
+captions:
+  flush=0: flush every second
+  flush=1: flush at each commit

@@ -22,3 +22,6 @@ sweep:
 expect: {violated: [process.runs], cells: [after-join=true]}
 seeds: 1..3
 seedsPerBoot: 1
+captions:
+  after-join=true: no sync
+  after-join=sync: sync after joining

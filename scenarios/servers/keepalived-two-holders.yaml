@@ -59,3 +59,6 @@ checks:
   - always: {name: backup-steps-down, command: '! ip address | grep 10.0.0.100', selector: {node: balancer-1}, at: 19500ms}
 expect: {violated: [one-holder], cells: [CHECK=/bin/true]}
 seeds: 1..3
+captions:
+  CHECK=/bin/true: no gateway check
+  CHECK=ping -c 1 -W 0.5 gateway-1: gateway check

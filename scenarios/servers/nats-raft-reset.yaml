@@ -27,3 +27,6 @@ expect:
   cells: [duration=4s]
   library: nats-server ..2.10.11  # 2.10.12 clears mset.clseq when the leader steps down
 seeds: 3..10
+captions:
+  duration=4s: writes to the isolated leader
+  duration=1s: no writes to it

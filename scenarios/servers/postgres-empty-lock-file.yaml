@@ -20,3 +20,6 @@ sweep:
   faults.crash.when.count: [1, 2]
 expect: {violated: [process.runs], cells: [count=1]}
 seeds: 1..3
+captions:
+  count=1: crash before the write
+  count=2: crash after the write

@@ -22,3 +22,6 @@ thresholds:
 expect: {violated: [cluster-is-up], cells: [at=1100ms], library: redis-server ..7.0}
 seeds: 1..10
 seedsPerBoot: 1
+captions:
+  at=1100ms: crash during the migration
+  at=2s: crash after the migration

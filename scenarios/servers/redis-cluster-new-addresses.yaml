@@ -36,3 +36,6 @@ thresholds:
 expect: {violated: [cluster-is-up], cells: [meet=no]}
 seeds: 1..10
 seedsPerBoot: 1
+captions:
+  meet=no: no CLUSTER MEET
+  meet=yes: CLUSTER MEET at the start

@@ -29,3 +29,6 @@ thresholds:
   "success{cell:STOP=yes}": ["rate < 60%"]
   "success{cell:STOP=no}": ["rate == 100%"]
 seeds: 1..3
+captions:
+  STOP=yes: stop writes on error
+  STOP=no: keep writing

@@ -14,3 +14,6 @@ sweep:
   faults[0].duration: [200ms, 4s]
 expect: {violated: [no-lost-acked-write], cells: [duration=200ms]}
 seeds: 1..10
+captions:
+  duration=200ms: down for 200 ms
+  duration=4s: down for 4 s

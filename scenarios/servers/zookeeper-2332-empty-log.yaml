@@ -22,3 +22,6 @@ expect:
   library: zookeeper.jar ..3.9.2
 seeds: 1..3
 seedsPerBoot: 1
+captions:
+  count=1: crash before the header
+  count=2: crash after the header

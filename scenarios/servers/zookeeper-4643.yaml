@@ -26,3 +26,6 @@ expect:
   library: [zookeeper.jar ..3.8.4, zookeeper.jar 3.9.0..3.9.1]  # ZOOKEEPER-4785 has the fix
 seeds: 1..3
 seedsPerBoot: 1
+captions:
+  delay=2s: slow disk
+  delay=1ms: fast disk
