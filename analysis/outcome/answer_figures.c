@@ -250,12 +250,36 @@ static bool say_no_change(struct answering *answering, const struct survey *surv
     return true;
 }
 
+/* In a grid of 2 by 2, the axis may only tune what one variant turns on. The sentence then compares
+ * the variants. False: the grid is not of that kind. */
+static bool say_switch(struct answering *answering, const struct survey *survey)
+{
+    struct arena *arena = answering->arena;
+    const struct question *question = answering->answer.data;
+    const struct question_figure *figures = survey->metric->figures;
+    if (question->variant_count != 2 || question->unit != NULL ||
+        !has_same_text(&figures[0], &figures[1]) ||
+        !(fmin(fabs(figures[2].value - figures[0].value),
+               fabs(figures[3].value - figures[1].value)) >
+          fabs(figures[3].value - figures[2].value))) {
+        return false;
+    }
+    const char *from = value_at(answering, survey, 0);
+    const char *first = value_at(answering, survey, 2);
+    answer_say(answering, "with %s instead of %s, the %s goes from %s to %s (%s) or %s (%s)",
+               question->variants[1], question->variants[0], survey->metric->title, from, first,
+               question_unquoted(arena, question->positions[0]), value_at(answering, survey, 3),
+               question_unquoted(arena, question->positions[1]));
+    return true;
+}
+
 /* The effect of an axis with two positions in each variant. */
 static void say_changes(struct answering *answering, const struct survey *survey)
 {
     struct arena *arena = answering->arena;
     const struct question *question = answering->answer.data;
-    if (question->variant_count > 1 && say_no_change(answering, survey)) {
+    if (question->variant_count > 1 &&
+        (say_no_change(answering, survey) || say_switch(answering, survey))) {
         return;
     }
     const char *changes[VARIANTS_SAID];

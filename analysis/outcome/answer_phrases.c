@@ -5,6 +5,7 @@
 
 #include "analysis/outcome/captions.h"
 #include "sim/base/base.h"
+#include "sim/spec/mix.h"
 
 #include <string.h>
 
@@ -52,18 +53,19 @@ const char *answer_with(struct answering *answering, uint32_t cell)
 
 /* -------------------------------------------------------------------------------------- faults */
 
-const char *answer_action_noun(const char *action)
-{
-    static const char *const words[] = {
+static const char *const action_words[] = {
 #define FAULT(action, kind, word, ...) [SPEC_ACTION_##action] = (word),
 #include "sim/spec/fault.def"
-    };
+};
+
+const char *answer_action_noun(const char *action)
+{
     static const char *const nouns[] = {
 #define FAULT_HOOKS(action, reader, meter, noun) [SPEC_ACTION_##action] = (noun),
 #include "sim/spec/fault.def"
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(nouns); i++) {
-        if (strcmp(words[i], action) == 0) {
+        if (strcmp(action_words[i], action) == 0) {
             return nouns[i];
         }
     }
@@ -76,6 +78,23 @@ const char *answer_fault_noun(struct answering *answering, const char *action)
     return noun != NULL ? noun : arena_printf(answering->arena, "'%s' fault", action);
 }
 
+/* The mix also restarts nodes to repair them, which is no fault. */
+static bool is_only_repair(const struct asked *asked, const char *action)
+{
+    bool has_repair = false;
+    for (uint32_t cell = 0; cell < asked->cell_count; cell++) {
+        const struct run_spec *spec = asked->cells[cell].spec;
+        for (uint32_t i = 0; i < spec->fault_count; i++) {
+            const bool is_same = strcmp(action_words[spec->faults[i].action], action) == 0;
+            if (is_same && !spec_mix_is_repair(&spec->faults[i])) {
+                return false;
+            }
+            has_repair |= is_same;
+        }
+    }
+    return has_repair;
+}
+
 const char *answer_faults(struct answering *answering)
 {
     const struct outcome *outcome = answering->outcome;
@@ -84,7 +103,8 @@ const char *answer_faults(struct answering *answering)
     for (uint32_t i = 0; i < outcome->fault_count; i++) {
         const char *noun = captions_find(answering->judging->asked, outcome->faults[i].name);
         noun = noun != NULL ? noun : answer_fault_noun(answering, outcome->faults[i].action);
-        bool is_new = outcome->faults[i].changed > 0;
+        bool is_new = outcome->faults[i].changed > 0 &&
+                      !is_only_repair(answering->judging->asked, outcome->faults[i].action);
         for (uint32_t k = 0; k < count && is_new; k++) {
             is_new = strcmp(nouns[k], noun) != 0;
         }

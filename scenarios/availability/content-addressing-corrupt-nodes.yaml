@@ -3,10 +3,10 @@ name: content-addressing-corrupt-nodes
 formerName: content-or-place
 summary: Content addressing detects corrupt responses and survives an outage
 description: >
-  Does lookup by content hash protect clients from corrupt nodes? Two of 5 nodes return wrong bytes,
-  and the publisher goes down for 10 s. Only verified lookup without stale reads is linearizable.
-  Cached pointers keep failures under 8%, but return stale data. Lookup by location or without
-  verification accepts corrupt data.
+  Does a content hash protect clients from corrupt nodes? Yes, if each response is verified against
+  it. Two of 5 nodes return wrong bytes, and the node that accepts writes goes down for 10 s. Without
+  verification, or with lookup by location, clients read corrupt data. A cache of the newest hash
+  keeps failures under 8% and rejects corrupt data too, but its reads can be stale.
 labels: {class: availability, tier: pr}
 time: {warmup: 1s, limit: 25s}
 system:
@@ -35,14 +35,19 @@ sweep:
   system.options.staleReads: [true, false, false, false]
 zip: {way: [system.options.findBy, system.options.checked, system.options.pointerLife, system.options.staleReads]}
 thresholds:
+  "counter{name:content.lies,cell:pointerLife=1s}": ["count > 10"]
+  "counter{name:content.lies,cell:findBy=name checked=true pointerLife=0s}": ["count > 10"]
+  "counter{name:content.lies,cell:checked=false}": ["count == 0"]
+  "counter{name:content.lies,cell:findBy=place}": ["count == 0"]
   "failures{cell:pointerLife=1s}": ["rate < 8%"]
   "failures{cell:findBy=place}": ["rate > 25%"]
-  "counter{name:content.lies,cell:pointerLife=1s}": ["count > 10"]
 captions:
-  findBy=name checked=true pointerLife=1s staleReads=true: by hash, cached pointers
-  findBy=name checked=true pointerLife=0s staleReads=false: by hash, no stale reads
-  findBy=name checked=false pointerLife=0s staleReads=false: by hash, unverified
-  findBy=place checked=true pointerLife=0s staleReads=false: by location
+  content.lies: corrupt responses rejected
+  failures: failure rate
+  findBy=name checked=true pointerLife=1s staleReads=true: hash verified, stale reads allowed
+  findBy=name checked=true pointerLife=0s staleReads=false: hash verified
+  findBy=name checked=false pointerLife=0s staleReads=false: hash not verified
+  findBy=place checked=true pointerLife=0s staleReads=false: lookup by location
 expect:
   violated: linearizable
   cells: [pointerLife=1s, checked=false, findBy=place]
