@@ -3,6 +3,7 @@
  * Report section for fleet estimates: the charts, the estimates, and the exact model's values. */
 #include "reports/html/page.h"
 
+#include "analysis/outcome/question.h"
 #include "reports/html/downtime.h"
 
 #include <math.h>
@@ -319,7 +320,8 @@ bool section_fleet(struct page *page, struct err *err)
     text_add(&page->text, "<h2 id=\"fleet\">Downtime per year</h2>\n");
     const size_t before_bars = page->text.length;
     page_figures(page, PLOT_OF_ANSWER);
-    const bool has_bars = page->text.length > before_bars;
+    /* The bars of a validation do not replace a curve. */
+    const bool has_bars = page->text.length > before_bars && !page->outcome->answer.data->is_curve;
     if (!has_bars) {
         add_figures(page, is_lead);
     }

@@ -7,11 +7,13 @@
  * decades hide the confidence intervals of the measurements, an inset in a free corner magnifies
  * them. */
 #include "reports/plot/fleet_curves.h"
+#include "analysis/measure/threshold.h"
 #include "analysis/outcome/downtime.h"
 #include "analysis/outcome/question.h"
 #include "reports/plot/fleet_story.h"
 
 #include "sim/base/base.h"
+#include "sim/base/text.h"
 
 #include <math.h>
 #include <string.h>
@@ -21,8 +23,9 @@
 #define DECADES_MIN   20.0  /* between the ends of a logarithmic axis, at least */
 #define NAMED_MAX     6     /* lines that have their names at their ends */
 #define LABELS_MAX    12    /* points of a single line that have their values */
-#define LETTER        6.5   /* of them, on average */
-#define CLOSE_DECADES 8     /* on an axis that hides the intervals of what was measured */
+#define LABEL_HEIGHT  14
+#define LETTER        6.5 /* of them, on average */
+#define CLOSE_DECADES 8   /* on an axis that hides the intervals of what was measured */
 #define CLOSE_RISE    3 /* the close look begins where the measured line is so far above its end */
 #define CLOSE_WIDTH   215u
 #define CLOSE_LEFT    56u
@@ -250,9 +253,26 @@ static void add_names(const struct curves *curves, struct figure *figure,
     plot_names_add(figure, panel, (uint32_t)at + 16, names, count);
 }
 
+/* True if the label of this point would collide with that of an earlier line. */
+static bool is_crowded(const struct curves *curves, const struct plot_panel *panel, uint32_t line,
+                       uint32_t column)
+{
+    const double own = pixel_of(
+        curves, panel, fleet_value_at(curves->fleet, curves->lines[line].index, column).downtime_s);
+    for (uint32_t i = 0; i < line; i++) {
+        const double other_s =
+            fleet_value_at(curves->fleet, curves->lines[i].index, column).downtime_s;
+        if (fabs(pixel_of(curves, panel, other_s) - own) < LABEL_HEIGHT) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Labels the points before the last position, which has the name of its series. A label takes the
  * side of its point that the line leaves free. The lower of two lines has its labels below it. */
-static void add_values(const struct curves *curves, struct figure *figure)
+static void add_values(const struct curves *curves, struct figure *figure,
+                       const struct plot_panel *panel)
 {
     const struct fleet_axis *axis = &curves->fleet->first;
     for (uint32_t column = 0; column + 1 < axis->count; column++) {
@@ -264,8 +284,9 @@ static void add_values(const struct curves *curves, struct figure *figure)
                                column)
                     .downtime_s;
             const bool rises = fleet_value_at(curves->fleet, series, column + 1).downtime_s > own_s;
-            const bool is_lower = own_s < other_s || (own_s == other_s && i > 0);
-            if (!(own_s > 0)) {
+            const bool is_lower =
+                curves->line_count == 2 && (own_s < other_s || (own_s == other_s && i > 0));
+            if (!(own_s > 0) || (curves->line_count > 2 && is_crowded(curves, panel, i, column))) {
                 continue;
             }
             const char *side = rises
@@ -302,6 +323,51 @@ static void add_floor(const struct curves *curves, struct figure *figure)
                     "first %.9e left offset 0,0.6 noenhanced textcolor rgb '#555555'\n",
                     cause->seconds, last->replicas, cause->seconds,
                     downtime_brief(&curves->context->data->arena, cause->seconds), cause->seconds);
+    }
+}
+
+struct limit {
+    double seconds; /* 0: there is none */
+    const char *text;
+};
+
+/* The first upper limit on the downtime of a service that holds for all configurations. */
+static struct limit limit_of(const struct curves *curves)
+{
+    const struct outcome *outcome = curves->context->outcome;
+    struct arena *arena = &curves->context->data->arena;
+    for (uint32_t i = 0; outcome != NULL && i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        struct threshold threshold;
+        struct err err = {0};
+        if (claim->kind == OUTCOME_THRESHOLD && text_glob("downtime{service:*", claim->topic) &&
+            strchr(claim->topic, ',') == NULL &&
+            threshold_parse("downtime", claim->name + strlen(claim->topic) + strlen(": "),
+                            &threshold, &err) &&
+            (threshold.comparison == THRESHOLD_LESS ||
+             threshold.comparison == THRESHOLD_LESS_EQUAL)) {
+            const char *service = strchr(claim->topic, ':') + 1;
+            return (struct limit){threshold.value,
+                                  arena_printf(arena, "threshold (%.*s): %s",
+                                               (int)strcspn(service, "}"), service,
+                                               downtime_brief(arena, threshold.value))};
+        }
+    }
+    return (struct limit){0};
+}
+
+static void add_limit(struct figure *figure, const struct limit *limit)
+{
+    if (limit->seconds > 0) {
+        text_printf(
+            &figure->script,
+            "set arrow from graph 0, first %.9e to graph 1, first %.9e nohead dashtype (8,4) "
+            "linewidth 1.5 linecolor rgb '#333333'\nset label ",
+            limit->seconds, limit->seconds);
+        gnuplot_quote(&figure->script, limit->text, PLOT_KEY_TITLE_MAX);
+        text_printf(&figure->script,
+                    " at graph 0.01, first %.9e left offset 0,-0.7 noenhanced front\n",
+                    limit->seconds);
     }
 }
 
@@ -468,6 +534,9 @@ bool fleet_draw_logarithmic(struct curves *curves, struct err *err)
     struct figure figure;
     struct closely closely;
     curves->x_room = is_named ? room_of_names(curves, CURVES_WIDTH) : 0;
+    const struct limit limit = limit_of(curves);
+    const struct interval values = {curves->lowest_s, curves->highest_s};
+    curve_widen(&curves->lowest_s, &curves->highest_s, limit.seconds);
     struct plot_panel panel = curves_begin(curves, &figure, "fleet-downtime", &key);
     plot_axis_label(&figure, &panel, "downtime per year");
     curves_heading(&figure, fleet_finding(curves->fleet, data, curves->chosen, curves->line_count),
@@ -476,10 +545,11 @@ bool fleet_draw_logarithmic(struct curves *curves, struct err *err)
     if (is_named) {
         add_names(curves, &figure, &panel);
     }
-    if (curves_are_few(curves) ||
-        (curves->line_count == 1 && curves->fleet->first.count <= LABELS_MAX)) {
-        add_values(curves, &figure);
+    if (is_named && curves->line_count * curves->fleet->first.count <= LABELS_MAX &&
+        (curves->line_count != 2 || curves_are_few(curves))) {
+        add_values(curves, &figure, &panel);
     }
+    add_limit(&figure, &limit);
     const bool is_close = find_closely(curves, &panel, &closely);
     if (!is_close) {
         add_floor(curves, &figure);
@@ -490,6 +560,8 @@ bool fleet_draw_logarithmic(struct curves *curves, struct err *err)
     if (is_close) {
         add_closely(curves, &figure, &closely);
     }
+    curves->lowest_s = values.low;
+    curves->highest_s = values.high;
     return curves_end(curves, &figure, "Downtime per year", downtime_caption(curves), err);
 }
 

@@ -2,9 +2,12 @@
  *
  * The figures that answer a sweep's question, as bars: one row for each configuration, and one
  * panel for each of the first metrics. Each bar has its figure next to it, so the panels need no
- * axes. Without a sweep, the rows are the metrics with captions, if they share a unit. */
+ * axes. Without a sweep, the rows are the metrics with captions, if they share a unit.
+ * A validated estimate and a passed mix of faults have bars of their own. */
 #include "reports/plot/plot.h"
 
+#include "analysis/fleet/decompose_store.h"
+#include "analysis/outcome/answer.h"
 #include "analysis/outcome/outages.h"
 #include "analysis/outcome/question.h"
 #include "sim/base/base.h"
@@ -13,15 +16,17 @@
 #include <math.h>
 #include <string.h>
 
-#define PANELS_MAX   3
-#define WIDTH        960u
-#define MARGIN       16u
-#define TOP          100u
-#define ROW          30u
-#define LETTER       7u  /* the width of a character, at most */
-#define NO_END_WIDTH 84u /* of the words before an arrow */
-#define USUAL        0x0072B2
-#define FAILED       0xD55E00
+#define PANELS_MAX     3
+#define WIDTH          960u
+#define MARGIN         16u
+#define TOP            100u
+#define ROW            30u
+#define LETTER         7u  /* the width of a character, at most */
+#define NO_END_WIDTH   84u /* of the words before an arrow */
+#define NEAR_ALL       0.8 /* shares from here on differ visibly only in their gaps to 100% */
+#define CROWDED_FAULTS 5   /* so many kinds make a timeline hard to read */
+#define USUAL          0x0072B2
+#define FAILED         0xD55E00
 
 struct bars {
     struct figure figure;
@@ -29,8 +34,12 @@ struct bars {
     struct question_table table;
     uint32_t columns[PANELS_MAX]; /* of the table, for each panel */
     uint32_t panel_count;
-    uint32_t left; /* of the first panel */
-    double origin; /* of a logarithmic scale; 0: the scale is linear */
+    uint32_t left;           /* of the first panel */
+    double origin;           /* of a logarithmic scale; 0: the scale is linear */
+    bool is_gap[PANELS_MAX]; /* the bars show what a share lacks to 100% */
+    double least_ends[PANELS_MAX];
+    const char *heading;
+    struct plot_figure about;
     struct text csv;
 };
 
@@ -105,50 +114,77 @@ static double scaled(const struct bars *bars, double value)
     return bars->origin > 0 ? log10(fmax(value / bars->origin, 1)) : value;
 }
 
+static bool is_near_all(const struct bars *bars, uint32_t panel)
+{
+    double least = 1;
+    for (uint32_t row = 0; row < bars->table.row_count; row++) {
+        const struct question_figure *figure = figure_at(bars, row, panel);
+        if (figure->text == NULL || !(figure->value >= NEAR_ALL && figure->value <= 1)) {
+            return false;
+        }
+        least = fmin(least, figure->value);
+    }
+    return least < 1;
+}
+
+static struct question_figure drawn_at(const struct bars *bars, uint32_t row, uint32_t panel)
+{
+    struct question_figure figure = *figure_at(bars, row, panel);
+    if (bars->is_gap[panel]) {
+        struct arena *arena = &bars->data->arena;
+        figure.value = 1 - figure.value;
+        figure.text = arena_printf(arena, "%s below (%s)", question_percent(arena, figure.value),
+                                   figure.text);
+    }
+    return figure;
+}
+
 /* `least_end`: the panel's scale reaches at least this value. */
 static void add_panel(struct bars *bars, uint32_t panel, double least_end)
 {
     const uint32_t width = (WIDTH - bars->left) / bars->panel_count;
     const uint32_t left = bars->left + panel * width;
+    const char *title =
+        question_join(&bars->data->arena, bars->is_gap[panel] ? "gap to 100% in" : "",
+                      bars->table.columns[bars->columns[panel]]);
     double most = least_end;
     size_t longest = 0;
     bool has_endless = false;
     for (uint32_t row = 0; row < bars->table.row_count; row++) {
-        const struct question_figure *figure = figure_at(bars, row, panel);
-        most = isfinite(figure->value) ? fmax(most, figure->value) : most;
-        has_endless |= isinf(figure->value) != 0;
-        longest = max_u64(longest, figure->text == NULL ? 0 : strlen(figure->text));
+        const struct question_figure figure = drawn_at(bars, row, panel);
+        most = isfinite(figure.value) ? fmax(most, figure.value) : most;
+        has_endless |= isinf(figure.value) != 0;
+        longest = max_u64(longest, figure.text == NULL ? 0 : strlen(figure.text));
     }
     const uint32_t label = (uint32_t)min_u64(LETTER * longest, width / 2);
     const double full = width - label - MARGIN;
     /* The arrow of a time without an end must be clearly longer than all bars. */
     const double scale = most > 0 ? full / scaled(bars, most) / (has_endless ? 2 : 1) : 0;
-    add_text(bars, (struct text_box){left, TOP - 18, width / LETTER, "left"},
-             bars->table.columns[bars->columns[panel]]);
+    add_text(bars, (struct text_box){left, TOP - 18, width / LETTER, "left"}, title);
     for (uint32_t row = 0; row < bars->table.row_count; row++) {
-        const struct question_figure *figure = figure_at(bars, row, panel);
+        const struct question_figure figure = drawn_at(bars, row, panel);
         const uint32_t y = TOP + row * ROW + ROW / 2;
         const double length =
-            isinf(figure->value) ? full : fmax(2, scale * scaled(bars, figure->value));
+            isinf(figure.value) ? full : fmax(2, scale * scaled(bars, figure.value));
         add_text(bars, (struct text_box){left + (uint32_t)length + 6, y, label / LETTER, "left"},
-                 figure->text != NULL ? figure->text : "not measured");
-        if (figure->text == NULL) {
+                 figure.text != NULL ? figure.text : "not measured");
+        if (figure.text == NULL) {
             continue;
         }
-        if (isinf(figure->value)) {
+        if (isinf(figure.value)) {
             text_printf(&bars->figure.script,
                         "set arrow from first %u,%u to first %.1f,%u head filled size first 10,25 "
                         "fixed linewidth 2 dashtype (4,3) linecolor rgb '#%06X'\n",
                         left + NO_END_WIDTH, y, left + length, y, FAILED);
             add_text(bars, (struct text_box){left + 8, y, SIZE_MAX, "left"}, "no recovery");
         }
-        text_printf(&bars->csv, "%u,%.1f,%u,%d,", left, left + (isinf(figure->value) ? 2 : length),
-                    y, figure->is_failed ? FAILED : USUAL);
+        text_printf(&bars->csv, "%u,%.1f,%u,%d,", left, left + (isinf(figure.value) ? 2 : length),
+                    y, figure.is_failed ? FAILED : USUAL);
         csv_field(&bars->csv, bars->table.rows[row]);
         text_add(&bars->csv, ",");
-        csv_field(&bars->csv, bars->table.columns[bars->columns[panel]]);
+        csv_field(&bars->csv, title);
         text_add(&bars->csv, ",");
-        csv_scientific(&bars->csv, figure->value);
+        csv_scientific(&bars->csv, figure.value);
         text_add(&bars->csv, "\n");
     }
 }
@@ -213,28 +249,158 @@ static struct question_table metrics_table(const struct question *question, stru
                                    .column_count = 1};
 }
 
-bool plot_answer(struct plot_context *context, struct err *err)
+static void choose_metrics(struct bars *bars, const struct question *question)
 {
-    if (!has_bars(context)) {
-        return true;
-    }
-    struct arena *arena = &context->data->arena;
-    const struct question *question = context->outcome->answer.data;
+    struct arena *arena = &bars->data->arena;
     const bool is_single = question_point_count(question) == 1;
-    struct bars bars = {.data = context->data,
-                        .table = (is_single ? metrics_table : question_list_of)(question, arena)};
-    if (bars.table.row_count == 0) {
-        return true;
-    }
-    double least_ends[PANELS_MAX] = {0};
+    bars->table = (is_single ? metrics_table : question_list_of)(question, arena);
     uint32_t column = 0;
     for (const struct question_metric *metric = question->metrics;
-         metric != NULL && bars.panel_count < min_u32(bars.table.column_count, PANELS_MAX);
+         metric != NULL && bars->panel_count < min_u32(bars->table.column_count, PANELS_MAX);
          metric = metric->next, column++) {
         if (metric->source != QUESTION_DETAIL) {
-            bars.columns[bars.panel_count] = column;
-            least_ends[bars.panel_count++] = metric->source == QUESTION_CHECK ? 1 : 0;
+            const uint32_t panel = bars->panel_count++;
+            bars->columns[panel] = column;
+            bars->least_ends[panel] = metric->source == QUESTION_CHECK ? 1 : 0;
+            bars->is_gap[panel] = !is_single && metric->source == QUESTION_MEASURED &&
+                                  metric->is_share && is_near_all(bars, panel);
         }
+    }
+    bars->heading =
+        is_single
+            ? "results"
+            : question_join(arena, bars->panel_count > 1 ? "results" : question->metrics->title,
+                            "by configuration");
+    bars->about =
+        (struct plot_figure){.title = is_single ? "Results" : "Results by configuration",
+                             .caption = "Each figure covers all seeds of its configuration."};
+}
+
+/* One panel, with room for `rows` calls of add_row. */
+static void begin_rows(struct bars *bars, const char *title, uint32_t rows)
+{
+    struct arena *arena = &bars->data->arena;
+    bars->panel_count = 1;
+    bars->table = (struct question_table){
+        .rows = arena_alloc_array(arena, rows, sizeof(const char *)),
+        .columns = arena_memdup(arena, &title, sizeof(title)),
+        .figures = arena_alloc_array(arena, rows, sizeof(const struct question_figure *)),
+        .column_count = 1};
+}
+
+static void add_row(struct bars *bars, const char *name, struct question_figure figure)
+{
+    bars->table.rows[bars->table.row_count] = name;
+    bars->table.figures[bars->table.row_count++] =
+        arena_memdup(&bars->data->arena, &figure, sizeof(figure));
+}
+
+static void add_validated(struct bars *bars, const char *name, const struct estimate *estimate,
+                          bool agrees)
+{
+    struct arena *arena = &bars->data->arena;
+    add_row(bars, name,
+            (struct question_figure){
+                .text = arena_printf(arena, "%s (%s to %s)",
+                                     question_percent(arena, estimate->unavailability),
+                                     question_percent(arena, fmax(estimate->interval.low, 0)),
+                                     question_percent(arena, estimate->interval.high)),
+                .value = estimate->unavailability,
+                .is_failed = !agrees});
+}
+
+/* Each estimate next to the direct simulation that validates it. */
+static void choose_validations(struct bars *bars, const struct outcome *outcome)
+{
+    struct arena *arena = &bars->data->arena;
+    begin_rows(bars,
+               "unavailability at the failure rates of the validation, with confidence intervals",
+               2 * outcome->decomposition_count);
+    for (uint32_t i = 0; i < outcome->decomposition_count; i++) {
+        const struct decompose_validation *validation = outcome->decompositions[i].validation;
+        const char *name =
+            question_unquoted(arena, outcome->cells[outcome->decompositions[i].cell].name);
+        if (validation != NULL && validation->is_enough) {
+            add_validated(bars, question_join(arena, name, "estimated"), &validation->said,
+                          validation->agrees);
+            add_validated(bars,
+                          question_join(arena, name,
+                                        validation->is_plain ? "simulated" : "simulated, adjusted"),
+                          validation->is_plain ? &validation->seen : &validation->controlled,
+                          validation->agrees);
+        }
+    }
+    bars->heading = "the estimate compared with a direct simulation";
+    bars->about = (struct plot_figure){
+        .title = "Validation of the estimate",
+        .caption = "A run with few losses of the quorum is adjusted: the expected time without a "
+                   "quorum replaces the observed one."};
+}
+
+/* True if many faults struck a single configuration, and no run lost a write or failed otherwise.
+ */
+static bool has_survived_many_faults(const struct outcome *outcome)
+{
+    return outcome->cell_count == 1 && outcome->fault_count >= CROWDED_FAULTS &&
+           outcome->check_count > 0 && outcome->status == EXIT_HELD &&
+           outcome->cells[0].pass == outcome->runs &&
+           outcome_table_of(outcome, &outages_table)->row_count == 0;
+}
+
+/* action, injections */
+static bool on_action(void *context, const struct results_row *row)
+{
+    struct bars *bars = context;
+    struct arena *arena = &bars->data->arena;
+    const char *noun = answer_action_noun(row->values[0].text);
+    const long long count = row->values[1].integer;
+    add_row(bars, arena_printf(arena, "%s", noun != NULL ? noun : row->values[0].text),
+            (struct question_figure){.text = arena_printf(arena, "%lld", count),
+                                     .value = (double)count});
+    return bars->table.row_count < QUESTION_ROWS_MAX;
+}
+
+/* What held, above the number of faults of each kind. The repairs of the mix do not count. */
+static bool choose_faults(struct bars *bars, const struct outcome *outcome, struct err *err)
+{
+    static const char sql[] =
+        "SELECT action, count(*) FROM fault JOIN run USING(run_id) WHERE "
+        "cell_id=CAST(?1 AS INTEGER) AND name NOT GLOB 'mix-*-restart' AND name != 'mix-reconnect' "
+        "GROUP BY 1 ORDER BY 2 DESC, 1";
+    struct arena *arena = &bars->data->arena;
+    begin_rows(bars, "injected faults", QUESTION_ROWS_MAX);
+    const char *held = "no check failed";
+    for (uint32_t i = 0; i < outcome->check_count; i++) {
+        const struct outcome_check *check = &outcome->checks[i];
+        if (check_rank_of(check->name) == CHECK_RANK_LOSS && check->runs == outcome->runs &&
+            check->violated + check->known + check->unknown + check->idle == 0) {
+            held = check_phrases_find(check->name)->passed;
+        }
+    }
+    bars->heading = arena_printf(arena, "%s in %lld run%s", held, (long long)outcome->runs,
+                                 outcome->runs == 1 ? "" : "s");
+    bars->about =
+        (struct plot_figure){.title = "Injected faults", .caption = "The numbers cover all seeds."};
+    return results_query_id(bars->data->results, sql, outcome->cells[0].id, on_action, bars, err);
+}
+
+bool plot_answer(struct plot_context *context, struct err *err)
+{
+    const struct outcome *outcome = context->outcome;
+    struct bars bars = {.data = context->data};
+    if (has_bars(context)) {
+        choose_metrics(&bars, outcome->answer.data);
+    } else if (outcome != NULL && outcome->decomposition_count > 0) {
+        choose_validations(&bars, outcome);
+    }
+    if (bars.table.row_count == 0 && outcome != NULL && has_survived_many_faults(outcome)) {
+        bars = (struct bars){.data = context->data};
+        if (!choose_faults(&bars, outcome, err)) {
+            return false;
+        }
+    }
+    if (bars.table.row_count == 0) {
+        return true;
     }
     bars.origin = origin_of(&bars);
     const uint32_t height = TOP + bars.table.row_count * ROW + MARGIN;
@@ -242,15 +408,12 @@ bool plot_answer(struct plot_context *context, struct err *err)
     figure_init(figure, context->folder, PLOT_ANSWER, context->format, WIDTH, height);
     text_init(&bars.csv);
     text_add(&bars.csv, "left_px,right_px,y_px,color,configuration,metric,value\n");
-    plot_label_add(
-        figure, MARGIN, 22, 15, "left",
-        arena_printf(arena, "%s: %s%s", context->data->scenario,
-                     bars.panel_count > 1 || is_single ? "results" : question->metrics->title,
-                     is_single ? "" : " by configuration"));
+    plot_label_add(figure, MARGIN, 22, 15, "left",
+                   arena_printf(&bars.data->arena, "%s: %s", bars.data->scenario, bars.heading));
     plot_label_add(figure, MARGIN, 44, 12, "left textcolor rgb '#555555'", key_of(&bars));
     add_names(&bars);
     for (uint32_t i = 0; i < bars.panel_count; i++) {
-        add_panel(&bars, i, least_ends[i]);
+        add_panel(&bars, i, bars.least_ends[i]);
     }
     plot_panel_add(figure, &(struct plot_panel){0, 0, WIDTH, height});
     text_printf(&figure->script,
@@ -259,11 +422,8 @@ bool plot_answer(struct plot_context *context, struct err *err)
                 ".csv' using 1:3:1:2:($3 - 8):($3 + 8):4 with boxxyerror fillstyle solid 1 "
                 "noborder linecolor rgb variable\n",
                 WIDTH, height);
-    const struct plot_figure about = {.title = is_single ? "Results" : "Results by configuration",
-                                      .caption =
-                                          "Each figure covers all seeds of its configuration."};
-    const bool is_fine =
-        figure_write_csv(figure, "", &bars.csv, err) && plot_finish(context, figure, &about, err);
+    const bool is_fine = figure_write_csv(figure, "", &bars.csv, err) &&
+                         plot_finish(context, figure, &bars.about, err);
     text_release(&bars.csv);
     figure_release(figure);
     return is_fine;

@@ -98,6 +98,60 @@ holds 'the bar of the outage lies within the pause and its timeouts' \
     awk -F, 'NR > 1 {n++; bad += $1 < 0.5 || $2 > 1.1} END {exit bad || !n}' dropped/report/data/timeline-1-1-down.csv
 expect 0 "0x1: $failed " -- cat dropped/report/plot/timeline-1-1.gp
 
+# Stale reads are no lost writes. A power loss without syncs does lose them.
+cat >stale.yaml <<'END'
+squall: 2
+name: stale
+time: {warmup: 0s, limit: 2s}
+system: {model: quorum, nodes: 3, options: {readQuorum: 1, writeQuorum: 1, writeDelay: exponential 20ms}}
+load: {mixed: {rate: 300/s, workload: {recordCount: 5, readProportion: 80%, updateProportion: 20%}}}
+checks: [{always: {invariant: no-lost-acked-write}}]
+seeds: 1
+END
+expect_outcome 1 '.answer | .figures[0].metric == "runs with missed writes" and (.text | contains("were lost") | not)' -- squall run stale.yaml
+expect_outcome 1 '.answer.figures[0].metric == "runs with lost writes"' -- squall run doubted.yaml
+
+# Runs that could not decide a failed check are counted next to its failures.
+expect_outcome 0 '.answer.figures[1].text == "1 of 2 (1 undecided)"' -- \
+    squall run "$root/scenarios/defects/wal-reset.yaml" --seed 4..5 --recheck 0%
+
+# A latency that is only the timeout is a bound.
+sed '/^captions/d; s/^sweep.*/sweep: {system.options.serviceTime: [1ms, 3s]}/' named.yaml >bounded.yaml
+echo 'thresholds: {latency: ["p(99) < 200ms"]}' >>bounded.yaml
+expect_outcome 99 '[.answer.figures[:2][].text | startswith("at least")] == [false, true]' -- squall run bounded.yaml --out bounded
+
+# Names show the items of a list. Labels keep its YAML.
+sed '/^captions/d; s/^sweep.*/sweep: {system.options.serviceTime: [1ms], "faults[0].selector.node": [[n1], [n1, n2]]}/; s/nodes: 1/nodes: 2/' named.yaml >listed.yaml
+echo 'faults: [{name: stall, kind: NodeChaos, action: pause, mode: all, selector: {node: [n1]}, at: 1s, duration: 1s}]' >>listed.yaml
+expect_outcome 0 '(.cells[1].label | contains("[")) and all(.answer.figures[].position; contains("[") | not)' -- squall run listed.yaml --out listed
+
+# If the last key only tunes what the first turns on, the sentence compares along the first.
+sed '/^captions/d; s/^sweep.*/sweep: {system.options.errors: [0%, 80%], client.retry.maxAttempts: [1, 2]}/' named.yaml >switched.yaml
+echo 'thresholds: {success: ["rate > 1%"]}' >>switched.yaml
+expect_outcome 0 '.answer.text | startswith("With errors=80% instead of errors=0%")' -- squall run switched.yaml --out switched
+
+# The bars of shares near 100% show their gaps.
+sed 's/80%/10%/' switched.yaml >near.yaml
+expect 0 -- squall run near.yaml --out near
+expect 0 -- squall report near --plot answer
+# shellcheck disable=SC2016
+holds 'the bars are the gaps' awk -F, 'NR > 1 {sum += $NF; bad += $NF > 0.2} END {exit bad || !sum}' near/report/data/answer.csv
+
+# A curve shows its threshold, and the values of a few lines.
+cat >limited.yaml <<'END'
+squall: 2
+name: limited
+system: {model: server, nodes: 3}
+availability: {mttf: 60d, mttr: 4h, estimator: exact}
+thresholds: {"downtime{service:majority}": ["value < 5m"]}
+sweep: {system.nodes: [3, 5], availability.mttr: [1h, 4h, 24h]}
+seeds: 1
+END
+expect 99 -- squall run limited.yaml --out limited
+expect 0 -- squall report limited --plot fleet
+expect 0 'first 3.0*e.02 to graph 1' -- cat limited/report/plot/fleet-downtime.gp
+expect 0 '^3$' -- grep -c '^set label .* at first 3,' limited/report/plot/fleet-downtime.gp
+
 expect 0 'find-bugs.md#' -- squall explain shared-boots
 expect 0 'LoadChaos' -- squall explain spike
 
