@@ -231,6 +231,20 @@ static void say_stale_reads(struct answering *answering)
     }
 }
 
+/* What the number of failed runs does not tell. */
+static void say_reservations(struct answering *answering, const char *check, int64_t undecided)
+{
+    if (undecided > 0) {
+        answer_say(answering, "this check was undecided in %s",
+                   undecided == 1
+                       ? "1 other run"
+                       : arena_printf(answering->arena, "%lld other runs", (long long)undecided));
+    }
+    if (strcmp(check, LOST_WRITES) == 0) {
+        say_stale_reads(answering);
+    }
+}
+
 bool answer_failed_checks(struct answering *answering)
 {
     const struct outcome *outcome = answering->outcome;
@@ -274,15 +288,7 @@ bool answer_failed_checks(struct answering *answering)
     answer_say(answering, "%s%s in %lld of %s%s", answer_with_all(answering, failed.is_member),
                is_partial ? PARTIAL_RECOVERY_PHRASE : answer_failed_phrase(answering, chosen->name),
                (long long)failed.violated, answer_total(answering, failed.runs), amount);
-    if (failed.undecided > 0) {
-        answer_say(answering, "this check was undecided in %s",
-                   failed.undecided == 1 ? "1 other run"
-                                         : arena_printf(answering->arena, "%lld other runs",
-                                                        (long long)failed.undecided));
-    }
-    if (strcmp(chosen->name, LOST_WRITES) == 0) {
-        say_stale_reads(answering);
-    }
+    say_reservations(answering, chosen->name, failed.undecided);
     if (is_partial) {
         answer_say(answering, "in the shortest, %s", chosen->message);
     }

@@ -7,13 +7,12 @@
  * decades hide the confidence intervals of the measurements, an inset in a free corner magnifies
  * them. */
 #include "reports/plot/fleet_curves.h"
-#include "analysis/measure/threshold.h"
+#include "analysis/outcome/chart_facts.h"
 #include "analysis/outcome/downtime.h"
 #include "analysis/outcome/question.h"
 #include "reports/plot/fleet_story.h"
 
 #include "sim/base/base.h"
-#include "sim/base/text.h"
 
 #include <math.h>
 #include <string.h>
@@ -326,37 +325,7 @@ static void add_floor(const struct curves *curves, struct figure *figure)
     }
 }
 
-struct limit {
-    double seconds; /* 0: there is none */
-    const char *text;
-};
-
-/* The first upper limit on the downtime of a service that holds for all configurations. */
-static struct limit limit_of(const struct curves *curves)
-{
-    const struct outcome *outcome = curves->context->outcome;
-    struct arena *arena = &curves->context->data->arena;
-    for (uint32_t i = 0; outcome != NULL && i < outcome->claim_count; i++) {
-        const struct outcome_claim *claim = &outcome->claims[i];
-        struct threshold threshold;
-        struct err err = {0};
-        if (claim->kind == OUTCOME_THRESHOLD && text_glob("downtime{service:*", claim->topic) &&
-            strchr(claim->topic, ',') == NULL &&
-            threshold_parse("downtime", claim->name + strlen(claim->topic) + strlen(": "),
-                            &threshold, &err) &&
-            (threshold.comparison == THRESHOLD_LESS ||
-             threshold.comparison == THRESHOLD_LESS_EQUAL)) {
-            const char *service = strchr(claim->topic, ':') + 1;
-            return (struct limit){threshold.value,
-                                  arena_printf(arena, "threshold (%.*s): %s",
-                                               (int)strcspn(service, "}"), service,
-                                               downtime_brief(arena, threshold.value))};
-        }
-    }
-    return (struct limit){0};
-}
-
-static void add_limit(struct figure *figure, const struct limit *limit)
+static void add_limit(struct figure *figure, const struct chart_limit *limit)
 {
     if (limit->seconds > 0) {
         text_printf(
@@ -534,7 +503,7 @@ bool fleet_draw_logarithmic(struct curves *curves, struct err *err)
     struct figure figure;
     struct closely closely;
     curves->x_room = is_named ? room_of_names(curves, CURVES_WIDTH) : 0;
-    const struct limit limit = limit_of(curves);
+    const struct chart_limit limit = chart_downtime_limit(curves->context->outcome, &data->arena);
     const struct interval values = {curves->lowest_s, curves->highest_s};
     curve_widen(&curves->lowest_s, &curves->highest_s, limit.seconds);
     struct plot_panel panel = curves_begin(curves, &figure, "fleet-downtime", &key);

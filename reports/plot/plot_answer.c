@@ -6,8 +6,7 @@
  * A validated estimate and a passed mix of faults have bars of their own. */
 #include "reports/plot/plot.h"
 
-#include "analysis/fleet/decompose_store.h"
-#include "analysis/outcome/answer.h"
+#include "analysis/outcome/chart_facts.h"
 #include "analysis/outcome/outages.h"
 #include "analysis/outcome/question.h"
 #include "sim/base/base.h"
@@ -24,7 +23,7 @@
 #define LETTER         7u  /* the width of a character, at most */
 #define NO_END_WIDTH   84u /* of the words before an arrow */
 #define NEAR_ALL       0.8 /* shares from here on differ visibly only in their gaps to 100% */
-#define CROWDED_FAULTS 5   /* so many kinds make a timeline hard to read */
+#define CROWDED_FAULTS 5   /* the number of kinds that makes a timeline hard to read */
 #define USUAL          0x0072B2
 #define FAILED         0xD55E00
 
@@ -133,8 +132,8 @@ static struct question_figure drawn_at(const struct bars *bars, uint32_t row, ui
     if (bars->is_gap[panel]) {
         struct arena *arena = &bars->data->arena;
         figure.value = 1 - figure.value;
-        figure.text = arena_printf(arena, "%s below (%s)", question_percent(arena, figure.value),
-                                   figure.text);
+        figure.text =
+            arena_printf(arena, "%s below (%s)", chart_percent(arena, figure.value), figure.text);
     }
     return figure;
 }
@@ -145,8 +144,8 @@ static void add_panel(struct bars *bars, uint32_t panel, double least_end)
     const uint32_t width = (WIDTH - bars->left) / bars->panel_count;
     const uint32_t left = bars->left + panel * width;
     const char *title =
-        question_join(&bars->data->arena, bars->is_gap[panel] ? "gap to 100% in" : "",
-                      bars->table.columns[bars->columns[panel]]);
+        arena_printf(&bars->data->arena, "%s%s", bars->is_gap[panel] ? "gap to 100% in " : "",
+                     bars->table.columns[bars->columns[panel]]);
     double most = least_end;
     size_t longest = 0;
     bool has_endless = false;
@@ -253,6 +252,7 @@ static void choose_metrics(struct bars *bars, const struct question *question)
 {
     struct arena *arena = &bars->data->arena;
     const bool is_single = question_point_count(question) == 1;
+    const char *first = question->metrics->title;
     bars->table = (is_single ? metrics_table : question_list_of)(question, arena);
     uint32_t column = 0;
     for (const struct question_metric *metric = question->metrics;
@@ -266,11 +266,9 @@ static void choose_metrics(struct bars *bars, const struct question *question)
                                   metric->is_share && is_near_all(bars, panel);
         }
     }
-    bars->heading =
-        is_single
-            ? "results"
-            : question_join(arena, bars->panel_count > 1 ? "results" : question->metrics->title,
-                            "by configuration");
+    bars->heading = is_single ? "results"
+                              : arena_printf(arena, "%s by configuration",
+                                             bars->panel_count > 1 ? "results" : first);
     bars->about =
         (struct plot_figure){.title = is_single ? "Results" : "Results by configuration",
                              .caption = "Each figure covers all seeds of its configuration."};
@@ -295,20 +293,6 @@ static void add_row(struct bars *bars, const char *name, struct question_figure 
         arena_memdup(&bars->data->arena, &figure, sizeof(figure));
 }
 
-static void add_validated(struct bars *bars, const char *name, const struct estimate *estimate,
-                          bool agrees)
-{
-    struct arena *arena = &bars->data->arena;
-    add_row(bars, name,
-            (struct question_figure){
-                .text = arena_printf(arena, "%s (%s to %s)",
-                                     question_percent(arena, estimate->unavailability),
-                                     question_percent(arena, fmax(estimate->interval.low, 0)),
-                                     question_percent(arena, estimate->interval.high)),
-                .value = estimate->unavailability,
-                .is_failed = !agrees});
-}
-
 /* Each estimate next to the direct simulation that validates it. */
 static void choose_validations(struct bars *bars, const struct outcome *outcome)
 {
@@ -317,17 +301,16 @@ static void choose_validations(struct bars *bars, const struct outcome *outcome)
                "unavailability at the failure rates of the validation, with confidence intervals",
                2 * outcome->decomposition_count);
     for (uint32_t i = 0; i < outcome->decomposition_count; i++) {
-        const struct decompose_validation *validation = outcome->decompositions[i].validation;
-        const char *name =
-            question_unquoted(arena, outcome->cells[outcome->decompositions[i].cell].name);
-        if (validation != NULL && validation->is_enough) {
-            add_validated(bars, question_join(arena, name, "estimated"), &validation->said,
-                          validation->agrees);
-            add_validated(bars,
-                          question_join(arena, name,
-                                        validation->is_plain ? "simulated" : "simulated, adjusted"),
-                          validation->is_plain ? &validation->seen : &validation->controlled,
-                          validation->agrees);
+        const struct outcome_decomposition *part = &outcome->decompositions[i];
+        const char *name = outcome->cells[part->cell].name;
+        const char *colon = *name != '\0' ? ": " : "";
+        struct chart_validation validation;
+        if (chart_validation_of(part, arena, &validation)) {
+            add_row(bars, arena_printf(arena, "%s%sestimated", name, colon), validation.estimated);
+            add_row(bars,
+                    arena_printf(arena, "%s%ssimulated%s", name, colon,
+                                 validation.is_adjusted ? ", adjusted" : ""),
+                    validation.simulated);
         }
     }
     bars->heading = "the estimate compared with a direct simulation";
@@ -337,7 +320,8 @@ static void choose_validations(struct bars *bars, const struct outcome *outcome)
                    "quorum replaces the observed one."};
 }
 
-/* True if many faults struck a single configuration, and no run lost a write or failed otherwise.
+/* True if many faults were injected into a single configuration, and no run lost a write or failed
+ * otherwise.
  */
 static bool has_survived_many_faults(const struct outcome *outcome)
 {
@@ -352,9 +336,8 @@ static bool on_action(void *context, const struct results_row *row)
 {
     struct bars *bars = context;
     struct arena *arena = &bars->data->arena;
-    const char *noun = answer_action_noun(row->values[0].text);
     const long long count = row->values[1].integer;
-    add_row(bars, arena_printf(arena, "%s", noun != NULL ? noun : row->values[0].text),
+    add_row(bars, chart_action_name(row->values[0].text, arena),
             (struct question_figure){.text = arena_printf(arena, "%lld", count),
                                      .value = (double)count});
     return bars->table.row_count < QUESTION_ROWS_MAX;
@@ -369,16 +352,7 @@ static bool choose_faults(struct bars *bars, const struct outcome *outcome, stru
         "GROUP BY 1 ORDER BY 2 DESC, 1";
     struct arena *arena = &bars->data->arena;
     begin_rows(bars, "injected faults", QUESTION_ROWS_MAX);
-    const char *held = "no check failed";
-    for (uint32_t i = 0; i < outcome->check_count; i++) {
-        const struct outcome_check *check = &outcome->checks[i];
-        if (check_rank_of(check->name) == CHECK_RANK_LOSS && check->runs == outcome->runs &&
-            check->violated + check->known + check->unknown + check->idle == 0) {
-            held = check_phrases_find(check->name)->passed;
-        }
-    }
-    bars->heading = arena_printf(arena, "%s in %lld run%s", held, (long long)outcome->runs,
-                                 outcome->runs == 1 ? "" : "s");
+    bars->heading = chart_passed_text(outcome, arena);
     bars->about =
         (struct plot_figure){.title = "Injected faults", .caption = "The numbers cover all seeds."};
     return results_query_id(bars->data->results, sql, outcome->cells[0].id, on_action, bars, err);

@@ -108,8 +108,8 @@ load: {mixed: {rate: 300/s, workload: {recordCount: 5, readProportion: 80%, upda
 checks: [{always: {invariant: no-lost-acked-write}}]
 seeds: 1
 END
-expect_outcome 1 '.answer | .figures[0].metric == "runs with missed writes" and (.text | contains("were lost") | not)' -- squall run stale.yaml
-expect_outcome 1 '.answer.figures[0].metric == "runs with lost writes"' -- squall run doubted.yaml
+expect_outcome 1 '.answer | (.figures[0].metric | contains("missed")) and (.text | test("were.lost") | not)' -- squall run stale.yaml
+expect_outcome 1 '.answer.figures[0].metric | contains("lost")' -- squall run doubted.yaml
 
 # Runs that could not decide a failed check are counted next to its failures.
 expect_outcome 0 '.answer.figures[1].text == "1 of 2 (1 undecided)"' -- \

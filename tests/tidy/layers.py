@@ -72,7 +72,7 @@ LAYERS = {
                  'analysis/outcome/question.h', 'analysis/metastability/mitigation_text.h',
                  'analysis/results/boot_rows.h', 'analysis/outcome/outages.h', 'analysis/outcome/case_causes.h',
                  'analysis/story/', 'analysis/metastability/tally.h', 'analysis/run/usage_names.h',
-                 'sim/spec/program.h', 'reports/'],
+                 'analysis/outcome/chart_facts.h', 'sim/spec/program.h', 'reports/'],
 }
 # Headers of libraries, and the only places that may include them.
 LIBRARIES = {
