@@ -494,23 +494,6 @@ static void report_progress(const struct shrink *shrink, const struct shrink_opt
     *last = size;
 }
 
-/* With its one seed, the result could keep all unsynced data by chance after a fix, which would
- * give UNKNOWN. So power losses discard that data, unless the failure needs some of it. */
-static void discard_unsynced_data(struct shrink *shrink)
-{
-    struct arena *arena = &shrink->arena;
-    for (uint32_t i = 0; i < fault_count(shrink); i++) {
-        const char *action =
-            tree_edit_text(shrink->tree, arena_printf(arena, "faults[%u].action", i));
-        const char *path = arena_printf(arena, "faults[%u].unsynced", i);
-        if (action != NULL && strcmp(action, "power-loss") == 0 &&
-            tree_edit_at(shrink->tree, path) == NULL) {
-            const struct yaml_node *tree = tree_edit_put(arena, shrink->tree, path, "lost");
-            shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = SEEDS_FEW});
-        }
-    }
-}
-
 static void shrink_all(struct shrink *shrink, const struct shrink_options *options)
 {
     struct shrink_size last = {0};
@@ -522,7 +505,7 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
     pin_all(shrink);
     unfold_outage(shrink); /* the times of random faults no longer depend on the key */
     drop_faults(shrink, 1);
-    discard_unsynced_data(shrink);
+    shrink_discard_unsynced(shrink);
     shrink_pause_places(shrink);
     shrink_end(shrink); /* shorter runs speed up the remaining steps */
     report_progress(shrink, options, &last);

@@ -511,6 +511,34 @@ void shrink_times(struct shrink *shrink)
 
 /* ------------------------------------------------------------------------------- room for a fix */
 
+static bool has_plugin(const struct run_spec *spec)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        is_found = is_found || plugin_has_model(spec->groups[i].model);
+    }
+    return is_found;
+}
+
+/* With its one seed, a corrected plugin could keep all unsynced data by chance, and its verdict
+ * would be UNKNOWN. */
+void shrink_discard_unsynced(struct shrink *shrink)
+{
+    struct arena *arena = &shrink->arena;
+    const struct yaml_node *faults = tree_edit_at(shrink->tree, "faults");
+    const uint32_t count = faults != NULL && has_plugin(shrink->original) ? faults->count : 0;
+    for (uint32_t i = 0; i < count; i++) {
+        const char *action =
+            tree_edit_text(shrink->tree, arena_printf(arena, "faults[%u].action", i));
+        const char *path = arena_printf(arena, "faults[%u].unsynced", i);
+        if (action != NULL && strcmp(action, "power-loss") == 0 &&
+            tree_edit_at(shrink->tree, path) == NULL) {
+            const struct yaml_node *tree = tree_edit_put(arena, shrink->tree, path, "lost");
+            shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = shrink->seeds});
+        }
+    }
+}
+
 /* The scenario with everything delayed, after a small copy of the first load at its old time. */
 static const struct yaml_node *with_earlier_load(struct shrink *shrink, const struct run_spec *spec)
 {
@@ -547,11 +575,7 @@ void shrink_leave_room(struct shrink *shrink)
         return;
     }
     const struct run_spec *spec = &opened.plan.cells[0].spec;
-    bool has_plugin = false;
-    for (uint32_t i = 0; i < spec->group_count; i++) {
-        has_plugin = has_plugin || plugin_has_model(spec->groups[i].model);
-    }
-    if (has_plugin && spec->load_count > 0) {
+    if (has_plugin(spec) && spec->load_count > 0) {
         const struct shrink_knob faults = {.base = shrink->tree, .at_ns = first_ns};
         const struct yaml_node *trees[] = {
             spec->loads[0].start_ns < first_ns ? close_gap(shrink, &faults, ROOM_NS) : NULL,
