@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Writes the plan of a deployment's test as a scenario. The comments mark what is a guess. */
-#include "sim/import/deployment/deployment.h"
+#include "sim/import/deployment/deployment_write.h"
 
 #include "sim/base/order.h"
 #include "sim/base/units.h"
@@ -39,13 +39,12 @@ static bool is_same(const char *left, const char *right)
     return left == NULL || right == NULL ? left == right : strcmp(left, right) == 0;
 }
 
-/* A fault on a pod selects its main container. */
-static bool is_further_container(const struct service *service)
+bool deployment_is_further_container(const struct service *service)
 {
     return service->pod != NULL && !is_same(service->pod, service->name);
 }
 
-static bool is_durable(const struct service *service)
+bool deployment_is_durable(const struct service *service)
 {
     return service->store.protocol != NULL && service->store.volatile_because == NULL;
 }
@@ -67,8 +66,8 @@ static void put_text(const struct deployment *deployment, struct outline *parent
     }
 }
 
-static void put_protocol(const struct deployment *deployment, const struct service *service,
-                         struct outline *options)
+void deployment_put_protocol(const struct deployment *deployment, const struct service *service,
+                             struct outline *options)
 {
     const struct store *store = &service->store;
     const uint16_t port = store->protocol != NULL ? store->port : service->ports[0];
@@ -153,11 +152,13 @@ static void put_system(const struct deployment *deployment, struct outline *scen
             struct service member = *service; /* a cluster's first member may share its name */
             member.store.port =
                 member.store.port != 0 ? member.store.port : member.store.default_port;
-            put_protocol(deployment, &member,
-                         outline_at(group_of(deployment, scenario, service->name), "options"));
+            deployment_put_protocol(
+                deployment, &member,
+                outline_at(group_of(deployment, scenario, service->name), "options"));
         } else if (deployment_leads_load(deployment, service)) {
-            put_protocol(deployment, service,
-                         outline_at(group_of(deployment, scenario, target_of(service)), "options"));
+            deployment_put_protocol(
+                deployment, service,
+                outline_at(group_of(deployment, scenario, target_of(service)), "options"));
         }
     }
 }
@@ -169,7 +170,7 @@ static struct outline *add_load(const struct deployment *deployment, const struc
 {
     struct outline *load = outline_at(outline_at(scenario, "load"), name);
     outline_put(load, "target", quoted(deployment, target_of(service)), NULL);
-    outline_put(load, "rate", is_durable(service) ? "5/s" : "2/s", NULL);
+    outline_put(load, "rate", deployment_is_durable(service) ? "5/s" : "2/s", NULL);
     if (service->primary_service != NULL && service->store.protocol != NULL) {
         outline_put(load, "service", quoted(deployment, service->primary_service),
                     "it selects the primary");
@@ -214,7 +215,7 @@ static void put_journeys(const struct deployment *deployment, const struct servi
     }
 }
 
-static bool has_insert(const struct service *service)
+bool deployment_has_insert(const struct service *service)
 {
     const struct journey *journey = service->journeys;
     while (journey != NULL && journey->find.path == NULL) {
@@ -382,8 +383,8 @@ void deployment_write_survey(const struct deployment *deployment, struct outline
                                             deployment_survey_load(deployment, service, k));
             if (is_store) {
                 outline_put(load, "workload",
-                            is_durable(service) ? "{updateProportion: 100%}"
-                                                : "{readProportion: 100%}",
+                            deployment_is_durable(service) ? "{updateProportion: 100%}"
+                                                           : "{readProportion: 100%}",
                             NULL);
             } else {
                 outline_put(load, "rate", arena_printf(deployment->arena, "%d/s", SURVEY_HTTP_RATE),
@@ -505,7 +506,7 @@ static bool put_loads(const struct deployment *deployment, struct outline *scena
         if (!deployment_leads_load(deployment, service)) {
             continue;
         }
-        has_data |= is_durable(service) || has_insert(service);
+        has_data |= deployment_is_durable(service) || deployment_has_insert(service);
         if (service->journeys != NULL && service->journeys->installs) {
             put_journeys(deployment, service, NULL, scenario); /* its earlier pages are then gone */
             continue;
@@ -520,8 +521,8 @@ static bool put_loads(const struct deployment *deployment, struct outline *scena
             load->remark = service->is_confirmed ? NULL : "a guess: check the port and the path";
         } else {
             outline_put(load, "workload",
-                        is_durable(service) ? "{recordCount: 20, updateProportion: 70%}"
-                                            : "{readProportion: 100%}",
+                        deployment_is_durable(service) ? "{recordCount: 20, updateProportion: 70%}"
+                                                       : "{readProportion: 100%}",
                         NULL);
             load->remark = service->is_confirmed ? NULL : "a guess: check the protocol's options";
         }
@@ -540,13 +541,14 @@ static void put_time(const struct deployment *deployment, struct outline *scenar
                 arena_printf(deployment->arena, "%lldm", (long long)min_i64(minutes, 1440)), NULL);
 }
 
-/* True for a store whose data is checked through a proxy or through the application. */
-static bool is_checked_indirectly(const struct deployment *deployment, const struct service *store)
+bool deployment_is_checked_indirectly(const struct deployment *deployment,
+                                      const struct service *store)
 {
-    bool is_found = store->proxy != NULL && store->proxy->no_load == NULL && is_durable(store);
+    bool is_found =
+        store->proxy != NULL && store->proxy->no_load == NULL && deployment_is_durable(store);
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         const struct service *service = &deployment->services[i];
-        is_found |= has_insert(service) && store->store.is_server &&
+        is_found |= deployment_has_insert(service) && store->store.is_server &&
                     store->store.volatile_because == NULL &&
                     (service->reached & dependencies_bit(deployment, store)) != 0;
     }
@@ -567,11 +569,11 @@ static void put_outages(const struct deployment *deployment, struct outline *sce
             recreate = arena_printf(deployment->arena, "%s, %s", recreate,
                                     quoted(deployment, service->name));
         }
-        if (service->is_job || is_further_container(service) ||
-            (service->no_load == NULL && is_durable(service))) {
+        if (service->is_job || deployment_is_further_container(service) ||
+            (service->no_load == NULL && deployment_is_durable(service))) {
             continue;
         }
-        const bool is_checked = is_checked_indirectly(deployment, service);
+        const bool is_checked = deployment_is_checked_indirectly(deployment, service);
         if (is_checked || service->store.kind == STORE_OTHER ||
             store_has_writable_mount(service->group)) {
             power = arena_printf(deployment->arena, "%s, %s", power, name);
@@ -657,207 +659,4 @@ void deployment_write_test(const struct deployment *deployment, struct outline *
     known_defects_put(deployment, scenario);
     deployment_write_limits(deployment, scenario);
     outline_put(scenario, "seeds", "1..2", "more seeds try other times and random faults");
-}
-
-/* ------------------------------------------------------------------------------------ the gaps */
-
-static void add_line(struct text *out, const char *indent, const char *text)
-{
-    text_printf(out, "#%s", indent);
-    outline_add_remark(out, text);
-    text_add(out, "\n");
-}
-
-static void add_lines(const struct deployment *deployment, const struct service *service,
-                      struct text *out)
-{
-    struct arena *arena = deployment->arena;
-    const char *name = quoted(deployment, service->name);
-    const char *load = outline_name(arena, service->name, "service");
-    const char *own = service->found_cluster != NULL ? "cluster: null, " : "";
-    struct outline *options = outline_new(arena);
-    struct service guess = *service;
-    guess.ports[0] = service->health_port != 0 ? service->health_port : service->listening_port;
-    const bool is_fastcgi = guess.ports[0] == 9000 && (strstr(service->name, "php") != NULL ||
-                                                       strstr(service->name, "fpm") != NULL);
-    if ((service->store.kind == STORE_OTHER || is_fastcgi) && service->no_load != NULL) {
-        add_line(out, "     ",
-                 arena_printf(arena,
-                              "system.groups: %s-client: {model: process, nodes: 1, options: "
-                              "{protocol: client, command: [./YOUR-CLIENT]}}",
-                              load));
-        add_line(out, "     ",
-                 arena_printf(arena, "load: %s: {target: %s-client, rate: 5/s}", load, load));
-        return;
-    }
-    if (service->no_load == NULL) {
-        add_line(out, "     ", "in its load: workload: {updateProportion: 70%}");
-        return;
-    }
-    struct text flow;
-    text_init(&flow);
-    put_protocol(deployment, &guess, options);
-    outline_write_flow(options, &flow);
-    add_line(out, "     ",
-             arena_printf(arena, "system.groups: %s: {%soptions: %s}", name, own, text_of(&flow)));
-    add_line(out, "     ", arena_printf(arena, "load: %s: {target: %s, rate: 2/s}", load, name));
-    text_release(&flow);
-}
-
-/* False for a worker. */
-static bool may_listen(const struct deployment *deployment, const struct service *service)
-{
-    return deployment->survey.nodes == NULL || service->listening_port != 0;
-}
-
-/* Why the data of a store is not checked. NULL: it is, or the service is no store. */
-static const char *why_unchecked(const struct deployment *deployment, const struct service *service)
-{
-    const struct store *store = &service->store;
-    if (has_insert(service)) {
-        return NULL;
-    }
-    if (store->kind == STORE_OTHER ||
-        (store->kind == STORE_NONE && service->has_data_outside_volumes)) {
-        return service->no_load != NULL ? "squall does not speak its protocol"
-                                        : "squall does not know which requests store data";
-    }
-    if (store->protocol == NULL || store->primary != NULL || store->pools != NULL ||
-        (service->cluster != NULL && service->no_load == NULL &&
-         !deployment_leads_load(deployment, service))) {
-        return NULL;
-    }
-    return store->volatile_because;
-}
-
-/* A recreation replaces only the containers of one service, and keeps the volumes of its image. */
-static void add_limits_of_recreation(const struct deployment *deployment, struct text *out)
-{
-    for (uint32_t i = 0; i < deployment->service_count; i++) {
-        const struct service *service = &deployment->services[i];
-        if (service->pod != NULL) {
-            continue;
-        }
-        if (service->is_job) {
-            add_line(
-                out, " ",
-                arena_printf(deployment->arena,
-                             "No recreation runs the job %s again, as 'docker compose up' would.",
-                             service->name));
-        } else if (is_durable(service) && service->store.unmounted != NULL) {
-            add_line(out, " ",
-                     arena_printf(deployment->arena,
-                                  "%s keeps its data in %s, where the file mounts no volume. "
-                                  "'docker compose down' would discard it.",
-                                  service->name, service->store.unmounted));
-        }
-    }
-}
-
-static void add_stand_ins(const struct deployment *deployment, struct text *out)
-{
-    struct arena *arena = deployment->arena;
-    for (uint32_t i = 0; i < deployment->survey.lookup_count; i++) {
-        const struct survey_lookup *lookup = &deployment->survey.lookups[i];
-        const char *name = quoted(deployment, lookup->name);
-        if (!dependencies_need_host(deployment, lookup)) {
-            continue;
-        }
-        add_line(out, " ",
-                 arena_printf(arena,
-                              "%s is outside the deployment. Put a stand-in into a further file, "
-                              "and import both:",
-                              lookup->name));
-        if (deployment->has_pods) {
-            text_add(out,
-                     "#   a StatefulSet with the store's image, its login and a claim, and with\n");
-            add_line(out, "     ",
-                     arena_printf(arena, "metadata: {annotations: {" DEPLOYMENT_STAND_IN ": %s}}",
-                                  name));
-            add_line(out, "   ",
-                     arena_printf(arena,
-                                  "The scenario then gets dns: {names: [{name: %s, selector: "
-                                  "{group: WORKLOAD}}]}",
-                                  name));
-        } else {
-            add_line(
-                out, "   ",
-                arena_printf(
-                    arena,
-                    "services: {stand-in: {image: IMAGE, networks: {default: {aliases: [%s]}}}}",
-                    name));
-        }
-    }
-}
-
-static void add_curl_advice(const struct deployment *deployment, struct text *out)
-{
-    bool has_http = false;
-    bool writes = false;
-    for (uint32_t i = 0; i < deployment->service_count; i++) {
-        const struct service *service = &deployment->services[i];
-        has_http |= service->no_load == NULL && service->store.protocol == NULL;
-        writes |= has_insert(service);
-    }
-    if (has_http && (!writes || deployment_unreached(deployment) != NULL)) {
-        text_add(out, "# To check the application's own data, create a record in the browser, and "
-                      "choose 'Copy as cURL' in its\n"
-                      "# network panel. Paste the command into a file, after any login and before "
-                      "any read, and import again with:\n"
-                      "#   --allow-processes --curl FILE\n");
-    }
-}
-
-void deployment_write_gaps(const struct deployment *deployment, struct text *out)
-{
-    add_limits_of_recreation(deployment, out);
-    bool has_heading = false;
-    bool has_data = false;
-    for (uint32_t i = 0; i < deployment->service_count; i++) {
-        const struct service *service = &deployment->services[i];
-        const char *unchecked = why_unchecked(deployment, service);
-        const bool has_more_ports =
-            service->no_load == NULL && service->store.protocol == NULL && service->port_count > 1;
-        if (service->is_job || is_checked_indirectly(deployment, service) ||
-            (is_further_container(service) && !service->is_public) ||
-            (service->no_load == NULL && unchecked == NULL && !has_more_ports)) {
-            continue;
-        }
-        if (!has_heading) {
-            text_add(out, "# Not tested, with the lines to add under each key:\n");
-        }
-        has_heading = true;
-        has_data |= unchecked != NULL;
-        struct text line;
-        text_init(&line);
-        text_printf(&line, "%s:", service->name);
-        if (service->no_load != NULL) {
-            text_printf(&line, " No load, because %s.", service->no_load);
-        }
-        for (uint32_t k = 1; has_more_ports && k < service->port_count; k++) {
-            text_printf(&line, " No load on port %u.", service->ports[k]);
-        }
-        text_add(&line, service->store.is_sentinel
-                            ? " squall's client finds the primary without asking Sentinel."
-                            : "");
-        text_add(&line,
-                 has_more_ports ? " A copy of this scenario with another 'port' tests it." : "");
-        if (unchecked != NULL) {
-            text_printf(&line, " No durability check, because %s.", unchecked);
-        }
-        add_line(out, "   ", text_of(&line));
-        text_release(&line);
-        if (service->store.primary == NULL && !service->store.is_sentinel &&
-            !service->is_unreachable &&
-            (service->no_load != NULL || service->store.protocol != NULL) &&
-            (unchecked != NULL || (service->no_load != NULL && may_listen(deployment, service)))) {
-            add_lines(deployment, service, out);
-        }
-    }
-    if (has_data) {
-        text_add(out, "#   A load that writes also needs checks: [always: {invariant: "
-                      "no-lost-acked-write}]\n");
-    }
-    add_stand_ins(deployment, out);
-    add_curl_advice(deployment, out);
 }
