@@ -520,7 +520,7 @@ static bool has_plugin(const struct run_spec *spec)
     return is_found;
 }
 
-/* With its one seed, a corrected plugin could keep all unsynced data by chance, and its verdict
+/* With its one seed, a corrected plugin could happen to keep all unsynced data, and its verdict
  * would be UNKNOWN. */
 void shrink_discard_unsynced(struct shrink *shrink)
 {
