@@ -29,6 +29,7 @@ lost='claim("no-lost-acked-write").result == "FAIL"'
 wipes=--set=system.groups.web.options.environment.WIPES=1
 
 # ------------------------------------------------------------------------------------------------- pages
+expect 0 'warning: .* db' -- imported ''
 expect_json 0 '.load.web | .reaches == ["db"] and (.requests | map(.success)) == [["2xx", 404]]' -- imported ''
 expect 0 '--curl' -- tail -1 test.yaml
 expect 3 -- one kill-db
