@@ -42,7 +42,7 @@ FORKED = {name: f'scenarios/servers/{name}.yaml' for name in (
 BROKEN_IN_CI = {'redis-fork-fails', 'workload'}
 LONG_SCENARIO_S = 2  # a scenario with this time in times.txt is in the tier `extra`; cli/check validates it
 SAMPLED_KEYS = ('time.*', 'outages.*', 'metastability.*')
-SAMPLED_LIBRARIES = ('go-redis-subscriber', 'redis-py-idle', 'requests-token')
+SAMPLED_LIBRARIES = ('redis-py-idle', 'requests-token')
 SLOW_TIDY = {'headers', 'lints'}
 # Pods, rollouts, and the readers of images, Compose files, manifests, bundles and HTTP also run as sanitized/NAME.
 SANITIZED = {'compose/read', 'kubernetes/read', 'kubernetes/fields', 'cli/pods', 'cli/controllers',
