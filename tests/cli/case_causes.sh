@@ -86,8 +86,9 @@ expect_outcome 0 'any(.outage_notes[]; .topic == "image-defect")' '.outage_loads
 expect_outcome 1 '.causes[0].output | test("pg_hba")' -- fresh --set 'knownDefects=[]'
 expect_outcome 3 -- fresh --set "$again=rm rules"
 expect_outcome 3 'any(.claims[]; .status == 3 and (tostring | test("status 7")))' -- fresh --set "$again=exit 7"
-expect_outcome 3 '[.claims[] | select(.status == 3) | tostring | test("status 7")] | length > 1 and all' -- \
-    fresh --set "$again=exit 7" --set 'checks=[always: {name: rules, selector: {group: db}, command: "test -s rules"}]'
+expect_outcome 3 'claim("no-lost-acked-write") | tostring | test("status 7")' -- \
+    fresh --set "$again=exit 7" --set 'checks=[always: no-lost-acked-write]'
+stored out/unsynced-login 'SELECT max(known + unknown - runs) FROM check_count' 0
 
 # A known crash covers the command that it prevents, if other runs have made that check.
 cat >locked.yaml <<'END'

@@ -21,6 +21,7 @@ static void doubt_checks(const struct control_finding *finding, struct run_resul
     for (uint32_t i = 0; i < result->checks.count; i++) {
         struct result_check *row = vec_at(&result->checks, i);
         if (row == named || row->is_unknown) {
+            row->is_known = false; /* a run counts only once for each check */
             run_verdict_doubt(result, row, finding->note.text);
         }
     }
