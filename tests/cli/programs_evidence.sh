@@ -170,9 +170,30 @@ expect_outcome 0 'claim("rejected-tell: promote") | .expected and (.observed | c
 node "reply = b'-DENIED protected mode' + bytes([13, 10])" --set system.options.protocol=redis \
     --set system.options.connections=1 --details >denied.txt 2>&1
 holds "the server's first error is shown" grep -q 'n1: .*DENIED protected mode' denied.txt
-# A write whose fsync has failed can reappear after a restart.
-expect_outcome 0 '.cells[0].unanswered | has("crash") and (has("abort") | not)' 'claim("server-error: ERR").observed | contains("fdatasync")' -- \
-    node "reply = b'-ERR IO error: While fdatasync' + bytes([13, 10])" --set system.options.protocol=redis --set system.options.connections=1
+# This server applies every write, but answers each second one with an error. Only a listed error promises that it had no effect.
+cat >doubtful.py <<'END'
+import socket, sys
+stream = socket.create_server(('', 6379)).accept()[0].makefile('rwb', 0)
+values, writes = {}, 0
+for line in stream:
+    words = [stream.readline().strip() for _ in range(2 * int(line[1:]))][1::2] if line[:1] == b'*' else line.split()
+    if words[0] == b'SET':
+        values[words[1]] = b'$%d\r\n%s' % (len(words[2]), words[2])
+        writes += 1
+        stream.write(b'+OK\r\n' if writes % 2 else b'-%s\r\n' % sys.argv[1].encode())
+    else:
+        stream.write(values.get(words[1], b'$-1') + b'\r\n')
+END
+doubtful()
+{
+    squall run node.yaml --allow-processes --set 'checks=[always: linearizable]' \
+        --set 'load.app={rate: 50/s, workload: {recordCount: 1, updateProportion: 50%}}' \
+        --set "system.options={command: [python3, -S, ./doubtful.py, '$1'], protocol: redis, connections: 1, reads: any}" "${@:2}"
+}
+for error in 'ERR IO error: While fdatasync' 'ERR Connection timed out' 'upstream failure'; do
+    expect_outcome 0 '.cells[0].unanswered | keys == ["crash"]' "claim(\"server-error: ${error%% *}\").observed | contains(\"$error\")" -- doubtful "$error"
+done
+expect_outcome 1 '.cells[0].unanswered | keys == ["abort"]' 'claim("linearizable").status == 1' -- doubtful 'NOPERM no access'
 node "sys.exit(chr(27) + '[31mfatal')" --format text=outcome.txt >/dev/null 2>&1
 holds 'escape sequences are text in a file' grep -qF '\x1b[31mfatal' outcome.txt
 

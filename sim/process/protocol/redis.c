@@ -126,8 +126,9 @@ static void report_mismatch(struct sq_env *env, const struct awaited *awaited,
     env->trace->always(env, false, "process.replies", text);
 }
 
-/* Maps the error code of a response to a status. */
-static enum sq_status status_of(const struct resp_value *answer)
+/* Maps the error code of a response to a status. After an unlisted error, a write may have taken
+ * effect: a proxy reports its own timeout in this way, and Kvrocks a failed fsync. */
+static enum sq_status status_of(const struct awaited *awaited, const struct resp_value *answer)
 {
     static const struct {
         const char *word;
@@ -143,7 +144,7 @@ static enum sq_status status_of(const struct resp_value *answer)
             return rows[i].status;
         }
     }
-    return SQ_E_ABORT;
+    return awaited->is_write ? SQ_E_CRASH : SQ_E_ABORT;
 }
 
 /* Encodes the reply to a request with steps: the word count, then for each step its result count
@@ -258,7 +259,7 @@ static enum sq_status check_answer(struct process *process, const struct awaited
         note_rejection(process, answered);
     }
     if (answered->kind == '-') {
-        return status_of(answered);
+        return status_of(awaited, answered);
     }
     /* A minimal server may take any command that it does not know for a GET. */
     if (awaited->expected == EXPECT_ROLE && answered->kind != '*' && answered->kind != 0) {
@@ -296,8 +297,8 @@ static void on_answer(struct process *process, struct connection_state *last,
     enum sq_status status =
         last->is_for_tell ? SQ_OK : check_answer(process, awaited, answered, words);
     struct sq_buffer result = {out, sizeof(struct sq_kv_reply)};
-    const bool is_disk_error = status == SQ_E_CRASH && answered->kind == '-';
-    if (status == SQ_E_ABORT || is_disk_error || last->is_for_tell) {
+    const bool is_unlisted_error = status == SQ_E_CRASH && answered->kind == '-';
+    if (status == SQ_E_ABORT || is_unlisted_error || last->is_for_tell) {
         env->trace->log(env, "replied %.*s", (int)(answered->size < 200 ? answered->size : 200),
                         answered->text);
         if (answered->kind == '-') {

@@ -39,6 +39,7 @@ struct awaited {
     struct pending pending;
     enum expected expected;
     bool is_followed;    /* the next command, a WAIT or a read, completes the request */
+    bool is_write;       /* the command can change data */
     uint32_t steps;      /* EXPECT_STEPS */
     const char *command; /* EXPECT_WORDS: the command from the option `tell` */
     uint64_t epoch;      /* in which a ROLE, or a GET without ROLE, was sent; otherwise 0 */

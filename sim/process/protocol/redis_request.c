@@ -317,11 +317,14 @@ static bool send_steps(const struct writing *writing, const struct sq_request *r
         expected = EXPECT_STEPS;
         length = write_script(writing, request->data, count, text, sizeof(text));
     }
-    if (changes(request->data, SQ_KV_STEPS, count) ? !put_command(writing, text, (size_t)length)
-                                                   : !put_read(writing, text, (size_t)length)) {
+    const bool has_write = changes(request->data, SQ_KV_STEPS, count);
+    if (has_write ? !put_command(writing, text, (size_t)length)
+                  : !put_read(writing, text, (size_t)length)) {
         return false;
     }
-    expect(writing, expected, waits)->steps = count;
+    struct awaited *awaited = expect(writing, expected, waits);
+    awaited->steps = count;
+    awaited->is_write = has_write;
     return true;
 }
 
@@ -359,7 +362,7 @@ static bool send_plain(const struct writing *writing, const struct sq_kv_request
     if (!put_command(writing, text, (size_t)(end - text))) {
         return false;
     }
-    expect(writing, EXPECT_DONE, waits);
+    expect(writing, EXPECT_DONE, waits)->is_write = true;
     return true;
 }
 
