@@ -9,8 +9,6 @@
 #include "sim/host/disk/disk_state.h"
 #include "sim/host/node.h"
 
-#include <string.h>
-
 struct fault_disk {
     struct disk_filter filter; /* first */
     struct fault_process *process;
@@ -60,14 +58,13 @@ int64_t fault_write_delay_ns(const struct node *node, const char *path)
     return call.extra_ns;
 }
 
-/* Whether a real program's call succeeds on a full disk. ext4 and XFS overwrite in place, and
- * programs preallocate their files to rely on that. btrfs copies, and POSIX permits either. An
- * append to the last page counts as needing space, so that the fault also reaches small records. */
+/* Whether a real program's call succeeds on a full disk. Programs preallocate their files to rely
+ * on overwrites in place. An append to the last page counts as needing space, so that the fault
+ * also reaches small records. */
 static bool needs_no_space(const struct spec_disk *disk, const struct disk_call *call)
 {
     const struct disk_inode *inode = call->inode;
-    if (inode == NULL ||
-        (strcmp(disk->filesystem, "ext4") != 0 && strcmp(disk->filesystem, "xfs") != 0)) {
+    if (inode == NULL || !disk->writes_in_place) {
         return false;
     }
     if (call->method != DISK_WRITE) {

@@ -21,6 +21,7 @@ struct filesystem {
     enum spec_directory directory;
     enum spec_failed_sync when_failed;
     bool is_replaced_whole;
+    bool writes_in_place; /* btrfs copies, and POSIX permits either */
     int64_t data_age_ns;
     int64_t name_age_ns;
 };
@@ -54,6 +55,7 @@ static const struct filesystem filesystems[] = {
      .old_data = AFTER_30_S,
      .directory = SPEC_DIRECTORY_ORDERED,
      .is_replaced_whole = true,
+     .writes_in_place = true,
      .data_age_ns = 30 * NS_PER_S,
      .name_age_ns = 5 * NS_PER_S},
     {.name = "xfs",
@@ -64,6 +66,7 @@ static const struct filesystem filesystems[] = {
                  "immediately makes it durable, with the names that it depends on " GUARANTEES,
      .old_data = AFTER_30_S,
      .directory = SPEC_DIRECTORY_OWN,
+     .writes_in_place = true,
      .data_age_ns = 30 * NS_PER_S,
      .name_age_ns = 30 * NS_PER_S},
     {.name = "btrfs",
@@ -89,6 +92,7 @@ void filesystem_apply(uint32_t index, struct spec_disk *disk)
     disk->directory = filesystem->directory;
     disk->failed_sync = filesystem->when_failed;
     disk->is_replaced_whole = filesystem->is_replaced_whole;
+    disk->writes_in_place = filesystem->writes_in_place;
     disk->data_age_ns = filesystem->data_age_ns;
     disk->name_age_ns = filesystem->name_age_ns;
 }

@@ -138,6 +138,7 @@ struct spec_disk {
     enum spec_directory directory;
     enum spec_failed_sync failed_sync;
     bool is_replaced_whole; /* a rename over a file is durable only with the data of the new one */
+    bool writes_in_place;   /* an overwrite needs no free space */
     int64_t data_age_ns;    /* older data are written back; 0 = never */
     int64_t name_age_ns;    /* older directory changes are durable; 0 = never */
     uint32_t sector_bytes;  /* 512 or 4096: unit of tearing */
@@ -300,8 +301,8 @@ struct spec_because {
 struct run_spec {
     const char *name;
     const char *description;
-    const char *file;      /* path of the scenario, for the replay line */
-    const char *canonical; /* normalised YAML of this cell */
+    const char *file;               /* path of the scenario, for the replay line */
+    const char *canonical;          /* normalised YAML of this cell */
     const struct spec_paths *paths; /* NULL: no group runs programs */
     int64_t warmup_ns;
     int64_t limit_ns;
