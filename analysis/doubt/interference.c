@@ -74,9 +74,7 @@ static const char *doubted_by_requests(struct judging *judging, uint32_t cell,
 static const char *doubted_verdict(struct judging *judging, uint32_t cell,
                                    const struct interference *interference)
 {
-    /* An ignored key makes a run easier. Other doubts may be the cause of an expected failure. */
-    if (interference->is_harmless ||
-        (interference->has_only_failures && interference->kind == INTERFERENCE_IGNORED_KEY)) {
+    if (interference->is_harmless) {
         return NULL;
     }
     switch (interference_row_of(interference->kind)->reach) {

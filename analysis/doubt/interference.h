@@ -11,15 +11,14 @@
 
 struct interference {
     enum interference_kind kind;
-    const char *subject;    /* what `accept` can filter by; NULL: the kind has no subject */
-    const char *text;       /* what squall did, as a clause: "squall discarded 3 of 8 episodes" */
-    const char *seed;       /* of a run that shows it, as the results file has it; NULL: none */
-    int64_t requests;       /* REACH_REJECTED and REACH_UNSENT: how many it affected */
-    const char *doubted;    /* from REACH_PASSES on: the verdict in doubt; NULL or "": any */
-    bool is_harmless;       /* the caller knows that it changed no verdict, whatever its reach */
-    bool has_only_failures; /* every run that shows it has failed */
-    const char *remedy;     /* NULL: that of the kind */
-    uint32_t line;          /* of the scenario; 0: none */
+    const char *subject; /* what `accept` can filter by; NULL: the kind has no subject */
+    const char *text;    /* what squall did, as a clause: "squall discarded 3 of 8 episodes" */
+    const char *seed;    /* of a run that shows it, as the results file has it; NULL: none */
+    int64_t requests;    /* REACH_REJECTED and REACH_UNSENT: how many it affected */
+    const char *doubted; /* from REACH_PASSES on: the verdict in doubt; NULL or "": any */
+    bool is_harmless;    /* the caller knows that it changed no verdict, whatever its reach */
+    const char *remedy;  /* NULL: that of the kind */
+    uint32_t line;       /* of the scenario; 0: none */
 };
 
 /* An element of judging.doubts */

@@ -12,14 +12,13 @@
 
 #include <string.h>
 
-static bool is_check(const struct run_spec *spec, const char *name)
+/* An ignored key and a check that did not run make a run easier, so they cannot change one that has
+ * failed. Other doubts may be the cause of an expected failure. */
+static bool only_hides_failures(const struct run_spec *spec, enum interference_kind kind,
+                                const char *subject)
 {
-    for (uint32_t i = 0; i < spec->check_count; i++) {
-        if (strcmp(spec->checks[i].name, name) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return kind == INTERFERENCE_IGNORED_KEY ||
+           (kind == INTERFERENCE_FAILED_COMMAND && spec_has_check(spec, subject));
 }
 
 /* cell, kind, subject, nodes, count, runs, seed, text, nodes that the fault `subject` affected, and
@@ -53,17 +52,15 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
                             has_succeeded ? "succeeded at other times" : "never succeeded");
     }
     const bool has_only_failures = values[9].integer != 0;
-    /* A check that did not run can only hide a failure, and these runs have one already. */
-    const bool is_moot = has_only_failures && kind == INTERFERENCE_FAILED_COMMAND &&
-                         is_check(judging->asked->cells[cell].spec, subject);
+    const bool is_moot =
+        has_only_failures && only_hides_failures(judging->asked->cells[cell].spec, kind, subject);
     if (kind < INTERFERENCE_KIND_COUNT && !is_excused) {
         judging_interference(judging, cell,
                              &(struct interference){.kind = kind,
                                                     .subject = subject,
                                                     .text = text,
                                                     .seed = values[6].text,
-                                                    .is_harmless = is_moot,
-                                                    .has_only_failures = has_only_failures});
+                                                    .is_harmless = is_moot});
         if (kind == INTERFERENCE_REJECTED_TELL &&
             spec_accepts(judging->asked->cells[cell].spec, word, subject)) {
             judging_take_effect(judging, "fault", subject); /* accepted: it needs no effect */
