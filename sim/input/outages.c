@@ -126,6 +126,13 @@ static bool may_end_early(const struct yaml_node *tree)
            setting_of(tree, "fullSeed") != SCHEMA_WORD;
 }
 
+/* With `fullSeed: all`, every seed runs until the limit, and seed 1 has the longest outage. */
+static uint64_t full_seed_of(const struct yaml_node *tree)
+{
+    const int64_t seed = setting_of(tree, "fullSeed");
+    return seed == SCHEMA_WORD ? 1 : (uint64_t)seed;
+}
+
 /* The length of a run whose service is away for that long. */
 static int64_t length_ns(const struct yaml_node *tree, int64_t away_ns)
 {
@@ -348,9 +355,8 @@ struct outage_cases outages_cases(const struct yaml_node *tree, struct arena *ar
         common.name = own->name;
         common.service = own->service;
         /* The service's kill already shows a late crash. */
-        common.full_seed = common.is_smoke || own->kind == OUTAGE_RESTART
-                               ? NO_SEED
-                               : (uint64_t)setting_of(tree, "fullSeed");
+        common.full_seed =
+            common.is_smoke || own->kind == OUTAGE_RESTART ? NO_SEED : full_seed_of(tree);
         result.items[i] = common;
     }
     vec_release(&cases);

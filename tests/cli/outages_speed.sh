@@ -56,6 +56,14 @@ for setting in outages.fullSeed=all outages.fullSeed=8 time.limit=110s 'threshol
     expect_outcome 0 -- site --out full --restart --seed 8 --set outages.case=kill-site --set "$setting"
     expect_json 0 '.[0].s > 109' -- runs full
 done
+# A threshold must not make the test easier: the first seed has the longest outage with and without it.
+sed 's/^seeds: .*/seeds: 1..2/; s/minDuration: 10s/minDuration: 5s/' site.yaml >longest.yaml
+for thresholds in null '{success: ["rate > 50%"]}'; do
+    expect_outcome 0 -- squall run longest.yaml --allow-processes --out longest --restart --set outages.case=kill-site \
+        --set "thresholds=$thresholds"
+    expect_json 0 'map(.s == 10) == [true, false]' -- query longest \
+        'SELECT (end_ns - start_ns) / 1e9 AS s FROM fault JOIN run USING (run_id) ORDER BY seed'
+done
 
 # ---------------------------------------------------------------------------------------------------- failures
 # Only the first seed sees a late relapse. Its one repetition confirms, rechecks and explains it.
