@@ -601,7 +601,7 @@ static void put_outages(const struct deployment *deployment, struct outline *sce
     outline_put(outages, "freshPowerLoss", "true", "a power loss just after installation");
     start_race_put_outages(deployment, outages);
     outline_put(outages, "within", "auto", "or the time in which requests must succeed again");
-    outline_put(outages, "extraSeed", "2", "only for random faults, and for nodes with roles");
+    outline_put(outages, "extraSeed", "2", "only random faults, and replicas except web servers");
     outline_put(scenario, "faultMix", "{timeout: 6s}", "the last case has random faults");
 }
 
