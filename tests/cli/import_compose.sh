@@ -100,7 +100,7 @@ guess "{a: $node, b: $node, c: $node, d: $node, j: {image: redis, command: [sh, 
 guess '{r: {image: redis, command: --appendonly yes, scale: 2}}' '.load == null'
 printf 'secret\n' >password
 guess '{db: {image: "postgres:17", secrets: [p], environment: [POSTGRES_USER=u, POSTGRES_DB=d, POSTGRES_PASSWORD_FILE=/run/secrets/p]}}
-secrets: {p: {file: ./password}}' "$durable" '.system.groups.db.options.credentials == {user: "u", password: "secret", database: "d"}'
+secrets: {p: {file: ./password}}' "$durable" '.system.groups.db.options.credentials == {user: "u", password: "<secret:secrets/p>", database: "d"}'
 guess '{db: {image: postgres, environment: [POSTGRES_PASSWORD=p]}, pool: {image: pool, ports: [5432], depends_on: [db]}}' \
     '.system.groups.pool.options.credentials.password == "p"' "$durable" '.load | keys == ["pool"]' '.outages.powerLoss == ["stores", "db"]'
 guess '{db: {image: postgres, tmpfs: [/var/lib/postgresql/data]}}' '.checks == null'
