@@ -13,9 +13,10 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 SYSTEM_PATH = '/usr/bin:/bin:/usr/sbin:/sbin:/usr/local/bin:/usr/local/sbin'
-# Tests inherit only these variables. Those from CONDA on are for micromamba, which downloads Kubernetes.
+# Tests inherit only these variables. Those from CONDA on let micromamba and npm reach their registries.
 INHERITED = re.compile(r'HOME|USER|LOGNAME|TMPDIR|XDG_CACHE_HOME|CCACHE_DIR|CC|EMULATED|SQUALL_UPDATE_SNAPSHOTS|KINDS|'
-                       r'MIRROR|MACHINES_LOG|(CONDA|MAMBA)\w*|SSL_CERT_\w+|\w+_CA_BUNDLE|\w+_(proxy|PROXY)')
+                       r'MIRROR|MACHINES_LOG|(CONDA|MAMBA)\w*|SSL_CERT_\w+|\w+_CA_BUNDLE|\w+_(proxy|PROXY)|'
+                       r'NODE_EXTRA_CA_CERTS|(npm_config|NPM_CONFIG)_\w+')
 GRACE_S = 5  # between SIGTERM, which lets a script remove its files, and SIGKILL
 
 
