@@ -60,8 +60,9 @@ expect_outcome 0 "$(hours 0.01 0.1)" -- run retries.yaml --out slow --set client
 expect_outcome 3 '.downtime == []' -- run "$root/tests/cli/interference/no-steady-state.yaml"
 
 # After a minute without a quorum, TCP has backed off further than in an episode.
+# The timeout exceeds the heartbeat interval of 100 ms, because libraft 0.22 can delay an entry until the next heartbeat.
 set -- retries.yaml --set 'system={model: raft, nodes: 3, options: {electionTimeout: 6s}}' --set network.default.transport=tcp \
-    --set 'client={route: leader, timeout: 100ms, deadline: 300ms}' --set availability.mttf=20m --set availability.mttr=3m
+    --set 'client={route: leader, timeout: 200ms, deadline: 600ms}' --set availability.mttf=20m --set availability.mttr=3m
 expect 3 'episodes\.phase=' -- run "$@"
 expect 0 -- run "$@" --set availability.episodes.phase=3m
 
