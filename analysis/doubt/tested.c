@@ -293,7 +293,7 @@ static void describe(struct testing *testing, struct outcome_tested *tested)
 }
 
 /* An availability estimate replaces the scenario's faults and checks by its episodes, and reviews
- * the requests itself (sim/worker/episode_run.h). */
+ * the requests itself (sim/worker/episode/episode_run.h). */
 static bool is_part_of_estimate(enum part_kind kind)
 {
     return kind == PART_UNTESTED_SERVICE || kind == PART_UNFINISHED_WORKLOAD ||

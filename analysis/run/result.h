@@ -186,7 +186,7 @@ struct result_arm_window {
     struct result_window window;
 };
 
-/* The real code around one transition of its fleet (sim/worker/episodes.h). */
+/* The real code around one transition of its fleet (sim/worker/episode/episodes.h). */
 struct result_episode {
     char class_[RESULT_NAME_SIZE]; /* "leader-lost:5-4" (analysis/fleet/decompose.h) */
     uint32_t number;               /* of its class in this run, from 0 */

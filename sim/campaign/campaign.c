@@ -27,7 +27,7 @@
 #include "sim/spec/interference.h"
 #include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/episodes.h"
+#include "sim/worker/episode/episodes.h"
 #include "sim/worker/software/inputs.h"
 #include "sim/worker/interrupt.h"
 #include "sim/worker/machine.h"

@@ -13,8 +13,8 @@
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/reuse_check.h"
 #include "sim/spec/program.h"
-#include "sim/worker/episodes.h"
-#include "sim/worker/long_outages.h"
+#include "sim/worker/episode/episodes.h"
+#include "sim/worker/episode/long_outages.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/software/inputs.h"
 

@@ -46,7 +46,7 @@
 #include "sim/spec/outage.h"
 #include "sim/spec/part.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/episodes.h"
+#include "sim/worker/episode/episodes.h"
 #include "sim/worker/software/code_hash.h"
 #include "sim/worker/machine.h"
 

@@ -15,7 +15,7 @@
 #include "sim/search/episode_scenario.h"
 #include "sim/search/shrink.h"
 #include "sim/spec/program.h"
-#include "sim/worker/episodes.h"
+#include "sim/worker/episode/episodes.h"
 #include "sim/worker/interrupt.h"
 #include "sim/worker/run/runner.h"
 

@@ -13,7 +13,7 @@
 #include "sim/spec/program.h"
 #include "sim/worker/run/control/controls.h"
 #include "sim/worker/run/control/speed_variants.h"
-#include "sim/worker/episodes.h"
+#include "sim/worker/episode/episodes.h"
 #include "sim/worker/run/seed_run.h"
 #include "tests/unit/planned.h"
 

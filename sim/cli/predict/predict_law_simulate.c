@@ -10,7 +10,7 @@
 #include "analysis/theory/predict_laws.h"
 #include "sim/base/base.h"
 #include "sim/base/vec.h"
-#include "sim/cli/stand.h"
+#include "sim/cli/experiment/stand.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -18,7 +18,7 @@
 #include "analysis/theory/experiment.h"
 #include "analysis/theory/predict_beside.h"
 #include "sim/base/base.h"
-#include "sim/cli/stand.h"
+#include "sim/cli/experiment/stand.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -37,7 +37,7 @@
 #include "sim/fault/fault.h"
 #include "sim/spec/mix.h"
 #include "sim/worker/crash/crash.h"
-#include "sim/worker/episodes.h"
+#include "sim/worker/episode/episodes.h"
 #include "sim/worker/story/failure_trace.h"
 #include "sim/worker/run/limit_note.h"
 #include "sim/worker/run/rerun.h"

@@ -8,7 +8,7 @@
 #include "sim/cli/replay/replay_gdb.h"
 #include "sim/cli/replay/replay_inspect.h"
 #include "sim/base/text.h"
-#include "sim/worker/episodes.h"
+#include "sim/worker/episode/episodes.h"
 
 #include <stdio.h>
 

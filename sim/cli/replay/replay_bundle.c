@@ -15,7 +15,7 @@
 #include "sim/core/engine.h"
 #include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/episodes.h"
+#include "sim/worker/episode/episodes.h"
 #include "sim/worker/software/cpu_features.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/software/programs.h"

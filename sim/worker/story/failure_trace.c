@@ -15,7 +15,7 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/episodes.h"
+#include "sim/worker/episode/episodes.h"
 #include "sim/worker/run/rerun.h"
 #include "sim/worker/software/cpu_file.h"
 #include "sim/worker/story/disk_cause_text.h"

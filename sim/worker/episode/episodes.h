@@ -8,8 +8,8 @@
 #define SQUALL_CLI_EPISODES_H
 
 #include "analysis/fleet/fleet_quorum.h"
-#include "sim/worker/episode_cache.h"
-#include "sim/worker/episode_run.h"
+#include "sim/worker/episode/episode_cache.h"
+#include "sim/worker/episode/episode_run.h"
 
 #define EPISODE_LABEL_SIZE (DECOMPOSE_NAME_SIZE + 16)
 

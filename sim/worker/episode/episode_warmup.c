@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/episode_warmup.h"
+#include "sim/worker/episode/episode_warmup.h"
 
 #include "sim/base/hash.h"
 #include "sim/base/order.h"
 #include "sim/spec/program.h"
 #include "sim/spec/verdict.h"
-#include "sim/worker/episode_run.h"
+#include "sim/worker/episode/episode_run.h"
 
 #define LENGTH_NS_MAX (VERDICT_LONGER_FACTOR * VERDICT_PATIENCE_NS)
 #define ODDS_SUSPECT  20 /* of a drift that is worth a longer run */

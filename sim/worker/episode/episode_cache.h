@@ -7,7 +7,7 @@
 
 #include "analysis/run/result.h"
 #include "sim/base/map.h"
-#include "sim/worker/episode_warmup.h"
+#include "sim/worker/episode/episode_warmup.h"
 
 struct episode_cache {
     uint64_t system;    /* identity_of_episodes */

@@ -6,7 +6,7 @@
 #ifndef SQUALL_WORKER_LONG_OUTAGES_H
 #define SQUALL_WORKER_LONG_OUTAGES_H
 
-#include "sim/worker/episodes.h"
+#include "sim/worker/episode/episodes.h"
 
 #define LONG_OUTAGE_PROBES 8
 

@@ -6,7 +6,7 @@
  * Checks are left out. Warm-up is none: the trigger comes late enough.
  *
  * The series is in quarters of a time-out, so that times of recovery have that resolution. */
-#include "sim/cli/stand.h"
+#include "sim/cli/experiment/stand.h"
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"

@@ -5,7 +5,7 @@
 #ifndef SQUALL_WORKER_EPISODE_STATE_H
 #define SQUALL_WORKER_EPISODE_STATE_H
 
-#include "sim/worker/episode_run.h"
+#include "sim/worker/episode/episode_run.h"
 
 /* The requests in the last `late_ns` of a window. */
 struct state_sample {

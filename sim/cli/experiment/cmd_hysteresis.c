@@ -15,7 +15,7 @@
 #include "sim/base/outfile.h"
 #include "sim/base/units.h"
 #include "sim/campaign/staircase.h"
-#include "sim/cli/experiment.h"
+#include "sim/cli/experiment/experiment.h"
 #include "sim/cli/private_file.h"
 #include "sim/input/base_paths.h"
 #include "sim/spec/program_paths.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/episode_state.h"
+#include "sim/worker/episode/episode_state.h"
 
 #include "sim/base/order.h"
 #include "sim/spec/pinning.h"

@@ -6,7 +6,7 @@
  * seeds are searched side by side; streams are named, so a seed meets the same arrivals at every
  * size, and what sticks sticks for every larger one. That is checked where it is cheap
  * (analysis/theory/experiment.h) and said when it is not so. */
-#include "sim/cli/experiment.h"
+#include "sim/cli/experiment/experiment.h"
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"

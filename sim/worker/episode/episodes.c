@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The run as the scenario has it, with its checks, comes first and is not touched. */
-#include "sim/worker/episodes.h"
+#include "sim/worker/episode/episodes.h"
 
 #include "analysis/check/signature.h"
 #include "analysis/fleet/episode_validation.h"
@@ -16,8 +16,8 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/program.h"
 #include "sim/worker/computation_export.h"
-#include "sim/worker/episode_costs.h"
-#include "sim/worker/long_outages.h"
+#include "sim/worker/episode/episode_costs.h"
+#include "sim/worker/episode/long_outages.h"
 #include "sim/worker/machine.h"
 
 #include <stdlib.h>

@@ -4,7 +4,7 @@
  * all seeds in each, the verdict of the four arms for each run; then the share that sticks, the
  * size at which half of the runs do, the class of each load, and the loads at which the class
  * changes, beside what theory says of the same scenario. */
-#include "sim/cli/experiment.h"
+#include "sim/cli/experiment/experiment.h"
 
 #include "sim/base/base.h"
 #include "sim/campaign/edge.h"

@@ -4,7 +4,7 @@
  * and ending. */
 #include "reports/text/wrap.h"
 #include "sim/base/base.h"
-#include "sim/cli/experiment.h"
+#include "sim/cli/experiment/experiment.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The longer run of an episode has the same seed, so it is identical until the window ends. */
-#include "sim/worker/episode_run.h"
+#include "sim/worker/episode/episode_run.h"
 
 #include "analysis/fleet/partial_outage.h"
 #include "analysis/recovery/recovery_rule.h"
@@ -16,8 +16,8 @@
 #include "sim/spec/pod.h"
 #include "sim/spec/verdict.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/episode_state.h"
-#include "sim/worker/episodes.h"
+#include "sim/worker/episode/episode_state.h"
+#include "sim/worker/episode/episodes.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/run/seed_run.h"
 

@@ -9,7 +9,7 @@
  *
  * Theory: the closed form where it holds (one retry, a full outage longer than the time-out), else
  * the fluid. Both grow without bound at the hidden capacity. */
-#include "sim/cli/experiment.h"
+#include "sim/cli/experiment/experiment.h"
 
 #include "analysis/theory/recovery.h"
 #include "sim/base/base.h"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/episode_cache.h"
+#include "sim/worker/episode/episode_cache.h"
 
 #include "analysis/run/result_flat.h"
 #include "sim/base/hash.h"
-#include "sim/worker/episode_run.h"
+#include "sim/worker/episode/episode_run.h"
 
 #include <stdlib.h>
 

@@ -6,7 +6,7 @@
 #ifndef SQUALL_WORKER_EPISODE_COSTS_H
 #define SQUALL_WORKER_EPISODE_COSTS_H
 
-#include "sim/worker/episodes.h"
+#include "sim/worker/episode/episodes.h"
 
 /* What the record of an episode adds to its row. */
 struct episode_cost {

@@ -9,7 +9,7 @@
 #define SQUALL_WORKER_EPISODE_RUN_H
 
 #include "analysis/fleet/episode_judge.h"
-#include "sim/worker/episode_warmup.h"
+#include "sim/worker/episode/episode_warmup.h"
 #include "sim/worker/run/runner.h"
 
 /* Runs that measure an error rate grow until they have this many errors, which is precise to 20%,

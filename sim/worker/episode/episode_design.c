@@ -5,7 +5,7 @@
  * episodes of seed 1, which most campaigns need anyway. A probe that is still missing is assumed to
  * confirm the expectation, so that the next ones need not wait. */
 #include "sim/spec/verdict.h"
-#include "sim/worker/episodes.h"
+#include "sim/worker/episode/episodes.h"
 
 #include "sim/base/order.h"
 #include "sim/base/units.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/long_outages.h"
+#include "sim/worker/episode/long_outages.h"
 
 #include "sim/base/order.h"
 #include "sim/base/units.h"
