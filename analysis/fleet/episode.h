@@ -44,10 +44,10 @@
 #define EPISODE_METRIC_PREDICTED "episodes.validation.predicted"
 #define EPISODE_METRIC_OBSERVED  "episodes.validation.observed"
 /* The names of the faults that an episode adds. */
-#define EPISODE_FAULT_PREFIX  "episode."
+#define EPISODE_FAULT_PREFIX "episode."
 #define EPISODE_FAULT_PLANNED EPISODE_FAULT_PREFIX "planned"
-#define EPISODE_FAULT_LOST    EPISODE_FAULT_PREFIX "lost"
-#define EPISODE_FAULT_BACK    EPISODE_FAULT_PREFIX "back"
+#define EPISODE_FAULT_LOST EPISODE_FAULT_PREFIX "lost"
+#define EPISODE_FAULT_BACK   EPISODE_FAULT_PREFIX "back"
 
 /* Stages have different episodes: those of the pilot decide how many of the others there are. */
 enum episode_stage { EPISODE_PILOT, EPISODE_MAIN };
@@ -64,8 +64,8 @@ uint64_t episode_key(const struct episode_id *id);
 struct episode {
     struct decompose_class class_;
     uint32_t number;
-    uint64_t seed;    /* of the world */
-    int64_t at_ns;    /* the transition, if somebody can be struck then */
+    uint64_t seed; /* of the world */
+    int64_t at_ns; /* the transition, if somebody can be struck then */
     int64_t delay_ns; /* the warm-up is longer than `time.warmup` by this; `at_ns` includes it */
     /* Masks of machines, which are the nodes of the group: down before and after; back at the
      * transition; of whom some are lost. */
