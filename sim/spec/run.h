@@ -366,6 +366,7 @@ struct run_spec {
     struct spec_metastability metastability;
     struct spec_relief relief;
     struct spec_renewal renewal; /* scenarios cannot ask for it either */
+    uint32_t repetition; /* 0: the seed's first run. Else the random choices differ from time 0. */
     /* 0: all comes as the seed has it. Else what nodes tell each other comes in another order,
      * while what they are asked for, and what goes wrong, is the same. Nor can they ask for this.
      */
