@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # Shared setup for the command-line tests. Each topic script sources this file first and calls `finish` last.
 # A topic runs in an empty temporary directory, with `squall` in PATH and the scenarios at the end of this file.
-#   TOPIC.sh SQUALL MINE_SO
+#   AREA/TOPIC.sh SQUALL MINE_SO
 set -u
-root=$(cd "$(dirname "$0")/../.." && pwd)
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 # shellcheck source=tests/lib.sh
 . "$root/tests/lib.sh"
 squall_path=$(cd "$(dirname "$1")" && pwd)/$(basename "$1")

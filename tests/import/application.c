@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A web application for tests/cli/import_requests.sh, and with an argument its store. It also
- * serves the files of its directory. These variables change it:
+ * A web application for tests/cli/readers/import_requests.sh, and with an argument its store. It
+ * also serves the files of its directory. These variables change it:
  *
  *   WIPES   it deletes all notes when it starts
  *   MOVED   its root redirects to this URL

@@ -923,15 +923,15 @@ exceptions:
   - keys: "expect expect.verdict checks[].always.returns checks[].eventually.after"
     reason: The only possible value is the default.
   - keys: "checks[].always.within"
-    reason: It needs a set whose elements arrive late, which tests/cli/waits.sh has.
+    reason: It needs a set whose elements arrive late, which tests/cli/verdicts/waits.sh has.
   - keys: outages.recreate
-    reason: It needs an image, which tests/cli/import_compose.sh has.
+    reason: It needs an image, which tests/cli/readers/import_compose.sh has.
   - keys: "baseline.*"
     reason: They apply only with --baseline, which is no key.
   - keys: "system.programPath model.process.programPath"
-    reason: They need other builds of a program, which tests/cli/tested_software.sh has.
+    reason: They need other builds of a program, which tests/cli/commands/tested_software.sh has.
   - keys: "system.directory"
-    reason: It needs files in another directory, which tests/cli/checkouts.sh has.
+    reason: It needs files in another directory, which tests/cli/kernel/checkouts.sh has.
   - keys: "time.cpuLimit system*.allowCalls"
     reason: They are safeguards for host CPU time and for calls of plugins. These runs trigger neither.
   - keys: "client.{lateAnswers,dropped}"
@@ -944,88 +944,88 @@ exceptions:
     reason: They cannot be changed alone at this path. squall refuses every other value.
   - keys: "faults[].{ports,idleTimeout}"
     kinds: anywhere
-    reason: They need programs with sockets, which tests/cli/network_faults.sh has.
+    reason: They need programs with sockets, which tests/cli/engine/network_faults.sh has.
   - keys: "faults[].{aimWindow,when.message,when.step,when.peer,when.meanWait}"
     kinds: anywhere
-    reason: They need programs that call each other, which tests/cli/steps.sh has.
+    reason: They need programs that call each other, which tests/cli/engine/steps.sh has.
   - keys: load.*.replay.http
     kinds: anywhere
-    reason: It needs an HTTP server, which tests/cli/replay_http.sh has.
+    reason: It needs an HTTP server, which tests/cli/engine/replay_http.sh has.
   - keys: model.process.after
     kinds: anywhere
-    reason: It needs several groups of programs, which tests/cli/services.sh has.
+    reason: It needs several groups of programs, which tests/cli/verdicts/services.sh has.
   - keys: "system.healedExits model.process.optionalAfter"
     kinds: anywhere
-    reason: They need services that fail, which tests/cli/restarts.sh has.
+    reason: They need services that fail, which tests/cli/verdicts/restarts.sh has.
   - keys: "system.{cpuSpeed,cpuReference}"
     kinds: anywhere
-    reason: They need measured CPU time, with which no two runs are equal. tests/cli/cpu_speed.sh tests them.
+    reason: They need measured CPU time, with which no two runs are equal. tests/cli/kernel/cpu_speed.sh tests them.
   - keys: "system.compose*"
     kinds: anywhere
-    reason: They need Compose files and images, which tests/cli/compose.sh has.
+    reason: They need Compose files and images, which tests/cli/readers/compose.sh has.
   - keys: "system.kubernetes* outages.{delete,rollout,drain,nodeLoss}"
     kinds: anywhere
-    reason: They need manifests and images, which tests/cli/kubernetes.sh has.
+    reason: They need manifests and images, which tests/cli/readers/kubernetes.sh has.
   - keys: outages.startRaces
     kinds: anywhere
-    reason: It needs services that race, which tests/cli/import_requests.sh has.
+    reason: It needs services that race, which tests/cli/readers/import_requests.sh has.
   - keys: outages.extraSeed
-    reason: It applies only to the last of several seeds, which tests/cli/outages_smoke.sh has.
+    reason: It applies only to the last of several seeds, which tests/cli/verdicts/outages_smoke.sh has.
   - keys: outages.smoke
     kinds: anywhere
-    reason: It needs long runs of programs, which tests/cli/outages_smoke.sh has.
+    reason: It needs long runs of programs, which tests/cli/verdicts/outages_smoke.sh has.
   - keys: "outages.reset faults[].when.outlastExpiry"
     kinds: anywhere
-    reason: They need programs that call each other, which tests/cli/field_faults.sh has.
+    reason: They need programs that call each other, which tests/cli/engine/field_faults.sh has.
   - keys: "checks[].always.exceptLast"
     kinds: anywhere
-    reason: It needs a store that syncs periodically, which tests/cli/periodic_sync.sh has.
+    reason: It needs a store that syncs periodically, which tests/cli/verdicts/periodic_sync.sh has.
   - keys: outages.fullSeed
     kinds: anywhere
-    reason: It needs long runs of programs, which tests/cli/outages_speed.sh has.
+    reason: It needs long runs of programs, which tests/cli/verdicts/outages_speed.sh has.
   - keys: "testTemplates*"
     kinds: anywhere
-    reason: They need an image with test templates, which tests/cli/templates.sh has.
+    reason: They need an image with test templates, which tests/cli/kernel/templates.sh has.
   - keys: "model.process.{image,imagePath,imageHint,entrypoint,user,extraGroups,workingDirectory,init,upgradeImage}"
     kinds: anywhere
-    reason: They need an image, which tests/cli/containers.sh and tests/image/sources.py have.
+    reason: They need an image, which tests/cli/kernel/containers.sh and tests/image/sources.py have.
   - keys: "model.process.{mounts,readOnly,mountOptions,hostPermissions,stdinOpen,extraCapabilities} faults[].recreate"
     kinds: anywhere
-    reason: They need an image, which tests/cli/container_files.sh and container_mounts.sh have.
+    reason: They need an image, which tests/cli/kernel/container_files.sh and container_mounts.sh have.
   - keys: "model.process.{volumeFiles,volumeFileOptions,fsGroup,fsGroupChangePolicy,serviceAccount,exclusiveClaims}"
     kinds: anywhere
-    reason: They need a pod with an image, which tests/cli/pod_files.sh has.
+    reason: They need a pod with an image, which tests/cli/kernel/pod_files.sh has.
   - keys: "model.process.{pod,container,restartPolicy,startupProbe,readinessProbe,livenessProbe}*"
     kinds: anywhere
-    reason: They need a pod, which tests/cli/pods.sh has.
+    reason: They need a pod, which tests/cli/kernel/pods.sh has.
   - keys: >-
       model.process.{labels,controller}* system.disruptionBudgets* faults[].to faults[].selector.{labels,expressions,namespace}*
     kinds: anywhere
-    reason: They need pods, which tests/cli/controllers.sh and tests/controllers have.
+    reason: They need pods, which tests/cli/kernel/controllers.sh and tests/controllers have.
   - keys: "availability.{rollouts,drains}*"
     kinds: anywhere
-    reason: They need pods, which tests/cli/planned_outages.sh has.
+    reason: They need pods, which tests/cli/verdicts/planned_outages.sh has.
   - keys: "availability.firstGroup"
     kinds: anywhere
-    reason: It needs groups with different sizes, which tests/cli/curves.sh has.
+    reason: It needs groups with different sizes, which tests/cli/verdicts/curves.sh has.
   - keys: "model.process.{droppedCapabilities,runAsNonRoot}"
     kinds: anywhere
-    reason: They need an image, which tests/cli/pod_files.sh has.
+    reason: They need an image, which tests/cli/kernel/pod_files.sh has.
   - keys: "model.process.noNewPrivileges"
     kinds: anywhere
-    reason: It needs an image with file capabilities, which tests/cli/pods.sh has.
+    reason: It needs an image with file capabilities, which tests/cli/kernel/pods.sh has.
   - keys: "model.process.unconfined"
     kinds: anywhere
-    reason: It needs an image, which tests/cli/async_io.sh has.
+    reason: It needs an image, which tests/cli/kernel/async_io.sh has.
   - keys: "services* network.endpointDelay* load.*.service model.process.{namespace,subdomain,dnsPolicy,dnsSearch,dnsOptions}"
     kinds: anywhere
-    reason: They need pods with sockets, which tests/cli/pod_services.sh has.
+    reason: They need pods with sockets, which tests/cli/kernel/pod_services.sh has.
   - keys: model.process.devices
     kinds: anywhere
-    reason: It needs an image, which tests/cli/watchdog.sh has.
+    reason: It needs an image, which tests/cli/kernel/watchdog.sh has.
   - keys: "load.*.requests* load.*.login* load.*.reaches client.retry.retryOnStatus"
     kinds: anywhere
-    reason: They need an HTTP server, which tests/cli/http.sh and http_records.sh have.
+    reason: They need an HTTP server, which tests/cli/engine/http.sh and http_records.sh have.
   - keys: "dns.names[].follow"
     kinds: programs
     reason: The test program reports no role in this kind of campaign.
@@ -1050,4 +1050,4 @@ exceptions:
     reason: They apply, but in some kinds of campaign these short runs do not reach the situation in which they matter.
   - keys: "availability.objective* availability.dependencies[].name"
     kinds: "*"
-    reason: They change only how the stored results are evaluated, which tests/cli/error_budgets.sh tests.
+    reason: They change only how the stored results are evaluated, which tests/cli/verdicts/error_budgets.sh tests.

@@ -32,7 +32,7 @@ OUTAGE = ' '.join(f'{breakage}@{onset}' for breakage in ('silent', 'errors', 'no
                   for onset in ('middle', 'end'))
 WRONG_DATA = 'forgets constant other-key drops-writes writes-twice stale'
 
-# No store of the matrix can pass these checks. tests/cli/assertions.sh has passing and failing stores.
+# No store of the matrix can pass these checks. tests/cli/verdicts/assertions.sh has passing and failing stores.
 NEVER_PASS = {'antithesis'}
 
 # A check may pass on a broken store.
@@ -98,7 +98,7 @@ INAPPLICABLE = [
          'causal-islands', 'compare-and-set counter queue bank members text mixed unique-ids'),
     Rule('The only model that reports causal delivery does not support these workloads.',
          'causal-delivery', 'unique-ids text mixed'),
-    Rule('These stores report no assertions, so the run is unknown. tests/cli/assertions.sh has stores that do.',
+    Rule('These stores report no assertions, so the run is unknown. tests/cli/verdicts/assertions.sh has some that do.',
          'antithesis'),
     Rule('Leases and locks store no data.', 'stays-writable', 'lock'),
     Rule('Generated IDs have no final state.', 'sound-by-type', 'unique-ids'),

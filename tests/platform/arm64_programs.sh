@@ -3,7 +3,7 @@
 # cross compiler, and DIRECTORY/root with Debian's programs. A part is an argument of arm64_example.sh or arm64_features.sh, or
 # a topic of tests/cli. The examples run again on another kernel, and must give the same digests.
 #   arm64_programs.sh DIRECTORY [PART...]
-# Variables: ARM64_CPU (neoverse-n1), ARM64_KERNELS (6.12 6.1) and DIFFERENTIAL_* (tests/cli/differential.sh).
+# Variables: ARM64_CPU (neoverse-n1), ARM64_KERNELS (6.12 6.1) and DIFFERENTIAL_* (tests/cli/kernel/differential.sh).
 set -eu
 directory=$(realpath "$1")
 shift
@@ -61,11 +61,12 @@ status=0
 for part in ${*:2}; do
     echo "== \$part on Linux $1"
     case \$part in
-    ${examples// /|}) set -- platform/arm64_example "\$part" "/out/\$part" ;;
-    ${features// /|}) set -- platform/arm64_features "\$part" ;;
-    *) set -- "cli/\$part" ;;
+    ${examples// /|}) set -- tests/platform/arm64_example.sh "\$part" "/out/\$part" ;;
+    ${features// /|}) set -- tests/platform/arm64_features.sh "\$part" ;;
+    # tests/cli/shared has libraries that are named after topics. Only a topic calls finish.
+    *) set -- "\$(grep -lx finish tests/cli/*/"\$part.sh")" ;;
     esac
-    script=tests/\$1.sh && shift
+    script=\$1 && shift
     /bin/bash "\$script" build/release/squall build/release/mine.so "\$@" || status=1
 done
 exit \$status

@@ -2,8 +2,8 @@
  *
  * One sequence of file calls for both interposition layers. With -DPLUGIN it is a plugin, and
  * otherwise a program. It reports each call whose result differs from that of Linux, as
- * "name=result". A failed call has the result -errno. tests/cli/file_calls.sh lists the intended
- * differences. */
+ * "name=result". A failed call has the result -errno. tests/cli/kernel/file_calls.sh lists the
+ * intended differences. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>

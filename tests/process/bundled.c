@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Prints all that it can learn about the host's directory in its argument, and fails. The output
- * enters the digest. tests/cli/programs_bundles.sh creates the directory. */
+ * enters the digest. tests/cli/kernel/programs_bundles.sh creates the directory. */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>

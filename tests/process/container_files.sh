@@ -1,5 +1,5 @@
 #!/bin/sh
-# The program of tests/cli/container_files.sh, for BusyBox. The argument names the part to run.
+# The program of tests/cli/kernel/container_files.sh, for BusyBox. The argument names the part to run.
 # shellcheck disable=SC2016,SC2317
 
 # is TEXT COMMAND: the command prints this text. Line breaks count as spaces.

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Programs for tests/cli/programs_cpu.sh, programs_costs.sh and programs_calibrate.sh.
+ * Programs for tests/cli/kernel/programs_cpu.sh, programs_costs.sh and programs_calibrate.sh.
  *
  *   costs probe          prints how many milliseconds of its clock each kind of work took
  *   costs ask            does the same for requests to the first node, each sent in three parts

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Crashes or hangs after 100 ms. tests/cli/programs_stacks.sh finds the marked lines.
+ * Crashes or hangs after 100 ms. tests/cli/kernel/programs_stacks.sh finds the marked lines.
  *   crashing null|handled|abort|overflow|deadlock|spin|idle */
 #include <pthread.h>
 #include <signal.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The program that tests/cli/gdb.sh debugs. Its argument selects how it fails. */
+ * The program that tests/cli/kernel/gdb.sh debugs. Its argument selects how it fails. */
 #include <pthread.h>
 #include <signal.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 //
-// The program that tests/cli/gdb_servers.sh debugs. Each worker has its own thread.
+// The program that tests/cli/kernel/gdb_servers.sh debugs. Each worker has its own thread.
 package main
 
 import (

@@ -1,4 +1,4 @@
-"""Nodes for tests/cli/dns.sh. `dns.py CASE` runs a case on n1, and prints "passed" at its end."""
+"""Nodes for tests/cli/kernel/dns.sh. `dns.py CASE` runs a case on n1, and prints "passed" at its end."""
 
 import errno
 import socket

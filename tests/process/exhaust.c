@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A program for tests/cli/programs_memory.sh. The argument selects a behavior. The scenario's fault
- * lasts from 1 s to 2 s. Each behavior prints "ok" if it gets the results that it expects. */
+ * A program for tests/cli/kernel/programs_memory.sh. The argument selects a behavior. The
+ * scenario's fault lasts from 1 s to 2 s. Each behavior prints "ok" if it gets the results that it
+ * expects. */
 #include <errno.h>
 #include <pthread.h>
 #include <signal.h>

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The programs of tests/cli/field_faults.sh. `api` has the bug that BUG names, and otherwise none."""
+"""The programs of tests/cli/engine/field_faults.sh. `api` has the bug that BUG names, and otherwise none."""
 import _socket as socket
 import _thread
 import os

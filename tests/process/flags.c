@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * An HTTP server whose threads communicate through flags, for tests/cli/measured_order.sh.
+ * An HTTP server whose threads communicate through flags, for tests/cli/kernel/measured_order.sh.
  * `flags MODE ROUNDS [clock|process]` has a computation of that many rounds. With `clock`, it reads
  * the clock now and then. With `process`, the other thread is a process that shares memory.
  *

@@ -1,4 +1,4 @@
-// An HTTP server whose goroutines communicate through flags, for tests/cli/measured_order_go.sh.
+// An HTTP server whose goroutines communicate through flags, for tests/cli/kernel/measured_order_go.sh.
 // `flags MODE ROUNDS` has a computation of that many rounds:
 //
 //	reload    another goroutine computes once, and requests fail meanwhile

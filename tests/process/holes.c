@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A program for tests/cli/holes.sh. Without an argument, it checks the space of sparse files, under
- * squall and on Linux itself. With one, it punches a hole before a power loss, and prints what it
- * finds afterwards. */
+ * A program for tests/cli/kernel/holes.sh. Without an argument, it checks the space of sparse
+ * files, under squall and on Linux itself. With one, it punches a hole before a power loss, and
+ * prints what it finds afterwards. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdbool.h>

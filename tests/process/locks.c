@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * An HTTP server with one thread per connection, for tests/cli/cpu_locks.sh and cpu_limits.sh.
- * `locks MODE ROUNDS` runs that many rounds of a loop for each request:
+ * An HTTP server with one thread per connection, for tests/cli/kernel/cpu_locks.sh and
+ * cpu_limits.sh. `locks MODE ROUNDS` runs that many rounds of a loop for each request:
  *
  *   inside    while it holds a mutex
  *   writer    while it holds a read-write lock

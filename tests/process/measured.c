@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Prints how long patterns of computation take, for tests/cli/measured_cpu.sh. Each line is a name
- * and microseconds. Every pattern does the same work, so that its time can be compared. */
+ * Prints how long patterns of computation take, for tests/cli/kernel/measured_cpu.sh. Each line is
+ * a name and microseconds. Every pattern does the same work, so that its time can be compared. */
 #include <err.h>
 #include <pthread.h>
 #include <signal.h>

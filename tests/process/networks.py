@@ -1,4 +1,4 @@
-"""Nodes for tests/cli/networks.sh. `networks.py CASE` answers on port 80 with its name and the caller's address.
+"""Nodes for tests/cli/kernel/networks.sh. `networks.py CASE` answers on port 80 with its name and the caller's address.
 
 It then runs the case, and prints "passed".
 """

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * An HTTP server for tests/cli/secrets.sh, which prints each request and returns it in its
+ * An HTTP server for tests/cli/readers/secrets.sh, which prints each request and returns it in its
  * response. /login issues a token and a cookie, and only requests with a secret succeed. It exits
  * after 20 other POST requests. */
 #include <netinet/in.h>

@@ -1,4 +1,4 @@
-"""Servers and clients in pods, for tests/cli/pod_services.sh and pod_network.sh.
+"""Servers and clients in pods, for tests/cli/kernel/pod_services.sh and pod_network.sh.
 
     pod_network.py serve PORT [UNREADY_SECOND]  answers lines over TCP and UDP, and HTTP requests
     pod_network.py respond ADDRESS              answers probes on port 80, as their paths ask

@@ -1,4 +1,6 @@
-"""A Maelstrom node for tests/cli/protocols_maelstrom.sh. The argument is Python code that changes its variables."""
+"""A Maelstrom node for tests/cli/engine/protocols_maelstrom.sh.
+
+The argument is Python code that changes its variables."""
 import json
 import sys
 from typing import Any

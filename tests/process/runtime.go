@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 //
-// Exercises the parts of Go's runtime that bypass libc. tests/cli/go.sh runs it on two nodes.
+// Exercises the parts of Go's runtime that bypass libc. tests/cli/kernel/go.sh runs it on two nodes.
 // Each case panics if it fails, and otherwise prints "ok NAME" and what it has observed.
 package main
 

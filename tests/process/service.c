@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A server for tests/cli/operate.sh. Its arguments are steps:
+ * A server for tests/cli/kernel/operate.sh. Its arguments are steps:
  *
  *   out:TEXT, err:TEXT   writes to a stream; | is a line break
  *   long:N               writes a line of N bytes, in small pieces

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The calls on a shared volume that a shell cannot make, for tests/cli/shared_volumes.sh and
+ * The calls on a shared volume that a shell cannot make, for tests/cli/kernel/shared_volumes.sh and
  * pod_files.sh.
  *
  *   sharing MODE PATH [ARGUMENT]

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A program for tests/cli/short_io.sh. The argument selects a behavior, and the exit status tells
- * whether it got the results that it expects. */
+ * A program for tests/cli/kernel/short_io.sh. The argument selects a behavior, and the exit status
+ * tells whether it got the results that it expects. */
 #include <errno.h>
 #include <fcntl.h>
 #include <netinet/in.h>

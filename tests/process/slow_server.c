@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A server for tests/cli/programs_recovery.sh. A child process answers Redis GET commands on one
- * connection, in order. The argument is the time per command, in milliseconds. */
+ * A server for tests/cli/verdicts/programs_recovery.sh. A child process answers Redis GET commands
+ * on one connection, in order. The argument is the time per command, in milliseconds. */
 #include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The programs of tests/cli/steps.sh. Each writes a letter to the file `notes` for each piece of progress."""
+"""The programs of tests/cli/engine/steps.sh. Each writes a letter to the file `notes` for each piece of progress."""
 import _socket as socket
 import sys
 import time

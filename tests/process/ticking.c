@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Threads that take turns, for tests/cli/programs.sh and programs_doctor.sh. With an argument, the
- * program exits with status 3. */
+ * Threads that take turns, for tests/cli/kernel/programs.sh and programs_doctor.sh. With an
+ * argument, the program exits with status 3. */
 #include <poll.h>
 #include <pthread.h>
 #include <sched.h>

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A program for tests/cli/pod_memory.sh. It maps and writes as many MiB as its second argument
- * says. The first one selects a behavior, and a third one the kind of shared memory for it. */
+ * A program for tests/cli/kernel/pod_memory.sh. It maps and writes as many MiB as its second
+ * argument says. The first one selects a behavior, and a third one the kind of shared memory for
+ * it. */
 #include <fcntl.h>
 #include <stdbool.h>
 #include <stdlib.h>

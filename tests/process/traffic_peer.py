@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The programs of tests/cli/traffic.sh: `traffic_peer.py server`, and `traffic_peer.py client`."""
+"""The programs of tests/cli/verdicts/traffic.sh: `traffic_peer.py server`, and `traffic_peer.py client`."""
 import socket
 import sys
 import threading

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A program for tests/cli/watchdog.sh, which must never run outside squall. It sets a timeout of
- * 2 s, and writes its first argument to the watchdog every 100 ms for 1 s. The second argument says
- * what it does next. */
+ * A program for tests/cli/kernel/watchdog.sh, which must never run outside squall. It sets a
+ * timeout of 2 s, and writes its first argument to the watchdog every 100 ms for 1 s. The second
+ * argument says what it does next. */
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/watchdog.h>

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Records a release for tests/cli/released.sh, in DIRECTORY/recorded.tar.gz: its scenarios, its options, and the results and JSON
+# Records a release for tests/cli/commands/released.sh, in DIRECTORY/recorded.tar.gz: its scenarios, its options, and the results and JSON
 # of each line of DIRECTORY/commands.
 #   record.sh CHECKOUT DIRECTORY     CHECKOUT has the release's commit and its build
 #   record.sh --options SQUALL       prints each command with each of its options

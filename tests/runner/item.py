@@ -35,6 +35,12 @@ class Item:
     is_before_release: bool = False  # it belongs to `release`, although its tier is `soak`
     line: int = 0  # only the case at this line of the source counts
 
+    def home(self) -> str:
+        """Returns the file whose directory gives the areas. Pages lie all over the tree, so their script counts."""
+        if self.source and not self.source.endswith('.md'):
+            return self.source
+        return next((word for word in self.command if word.startswith('tests/')), '')
+
     def resolve(self):
         """Returns the command, and the skips that are known before it runs."""
         return self.command, []

@@ -5,6 +5,7 @@ import dataclasses
 import fnmatch
 import os
 
+from runner import areas
 from runner.item import ROOT
 
 SETS = {
@@ -18,21 +19,7 @@ SETS = {
     'soak-too-long': lambda item: item.is_too_long,
     'release': lambda item: item.tier != 'soak' or item.is_too_long or item.is_before_release,
 }
-# The long tests to run after a change. CONTRIBUTING.md names the directories of each area.
-AREAS = {
-    'area/verdicts': ('breaks', 'bugs', 'matrix', 'scenario', 'server', 'theory', 'cli/interference', 'cli/durability',
-                      'cli/*recovery', 'cli/metastability*', 'cli/services', 'cli/restarts', 'cli/utilization*',
-                      'cli/*downtime*', 'cli/import_compose', 'cli/kubernetes', 'verdicts/sample', 'verdicts/data',
-                      'verdicts/delayed', 'cli/waits', 'cli/pod_limits', 'cli/service_or_pod', 'cli/calls', 'libraries',
-                      'cli/case_causes'),
-    'area/engine': ('golden', 'unit', 'scenario', 'replay', 'forks', 'theory', 'calibration/partition', 'cli/client*',
-                    'cli/fault_mix*', 'cli/network_faults', 'cli/debug*'),
-    'area/kernel': ('server', 'forks', 'docker', 'guests', 'calibration/transport', 'cli/programs*', 'cli/measured*',
-                    'cli/pauses*', 'cli/differential', 'cli/tcp', 'cli/async_io', 'cli/system_files', 'cli/go'),
-    'area/readers': ('keys', 'fuzz', 'image', 'compose-keys', 'docker', 'controllers', 'sanitized/cli',
-                     'sanitized/compose', 'sanitized/kubernetes', 'sanitized/image', 'cli/check*', 'cli/compose*',
-                     'cli/import*', 'cli/kubernetes', 'cli/inputs'),
-}
+AREAS = [f'area/{area}' for area in areas.DIRECTORIES]
 SECONDS_UNLISTED = 0.45  # the mean of the items that are too short to be listed in times.txt
 
 
@@ -63,7 +50,8 @@ def select(items, words):
         if word in SETS:
             found = [item for item in items if SETS[word](item)]
         elif word in AREAS:
-            found = select(items, AREAS[word])
+            area = word.removeprefix('area/')
+            found = [item for item in items if item.tier != 'soak' and area in areas.of_file(item.home())]
         else:
             # A pattern such as `*raft*` must not start campaigns that take hours.
             candidates = [item for item in items if item.tier != 'soak' or word.startswith('soak')]

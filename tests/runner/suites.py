@@ -8,7 +8,7 @@ import re
 import statistics
 from pathlib import Path
 
-from runner import selection, units
+from runner import areas, selection, units
 from runner.item import ROOT, Item
 from runner.records import source_files
 
@@ -136,11 +136,11 @@ def check_items(build, squall):
     yield script('runner', 'tests/runner/test.sh', targets=())
     yield script('budgets', 'tests/runner/budgets.py', targets=())
     yield script('excerpt', 'tests/docs/excerpt_test.py', targets=())
-    for path, topic in files('tests/cli/*.sh'):
+    for path, topic in files(*(f'tests/cli/{area}/*.sh' for area in areas.DIRECTORIES)):
         if topic == 'programs_calibrate':
             yield Item(f'cli/{topic}', ('bash', path, f'{squall}-recorded', f'{build}/mine.so'), source=path,
                        targets=('all', f'{squall}-recorded'))
-        elif topic != 'lib':
+        else:
             yield Item(f'cli/{topic}', ('bash', path, squall, f'{build}/mine.so'), source=path)
     for page in (path[len(f'{ROOT}/'):] for path in source_files() if path.endswith('.md')):
         yield script(f'docs/{page.removeprefix("docs/").removesuffix(".md")}' if page != 'docs/README.md'
@@ -165,9 +165,9 @@ def extra_items(build, squall, extra):
                  targets=('build-debug',), reports_cases=False)
     yield script('image/layers', 'tests/image/layers.py', squall, '1', '80')
     for name in ('etcd', 'postgres', 'shop', 'zookeeper'):
-        yield script(f'forks/{name}', 'tests/scenarios/forks.sh', squall, '2', FORKED[name])
+        yield script(f'forks/{name}', 'tests/forks/forks.sh', squall, '2', FORKED[name])
     for name, path in (('compose', 'compose/site/compose.yml'), ('pods', 'kubernetes/etcd-replicas/manifests.yml')):
-        yield script(f'forks/outages-{name}', 'tests/scenarios/forks.sh', squall, '1', f'scenarios/{path}')
+        yield script(f'forks/outages-{name}', 'tests/forks/forks.sh', squall, '1', f'scenarios/{path}')
     yield script('docker', 'tests/docker/differential.py', squall)
     yield script('controllers', 'tests/controllers/differential.py', squall)
     yield script('keys', 'tests/keys/keys.py', squall)
@@ -198,20 +198,21 @@ def extra_items(build, squall, extra):
 def soak_items(build, squall):
     for name in ('collapse', 'baseline', 'decomposition', 'intervals'):
         yield script(f'soak/theory/{name}', f'tests/theory/{name}.py', squall)
-    yield script('soak/calibration/costs', 'bash', 'tests/cli/programs_calibrate.sh', squall, f'{build}/mine.so',
-                 source='', is_alone=True)
+    yield script('soak/calibration/costs', 'bash', 'tests/cli/kernel/programs_calibrate.sh', squall,
+                 f'{build}/mine.so', source='', is_alone=True)
     yield script('soak/calibration/storm', 'tests/calibration/storm.py', 'check', squall)
     yield script('soak/calibration/zookeeper', 'tests/calibration/failover.py', 'check', squall, 'zookeeper')
     # `coverage` counts how often the estimators' intervals hold the exact answer. `judged-linear` compares the
     # linearizability checker with a search of every order.
     for name in ('coverage', 'judged-linear'):
-        yield script(f'soak/{name}', f'{build}/bench', name, targets=(f'{build}/bench',), reports_cases=False)
+        yield script(f'soak/{name}', f'{build}/bench', name, source='tests/bench/bench.c',
+                     targets=(f'{build}/bench',), reports_cases=False)
     yield script('soak/image/layers', 'tests/image/layers.py', squall, '1000', '3000', source='')
-    yield script('soak/traffic/mariadb', 'tests/cli/traffic_servers.sh', squall, f'{build}/mine.so', 'mariadbd',
-                 source='')
-    yield script('soak/summary', 'tests/cli/summary.sh', squall, f'{build}/mine.so', 'servers', source='')
+    yield script('soak/traffic/mariadb', 'tests/cli/verdicts/traffic_servers.sh', squall, f'{build}/mine.so',
+                 'mariadbd', source='')
+    yield script('soak/summary', 'tests/cli/commands/summary.sh', squall, f'{build}/mine.so', 'servers', source='')
     for name, path in FORKED.items():
-        yield script(f'soak/forks/{name}', 'tests/scenarios/forks.sh', squall, '20', path, source='')
+        yield script(f'soak/forks/{name}', 'tests/forks/forks.sh', squall, '20', path, source='')
     minio = 'scenarios/compose/minio/minio.yml'
     yield script('soak/compose-minio', 'tests/scenarios/soak.sh', squall, minio, source=minio, is_too_long=True)
     yield script('soak/guests', 'tests/platform/guests.sh', squall, f'{build}/mine.so', 'all', source='')

@@ -46,6 +46,9 @@ class UnitItem(Item):
     tests: tuple = ()
     absence: str = 'the build omits its model'  # why the program may lack a test
 
+    def home(self) -> str:
+        return self.tests[0].source
+
     def resolve(self):
         built = built_tests(self.command[0])
         names = [test.name for test in self.tests if test.name in built]

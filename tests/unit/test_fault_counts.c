@@ -104,14 +104,14 @@ TEST(fault_counts, each_kind_changes_what_passes_by)
             continue; /* they need real programs: membership.sh and dns*.sh in tests/cli */
         }
         if (spec_is_pod_operation(fault.action) || action == ROW_NODE_LOSS) {
-            continue; /* they need pods: tests/cli/controllers.sh */
+            continue; /* they need pods: tests/cli/kernel/controllers.sh */
         }
         if (action == ROW_IDLE_DROP || action == ROW_SHORT_IO) {
             continue; /* they need real programs: network_faults.sh and short_io.sh in tests/cli */
         }
         if (action == ROW_DOWNGRADE || action == ROW_STALL || action == ROW_MEMORY ||
             action == ROW_OOM_KILL) {
-            continue; /* they need real programs: tests/cli/operate.sh */
+            continue; /* they need real programs: tests/cli/kernel/operate.sh */
         }
         const struct fault_count count = count_of(busy, NS_PER_S, &fault, 1);
         CHECK_EQUAL(count.began, 1);

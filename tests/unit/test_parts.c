@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The table of a scenario's parts. tests/cli/tested.sh tests their observations. */
+ * The table of a scenario's parts. tests/cli/verdicts/tested.sh tests their observations. */
 #include "sim/input/schema.h"
 #include "sim/spec/part.h"
 #include "tests/unit/harness.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The messages and logins of the protocol postgres. tests/cli/programs_postgres.sh runs a server.
+ * The messages and logins of the protocol postgres. tests/cli/kernel/programs_postgres.sh runs a
+ * server.
  */
 #include "sim/base/base.h"
 #include "sim/process/protocol/postgres_login.h"

@@ -233,7 +233,7 @@ TEST(workload, each_type_asks_for_its_steps_and_writes_every_value_once)
 {
     for (uint32_t type = SPEC_WORKLOAD_COMPARE_AND_SET; type < SPEC_WORKLOAD_COUNT; type++) {
         if (spec_workload_is_coordination((enum spec_workload)type)) {
-            continue; /* they need valid responses: tests/cli/coordination.sh */
+            continue; /* they need valid responses: tests/cli/verdicts/coordination.sh */
         }
         struct world_fixture fixture;
         struct world *world = begin_workload(&fixture, (enum spec_workload)type);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The table of reference pages, and the pages on models, checks and example scenarios. A new row
- * is written by `make docs` and checked by tests/cli/reference.sh. Pages contain no library
- * versions or paths of the host, so every build generates the same text. */
+ * is written by `make docs` and checked by tests/cli/commands/reference.sh. Pages contain no
+ * library versions or paths of the host, so every build generates the same text. */
 #include "sim/cli/help/reference.h"
 
 #include "models/models.h"

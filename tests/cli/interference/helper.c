@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Programs for tests/cli/interference.sh.
+ * Programs for tests/cli/verdicts/interference.sh.
  *   client MS [ID]  a client that answers each request after MS milliseconds, and hangs at that ID
  *   http START EACH an HTTP server that computes for that many million steps before it listens, and
  *                   for each request. With a negative EACH, it sleeps that many milliseconds

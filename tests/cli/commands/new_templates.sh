@@ -1,0 +1,19 @@
+#!/bin/bash
+# Every template of `squall new` is valid, and comes with its scripts.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/../lib.sh"
+
+newest=$(squall explain squall | sed -n 's/^ *range: 1 [a-z]* //p')
+for template in $(squall new | awk '$1 == "squall" {print $3}'); do
+    squall new "$template" "listed-$template.yaml" >/dev/null
+    holds "$template has the newest format version" grep -qx "squall: $newest" "listed-$template.yaml"
+    expect 0 ': valid' '!warning' -- squall check "listed-$template.yaml" --allow-processes
+    for source in "$root"/scenarios/servers/*; do
+        script=$(basename "$source")
+        if grep -qF "./$script" "listed-$template.yaml"; then
+            holds "$template comes with $script" cmp "$script" "$source"
+        fi
+    done
+done
+
+finish

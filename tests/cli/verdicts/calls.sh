@@ -1,0 +1,65 @@
+#!/bin/bash
+# The calls between programs in an outage test: what fails, what is measured, and what is only named.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/../lib.sh"
+
+# The worker calls each of HOSTS once in a PERIOD. After a failure, it evaluates FAILED.
+cat >calls.yaml <<'END'
+squall: 2
+name: calls
+system:
+  groups:
+    - name: east
+      model: process
+      nodes: 1
+      options: &site
+        protocol: http
+        ready: {port: 80}
+        command: [busybox, sh, -c, "echo hi >jobs; exec busybox httpd -f -h ."]
+    - {name: west, model: process, nodes: 1, options: *site}
+    - name: worker
+      model: process
+      nodes: 1
+      options:
+        protocol: none
+        environment: {HOSTS: east-1, PERIOD: "5", FAILED: "", REQUEST: GET /jobs HTTP/1.0}
+        command:
+          - busybox
+          - sh
+          - -c
+          - >-
+            while busybox sleep $PERIOD; do for host in $HOSTS; do
+            printf "$REQUEST\r\n\r\n" | busybox nc $host 80 >/dev/null || eval "$FAILED"; done; done
+client: {timeout: 1s, deadline: 1s, retry: {maxAttempts: 1}}
+load:
+  pages: {target: west, executor: constant-arrival-rate, rate: 1/s, requests: [{path: /jobs, success: [2xx]}]}
+outages: {case: kill-east}
+seeds: 1
+END
+worker=system.groups.worker.options.environment
+calls() { squall run calls.yaml --allow-processes -j1 --recheck 0% --restart "$@"; }
+dies=(--set "$worker.FAILED=HOSTS=")
+untested='[claims("untested") | .name] == ["untested-calls: worker/east"]'
+
+expect_outcome 0 'none(claims("untested"))' '.outages[0].recovery_s == 0' '.outage_loads[0].away_s == 60' -- calls
+
+# Only the run without faults has a call of this job.
+expect_outcome 1 '.outages[0].recovery == "never"' -- calls "${dies[@]}" --set $worker.PERIOD=30
+shows "'GET /jobs'"
+expect_outcome 0 -- calls "${dies[@]}" --set 'accept=[untested-service: worker]'
+expect_outcome 1 -- calls --set "$worker.FAILED=REQUEST='PUT /jobs HTTP/1.0'"
+
+# The first failure is at 15 s, and the outage ends at 75 s.
+expect_outcome 0 '.outages[0].recovery_s | . > 120 and . < 130' -- calls --set "$worker.FAILED=busybox sleep 180"
+expect_outcome 1 -- calls --set "$worker.FAILED=busybox sleep 180" --set outages.within=80s
+
+# A protocol that squall does not parse fails only if its traffic ends.
+expect_outcome 0 "$untested" -- calls --set "$worker.REQUEST=1 job"
+expect_outcome 1 -- calls --set "$worker.REQUEST=1 job" "${dies[@]}"
+
+lost='[claims("interference") | .name] == ["lost-redundancy: worker/east"]'
+balanced=(--set "$worker.HOSTS=east-1 west-1" --set "$worker.PERIOD=2")
+expect_outcome 0 "$lost" -- calls "${balanced[@]}" --set "$worker.FAILED=HOSTS='west-1 west-1'"
+expect_outcome 0 'none(claims("interference"), claims("untested"))' -- calls --set "$worker.FAILED=HOSTS=west-1"
+
+finish

@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A test belongs to the areas of its directory. `tests/run area/NAME` runs the tests of one area.
+
+For example, tests/cli/kernel/tcp.sh is in `kernel`. scenarios/servers/etcd.yaml is in `verdicts` and `kernel`, because
+both list its directory. If a directory is not listed, the nearest listed one above it counts."""
+from pathlib import PurePath
+
+# CONTRIBUTING.md names the source directories that each area tests.
+DIRECTORIES = {
+    'verdicts': ('tests/cli/verdicts', 'tests/verdicts', 'tests/bugs', 'tests/matrix', 'tests/libraries',
+                 'tests/theory', 'tests/bench', 'tests/released', 'tests/scenarios', 'tests/process', 'scenarios',
+                 'scenarios/servers', 'scenarios/kubernetes'),
+    'engine': ('tests/cli/engine', 'tests/unit', 'tests/golden', 'tests/forks', 'tests/theory', 'tests/calibration',
+               'tests/released', 'tests/scenarios', 'tests/process', 'scenarios'),
+    'kernel': ('tests/cli/kernel', 'tests/process', 'tests/forks', 'tests/docker', 'tests/platform',
+               'tests/calibration', 'scenarios/servers', 'scenarios/kubernetes'),
+    'readers': ('tests/cli/readers', 'tests/keys', 'tests/fuzz', 'tests/image', 'tests/import', 'tests/compose',
+                'tests/kubernetes', 'tests/docker', 'tests/controllers'),
+    'commands': ('tests/cli/commands', 'tests/docs', 'tests/wording'),
+    'tooling': ('tests/runner', 'tests/tidy', 'tests/platform'),
+}
+
+
+def of_file(path: str) -> list[str]:
+    """Returns no area for a file in a new directory of tests/."""
+    for directory in PurePath(path).parents:
+        if found := [area for area, directories in DIRECTORIES.items() if str(directory) in directories]:
+            return found
+    return []
