@@ -27,7 +27,7 @@ struct ordering_again;
 
 /* Rises when other rows are made of the same run. Stored runs of another number are made anew
  * (sim/campaign/identity.c). */
-#define JUDGE_NUMBER 34
+#define JUDGE_NUMBER 35
 
 enum judge_windows {
     JUDGE_WINDOWS_NONE,
