@@ -4,10 +4,10 @@
  * member. A later version of format 1 may add members, but does not change existing ones. */
 #include "reports/formats.h"
 
-#include "analysis/doubt/tested.h"
-#include "analysis/outcome/downtime.h"
+#include "analysis/outcome/tested.h"
+#include "analysis/figures/downtime.h"
 #include "analysis/outcome/findings.h"
-#include "analysis/outcome/question.h"
+#include "analysis/answer/question.h"
 #include "analysis/outcome/reach.h"
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"

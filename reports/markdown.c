@@ -3,16 +3,16 @@
  * Markdown for GitHub and GitLab. For each scenario it lists the claims that did not pass, with
  * replay commands, and the cells. GitHub rejects a summary above 1 MiB, so each scenario gets a
  * part of that limit. Tables are truncated there and state the number of omitted rows. */
-#include "analysis/outcome/case_causes.h"
+#include "analysis/tables/case_causes.h"
 #include "reports/formats.h"
 #include "reports/story/write_story.h"
 #include "reports/text/percent.h"
 #include "reports/text/recovery_summary.h"
 #include "reports/text/text.h"
 
-#include "analysis/doubt/tested.h"
+#include "analysis/outcome/tested.h"
 #include "analysis/outcome/findings.h"
-#include "analysis/outcome/outages.h"
+#include "analysis/tables/outages.h"
 #include "analysis/story/moments.h"
 
 #include <inttypes.h>

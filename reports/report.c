@@ -5,7 +5,7 @@
  * and page are written first, and the error comes at the end. */
 #include "reports/report.h"
 
-#include "analysis/outcome/question.h"
+#include "analysis/answer/question.h"
 #include "reports/html/html.h"
 #include "reports/plot/draw.h"
 #include "reports/plot/experiment.h"

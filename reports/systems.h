@@ -5,7 +5,7 @@
 #ifndef SQUALL_REPORTS_SYSTEMS_H
 #define SQUALL_REPORTS_SYSTEMS_H
 
-#include "analysis/outcome/downtime.h"
+#include "analysis/figures/downtime.h"
 #include "reports/report.h"
 
 #define SYSTEMS_CURVES_MAX 8

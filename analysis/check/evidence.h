@@ -16,7 +16,7 @@
 
 enum evidence_kind {
     /* The check compared something in at least one run of the cell. Every check needs this. It
-     * concerns all seeds, so analysis/outcome/checks.c enforces it. */
+     * concerns all seeds, so analysis/claims/checks.c enforces it. */
     EVIDENCE_COMPARISON = 1 << 0,
     /* If clients attempted updates, at least one was acknowledged. And no read reported success
      * without its results: the checkers could not see what such a read returned. */
@@ -30,7 +30,7 @@ enum evidence_kind {
     /* If nodes crashed, lost power or were wiped, at least one run of the cell then read a key
      * whose last acknowledged update came before that. The same holds for each single fault that
      * crashed a node after an update. It concerns all seeds: each run stores the metrics below, and
-     * analysis/outcome/checks.c enforces it. */
+     * analysis/claims/checks.c enforces it. */
     EVIDENCE_READ_AFTER_CRASH = 1 << 5,
     /* At least one run of the cell read a key that had an acknowledged update. Enforced likewise.
      */

@@ -3,7 +3,8 @@
  * Finds loads that sent no request and groups that received none. The scenario proves nothing about
  * them, so the campaign is unknown, unless they are active in another cell of the sweep. Requests
  * are counted from the warm-up to the end, over all runs of a cell. */
-#include "analysis/outcome/judging.h"
+#include "analysis/claims/judging.h"
+#include "analysis/doubt/interference.h"
 
 #include <string.h>
 
@@ -53,7 +54,7 @@ static void take_group(struct judging *judging, uint32_t cell, const struct resu
                                    .kind = OUTCOME_LOAD,
                                    .cell = cell,
                                    .topic = "group",
-                                   .name = judging_text(judging, row->values[1].text),
+                                   .name = query_text(judging->query, row->values[1].text),
                                    .observed = arena_printf(&judging->outcome->arena,
                                                             "received no request from '%s'",
                                                             row->values[2].text),

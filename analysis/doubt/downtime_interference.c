@@ -4,8 +4,8 @@
  * measured nothing, and uncharged CPU time. */
 #include "analysis/doubt/interference.h"
 #include "analysis/fleet/episode.h"
-#include "analysis/outcome/downtime.h"
-#include "analysis/outcome/threshold_data.h"
+#include "analysis/figures/downtime.h"
+#include "analysis/figures/threshold_data.h"
 
 /* Would a passed threshold be crossed with that much more unavailability? */
 static bool could_cross(struct judging *judging, const struct outcome_decomposition *part,
@@ -51,12 +51,12 @@ static void report_discarded(struct judging *judging, const struct outcome_decom
 /* An overload matters if it could double the estimate. */
 static void report_overload(struct judging *judging, const struct outcome_decomposition *part)
 {
-    struct judging_rows row = judging_select(
-        judging, part->cell,
+    struct query_rows row = query_select(
+        judging->query, part->cell,
         "SELECT c.group_name, avg(c.value), min(r.seed) FROM run r CROSS JOIN computation c "
         "USING(run_id) WHERE r.cell_id=?1 AND c.value>0 AND c.figure='" EPISODE_FIGURE_OVERLOAD
         "' GROUP BY 1");
-    while (judging_next(&row)) {
+    while (query_next(&row)) {
         const double more = row.values[1].real / downtime_s_per_year(1);
         struct arena *arena = &judging->outcome->arena;
         if (more > part->report->estimate.unavailability ||
@@ -94,8 +94,8 @@ static void report_spared(struct judging *judging, uint32_t cell)
 
 void judge_downtime_interference(struct judging *judging)
 {
-    for (uint32_t i = 0; i < judging->decompositions.count; i++) {
-        struct outcome_decomposition *part = vec_at(&judging->decompositions, i);
+    for (uint32_t i = 0; i < judging->outcome->decomposition_count; i++) {
+        struct outcome_decomposition *part = &judging->outcome->decompositions[i];
         report_discarded(judging, part);
         report_overload(judging, part);
     }

@@ -4,6 +4,7 @@
  * failure stays a failure, and so does a failure that the scenario expects. */
 #include "analysis/doubt/interference.h"
 
+#include "analysis/figures/replay_commands.h"
 #include "analysis/measure/freshness.h"
 #include "sim/base/base.h"
 #include "sim/spec/judging.h"
@@ -25,7 +26,7 @@ static const char *doubted_check(struct judging *judging, uint32_t cell, enum sp
     const struct asked_cell *asked = &judging->asked->cells[cell];
     for (uint32_t i = 0; i < asked->spec->check_count && !expects_violations(asked); i++) {
         const struct spec_check *check = &asked->spec->checks[i];
-        const struct check_row *row = judging_find_row(judging, cell, check->name);
+        const struct check_row *row = figures_check(judging->figures, cell, check->name);
         if (check->word == word && row != NULL && row->violated == 0) {
             return word == SPEC_ALWAYS
                        ? "the checks"
@@ -33,7 +34,7 @@ static const char *doubted_check(struct judging *judging, uint32_t cell, enum sp
         }
     }
     /* A threshold on lost writes has a row too. */
-    return word == SPEC_ALWAYS && judging_find_row(judging, cell, FRESHNESS_LOST) != NULL &&
+    return word == SPEC_ALWAYS && figures_check(judging->figures, cell, FRESHNESS_LOST) != NULL &&
                    !expects_violations(asked)
                ? "the threshold on lost writes"
                : NULL;
@@ -124,9 +125,9 @@ void judging_interference(struct judging *judging, uint32_t cell,
     ASSERT(cell < judging->asked->cell_count);
     const struct interference_row *row = interference_row_of(interference->kind);
     struct interference found = *interference;
-    found.subject = found.subject != NULL ? judging_text(judging, found.subject) : "";
-    found.doubted = found.doubted != NULL ? judging_text(judging, found.doubted) : "";
-    found.remedy = found.remedy != NULL ? judging_text(judging, found.remedy) : NULL;
+    found.subject = found.subject != NULL ? query_text(judging->query, found.subject) : "";
+    found.doubted = found.doubted != NULL ? query_text(judging->query, found.doubted) : "";
+    found.remedy = found.remedy != NULL ? query_text(judging->query, found.remedy) : NULL;
     found.text = found.seed = NULL; /* the claim has them */
     vec_append(&judging->doubts,
                &(struct judging_doubt){found, cell, judging->claims.count, false});
@@ -136,10 +137,10 @@ void judging_interference(struct judging *judging, uint32_t cell,
                                .cell = cell,
                                .topic = row->word,
                                .name = entry_of(judging, &found),
-                               .observed = judging_text(judging, interference->text),
+                               .observed = query_text(judging->query, interference->text),
                                .is_open = row->family != FAMILY_UNMET,
                                .is_idle = row->family == FAMILY_UNMET,
-                               .replay = judging_replay(judging, cell, interference->seed),
+                               .replay = query_replay(judging->query, cell, interference->seed),
                            });
 }
 

@@ -6,7 +6,7 @@
 #ifndef SQUALL_ANALYSIS_INTERFERENCE_H
 #define SQUALL_ANALYSIS_INTERFERENCE_H
 
-#include "analysis/outcome/judging.h"
+#include "analysis/claims/judging.h"
 #include "sim/spec/interference.h"
 
 struct interference {
@@ -42,6 +42,27 @@ bool judging_is_doubted(struct judging *judging, uint32_t cell, enum interferenc
 bool judging_is_excused(const struct judging *judging, const struct outcome_claim *claim);
 /* Applies `accept`, the reach of each kind, and the excuses. It needs all other claims. */
 void judge_doubts(struct judging *judging);
+/* The entry of `accept` for a kind and its subject, as YAML. */
+const char *judging_accept_entry(struct judging *judging, const char *word, const char *subject);
+/* Adds a line to the list "Tested", after those of the parts. The texts are copied. */
+void judging_observation(struct judging *judging, const char *topic, const char *text);
+
+/* withheld_estimates.c: the flaws of availability estimates. */
+void judge_estimate_flaws(struct judging *judging);
+/* tested_episodes.c: the observations of their episodes. */
+void judge_episodes(struct judging *judging);
+/* downtime_interference.c: what the estimates leave out. */
+void judge_downtime_interference(struct judging *judging);
+/* calls.c: loads that sent no request, and groups that received none. */
+void judge_calls(struct judging *judging);
+/* unmet.c: the unmet requests that the specs list. */
+void judge_unmet(struct judging *judging);
+/* interference_found.c: squall's own interference (interference.h). It needs the thresholds. */
+void judge_interference(struct judging *judging);
+/* notes.c: refused calls and errors that nodes reported. */
+void judge_notes(struct judging *judging);
+/* tested.c: the parts of the scenario, and what cleared them. It needs all other claims. */
+void judge_tested(struct judging *judging);
 
 /* interference_cpu.c: adds the claims and the observation on uncharged CPU time. */
 void judge_computation(struct judging *judging);
@@ -65,7 +86,7 @@ void judge_preemption(struct judging *judging, uint32_t cell);
 void judge_late_interrupts(struct judging *judging, uint32_t cell);
 /* interference_cpus.c: the same for failures that more CPUs could have prevented. */
 void judge_unknown_cpus(struct judging *judging, uint32_t cell);
-/* host_speed.c: adds the warnings and the observation on the hosts of measured runs. */
+/* interference_host.c: adds the warnings and the observation on the hosts of measured runs. */
 void judge_host_speed(struct judging *judging);
 /* Names the recovery test if the cell has a wanted verdict `stable`; else NULL. */
 const char *interference_doubted_recovery_test(const struct judging *judging, uint32_t cell);

@@ -7,7 +7,7 @@
  * evaluated in the same way. */
 #include "analysis/doubt/interference.h"
 
-#include "analysis/outcome/threshold_data.h"
+#include "analysis/figures/threshold_data.h"
 #include "sim/base/units.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/computation.h"
@@ -175,7 +175,7 @@ bool interference_is_reachable(const struct run_spec *spec, const struct spec_gr
 
 /* run, seed, offered, ok, attempts, measured_ns, recovery_ns, median latency, group, figure, level,
  * value, whether the group is in a hop */
-static void take_figure(struct judging *judging, struct harm *harm, const struct judging_rows *row)
+static void take_figure(struct judging *judging, struct harm *harm, const struct query_rows *row)
 {
     const struct results_value *values = row->values;
     const struct run_spec *spec = judging->asked->cells[row->cell].spec;
@@ -216,7 +216,7 @@ static void take_figure(struct judging *judging, struct harm *harm, const struct
     if (is_cause && (harm->group == NULL || value > harm->group_ns)) {
         harm->group = group->name;
         harm->group_ns = value;
-        harm->seed = judging_text(judging, values[1].text);
+        harm->seed = query_text(judging->query, values[1].text);
     }
 }
 
@@ -235,15 +235,15 @@ static void load_harm(struct judging *judging, uint32_t cell, struct harm *harm)
 {
     const struct run_spec *spec = judging->asked->cells[cell].spec;
     read_loads(spec, harm);
-    struct judging_rows row =
-        judging_select(judging, cell,
-                       "SELECT r.run_id, r.seed, r.offered, r.ok, r.attempts, r.measured_ns, "
-                       "r.recovery_ns, (SELECT CAST(total(value) AS INTEGER) FROM metric m WHERE "
-                       "m.run_id=r.run_id AND m.name='latency_p50_ns'), c.group_name, c.figure, "
-                       "c.level, c.value, " INTERFERENCE_SQL_IS_IN_HOP
-                       " FROM run r CROSS JOIN computation c USING(run_id) WHERE "
-                       "r.cell_id=?1 ORDER BY r.seed");
-    while (judging_next(&row)) {
+    struct query_rows row =
+        query_select(judging->query, cell,
+                     "SELECT r.run_id, r.seed, r.offered, r.ok, r.attempts, r.measured_ns, "
+                     "r.recovery_ns, (SELECT CAST(total(value) AS INTEGER) FROM metric m WHERE "
+                     "m.run_id=r.run_id AND m.name='latency_p50_ns'), c.group_name, c.figure, "
+                     "c.level, c.value, " INTERFERENCE_SQL_IS_IN_HOP
+                     " FROM run r CROSS JOIN computation c USING(run_id) WHERE "
+                     "r.cell_id=?1 ORDER BY r.seed");
+    while (query_next(&row)) {
         take_figure(judging, harm, &row);
     }
     if (harm->run.id != 0) {
@@ -332,7 +332,7 @@ static const char *doubted_by(struct judging *judging, uint32_t cell, const stru
     }
     for (uint32_t i = 0; i < spec->check_count && !expects_violations(asked); i++) {
         const struct spec_check *check = &spec->checks[i];
-        const struct check_row *row = judging_find_row(judging, cell, check->name);
+        const struct check_row *row = figures_check(judging->figures, cell, check->name);
         /* One busy second after a restart cannot overload the light loads of an outage test. */
         const bool may_overload = spec_is_outage_check(spec, check)
                                       ? harm->late_ns > (double)check->within_ns
@@ -384,14 +384,14 @@ static bool claim_probes(struct judging *judging, uint32_t cell)
     struct harm loads = {.users = 0};
     bool has_claim = false;
     read_loads(judging->asked->cells[cell].spec, &loads);
-    struct judging_rows row = judging_select(
-        judging, cell,
+    struct query_rows row = query_select(
+        judging->query, cell,
         "SELECT c.group_name, max(c.value), r.seed FROM run r CROSS JOIN computation "
         "c USING(run_id) WHERE r.cell_id=?1 AND c.figure IN ('%s', '%s') AND "
         "c.value>%d GROUP BY 1 ORDER BY 1",
         computation_figure_name(COMPUTATION_FIRST_PROBE),
         isfinite(loads.users) ? "" : computation_figure_name(COMPUTATION_PROBE), COMPUTATION_FULL);
-    while (judging_next(&row)) {
+    while (query_next(&row)) {
         const char *group = row.values[0].text;
         if (judging_accepts(judging, row.cell, INTERFERENCE_IGNORED_CPU, group)) {
             continue;
@@ -448,7 +448,7 @@ const char *interference_doubted_by_loss(struct judging *judging, uint32_t cell,
 /* cell, group, the longest delay, its seed, its mean delay, whether the group is in a hop, and the
  * requests that may have failed in all runs. */
 static void take_delay(struct judging *judging, enum interference_kind kind,
-                       const struct judging_rows *row)
+                       const struct query_rows *row)
 {
     const struct results_value *values = row->values;
     const struct run_spec *spec = judging->asked->cells[row->cell].spec;
@@ -494,8 +494,8 @@ static void judge_delays(struct judging *judging, enum interference_kind kind)
     const bool is_lock = kind == INTERFERENCE_IGNORED_LOCKS;
     const char *longest =
         computation_figure_name(is_lock ? COMPUTATION_LOCK_MAX : COMPUTATION_EARLY_MAX);
-    struct judging_rows row = judging_select(
-        judging, OUTCOME_WHOLE,
+    struct query_rows row = query_select(
+        judging->query, OUTCOME_WHOLE,
         "SELECT r.cell_id, c.group_name, max(c.value*(c.figure='%s')), r.seed, (SELECT "
         "total(m.value) FROM computation m WHERE m.run_id=c.run_id AND "
         "m.group_name=c.group_name AND m.figure='%s') / %s, " INTERFERENCE_SQL_IS_IN_HOP
@@ -504,7 +504,7 @@ static void judge_delays(struct judging *judging, enum interference_kind kind)
         longest, computation_figure_name(is_lock ? COMPUTATION_LOCK_MEAN : COMPUTATION_EARLY),
         is_lock ? "1" : "max(r.offered, 1)", longest,
         is_lock ? "" : ", 'early_sends', 'skipped_ns'");
-    while (judging_next(&row)) {
+    while (query_next(&row)) {
         take_delay(judging, kind, &row);
     }
 }
@@ -514,11 +514,11 @@ void judge_computation(struct judging *judging)
     struct arena *arena = &judging->outcome->arena;
     double cpu_ns = 0;
     double runs = 0;
-    struct judging_rows row = judging_select(
-        judging, OUTCOME_WHOLE,
+    struct query_rows row = query_select(
+        judging->query, OUTCOME_WHOLE,
         "SELECT r.cell_id, total(c.value), count(DISTINCT run_id) FROM computation c CROSS "
         "JOIN run r USING(run_id) WHERE c.figure='cpu_ns' GROUP BY 1");
-    while (judging_next(&row)) {
+    while (query_next(&row)) {
         const struct run_spec *spec = judging->asked->cells[row.cell].spec;
         cpu_ns += row.values[1].real;
         runs += row.values[2].real;

@@ -4,10 +4,8 @@
  * number, and assumes as few as the quota needs, or one. A failed timing verdict is unknown if that
  * CPU was busy, or if a request that computes in parallel could have met its latency threshold. */
 #include "analysis/doubt/interference.h"
-
 #include "analysis/doubt/timing_claims.h"
-#include "analysis/outcome/feedback_table.h"
-#include "analysis/outcome/threshold_data.h"
+#include "analysis/figures/threshold_data.h"
 #include "analysis/run/usage_names.h"
 #include "sim/base/units.h"
 #include "sim/spec/cluster.h"
@@ -58,7 +56,7 @@ static void take_peak(struct judging *judging, uint32_t cell, const struct resul
     struct timing_doubt doubt = {
         .found = {INTERFERENCE_UNKNOWN_CPUS, name, .seed = values[2].text},
         .is_reachable = interference_is_reachable(spec, group, values[3].integer != 0)};
-    if (could_use_more(program) && peak >= FEEDBACK_BUSY) {
+    if (could_use_more(program) && peak >= USAGE_BUSY) {
         doubt.found.text =
             arena_printf(arena,
                          "the group '%s' may use all CPUs of its machine, but squall "

@@ -2,11 +2,7 @@
  *
  * Finds interference in the stored runs: in their notes, their counts, and their scenario. */
 #include "analysis/doubt/interference.h"
-
-#include "analysis/measure/goodput_recovery.h"
 #include "analysis/run/usage_names.h"
-#include "sim/base/units.h"
-#include "sim/spec/cluster.h"
 #include "sim/spec/computation.h"
 #include "sim/spec/fault_power.h"
 #include "sim/spec/first_boot.h"
@@ -15,53 +11,9 @@
 #include "sim/spec/threshold.h"
 #include "sim/spec/verdict.h"
 
+#include <string.h>
+
 #define UNFINISHED_ONE_IN 20 /* requests; a few are in flight at the end of every run */
-
-/* ---------------------------------------------------------------------------- runs that were cut
- */
-
-/* In SQL: did the only undecided checks of the run `r` lack time after a random fault, while
- * another run had the whole time? That run would fail if the system did not recover. */
-#define IS_LATE                                                                                    \
-    "(EXISTS (SELECT 1 FROM metric WHERE run_id=r.run_id AND name='" GOODPUT_RECOVERY_METRIC_LATE  \
-    "' AND value>0 AND value=(SELECT count(*) FROM doubt WHERE run_id=r.run_id)) AND r.cell_id "   \
-    "IN (SELECT cell_id FROM run o WHERE verdict='pass' AND faults>0 AND NOT EXISTS (SELECT 1 "    \
-    "FROM metric WHERE run_id=o.run_id AND name='" GOODPUT_RECOVERY_METRIC_LATE "')))"
-
-/* cell, reason, IS_LATE. A cell needs a complete run, whatever it accepts. */
-static bool is_excused(const struct judging *judging, const struct judging_rows *row)
-{
-    const char *reason = row->values[1].text;
-    return row->values[2].integer != 0 ||
-           (judging->outcome->cells[row->cell].pass > 0 &&
-            interference_reach_of(reason) >= REACH_CUT &&
-            spec_accepts(judging->asked->cells[row->cell].spec, reason, ""));
-}
-
-void judge_cut_runs(struct judging *judging)
-{
-    struct judging_rows row =
-        judging_select(judging, OUTCOME_WHOLE,
-                       "SELECT r.cell_id, r.reason, " IS_LATE ", count(*) FROM run r WHERE "
-                       "r.verdict<>'pass' AND r.verdict='unknown' GROUP BY 1, 2, 3");
-    while (judging_next(&row)) {
-        struct cell_sums *sums = &judging->sums[row.cell];
-        const bool is_cut = interference_reach_of(row.values[1].text) >= REACH_CUT;
-        sums->cut += is_cut || is_excused(judging, &row) ? row.values[3].integer : 0;
-        sums->cut_accepted += is_excused(judging, &row) ? row.values[3].integer : 0;
-    }
-    row = judging_select(judging, OUTCOME_WHOLE,
-                         "SELECT r.cell_id, r.reason, " IS_LATE
-                         ", d.invariant, count(*) FROM doubt d CROSS JOIN "
-                         "run r USING(run_id) WHERE r.verdict='unknown' GROUP BY 1, 2, 3, 4");
-    while (judging_next(&row)) {
-        struct check_row *check = judging_find_row(judging, row.cell, row.values[3].text);
-        if (check != NULL && is_excused(judging, &row)) {
-            check->runs -= row.values[4].integer;
-            check->unknown -= row.values[4].integer;
-        }
-    }
-}
 
 /* ----------------------------------------------------------------------------------------- notes
  */
@@ -126,7 +78,8 @@ static void find_uncounted(struct judging *judging, uint32_t index)
                                                     .text = text,
                                                     .requests = cell->dropped});
     }
-    if (cell->cut_off > cell->offered / UNFINISHED_ONE_IN && judging->sums[index].cut == 0) {
+    if (cell->cut_off > cell->offered / UNFINISHED_ONE_IN &&
+        judging->figures->cells[index].cut == 0) {
         const char *text = arena_printf(
             arena, "squall left out %lld of %lld requests, which were in flight at the end",
             (long long)cell->cut_off, (long long)cell->cut_off + cell->offered);
@@ -166,12 +119,12 @@ static bool has_bottleneck(const struct outcome *outcome)
 static bool knows_cpu_use(struct judging *judging, uint32_t cell)
 {
     bool is_known = false;
-    struct judging_rows row = judging_select(
-        judging, cell,
+    struct query_rows row = query_select(
+        judging->query, cell,
         "SELECT count(*) FROM run r WHERE r.cell_id=?1 AND r.verdict IN ('pass', 'fail') AND "
         "NOT EXISTS (SELECT 1 FROM computation c WHERE c.run_id=r.run_id AND c.figure='%s')",
         computation_figure_name(COMPUTATION_PEAK));
-    while (judging_next(&row)) {
+    while (query_next(&row)) {
         is_known = row.values[0].integer == 0;
     }
     return is_known;
@@ -297,11 +250,11 @@ void judge_interference(struct judging *judging)
         has_programs |= spec_has_programs(judging->asked->cells[i].spec);
     }
     if (has_programs) {
-        struct judging_rows row = judging_select(
-            judging, OUTCOME_WHOLE,
+        struct query_rows row = query_select(
+            judging->query, OUTCOME_WHOLE,
             "SELECT r.cell_id, CAST(m.value AS INTEGER) FROM run r CROSS JOIN metric m ON "
             "m.run_id=r.run_id AND m.name='" FIRST_BOOT_METRIC "' ORDER BY 2 DESC LIMIT 1");
-        while (judging_next(&row)) {
+        while (query_next(&row)) {
             const long long count = row.values[1].integer;
             judging_observation(
                 judging, "first-boot",

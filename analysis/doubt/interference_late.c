@@ -6,7 +6,7 @@
 #include "analysis/doubt/interference.h"
 
 #include "analysis/doubt/timing_claims.h"
-#include "analysis/outcome/threshold_data.h"
+#include "analysis/figures/threshold_data.h"
 #include "sim/base/units.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"

@@ -8,7 +8,7 @@
 #include "analysis/doubt/interference.h"
 
 #include "analysis/doubt/timing_claims.h"
-#include "analysis/outcome/threshold_data.h"
+#include "analysis/figures/threshold_data.h"
 #include "sim/spec/program.h"
 
 #define REMEDY                                                                                     \
@@ -95,15 +95,15 @@ static void doubt_episodes(struct judging *judging, uint32_t cell, struct interf
 
 /* group, seed, whether its repetition is unsafe. The first group that is not accepted is kept. */
 static void take_group(struct judging *judging, struct interference *doubt,
-                       const struct judging_rows *row)
+                       const struct query_rows *row)
 {
     const struct results_value *values = row->values;
     if (doubt->subject != NULL ||
         judging_accepts(judging, row->cell, INTERFERENCE_EARLY_RESULT, values[0].text)) {
         return;
     }
-    doubt->subject = judging_text(judging, values[0].text);
-    doubt->seed = judging_text(judging, values[1].text);
+    doubt->subject = query_text(judging->query, values[0].text);
+    doubt->seed = query_text(judging->query, values[1].text);
     if (values[2].integer != 0) {
         doubt->text = arena_printf(&judging->outcome->arena,
                                    "a safety check fails if the threads of the group '%s' are "
@@ -117,21 +117,21 @@ static void take_group(struct judging *judging, struct interference *doubt,
 void judge_preemption(struct judging *judging, uint32_t cell)
 {
     struct interference doubt = {.kind = INTERFERENCE_EARLY_RESULT};
-    struct judging_rows row = judging_select(
-        judging, cell,
-        "SELECT c.group_name, r.seed, EXISTS (SELECT 1 FROM metric u WHERE "
-        "u.run_id=r.run_id AND u.name='" SPEED_METRIC_RACE "') FROM run r CROSS JOIN "
-        "metric m ON m.run_id=r.run_id AND m.name='" SPEED_METRIC_OVERLAP "' CROSS "
-        "JOIN computation c ON c.run_id=r.run_id AND c.figure='overlaps' WHERE "
-        "r.cell_id=?1 ORDER BY 3 DESC, c.value DESC, 2, 1");
-    while (judging_next(&row)) {
+    struct query_rows row =
+        query_select(judging->query, cell,
+                     "SELECT c.group_name, r.seed, EXISTS (SELECT 1 FROM metric u WHERE "
+                     "u.run_id=r.run_id AND u.name='" SPEED_METRIC_RACE "') FROM run r CROSS JOIN "
+                     "metric m ON m.run_id=r.run_id AND m.name='" SPEED_METRIC_OVERLAP "' CROSS "
+                     "JOIN computation c ON c.run_id=r.run_id AND c.figure='overlaps' WHERE "
+                     "r.cell_id=?1 ORDER BY 3 DESC, c.value DESC, 2, 1");
+    while (query_next(&row)) {
         take_group(judging, &doubt, &row);
     }
     for (struct speed_question at = {.spec = judging->asked->cells[cell].spec};
          doubt.subject != NULL && speed_next_question(&at);) {
         judge_question(judging, cell, &at, &doubt);
     }
-    if (doubt.subject != NULL && speed_has_episodes(judging->asked->cells[cell].spec)) {
+    if (doubt.subject != NULL && asked_has_episodes(judging->asked->cells[cell].spec)) {
         doubt_episodes(judging, cell, &doubt);
     }
     if (doubt.text != NULL && !judging_is_doubted(judging, cell, doubt.kind)) {

@@ -9,7 +9,7 @@
 #include "analysis/doubt/interference.h"
 
 #include "analysis/doubt/timing_claims.h"
-#include "analysis/outcome/threshold_data.h"
+#include "analysis/figures/threshold_data.h"
 #include "sim/base/base.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
@@ -79,11 +79,12 @@ static bool holds_at_worst(struct judging *judging, uint32_t cell,
     struct threshold_data data;
     bool holds = false;
     threshold_data_init(&data);
-    judging->is_fine = judging->is_fine &&
-                       threshold_data_load(&data, judging->results, asked->id, judging->err) &&
-                       threshold_data_load_failed(&data, judging->results, asked->id,
-                                                  threshold->status, judging->err);
-    if (judging->is_fine) {
+    judging->query->is_fine =
+        judging->query->is_fine &&
+        threshold_data_load(&data, judging->query->results, asked->id, judging->query->err) &&
+        threshold_data_load_failed(&data, judging->query->results, asked->id, threshold->status,
+                                   judging->query->err);
+    if (judging->query->is_fine) {
         histogram_sum_add_bin(&data.latency, latency_ns_max(asked->spec), (uint64_t)requests);
         count_unsent_as_failed(asked->spec, &data);
         holds = threshold_judge(&threshold->limit, &data).verdict == THRESHOLD_HELD;

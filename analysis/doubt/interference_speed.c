@@ -7,7 +7,7 @@
 
 #include "analysis/doubt/speed_question.h"
 #include "analysis/doubt/timing_claims.h"
-#include "analysis/outcome/threshold_data.h"
+#include "analysis/figures/threshold_data.h"
 #include "sim/spec/program.h"
 
 #include <math.h>
@@ -161,11 +161,11 @@ void judge_speed(struct judging *judging, uint32_t cell)
         could_pass &= claim->status == EXIT_HELD;
     }
     struct doubt first = {0};
-    struct judging_rows row = judging_select(
-        judging, cell,
-        "SELECT r.seed FROM run r CROSS JOIN metric m ON m.run_id=r.run_id AND "
-        "m.name='" SPEED_METRIC_UNSAFE "' WHERE r.cell_id=?1 ORDER BY r.seed LIMIT 1");
-    while (judging_next(&row)) {
+    struct query_rows row =
+        query_select(judging->query, cell,
+                     "SELECT r.seed FROM run r CROSS JOIN metric m ON m.run_id=r.run_id AND "
+                     "m.name='" SPEED_METRIC_UNSAFE "' WHERE r.cell_id=?1 ORDER BY r.seed LIMIT 1");
+    while (query_next(&row)) {
         first =
             (struct doubt){.text = "a safety check fails at half CPU speed",
                            .remedy = arena_printf(
@@ -182,7 +182,7 @@ void judge_speed(struct judging *judging, uint32_t cell)
         }
     }
     for (uint32_t i = 0;
-         i < spec->threshold_count && speed_has_episodes(spec) && speed_is_confirmed(spec); i++) {
+         i < spec->threshold_count && asked_has_episodes(spec) && speed_is_confirmed(spec); i++) {
         if (spec->thresholds[i].estimate.service != NULL) {
             const struct doubt doubt = judge_estimate(judging, cell, &spec->thresholds[i]);
             first = first.text == NULL ? doubt : first;

@@ -70,7 +70,7 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
     judging_claim(judging,
                   (struct outcome_claim){.kind = OUTCOME_UNMET,
                                          .cell = cell,
-                                         .topic = judging_text(judging, word),
+                                         .topic = query_text(judging->query, word),
                                          .name = arena_printf(arena, "%s: %s", word, subject),
                                          .observed = text,
                                          .status = EXIT_HELD,

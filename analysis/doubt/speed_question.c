@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/doubt/speed_question.h"
 
-#include "analysis/outcome/crossing.h"
+#include "analysis/figures/crossing.h"
 #include "analysis/metastability/metastability.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/program.h"
@@ -21,11 +21,6 @@ bool speed_may_preempt(const struct run_spec *spec)
 {
     return spec_measures_cpu(spec) &&
            !spec_accepts(spec, interference_row_of(INTERFERENCE_EARLY_RESULT)->word, "");
-}
-
-bool speed_has_episodes(const struct run_spec *spec)
-{
-    return spec->fleet.is_asked && spec->fleet.estimator == SPEC_ESTIMATOR_DECOMPOSE;
 }
 
 static bool is_about_timing(const struct spec_threshold *threshold)

@@ -44,8 +44,6 @@ struct speed_question {
 bool speed_is_confirmed(const struct run_spec *spec);
 /* The same for early results. The scenario may still accept those of single groups. */
 bool speed_may_preempt(const struct run_spec *spec);
-/* True if the scenario estimates availability from episodes, which are never repeated. */
-bool speed_has_episodes(const struct run_spec *spec);
 bool speed_next_question(struct speed_question *at);
 void speed_metric_name(const struct speed_question *question, enum speed speed,
                        char name[RESULT_METRIC_SIZE]);

@@ -2,7 +2,7 @@
  *
  * Lists the parts of each cell, lets each kind look for its observation, and reports the parts that
  * stay untested (tested_part.h). */
-#include "analysis/doubt/tested.h"
+#include "analysis/outcome/tested.h"
 
 #include "analysis/doubt/interference.h"
 #include "analysis/doubt/tested_part.h"
@@ -44,7 +44,7 @@ static void *find(const struct testing *testing, const struct vec *list, struct 
 
 /* cell, metric, sum, max, passing runs, their minimum */
 static void take_observation(struct judging *judging, struct testing *testing,
-                             const struct judging_rows *row)
+                             const struct query_rows *row)
 {
     const struct results_value *values = row->values;
     const char *noun = values[1].text + strlen(PART_METRIC_PREFIX);
@@ -53,7 +53,7 @@ static void take_observation(struct judging *judging, struct testing *testing,
         if (strlen(part_noun(kind)) != length || strncmp(noun, part_noun(kind), length) != 0) {
             continue;
         }
-        const struct observation observation = {judging_text(judging, noun + length + 1),
+        const struct observation observation = {query_text(judging->query, noun + length + 1),
                                                 row->cell,
                                                 kind,
                                                 values[2].integer,
@@ -69,14 +69,14 @@ static void take_observation(struct judging *judging, struct testing *testing,
 
 /* cell, kind, subject, runs, passing runs, seed, text */
 static void take_note(struct judging *judging, struct testing *testing,
-                      const struct judging_rows *row)
+                      const struct query_rows *row)
 {
     const struct results_value *values = row->values;
     const enum part_kind kind = part_of_interference(interference_find(values[1].text));
     if (kind != PART_KIND_COUNT) {
         const struct part_note note = {values[3].integer, values[4].integer,
-                                       judging_text(judging, values[6].text),
-                                       judging_text(judging, values[5].text + 1)};
+                                       query_text(judging->query, values[6].text),
+                                       query_text(judging->query, values[5].text + 1)};
         map_put(&testing->index, hash_of((struct key){LIST_NOTES, kind, row->cell, values[2].text}),
                 testing->notes.count);
         vec_append(&testing->notes, &note);
@@ -96,24 +96,24 @@ static void load(struct testing *testing)
 {
     struct judging *judging = testing->judging;
     /* With min() as the only such aggregate, SQLite takes `text` from the row of that minimum. */
-    struct judging_rows row =
-        judging_select(judging, OUTCOME_WHOLE,
-                       "SELECT r.cell_id, t.kind, t.subject, count(DISTINCT run_id), "
-                       "count(DISTINCT iif(r.verdict='pass', run_id, NULL)), "
-                       "min((r.verdict<>'pass')||r.seed), t.text FROM note t CROSS JOIN run r "
-                       "USING(run_id) GROUP BY 1, 2, 3");
-    while (judging_next(&row)) {
+    struct query_rows row =
+        query_select(judging->query, OUTCOME_WHOLE,
+                     "SELECT r.cell_id, t.kind, t.subject, count(DISTINCT run_id), "
+                     "count(DISTINCT iif(r.verdict='pass', run_id, NULL)), "
+                     "min((r.verdict<>'pass')||r.seed), t.text FROM note t CROSS JOIN run r "
+                     "USING(run_id) GROUP BY 1, 2, 3");
+    while (query_next(&row)) {
         take_note(judging, testing, &row);
     }
     if (is_observed(judging->asked) || testing->notes.count > 0) {
-        row = judging_select(
-            judging, OUTCOME_WHOLE,
+        row = query_select(
+            judging->query, OUTCOME_WHOLE,
             "SELECT r.cell_id, m.name, CAST(total(m.value) AS INTEGER), "
             "CAST(max(m.value) AS INTEGER), sum(r.verdict='pass'), "
             "CAST(min(iif(r.verdict='pass', m.value, NULL)) AS INTEGER) FROM run r CROSS "
             "JOIN metric m ON m.run_id=r.run_id AND m.name GLOB '" PART_METRIC_PREFIX "*' "
             "GROUP BY 1, 2 ORDER BY 1, 2");
-        while (judging_next(&row)) {
+        while (query_next(&row)) {
             take_observation(judging, testing, &row);
         }
     }
@@ -256,7 +256,7 @@ void judging_observation(struct judging *judging, const char *topic, const char 
     struct outcome_tested *tested = tested_of(judging->outcome);
     ASSERT(tested->line_count < TESTED_LINES_MAX);
     tested->lines[tested->line_count++] =
-        (struct tested_line){judging_text(judging, topic), judging_text(judging, text)};
+        (struct tested_line){query_text(judging->query, topic), query_text(judging->query, text)};
 }
 
 static void sum_parts(struct testing *testing, struct outcome_tested *tested)
@@ -333,7 +333,7 @@ void judge_tested(struct judging *judging)
     vec_init(&testing.notes, sizeof(struct part_note), UINT32_MAX);
     map_init(&testing.index);
     load(&testing);
-    for (uint32_t i = 0; i < judging->asked->cell_count && judging->is_fine; i++) {
+    for (uint32_t i = 0; i < judging->asked->cell_count && judging->query->is_fine; i++) {
         observe_cell(&testing, i);
     }
     claim_parts(&testing);

@@ -94,13 +94,12 @@ static const struct spec_group *isolated_group(struct judging *judging, const st
     }
     int64_t hops = 1;
     if (found != NULL && found->part_count == 0 && spec->load_count > 1 && fault->loads == NULL) {
-        const char *name = judging_sql_text(judging, found->name);
-        hops =
-            judging_sum(judging_select(judging, part->cell,
-                                       "SELECT count(*) FROM run r CROSS JOIN hop h USING(run_id) "
-                                       "WHERE r.cell_id=CAST(?1 AS INTEGER) AND NOT h.is_load AND "
-                                       "(h.callee=%s)<>(h.caller=%s)",
-                                       name, name));
+        const char *name = query_literal(judging->query, found->name);
+        hops = query_sum(query_select(judging->query, part->cell,
+                                      "SELECT count(*) FROM run r CROSS JOIN hop h USING(run_id) "
+                                      "WHERE r.cell_id=CAST(?1 AS INTEGER) AND NOT h.is_load AND "
+                                      "(h.callee=%s)<>(h.caller=%s)",
+                                      name, name));
     }
     return hops == 0 ? found : NULL;
 }
@@ -121,16 +120,16 @@ static struct timing timing_of(struct judging *judging, const struct part *part,
         }
     }
     timing.from_ns = max_i64(timing.from_ns, spec->warmup_ns);
-    struct judging_rows row =
-        judging_select(judging, part->cell,
-                       "SELECT count(*), coalesce(sum(f.start_ns<b AND (f.start_ns>=a OR coalesce("
-                       "f.end_ns>=min(b, r.sim_ns) OR f.end_ns-a>=4*(a-f.start_ns), 1))), 0), "
-                       "coalesce(min(f.start_ns), 0) FROM (SELECT %lld AS a, %lld AS b) CROSS JOIN "
-                       "run r CROSS JOIN fault f USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) "
-                       "AND f.name=%s",
-                       (long long)timing.from_ns, (long long)timing.until_ns,
-                       judging_sql_text(judging, part->name));
-    while (judging_next(&row)) {
+    struct query_rows row =
+        query_select(judging->query, part->cell,
+                     "SELECT count(*), coalesce(sum(f.start_ns<b AND (f.start_ns>=a OR coalesce("
+                     "f.end_ns>=min(b, r.sim_ns) OR f.end_ns-a>=4*(a-f.start_ns), 1))), 0), "
+                     "coalesce(min(f.start_ns), 0) FROM (SELECT %lld AS a, %lld AS b) CROSS JOIN "
+                     "run r CROSS JOIN fault f USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) "
+                     "AND f.name=%s",
+                     (long long)timing.from_ns, (long long)timing.until_ns,
+                     query_literal(judging->query, part->name));
+    while (query_next(&row)) {
         timing.injections = row.values[0].integer;
         timing.measured = row.values[1].integer;
         timing.start_ns = row.values[2].integer;

@@ -1,17 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The lines under "Tested". Each states what the runs were seen to do, summed over all cells. */
-#include "analysis/doubt/tested_part.h"
-
 #include "analysis/check/evidence.h"
-#include "analysis/doubt/estimate_reach.h"
-#include "analysis/doubt/tested.h"
+#include "analysis/doubt/interference.h"
+#include "analysis/doubt/tested_part.h"
+#include "analysis/outcome/action_nouns.h"
+#include "analysis/outcome/tested.h"
 #include "analysis/recovery/recovery_review.h"
-#include "analysis/outcome/answer.h"
-#include "sim/base/base.h"
 #include "sim/base/map.h"
 #include "sim/base/order.h"
-#include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/spec/lookup.h"
 #include "sim/spec/mix.h"
@@ -58,11 +55,11 @@ static void add_line(struct testing *testing, const char *topic, const struct li
 
 static long long sum_metric(struct judging *judging, const char *name)
 {
-    return judging_sum(
-        judging_select(judging, OUTCOME_WHOLE,
-                       "SELECT r.cell_id, CAST(total(m.value) AS INTEGER) FROM run r CROSS JOIN "
-                       "metric m ON m.run_id=r.run_id AND m.name='%s' GROUP BY 1",
-                       name));
+    return query_sum(
+        query_select(judging->query, OUTCOME_WHOLE,
+                     "SELECT r.cell_id, CAST(total(m.value) AS INTEGER) FROM run r CROSS JOIN "
+                     "metric m ON m.run_id=r.run_id AND m.name='%s' GROUP BY 1",
+                     name));
 }
 
 static const char *plural(int64_t count)
@@ -71,19 +68,6 @@ static const char *plural(int64_t count)
 }
 
 /* ------------------------------------------------------------------------------------ requests */
-
-const char *testing_commonest_error(const struct outcome_cell *cells, uint32_t count)
-{
-    int64_t sums[STATUS_FAILURE_COUNT] = {0};
-    uint32_t most = 0;
-    for (uint32_t i = 0; i < STATUS_FAILURE_COUNT; i++) {
-        for (uint32_t k = 0; k < count; k++) {
-            sums[i] += cells[k].unanswered[i];
-        }
-        most = sums[i] > sums[most] ? i : most;
-    }
-    return sums[most] > 0 ? status_failure_label(most) : "no response";
-}
 
 static void describe_requests(struct testing *testing)
 {
@@ -99,7 +83,7 @@ static void describe_requests(struct testing *testing)
         offered += outcome->cells[i].offered;
         succeeded += outcome->cells[i].ok;
         attempts += outcome->cells[i].attempts;
-        starts_slowly |= estimate_warmup_ns(testing->judging, i) > 0;
+        starts_slowly |= testing->judging->figures->cells[i].warmup_ns > 0;
     }
     if (offered == 0) {
         return;
@@ -114,7 +98,7 @@ static void describe_requests(struct testing *testing)
     }
     if (succeeded < offered) {
         text = arena_printf(testing->arena, "%s (most frequent error: %s)", text,
-                            testing_commonest_error(outcome->cells, outcome->cell_count));
+                            outcome_commonest_error(outcome->cells, outcome->cell_count));
     }
     if (succeeded < offered && starts_slowly) {
         text = arena_printf(testing->arena, "%s; the system was still starting", text);
@@ -150,7 +134,7 @@ static bool has_tested(const struct judging *judging, const struct spec_fault *f
 
 /* cell, name, action, injections, the longest, whether one had no end */
 static void take_action(struct judging *judging, struct actions *actions,
-                        const struct judging_rows *row)
+                        const struct query_rows *row)
 {
     const struct results_value *values = row->values;
     const struct spec_fault *fault =
@@ -168,7 +152,7 @@ static void take_action(struct judging *judging, struct actions *actions,
     }
     struct action *action = &actions->items[index];
     if (index == actions->count) {
-        *action = (struct action){.name = judging_text(judging, values[2].text)};
+        *action = (struct action){.name = query_text(judging->query, values[2].text)};
         actions->count++;
     }
     action->injections += values[3].integer;
@@ -206,18 +190,18 @@ static void describe_faults(struct testing *testing)
     struct judging *judging = testing->judging;
     struct actions actions = {.count = 0};
     struct listing listing = {.arena = testing->arena};
-    struct judging_rows row = judging_select(
-        judging, OUTCOME_WHOLE,
+    struct query_rows row = query_select(
+        judging->query, OUTCOME_WHOLE,
         "SELECT r.cell_id, f.name, f.action, count(*), coalesce(max(f.end_ns-f.start_ns), "
         "0), max(f.end_ns IS NULL) FROM fault f CROSS JOIN run r USING(run_id) "
         "GROUP BY 1, 2, 3");
-    while (judging_next(&row)) {
+    while (query_next(&row)) {
         take_action(judging, &actions, &row);
     }
     sort_stable(actions.items, actions.count, sizeof(*actions.items), compare_actions);
     for (uint32_t i = 0; i < actions.count; i++) {
         const struct action *action = &actions.items[i];
-        const char *noun = answer_action_noun(action->name);
+        const char *noun = action_noun(action->name);
         add_item(&listing,
                  arena_printf(testing->arena, "%s %lld time%s%s",
                               noun != NULL ? noun : action->name, (long long)action->injections,
@@ -259,11 +243,11 @@ static void describe_kills(struct testing *testing, const struct run_spec *spec)
     struct listing spared = {.arena = testing->arena};
     struct map killed;
     map_init(&killed);
-    struct judging_rows row =
-        judging_select(testing->judging, OUTCOME_WHOLE,
-                       "SELECT DISTINCT r.cell_id, f.target FROM fault f CROSS JOIN run r "
-                       "USING(run_id) WHERE f.action='kill'");
-    while (judging_next(&row)) {
+    struct query_rows row =
+        query_select(testing->judging->query, OUTCOME_WHOLE,
+                     "SELECT DISTINCT r.cell_id, f.target FROM fault f CROSS JOIN run r "
+                     "USING(run_id) WHERE f.action='kill'");
+    while (query_next(&row)) {
         for (const char *at = row.values[1].text; *at != '\0'; at += strspn(at, ",")) {
             map_put(&killed, hash_bytes(at, strcspn(at, ",")), 0);
             at += strcspn(at, ",");
@@ -290,10 +274,10 @@ static void describe_kills(struct testing *testing, const struct run_spec *spec)
 }
 
 /* The largest value in the last column of the rows. */
-static int64_t largest_of(struct judging_rows row)
+static int64_t largest_of(struct query_rows row)
 {
     int64_t largest = 0;
-    while (judging_next(&row)) {
+    while (query_next(&row)) {
         largest = max_i64(largest, row.values[1].integer);
     }
     return largest;
@@ -305,14 +289,14 @@ static void describe_expiry(struct testing *testing, const struct run_spec *spec
     char text[UNITS_BYTES];
     const int64_t expiry_ns =
         NS_PER_MS *
-        largest_of(judging_select(
-            judging, OUTCOME_WHOLE,
+        largest_of(query_select(
+            judging->query, OUTCOME_WHOLE,
             "SELECT r.cell_id, CAST(max(m.value) AS INTEGER) FROM run r CROSS JOIN "
             "metric m ON m.run_id=r.run_id AND m.name='" STEP_METRIC_EXPIRY "' GROUP BY 1"));
     if (expiry_ns == 0 ||
         expiry_ns <
-            largest_of(judging_select(
-                judging, OUTCOME_WHOLE,
+            largest_of(query_select(
+                judging->query, OUTCOME_WHOLE,
                 "SELECT r.cell_id, coalesce(max(f.end_ns-f.start_ns), 0) FROM fault f CROSS "
                 "JOIN run r USING(run_id) WHERE f.action IN ('pause', 'suspend') GROUP BY 1"))) {
         return;
@@ -343,12 +327,12 @@ static long long count_steps(struct judging *judging, int hits)
 {
     struct map names;
     map_init(&names);
-    struct judging_rows row = judging_select(
-        judging, OUTCOME_WHOLE,
+    struct query_rows row = query_select(
+        judging->query, OUTCOME_WHOLE,
         "SELECT DISTINCT r.cell_id, m.name FROM run r CROSS JOIN metric m ON m.run_id=r.run_id AND "
         "m.name GLOB '" STEP_METRIC_PREFIX "*' WHERE m.value>=%d",
         hits);
-    while (judging_next(&row)) {
+    while (query_next(&row)) {
         map_put(&names, hash_text(row.values[1].text), 0);
     }
     const long long count = names.count;
@@ -383,12 +367,12 @@ static void describe_recovery(struct testing *testing)
     if (judging->outcome->failing > 0 || testing->notes.count > 0) {
         return;
     }
-    struct judging_rows row = judging_select(
-        judging, OUTCOME_WHOLE,
+    struct query_rows row = query_select(
+        judging->query, OUTCOME_WHOLE,
         "SELECT r.cell_id, CAST(min(m.value) AS INTEGER) FROM run r CROSS JOIN metric m ON "
         "m.run_id=r.run_id AND m.name='" RECOVERY_METRIC_UNSEEN
         "' WHERE r.verdict='pass' GROUP BY 1");
-    while (judging_next(&row)) {
+    while (query_next(&row)) {
         percent = max_i64(percent, row.values[1].integer);
     }
     if (percent > 0) {

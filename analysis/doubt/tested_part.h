@@ -9,7 +9,7 @@
 #ifndef SQUALL_ANALYSIS_TESTED_PART_H
 #define SQUALL_ANALYSIS_TESTED_PART_H
 
-#include "analysis/outcome/judging.h"
+#include "analysis/claims/judging.h"
 #include "sim/spec/part.h"
 
 enum part_state {
@@ -83,8 +83,6 @@ bool testing_has_observations(const struct testing *testing, uint32_t cell);
 /* Takes the part's state from the claim that another module has made about it. */
 void testing_adopt(struct part *part, struct outcome_claim *claim, bool is_seen);
 
-/* The label of the most frequent error of failed requests in these cells. */
-const char *testing_commonest_error(const struct outcome_cell *cells, uint32_t count);
 /* tested_lines.c: sums up the observations for people. */
 void testing_describe(struct testing *testing);
 

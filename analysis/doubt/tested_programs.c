@@ -2,8 +2,8 @@
  *
  * The parts that are programs: services, workloads and the commands of test templates. Each passing
  * run must have seen its services and workloads. One run is enough for a command. */
+#include "analysis/doubt/interference.h"
 #include "analysis/doubt/tested_part.h"
-
 #include "analysis/outcome/reach.h"
 #include "sim/spec/boot.h"
 #include "sim/spec/lifecycle.h"

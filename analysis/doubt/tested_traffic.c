@@ -3,9 +3,7 @@
  * The parts that send or receive requests: loads, their kinds of request, called groups and client
  * policies. The claims for those that sent or received nothing come from calls.c. */
 #include "analysis/doubt/tested_part.h"
-
-#include "analysis/doubt/estimate_reach.h"
-#include "analysis/doubt/stores.h"
+#include "analysis/figures/stores.h"
 #include "sim/spec/installer.h"
 #include "sim/spec/lookup.h"
 #include "sim/spec/note_field.h"
@@ -41,12 +39,11 @@ static struct calls calls_of(struct judging *judging, const struct part *part,
     if (spec->load_count == 1) {
         return (struct calls){cell->offered + cell->cut_off, cell->ok};
     }
-    struct judging_rows row =
-        judging_select(judging, part->cell,
-                       "SELECT sent, ok FROM call_count WHERE "
-                       "cell_id=CAST(?1 AS INTEGER) AND is_load=1 AND caller=%s",
-                       judging_sql_text(judging, part->name));
-    while (judging_next(&row)) {
+    struct query_rows row = query_select(judging->query, part->cell,
+                                         "SELECT sent, ok FROM call_count WHERE "
+                                         "cell_id=CAST(?1 AS INTEGER) AND is_load=1 AND caller=%s",
+                                         query_literal(judging->query, part->name));
+    while (query_next(&row)) {
         calls.sent += row.values[0].integer;
         calls.succeeded += row.values[1].integer;
     }
@@ -111,8 +108,7 @@ static bool may_be_unlucky(const struct outcome_cell *cell, const struct run_spe
 }
 
 /* node, status, text */
-static void take_response(struct judging *judging, struct part *part,
-                          const struct judging_rows *row)
+static void take_response(struct judging *judging, struct part *part, const struct query_rows *row)
 {
     struct arena *arena = &judging->outcome->arena;
     const char *node = row->values[0].text;
@@ -130,17 +126,17 @@ static void take_response(struct judging *judging, struct part *part,
 /* Adds the most frequent response to the gap of an HTTP load or request. */
 static void add_response(struct judging *judging, struct part *part)
 {
-    const char *name = judging_sql_text(judging, part->name);
-    struct judging_rows row = judging_select(
-        judging, part->cell,
-        "SELECT node, status, text FROM (SELECT r.seed, t.*, substr(subject, 1, "
-        "instr(subject, ' ')-1) AS status, substr(subject, instr(subject, ' ')+1) AS "
-        "request FROM note t CROSS JOIN run r USING(run_id) WHERE r.cell_id=CAST(?1 "
-        "AS INTEGER) AND t.kind='" NOTE_HTTP_RESPONSE_WORD "') WHERE request=%s OR "
-        "(instr(%s, '/')=0 AND instr(request, %s||'/')=1) ORDER BY n DESC, seed, ord "
-        "LIMIT 1",
-        name, name, name);
-    while (judging_next(&row)) {
+    const char *name = query_literal(judging->query, part->name);
+    struct query_rows row =
+        query_select(judging->query, part->cell,
+                     "SELECT node, status, text FROM (SELECT r.seed, t.*, substr(subject, 1, "
+                     "instr(subject, ' ')-1) AS status, substr(subject, instr(subject, ' ')+1) AS "
+                     "request FROM note t CROSS JOIN run r USING(run_id) WHERE r.cell_id=CAST(?1 "
+                     "AS INTEGER) AND t.kind='" NOTE_HTTP_RESPONSE_WORD "') WHERE request=%s OR "
+                     "(instr(%s, '/')=0 AND instr(request, %s||'/')=1) ORDER BY n DESC, seed, ord "
+                     "LIMIT 1",
+                     name, name, name);
+    while (query_next(&row)) {
         take_response(judging, part, &row);
     }
 }
@@ -203,7 +199,7 @@ void observe_load(struct testing *testing, struct part *part, const struct run_s
     } else if (calls.succeeded > 0 || (calls.sent == 0 && seen != NULL && seen->sum > 0)) {
         part->state = has_stopped(testing, part, load) ? PART_UNTESTED : PART_CLEARED;
     } else if ((calls.sent == 0 && seen == NULL) || is_spike(spec, part->index) ||
-               estimate_warmup_ns(testing->judging, part->cell) > 0 ||
+               testing->judging->figures->cells[part->cell].warmup_ns > 0 ||
                may_be_unlucky(cell, spec, calls.sent) ||
                part_measures_failures(spec, load, cell->ok > 0)) {
         part->state = PART_EXCUSED; /* without any attempt, it ended in the warm-up */
@@ -214,7 +210,7 @@ void observe_load(struct testing *testing, struct part *part, const struct run_s
                          seen != NULL && seen->sum > 0 ? " after the warm-up" : "");
         if (cell->ok == 0) {
             part->gap = arena_printf(testing->arena, "%s (most frequent error: %s)", part->gap,
-                                     testing_commonest_error(cell, 1));
+                                     outcome_commonest_error(cell, 1));
             part->remedy = has_any_success(testing->judging->outcome)
                                ? "other configurations serve requests, so this one may be "
                                  "overloaded; measure it with a threshold on 'success'"
@@ -278,7 +274,7 @@ void observe_request(struct testing *testing, struct part *part, const struct ru
     if (seen->max > 0) {
         part->state = is_down ? PART_UNTESTED : PART_CLEARED;
     } else if (whole == NULL || whole->sum == 0 || part_measures_failures(spec, load, true) ||
-               estimate_warmup_ns(testing->judging, part->cell) > 0 ||
+               testing->judging->figures->cells[part->cell].warmup_ns > 0 ||
                (!is_down && -seen->sum < (cell->struck > 0 ? VERDICT_KIND_FAILURES_MIN : 1))) {
         part->state = PART_EXCUSED; /* without any success, the load itself is untested */
     } else {
@@ -309,7 +305,7 @@ void list_group(struct testing *testing, const struct run_spec *spec)
 
 static void observe_store(struct testing *testing, struct part *part, const struct run_spec *spec)
 {
-    if (stores_is_unreached(testing->judging, part->name)) {
+    if (stores_is_unreached(testing->judging->query, part->name)) {
         const struct spec_load *load =
             stores_dependent(spec, part->index - spec->group_count, testing->arena);
         part->gap =

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/doubt/timing_claims.h"
 
-#include "analysis/outcome/crossing.h"
+#include "analysis/figures/crossing.h"
 #include "analysis/metastability/metastability.h"
 #include "sim/spec/program.h"
 
@@ -12,21 +12,21 @@ static const char *metric_of(struct judging *judging, const struct speed_questio
 {
     char name[RESULT_METRIC_SIZE];
     speed_metric_name(question, speed, name);
-    return judging_sql_text(judging, name);
+    return query_literal(judging->query, name);
 }
 
 struct timing_answers timing_claims_compare(struct judging *judging, uint32_t cell,
                                             const struct speed_question *question, enum speed speed)
 {
     struct timing_answers answers = {.question = question};
-    struct judging_rows row = judging_select(
-        judging, cell,
+    struct query_rows row = query_select(
+        judging->query, cell,
         "SELECT o.value, v.value, EXISTS (SELECT 1 FROM metric m WHERE "
         "m.run_id=r.run_id AND m.name='" SPEED_METRIC_OVERLAP "') FROM run r CROSS JOIN metric o "
         "ON o.run_id=r.run_id AND o.name=%s LEFT JOIN metric v ON v.run_id=r.run_id AND v.name=%s "
         "WHERE r.cell_id=?1 ORDER BY r.seed",
         metric_of(judging, question, SPEED_OWN), metric_of(judging, question, speed));
-    while (judging_next(&row)) {
+    while (query_next(&row)) {
         const double own = row.values[0].real;
         const bool passes = speed_passes(question, own);
         answers.failures += !passes;
@@ -47,8 +47,8 @@ struct timing_answers timing_claims_compare(struct judging *judging, uint32_t ce
 
 static bool has_safety_violation(const struct judging *judging, uint32_t cell)
 {
-    for (uint32_t i = 0; i < judging->rows.count; i++) {
-        const struct check_row *row = vec_at(&judging->rows, i);
+    for (uint32_t i = 0; i < judging->figures->rows.count; i++) {
+        const struct check_row *row = vec_at(&judging->figures->rows, i);
         if (row->cell == cell && row->violated > 0 &&
             speed_is_safety_check(judging->asked->cells[cell].spec, row->name)) {
             return true;
@@ -112,7 +112,7 @@ bool timing_claims_have_passed(const struct judging *judging, uint32_t cell,
     if (question->check == NULL) {
         return interference_doubted_recovery_test(judging, cell) != NULL;
     }
-    const struct check_row *row = judging_find_row(judging, cell, question->check->name);
+    const struct check_row *row = figures_check(judging->figures, cell, question->check->name);
     return !expects_violations(&judging->asked->cells[cell]) && row != NULL && row->violated == 0 &&
            !row->is_idle && row->unknown < row->runs;
 }

@@ -7,7 +7,7 @@
 
 #include "analysis/doubt/interference.h"
 #include "analysis/doubt/speed_question.h"
-#include "analysis/outcome/judging.h"
+#include "analysis/claims/judging.h"
 
 /* How the runs of a cell answer one question, by themselves and in one variant. */
 struct timing_answers {

@@ -22,7 +22,7 @@ struct answer {
     uint32_t step; /* in the op_history; NONE: there is no such answer */
 };
 
-struct judging {
+struct comparing {
     const struct confluence *all;
     struct finding *finding;
     struct arena arena;
@@ -33,19 +33,19 @@ struct judging {
     enum { SHOW_RIVALS, SHOW_OTHERS, SHOW_ANY } shows; /* the updates that the message lists next */
 };
 
-static const struct ordering *order_at(const struct judging *judging, uint32_t order)
+static const struct ordering *order_at(const struct comparing *comparing, uint32_t order)
 {
-    return &judging->all->orders[order];
+    return &comparing->all->orders[order];
 }
-static const struct op_history_operation *operation_of(const struct judging *judging,
+static const struct op_history_operation *operation_of(const struct comparing *comparing,
                                                        const struct answer *answer)
 {
-    return op_history_at(&order_at(judging, answer->order)->op_history, answer->operation);
+    return op_history_at(&order_at(comparing, answer->order)->op_history, answer->operation);
 }
-static const struct op_history_step *step_of(const struct judging *judging,
+static const struct op_history_step *step_of(const struct comparing *comparing,
                                              const struct answer *answer)
 {
-    return vec_at(&order_at(judging, answer->order)->op_history.steps, answer->step);
+    return vec_at(&order_at(comparing, answer->order)->op_history.steps, answer->step);
 }
 
 static bool has_kind(uint32_t kinds, enum sq_step_kind kind)
@@ -62,11 +62,11 @@ static bool is_read(const struct op_history_step *step)
 /* ------------------------------------------------------------------------------------- in words */
 
 /* "17", "nothing", "[3 5]" */
-static void add_answer(struct text *text, const struct judging *judging,
+static void add_answer(struct text *text, const struct comparing *comparing,
                        const struct answer *answer)
 {
-    const struct op_history *op_history = &order_at(judging, answer->order)->op_history;
-    const struct op_history_step *step = step_of(judging, answer);
+    const struct op_history *op_history = &order_at(comparing, answer->order)->op_history;
+    const struct op_history_step *step = step_of(comparing, answer);
     const bool is_list = step->kind == SQ_STEP_LIST;
     const int64_t *values = op_history_results(op_history, step);
     text_add(text, is_list ? "[" : "");
@@ -93,11 +93,11 @@ static bool has_key(const struct op_history *op_history, uint64_t operation, uin
 /* Appends ", having got #31 #33": the last updates of the key that the responding node had
  * received, in order of arrival. An update that arrived during the query may have been too late for
  * it. */
-static void add_arrivals(struct text *text, const struct judging *judging,
+static void add_arrivals(struct text *text, const struct comparing *comparing,
                          const struct answer *answer)
 {
-    const struct ordering *order = order_at(judging, answer->order);
-    const struct op_history_operation *asked = operation_of(judging, answer);
+    const struct ordering *order = order_at(comparing, answer->order);
+    const struct op_history_operation *asked = operation_of(comparing, answer);
     const struct spread *spread = &order->spread;
     uint32_t shown[LAST_MAX];
     uint32_t count = 0;
@@ -107,7 +107,7 @@ static void add_arrivals(struct text *text, const struct judging *judging,
         if (spread_process_at(spread, arrival->process)->node == asked->answered_by &&
             arrival->time <= asked->completed && operation != UINT64_MAX &&
             operation != answer->operation &&
-            has_key(&order->op_history, operation, step_of(judging, answer)->key)) {
+            has_key(&order->op_history, operation, step_of(comparing, answer)->key)) {
             shown[count++] = i - 1;
         }
     }
@@ -116,61 +116,63 @@ static void add_arrivals(struct text *text, const struct judging *judging,
         const uint64_t operation = spread_update_at(spread, arrival->update)->operation;
         text_printf(text, "%s%s#%" PRIu64, i == count ? ", after receiving " : " ",
                     arrival->time > asked->invoked ? "possibly " : "", operation);
-        finding_add(judging->finding, (uint32_t)operation);
+        finding_add(comparing->finding, (uint32_t)operation);
     }
 }
 
 /* As `squall replay --order` has it. */
-static uint64_t number_in_all(const struct judging *judging, uint32_t order)
+static uint64_t number_in_all(const struct comparing *comparing, uint32_t order)
 {
-    return order_at(judging, 0)->spec->delivery_order ^ order;
+    return order_at(comparing, 0)->spec->delivery_order ^ order;
 }
 
 /* "n2 answered #41 with 17, having got #31" */
-static void tell_answer(const struct judging *judging, const struct answer *answer)
+static void tell_answer(const struct comparing *comparing, const struct answer *answer)
 {
-    struct text *text = &judging->finding->text;
-    const sq_node node = operation_of(judging, answer)->answered_by;
-    const bool is_ending = answer->operation >= order_at(judging, answer->order)->audit;
+    struct text *text = &comparing->finding->text;
+    const sq_node node = operation_of(comparing, answer)->answered_by;
+    const bool is_ending = answer->operation >= order_at(comparing, answer->order)->audit;
     if (answer->order > 0) {
-        text_printf(text, "in delivery order %" PRIu64 " ", number_in_all(judging, answer->order));
+        text_printf(text, "in delivery order %" PRIu64 " ",
+                    number_in_all(comparing, answer->order));
     }
-    text_add(text, node < judging->all->node_count ? judging->all->nodes[node].name : "a node");
+    text_add(text, node < comparing->all->node_count ? comparing->all->nodes[node].name : "a node");
     if (is_ending) {
         text_add(text, " has ");
     } else {
-        finding_add(judging->finding, answer->operation);
+        finding_add(comparing->finding, answer->operation);
         text_printf(text, " responded to #%" PRIu32 " with ", answer->operation);
     }
-    add_answer(text, judging, answer);
+    add_answer(text, comparing, answer);
     text_add(text, is_ending ? " at the end" : "");
-    add_arrivals(text, judging, answer);
+    add_arrivals(text, comparing, answer);
 }
 
-static void violate(struct judging *judging, const char *anomaly, const struct answer *one,
+static void violate(struct comparing *comparing, const char *anomaly, const struct answer *one,
                     const struct answer *other)
 {
-    struct finding *finding = judging->finding;
-    const struct op_history *op_history = &order_at(judging, 0)->op_history;
+    struct finding *finding = comparing->finding;
+    const struct op_history *op_history = &order_at(comparing, 0)->op_history;
     const bool has_other = other != NULL && other->step != NONE;
     const uint32_t order = one->order == 0 && has_other ? other->order : one->order;
     finding->verdict = FINDING_VIOLATED;
     finding->anomaly = anomaly;
-    finding->other_order = order == 0 ? 0 : 1 + number_in_all(judging, order);
+    finding->other_order = order == 0 ? 0 : 1 + number_in_all(comparing, order);
     text_add(&finding->text, "key ");
-    op_history_print_value(&finding->text, op_history,
-                           *(const int64_t *)vec_at(&op_history->keys, step_of(judging, one)->key));
+    op_history_print_value(
+        &finding->text, op_history,
+        *(const int64_t *)vec_at(&op_history->keys, step_of(comparing, one)->key));
     text_add(&finding->text, ": ");
-    tell_answer(judging, one);
+    tell_answer(comparing, one);
     if (has_other) {
         text_add(&finding->text, "; ");
-        tell_answer(judging, other);
+        tell_answer(comparing, other);
     }
 }
 
-static bool is_violated(const struct judging *judging)
+static bool is_violated(const struct comparing *comparing)
 {
-    return judging->finding->verdict != FINDING_NONE;
+    return comparing->finding->verdict != FINDING_NONE;
 }
 
 /* -------------------------------------------------------------------------------- the questions */
@@ -196,35 +198,35 @@ static bool is_same_question(const struct ordering *one, const struct ordering *
     return is_same;
 }
 
-static void compare_questions(struct judging *judging)
+static void compare_questions(struct comparing *comparing)
 {
-    const struct ordering *first = order_at(judging, 0);
-    for (uint32_t k = 1; k < judging->all->count && !is_violated(judging); k++) {
-        const struct ordering *other = order_at(judging, k);
+    const struct ordering *first = order_at(comparing, 0);
+    for (uint32_t k = 1; k < comparing->all->count && !is_violated(comparing); k++) {
+        const struct ordering *other = order_at(comparing, k);
         uint32_t same = 0;
         while (same < first->audit && is_same_question(first, other, same)) {
             same++;
         }
         if (same < first->audit || other->audit != first->audit) {
-            judging->finding->verdict = FINDING_UNKNOWN;
-            text_printf(&judging->finding->text,
+            comparing->finding->verdict = FINDING_UNKNOWN;
+            text_printf(&comparing->finding->text,
                         "in delivery order %" PRIu64 " the clients' requests differ from #%" PRIu32
                         " on, so the orders cannot be compared. Use a load whose requests do not "
                         "depend on responses",
-                        number_in_all(judging, k), same);
+                        number_in_all(comparing, k), same);
         }
     }
 }
 
 /* Did the updates of the operation certainly take place, or certainly not? The same in all orders.
  * A condition that did not hold is an answer. */
-static bool is_certain(const struct judging *judging, uint32_t operation)
+static bool is_certain(const struct comparing *comparing, uint32_t operation)
 {
     const enum sq_outcome first =
-        op_history_at(&order_at(judging, 0)->op_history, operation)->outcome;
+        op_history_at(&order_at(comparing, 0)->op_history, operation)->outcome;
     bool is_same = first == SQ_OUTCOME_OK || first == SQ_OUTCOME_FAIL;
-    for (uint32_t k = 0; k < judging->all->count; k++) {
-        const struct ordering *order = order_at(judging, k);
+    for (uint32_t k = 0; k < comparing->all->count; k++) {
+        const struct ordering *order = order_at(comparing, k);
         const bool is_refused = *(const bool *)vec_at(&order->conditions, operation);
         const enum sq_outcome outcome = op_history_at(&order->op_history, operation)->outcome;
         is_same = is_same && (outcome == first || is_refused);
@@ -232,43 +234,43 @@ static bool is_certain(const struct judging *judging, uint32_t operation)
     return is_same;
 }
 
-static void look_at_keys(struct judging *judging)
+static void look_at_keys(struct comparing *comparing)
 {
-    const struct ordering *first = order_at(judging, 0);
+    const struct ordering *first = order_at(comparing, 0);
     const uint32_t reads = 1U << SQ_STEP_READ | 1U << SQ_STEP_LIST | 1U << SQ_STEP_SCAN;
     for (uint32_t i = 0; i < first->audit; i++) {
         const struct op_history_operation *operation = op_history_at(&first->op_history, i);
         for (uint32_t k = 0; k < operation->step_count; k++) {
             const struct op_history_step *step =
                 op_history_step_at(&first->op_history, operation, k);
-            judging->kinds[step->key] |= UINT32_C(1) << step->kind;
-            if ((reads >> step->kind & 1) == 0 && !is_certain(judging, i)) {
-                judging->is_left_out[step->key] = true;
+            comparing->kinds[step->key] |= UINT32_C(1) << step->kind;
+            if ((reads >> step->kind & 1) == 0 && !is_certain(comparing, i)) {
+                comparing->is_left_out[step->key] = true;
             }
         }
     }
 }
 
-static struct answer *ending_of(const struct judging *judging, uint32_t order, uint32_t key)
+static struct answer *ending_of(const struct comparing *comparing, uint32_t order, uint32_t key)
 {
-    return &judging->endings[(size_t)order * judging->key_count + key];
+    return &comparing->endings[(size_t)order * comparing->key_count + key];
 }
 
-static void read_endings(struct judging *judging)
+static void read_endings(struct comparing *comparing)
 {
-    for (uint32_t k = 0; k < judging->all->count; k++) {
-        const struct ordering *order = order_at(judging, k);
-        for (uint32_t key = 0; key < judging->key_count; key++) {
-            ending_of(judging, k, key)->step = NONE;
+    for (uint32_t k = 0; k < comparing->all->count; k++) {
+        const struct ordering *order = order_at(comparing, k);
+        for (uint32_t key = 0; key < comparing->key_count; key++) {
+            ending_of(comparing, k, key)->step = NONE;
         }
         for (uint32_t i = order->audit; i < order->op_history.operations.count; i++) {
             const struct op_history_operation *operation = op_history_at(&order->op_history, i);
             for (uint32_t s = 0; s < operation->step_count; s++) {
                 const struct op_history_step *step =
                     op_history_step_at(&order->op_history, operation, s);
-                if (operation->outcome == SQ_OUTCOME_OK && step->key < judging->key_count &&
+                if (operation->outcome == SQ_OUTCOME_OK && step->key < comparing->key_count &&
                     is_read(step) && step->count != OP_HISTORY_UNKNOWN) {
-                    *ending_of(judging, k, step->key) =
+                    *ending_of(comparing, k, step->key) =
                         (struct answer){k, i, operation->first_step + s};
                 }
             }
@@ -278,12 +280,12 @@ static void read_endings(struct judging *judging)
 
 /* ---------------------------------------------------------------------------------- the answers */
 
-static int64_t number_of(const struct judging *judging, const struct answer *answer)
+static int64_t number_of(const struct comparing *comparing, const struct answer *answer)
 {
-    const struct op_history_step *step = step_of(judging, answer);
+    const struct op_history_step *step = step_of(comparing, answer);
     return step->count == 0
                ? 0
-               : op_history_results(&order_at(judging, answer->order)->op_history, step)[0];
+               : op_history_results(&order_at(comparing, answer->order)->op_history, step)[0];
 }
 
 static bool has_value(const int64_t *values, uint32_t count, int64_t value)
@@ -296,17 +298,19 @@ static bool has_value(const int64_t *values, uint32_t count, int64_t value)
 }
 
 /* Is all of `less` in `more`, and in the same order? In a set there is none. */
-static bool is_within(const struct judging *judging, const struct answer *less,
+static bool is_within(const struct comparing *comparing, const struct answer *less,
                       const struct answer *more)
 {
-    const struct op_history_step *steps[] = {step_of(judging, less), step_of(judging, more)};
-    const int64_t *few = op_history_results(&order_at(judging, less->order)->op_history, steps[0]);
-    const int64_t *many = op_history_results(&order_at(judging, more->order)->op_history, steps[1]);
+    const struct op_history_step *steps[] = {step_of(comparing, less), step_of(comparing, more)};
+    const int64_t *few =
+        op_history_results(&order_at(comparing, less->order)->op_history, steps[0]);
+    const int64_t *many =
+        op_history_results(&order_at(comparing, more->order)->op_history, steps[1]);
     uint32_t found = 0;
     for (uint32_t i = 0; i < steps[1]->count && found < steps[0]->count; i++) {
         found += many[i] == few[found];
     }
-    const bool is_set = has_kind(judging->kinds[steps[0]->key], SQ_STEP_INCLUDE);
+    const bool is_set = has_kind(comparing->kinds[steps[0]->key], SQ_STEP_INCLUDE);
     bool is_subset = is_set;
     for (uint32_t i = 0; is_subset && found < steps[0]->count && i < steps[0]->count; i++) {
         is_subset = has_value(many, steps[1]->count, few[i]);
@@ -315,47 +319,47 @@ static bool is_within(const struct judging *judging, const struct answer *less,
 }
 
 /* Does `more` say all that `less` says? */
-static bool grows(const struct judging *judging, const struct answer *less,
+static bool grows(const struct comparing *comparing, const struct answer *less,
                   const struct answer *more)
 {
-    judging->finding->compared++;
-    if (has_kind(judging->kinds[step_of(judging, less)->key], SQ_STEP_ADD)) {
-        return number_of(judging, less) <= number_of(judging, more);
+    comparing->finding->compared++;
+    if (has_kind(comparing->kinds[step_of(comparing, less)->key], SQ_STEP_ADD)) {
+        return number_of(comparing, less) <= number_of(comparing, more);
     }
-    return is_within(judging, less, more);
+    return is_within(comparing, less, more);
 }
 
-static bool is_same(const struct judging *judging, const struct answer *one,
+static bool is_same(const struct comparing *comparing, const struct answer *one,
                     const struct answer *other)
 {
-    return grows(judging, one, other) && grows(judging, other, one);
+    return grows(comparing, one, other) && grows(comparing, other, one);
 }
 
 /* The same question in another order. */
-static struct answer answer_in(const struct judging *judging, const struct answer *answer,
+static struct answer answer_in(const struct comparing *comparing, const struct answer *answer,
                                uint32_t order)
 {
-    const struct op_history *op_history = &order_at(judging, order)->op_history;
+    const struct op_history *op_history = &order_at(comparing, order)->op_history;
     const struct op_history_operation *operation = op_history_at(op_history, answer->operation);
     const struct answer same = {order, answer->operation, answer->step};
-    const bool is_known =
-        operation->outcome == SQ_OUTCOME_OK && step_of(judging, &same)->count != OP_HISTORY_UNKNOWN;
+    const bool is_known = operation->outcome == SQ_OUTCOME_OK &&
+                          step_of(comparing, &same)->count != OP_HISTORY_UNKNOWN;
     return (struct answer){order, answer->operation, is_known ? answer->step : NONE};
 }
 
 /* An order in which the same question has another answer; its step is NONE where there is none.
  * Rivals are answers neither of which may still become the other one. */
-static struct answer find_other(const struct judging *judging, const struct answer *answer)
+static struct answer find_other(const struct comparing *comparing, const struct answer *answer)
 {
-    for (uint32_t k = 0; k < judging->all->count; k++) {
-        const struct answer other = answer_in(judging, answer, k);
+    for (uint32_t k = 0; k < comparing->all->count; k++) {
+        const struct answer other = answer_in(comparing, answer, k);
         if (k == answer->order || other.step == NONE) {
             continue;
         }
-        const bool grows_there = grows(judging, answer, &other);
-        const bool grows_here = grows(judging, &other, answer);
-        if (judging->shows == SHOW_RIVALS ? !grows_there && !grows_here
-                                          : !grows_there || !grows_here) {
+        const bool grows_there = grows(comparing, answer, &other);
+        const bool grows_here = grows(comparing, &other, answer);
+        if (comparing->shows == SHOW_RIVALS ? !grows_there && !grows_here
+                                            : !grows_there || !grows_here) {
             return other;
         }
     }
@@ -363,20 +367,21 @@ static struct answer find_other(const struct judging *judging, const struct answ
 }
 
 /* Calls the function for each response that a client received before the end. */
-static void each_answer(struct judging *judging,
-                        void (*judge)(struct judging *judging, const struct answer *answer))
+static void each_answer(struct comparing *comparing,
+                        void (*judge)(struct comparing *comparing, const struct answer *answer))
 {
-    const uint32_t asked = order_at(judging, 0)->audit;
+    const uint32_t asked = order_at(comparing, 0)->audit;
     for (uint32_t i = 0; i < asked; i++) {
         const struct op_history_operation *operation =
-            op_history_at(&order_at(judging, 0)->op_history, i);
+            op_history_at(&order_at(comparing, 0)->op_history, i);
         for (uint32_t s = 0; s < operation->step_count; s++) {
             const uint32_t step = operation->first_step + s;
             const struct answer first = {0, i, step};
-            for (uint32_t k = 0; k < judging->all->count && !is_violated(judging); k++) {
-                const struct answer answer = answer_in(judging, &first, k);
-                if (answer.step != NONE && !judging->is_left_out[step_of(judging, &answer)->key]) {
-                    judge(judging, &answer);
+            for (uint32_t k = 0; k < comparing->all->count && !is_violated(comparing); k++) {
+                const struct answer answer = answer_in(comparing, &first, k);
+                if (answer.step != NONE &&
+                    !comparing->is_left_out[step_of(comparing, &answer)->key]) {
+                    judge(comparing, &answer);
                 }
             }
         }
@@ -385,67 +390,68 @@ static void each_answer(struct judging *judging,
 
 /* --------------------------------------------------------------------------------- the promises */
 
-static void compare_endings(struct judging *judging)
+static void compare_endings(struct comparing *comparing)
 {
-    for (uint32_t key = 0; key < judging->key_count; key++) {
-        const struct answer *first = ending_of(judging, 0, key);
-        for (uint32_t k = 1; k < judging->all->count && !is_violated(judging); k++) {
-            const struct answer *other = ending_of(judging, k, key);
-            if (first->step != NONE && other->step != NONE && !judging->is_left_out[key] &&
-                !is_same(judging, first, other)) {
-                violate(judging, "two-answers", first, other);
+    for (uint32_t key = 0; key < comparing->key_count; key++) {
+        const struct answer *first = ending_of(comparing, 0, key);
+        for (uint32_t k = 1; k < comparing->all->count && !is_violated(comparing); k++) {
+            const struct answer *other = ending_of(comparing, k, key);
+            if (first->step != NONE && other->step != NONE && !comparing->is_left_out[key] &&
+                !is_same(comparing, first, other)) {
+                violate(comparing, "two-answers", first, other);
             }
         }
     }
 }
 
-static void find_taken_back(struct judging *judging, const struct answer *answer)
+static void find_taken_back(struct comparing *comparing, const struct answer *answer)
 {
-    const struct answer *ending = ending_of(judging, answer->order, step_of(judging, answer)->key);
-    if (!is_read(step_of(judging, answer)) || ending->step == NONE ||
-        grows(judging, answer, ending)) {
+    const struct answer *ending =
+        ending_of(comparing, answer->order, step_of(comparing, answer)->key);
+    if (!is_read(step_of(comparing, answer)) || ending->step == NONE ||
+        grows(comparing, answer, ending)) {
         return;
     }
-    const struct answer other = find_other(judging, answer);
-    if (other.step != NONE || judging->shows == SHOW_ANY) {
-        violate(judging, "taken-back", answer, &other);
-        text_add(&judging->finding->text, "; the final value is ");
-        add_answer(&judging->finding->text, judging, ending);
+    const struct answer other = find_other(comparing, answer);
+    if (other.step != NONE || comparing->shows == SHOW_ANY) {
+        violate(comparing, "taken-back", answer, &other);
+        text_add(&comparing->finding->text, "; the final value is ");
+        add_answer(&comparing->finding->text, comparing, ending);
     }
 }
 
 /* Checks which element each take returned, and whether each condition was met. */
-static void find_first_come(struct judging *judging, const struct answer *answer)
+static void find_first_come(struct comparing *comparing, const struct answer *answer)
 {
-    if (answer->order == 0 && step_of(judging, answer)->kind == SQ_STEP_TAKE) {
-        const struct answer other = find_other(judging, answer);
+    if (answer->order == 0 && step_of(comparing, answer)->kind == SQ_STEP_TAKE) {
+        const struct answer other = find_other(comparing, answer);
         if (other.step != NONE) {
-            violate(judging, "first-come", answer, &other);
+            violate(comparing, "first-come", answer, &other);
         }
     }
 }
 
-static void compare_conditions(struct judging *judging)
+static void compare_conditions(struct comparing *comparing)
 {
-    const struct ordering *first = order_at(judging, 0);
+    const struct ordering *first = order_at(comparing, 0);
     for (uint32_t i = 0; i < first->audit; i++) {
-        for (uint32_t k = 1; k < judging->all->count && !is_violated(judging); k++) {
-            const struct ordering *other = order_at(judging, k);
+        for (uint32_t k = 1; k < comparing->all->count && !is_violated(comparing); k++) {
+            const struct ordering *other = order_at(comparing, k);
             const bool was_refused = *(const bool *)vec_at(&first->conditions, i);
             const bool is_refused = *(const bool *)vec_at(&other->conditions, i);
             const enum sq_outcome outcomes[] = {op_history_at(&first->op_history, i)->outcome,
                                                 op_history_at(&other->op_history, i)->outcome};
-            judging->finding->compared += was_refused || is_refused;
+            comparing->finding->compared += was_refused || is_refused;
             if ((was_refused && outcomes[1] == SQ_OUTCOME_OK) ||
                 (is_refused && outcomes[0] == SQ_OUTCOME_OK)) {
-                judging->finding->verdict = FINDING_VIOLATED;
-                judging->finding->anomaly = "first-come";
-                judging->finding->other_order = 1 + number_in_all(judging, k);
-                finding_add(judging->finding, i);
-                op_history_print(&judging->finding->text, &first->op_history, i);
-                text_printf(&judging->finding->text,
+                comparing->finding->verdict = FINDING_VIOLATED;
+                comparing->finding->anomaly = "first-come";
+                comparing->finding->other_order = 1 + number_in_all(comparing, k);
+                finding_add(comparing->finding, i);
+                op_history_print(&comparing->finding->text, &first->op_history, i);
+                text_printf(&comparing->finding->text,
                             ": the condition %s, and in delivery order %" PRIu64 " it %s",
-                            was_refused ? "failed" : "succeeded", number_in_all(judging, k),
+                            was_refused ? "failed" : "succeeded", number_in_all(comparing, k),
                             was_refused ? "succeeded" : "failed");
             }
         }
@@ -463,9 +469,9 @@ static bool was_restarted(const struct ordering *order, sq_node node, sq_time fr
 }
 
 /* Compares each response of a node with its previous response for the same key. */
-static void compare_in_turn(struct judging *judging, uint32_t k)
+static void compare_in_turn(struct comparing *comparing, uint32_t k)
 {
-    const struct ordering *order = order_at(judging, k);
+    const struct ordering *order = order_at(comparing, k);
     struct map last;       /* (node, key) -> step */
     struct map operations; /* the same -> operation */
     map_init(&last);
@@ -474,9 +480,9 @@ static void compare_in_turn(struct judging *judging, uint32_t k)
         const struct op_history_operation *asked = op_history_at(&order->op_history, i);
         for (uint32_t s = 0; s < asked->step_count && asked->outcome == SQ_OUTCOME_OK; s++) {
             const struct answer answer = {k, i, asked->first_step + s};
-            const struct op_history_step *step = step_of(judging, &answer);
+            const struct op_history_step *step = step_of(comparing, &answer);
             if (!is_read(step) || step->count == OP_HISTORY_UNKNOWN ||
-                step->key >= judging->key_count || judging->is_left_out[step->key]) {
+                step->key >= comparing->key_count || comparing->is_left_out[step->key]) {
                 continue;
             }
             const uint64_t name = hash_mix(asked->answered_by, step->key);
@@ -484,11 +490,11 @@ static void compare_in_turn(struct judging *judging, uint32_t k)
             if (before != NULL) {
                 const struct answer earlier = {k, (uint32_t)*map_find(&operations, name),
                                                (uint32_t)*before};
-                const struct op_history_operation *first = operation_of(judging, &earlier);
-                if (first->finish < asked->start && !is_violated(judging) &&
-                    !grows(judging, &earlier, &answer) &&
+                const struct op_history_operation *first = operation_of(comparing, &earlier);
+                if (first->finish < asked->start && !is_violated(comparing) &&
+                    !grows(comparing, &earlier, &answer) &&
                     !was_restarted(order, asked->answered_by, first->invoked, asked->completed)) {
-                    violate(judging, "shrunk", &earlier, &answer);
+                    violate(comparing, "shrunk", &earlier, &answer);
                 }
             }
             map_put(&last, name, answer.step);
@@ -499,47 +505,47 @@ static void compare_in_turn(struct judging *judging, uint32_t k)
     map_release(&operations);
 }
 
-static bool has_left_out(const struct judging *judging)
+static bool has_left_out(const struct comparing *comparing)
 {
     bool has = false;
-    for (uint32_t key = 0; key < judging->key_count; key++) {
-        has = has || judging->is_left_out[key];
+    for (uint32_t key = 0; key < comparing->key_count; key++) {
+        has = has || comparing->is_left_out[key];
     }
     return has;
 }
 
 void confluence_judge(const struct confluence *confluence, struct finding *finding)
 {
-    struct judging judging = {.all = confluence, .finding = finding};
+    struct comparing comparing = {.all = confluence, .finding = finding};
     ASSERT(confluence->count >= 2);
-    compare_questions(&judging);
-    if (is_violated(&judging)) {
+    compare_questions(&comparing);
+    if (is_violated(&comparing)) {
         return;
     }
-    arena_init(&judging.arena);
-    judging.key_count = confluence->orders[0].op_history.keys.count;
-    judging.kinds = arena_alloc_array(&judging.arena, judging.key_count, sizeof(uint32_t));
-    judging.is_left_out = arena_alloc_array(&judging.arena, judging.key_count, sizeof(bool));
-    judging.endings = arena_alloc_array(
-        &judging.arena, (size_t)judging.key_count * confluence->count, sizeof(struct answer));
-    look_at_keys(&judging);
-    read_endings(&judging);
-    judging.shows = SHOW_OTHERS;
-    each_answer(&judging, find_first_come); /* other differences may come of these */
-    compare_conditions(&judging);
-    compare_endings(&judging);
+    arena_init(&comparing.arena);
+    comparing.key_count = confluence->orders[0].op_history.keys.count;
+    comparing.kinds = arena_alloc_array(&comparing.arena, comparing.key_count, sizeof(uint32_t));
+    comparing.is_left_out = arena_alloc_array(&comparing.arena, comparing.key_count, sizeof(bool));
+    comparing.endings = arena_alloc_array(
+        &comparing.arena, (size_t)comparing.key_count * confluence->count, sizeof(struct answer));
+    look_at_keys(&comparing);
+    read_endings(&comparing);
+    comparing.shows = SHOW_OTHERS;
+    each_answer(&comparing, find_first_come); /* other differences may come of these */
+    compare_conditions(&comparing);
+    compare_endings(&comparing);
     for (uint32_t i = SHOW_RIVALS; i <= SHOW_ANY; i++) {
-        judging.shows = i;
-        each_answer(&judging, find_taken_back);
+        comparing.shows = i;
+        each_answer(&comparing, find_taken_back);
     }
-    for (uint32_t k = 0; k < confluence->count && !is_violated(&judging); k++) {
-        compare_in_turn(&judging, k);
+    for (uint32_t k = 0; k < confluence->count && !is_violated(&comparing); k++) {
+        compare_in_turn(&comparing, k);
     }
-    if (finding->compared == 0 && has_left_out(&judging)) {
+    if (finding->compared == 0 && has_left_out(&comparing)) {
         finding->verdict = FINDING_UNKNOWN;
         text_add(
             &finding->text,
             "every key has updates whose outcome is unknown or differs between delivery orders");
     }
-    arena_release(&judging.arena);
+    arena_release(&comparing.arena);
 }

@@ -77,4 +77,16 @@ static inline bool asked_has_crashes(const struct run_spec *spec)
     return false;
 }
 
+/* True if the scenario estimates availability from episodes, which are never repeated. */
+bool asked_has_episodes(const struct run_spec *spec);
+/* The check of the scenario with this name; NULL: it is the model's own. */
+const struct spec_check *asked_check(const struct run_spec *spec, const char *name);
+/* Must the cell violate something? */
+bool expects_violations(const struct asked_cell *cell);
+bool expects_violation(const struct run_spec *spec, const char *check);
+/* True if the scenario is meant to show a violation of this check in this cell. */
+bool asked_is_meant(const struct asked_cell *cell, const char *check);
+/* Does a violation of this check prove that the expected one happened? */
+bool asked_is_confirmed_by(const struct run_spec *spec, const char *check);
+
 #endif

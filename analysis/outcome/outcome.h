@@ -188,6 +188,9 @@ struct power_total {
     int64_t discarded;
 };
 
+/* The name of an outcome_fault that sums up faults of the mix. */
+#define OUTCOME_MIX_ROW "(random mix)"
+
 /* The effect of one fault of the scenario, over all cells. */
 struct outcome_fault {
     const char *name;
@@ -226,6 +229,15 @@ struct outcome_decomposition {
     struct estimate_sums *sums;
     uint32_t sum_count;
     struct decompose_validation *validation; /* NULL: there was none */
+};
+
+/* The value of a threshold's metric in a cell, also if the threshold is about other cells. */
+struct measurement {
+    uint32_t cell;
+    const struct spec_threshold *threshold;
+    double value;
+    bool is_crossed;
+    bool is_lower_bound; /* clients timed out */
 };
 
 /* A run that did not pass. */
@@ -280,14 +292,16 @@ struct outcome {
     const char *explored;
     int status;
     struct outcome_answer answer;
-    uint32_t error_line;        /* of an invalid scenario: the line of its first error; 0: none */
-    bool is_estimate;           /* every run estimates a fleet, so checks had no code to test */
-    struct outcome_cell *cells; /* in the order of the sweep */
+    uint32_t error_line;       /* of an invalid scenario: the line of its first error; 0: none */
+    bool is_estimate;          /* every run estimates a fleet, so checks had no code to test */
+    bool has_expected_failure; /* a failure occurred that the scenario's `expect` demands */
+    const char *baseline_obstacles; /* to the comparison with a baseline; NULL: none */
+    struct outcome_cell *cells;     /* in the order of the sweep */
     uint32_t cell_count;
     struct outcome_table *tables; /* in the order of tables.def */
     uint32_t table_count;
     /* campaign-wide first, then by cell; by kind, then as specified */
-    struct outcome_claim *claims;
+    const struct outcome_claim *claims;
     uint32_t claim_count;
     struct outcome_check *checks; /* the configured ones, then others that were violated */
     struct outcome_fault *faults; /* the counted faults, in the scenario's order */
@@ -295,6 +309,8 @@ struct outcome {
     uint32_t fault_count;
     struct results_threshold *thresholds; /* as the results file keeps them */
     uint32_t threshold_count;
+    uint32_t measurement_count;
+    const struct measurement *measurements;
     struct outcome_decomposition *decompositions;
     uint32_t decomposition_count;
     uint32_t downtime_count;
@@ -327,24 +343,21 @@ const char *outcome_question_name(enum outcome_question question);
 /* "stable", "metastable", ...; verdict < OUTCOME_VERDICT_COUNT. */
 const char *outcome_verdict_name(uint32_t verdict);
 
-/* Evaluates the stored runs of the requested cells. It prints and stores nothing. The outcome
- * refers to strings of `asked`, which must outlive it. On failure `err` is set, and there is
- * nothing to release. */
-bool outcome_judge(struct results *results, const struct asked *asked, struct outcome *outcome,
-                   struct err *err);
-/* Adds the failure stories that the results file has so far. */
-bool outcome_load_stories(struct outcome *outcome, struct results *results, struct err *err);
+/* "9 boots (36 runs)" for the unit "runs", or "36 runs" if `boots` is 0. */
+const char *outcome_needed_text(struct arena *arena, uint64_t count, const char *unit,
+                                uint64_t boots);
+/* The episodes behind this estimate of the cell; NULL: it has another method. */
+const struct decompose_report *outcome_episodes(const struct outcome *outcome, uint32_t cell,
+                                                const struct estimate_sums *sums);
+/* The label of the most frequent error of failed requests in these cells. */
+const char *outcome_commonest_error(const struct outcome_cell *cells, uint32_t count);
+
+/* Replaces the claims by a copy, to which the owner of the outcome can add stories and lines. */
+struct outcome_claim *outcome_amend_claims(struct outcome *outcome);
+
 void outcome_release(struct outcome *outcome);
-/* An outcome of a campaign that could not be carried out or read: nothing but its status. */
-void outcome_init_failed(struct outcome *outcome, const char *scenario, const char *file,
-                         int status);
 /* Makes an error message the answer of such an outcome. The message is copied. */
 void outcome_set_error(struct outcome *outcome, const char *message, uint32_t line);
-/* Stores the requested work and its claims in the results file, outside any digest. `is_whole`: all
- * runs of the cells were evaluated, so threshold values and decomposition terms are also stored as
- * rows of the cells. */
-bool outcome_store(struct results *results, const struct asked *asked,
-                   const struct outcome *outcome, bool is_whole, struct err *err);
 
 /* The verdict for people. Formats for programs use exit_word. */
 static inline const char *outcome_word(const struct outcome *outcome)

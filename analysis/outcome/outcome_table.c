@@ -1,24 +1,7 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later
- *
- * The list of the outcome's tables, and their rows. */
+/* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/outcome/outcome_table.h"
 
 #include "sim/base/base.h"
-
-#define TABLE(symbol) extern const struct table_schema symbol##_table;
-#include "analysis/outcome/tables.def"
-#undef TABLE
-
-struct outcome_table *outcome_table_list(struct arena *arena, uint32_t *count)
-{
-    static const struct outcome_table tables[] = {
-#define TABLE(symbol) {.schema = &symbol##_table},
-#include "analysis/outcome/tables.def"
-#undef TABLE
-    };
-    *count = ARRAY_COUNT(tables);
-    return arena_memdup(arena, tables, sizeof(tables));
-}
 
 void outcome_table_add(struct outcome_table *table, struct arena *arena, uint32_t cell,
                        const union table_value *values, size_t count)

@@ -66,7 +66,7 @@ struct table_column {
     int decimals; /* of a percentage in the terminal */
 };
 
-struct judging;
+struct tabling;
 
 struct table_schema {
     const char *name;       /* the JSON member and the HTML anchor */
@@ -78,8 +78,9 @@ struct table_schema {
     uint32_t text_rows_max; /* the terminal omits further rows; 0: no limit */
     const struct table_column *columns;
     uint32_t column_count;
-    /* Adds the rows of one cell to judging->table. NULL: a later step adds them. */
-    void (*load)(struct judging *judging, uint32_t cell);
+    /* One of these adds the rows to tabling->table: those of one cell, or all of them. */
+    void (*load)(struct tabling *tabling, uint32_t cell);
+    void (*load_all)(struct tabling *tabling);
 };
 
 struct table_row {
@@ -97,8 +98,6 @@ struct outcome_table {
     bool is_minor;   /* the terminal omits it */
 };
 
-/* An empty table for each row of tables.def, in the arena. */
-struct outcome_table *outcome_table_list(struct arena *arena, uint32_t *count);
 /* Appends a row. `count` must be the number of columns. The values are copied into the arena, but
  * not their strings. */
 void outcome_table_add(struct outcome_table *table, struct arena *arena, uint32_t cell,

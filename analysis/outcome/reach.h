@@ -4,8 +4,6 @@
 #ifndef SQUALL_ANALYSIS_REACH_H
 #define SQUALL_ANALYSIS_REACH_H
 
-#include "analysis/outcome/outcome.h"
-
 struct reach_probe {
     const char *name;
     const char *description; /* "": none */

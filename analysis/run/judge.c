@@ -7,7 +7,7 @@
  *
  * VERDICT. A violation that is not a known defect fails the run. Otherwise a limit that was
  * reached, or a checker that could not decide, makes it unknown. Otherwise it passes. Whether a
- * check was ever put to the test is a question to all seeds of a cell (analysis/outcome/checks.c):
+ * check was ever put to the test is a question to all seeds of a cell (analysis/claims/checks.c):
  * of a run it is told how much was compared. One that was cut short, or in which another check was
  * violated, had no chance to compare, and says nothing of a check that compared nothing.
  *

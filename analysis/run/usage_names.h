@@ -30,4 +30,8 @@
 /* A gauge in nanoseconds, for programs with CPU costs. Its node is the group. */
 #define USAGE_GAUGE_CPU "squall.cpu-per-request"
 
+#define USAGE_SATURATED 0.9 /* the utilization from which a resource counts as saturated */
+/* From this peak on, requests queue for it. A saturation within a time window also gives one. */
+#define USAGE_BUSY 0.5
+
 #endif

@@ -3,8 +3,8 @@
  * The bars are HTML and not an image, so that they fit a phone. */
 #include "reports/html/downtime.h"
 
-#include "analysis/outcome/downtime.h"
-#include "analysis/outcome/question.h"
+#include "analysis/figures/downtime.h"
+#include "analysis/answer/question.h"
 #include "sim/base/base.h"
 
 #include <math.h>

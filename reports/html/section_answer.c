@@ -3,8 +3,8 @@
  * Report section: the chart and the table of the figures that answer the question. */
 #include "reports/html/page.h"
 
-#include "analysis/outcome/outages.h"
-#include "analysis/outcome/question.h"
+#include "analysis/tables/outages.h"
+#include "analysis/answer/question.h"
 
 void page_answer_table(struct page *page)
 {

@@ -3,7 +3,7 @@
  * Variants that were run on the same seeds, compared seed by seed. */
 #include "reports/html/page.h"
 
-#include "analysis/outcome/compare.h"
+#include "analysis/figures/compare.h"
 #include "analysis/statistics/statistics.h"
 #include "sim/base/base.h"
 

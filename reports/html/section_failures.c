@@ -6,7 +6,7 @@
 #include "reports/html/page.h"
 
 #include "analysis/outcome/findings.h"
-#include "analysis/outcome/outages.h"
+#include "analysis/tables/outages.h"
 #include "analysis/story/moments.h"
 #include "reports/story/write_story.h"
 

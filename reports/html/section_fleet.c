@@ -3,7 +3,7 @@
  * Report section for fleet estimates: the charts, the estimates, and the exact model's values. */
 #include "reports/html/page.h"
 
-#include "analysis/outcome/question.h"
+#include "analysis/answer/question.h"
 #include "reports/html/downtime.h"
 
 #include <math.h>

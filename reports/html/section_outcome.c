@@ -5,8 +5,8 @@
  * several cells takes one line. */
 #include "reports/html/page.h"
 
-#include "analysis/doubt/tested.h"
-#include "analysis/outcome/question.h"
+#include "analysis/answer/question.h"
+#include "analysis/outcome/tested.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"

@@ -4,8 +4,8 @@
  * label follows the row's name, or takes its place. */
 #include "reports/html/page.h"
 
-#include "analysis/outcome/case_causes.h"
-#include "analysis/outcome/outages.h"
+#include "analysis/tables/case_causes.h"
+#include "analysis/tables/outages.h"
 #include "reports/text/recovery_summary.h"
 
 #include <inttypes.h>

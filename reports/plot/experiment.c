@@ -5,7 +5,7 @@
  * an older squall have no such tables. */
 #include "reports/plot/experiment.h"
 
-#include "analysis/outcome/tally_load.h"
+#include "analysis/figures/tally_load.h"
 #include "sim/base/base.h"
 
 #include <math.h>

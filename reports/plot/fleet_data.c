@@ -4,8 +4,8 @@
 #include "reports/plot/fleet_curves.h"
 #include "reports/plot/fleet_story.h"
 
-#include "analysis/outcome/downtime.h"
-#include "analysis/outcome/question.h"
+#include "analysis/figures/downtime.h"
+#include "analysis/answer/question.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 

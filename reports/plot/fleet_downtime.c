@@ -7,9 +7,9 @@
  * decades hide the confidence intervals of the measurements, an inset in a free corner magnifies
  * them. */
 #include "reports/plot/fleet_curves.h"
-#include "analysis/outcome/chart_facts.h"
-#include "analysis/outcome/downtime.h"
-#include "analysis/outcome/question.h"
+#include "analysis/answer/chart_facts.h"
+#include "analysis/figures/downtime.h"
+#include "analysis/answer/question.h"
 #include "reports/plot/fleet_story.h"
 
 #include "sim/base/base.h"

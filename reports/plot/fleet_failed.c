@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The second line of a downtime chart: the time per year that the failed requests amount to. */
-#include "analysis/outcome/downtime.h"
+#include "analysis/figures/downtime.h"
 #include "reports/plot/fleet_curves.h"
 
 static const struct outcome_downtime *row_at(const struct curves *curves, uint32_t line,

@@ -9,7 +9,7 @@
  */
 #include "reports/plot/fleet_story.h"
 
-#include "analysis/outcome/downtime.h"
+#include "analysis/figures/downtime.h"
 #include "sim/base/base.h"
 
 #include <math.h>

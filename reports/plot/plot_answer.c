@@ -6,9 +6,9 @@
  * A validated estimate and a passed mix of faults have bars of their own. */
 #include "reports/plot/plot.h"
 
-#include "analysis/outcome/chart_facts.h"
-#include "analysis/outcome/outages.h"
-#include "analysis/outcome/question.h"
+#include "analysis/answer/chart_facts.h"
+#include "analysis/tables/outages.h"
+#include "analysis/answer/question.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 

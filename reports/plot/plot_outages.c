@@ -4,7 +4,7 @@
  * one bar for each load that it affected, or a single bar if it affected none. */
 #include "reports/plot/plot.h"
 
-#include "analysis/outcome/outages.h"
+#include "analysis/tables/outages.h"
 
 #include <math.h>
 #include <string.h>

@@ -4,7 +4,7 @@
  * Of the many windows of MCR three are shown; the others are in the results and in the report. */
 #include "reports/text/clients.h"
 
-#include "analysis/outcome/threshold_data.h"
+#include "analysis/figures/threshold_data.h"
 #include "reports/text/layout.h"
 #include "reports/text/percent.h"
 #include "reports/text/text.h"

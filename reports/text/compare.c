@@ -5,7 +5,7 @@
  * for the report. */
 #include "reports/text/compare.h"
 
-#include "analysis/outcome/compare.h"
+#include "analysis/figures/compare.h"
 #include "sim/base/base.h"
 
 #include <math.h>

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Terms are printed as they were evaluated (analysis/outcome/parts.c). */
+ * Terms are printed as they were evaluated (analysis/figures/decompositions.c). */
 #include "reports/text/decompose.h"
 
 #include "analysis/fleet/decompose_store.h"
 #include "analysis/fleet/episode.h"
 #include "analysis/fleet/estimate_store.h"
 #include "analysis/fleet/fleet_exact.h"
-#include "analysis/outcome/downtime.h"
+#include "analysis/figures/downtime.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 

@@ -4,7 +4,7 @@
 #ifndef SQUALL_REPORTS_TEXT_DOWNTIME_H
 #define SQUALL_REPORTS_TEXT_DOWNTIME_H
 
-#include "analysis/outcome/downtime.h"
+#include "analysis/figures/downtime.h"
 
 #include <stdio.h>
 

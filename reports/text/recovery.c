@@ -4,7 +4,7 @@
  * describes neither. */
 #include "reports/text/recovery.h"
 
-#include "analysis/outcome/gate.h"
+#include "analysis/figures/gate.h"
 #include "reports/text/layout.h"
 #include "reports/text/text.h"
 #include "sim/base/units.h"

@@ -3,9 +3,9 @@
  * Chooses the sections of the default summary, their order, and their shares of the screen. */
 #include "reports/text/summary.h"
 
-#include "analysis/doubt/tested.h"
-#include "analysis/outcome/case_causes.h"
-#include "analysis/outcome/outages.h"
+#include "analysis/outcome/tested.h"
+#include "analysis/tables/case_causes.h"
+#include "analysis/tables/outages.h"
 #include "reports/text/decompose.h"
 #include "reports/text/findings.h"
 #include "reports/text/reach.h"

@@ -3,10 +3,10 @@
  * A row has its own name, followed by that of its cell, or only the cell's name. */
 #include "reports/text/tables.h"
 
-#include "analysis/doubt/tested.h"
-#include "analysis/outcome/case_causes.h"
-#include "analysis/outcome/outages.h"
-#include "analysis/outcome/question.h"
+#include "analysis/outcome/tested.h"
+#include "analysis/tables/case_causes.h"
+#include "analysis/tables/outages.h"
+#include "analysis/answer/question.h"
 #include "reports/text/downtime.h"
 #include "reports/text/recovery_summary.h"
 #include "reports/text/layout.h"

@@ -3,13 +3,12 @@
  * The text summary. Nothing is evaluated here: every mark and sentence comes from a claim. */
 #include "reports/text/text.h"
 
+#include "analysis/figures/baseline.h"
 #include "analysis/fleet/episode.h"
 #include "analysis/measure/partial_recovery.h"
 #include "analysis/metastability/metastability.h"
-#include "analysis/outcome/answer.h"
-#include "analysis/outcome/stale_reads.h"
-#include "analysis/outcome/baseline.h"
-#include "analysis/outcome/judging.h"
+#include "analysis/answer/stale_reads.h"
+#include "analysis/outcome/action_nouns.h"
 #include "reports/text/check_failure.h"
 #include "reports/text/clients.h"
 #include "reports/text/recovery_summary.h"
@@ -465,7 +464,7 @@ static void print_threshold(const struct page *page, const struct outcome_claim 
         struct arena arena;
         arena_init(&arena);
         fprintf(page->out, "   needs %s",
-                judging_needed_text(&arena, claim->needed, "runs", claim->boots_needed));
+                outcome_needed_text(&arena, claim->needed, "runs", claim->boots_needed));
         arena_release(&arena);
     }
     if (claim->message[0] != '\0') {
@@ -506,11 +505,11 @@ static void print_thresholds(const struct page *page)
 /* "message loss, named 'lossy' in the scenario: injected 5 times, for 2.00s on average. ..." */
 static void print_effect(const struct outcome_fault *fault, FILE *out)
 {
-    const char *noun = answer_action_noun(fault->action);
+    const char *noun = action_noun(fault->action);
     const bool stops_nodes =
         strcmp(fault->action, "kill") == 0 || strcmp(fault->action, "power-loss") == 0;
     fprintf(out, "    - %s, ", noun != NULL ? noun : fault->action);
-    if (strcmp(fault->name, ANSWER_MIX_ROW) == 0) {
+    if (strcmp(fault->name, OUTCOME_MIX_ROW) == 0) {
         fputs("chosen at random by the scenario's `faultMix`", out);
     } else {
         fprintf(out, "named '%s' in the scenario", fault->name);

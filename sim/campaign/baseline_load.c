@@ -4,7 +4,8 @@
  * The system may differ, because that is the subject of the comparison. */
 #include "sim/campaign/baseline_load.h"
 
-#include "analysis/outcome/downtime.h"
+#include "analysis/evaluate/evaluate.h"
+#include "analysis/figures/downtime.h"
 #include "analysis/results/freeze.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Earlier: stored results as the baseline of another campaign (analysis/outcome/baseline.h). */
+ * Earlier: stored results as the baseline of another campaign (analysis/figures/baseline.h). */
 #ifndef SQUALL_CAMPAIGN_BASELINE_LOAD_H
 #define SQUALL_CAMPAIGN_BASELINE_LOAD_H
 
-#include "analysis/outcome/baseline.h"
+#include "analysis/figures/baseline.h"
 #include "sim/input/plan.h"
 
 /* Reads the stored runs of the cells that `plan` also has. The file is closed again and may then be

@@ -6,6 +6,7 @@
 #include "analysis/check/statement.h"
 #include "analysis/fleet/estimate.h"
 #include "analysis/outcome/asked.h"
+#include "analysis/outcome/status.h"
 #include "models/models.h"
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"

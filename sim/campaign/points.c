@@ -12,7 +12,7 @@
  * the language. */
 #include "sim/campaign/points.h"
 
-#include "analysis/outcome/tally_load.h"
+#include "analysis/figures/tally_load.h"
 #include "analysis/theory/predict_scenario.h"
 #include "reports/report.h"
 #include "sim/base/base.h"

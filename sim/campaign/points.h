@@ -18,7 +18,7 @@
 #ifndef SQUALL_CAMPAIGN_POINTS_H
 #define SQUALL_CAMPAIGN_POINTS_H
 
-#include "analysis/outcome/points.h"
+#include "analysis/evaluate/points.h"
 #include "analysis/results/results.h"
 #include "analysis/theory/experiment.h"
 #include "analysis/theory/predict_text.h"

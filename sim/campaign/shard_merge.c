@@ -6,6 +6,7 @@
  * single machine. */
 #include "sim/campaign/shard_merge.h"
 
+#include "analysis/evaluate/evaluate.h"
 #include "analysis/results/merge.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
@@ -172,8 +173,9 @@ static bool restore_lines(struct results *results, struct outcome *outcome, stru
     map_init(&lines);
     const bool is_fine = results_query(results, "SELECT kind, name, line FROM temp.claim_line",
                                        NULL, 0, take_line, &lines, err);
+    struct outcome_claim *claims = outcome_amend_claims(outcome);
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
-        struct outcome_claim *claim = &outcome->claims[i];
+        struct outcome_claim *claim = &claims[i];
         claim->line = line_of(&lines, claim->kind, claim->name);
     }
     for (uint32_t i = 0; i < outcome->threshold_count; i++) {

@@ -8,7 +8,7 @@
 #include "sim/campaign/stopping.h"
 
 #include "analysis/fleet/estimate_store.h"
-#include "analysis/outcome/gate.h"
+#include "analysis/figures/gate.h"
 #include "sim/base/base.h"
 #include "sim/spec/outage_test.h"
 #include "sim/spec/program.h"

@@ -270,6 +270,7 @@ bool stored_open(struct stored *stored, struct results *results, const char *see
  * interference and no untested parts. */
 struct reading {
     struct outcome *outcome;
+    struct outcome_claim *claims; /* those of the outcome */
     uint32_t next;
 };
 
@@ -288,7 +289,7 @@ static bool take_line(void *context, const struct results_row *row)
     if (reading->next == outcome->claim_count) {
         return false;
     }
-    struct outcome_claim *claim = &outcome->claims[reading->next++];
+    struct outcome_claim *claim = &reading->claims[reading->next++];
     if (strcmp(row->values[0].text, outcome_kind_name(claim->kind)) == 0 &&
         strcmp(row->values[1].text, claim->name) == 0) {
         claim->line = (uint32_t)row->values[2].integer;
@@ -299,11 +300,11 @@ static bool take_line(void *context, const struct results_row *row)
 bool stored_complete(struct results *results, bool has_digest, struct outcome *outcome,
                      struct err *err)
 {
-    struct reading reading = {.outcome = outcome};
+    struct reading reading = {.outcome = outcome, .claims = outcome_amend_claims(outcome)};
     bool has = false;
     char digest[17] = "";
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
-        outcome->claims[i].line = 0; /* the user never saw the stored text */
+        reading.claims[i].line = 0; /* the user never saw the stored text */
     }
     if (!results_choose_all(results, err) ||
         (has_digest && !results_digest(results, digest, err)) ||

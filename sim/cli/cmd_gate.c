@@ -4,7 +4,8 @@
  * no scenario and does not change the file. */
 #include "sim/cli/gate.h"
 
-#include "analysis/outcome/baseline.h"
+#include "analysis/evaluate/evaluate.h"
+#include "analysis/figures/baseline.h"
 #include "analysis/outcome/outcome.h"
 #include "analysis/results/freeze.h"
 #include "reports/text/summary.h"

@@ -4,6 +4,7 @@
  * needed: the results file holds all that the report says. */
 #include "sim/cli/cli.h"
 
+#include "analysis/evaluate/evaluate.h"
 #include "analysis/outcome/outcome.h"
 #include "analysis/results/freeze.h"
 #include "analysis/results/results.h"

@@ -4,6 +4,7 @@
  * after the other. */
 #include "sim/cli/cli.h"
 
+#include "analysis/evaluate/evaluate.h"
 #include "reports/outputs.h"
 #include "reports/text/summary.h"
 #include "reports/text/text.h"

@@ -2,6 +2,7 @@
  *
  * squall shrink: the smallest scenario that still breaks the same check as a run. */
 #include "sim/base/file_type.h"
+#include "analysis/outcome/status.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/secrets.h"
 #include "sim/campaign/recordings.h"
@@ -9,7 +10,7 @@
 #include "sim/cli/failure.h"
 #include "sim/cli/open_bundle.h"
 
-#include "analysis/outcome/crossing.h"
+#include "analysis/figures/crossing.h"
 #include "sim/base/units.h"
 #include "sim/cli/private_file.h"
 #include "sim/search/episode_scenario.h"

@@ -6,7 +6,7 @@
 #include "sim/cli/failure.h"
 #include "sim/cli/replay/replay_stories.h"
 
-#include "analysis/outcome/crossing.h"
+#include "analysis/figures/crossing.h"
 #include "reports/story/write_story.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"

@@ -6,6 +6,7 @@
 
 #include "analysis/fleet/episode_choice.h"
 #include "analysis/outcome/asked.h"
+#include "analysis/outcome/status.h"
 #include "analysis/results/results.h"
 #include "models/models.h"
 #include "sim/base/diagnostics.h"

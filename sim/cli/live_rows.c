@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/cli/live_rows.h"
 
-#include "analysis/outcome/outages.h"
+#include "analysis/evaluate/evaluate.h"
+#include "analysis/tables/outages.h"
 #include "sim/base/order.h"
 #include "sim/campaign/progress.h"
 #include "sim/campaign/question.h"

@@ -4,7 +4,7 @@
  * `cell`, which `text` omits, and the confidence level, which a single run could never reach. */
 #include "sim/search/shrink_threshold.h"
 
-#include "analysis/outcome/crossing.h"
+#include "analysis/figures/crossing.h"
 #include "sim/base/units.h"
 #include "sim/search/tree_edit.h"
 

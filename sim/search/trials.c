@@ -4,7 +4,7 @@
  * Runs beyond the first hit are discarded and not counted. */
 #include "sim/search/trials.h"
 
-#include "analysis/outcome/crossing.h"
+#include "analysis/figures/crossing.h"
 #include "sim/base/base.h"
 #include "sim/base/cpu_recording.h"
 #include "sim/base/hash.h"

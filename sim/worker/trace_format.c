@@ -4,10 +4,10 @@
  * flight recorder has only its numbers, which are printed raw. */
 #include "sim/worker/trace_format.h"
 
+#include "analysis/outcome/action_nouns.h"
 #include "sim/spec/http_session.h"
 #include "analysis/history/coordination_write.h"
 #include "analysis/history/record.h"
-#include "analysis/outcome/answer.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/fault/reset.h"
@@ -281,7 +281,7 @@ void trace_add_action(struct text *out, const struct sq_fault_event *fault)
     /* "kill of n1" is clear, but "reset of n1" would not say what is reset. */
     const bool is_clear =
         strcmp(fault->kind, "NodeChaos") == 0 || strcmp(fault->action, "partition") == 0;
-    const char *noun = is_clear ? NULL : answer_action_noun(fault->action);
+    const char *noun = is_clear ? NULL : action_noun(fault->action);
     text_printf(out, "%s: %s %s ", fault->name, noun != NULL ? noun : fault->action,
                 noun != NULL ? "on" : "of");
 }

@@ -10,6 +10,15 @@ CAMPAIGN = [*WORKER, 'sim/campaign/', 'reports/report.h']
 IMPORT = ['sim/base/', 'sim/spec/', 'sim/input/',
           *(f'sim/import/{name}.h' for name in ('account', 'document', 'draft', 'import', 'kinds', 'outline', 'script',
                                                 'survey', 'token'))]
+# The directories that evaluate a campaign. Each may include only those before it.
+PHASES = [f'analysis/{name}/' for name in ('outcome', 'figures', 'claims', 'doubt', 'tables', 'answer', 'evaluate')]
+DECIDING = ('analysis/claims/', 'analysis/doubt/', 'analysis/evaluate/')
+ANALYSIS = ['sim/base/', 'sim/spec/', 'sim/fault/fleet.h', 'sim/include/',
+            *(f'analysis/{name}/' for name in ('check', 'fleet', 'history', 'measure', 'metastability', 'recovery',
+                                               'results', 'run', 'statistics', 'story', 'theory'))]
+# Formats show what was decided, so they cannot reach the code that decides.
+REPORTS = ['sim/base/', 'sim/spec/', *(phase for phase in PHASES if phase not in DECIDING),
+           *(f'analysis/{name}/' for name in ('fleet', 'metastability', 'results', 'run', 'statistics', 'story'))]
 # Files (by prefix, the longest wins) and the prefixes of the files that they may include.
 LAYERS = {
     'sim/include/': ['sim/include/squall.h'],
@@ -62,18 +71,12 @@ LAYERS = {
                         'analysis/recovery/fault_span.h', 'analysis/run/result.h', 'sim/include/'],
     # It reads the stored scenario.
     'analysis/fleet/savings.c': ['sim/base/', 'sim/spec/', 'analysis/fleet/', 'sim/input/yaml.h'],
-    'analysis/': ['sim/base/', 'sim/spec/', 'sim/fault/fleet.h', 'analysis/', 'sim/include/'],
-    'reports/text/': ['sim/base/', 'sim/spec/', 'analysis/', 'reports/text/'],
-    'reports/': ['sim/base/', 'analysis/results/results.h', 'analysis/statistics/statistics.h',
-                 'analysis/fleet/estimate.h',
-                 'analysis/fleet/estimate_store.h', 'analysis/fleet/fleet_store.h', 'analysis/outcome/compare.h',
-                 'analysis/outcome/outcome.h', 'analysis/outcome/downtime.h', 'analysis/outcome/tally_load.h',
-                 'analysis/outcome/findings.h', 'analysis/outcome/reach.h', 'analysis/doubt/tested.h',
-                 'analysis/outcome/question.h', 'analysis/metastability/mitigation_text.h',
-                 'analysis/results/boot_rows.h', 'analysis/outcome/outages.h', 'analysis/outcome/case_causes.h',
-                 'analysis/story/', 'analysis/metastability/tally.h', 'analysis/run/usage_names.h',
-                 'analysis/outcome/chart_facts.h', 'sim/spec/program.h', 'reports/'],
+    'analysis/': ANALYSIS,
+    'reports/text/': [*REPORTS, 'analysis/measure/', 'reports/text/'],
+    'reports/': [*REPORTS, 'reports/'],
 }
+for position, phase in enumerate(PHASES):
+    LAYERS[phase] = ANALYSIS + [other for other in PHASES[:position + 1] if phase in DECIDING or other not in DECIDING]
 # Headers of libraries, and the only places that may include them.
 LIBRARIES = {
     'yaml.h': ['sim/input/', 'reports/html/canonical.c'],
@@ -144,7 +147,9 @@ RESERVED = [
     # Other structs have a member `verdict` too, so the value or the variable's name must show that this is a run's.
     (r'(?:\.|->)verdict\s*=(?!=)[^;,]*(?<!verdict_name\()\bVERDICT_(?:PASS|FAIL|UNKNOWN|ERROR)\b|'
      r'result(?:\.|->)verdict\s*=(?!=)', ('analysis/run/',), 'call a function of analysis/run/run_verdict.h'),
+    (r'\bstruct judging\b', DECIDING, 'read the final claims of `struct outcome`'),
 ]
+QUERY = re.compile(r'\bSELECT\b|\bstruct (?:query|results)\b')
 
 
 def layer_of(name, table):
@@ -189,6 +194,9 @@ def check_reserved(name, text):
         for match in () if name.startswith(places) else re.finditer(pattern, code):
             number = code.count('\n', 0, match.start()) + 1
             yield f'{name}:{number}: `{match[0]}` belongs in {places[0]}: {remedy}'
+    for match in QUERY.finditer(text) if name.startswith('analysis/answer/') else ():
+        number = text.count('\n', 0, match.start()) + 1
+        yield f'{name}:{number}: the answer reads no results: load a figure in analysis/figures/'
 
 
 def check_order(parts):
@@ -244,6 +252,14 @@ def check_checker():
         ('models/quorum/quorum.c', '"missing.h"', False),
         ('models/quorum/quorum.c', '<yaml.h>', False),
         ('models/quorum/quorum.c', '"../plant.h"', True),
+        ('analysis/figures/arms.c', '"analysis/claims/judging.h"', False),
+        ('analysis/claims/checks.c', '"analysis/doubt/interference.h"', False),
+        ('analysis/tables/hops.c', '"analysis/claims/judging.h"', False),
+        ('analysis/tables/hops.c', '"analysis/answer/question.h"', False),
+        ('analysis/tables/hops.c', '"analysis/figures/figures.h"', True),
+        ('analysis/run/judge.c', '"analysis/outcome/outcome.h"', False),
+        ('reports/text/text.c', '"analysis/claims/judging.h"', False),
+        ('reports/json.c', '"analysis/evaluate/evaluate.h"', False),
         ('sim/base/text.c', '"sim/base/../host/node.h"', False),
         ('sim/import/web/web.c', '"sim/import/deployment/explore.h"', False),
         ('sim/import/tools/k6.c', '"sim/import/web/web.h"', False),
@@ -267,6 +283,9 @@ def check_checker():
         ('sim/cli/cmd_trace.c', 'world_reset(world, spec, 1, NULL);', False),
         ('sim/cli/cmd_trace.c', '/* after world_reset */', True),
         ('sim/cli/cmd_trace.c', 'crash_watch(&runner, 1);', False),
+        ('analysis/tables/hops.c', 'struct judging;', False),
+        ('analysis/doubt/notes.c', 'struct judging *judging;', True),
+        ('analysis/answer/answer.c', 'ask("SELECT 1");', False),
         ('sim/worker/work.c', 'runner_begin_untested(&request);', False),
         ('sim/worker/capacity.c', 'runner_finish(runner, 0, result);', False),
         (RUN + 'seed_run.c', 'runner_finish(runner, 0, result);', True),

@@ -4,6 +4,7 @@
 #ifndef SQUALL_TEST_JUDGED_H
 #define SQUALL_TEST_JUDGED_H
 
+#include "analysis/evaluate/evaluate.h"
 #include "analysis/outcome/outcome.h"
 #include "tests/unit/planned.h"
 

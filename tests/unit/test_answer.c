@@ -2,7 +2,7 @@
  *
  * The answer for every built-in check and every result that the check can have. */
 #include "analysis/check/names.h"
-#include "analysis/outcome/answer.h"
+#include "analysis/answer/check_phrases.h"
 #include "sim/spec/judging.h"
 #include "tests/unit/judged.h"
 #include "tests/unit/snapshot.h"

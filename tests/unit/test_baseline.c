@@ -2,7 +2,7 @@
  *
  * Baseline comparison of two handwritten campaigns, evaluated as `squall compare` does.
  * tests/theory/baseline.py measures the false alarm rate and the detection of rare bugs. */
-#include "analysis/outcome/baseline.h"
+#include "analysis/figures/baseline.h"
 
 #include "sim/base/units.h"
 #include "tests/unit/judged.h"

@@ -2,9 +2,9 @@
  *
  * Statistics of runs that share boots. The runs of a boot are identical here, which is the worst
  * case: a campaign must then claim no more than one with a single run per boot. */
-#include "analysis/outcome/baseline.h"
-#include "analysis/outcome/compare.h"
-#include "analysis/outcome/threshold_data.h"
+#include "analysis/figures/baseline.h"
+#include "analysis/figures/compare.h"
+#include "analysis/figures/threshold_data.h"
 #include "sim/base/rng.h"
 #include "sim/base/units.h"
 #include "sim/campaign/boot_cost.h"

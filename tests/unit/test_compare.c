@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Which cells are variants of each other, and what their difference is on the same seeds. */
-#include "analysis/outcome/compare.h"
+#include "analysis/figures/compare.h"
 
 #include "analysis/fleet/estimate.h"
 #include "analysis/fleet/fleet_store.h"
-#include "analysis/outcome/threshold_data.h"
+#include "analysis/figures/threshold_data.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "tests/unit/harness.h"

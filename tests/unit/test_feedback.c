@@ -3,7 +3,7 @@
  * Synthetic hops of a load, a service and a database: the feedback loop that they show, and
  * thresholds on them. The trigger lasts from 10 s to 20 s of 50 s. */
 #include "analysis/metastability/feedback.h"
-#include "analysis/outcome/feedback_table.h"
+#include "analysis/tables/feedback_table.h"
 #include "analysis/run/usage_names.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"

@@ -7,7 +7,7 @@
 #include "tests/unit/snapshot.h"
 
 #include "analysis/measure/gauges.h"
-#include "analysis/outcome/threshold_data.h"
+#include "analysis/figures/threshold_data.h"
 #include "sim/base/base.h"
 
 #include <math.h>

@@ -4,7 +4,7 @@
  * 80 s, requests must succeed again by 140 s, and the load ends at 150 s. */
 #include "analysis/recovery/load_outage.h"
 
-#include "analysis/outcome/outage_review.h"
+#include "analysis/tables/outage_review.h"
 #include "sim/base/rng.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"

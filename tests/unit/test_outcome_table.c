@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/outcome/outcome_table.h"
+#include "analysis/evaluate/evaluate.h"
 #include "reports/formats.h"
 #include "reports/html/page.h"
 #include "reports/text/tables.h"

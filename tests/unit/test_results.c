@@ -2,7 +2,7 @@
  *
  * results.sqlite: rows that do not depend on order, files that are not ours, damaged files, a full
  * disk, a killed writer. */
-#include "analysis/outcome/threshold_data.h"
+#include "analysis/figures/threshold_data.h"
 #include "analysis/results/freeze.h"
 #include "analysis/results/results.h"
 #include "tests/unit/harness.h"

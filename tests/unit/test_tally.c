@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * P(stuck) must agree in the tally, the view v_metastability and the threshold `metastable`. */
-#include "analysis/outcome/tally_load.h"
-#include "analysis/outcome/threshold_data.h"
+#include "analysis/figures/tally_load.h"
+#include "analysis/figures/threshold_data.h"
 #include "sim/base/base.h"
 #include "tests/unit/harness.h"
 

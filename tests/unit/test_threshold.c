@@ -2,7 +2,7 @@
  *
  * The grammar of thresholds, what is refused and with which words, and the judgement at the end of
  * an interval. */
-#include "analysis/outcome/threshold_data.h"
+#include "analysis/figures/threshold_data.h"
 #include "sim/base/base.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/mistake.h"

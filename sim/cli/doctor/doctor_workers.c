@@ -5,6 +5,7 @@
 #include "sim/cli/doctor/doctor_workers.h"
 
 #include "analysis/outcome/asked.h"
+#include "analysis/outcome/status.h"
 #include "analysis/run/result_flat.h"
 #include "sim/base/hash.h"
 #include "sim/cli/cli.h"

@@ -4,6 +4,7 @@
  * estimates the number of possible runs. */
 #include "sim/cli/cli.h"
 
+#include "analysis/evaluate/evaluate.h"
 #include "analysis/outcome/outcome.h"
 #include "analysis/results/freeze.h"
 #include "analysis/theory/exploration.h"

@@ -21,7 +21,7 @@
 
 #include "analysis/metastability/metastability.h"
 #include "analysis/outcome/asked.h"
-#include "analysis/outcome/single_run.h"
+#include "analysis/evaluate/single_run.h"
 #include "analysis/results/results.h"
 #include "reports/story/write_story.h"
 #include "sim/base/base.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/cli/replay/replay_thresholds.h"
 
-#include "analysis/outcome/crossing.h"
+#include "analysis/figures/crossing.h"
 #include "reports/story/write_story.h"
 #include "sim/base/json_writer.h"
 #include "sim/worker/run/rerun.h"

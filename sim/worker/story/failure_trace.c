@@ -7,7 +7,7 @@
 #include "sim/worker/story/failure_trace.h"
 
 #include "analysis/fleet/episode_choice.h"
-#include "analysis/outcome/crossing.h"
+#include "analysis/figures/crossing.h"
 #include "analysis/results/recording_rows.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/mistakes.h"

@@ -1,0 +1,405 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The answer of the checks. A failure names one check: an unexpected failure before an expected
+ * one, and lost writes before anything else. A pass names only checks that passed in every run. */
+#include "analysis/answer/question_build.h"
+#include "analysis/answer/stale_reads.h"
+#include "analysis/measure/partial_recovery.h"
+#include "analysis/metastability/metastability.h"
+#include "analysis/outcome/findings.h"
+#include "sim/base/order.h"
+#include "sim/base/units.h"
+#include "sim/spec/interference.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/lifecycle.h"
+
+#include <string.h>
+
+#define LOST_WRITES  "no-lost-acked-write"
+#define CHECKS_NAMED 3
+
+static enum outcome_question question_of(const struct outcome_claim *claim)
+{
+    return strcmp(claim->topic, "eventually") == 0 ? OUTCOME_ASKS_RECOVERY
+                                                   : OUTCOME_ASKS_CORRECTNESS;
+}
+
+static const char *passed_phrase(struct answering *answering, const char *name)
+{
+    const struct check_phrases *phrases = stale_reads_chosen_phrases(answering->answer.data, name);
+    const struct asked *asked = answering->asked;
+    int64_t except_ns = 0;
+    for (uint32_t i = 0; i < asked->cell_count && strcmp(name, LOST_WRITES) == 0; i++) {
+        for (uint32_t k = 0; k < asked->cells[i].spec->check_count; k++) {
+            except_ns = max_i64(except_ns, asked->cells[i].spec->checks[k].except_last_ns);
+        }
+    }
+    if (except_ns > 0) {
+        char text[UNITS_BYTES];
+        return arena_printf(answering->arena, "no crash lost an acknowledged write older than %s",
+                            units_format_duration(except_ns, text, sizeof(text)));
+    }
+    return phrases != NULL ? phrases->passed
+                           : arena_printf(answering->arena, "the check '%s' passed", name);
+}
+
+const char *answer_failed_phrase(struct answering *answering, const char *name)
+{
+    const struct check_phrases *phrases = stale_reads_chosen_phrases(answering->answer.data, name);
+    if (strncmp(name, "crash:", strlen("crash:")) == 0) {
+        return arena_printf(answering->arena, "a process crashed (%s)", name + strlen("crash:"));
+    }
+    if (strncmp(name, "exit:", strlen("exit:")) == 0) {
+        return arena_printf(answering->arena, "a process exited (%s)", name);
+    }
+    return phrases != NULL ? phrases->failed
+                           : arena_printf(answering->arena, "the check '%s' failed", name);
+}
+
+/* ------------------------------------------------------------------------------------ failures */
+
+/* The verdicts of the recovery test have their own sentences. */
+static bool is_failed(const struct outcome_claim *claim)
+{
+    return claim->kind == OUTCOME_CHECK && metastability_description(claim->name) == NULL &&
+           (claim->status == EXIT_CHECK_FAILED || claim->is_expected);
+}
+
+static uint32_t rank_of(const struct answering *answering, const struct outcome_claim *claim)
+{
+    const bool is_cause = !figures_check(answering->figures, claim->cell, claim->name)->is_late;
+    return (claim->is_expected ? 0u : 4u) + (is_cause ? 2u : 0u) +
+           (strcmp(claim->name, LOST_WRITES) == 0 ? 1u : 0u);
+}
+
+static const struct outcome_claim *main_failure(const struct answering *answering)
+{
+    const struct outcome_claim *best = NULL;
+    for (uint32_t i = 0; i < answering->outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &answering->outcome->claims[i];
+        if (is_failed(claim) && !question_repeats_recovery(answering, claim->name) &&
+            (best == NULL || rank_of(answering, claim) > rank_of(answering, best))) {
+            best = claim;
+        }
+    }
+    return best;
+}
+
+/* One check's results in some of the cells. */
+struct subset {
+    bool *is_member;
+    int64_t runs;
+    int64_t violated;
+    int64_t undecided;
+    int64_t lost_most;
+    bool is_lost_unknown;
+};
+
+static void add_cell(const struct answering *answering, const struct outcome_claim *claim,
+                     struct subset *subset)
+{
+    const struct check_row *row = figures_check(answering->figures, claim->cell, claim->name);
+    subset->is_member[claim->cell] = true;
+    subset->runs += answering->outcome->cells[claim->cell].runs;
+    subset->violated += row->violated;
+    subset->undecided += row->unknown;
+    subset->lost_most = row->lost_most > subset->lost_most ? row->lost_most : subset->lost_most;
+    subset->is_lost_unknown |= row->lost_most == 0;
+}
+
+static bool passed_every_run(const struct answering *answering, const struct outcome_claim *claim)
+{
+    const struct outcome_cell *cell = &answering->outcome->cells[claim->cell];
+    const struct check_row *row = figures_check(answering->figures, claim->cell, claim->name);
+    return cell->status != EXIT_UNKNOWN && claim->status == EXIT_HELD && !claim->is_open &&
+           row != NULL && row->violated + row->known == 0 && row->runs == cell->runs;
+}
+
+/* Returns false if no other check failed. */
+static bool say_other_failures(struct answering *answering, const struct outcome_claim *chosen,
+                               const struct subset *failed)
+{
+    const struct outcome *outcome = answering->outcome;
+    const char *clauses[CHECKS_NAMED];
+    bool *is_member = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool));
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < outcome->check_count; i++) {
+        const struct outcome_check *check = &outcome->checks[i];
+        if (check->violated == 0 || strcmp(check->name, chosen->name) == 0 ||
+            metastability_description(check->name) != NULL) {
+            continue;
+        }
+        if (count < CHECKS_NAMED) {
+            clauses[count] = arena_printf(answering->arena, "%s in %s",
+                                          answer_failed_phrase(answering, check->name),
+                                          answer_runs(answering, check->violated));
+        }
+        count++;
+        for (uint32_t cell = 0; cell < outcome->cell_count; cell++) {
+            const struct check_row *row = figures_check(answering->figures, cell, check->name);
+            is_member[cell] |= row != NULL && row->violated > 0;
+        }
+    }
+    if (count > CHECKS_NAMED) {
+        clauses[CHECKS_NAMED - 1] =
+            arena_printf(answering->arena, "%u other checks failed", count - CHECKS_NAMED + 1);
+    }
+    if (count > 0) {
+        const bool is_same =
+            memcmp(is_member, failed->is_member, outcome->cell_count * sizeof(bool)) == 0;
+        answer_say(answering, "%s%s",
+                   is_same ? "in addition, " : answer_with_all(answering, is_member),
+                   answer_list(answering, clauses, min_u32(count, CHECKS_NAMED)));
+    }
+    return count > 0;
+}
+
+/* A configuration in which another check failed must not be presented as safe. */
+static bool has_other_failure(const struct answering *answering, const struct outcome_claim *claim)
+{
+    const struct outcome *outcome = answering->outcome;
+    for (uint32_t i = 0; i < outcome->check_count; i++) {
+        const char *name = outcome->checks[i].name;
+        const struct check_row *row = figures_check(answering->figures, claim->cell, name);
+        if (row != NULL && row->violated > 0 && metastability_description(name) == NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The first claim of a check that passed in every run; NULL: it did not. */
+static const struct outcome_claim *passed_claim(const struct outcome *outcome,
+                                                const struct outcome_check *check)
+{
+    const bool is_clean = check->violated + check->known + check->unknown + check->idle == 0;
+    for (uint32_t i = 0; i < outcome->claim_count && is_clean && check->runs == outcome->runs;
+         i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind == OUTCOME_CHECK && !claim->is_open &&
+            strcmp(claim->name, check->name) == 0) {
+            return claim;
+        }
+    }
+    return NULL;
+}
+
+/* The guarantee that remains, if a sweep has only one check apart from the failed one. */
+static void say_remaining(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    for (uint32_t i = 0; outcome->check_count == 2 && i < 2 && outcome->cell_count > 1; i++) {
+        const struct outcome_check *check = &outcome->checks[i];
+        if (passed_claim(outcome, check) != NULL && outcome->status == EXIT_HELD) {
+            answer_say(answering, "in all configurations, %s",
+                       passed_phrase(answering, check->name));
+        }
+    }
+}
+
+static void say_stale_reads(struct answering *answering)
+{
+    const struct stale_reads runs = answering->figures->stale_reads;
+    if (runs.stale > 0 && runs.stale == runs.failed) {
+        answer_say(answering, "later reads returned some of these writes, %s",
+                   runs.behind == 0 ? "so the reads may only have been stale"
+                                    : "but others may be lost");
+    } else if (runs.stale > runs.behind) {
+        answer_say(answering, "in %s, the reads may only have been stale",
+                   answer_runs(answering, runs.stale - runs.behind));
+    }
+}
+
+/* What the number of failed runs does not tell. */
+static void say_reservations(struct answering *answering, const char *check, int64_t undecided)
+{
+    if (undecided > 0) {
+        answer_say(answering, "this check was undecided in %s",
+                   undecided == 1
+                       ? "1 other run"
+                       : arena_printf(answering->arena, "%lld other runs", (long long)undecided));
+    }
+    if (strcmp(check, LOST_WRITES) == 0) {
+        say_stale_reads(answering);
+    }
+}
+
+bool answer_failed_checks(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    const struct outcome_claim *chosen = main_failure(answering);
+    if (chosen == NULL) {
+        return false;
+    }
+    struct subset failed = {
+        .is_member = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool))};
+    struct subset passed = {
+        .is_member = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool))};
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind != OUTCOME_CHECK || strcmp(claim->name, chosen->name) != 0) {
+            continue;
+        }
+        if (is_failed(claim) && claim->is_expected == chosen->is_expected) {
+            add_cell(answering, claim, &failed);
+        } else if (passed_every_run(answering, claim) && !has_other_failure(answering, claim)) {
+            add_cell(answering, claim, &passed);
+        }
+    }
+    /* A check that every run has, such as that for crashes, has no claim where it passed. */
+    const bool has_passing_claims = passed.runs > 0;
+    for (uint32_t i = 0; i < outcome->cell_count && !has_passing_claims; i++) {
+        const struct outcome_cell *cell = &outcome->cells[i];
+        passed.is_member[i] =
+            cell->status == EXIT_HELD && cell->pass == cell->runs &&
+            (text_glob("crash:*", chosen->name) || text_glob("exit:*", chosen->name));
+        passed.runs += passed.is_member[i] ? cell->runs : 0;
+    }
+    const char *amount = failed.is_lost_unknown
+                             ? ""
+                             : arena_printf(answering->arena,
+                                            failed.violated == 1 ? " (%lld in that run)"
+                                                                 : " (at most %lld in one run)",
+                                            (long long)failed.lost_most);
+    const bool is_partial = partial_recovery_is_in(chosen->message);
+    answer_cite(answering, question_of(chosen), chosen);
+    answer_say(answering, "%s%s in %lld of %s%s", answer_with_all(answering, failed.is_member),
+               is_partial ? PARTIAL_RECOVERY_PHRASE : answer_failed_phrase(answering, chosen->name),
+               (long long)failed.violated, answer_total(answering, failed.runs), amount);
+    say_reservations(answering, chosen->name, failed.undecided);
+    if (is_partial) {
+        answer_say(answering, "in the shortest, %s", chosen->message);
+    }
+    if (is_partial && spec_has_programs(answering->asked->cells[chosen->cell].spec)) {
+        answer_say(answering, "replay it with --program-log to see the programs' output");
+    }
+    const bool has_others = say_other_failures(answering, chosen, &failed);
+    if (passed.runs > 0) {
+        answer_say(answering, "%s%s in %s", answer_with_all(answering, passed.is_member),
+                   !has_passing_claims ? "no check failed"
+                   : has_others        ? "none of these checks failed"
+                                       : passed_phrase(answering, chosen->name),
+                   answer_runs(answering, passed.runs));
+    } else if (!has_others && *answer_faults(answering) != '\0') {
+        answer_say(answering, "the scenario injected %s", answer_faults(answering));
+    }
+    say_remaining(answering);
+    if (outcome->filesystems.needed != NULL) {
+        answer_say(answering, "runs failed only with the file system %s",
+                   outcome->filesystems.needed);
+    }
+    return true;
+}
+
+/* -------------------------------------------------------------------------------------- passes */
+
+/* " with power loss", " without injected faults" */
+static const char *conditions_of(struct answering *answering)
+{
+    const char *faults = answer_faults(answering);
+    int64_t injected = 0;
+    for (uint32_t i = 0; i < answering->outcome->cell_count; i++) {
+        injected += answering->outcome->cells[i].struck;
+    }
+    if (injected == 0) {
+        return " without injected faults";
+    }
+    if (*faults == '\0') {
+        return "";
+    }
+    return injected == answering->outcome->runs
+               ? arena_printf(answering->arena, " with %s", faults)
+               : arena_printf(answering->arena, ", %lld of them with %s", (long long)injected,
+                              faults);
+}
+
+/* The answer is about the application, so it omits the bugs of images. */
+static bool has_only_image_defects(const struct outcome_findings *findings)
+{
+    bool has_only = findings != NULL && findings->count > 0;
+    for (uint32_t i = 0; has_only && i < findings->count; i++) {
+        has_only = findings->items[i].is_of_image || !findings->items[i].is_accepted;
+    }
+    return has_only;
+}
+
+bool answer_known_bug(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    for (uint32_t i = 0; i < outcome->check_count; i++) {
+        const struct outcome_check *check = &outcome->checks[i];
+        if (check->known > 0 && !has_only_image_defects(outcome->findings)) {
+            answer_about(answering, OUTCOME_ASKS_CORRECTNESS, OUTCOME_WHOLE, NULL);
+            answer_say(answering, "%s in %lld of %s, which the scenario lists as a known bug",
+                       answer_failed_phrase(answering, check->name), (long long)check->known,
+                       answer_total(answering, outcome->runs));
+            return true;
+        }
+    }
+    return false;
+}
+
+/* "the workload 'test' completed", or NULL if that is not known for all runs. */
+static const char *workload_phrase(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    const struct run_spec *spec = answering->asked->cells[0].spec;
+    const char *unfinished = interference_row_of(INTERFERENCE_UNFINISHED_WORKLOAD)->word;
+    const char *name = NULL;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind == OUTCOME_FINDING ||
+            (claim->kind == OUTCOME_INTERFERENCE && strcmp(claim->topic, unfinished) == 0)) {
+            return NULL;
+        }
+    }
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        if (spec_is_workload(spec, at.part)) {
+            name = at.part->name;
+            count++;
+        }
+    }
+    return count == 0  ? NULL
+           : count > 1 ? arena_printf(answering->arena, "%u workloads completed", count)
+           : spec->group_count > 1
+               ? arena_printf(answering->arena, "the workload '%s' completed", name)
+               : "the workload completed";
+}
+
+bool answer_passed_checks(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    const char **phrases =
+        arena_alloc_array(answering->arena, outcome->check_count + 1, sizeof(*phrases));
+    const bool has_known_bug = answer_known_bug(answering);
+    const char *workload = has_known_bug ? NULL : workload_phrase(answering);
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < outcome->check_count; i++) {
+        const struct outcome_claim *claim = passed_claim(outcome, &outcome->checks[i]);
+        if (claim != NULL) {
+            answer_cite(answering, question_of(claim), claim);
+        }
+    }
+    for (enum check_rank rank = 0; rank < CHECK_RANK_COUNT; rank++) {
+        if (rank == CHECK_RANK_VISIBLE && workload != NULL) {
+            phrases[count++] = workload;
+        }
+        for (uint32_t i = 0; i < outcome->check_count; i++) {
+            const struct outcome_check *check = &outcome->checks[i];
+            if (check_rank_of(check->name) == rank && passed_claim(outcome, check) != NULL) {
+                phrases[count++] = passed_phrase(answering, check->name);
+            }
+        }
+    }
+    if (count > CHECKS_NAMED) {
+        phrases[CHECKS_NAMED - 1] =
+            arena_printf(answering->arena, "%u other checks passed", count - CHECKS_NAMED + 1);
+        count = CHECKS_NAMED;
+    }
+    if (count > 0) {
+        answer_say(answering, "%s in %s%s", answer_list(answering, phrases, count),
+                   answer_runs(answering, outcome->runs), conditions_of(answering));
+    }
+    return count > 0 || has_known_bug;
+}

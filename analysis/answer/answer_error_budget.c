@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The answer's sentences on failed requests, the objective and the best change. */
+#include "analysis/answer/answering.h"
+#include "analysis/figures/error_budget.h"
+#include "analysis/figures/estimate_flaws.h"
+
+#include <math.h>
+#include <string.h>
+
+static const char *with_size(struct answering *answering, const struct outcome_downtime *row)
+{
+    const struct question *question = answering->answer.data;
+    return question_point_count(question) == 1
+               ? ""
+               : arena_printf(answering->arena, "with %s, ",
+                              question_point_name(question, question_point_of(question, row),
+                                                  answering->arena));
+}
+
+static void say_partial(struct answering *answering, const struct outcome_downtime *row)
+{
+    struct arena *arena = answering->arena;
+    const char *low = downtime_brief(arena, row->failed.low);
+    const char *high = downtime_brief(arena, row->failed.high);
+    const bool has_range = !downtime_is_lower_bound(row) && strcmp(low, high) != 0;
+    answer_say(answering, "%sthe failed requests (%s) amount to %s per year%s: %s",
+               with_size(answering, row),
+               error_budget_percent(arena, row->failed.value / downtime_s_per_year(1)),
+               downtime_words(arena, row->failed.value),
+               has_range
+                   ? arena_printf(arena, " (%g%% CI: %s to %s)", 100 * row->confidence, low, high)
+                   : "",
+               row->partial);
+}
+
+static void say_change(struct answering *answering, const struct outcome_downtime *row)
+{
+    struct arena *arena = answering->arena;
+    const struct spec_objective *objective =
+        &answering->asked->cells[row->cell].spec->fleet.objective;
+    const char *size = with_size(answering, row);
+    const struct saving *best = row->savings;
+    if (!isnan(row->miss_chance)) {
+        answer_say(answering, "%sthe chance of missing %s is %s", size,
+                   error_budget_objective(arena, objective),
+                   error_budget_percent(arena, row->miss_chance));
+    }
+    if (row->saving_count > 0 && best->kind == SAVING_RESTART) {
+        answer_say(answering,
+                   "A program of '%s' exits and stays down, so give it a restart policy (%s)",
+                   best->group, best->setting);
+    } else if (row->saving_count > 0 && downtime_s_per_year(best->value) >= 1) {
+        /* A setting whose value is a YAML mapping stands only in the table of changes. */
+        const bool is_plain = *best->setting != '\0' && strchr(best->setting, '{') == NULL;
+        answer_say(answering, "%sthe best change%s is %s%s, which saves %s of downtime",
+                   isnan(row->miss_chance) ? size : "",
+                   *size != '\0' && !isnan(row->miss_chance) ? " there" : "", best->change,
+                   is_plain ? arena_printf(arena, " (%s)", best->setting) : "",
+                   downtime_words(arena, downtime_s_per_year(best->value)));
+    }
+}
+
+static void say_omissions(struct answering *answering, const struct run_spec *spec)
+{
+    const char *outside[SPEC_NODE_GROUPS_MAX];
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < spec->fleet.node_group_count && spec->fleet.zones.count > 0; i++) {
+        if (!spec->fleet.node_groups[i].is_in_zones) {
+            outside[count++] =
+                arena_printf(answering->arena, "'%s'", spec->fleet.node_groups[i].name);
+        }
+    }
+    if (count > 0) {
+        answer_say(answering,
+                   "Zone outages were assumed to spare %s: to change that, set 'inZones: true' in "
+                   "nodeGroups",
+                   answer_list(answering, outside, count));
+    }
+    if (spec->fleet.estimator == SPEC_ESTIMATOR_DECOMPOSE && estimate_probe_path(spec) != NULL) {
+        answer_say(answering,
+                   "The load calls only the probe's path %s, so users may see more downtime",
+                   estimate_probe_path(spec));
+    }
+}
+
+/* The curve already shows what replicas save, so the advice is for the smallest redundant size at
+ * which another change saves more. Of several variants, none stands for the others. */
+void answer_error_budget(struct answering *answering, const struct outcome_downtime *last)
+{
+    const struct question *question = answering->answer.data;
+    const struct run_spec *spec = answering->asked->cells[last->cell].spec;
+    const struct outcome_downtime *chosen = last;
+    const struct outcome_downtime *partial = NULL;
+    for (uint32_t i = question_point_count(question); i-- > 0;) {
+        const struct outcome_downtime *row = question->metrics->figures[i].estimate;
+        if (row == NULL) {
+            continue;
+        }
+        const bool wants_other =
+            row->saving_count > 0 && (row->savings->kind != SAVING_REPLICAS ||
+                                      strcmp(row->savings->group, spec->groups[0].name) != 0);
+        const bool is_mostly_up = row->estimate.unavailability < 0.5;
+        chosen = question->is_curve && wants_other && row->replicas > 1 ? row : chosen;
+        partial = *row->partial != '\0' && (partial == NULL || is_mostly_up) ? row : partial;
+    }
+    if (partial != NULL) {
+        say_partial(answering, partial);
+    }
+    if (question->variant_count == 1 &&
+        (chosen->seconds.value >= 1 || spec->fleet.objective.is_stated)) {
+        say_change(answering, chosen);
+    }
+    say_omissions(answering, spec);
+}

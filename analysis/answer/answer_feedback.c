@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The sentences that name the feedback loop of real programs: the hops that multiply the load, the
+ * saturated resource and the work for callers that had given up. Each states a measurement, and is
+ * omitted without one. */
+#include "analysis/answer/answering.h"
+#include "analysis/run/usage_names.h"
+#include "analysis/tables/feedback_table.h"
+
+#include <math.h>
+#include <string.h>
+
+#define HOPS_NAMED    3
+#define ABANDONED_MIN 0.1
+
+/* The rows of one cell. */
+struct hops {
+    const union table_value *rows[TRAFFIC_HOPS_MAX];
+    uint32_t count;
+};
+
+/* "api -> db", with the port only if the two groups have several hops. */
+static const char *name_of(struct answering *answering, const struct hops *hops,
+                           const union table_value *row)
+{
+    const char *name = row[FEEDBACK_COLUMN_HOP].text;
+    const char *colon = strrchr(name, ':');
+    const size_t length = colon == NULL ? strlen(name) : (size_t)(colon - name);
+    for (uint32_t i = 0; i < hops->count; i++) {
+        if (hops->rows[i] != row &&
+            strncmp(hops->rows[i][FEEDBACK_COLUMN_HOP].text, name, length + 1) == 0) {
+            return name;
+        }
+    }
+    return arena_strndup(answering->arena, name, length);
+}
+
+/* The row with the highest value in a column, or NULL if all are unknown. */
+static const union table_value *highest(const struct hops *hops, enum feedback_column column)
+{
+    const union table_value *best = NULL;
+    for (uint32_t i = 0; i < hops->count; i++) {
+        const double value = hops->rows[i][column].number;
+        if (!isnan(value) && (best == NULL || value > best[column].number)) {
+            best = hops->rows[i];
+        }
+    }
+    return best;
+}
+
+static const char *ratio_text(struct answering *answering, double ratio)
+{
+    return arena_printf(answering->arena, ratio < 0.95 ? "%.2f" : "%.1f", ratio);
+}
+
+/* Returns the hop with the highest multiplier, or NULL. */
+static const union table_value *say_multipliers(struct answering *answering,
+                                                const struct hops *hops, const char *with)
+{
+    const union table_value *first = highest(hops, FEEDBACK_COLUMN_MULTIPLIER);
+    uint32_t named = 0;
+    for (uint32_t i = 0; first != NULL && i <= hops->count && named < HOPS_NAMED; i++) {
+        const union table_value *row = i == 0 ? first : hops->rows[i - 1];
+        if ((i > 0 && row == first) || isnan(row[FEEDBACK_COLUMN_MULTIPLIER].number)) {
+            continue;
+        }
+        answer_say(answering,
+                   named == 0 ? "%sthe hop %s multiplied the load: %s requests out per request in, "
+                                "against %s before the trigger"
+                              : "%sso did %s: %s against %s",
+                   named == 0 ? with : "", name_of(answering, hops, row),
+                   ratio_text(answering, row[FEEDBACK_COLUMN_RATIO_AFTER].number),
+                   ratio_text(answering, row[FEEDBACK_COLUMN_RATIO_BEFORE].number));
+        named++;
+    }
+    return first;
+}
+
+/* Says that no hop multiplied the load only if every hop could be compared. */
+static void say_no_multiplier(struct answering *answering, const struct hops *hops,
+                              const char *with)
+{
+    bool is_compared = true;
+    for (uint32_t i = 0; i < hops->count; i++) {
+        const union table_value *row = hops->rows[i];
+        is_compared &= row[FEEDBACK_COLUMN_RATE_AFTER].number == 0 ||
+                       (row[FEEDBACK_COLUMN_RATIO_BEFORE].number > 0 &&
+                        !isnan(row[FEEDBACK_COLUMN_RATIO_AFTER].number));
+    }
+    answer_say(answering,
+               is_compared ? "%sno hop multiplied the load"
+                           : "%sthe measurements do not show whether a hop multiplied the load",
+               with);
+}
+
+static void say_saturated(struct answering *answering, const struct hops *hops)
+{
+    const union table_value *busy = highest(hops, FEEDBACK_COLUMN_UTILIZATION);
+    const union table_value *pinned = highest(hops, FEEDBACK_COLUMN_QUEUE);
+    if (busy != NULL && busy[FEEDBACK_COLUMN_UTILIZATION].number >= USAGE_SATURATED) {
+        const char *subject = busy[FEEDBACK_COLUMN_RESOURCE].text;
+        const size_t group = strcspn(subject, " ");
+        const char *resource = subject + group + (subject[group] == ' ' ? 1 : 0);
+        answer_saturated(answering, arena_strndup(answering->arena, subject, group), resource,
+                         arena_printf(answering->arena, "%.0f%% busy",
+                                      100 * busy[FEEDBACK_COLUMN_UTILIZATION].number));
+    }
+    if (pinned != NULL) {
+        answer_say(answering,
+                   "in-flight requests of %s stayed at a limit of %.0f, while those in its caller "
+                   "grew to %.0f",
+                   name_of(answering, hops, pinned), pinned[FEEDBACK_COLUMN_LIMIT].number,
+                   pinned[FEEDBACK_COLUMN_QUEUE].number);
+    }
+}
+
+/* Prefers the hop that multiplied the load, because its abandoned requests cause the retries. */
+static void say_abandoned(struct answering *answering, const struct hops *hops,
+                          const union table_value *multiplier)
+{
+    const union table_value *row =
+        multiplier != NULL && multiplier[FEEDBACK_COLUMN_ABANDONED].number >= ABANDONED_MIN
+            ? multiplier
+            : highest(hops, FEEDBACK_COLUMN_ABANDONED);
+    if (row != NULL && row[FEEDBACK_COLUMN_ABANDONED].number >= ABANDONED_MIN) {
+        answer_say(answering, "the caller gave up on %.0f%% of the requests of %s",
+                   floor((100 * row[FEEDBACK_COLUMN_ABANDONED].number) + 1e-9),
+                   name_of(answering, hops, row));
+    }
+}
+
+static void say_uncounted(struct answering *answering, const struct hops *hops)
+{
+    const char *names[HOPS_NAMED + 1];
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < hops->count && count <= HOPS_NAMED; i++) {
+        if (isnan(hops->rows[i][FEEDBACK_COLUMN_RATE_AFTER].number)) {
+            names[count] = count < HOPS_NAMED ? name_of(answering, hops, hops->rows[i]) : "others";
+            count++;
+        }
+    }
+    if (count > 0) {
+        answer_say(answering, "requests were not counted on %s, whose traffic could not be parsed",
+                   answer_list(answering, names, count));
+    }
+}
+
+void answer_feedback(struct answering *answering, uint32_t cell)
+{
+    const struct outcome *outcome = answering->outcome;
+    struct hops hops = {.count = 0};
+    for (uint32_t i = 0; i < outcome->table_count; i++) {
+        const struct outcome_table *table = &outcome->tables[i];
+        for (const struct table_row *row = table->schema == &feedback_table ? table->first : NULL;
+             row != NULL && hops.count < TRAFFIC_HOPS_MAX; row = row->next) {
+            if (row->cell == cell) {
+                hops.rows[hops.count++] = row->values;
+            }
+        }
+    }
+    if (hops.count == 0) {
+        return;
+    }
+    const char *with = answer_with(answering, cell);
+    const union table_value *multiplier = say_multipliers(answering, &hops, with);
+    if (multiplier == NULL) {
+        say_no_multiplier(answering, &hops, with);
+    }
+    say_uncounted(answering, &hops);
+    say_saturated(answering, &hops);
+    say_abandoned(answering, &hops, multiplier);
+}

@@ -1,0 +1,200 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * States the claim that decides a campaign's exit status, for every kind of claim. */
+#include "analysis/answer/answering.h"
+#include "analysis/figures/baseline.h"
+#include "sim/base/base.h"
+
+#include <math.h>
+#include <string.h>
+
+/* ": MESSAGE", or "" */
+static const char *detail(struct arena *arena, const char *message)
+{
+    return message[0] == '\0' ? "" : arena_printf(arena, ": %s", message);
+}
+
+static const char *threshold_clause(struct answering *answering, const struct outcome_claim *claim)
+{
+    struct arena *arena = answering->arena;
+    if (claim->status == EXIT_THRESHOLD) {
+        return arena_printf(arena, "the threshold '%s' was crossed (observed: %s)", claim->name,
+                            claim->observed);
+    }
+    if (claim->cell == OUTCOME_WHOLE) {
+        return arena_printf(arena, "the threshold '%s' applies to no configuration", claim->name);
+    }
+    if (isnan(claim->value)) {
+        return arena_printf(arena, "nothing was measured for the threshold '%s'%s", claim->name,
+                            detail(arena, claim->message));
+    }
+    const bool shares_boots = spec_shares_boots(answering->asked->cells[claim->cell].spec);
+    const char *advice = claim->message[0] != '\0' ? claim->message
+                         : shares_boots            ? "it needs more boots"
+                                                   : "it needs more runs";
+    if (claim->needed > 0) {
+        advice =
+            arena_printf(arena, "it needs %s",
+                         outcome_needed_text(arena, claim->needed, "runs", claim->boots_needed));
+    }
+    return arena_printf(arena, "the threshold '%s' is not confirmed (observed: %s): %s",
+                        claim->name, claim->observed, advice);
+}
+
+static const char *expectation_clause(struct answering *answering,
+                                      const struct outcome_claim *claim)
+{
+    struct arena *arena = answering->arena;
+    const struct outcome_cell *cell = &answering->outcome->cells[claim->cell];
+    const struct gate_outcome *gate = &answering->figures->cells[claim->cell].gate;
+    if (strcmp(claim->topic, "verdict") == 0) {
+        return arena_printf(arena, "the scenario expects the verdict %s, which occurred in %s",
+                            claim->name, claim->observed);
+    }
+    if (strcmp(claim->topic, "gate") == 0) {
+        return claim->message[0] != '\0'
+                   ? arena_printf(arena, "the gate failed: %s", claim->message)
+               : gate->decision == SPRT_REJECT
+                   ? "the gate failed: the probability of no recovery is too high"
+                   : arena_printf(arena, "the gate needs at least %llu more %s",
+                                  (unsigned long long)gate->more,
+                                  gate->more == 1 ? "seed" : "seeds");
+    }
+    if (claim->message[0] != '\0') {
+        return claim->message;
+    }
+    return arena_printf(arena, "the expected failure of '%s' was not reproduced in %s", claim->name,
+                        answer_runs(answering, cell->runs));
+}
+
+static const char *runs_clause(struct answering *answering, const struct outcome_claim *claim)
+{
+    const struct outcome_cell *cell = &answering->outcome->cells[claim->cell];
+    if (cell->runs == 0) {
+        return "no run was completed";
+    }
+    return arena_printf(answering->arena, "%lld of %s %s%s%s%s",
+                        (long long)(cell->error > 0 ? cell->error : cell->unknown),
+                        answer_total(answering, cell->runs),
+                        cell->error > 0 ? "ended with an error" : "had no verdict",
+                        claim->message[0] != '\0' ? " (" : "", claim->message,
+                        claim->message[0] != '\0' ? ")" : "");
+}
+
+static const char *check_clause(struct answering *answering, const struct outcome_claim *claim)
+{
+    struct arena *arena = answering->arena;
+    if (claim->is_idle) {
+        return arena_printf(arena, "no run exercised the check '%s'", claim->name);
+    }
+    return arena_printf(arena, "the check '%s' %s%s%s", claim->name, claim->is_open ? "was " : "",
+                        claim->observed, claim->is_open ? detail(arena, claim->message) : "");
+}
+
+static const char *baseline_clause(struct answering *answering, const struct outcome_claim *claim)
+{
+    const char *name = answering->asked->baseline->name;
+    if (strcmp(claim->topic, "runs") != 0) {
+        return arena_printf(answering->arena, "%s got worse than in the baseline '%s': %s",
+                            claim->cell == OUTCOME_WHOLE
+                                ? arena_printf(answering->arena, "'%s'", claim->name)
+                                : claim->name,
+                            name, claim->observed);
+    }
+    const char *obstacles = answering->outcome->baseline_obstacles;
+    return arena_printf(answering->arena, "the comparison with the baseline '%s' is incomplete: %s",
+                        name, obstacles != NULL ? obstacles : claim->message);
+}
+
+static const char *clause_of(struct answering *answering, const struct outcome_claim *claim)
+{
+    struct arena *arena = answering->arena;
+    switch (claim->kind) {
+    case OUTCOME_CHECK:
+        return check_clause(answering, claim);
+    case OUTCOME_PROBE:
+        return arena_printf(arena, "no run hit the coverage probe '%s'", claim->name);
+    case OUTCOME_THRESHOLD:
+        return threshold_clause(answering, claim);
+    case OUTCOME_EXPECTATION:
+        return expectation_clause(answering, claim);
+    case OUTCOME_DECOMPOSITION:
+        return arena_printf(arena, "the estimate %s",
+                            claim->status == EXIT_UNKNOWN
+                                ? "could not be validated, because too few failures occurred"
+                                : "disagrees with the validation runs");
+    case OUTCOME_FAULT:
+        return arena_printf(arena, "the fault '%s' had no effect: %s", claim->name,
+                            claim->observed);
+    case OUTCOME_LOAD:
+        return arena_printf(arena, "the %s '%s' %s", claim->topic, claim->name, claim->observed);
+    case OUTCOME_RUNS:
+        return runs_clause(answering, claim);
+    case OUTCOME_SEEDS:
+    case OUTCOME_DETERMINISM:
+        return claim->observed;
+    case OUTCOME_BASELINE:
+        return baseline_clause(answering, claim);
+    case OUTCOME_UNMET:
+        return arena_printf(arena, "part of the scenario did not take effect (%s)", claim->name);
+    case OUTCOME_FINDING:
+        return arena_printf(arena, "the failure '%s' occurred", claim->name);
+    case OUTCOME_INTERFERENCE:
+    case OUTCOME_UNTESTED:
+        return arena_printf(arena, "%s: %s", claim->observed, claim->message);
+    case OUTCOME_KIND_COUNT:
+        break;
+    }
+    UNREACHABLE();
+}
+
+static enum outcome_question question_of(const struct outcome_claim *claim)
+{
+    if (claim->kind == OUTCOME_THRESHOLD) {
+        return OUTCOME_ASKS_THRESHOLD;
+    }
+    if (claim->kind == OUTCOME_EXPECTATION) {
+        return strcmp(claim->topic, "violation") == 0 ? OUTCOME_ASKS_CORRECTNESS
+                                                      : OUTCOME_ASKS_RECOVERY;
+    }
+    return OUTCOME_ASKS_OTHER;
+}
+
+void answer_claim(struct answering *answering, const struct outcome_claim *claim)
+{
+    const struct outcome *outcome = answering->outcome;
+    uint32_t others = 0;
+    ASSERT(claim->status != EXIT_HELD);
+    bool *is_crossed = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool));
+    uint32_t other_cells = 0;
+    for (uint32_t i = 0; i < outcome->claim_count && claim->status == EXIT_THRESHOLD; i++) {
+        const struct outcome_claim *other = &outcome->claims[i];
+        if (other->status != EXIT_THRESHOLD || other == claim) {
+            continue;
+        }
+        if (other->kind == OUTCOME_THRESHOLD && other->cell != OUTCOME_WHOLE &&
+            other->cell != claim->cell && strcmp(other->name, claim->name) == 0) {
+            is_crossed[other->cell] = true;
+            other_cells++;
+        } else {
+            others++;
+        }
+    }
+    answer_cite(answering, question_of(claim), claim);
+    if (other_cells > 0 && claim->cell != OUTCOME_WHOLE) {
+        is_crossed[claim->cell] = true;
+        answer_say(answering, "%sthe threshold '%s' was crossed",
+                   answer_with_all(answering, is_crossed), claim->name);
+    } else {
+        const bool is_unknown = claim->status == EXIT_UNKNOWN;
+        const char *because = is_unknown ? "the result is unknown, because " : "";
+        const char *with = answer_with(answering, claim->cell);
+        const bool is_about_one_cell = is_unknown && outcome->status != EXIT_UNKNOWN;
+        answer_say(answering, "%s%s%s", is_about_one_cell ? with : because,
+                   is_about_one_cell ? because : with, clause_of(answering, claim));
+    }
+    if (others > 0) {
+        answer_say(answering, "%u other %s also crossed a limit", others,
+                   others == 1 ? "measurement" : "measurements");
+    }
+}

@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Internal interface of the answer: the sentences that every format shows first. answer.c chooses
+ * the sentences, and each kind has a file answer_KIND.c. A sentence states only what the claims and
+ * the question's figures (question.h) support. */
+#ifndef SQUALL_ANALYSIS_ANSWERING_H
+#define SQUALL_ANALYSIS_ANSWERING_H
+
+#include "analysis/answer/question.h"
+#include "analysis/figures/downtime.h"
+#include "analysis/figures/figures.h"
+#include "analysis/tables/outage_review.h"
+#include "sim/base/text.h"
+
+struct answering {
+    const struct asked *asked;
+    const struct figures *figures;
+    const struct outage_review *outages;
+    const struct outcome *outcome;
+    struct arena *arena;
+    struct text text;
+    bool has_subject;         /* `answer` has its question, cell and claim */
+    bool is_status_explained; /* a sentence gives the reason for the exit status */
+    bool has_saturation;      /* a sentence names a saturated resource */
+    size_t change_end;        /* of the last sentence that compares the two positions of the axis */
+    const bool *named;        /* the cells that answer_with_all named last; NULL: none */
+    struct outcome_answer answer;
+};
+
+/* Appends a sentence, given without its full stop. Its first letter is capitalized. */
+void answer_say(struct answering *answering, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+/* Sets the question and its support, unless an earlier sentence has. `cell` may be OUTCOME_WHOLE,
+ * and `claim` NULL. */
+void answer_about(struct answering *answering, enum outcome_question question, uint32_t cell,
+                  const struct outcome_claim *claim);
+
+/* Reports that a sentence states this claim, and makes it the support if there is none yet. */
+void answer_cite(struct answering *answering, enum outcome_question question,
+                 const struct outcome_claim *claim);
+
+/* Records what a sentence says about a figure, and returns the figure's text for that sentence. */
+const char *answer_state(struct answering *answering, struct question_statement statement);
+
+/* answer_figures.c: states the figures of one metric. */
+void answer_metric(struct answering *answering, const struct question_metric *metric);
+/* The same for the most important measured metrics. */
+void answer_measurements(struct answering *answering);
+/* "1, 3 and 5 replicas": the positions of these points. */
+const char *answer_positions(struct answering *answering, const uint32_t *points, uint32_t count);
+
+/* answer_compare.c: says how the figures of two points differ, if they clearly do. */
+void answer_compare(struct answering *answering, const struct question_metric *metric,
+                    uint32_t point, uint32_t other);
+/* Compares the many variants of an estimate at one position. False: nothing was said. */
+bool answer_across(struct answering *answering, const struct question_metric *metric);
+
+/* answer_phrases.c: parts of sentences, in the arena. */
+/* "1 run", "20 runs" */
+const char *answer_runs(struct answering *answering, int64_t runs);
+/* The total in "1 of 20 runs", which is always plural. */
+const char *answer_total(struct answering *answering, int64_t runs);
+/* "a", "a and b", "a, b and c" */
+const char *answer_list(struct answering *answering, const char *const *items, uint32_t count);
+/* "nodes=3", or "'always'" for a name without a key. */
+const char *answer_name(struct answering *answering, uint32_t cell);
+/* "with nodes=3, "; "" for OUTCOME_WHOLE and for a campaign of one cell. */
+const char *answer_with(struct answering *answering, uint32_t cell);
+/* answer_cells.c: the same for one or more cells, by the settings that single them out. */
+const char *answer_with_all(struct answering *answering, const bool *is_member);
+/* The same, with a noun for every action. */
+const char *answer_fault_noun(struct answering *answering, const char *action);
+/* "power loss and network partition": the faults that had an effect; "": none are known. */
+const char *answer_faults(struct answering *answering);
+
+/* answer_checks.c: the clause for the failure of any check. */
+const char *answer_failed_phrase(struct answering *answering, const char *name);
+
+/* Each of these adds its sentences. False: the campaign does not ask that question, and nothing was
+ * added. */
+bool answer_availability(struct answering *answering);
+bool answer_outages(struct answering *answering);
+bool answer_recovery(struct answering *answering);
+bool answer_failed_checks(struct answering *answering);
+bool answer_known_bug(struct answering *answering);
+bool answer_passed_checks(struct answering *answering);
+/* answer_availability.c: says so if an estimate has not run the scenario's programs. */
+void answer_unrun_programs(struct answering *answering);
+/* answer_feedback.c: why real programs did not recover in this cell, if they have hops. */
+void answer_feedback(struct answering *answering, uint32_t cell);
+/* answer_saturation.c: names the busiest resource if the answer so far is a timing failure. */
+void answer_saturation(struct answering *answering);
+/* "The CPU of db was saturated (AMOUNT)". */
+void answer_saturated(struct answering *answering, const char *group, const char *resource,
+                      const char *amount);
+/* answer_status.c: states a claim that did not pass. */
+void answer_claim(struct answering *answering, const struct outcome_claim *claim);
+
+/* answer_error_budget.c: the sentences on one figure of the question, which ends with `last`. */
+void answer_error_budget(struct answering *answering, const struct outcome_downtime *last);
+
+#endif

@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The plain meaning of a pass and of a failure, for each built-in check. A row of check.def without
+ * its PHRASES here does not compile. Each phrase is a clause that "in 13 of 20 runs" can follow. */
+#include "analysis/answer/check_phrases.h"
+
+#include "sim/base/base.h"
+#include "sim/spec/outage_test.h"
+#include "sim/spec/templates.h"
+
+#include <string.h>
+
+#define PHRASES(symbol, passed, failed, runs)                                                      \
+    static const struct check_phrases phrases_##symbol = {passed, failed, runs}
+
+PHRASES(antithesis, "the assertions in the code held", "an assertion in the code failed",
+        "with a failed assertion");
+PHRASES(bank, "the account balances stayed valid", "the account balances were wrong",
+        "with wrong balances");
+PHRASES(causal, "reads were causally consistent", "a read violated causal consistency",
+        "not causally consistent");
+PHRASES(causal_convergence, "clients saw writes in one causal order",
+        "clients did not see writes in one causal order", "without one causal order");
+PHRASES(causal_delivery, "replicas applied updates in causal order",
+        "a replica applied an update before its dependencies", "with updates out of causal order");
+PHRASES(causal_islands, "each side of a partition was causally consistent",
+        "one side of a partition was not causally consistent", "with an inconsistent side");
+PHRASES(causal_memory, "each client saw writes in a stable causal order",
+        "a client did not see writes in a stable causal order", "without a stable causal order");
+PHRASES(confluence, "the delivery order of updates did not affect the results",
+        "the delivery order of updates affected the results", "that depend on delivery order");
+PHRASES(convergence, "the replicas converged", "the replicas diverged", "with diverged replicas");
+PHRASES(counter, "every counter value was possible", "a counter had an impossible value",
+        "with an impossible count");
+PHRASES(leader_stays, "the final leader was stable", "there was no stable leader at the end",
+        "without a stable leader");
+PHRASES(lease, "leases lasted for their time to live", "a lease ended too early or too late",
+        "with a wrong lease time");
+PHRASES(linearizable, "the history was linearizable", "the history was not linearizable",
+        "not linearizable");
+PHRASES(lock, "each lock excluded other clients", "a lock did not exclude other clients",
+        "with a broken lock");
+PHRASES(log, "the log kept every acknowledged record at its offset",
+        "log records were lost, moved, skipped or repeated", "with a wrong log");
+PHRASES(members_caught_up, "every cluster member caught up with the committed log",
+        "a cluster member did not catch up with the committed log", "with a member left behind");
+PHRASES(model_always, "the model's own invariants held", "an invariant of the model was violated",
+        "with a violated invariant");
+PHRASES(monotonic_reads, "reads were monotonic", "a client read an older value after a newer one",
+        "with reads that go back");
+PHRASES(monotonic_writes, "each client's writes took effect in order",
+        "a client's writes took effect out of order", "with reordered writes");
+PHRASES(no_lost_acked_write, "no acknowledged write was lost", "acknowledged writes were lost",
+        "with lost writes");
+PHRASES(pram, "the history was PRAM consistent", "the history was not PRAM consistent",
+        "not PRAM consistent");
+PHRASES(queue, "the queue delivered every acknowledged element once",
+        "the queue lost, duplicated or invented elements", "with wrong queue elements");
+PHRASES(raft_commit_current_term, "leaders counted replicas only for their own term",
+        "a leader committed an entry of an earlier term by counting replicas",
+        "with a commit for an old term");
+PHRASES(raft_committed_durable, "committed entries were durable on a majority",
+        "an entry was committed before it was durable on a majority",
+        "with a commit not yet durable");
+PHRASES(raft_election_safety, "no term had two leaders", "a term had two leaders",
+        "with two leaders in a term");
+PHRASES(raft_leader_append_only, "leaders only appended to their logs",
+        "a leader overwrote or deleted its own log entries", "with a leader's log rewritten");
+PHRASES(raft_leader_completeness, "every leader had all committed entries",
+        "a leader lacked a committed entry", "with a leader missing entries");
+PHRASES(raft_log_matching, "the Raft logs matched", "the Raft logs did not match",
+        "with mismatched logs");
+PHRASES(raft_no_stray_message, "nodes sent messages only to Raft cluster members",
+        "a node sent a message to a non-member of its Raft cluster", "with a stray message");
+PHRASES(raft_vote_once, "no node voted twice in a term", "a node voted twice in a term",
+        "with a double vote");
+PHRASES(read_committed, "transactions satisfied read committed",
+        "transactions violated read committed", "violating read committed");
+PHRASES(read_uncommitted, "transactions satisfied read uncommitted",
+        "transactions violated read uncommitted", "violating read uncommitted");
+PHRASES(read_your_writes, "clients read their own writes", "a client did not read its own write",
+        "with an own write unseen");
+PHRASES(repeatable_read, "transactions satisfied repeatable read",
+        "transactions violated repeatable read", "violating repeatable read");
+PHRASES(revisions, "revisions increased, and reads matched their revisions",
+        "a revision did not increase, or a read did not match its revision",
+        "with a wrong revision");
+PHRASES(sequential, "the history was sequentially consistent",
+        "the history was not sequentially consistent", "not sequentially consistent");
+PHRASES(serializable, "transactions were serializable", "transactions were not serializable",
+        "not serializable");
+PHRASES(set, "the set kept every acknowledged element",
+        "the set lost, duplicated or invented elements", "with wrong set elements");
+PHRASES(snapshot_isolation, "transactions satisfied snapshot isolation",
+        "transactions violated snapshot isolation", "violating snapshot isolation");
+PHRASES(sound_by_type, "the replicated data ended with the correct value",
+        "the replicated data ended with a wrong value", "with a wrong final value");
+PHRASES(sqlite_integrity, "no database was found corrupt", "a database was corrupt",
+        "with a corrupt database");
+PHRASES(state_machine_agreement, "the replicas applied the same commands",
+        "replicas applied different commands or reached different states",
+        "with replicas that disagree");
+PHRASES(stays_writable, "the store accepted updates after the last fault",
+        "the store accepted no more updates", "that stay unwritable");
+PHRASES(strict_serializable, "transactions were strictly serializable",
+        "transactions were not strictly serializable", "not strictly serializable");
+PHRASES(unique_ids, "all IDs were unique", "an ID was issued twice", "with a duplicate ID");
+PHRASES(watch, "watches delivered every change once and in order",
+        "a watch delivered wrong events or missed a change", "with wrong watch events");
+PHRASES(writes_follow_reads, "writes followed the reads before them",
+        "a write became visible without the data that its client had read",
+        "with a write before its reads");
+PHRASES(commands, "the test commands succeeded", "a test command failed", "with a failed command");
+PHRASES(outages, "the requests of each load succeeded again in time",
+        "a load or the calls between programs did not recover in time", "with a lasting outage");
+PHRASES(recovers, "goodput recovered in time", "goodput did not recover in time",
+        "without timely recovery");
+/* Invariants of built-in models. */
+PHRASES(runs, "every program kept running", "a program stopped running", "with a stopped program");
+PHRASES(stays_available, "libraft kept running", "libraft stopped permanently on a node",
+        "in which libraft stopped");
+PHRASES(watch_told, "watchers learned of every change", "a watcher missed a change",
+        "with a missed change");
+PHRASES(view_is_fold, "each view matched its change log", "a view did not match its change log",
+        "with a wrong view");
+PHRASES(no_ghost, "no user of a restarted server stayed listed",
+        "a user of a restarted server stayed listed", "with ghost users");
+
+const struct check_phrases *check_phrases_find(const char *name)
+{
+    static const struct {
+        const char *name;
+        const struct check_phrases *phrases;
+    } rows[] = {
+#define CHECK(symbol, name, evidence, description) {name, &phrases_##symbol},
+#include "analysis/check/check.def"
+#undef CHECK
+        {SPEC_TEMPLATES_CHECK, &phrases_commands},
+        {SPEC_OUTAGE_CHECK, &phrases_outages},
+        {"recovers", &phrases_recovers},
+        {"process.runs", &phrases_runs},
+        {"raft.stays-available", &phrases_stays_available},
+        {"tree.watch-told", &phrases_watch_told},
+        {"living.view-is-fold", &phrases_view_is_fold},
+        {"presence.no-ghost-of-old-process", &phrases_no_ghost},
+    };
+    for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
+        if (strcmp(rows[i].name, name) == 0) {
+            return rows[i].phrases;
+        }
+    }
+    return NULL;
+}
+
+enum check_rank check_rank_of(const char *name)
+{
+    if (strcmp(name, "no-lost-acked-write") == 0) {
+        return CHECK_RANK_LOSS;
+    }
+    const bool is_internal =
+        strchr(name, '.') != NULL || strcmp(name, "state-machine-agreement") == 0;
+    return is_internal ? CHECK_RANK_INTERNAL : CHECK_RANK_VISIBLE;
+}

@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The metrics of a question, and the names of its points and values. */
+#include "analysis/answer/question.h"
+
+#include "analysis/answer/question_build.h"
+#include "analysis/figures/setting_names.h"
+#include "sim/base/base.h"
+
+#include <math.h>
+#include <string.h>
+
+#define DECIMALS_MAX 9
+
+struct question_metric *question_metric(struct question *question, struct arena *arena,
+                                        enum question_source source, const char *title)
+{
+    struct question_metric **link = &question->metrics;
+    while (*link != NULL && strcmp((*link)->title, title) != 0) {
+        link = &(*link)->next;
+    }
+    if (*link == NULL) {
+        const struct question_metric metric = {
+            .title = title,
+            .source = source,
+            .figures = arena_alloc_array(arena, question_point_count(question),
+                                         sizeof(struct question_figure))};
+        *link = arena_memdup(arena, &metric, sizeof(metric));
+    }
+    return *link;
+}
+
+const char *question_point_name(const struct question *question, uint32_t point,
+                                struct arena *arena)
+{
+    const char *variant = question->variants[point / question->position_count];
+    const char *position = question->positions[point % question->position_count];
+    return question->unit != NULL && *variant != '\0'
+               ? arena_printf(arena, "%s (%s)", position, names_unquoted(arena, variant))
+               : names_join(arena, variant, position);
+}
+
+uint32_t question_point_of(const struct question *question, const struct outcome_downtime *estimate)
+{
+    for (const struct question_metric *metric = question->metrics; metric != NULL;
+         metric = metric->next) {
+        for (uint32_t point = 0; point < question_point_count(question); point++) {
+            if (metric->figures[point].estimate == estimate) {
+                return point;
+            }
+        }
+    }
+    return UINT32_MAX;
+}
+
+const char *question_statement_name(enum statement_kind kind)
+{
+    static const char *const names[] = {[STATEMENT_VALUE] = "value",
+                                        [STATEMENT_LEAST] = "least",
+                                        [STATEMENT_MOST] = "most",
+                                        [STATEMENT_MORE] = "more",
+                                        [STATEMENT_OPEN] = "open",
+                                        [STATEMENT_FACTOR] = "factor",
+                                        [STATEMENT_MAIN_CAUSE] = "main-cause",
+                                        [STATEMENT_RECOVERED_AFTER] = "recovered-after",
+                                        [STATEMENT_MITIGATION] = "mitigation"};
+    ASSERT(kind < ARRAY_COUNT(names));
+    return names[kind];
+}
+
+const char *question_percent(struct arena *arena, double fraction)
+{
+    /* Two significant digits of the distance to the nearer end. */
+    const double distance = 100 * fmin(fraction, 1 - fraction);
+    const int decimals =
+        distance > 0 ? (int)fmin(fmax(1 - floor(log10(distance)), 0), DECIMALS_MAX) : 0;
+    return arena_printf(arena, "%.*f%%", decimals, 100 * fraction);
+}
+
+const char *question_duration(struct arena *arena, double seconds)
+{
+    const bool is_short = seconds > 0 && seconds < 1;
+    const double count = is_short ? 1e3 * seconds : seconds;
+    return arena_printf(arena, count < 100 ? "%.3g %s" : "%.0f %s", count, is_short ? "ms" : "s");
+}

@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A campaign's question, with the figures that answer it. The question is derived from the
+ * scenario: the metrics that its estimates, checks and thresholds name, the axis of its sweep, and
+ * the variants that the other swept keys make. The answer's sentences, its table and the first
+ * chart all present these figures. Everything belongs to the outcome's arena. */
+#ifndef SQUALL_ANALYSIS_QUESTION_H
+#define SQUALL_ANALYSIS_QUESTION_H
+
+#include "analysis/figures/downtime.h"
+
+#define QUESTION_ROWS_MAX 40
+
+/* The value of one metric in one configuration. */
+struct question_figure {
+    const char *text; /* "7.9 ms"; NULL: nothing was measured, and the rest is unset */
+    double value; /* seconds, a fraction or a number; infinite: never; NaN: there is only a text */
+    uint32_t cell;
+    bool is_failed; /* it shows a failed check, a crossed threshold or a lack of recovery */
+    const struct outcome_downtime *estimate; /* by the most reliable method; NULL: none */
+};
+
+enum question_source {
+    QUESTION_ESTIMATE,
+    QUESTION_CHECK,
+    QUESTION_RECOVERY,
+    QUESTION_MEASURED,
+    QUESTION_DETAIL, /* only the table shows it */
+};
+
+struct question_metric {
+    const char *title; /* a noun: "median latency" */
+    enum question_source source;
+    bool has_caption;                /* the scenario has its own words for it */
+    bool is_share;                   /* its figures are percentages, which no factor compares */
+    struct question_figure *figures; /* one per point */
+    struct question_metric *next;    /* a less important one */
+};
+
+enum statement_kind {
+    STATEMENT_VALUE,
+    STATEMENT_LEAST, /* no figure of the metric is lower */
+    STATEMENT_MOST,
+    STATEMENT_MORE,   /* it is higher than that of `other`, beyond their confidence intervals */
+    STATEMENT_OPEN,   /* the confidence intervals allow either order of the two */
+    STATEMENT_FACTOR, /* `name` is its ratio to that of `other` */
+    STATEMENT_MAIN_CAUSE,
+    STATEMENT_RECOVERED_AFTER,
+    STATEMENT_MITIGATION, /* `name` ended the overload */
+};
+
+/* What a sentence of the answer says about a figure. */
+struct question_statement {
+    enum statement_kind kind;
+    const struct question_metric *metric;
+    uint32_t point;
+    uint32_t other;   /* MORE, FACTOR and OPEN */
+    const char *name; /* FACTOR, MAIN_CAUSE and MITIGATION */
+    struct question_statement *next;
+};
+
+/* A point is a position in a variant. Its index is variant * position_count + position. */
+struct question {
+    const char *unit;       /* "replica" or "rack" if the positions only count those; else NULL */
+    const char **positions; /* "3 replicas", "preset=none"; one "" without a sweep */
+    const char **variants;  /* "crews=1"; one "" if there are none */
+    const char **settings;  /* estimates: the variants' names without their services */
+    uint32_t position_count;
+    uint32_t variant_count;
+    bool is_curve;           /* the positions are rising replica counts */
+    const char *assumptions; /* the failure rates of an estimate, as a sentence; NULL: none */
+    struct question_metric *metrics;
+    struct question_statement *statements;
+};
+
+static inline uint32_t question_point_count(const struct question *question)
+{
+    return question->variant_count * question->position_count;
+}
+
+/* The variant and the position: "rate=9/s preset=none". */
+const char *question_point_name(const struct question *question, uint32_t point,
+                                struct arena *arena);
+/* The point that shows this estimate; UINT32_MAX: a more reliable method has replaced it. */
+uint32_t question_point_of(const struct question *question,
+                           const struct outcome_downtime *estimate);
+/* "value", "least", ...: the kind in JSON. */
+const char *question_statement_name(enum statement_kind kind);
+
+/* The figures in rows and columns. Of more than QUESTION_ROWS_MAX rows, it has those that differ.
+ */
+struct question_table {
+    const char *title; /* the metric of all columns; NULL: the columns name theirs */
+    const char **rows;
+    const char **columns;
+    const struct question_figure **figures; /* row by row */
+    uint32_t row_count;                     /* 0: the sentences say it all */
+    uint32_t column_count;
+    uint32_t omitted; /* rows */
+};
+
+/* The most compact arrangement. `question` may be NULL. */
+struct question_table question_table_of(const struct question *question, struct arena *arena);
+/* One row for each point, and one column for each metric. */
+struct question_table question_list_of(const struct question *question, struct arena *arena);
+
+#endif

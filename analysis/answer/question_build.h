@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Internal interface between the files that derive a campaign's question. */
+#ifndef SQUALL_ANALYSIS_QUESTION_BUILD_H
+#define SQUALL_ANALYSIS_QUESTION_BUILD_H
+
+#include "analysis/answer/question.h"
+
+struct answering;
+
+/* question_runs.c: the question of a campaign without estimates. Its points are the cells. */
+struct question *question_of_runs(struct answering *answering);
+/* question_estimates.c: its points are the designs. An estimator is no part of a design. */
+struct question *question_of_estimates(struct answering *answering);
+
+/* question_runs.c: true if the mean recovery takes longer than the scenario allows. */
+bool question_recovers_late(const struct answering *answering, uint32_t cell);
+
+/* question_runs.c: true if the recovery test already reports each failure of this check. */
+bool question_repeats_recovery(const struct answering *answering, const char *check);
+
+/* question_runs.c: true if more than a tenth of the requests failed. */
+bool question_has_many_errors(const struct outcome_cell *cell);
+
+/* Returns the metric with this title, and appends it if it is new. */
+struct question_metric *question_metric(struct question *question, struct arena *arena,
+                                        enum question_source source, const char *title);
+/* "14%", "99.97%": never rounded to 0% or 100%. */
+const char *question_percent(struct arena *arena, double fraction);
+/* "7.91 ms", "120 s" */
+const char *question_duration(struct arena *arena, double seconds);
+
+#endif

@@ -1,0 +1,586 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The question of a campaign that runs code. Its metrics are the failed checks, the recovery test
+ * and the metrics of the thresholds. A scenario with none of these asks how its requests fared. The
+ * axis is the last one of the sweep. */
+#include "analysis/answer/question_build.h"
+#include "analysis/answer/stale_reads.h"
+#include "analysis/figures/captions.h"
+#include "analysis/figures/setting_names.h"
+#include "analysis/measure/threshold.h"
+#include "analysis/metastability/metastability.h"
+#include "sim/base/base.h"
+#include "sim/base/text.h"
+
+#include <math.h>
+#include <string.h>
+
+#define NARROW_COLUMNS 3
+#define SHORT_ROWS     3
+#define SUCCESS_RATE   "success rate"
+#define LATENCY_SPREAD 1.5 /* the factor between latencies that is worth a sentence */
+
+/* True if the cells are all pairs of their settings before `split` with those from there on. */
+static bool try_axes(struct question *question, const struct answering *answering, uint32_t split)
+{
+    const struct outcome *outcome = answering->outcome;
+    uint32_t positions = 0;
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        const struct outcome_cell *cell = &outcome->cells[i];
+        const char *variant = names_of_settings(answering->arena, cell, 0, split);
+        const char *position = names_of_settings(answering->arena, cell, split, UINT32_MAX);
+        if (i == 0 || (positions == i && strcmp(variant, question->variants[0]) == 0)) {
+            question->positions[positions++] = position;
+        }
+        if (i % positions == 0) {
+            question->variants[i / positions] = variant;
+        }
+        if (strcmp(variant, question->variants[i / positions]) != 0 ||
+            strcmp(position, question->positions[i % positions]) != 0) {
+            return false;
+        }
+    }
+    ASSERT(positions > 0);
+    question->position_count = positions;
+    question->variant_count = outcome->cell_count / positions;
+    return outcome->cell_count % positions == 0 && (positions > 1 || split == 0);
+}
+
+/* ------------------------------------------------------------------------ checks and recovery */
+
+static struct question_figure runs_figure(const struct answering *answering, uint32_t cell,
+                                          int64_t count)
+{
+    const struct outcome *outcome = answering->outcome;
+    const int64_t runs = outcome->cells[cell].runs;
+    return (struct question_figure){.text = runs == 0
+                                                ? NULL
+                                                : arena_printf(answering->arena, "%lld of %lld",
+                                                               (long long)count, (long long)runs),
+                                    .value = runs == 0 ? 0 : (double)count / (double)runs,
+                                    .cell = cell,
+                                    .is_failed = count > 0};
+}
+
+static const char *check_title(struct answering *answering, const char *name)
+{
+    struct arena *arena = answering->arena;
+    const struct check_phrases *phrases = stale_reads_choose_phrases(answering, name);
+    return phrases != NULL ? names_join_words(arena, "runs", phrases->runs)
+           : text_glob("crash:*", name)
+               ? arena_printf(arena, "runs with a crash (%s)", name + strlen("crash:"))
+               : arena_printf(arena, "runs failing %s", name);
+}
+
+bool question_repeats_recovery(const struct answering *answering, const char *check)
+{
+    bool repeats = strcmp(check, "recovers") == 0;
+    for (uint32_t cell = 0; cell < answering->outcome->cell_count && repeats; cell++) {
+        const struct check_row *row = figures_check(answering->figures, cell, check);
+        repeats =
+            row == NULL || row->violated + row->known <= answering->outcome->cells[cell].arms.stuck;
+    }
+    return repeats;
+}
+
+static void add_check(struct question *question, struct answering *answering,
+                      const struct outcome_check *check)
+{
+    const struct outcome *outcome = answering->outcome;
+    struct question_metric *metric = question_metric(question, answering->arena, QUESTION_CHECK,
+                                                     check_title(answering, check->name));
+    for (uint32_t cell = 0; cell < outcome->cell_count; cell++) {
+        const struct check_row *row = figures_check(answering->figures, cell, check->name);
+        struct question_figure *figure = &metric->figures[cell];
+        /* A check that every run has, such as that for crashes, has a row only if it failed. */
+        if (row != NULL ? !row->is_idle : !check->is_asked) {
+            *figure = runs_figure(answering, cell, row == NULL ? 0 : row->violated + row->known);
+        }
+        const bool is_doubted =
+            outcome->cells[cell].status == EXIT_UNKNOWN || (row != NULL && row->unknown > 0);
+        if (row != NULL && row->is_idle) {
+            *figure = (struct question_figure){.text = "not tested", .value = NAN, .cell = cell};
+        } else if (figure->text != NULL && !figure->is_failed && is_doubted) {
+            figure->text = names_join_words(answering->arena, figure->text, "(inconclusive)");
+        } else if (figure->text != NULL && row != NULL && row->unknown > 0) {
+            figure->text = arena_printf(answering->arena, "%s (%lld undecided)", figure->text,
+                                        (long long)row->unknown);
+        }
+    }
+}
+
+static void add_checks(struct question *question, struct answering *answering)
+{
+    for (enum check_rank rank = 0; rank < CHECK_RANK_COUNT; rank++) {
+        for (uint32_t i = 0; i < answering->outcome->check_count; i++) {
+            const struct outcome_check *check = &answering->outcome->checks[i];
+            if (check_rank_of(check->name) == rank && check->violated + check->known > 0 &&
+                metastability_description(check->name) == NULL &&
+                !question_repeats_recovery(answering, check->name)) {
+                add_check(question, answering, check);
+            }
+        }
+    }
+}
+
+bool question_recovers_late(const struct answering *answering, uint32_t cell)
+{
+    const struct spec_metastability *asked = &answering->asked->cells[cell].spec->metastability;
+    const struct outcome_cell *own = &answering->outcome->cells[cell];
+    return asked->is_within_required && own->fail > 0 &&
+           own->arms.recovery_s * 1e9 > (double)asked->within_ns;
+}
+
+/* "8.8 s", "metastable", or "8.8 s (3 of 5), metastable (2 of 5)". */
+static void add_recovery(struct question *question, struct answering *answering, uint32_t cell)
+{
+    const struct outcome *outcome = answering->outcome;
+    struct arena *arena = answering->arena;
+    const struct outcome_arms *arms = &outcome->cells[cell].arms;
+    const int64_t runs = outcome->cells[cell].runs;
+    const char *text = NULL;
+    for (uint32_t i = 0; i < OUTCOME_VERDICT_COUNT; i++) {
+        const long long count = arms->verdicts[i];
+        if (count == 0) {
+            continue;
+        }
+        const bool is_stuck =
+            i == OUTCOME_UNDECIDED && arms->stuck == runs - arms->verdicts[OUTCOME_STABLE];
+        const char *part = i == OUTCOME_STABLE ? question_duration(arena, arms->recovery_s)
+                           : is_stuck          ? "no recovery"
+                                               : outcome_verdict_name(i);
+        part = count == runs
+                   ? part
+                   : arena_printf(arena, "%s (%lld of %lld)", part, count, (long long)runs);
+        text = text == NULL ? part : arena_printf(arena, "%s, %s", text, part);
+    }
+    const bool is_failed = arms->stuck + arms->verdicts[OUTCOME_UNSTABLE] > 0;
+    if (text != NULL) {
+        question_metric(question, arena, QUESTION_RECOVERY, "time to recover")->figures[cell] =
+            (struct question_figure){.text = text,
+                                     .value = is_failed ? (double)INFINITY : arms->recovery_s,
+                                     .cell = cell,
+                                     .is_failed =
+                                         is_failed || question_recovers_late(answering, cell)};
+    }
+}
+
+/* --------------------------------------------------------------------------------- thresholds */
+
+static bool is_in_microseconds(const struct spec_threshold *threshold)
+{
+    return threshold->limit.metric == THRESHOLD_GAUGE && text_glob("*-us", threshold->gauge.name);
+}
+
+/* The mean of a gauge whose samples are 0 or 1. */
+static bool is_fraction(const struct spec_threshold *threshold)
+{
+    const char *name = threshold->gauge.name;
+    return name != NULL && threshold->limit.aggregation == THRESHOLD_AVG &&
+           (strcmp(name, "client.stale") == 0 || strcmp(name, "client.taken-again") == 0);
+}
+
+static const char *noun_of(struct arena *arena, const struct spec_threshold *threshold)
+{
+    static const char *const nouns[THRESHOLD_METRIC_COUNT] = {
+        [THRESHOLD_RECOVERY] = "recovery time",
+        [THRESHOLD_AMPLIFICATION] = "number of attempts per request",
+        [THRESHOLD_VISIBILITY] = "time until a write is visible",
+        [THRESHOLD_DROPPED] = "unsent requests",
+        [THRESHOLD_ABANDONED] = "abandoned requests",
+        [THRESHOLD_IN_FLIGHT] = "number of in-flight requests"};
+    static const char *const rates[THRESHOLD_METRIC_COUNT] = {
+        [THRESHOLD_RECOVERY] = "share of runs that recovered",
+        [THRESHOLD_SUCCESS] = SUCCESS_RATE,
+        [THRESHOLD_FAILURES] = "failure rate",
+        [THRESHOLD_DROPPED] = "share of unsent requests",
+        [THRESHOLD_METASTABLE] = "share of runs without recovery",
+        [THRESHOLD_VIOLATIONS] = "share of failed runs",
+        [THRESHOLD_GRAY] = "time in gray failure",
+        [THRESHOLD_MCR] = "uptime in the worst window",
+        [THRESHOLD_WORST_SHARD] = "worst shard's success rate",
+        [THRESHOLD_SHARDS_OUT] = "share of unavailable shards",
+        [THRESHOLD_REQUESTS] = "request rate",
+        [THRESHOLD_CONNECTIONS] = "connection rate",
+        [THRESHOLD_ABANDONED] = "share of abandoned requests"};
+    const enum threshold_metric metric = threshold->limit.metric;
+    if (metric == THRESHOLD_GAUGE || metric == THRESHOLD_COUNTER) {
+        static const char *const common[][2] = {{"client.lost-writes", "lost writes"},
+                                                {"client.behind-us", "staleness of reads"},
+                                                {"client.stale", "share of stale reads"},
+                                                {"quorum.read-latency-us", "read latency"},
+                                                {"quorum.write-latency-us", "write latency"},
+                                                {"raft.commit-us", "commit time"},
+                                                {"raft.election-time-us", "election time"},
+                                                {"raft.split-votes", "split votes"},
+                                                {"nodes.agreed-after-us", "time to converge"}};
+        const char *name = threshold->gauge.name;
+        for (uint32_t i = 0; i < ARRAY_COUNT(common); i++) {
+            if (strcmp(name, common[i][0]) == 0) {
+                return common[i][1];
+            }
+        }
+        return arena_strndup(arena, name,
+                             strlen(name) - (is_in_microseconds(threshold) ? strlen("-us") : 0));
+    }
+    const char *noun =
+        (threshold_is_share(&threshold->limit) || threshold->limit.aggregation == THRESHOLD_RATE
+             ? rates
+             : nouns)[metric];
+    return noun != NULL ? noun : threshold->metric;
+}
+
+static const char *aggregated(struct arena *arena, const struct threshold *limit, const char *noun)
+{
+    switch (limit->aggregation) {
+    case THRESHOLD_AVG:
+        return names_join_words(arena, "mean", noun);
+    case THRESHOLD_MIN:
+        return names_join_words(arena, "minimum", noun);
+    case THRESHOLD_MAX:
+        return names_join_words(arena, "maximum", noun);
+    case THRESHOLD_MED:
+        return names_join_words(arena, "median", noun);
+    case THRESHOLD_LAST:
+        return names_join_words(arena, "final", noun);
+    case THRESHOLD_PERCENTILE:
+        return arena_printf(arena, "p%g %s", limit->percentile_milli / 1e3, noun);
+    case THRESHOLD_COUNT:
+        return arena_printf(arena, "number of %s per run", noun);
+    case THRESHOLD_RATE:
+    case THRESHOLD_VALUE:
+        break;
+    }
+    return limit->metric == THRESHOLD_COUNTER ? arena_printf(arena, "number of %s per second", noun)
+                                              : noun;
+}
+
+/* The caption of the threshold's key, or else of its gauge; NULL: none. A gauge can have the name
+ * of a metric, as `harvest` does, and the caption then belongs to the metric. */
+static const char *caption_of(const struct asked *asked, const struct spec_threshold *threshold)
+{
+    const struct run_spec *spec = asked->cells[0].spec;
+    const char *own = captions_find(asked, threshold->text);
+    const char *gauge = own == NULL ? threshold->gauge.name : NULL;
+    for (uint32_t i = 0; i < spec->threshold_count && gauge != NULL; i++) {
+        gauge = strcmp(spec->thresholds[i].text, gauge) == 0 ? NULL : gauge;
+    }
+    return gauge != NULL ? captions_find(asked, gauge) : own;
+}
+
+/* True if a threshold with the same key has another aggregation. A minimum does not count. */
+static bool has_sibling(const struct answering *answering, const struct spec_threshold *own)
+{
+    for (uint32_t i = 0; i < answering->outcome->measurement_count; i++) {
+        const struct spec_threshold *other = answering->outcome->measurements[i].threshold;
+        if (other->limit.aggregation != THRESHOLD_MIN && strcmp(other->text, own->text) == 0 &&
+            (other->limit.aggregation != own->limit.aggregation ||
+             other->limit.percentile_milli != own->limit.percentile_milli)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* "p99 latency (region ireland)". Thresholds with the same title measure the same. */
+static const char *title_of(const struct answering *answering,
+                            const struct spec_threshold *threshold)
+{
+    struct arena *arena = answering->arena;
+    const char *own = captions_find(answering->asked, threshold->text);
+    if (own != NULL) {
+        return has_sibling(answering, threshold) ? aggregated(arena, &threshold->limit, own) : own;
+    }
+    const char *scope = "";
+    for (const char *at = threshold->text + strcspn(threshold->text, "{"); *at == '{' || *at == ',';
+         at += strcspn(at, ",}")) {
+        at += 1 + strspn(at + 1, " ");
+        char *tag = arena_strndup(arena, at, strcspn(at, ",}"));
+        char *colon = strchr(tag, ':');
+        if (colon != NULL && !text_glob("cell:*", tag) && !text_glob("name:*", tag)) {
+            *colon = ' ';
+            scope = names_join_words(arena, scope, tag);
+        }
+    }
+    const char *caption = caption_of(answering->asked, threshold);
+    const char *noun = caption != NULL ? caption : noun_of(arena, threshold);
+    const char *title = is_fraction(threshold) ? noun : aggregated(arena, &threshold->limit, noun);
+    return *scope == '\0' ? title : arena_printf(arena, "%s (%s)", title, scope);
+}
+
+/* The seconds in one unit of the threshold's values; 0: they are no durations. */
+static double unit_s_of(const struct spec_threshold *threshold)
+{
+    const bool is_duration = threshold_rule(&threshold->limit)->kind == VALUE_DURATION &&
+                             !threshold_is_share(&threshold->limit);
+    return is_duration ? 1e-9 : is_in_microseconds(threshold) ? 1e-6 : 0;
+}
+
+static const char *value_text(struct arena *arena, const struct spec_threshold *threshold,
+                              double value)
+{
+    const struct threshold *limit = &threshold->limit;
+    if (isinf(value)) {
+        return "unbounded";
+    }
+    if (threshold_is_share(limit) || is_fraction(threshold)) {
+        return question_percent(arena, value);
+    }
+    if (unit_s_of(threshold) > 0) {
+        return question_duration(arena, value * unit_s_of(threshold));
+    }
+    const char *gauge = threshold->gauge.name;
+    if (gauge != NULL && (text_glob("*-bytes", gauge) || text_glob("*.bytes*", gauge)) &&
+        value >= 1e3) {
+        const bool is_large = value >= 1e6;
+        const double count = value / (is_large ? 1e6 : 1e3);
+        return arena_printf(arena, count < 100 ? "%.3g %s" : "%.0f %s", count,
+                            is_large ? "MB" : "kB");
+    }
+    const bool is_rate =
+        threshold_rule(limit)->kind == VALUE_RATE && limit->aggregation != THRESHOLD_COUNT;
+    return arena_printf(arena, fabs(value) < 100 ? "%.3g%s" : "%.0f%s", value, is_rate ? "/s" : "");
+}
+
+static void add_measurement(struct question *question, const struct answering *answering,
+                            const struct measurement *measured)
+{
+    struct arena *arena = answering->arena;
+    const struct spec_threshold *threshold = measured->threshold;
+    struct question_metric *metric =
+        question_metric(question, arena, QUESTION_MEASURED, title_of(answering, threshold));
+    struct question_figure *figure = &metric->figures[measured->cell];
+    metric->has_caption = caption_of(answering->asked, threshold) != NULL;
+    metric->is_share = threshold_is_share(&threshold->limit) || is_fraction(threshold);
+    const char *text = value_text(arena, threshold, measured->value);
+    /* A rate that is rounded to the limit of its threshold would contradict the verdict. */
+    const double distance = 100 * fabs(measured->value - threshold->limit.value);
+    if (!threshold->is_elsewhere && threshold_is_share(&threshold->limit) && distance > 1e-9 &&
+        strcmp(text, value_text(arena, threshold, threshold->limit.value)) == 0) {
+        figure->text = arena_printf(arena, "%.*f%%", (int)fmax(1, ceil(-log10(distance))),
+                                    100 * measured->value);
+    } else if (measured->is_lower_bound) {
+        figure->text = names_join_words(arena, "at least", text);
+    } else if (figure->text == NULL) {
+        figure->text = text;
+    }
+    figure->value = measured->value * (unit_s_of(threshold) > 0 ? unit_s_of(threshold) : 1);
+    figure->cell = measured->cell;
+    figure->is_failed |= measured->is_crossed;
+}
+
+enum rank { CROSSED, CAPTIONED, USUAL, OMITTED };
+
+static bool is_crossed_anywhere(const struct answering *answering, const struct spec_threshold *own)
+{
+    for (uint32_t i = 0; i < answering->outcome->measurement_count; i++) {
+        const struct measurement *other = &answering->outcome->measurements[i];
+        if (other->is_crossed && strcmp(other->threshold->text, own->text) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A minimum next to another aggregation only brackets it. A scenario that has words for some
+ * metrics keeps the others for its own checking. */
+static enum rank rank_of(const struct answering *answering, const struct measurement *measured,
+                         bool has_captions)
+{
+    const struct spec_threshold *threshold = measured->threshold;
+    const bool has_caption = caption_of(answering->asked, threshold) != NULL;
+    const bool is_minor =
+        (threshold->limit.aggregation == THRESHOLD_MIN && has_sibling(answering, threshold)) ||
+        (has_captions && !has_caption);
+    return measured->is_crossed                                     ? CROSSED
+           : is_minor && !is_crossed_anywhere(answering, threshold) ? OMITTED
+           : has_caption                                            ? CAPTIONED
+                                                                    : USUAL;
+}
+
+static void add_thresholds(struct question *question, struct answering *answering)
+{
+    bool has_captions = false;
+    for (uint32_t i = 0; i < answering->outcome->measurement_count; i++) {
+        const struct measurement *measured = &answering->outcome->measurements[i];
+        has_captions |= caption_of(answering->asked, measured->threshold) != NULL;
+    }
+    /* Within a rank, the metrics keep the scenario's order. */
+    for (enum rank rank = CROSSED; rank < OMITTED; rank++) {
+        for (uint32_t i = 0; i < answering->outcome->measurement_count; i++) {
+            const struct measurement *measured = &answering->outcome->measurements[i];
+            if (rank == rank_of(answering, measured, has_captions)) {
+                add_measurement(question, answering, measured);
+            }
+        }
+    }
+}
+
+/* Runs store a gauge only where a threshold asks for it, and one figure compares nothing. Such a
+ * metric is a detail, which a large table leaves to the list of thresholds. */
+static void demote_lone_figures(struct question *question)
+{
+    const uint32_t points = question_point_count(question);
+    uint32_t column = 0;
+    for (struct question_metric **link = &question->metrics; *link != NULL && points > 1;
+         column++) {
+        struct question_metric *metric = *link;
+        uint32_t count = 0;
+        for (uint32_t i = 0; i < points; i++) {
+            count += metric->figures[i].text != NULL;
+        }
+        const bool is_lone = count == 1 && column > 0 && metric->source == QUESTION_MEASURED;
+        metric->source = is_lone ? QUESTION_DETAIL : metric->source;
+        if (is_lone && (column >= NARROW_COLUMNS || points > SHORT_ROWS)) {
+            *link = metric->next;
+        } else {
+            link = &metric->next;
+        }
+    }
+}
+
+/* ----------------------------------------------------------------------------------- requests */
+
+bool question_has_many_errors(const struct outcome_cell *cell)
+{
+    return 10 * cell->ok < 9 * cell->offered;
+}
+
+static void add_success(struct question *question, const struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        const struct outcome_cell *cell = &outcome->cells[i];
+        if (cell->offered > 0) {
+            const double success = (double)cell->ok / (double)cell->offered;
+            struct question_metric *metric =
+                question_metric(question, answering->arena, QUESTION_MEASURED, SUCCESS_RATE);
+            metric->is_share = true;
+            metric->figures[i] = (struct question_figure){
+                .text = question_percent(answering->arena, success), .value = success, .cell = i};
+        }
+    }
+}
+
+/* Latency alone misleads if many requests fail. */
+static bool hides_errors(const struct answering *answering)
+{
+    bool has_errors = false;
+    for (uint32_t i = 0; i < answering->outcome->measurement_count; i++) {
+        const struct measurement *measured = &answering->outcome->measurements[i];
+        if (measured->threshold->limit.metric != THRESHOLD_LATENCY) {
+            return false;
+        }
+        has_errors |= question_has_many_errors(&answering->outcome->cells[measured->cell]);
+    }
+    return has_errors;
+}
+
+/* Adds the median or p99 of the latency of successful requests, if the configurations differ in it.
+ */
+static void add_latency(struct question *question, struct answering *answering, bool is_tail,
+                        const char *title)
+{
+    const struct outcome *outcome = answering->outcome;
+    struct question_figure *figures =
+        arena_alloc_array(answering->arena, outcome->cell_count, sizeof(*figures));
+    struct interval range = {INFINITY, 0};
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        const double seconds =
+            is_tail ? answering->figures->cells[i].p99_s : answering->figures->cells[i].median_s;
+        if (isfinite(seconds)) {
+            figures[i] = (struct question_figure){
+                .text = question_duration(answering->arena, seconds), .value = seconds, .cell = i};
+            range = (struct interval){fmin(range.low, seconds), fmax(range.high, seconds)};
+        }
+    }
+    if (range.high > LATENCY_SPREAD * range.low) {
+        question_metric(question, answering->arena, QUESTION_MEASURED, title)->figures = figures;
+    }
+}
+
+/* True if the success rates differ by less than 5 percentage points. */
+static bool has_even_success(const struct outcome *outcome)
+{
+    struct interval range = {1, 0};
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        const struct outcome_cell *cell = &outcome->cells[i];
+        const double success = cell->offered > 0 ? (double)cell->ok / (double)cell->offered : 0;
+        range = (struct interval){fmin(range.low, success), fmax(range.high, success)};
+    }
+    return range.high - range.low < 0.05;
+}
+
+static void add_requests(struct question *question, const struct answering *answering,
+                         uint32_t index)
+{
+    const struct outcome *outcome = answering->outcome;
+    struct arena *arena = answering->arena;
+    const struct outcome_cell *cell = &outcome->cells[index];
+    if (cell->offered > 0) {
+        const double attempts = (double)cell->attempts / (double)cell->offered;
+        question_metric(question, arena, QUESTION_DETAIL, "client attempts per request")
+            ->figures[index] = (struct question_figure){
+            .text = arena_printf(arena, "%.2f", attempts), .value = attempts, .cell = index};
+    }
+    if (cell->struck > cell->unclear && cell->offered > 0) {
+        const long long unrecovered = cell->struck - cell->recovered - cell->unclear;
+        question_metric(question, arena, QUESTION_DETAIL, "recovery after the last fault")
+            ->figures[index] = (struct question_figure){
+            .text = unrecovered > 0 ? arena_printf(arena, "none in %lld of %lld", unrecovered,
+                                                   (long long)cell->struck)
+                                    : question_duration(arena, cell->recovery_s),
+            .value = unrecovered > 0 ? (double)INFINITY : cell->recovery_s,
+            .cell = index};
+    }
+    if (outcome->failing > 0 || cell->offered == 0) {
+        question_metric(question, arena, QUESTION_DETAIL, "failed runs")->figures[index] =
+            runs_figure(answering, index, cell->fail);
+    }
+}
+
+static void add_open_runs(struct question *question, const struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    bool has_any = false;
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        has_any |= outcome->cells[i].unknown + outcome->cells[i].error > 0;
+    }
+    for (uint32_t i = 0; i < outcome->cell_count && has_any; i++) {
+        question_metric(question, answering->arena, QUESTION_DETAIL, "runs without a verdict")
+            ->figures[i] =
+            runs_figure(answering, i, outcome->cells[i].unknown + outcome->cells[i].error);
+    }
+}
+
+struct question *question_of_runs(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    struct arena *arena = answering->arena;
+    struct question *question = arena_alloc_array(arena, 1, sizeof(*question));
+    question->positions = arena_alloc_array(arena, outcome->cell_count, sizeof(const char *));
+    question->variants = arena_alloc_array(arena, outcome->cell_count, sizeof(const char *));
+    for (uint32_t split = outcome->cells[0].setting_count; !try_axes(question, answering, split);
+         split--) {
+        ASSERT(split > 0);
+    }
+    add_checks(question, answering);
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        add_recovery(question, answering, i);
+    }
+    add_thresholds(question, answering);
+    demote_lone_figures(question);
+    const bool names_nothing = question->metrics == NULL && !outcome->is_estimate;
+    if (names_nothing && outcome->cell_count > 1 && has_even_success(outcome)) {
+        add_latency(question, answering, false, "median latency of successes");
+        add_latency(question, answering, true, "p99 latency of successes");
+    }
+    if (names_nothing || hides_errors(answering)) {
+        add_success(question, answering);
+    }
+    for (uint32_t i = 0; i < outcome->cell_count && names_nothing; i++) {
+        add_requests(question, answering, i);
+    }
+    add_open_runs(question, answering);
+    return question;
+}

@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "analysis/claims/judging.h"
+
+/* Claims of the whole come first, then those of each cell, by kind. */
+static int compare_claims(const void *left, const void *right)
+{
+    const struct outcome_claim *a = left;
+    const struct outcome_claim *b = right;
+    const uint32_t a_place = a->cell + 1; /* OUTCOME_WHOLE becomes 0 */
+    const uint32_t b_place = b->cell + 1;
+    return a_place != b_place ? (a_place > b_place) - (a_place < b_place)
+                              : (a->kind > b->kind) - (a->kind < b->kind);
+}
+
+/* A run has not passed if one of its checks was never evaluated in the whole cell. */
+void judging_discount_passes(struct judging *judging)
+{
+    const struct outcome *outcome = judging->outcome;
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind != OUTCOME_CHECK || claim->status != EXIT_UNKNOWN) {
+            continue;
+        }
+        const struct check_row *row = figures_check(judging->figures, claim->cell, claim->name);
+        if (row == NULL || row->is_idle || row->unknown == outcome->cells[claim->cell].runs) {
+            struct outcome_cell *cell = &outcome->cells[claim->cell];
+            cell->unknown += cell->pass;
+            cell->pass = 0;
+        }
+    }
+}
+
+void judging_conclude(struct judging *judging)
+{
+    struct outcome *outcome = judging->outcome;
+    vec_sort(&judging->claims, compare_claims);
+    outcome->claim_count = judging->claims.count;
+    outcome->claims = arena_memdup(&outcome->arena, judging->claims.items,
+                                   judging->claims.count * sizeof(struct outcome_claim));
+    outcome->threshold_count = judging->thresholds.count;
+    outcome->thresholds =
+        arena_memdup(&outcome->arena, judging->thresholds.items,
+                     judging->thresholds.count * sizeof(struct results_threshold));
+    outcome->measurement_count = judging->measurements.count;
+    outcome->measurements = arena_memdup(&outcome->arena, judging->measurements.items,
+                                         judging->measurements.count * sizeof(struct measurement));
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        outcome->status = exit_worse(outcome->status, claim->status);
+        if (claim->cell != OUTCOME_WHOLE) {
+            int *status = &outcome->cells[claim->cell].status;
+            *status = exit_worse(*status, claim->status);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Lists the shortest runs that did not pass, with the faults that their seeds chose. */
+#include "analysis/claims/judging.h"
+#include "analysis/figures/replay_commands.h"
+#include "sim/spec/lookup.h"
+#include "sim/spec/mix.h"
+
+#include <stdlib.h>
+
+/* The faults that the seed drew, or else those that were `injected` if the seed chose them. */
+static const char *drawn_text(struct judging *judging, const struct run_spec *spec, uint64_t seed,
+                              const char *injected)
+{
+    if (spec->mix == NULL) {
+        return spec_has_swarm(spec) ? query_text(judging->query, injected) : "";
+    }
+    struct text text;
+    text_init(&text);
+    spec_mix_describe(spec, spec->has_one_history ? 1 : seed, &text);
+    return text_finish(&text, &judging->outcome->arena);
+}
+
+const char *judging_drawn(struct judging *judging, uint32_t cell, uint64_t seed)
+{
+    const struct asked_cell *asked = &judging->asked->cells[cell];
+    const char *injected = "";
+    struct query_rows row =
+        query_select(judging->query, cell,
+                     "SELECT coalesce(group_concat(name, ', '), 'no fault') FROM "
+                     "(SELECT name FROM fault WHERE run_id=%lld GROUP "
+                     "BY name ORDER BY min(ord))",
+                     (long long)results_run_id(judging->query->results, asked->id, seed));
+    while (query_next(&row)) {
+        injected = query_text(judging->query, row.values[0].text);
+    }
+    return drawn_text(judging, asked->spec, seed, injected);
+}
+
+/* The mix's final reset is in no seed's draw, but is the likely cause of a failure soon after it.
+ */
+const char *judging_with_reset(struct judging *judging, const struct outcome_failure *failure)
+{
+    const struct run_spec *spec = judging->asked->cells[failure->cell].spec;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        const struct spec_fault *fault = &spec->faults[i];
+        const double after_s = failure->at_s - (double)fault->at_ns / 1e9;
+        if (spec_mix_is_repair(fault) && fault->mixed->set[0] == '\0' && after_s > -1e-6 &&
+            after_s < 2) {
+            return arena_printf(
+                &judging->outcome->arena,
+                "%s. Just before the failure, the mix reset all connections, as it does in "
+                "every seed. `faultMix: {skip: [reconnect]}` omits that reset",
+                failure->struck);
+        }
+    }
+    return failure->struck;
+}
+
+static void take_failure(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct outcome *outcome = judging->outcome;
+    const struct results_value *values = row->values;
+    const struct asked_cell *asked = &judging->asked->cells[cell];
+    if (outcome->failure_count == OUTCOME_FAILURES_MAX) {
+        return;
+    }
+    struct outcome_failure *failure = &outcome->failures[outcome->failure_count++];
+    *failure = (struct outcome_failure){
+        .cell = cell,
+        .seed = strtoull(values[1].text, NULL, 16),
+        .verdict = query_text(judging->query, values[2].text),
+        .reason = query_text(judging->query, values[3].text),
+        .message = query_text(judging->query, values[4].text),
+        .replay = query_replay(judging->query, cell, values[1].text),
+        .struck =
+            drawn_text(judging, asked->spec, strtoull(values[1].text, NULL, 16), values[8].text),
+        .at_s = values[5].real,
+        .events = values[6].integer,
+        .is_expected = expects_violations(asked) && expects_violation(asked->spec, values[7].text),
+    };
+    failure->struck = judging_with_reset(judging, failure);
+}
+
+/* The shortest come first. An outage test begins with its first seed, which has full length. */
+void judge_failed_runs(struct judging *judging)
+{
+    struct outcome *outcome = judging->outcome;
+    outcome->failures =
+        arena_alloc_array(&outcome->arena, OUTCOME_FAILURES_MAX, sizeof(*outcome->failures));
+    judging_ask(judging,
+                "SELECT r.cell_id, r.seed, r.verdict, r.reason||iif(r.verdict='error', "
+                "coalesce(', after '||v.invariant,''),''), coalesce(v.message, d.message, ''), "
+                "v.sim_ns/1e9, r.events, r.reason, coalesce((SELECT group_concat(name, ', ') FROM "
+                "(SELECT f.name FROM fault f WHERE f.run_id=r.run_id GROUP BY f.name ORDER BY "
+                "min(f.ord))), 'no fault') FROM run r LEFT JOIN violation v ON "
+                "v.run_id=r.run_id AND v.ord=(SELECT min(ord) FROM violation w WHERE "
+                "w.run_id=r.run_id AND w.known=0) LEFT JOIN doubt d ON d.run_id=r.run_id AND "
+                "d.ord=(SELECT min(ord) FROM doubt e WHERE e.run_id=r.run_id) "
+                "WHERE r.verdict<>'pass' ORDER BY iif(r.cell_id IN (SELECT cell_id FROM cell_param "
+                "WHERE name='outages.case'), r.seed, 0), r.events, r.seed, r.cell_id",
+                take_failure);
+}

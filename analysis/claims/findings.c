@@ -1,0 +1,365 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Groups the stored violations by signature. A signature has separate findings for the runs in
+ * which it is new, expected and accepted, because that depends on the configuration and on earlier
+ * failures. The claims of the checks decide the exit status; those of findings only agree with
+ * them.
+ */
+#include "analysis/check/signature.h"
+#include "analysis/claims/judging.h"
+#include "analysis/figures/replay_commands.h"
+#include "analysis/outcome/findings.h"
+#include "sim/base/base.h"
+#include "sim/base/hash.h"
+#include "sim/spec/image_defect.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/outage.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+struct grouping {
+    struct vec items; /* struct outcome_finding */
+    struct map index; /* hash of the signature and the two flags -> index in `items` */
+    struct map runs;  /* the pairs of a finding and a run that were counted */
+};
+
+enum {
+    AT_CELL,
+    AT_SEED,
+    AT_EVENTS,
+    AT_CHECK,
+    AT_MESSAGE,
+    AT_TIME,
+    AT_KNOWN,
+    AT_FIRST,
+    AT_VERDICT,
+    AT_SIGNATURE,
+    AT_STACK
+};
+
+/* Violations are ordered by time. Of simultaneous ones, the known ones come first, and then the
+ * order of discovery decides. A run whose process died has no row for that. */
+static const char violations_sql[] =
+    "SELECT r.cell_id, r.seed, r.events, v.invariant, v.message, v.sim_ns/1e9, v.known, "
+    "NOT EXISTS (SELECT 1 FROM violation w WHERE w.run_id=v.run_id AND iif(w.known=v.known, "
+    "(w.sim_ns, w.ord)<(v.sim_ns, v.ord), w.sim_ns<v.sim_ns+w.known)), r.verdict, "
+    "json_extract(v.detail, '$.signature'), ifnull(json_extract(v.detail, '$.stack'), '') "
+    "FROM violation v CROSS JOIN run r "
+    "USING(run_id) UNION ALL SELECT cell_id, seed, events, reason, '', NULL, 0, NOT EXISTS (SELECT "
+    "1 FROM violation w WHERE w.run_id=r.run_id), verdict, NULL, '' FROM run r "
+    "WHERE verdict<>'pass' AND verdict='error'";
+
+static bool is_expected(const struct judging *judging, uint32_t cell, const char *check,
+                        bool is_death)
+{
+    const struct asked_cell *asked = &judging->asked->cells[cell];
+    const struct check_row *row = figures_check(judging->figures, cell, check);
+    return asked_is_meant(asked, check) ||
+           (expects_violations(asked) && !is_death && row != NULL && row->is_late);
+}
+
+static struct outcome_finding *finding_for(struct judging *judging, struct grouping *grouping,
+                                           const char *signature, bool is_accepted, bool is_meant)
+{
+    const uint64_t key = hash_mix(hash_text(signature), (uint64_t)is_accepted << 1 | is_meant);
+    const uint64_t *index = map_find(&grouping->index, key);
+    if (index != NULL) {
+        return vec_at(&grouping->items, (uint32_t)*index);
+    }
+    map_put(&grouping->index, key, grouping->items.count);
+    struct outcome_finding *finding = vec_push(&grouping->items);
+    *finding = (struct outcome_finding){.signature = query_text(judging->query, signature),
+                                        .is_accepted = is_accepted,
+                                        .example.is_expected = is_meant};
+    return finding;
+}
+
+static bool is_shorter(const struct outcome_failure *a, const struct outcome_failure *b)
+{
+    return a->events != b->events ? a->events < b->events
+           : a->seed != b->seed   ? a->seed < b->seed
+                                  : a->cell < b->cell;
+}
+
+static void take_violation(struct judging *judging, struct grouping *grouping,
+                           const struct query_rows *row)
+{
+    const struct results_value *values = row->values;
+    const char *check = values[AT_CHECK].text;
+    const bool is_accepted = values[AT_KNOWN].integer != 0;
+    const bool is_first = values[AT_FIRST].integer != 0;
+    const bool is_death = values[AT_TIME].type == RESULTS_NULL;
+    struct signature recovered;
+    const char *signature = values[AT_SIGNATURE].text;
+    if (values[AT_SIGNATURE].type == RESULTS_NULL) {
+        recovered = signature_of_stored(check, values[AT_MESSAGE].text);
+        signature = recovered.text;
+    }
+    struct outcome_finding *finding =
+        finding_for(judging, grouping, signature, is_accepted,
+                    !is_accepted && is_expected(judging, row->cell, check, is_death));
+    struct outcome_failure run = {.cell = row->cell,
+                                  .seed = strtoull(values[AT_SEED].text, NULL, 16),
+                                  .at_s = values[AT_TIME].real,
+                                  .events = values[AT_EVENTS].integer,
+                                  .is_expected = finding->example.is_expected};
+    const struct spec_outage *outage = judging->asked->cells[row->cell].spec->outage;
+    const bool has_one_outage = is_first && outage != NULL && outage->service != NULL;
+    const bool is_better = finding->runs == 0 || (is_first != (finding->first_in > 0) ? is_first
+                                                  : has_one_outage != finding->has_one_outage
+                                                      ? has_one_outage
+                                                      : is_shorter(&run, &finding->example));
+    /* Several episodes of one run can have the same failure. */
+    const uint64_t pair = hash_mix(
+        hash_mix((uint64_t)(finding - (struct outcome_finding *)grouping->items.items), row->cell),
+        run.seed);
+    finding->runs += map_find(&grouping->runs, pair) == NULL;
+    map_put(&grouping->runs, pair, 0);
+    finding->first_in += is_first;
+    if (is_better) {
+        run.verdict = query_text(judging->query, values[AT_VERDICT].text);
+        run.reason = query_text(judging->query, check);
+        run.message = query_text(judging->query, values[AT_MESSAGE].text);
+        run.replay = query_replay(judging->query, row->cell, values[AT_SEED].text);
+        finding->example = run;
+        finding->has_one_outage = has_one_outage;
+        finding->stack = query_text(judging->query, values[AT_STACK].text);
+    }
+}
+
+static int compare_findings(const void *left, const void *right)
+{
+    const struct outcome_finding *a = left;
+    const struct outcome_finding *b = right;
+    const int64_t keys[][2] = {{a->is_accepted, b->is_accepted},
+                               {a->example.is_expected, b->example.is_expected},
+                               {b->has_one_outage, a->has_one_outage},
+                               {b->first_in, a->first_in},
+                               {b->runs, a->runs}};
+    for (uint32_t i = 0; i < ARRAY_COUNT(keys); i++) {
+        if (keys[i][0] != keys[i][1]) {
+            return keys[i][0] < keys[i][1] ? -1 : 1;
+        }
+    }
+    return strcmp(a->signature, b->signature);
+}
+
+/* ------------------------------------------------------------------------------- descriptions */
+
+static bool is_listed(const struct spec_known *known, const struct outcome_finding *finding)
+{
+    return known->signature != NULL ? signature_matches(known->signature, finding->signature)
+                                    : strcmp(known->check, finding->example.reason) == 0;
+}
+
+/* Its pattern matches many unrelated failures, and most campaigns never meet it. */
+static bool is_of_image(const struct run_spec *spec, const struct spec_known *known)
+{
+    return known->after != NULL && image_defect_accepted(spec, known->after) != NULL;
+}
+
+static bool is_only_of_image(const struct run_spec *spec, const struct outcome_finding *finding)
+{
+    bool is_only = finding->is_accepted && spec->outage != NULL;
+    for (uint32_t i = 0; i < spec->known_count; i++) {
+        const struct spec_known *known = &spec->known[i];
+        const bool accepts =
+            is_listed(known, finding) || signature_is_consequence(known, finding->signature);
+        is_only &= !accepts || is_of_image(spec, known);
+    }
+    return is_only;
+}
+
+static const char *conditions_of(struct judging *judging, const struct outcome_finding *finding)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const struct run_spec *spec = judging->asked->cells[finding->example.cell].spec;
+    const char *all = "";
+    for (uint32_t i = 0; i < spec->known_count && !finding->is_accepted; i++) {
+        const struct spec_known *known = &spec->known[i];
+        const bool is_own = is_listed(known, finding);
+        const char *own = "";
+        if (is_of_image(spec, known) ||
+            (!is_own && !signature_is_consequence(known, finding->signature))) {
+            continue;
+        }
+        if (known->library != NULL) {
+            own = arena_printf(arena, " with %s", known->library);
+        }
+        if (!is_own) {
+            own = arena_printf(arena, "%s after the failure '%s'", own,
+                               known->signature != NULL ? known->signature : known->check);
+        } else if (known->after != NULL) {
+            own = arena_printf(arena, "%s after %s", own, known->after);
+        }
+        if (*own != '\0') {
+            all = arena_printf(arena, "%s%s%s (%s)", all,
+                               *all == '\0' ? "knownDefects accepts this failure only" : ", or",
+                               own, known->reason);
+        }
+    }
+    return all;
+}
+
+/* Results do not say which `after` event a run had, so the reasons of all such entries are given.
+ */
+static const char *reason_of(struct judging *judging, const struct outcome_finding *finding)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const struct run_spec *spec = judging->asked->cells[finding->example.cell].spec;
+    const char *reasons = NULL;
+    const char *cause = "";
+    for (uint32_t i = 0; i < spec->known_count && finding->is_accepted; i++) {
+        const struct spec_known *known = &spec->known[i];
+        if (is_listed(known, finding)) {
+            const char *own = known->after == NULL ? known->reason
+                                                   : arena_printf(arena, "%s (after %s)",
+                                                                  known->reason, known->after);
+            reasons = reasons == NULL ? own : arena_printf(arena, "%s, or %s", reasons, own);
+            if (known->after == NULL) {
+                break;
+            }
+        } else if (*cause == '\0' && signature_is_consequence(known, finding->signature)) {
+            cause = arena_printf(arena, "a consequence of '%s'",
+                                 known->signature != NULL ? known->signature : known->check);
+        }
+    }
+    return reasons != NULL ? reasons : cause;
+}
+
+static const char *counts_of(struct judging *judging, const struct outcome_finding *finding)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const long long later = finding->runs - finding->first_in;
+    const char *runs = arena_printf(arena, "This failure occurred in %lld of %lld runs",
+                                    (long long)finding->runs, (long long)judging->outcome->runs);
+    return later == 0 ? runs
+           : finding->first_in == 0
+               ? arena_printf(arena, "%s, always after another failure", runs)
+               : arena_printf(
+                     arena, "%s. In %lld of those %lld runs, a different failure occurred earlier",
+                     runs, later, (long long)finding->runs);
+}
+
+static void claim_finding(struct judging *judging, const struct outcome_finding *finding)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const struct outcome_failure *example = &finding->example;
+    const bool is_check =
+        strcmp(finding->signature, example->reason) == 0 && *example->message != 0;
+    if (!finding->is_accepted && (example->is_expected || is_check)) {
+        return; /* the claim of its check says the same */
+    }
+    /* Where a violation is expected, the cell's expectation decides about a run that died. */
+    const bool is_decisive =
+        !finding->is_accepted &&
+        (*example->message != '\0' || !expects_violations(&judging->asked->cells[example->cell]));
+    judging_claim(judging, (struct outcome_claim){
+                               .kind = OUTCOME_FINDING,
+                               .cell = finding->is_accepted ? OUTCOME_WHOLE : example->cell,
+                               .topic = finding->is_accepted ? "accepted" : "new",
+                               .name = finding->is_accepted
+                                           ? arena_printf(arena, "accepted %s", finding->signature)
+                                           : finding->signature,
+                               .observed = finding->is_accepted
+                                               ? arena_printf(arena, "%s; known bug: %s",
+                                                              finding->counts, finding->reason)
+                                               : finding->counts,
+                               .status = is_decisive ? EXIT_CHECK_FAILED : EXIT_HELD,
+                               .message = example->message,
+                               .replay = example->replay,
+                           });
+}
+
+/* ----------------------------------------------------------------------- unmatched signatures */
+
+static bool is_matched(const struct outcome_findings *findings, const char *pattern)
+{
+    for (uint32_t i = 0; i < findings->count; i++) {
+        const struct outcome_finding *finding = &findings->items[i];
+        if (signature_matches(pattern, finding->signature)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void find_unmatched(struct judging *judging, struct outcome_findings *findings)
+{
+    struct vec patterns;
+    struct map seen;
+    vec_init(&patterns, sizeof(const char *), UINT32_MAX);
+    map_init(&seen);
+    for (uint32_t cell = 0; cell < judging->asked->cell_count; cell++) {
+        const struct run_spec *spec = judging->asked->cells[cell].spec;
+        for (uint32_t i = 0; i < spec->known_count; i++) {
+            const char *pattern = spec->known[i].signature;
+            if (pattern == NULL || is_of_image(spec, &spec->known[i]) ||
+                map_find(&seen, hash_text(pattern)) != NULL) {
+                continue;
+            }
+            map_put(&seen, hash_text(pattern), 0);
+            if (is_matched(findings, pattern)) {
+                continue;
+            }
+            vec_append(&patterns, (const void *)&pattern);
+            judging_claim(
+                judging,
+                (struct outcome_claim){
+                    .kind = OUTCOME_FINDING,
+                    .cell = OUTCOME_WHOLE,
+                    .topic = "unmatched",
+                    .name = arena_printf(&judging->outcome->arena, "unmatched %s", pattern),
+                    .observed = "no run showed this known bug; if it is fixed, remove it "
+                                "from knownDefects",
+                    .is_open = true});
+        }
+    }
+    findings->unmatched_count = patterns.count;
+    findings->unmatched = (const char **)arena_memdup(&judging->outcome->arena, patterns.items,
+                                                      patterns.count * sizeof(const char *));
+    map_release(&seen);
+    vec_release(&patterns);
+}
+
+void judge_findings(struct judging *judging)
+{
+    struct arena *arena = &judging->outcome->arena;
+    struct outcome_findings *findings = arena_alloc_array(arena, 1, sizeof(*findings));
+    struct grouping grouping;
+    vec_init(&grouping.items, sizeof(struct outcome_finding), UINT32_MAX);
+    map_init(&grouping.index);
+    map_init(&grouping.runs);
+    struct query_rows row = query_select(judging->query, OUTCOME_WHOLE, "%s", violations_sql);
+    while (query_next(&row)) {
+        take_violation(judging, &grouping, &row);
+    }
+    vec_sort(&grouping.items, compare_findings);
+    findings->count = grouping.items.count;
+    findings->items =
+        arena_memdup(arena, grouping.items.items, findings->count * sizeof(*findings->items));
+    map_release(&grouping.index);
+    map_release(&grouping.runs);
+    vec_release(&grouping.items);
+    uint32_t causes = 0;
+    for (uint32_t i = 0; i < findings->count; i++) {
+        struct outcome_finding *finding = &findings->items[i];
+        finding->reason = reason_of(judging, finding);
+        finding->is_of_image =
+            is_only_of_image(judging->asked->cells[finding->example.cell].spec, finding);
+        finding->conditions = conditions_of(judging, finding);
+        finding->counts = counts_of(judging, finding);
+        finding->example.struck =
+            judging_drawn(judging, finding->example.cell, finding->example.seed);
+        finding->example.struck = judging_with_reset(judging, &finding->example);
+        claim_finding(judging, finding);
+        causes += finding->first_in > 0;
+        findings->is_informative |= causes > 1 || finding->is_accepted ||
+                                    *finding->conditions != '\0' ||
+                                    strcmp(finding->signature, finding->example.reason) != 0;
+    }
+    find_unmatched(judging, findings);
+    judging->outcome->findings = findings;
+}

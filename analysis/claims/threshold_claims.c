@@ -1,0 +1,321 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Evaluates each threshold in every cell that it applies to. Where a violation is expected, it is
+ * only reported. A threshold that was evaluated in no cell proves nothing. */
+#include "analysis/claims/judging.h"
+#include "analysis/figures/compare.h"
+#include "analysis/figures/crossing.h"
+#include "analysis/figures/replay_commands.h"
+#include "analysis/fleet/decompose_store.h"
+#include "analysis/fleet/objective.h"
+#include "analysis/run/own_limits.h"
+#include "sim/base/base.h"
+#include "sim/spec/boot.h"
+#include "sim/spec/interference.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* A threshold of one cell, on its way. */
+struct limit {
+    uint32_t cell;
+    const struct spec_threshold *spec;
+    struct threshold_data *data;
+};
+
+/* False: the threshold is not about this cell. */
+static bool load_estimate(struct judging *judging, const struct limit *limit)
+{
+    const struct spec_estimate_tags *tags = &limit->spec->estimate;
+    const struct asked_cell *cell = &judging->asked->cells[limit->cell];
+    bool is_asked = (tags->machines == 0 || tags->machines == cell->spec->fleet.machines) &&
+                    (tags->cell == NULL || strstr(cell->label, tags->cell) != NULL);
+    if (is_asked && judging->query->is_fine) {
+        judging->query->is_fine = threshold_data_load_estimate(
+            limit->data, judging->query->results, cell->id, tags, &is_asked, judging->query->err);
+    }
+    if (is_asked && limit->data->has_estimate) {
+        limit->data->episodes =
+            outcome_episodes(judging->outcome, limit->cell, &limit->data->estimate);
+    }
+    struct spec_fleet fleet = cell->spec->fleet;
+    fleet.objective.is_stated = true; /* the threshold is worth a large model */
+    for (uint32_t i = 0; is_asked && i < fleet.service_count; i++) {
+        if (limit->spec->limit.metric == THRESHOLD_MISSED_OBJECTIVE &&
+            strcmp(fleet.services[i].name, tags->service) == 0) {
+            limit->data->miss_chance = objective_miss_chance(&fleet, i, limit->data->episodes);
+        }
+    }
+    return is_asked;
+}
+
+/* Loads the difference between the cell and the one that the threshold compares it with. */
+static void load_difference(struct judging *judging, const struct limit *limit)
+{
+    const struct asked_cell *cells = judging->asked->cells;
+    const struct compare_question question = {.left_id = cells[limit->cell].id,
+                                              .right_id = cells[limit->spec->than_cell].id,
+                                              .service = limit->spec->estimate.service};
+    judging->query->is_fine =
+        judging->query->is_fine &&
+        threshold_data_load_difference(limit->data, judging->query->results, &question,
+                                       &limit->spec->limit, judging->query->err);
+}
+
+/* Loads what the threshold looks at besides the runs. False: it is not about this cell. */
+static bool load(struct judging *judging, const struct limit *limit)
+{
+    char metric[RESULT_METRIC_SIZE];
+    if (limit->spec->hop.to != NULL) {
+        judging->query->is_fine = threshold_data_load_hop(limit->data, judging->query->results,
+                                                          judging->asked->cells[limit->cell].id,
+                                                          limit->spec, judging->query->err);
+        return judging->query->is_fine;
+    }
+    if (threshold_metric_of(limit->spec, metric, sizeof(metric)) && judging->query->is_fine) {
+        judging->query->is_fine = threshold_data_load_values(limit->data, judging->query->results,
+                                                             judging->asked->cells[limit->cell].id,
+                                                             metric, judging->query->err);
+    }
+    if (limit->spec->limit.metric == THRESHOLD_FAILURES && judging->query->is_fine) {
+        judging->query->is_fine = threshold_data_load_failed(
+            limit->data, judging->query->results, judging->asked->cells[limit->cell].id,
+            limit->spec->status, judging->query->err);
+    }
+    if (limit->spec->estimate.service != NULL && !load_estimate(judging, limit)) {
+        return false;
+    }
+    if (limit->spec->than != NULL) {
+        load_difference(judging, limit);
+    }
+    return judging->query->is_fine;
+}
+
+/* Points the claim of a crossed threshold to the run with the worst value. */
+static void name_worst_run(struct judging *judging, const struct limit *limit,
+                           struct outcome_claim *claim)
+{
+    struct crossing_run worst = {.is_found = false};
+    const struct decompose_report *episodes = limit->data->episodes;
+    if (limit->spec->estimate.service != NULL && episodes != NULL &&
+        episodes->worst.label[0] != '\0') {
+        claim->seed = episodes->worst.seed;
+        claim->replay =
+            query_replay_episode(judging->query, limit->cell, claim->seed, episodes->worst.label);
+        return;
+    }
+    judging->query->is_fine =
+        judging->query->is_fine &&
+        crossing_find_worst(limit->spec, limit->data, judging->query->results,
+                            judging->asked->cells[limit->cell].id, &worst, judging->query->err);
+    if (worst.is_found) {
+        claim->seed = worst.seed;
+        claim->replay = query_replay(
+            judging->query, limit->cell,
+            arena_printf(&judging->outcome->arena, "0x%016llx", (unsigned long long)worst.seed));
+    }
+}
+
+/* True for a latency that would be higher if the clients had waited longer. */
+static bool is_cut_by_timeouts(const struct limit *limit, double observed)
+{
+    struct threshold reached = limit->spec->limit;
+    reached.comparison = THRESHOLD_LESS_EQUAL;
+    reached.value = observed;
+    return reached.metric == THRESHOLD_LATENCY &&
+           threshold_judge(&reached, limit->data).is_timed_out;
+}
+
+static void claim_limit(struct judging *judging, const struct limit *limit,
+                        const struct threshold_outcome *judged)
+{
+    static const int statuses[] = {EXIT_HELD, EXIT_THRESHOLD, EXIT_UNKNOWN};
+    static const enum results_judgement judgements[] = {RESULTS_HELD, RESULTS_CROSSED,
+                                                        RESULTS_UNSETTLED};
+    const struct asked_cell *cells = judging->asked->cells;
+    const struct asked_cell *cell = &cells[limit->cell];
+    const struct spec_threshold *spec = limit->spec;
+    struct arena *arena = &judging->outcome->arena;
+    const bool is_expected = expects_violations(cell) && judged->verdict != THRESHOLD_HELD;
+    char observed[64];
+    struct outcome_claim claim = {
+        .kind = OUTCOME_THRESHOLD,
+        .cell = limit->cell,
+        .topic = spec->text,
+        .name = arena_printf(arena, "%s: %s", spec->text, spec->expression),
+        .observed =
+            query_text(judging->query, threshold_format(&limit->spec->limit, judged->observed,
+                                                        observed, sizeof(observed))),
+        .value = judged->observed,
+        .needed = judged->trials_needed * spec_boot_size(cell->spec),
+        .boots_needed = spec_shares_boots(cell->spec) ? judged->trials_needed : 0,
+        .status = is_expected ? EXIT_HELD : statuses[judged->verdict],
+        .is_expected = is_expected,
+        .is_open = judged->verdict == THRESHOLD_UNDECIDED,
+        .is_idle = isnan(judged->observed),
+        .gap = judged->is_timed_out ? "client-timeout" : NULL,
+        .names_cell = judged->reason == NULL && spec->than != NULL,
+        .line = spec->place.line,
+        .message =
+            judged->reason != NULL ? judged->reason
+            : spec->than == NULL
+                ? ""
+                : arena_printf(arena, "%s minus %s", judging->outcome->cells[limit->cell].name,
+                               judging->outcome->cells[spec->than_cell].name),
+    };
+    if (spec->limit.aggregation == THRESHOLD_COUNT && judged->observed > 0 &&
+        judging->outcome->cells[limit->cell].runs > 1) {
+        claim.observed = arena_printf(arena, "%s per run on average", observed);
+    }
+    if (judged->verdict == THRESHOLD_CROSSED) {
+        name_worst_run(judging, limit, &claim);
+    }
+    judging_claim(judging, claim);
+    const struct results_threshold row = {cell->id, claim.name, judged->observed,
+                                          judgements[judged->verdict], spec->place.line};
+    vec_append(&judging->thresholds, &row);
+}
+
+/* The rest of the runs might have made up for a rate or a percentile, but not for an extreme. */
+static void doubt_if_cut(const struct judging *judging, const struct limit *limit,
+                         struct threshold_outcome *judged)
+{
+    const enum threshold_aggregation aggregation = limit->spec->limit.aggregation;
+    if (judged->verdict == THRESHOLD_CROSSED && aggregation != THRESHOLD_MIN &&
+        aggregation != THRESHOLD_MAX &&
+        judging->figures->cells[limit->cell].cut == judging->outcome->cells[limit->cell].runs) {
+        judged->verdict = THRESHOLD_UNDECIDED;
+        judged->reason = "a CPU or event limit ended every run";
+    }
+}
+
+static void doubt_if_withheld(const struct judging *judging, const struct limit *limit,
+                              struct threshold_outcome *judged)
+{
+    const struct spec_threshold *spec = limit->spec;
+    if (spec->estimate.service != NULL &&
+        (judging->figures->cells[limit->cell].is_estimate_withheld ||
+         (spec->than != NULL && judging->figures->cells[spec->than_cell].is_estimate_withheld))) {
+        *judged = (struct threshold_outcome){
+            .verdict = THRESHOLD_UNDECIDED, .observed = NAN, .reason = "the estimate is withheld"};
+    }
+}
+
+/* The requests may have failed only because of squall. */
+static void doubt_if_refused(struct judging *judging, const struct limit *limit,
+                             struct threshold_outcome *judged)
+{
+    if (judged->verdict != THRESHOLD_CROSSED || strstr(limit->spec->text, "lost-writes") != NULL) {
+        return;
+    }
+    const struct outcome_cell *cell = &judging->outcome->cells[limit->cell];
+    struct own_limits_counts counts = {.failed = (uint64_t)(cell->offered - cell->ok),
+                                       .timeouts = (uint64_t)cell->unanswered[SQ_E_TIMEOUT]};
+    bool has_lost_service = false;
+    struct query_rows row = query_select(
+        judging->query, limit->cell,
+        "SELECT t.subject, t.kind, sum(t.n) FROM note t CROSS JOIN run r USING(run_id) "
+        "WHERE r.cell_id=?1 GROUP BY 1, 2");
+    while (query_next(&row)) {
+        const enum own_limits_effect effect = own_limits_effect_of(
+            judging->asked->cells[row.cell].spec, row.values[1].text, row.values[0].text);
+        has_lost_service |= effect == OWN_LIMITS_SERVICE;
+        counts.rejected += effect == OWN_LIMITS_REQUESTS ? (uint64_t)row.values[2].integer : 0;
+    }
+    if (has_lost_service || own_limits_cover(counts)) {
+        judged->verdict = THRESHOLD_UNDECIDED;
+        judged->reason = has_lost_service ? "squall made a program fail, or could not log in"
+                                          : "squall itself failed the requests";
+    }
+}
+
+/* `is_judged`: of the scenario's thresholds, by number; set where one is about this cell. */
+static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
+{
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    struct threshold_data data;
+    struct threshold_data scoped; /* of a region or a hop */
+    if (spec->threshold_count == 0 || !judging->query->is_fine) {
+        return;
+    }
+    threshold_data_init(&data);
+    threshold_data_init(&scoped);
+    judging->query->is_fine = threshold_data_load(
+        &data, judging->query->results, judging->asked->cells[cell].id, judging->query->err);
+    for (uint32_t i = 0; i < spec->threshold_count && judging->query->is_fine; i++) {
+        struct limit limit = {.cell = cell, .spec = &spec->thresholds[i], .data = &data};
+        const bool is_of_runs = limit.spec->estimate.service == NULL && limit.spec->than == NULL;
+        if (limit.spec->is_elsewhere && !is_of_runs) {
+            continue;
+        }
+        if (limit.spec->hop.to != NULL) {
+            limit.data = &scoped;
+        } else if (limit.spec->region != NULL) {
+            limit.data = &scoped;
+            judging->query->is_fine =
+                threshold_data_load_region(&scoped, judging->query->results,
+                                           judging->asked->cells[cell].id, limit.spec->region,
+                                           judging->query->err) &&
+                threshold_data_load_waits(&scoped, judging->query->results,
+                                          judging->asked->cells[cell].id, limit.spec->region,
+                                          judging->query->err);
+        }
+        if (!load(judging, &limit)) {
+            continue;
+        }
+        struct threshold_outcome judged = threshold_judge(&limit.spec->limit, limit.data);
+        if (!limit.spec->is_elsewhere) {
+            doubt_if_cut(judging, &limit, &judged);
+            doubt_if_withheld(judging, &limit, &judged);
+            doubt_if_refused(judging, &limit, &judged);
+            claim_limit(judging, &limit, &judged);
+            is_judged[i] = true;
+        }
+        if (is_of_runs && !isnan(judged.observed)) {
+            const struct measurement measured = {
+                .cell = cell,
+                .threshold = limit.spec,
+                .value = judged.observed,
+                .is_crossed = !limit.spec->is_elsewhere && judged.verdict == THRESHOLD_CROSSED,
+                .is_lower_bound =
+                    judged.is_timed_out || is_cut_by_timeouts(&limit, judged.observed)};
+            vec_append(&judging->measurements, &measured);
+        }
+    }
+    threshold_data_release(&data);
+    threshold_data_release(&scoped);
+}
+
+void judge_limits(struct judging *judging)
+{
+    const struct asked *asked = judging->asked;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < asked->cell_count; i++) {
+        const uint32_t more = asked->cells[i].spec->threshold_count;
+        count = more > count ? more : count;
+    }
+    bool *is_judged = calloc(count + 1, sizeof(*is_judged));
+    ASSERT(is_judged != NULL);
+    for (uint32_t i = 0; i < asked->cell_count; i++) {
+        judge_cell(judging, i, is_judged);
+    }
+    const struct run_spec *first = asked->cells[0].spec;
+    for (uint32_t i = 0; i < first->threshold_count && !asked->is_part; i++) {
+        const struct spec_threshold *spec = &first->thresholds[i];
+        if (!is_judged[i] && judging->query->is_fine) {
+            judging_claim(judging, (struct outcome_claim){
+                                       .kind = OUTCOME_THRESHOLD,
+                                       .cell = OUTCOME_WHOLE,
+                                       .topic = spec->text,
+                                       .name = arena_printf(&judging->outcome->arena, "%s: %s",
+                                                            spec->text, spec->expression),
+                                       .observed = "applies to no configuration",
+                                       .value = NAN,
+                                       .status = EXIT_UNKNOWN,
+                                       .line = spec->place.line,
+                                   });
+        }
+    }
+    free(is_judged);
+}
