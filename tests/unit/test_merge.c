@@ -4,7 +4,7 @@
 #include "tests/unit/merge_lab.h"
 #include "tests/unit/snapshot.h"
 
-/* The same files with the bugs of tests/bugs/plants.h (Makefile). */
+/* The same files with the bugs of tests/bugs/plants.h (tests/tests.mk). */
 const struct merge_type *planted_type_find(const char *name);
 
 static enum plant planted;
