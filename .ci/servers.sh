@@ -113,4 +113,5 @@ if [ "${2:-}" = all ]; then
     from_conda conda-duckdb duckdb-cli=1.5.1 bin/duckdb
     from_conda conda-litestream litestream=0.5.10 bin/litestream
     from_conda conda-dotnet dotnet lib/dotnet/dotnet
+    from_conda conda-compose docker-compose bin/docker-compose # for tests/compose/compare.py
 fi

@@ -17,7 +17,7 @@ import pytest
 from xdist.scheduler import LoadScheduling
 
 from runner import item as items
-from runner import records, selection, skips, suites
+from runner import fingerprint, records, selection, skips, suites
 
 RELEASE = 'build/release'
 LOG_LINES = 120  # of a failed item
@@ -32,7 +32,7 @@ def pytest_addoption(parser):
     add('--without', action='append', default=[], metavar='SELECTION', help='leave these items out')
     add('--list', action='store_true', help='print the name, tier and CPU seconds of each selected item')
     add('--failed', action='store_true', help='run only the items that failed when they last ran')
-    add('--resume', action='store_true', help='keep the passes of earlier runs, unless a file has changed since')
+    add('--resume', action='store_true', help='keep each earlier pass whose programs and inputs are unchanged')
     add('--recorded', action='store_true', help='run nothing, and count the latest results of the selected items')
     add('--shard', default='1/1', metavar='I/N', help='run only the Ith of N parts')
     add('--timeout', type=float, metavar='SECONDS',
@@ -51,7 +51,8 @@ class Plan:
         self.build = os.path.relpath(option.build, items.ROOT) if option.build else RELEASE
         self.records = records.Records(option.records)
         self.make_jobs = option.numprocesses or 1
-        known = suites.items(self.build)
+        self.fingerprints = None  # they are taken after the build
+        self.known = known = suites.items(self.build)
         shard = re.fullmatch(r'(\d+)/(\d+)', option.shard)
         if not shard or not 1 <= int(shard[1]) <= int(shard[2]):
             raise pytest.UsageError('--shard must be I/N, with I from 1 to N')
@@ -69,10 +70,16 @@ class Plan:
     def keep(self, names):
         self.items = [item for item in self.items if item.name in names]
 
-    @functools.cached_property
-    def keys(self):
-        """Without and with the pages of the manual."""
-        return [records.state_key(self.build, has_pages, self.option.strict_skips) for has_pages in (False, True)]
+    def fingerprint_of(self, item):
+        if self.fingerprints is None or self.fingerprints.is_outdated(item):
+            self.fingerprints = fingerprint.Fingerprints(self.known, self.build, self.records.directory / 'hashes')
+        return self.fingerprints.of(item)
+
+    def unexpected_skips(self, result):
+        return [skip for skip in result.skips if self.option.strict_skips and not skips.is_expected(skip, self.build)]
+
+    def is_pass(self, result):
+        return result.passed > 0 and not result.failures and not self.unexpected_skips(result)
 
     def make(self):
         """Returns whether the build succeeded."""
@@ -81,9 +88,9 @@ class Plan:
         return self.option.build or not targets or subprocess.run(command, cwd=items.ROOT, check=False).returncode == 0
 
     def run(self, item):
-        key = self.keys[records.reads_pages(item)]
+        key = self.fingerprint_of(item)
         earlier = self.records.load(item.name) if self.option.resume else None
-        if earlier and earlier.key == key and not earlier.failures:
+        if earlier and earlier.key == key and self.is_pass(earlier):
             return dataclasses.replace(earlier, is_resumed=True)
         self.records.save(items.Result(item.name, key, failures=['interrupted']))
         # The recorded time of the lints holds only with their stamps.
@@ -91,12 +98,12 @@ class Plan:
         timeout_s = self.option.timeout or (12 * 3600 if is_open_ended else 600 + 10 * item.seconds)
         with open(self.records.directory / 'lock', 'w') as lock:
             fcntl.flock(lock, fcntl.LOCK_EX if item.is_alone else fcntl.LOCK_SH)
-            result = items.run(item, self.records.path(item.name, '.log'), timeout_s)
-        if self.option.strict_skips:
-            unexpected = [skip for skip in result.skips if not skips.is_expected(skip, self.build)]
-            result.failures += [f'{item.source or item.name}: unexpected skip: {skip}' for skip in unexpected]
-            result.skips = [skip for skip in result.skips if skip not in unexpected]
-        result.key = key
+            result = items.run(item, key, self.records.path(item.name, '.log'), timeout_s)
+        unexpected = self.unexpected_skips(result)
+        result.failures += [f'{item.source or item.name}: unexpected skip: {skip}' for skip in unexpected]
+        result.skips = [skip for skip in result.skips if skip not in unexpected]
+        if self.fingerprints.is_outdated(item):
+            result.key = ''  # it is unknown which contents the item has read
         self.records.save(result)
         return result
 

@@ -14,6 +14,7 @@ CI_OVERHEAD_S = 450  # the builds with warm caches, and idle cores
 BUDGETS_S = {'check': 600, 'ci': 2400 - CI_OVERHEAD_S}
 # CI needs a long test of each of these.
 SAMPLED = (*selection.AREAS, 'server', 'docker', 'controllers', 'sanitized/cli/pods', 'scenario/released')
+BEFORE_RELEASE = ('soak-too-long', 'soak/breaks', 'soak/fresh/13', 'soak/reworded', 'soak/judged-linear', 'soak/theory')
 
 
 def main():
@@ -26,9 +27,12 @@ def main():
         total_s = sum(selection.seconds_of(item) for item in selection.select(items, [tier]))
         print(f'{tier}: {total_s:.0f} of {budget_s} CPU seconds')
         report.check(total_s <= budget_s, f'{tier} takes {total_s:.0f} CPU seconds. Move items to a later tier')
+    release = selection.select(items, ['release'])
+    untimed = sum(item.tier == 'soak' and not item.seconds for item in release)
+    print(f'release: {sum(item.seconds for item in release):.0f} CPU seconds, and {untimed} soak items without a time')
     report.check(names('check') < names('ci') < names('all') < names('release'), 'a tier lacks items of the one before')
     report.check(names('smoke', 'check', 'sample') == names('ci'), 'the phases of .ci/run do not add up to ci')
-    report.check(names('soak-too-long', 'soak/breaks', 'soak/fresh/13') < names('release'), 'release lacks long tests')
+    report.check(names(*BEFORE_RELEASE) < names('release'), 'release lacks long tests')
     for word in SAMPLED:
         report.check(bool(names(word) & names('sample')), f'sample.txt has no item of {word}')
     return report.finish()

@@ -13,10 +13,12 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 SYSTEM_PATH = '/usr/bin:/bin:/usr/sbin:/sbin:/usr/local/bin:/usr/local/sbin'
-# Tests inherit only these variables. Those from CONDA on let micromamba and npm reach their registries.
+# These let micromamba and npm reach their registries.
+NETWORK_VARIABLES = (r'(CONDA|MAMBA)\w*|SSL_CERT_\w+|\w+_CA_BUNDLE|\w+_(proxy|PROXY)|NODE_EXTRA_CA_CERTS|'
+                     r'(npm_config|NPM_CONFIG)_\w+')
+# Tests inherit only these variables.
 INHERITED = re.compile(r'HOME|USER|LOGNAME|TMPDIR|XDG_CACHE_HOME|CCACHE_DIR|CC|EMULATED|SQUALL_UPDATE_SNAPSHOTS|KINDS|'
-                       r'MIRROR|MACHINES_LOG|(CONDA|MAMBA)\w*|SSL_CERT_\w+|\w+_CA_BUNDLE|\w+_(proxy|PROXY)|'
-                       r'NODE_EXTRA_CA_CERTS|(npm_config|NPM_CONFIG)_\w+')
+                       f'MIRROR|MACHINES_LOG|{NETWORK_VARIABLES}')
 GRACE_S = 5  # between SIGTERM, which lets a script remove its files, and SIGKILL
 
 
@@ -29,10 +31,11 @@ class Item:
     source: str = ''  # the file that selects this item
     seconds: float = 0  # of CPU time, as last measured
     reports_cases: bool = True  # if not, the exit status is the only case
-    is_alone: bool = False  # it measures real CPU time, so nothing runs beside it
+    is_alone: bool = False  # nothing runs beside it, as when it measures real CPU time
     is_smoke: bool = False  # it belongs to `smoke`, as all of the tier `quick` does
     is_too_long: bool = False  # it belongs to `soak-too-long`
-    is_before_release: bool = False  # it belongs to `release`, although its tier is `soak`
+    repeats: str = ''  # it only gives that item more seeds, so `release` omits it
+    reads: tuple = ()  # inputs that inputs.py cannot find, because no script names them
     line: int = 0  # only the case at this line of the source counts
 
     def home(self) -> str:
@@ -40,6 +43,10 @@ class Item:
         if self.source and not self.source.endswith('.md'):
             return self.source
         return next((word for word in self.command if word.startswith('tests/')), '')
+
+    def cases(self) -> object:
+        """Returns what selects the cases, apart from the command."""
+        return self.line, self.reports_cases
 
     def resolve(self):
         """Returns the command, and the skips that are known before it runs."""
@@ -49,7 +56,7 @@ class Item:
 @dataclass
 class Result:
     name: str
-    key: str = ''
+    key: str = ''  # the fingerprint of what was tested
     passed: int = 0
     failures: list = field(default_factory=list)  # "FILE:LINE: text"
     skips: list = field(default_factory=list)  # "text: reason"
@@ -124,10 +131,10 @@ def cases_at(cases, first, last):
     return [case for case, line in zip(cases, lines) if line == wanted]
 
 
-def run_cases(item, command, log, timeout_s):
+def run_cases(item, key, command, log, timeout_s):
     """Returns the result, place and text of each case. A command that did not end properly adds a failed case."""
     with tempfile.NamedTemporaryFile('r', prefix='cases.', encoding='utf-8', errors='replace', newline='\n') as file:
-        variables = {'SQUALL_TEST_CASES': file.name}
+        variables = {'SQUALL_TEST_CASES': file.name, 'SQUALL_TEST_FINGERPRINT': key}
         if item.line:
             first, last = statement_lines(item.source, item.line)
             variables['SQUALL_TEST_LAST_LINE'] = str(last)
@@ -156,12 +163,12 @@ def children_cpu_s():
     return usage.ru_utime + usage.ru_stime
 
 
-def run(item, log, timeout_s):
+def run(item, key, log, timeout_s):
     cpu_s, wall_s = children_cpu_s(), time.monotonic()
     command, skips = item.resolve()
-    result = Result(item.name, skips=skips)
+    result = Result(item.name, key, skips=skips)
     log.write_text('')
-    for outcome, place, text in run_cases(item, command, log, timeout_s) if command else []:
+    for outcome, place, text in run_cases(item, key, command, log, timeout_s) if command else []:
         if outcome == 'pass':
             result.passed += 1
         elif outcome == 'skip':

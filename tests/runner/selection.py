@@ -17,10 +17,11 @@ SETS = {
     'extra': lambda item: item.tier in ('sample', 'extra'),
     'all': lambda item: item.tier != 'soak',
     'soak-too-long': lambda item: item.is_too_long,
-    'release': lambda item: item.tier != 'soak' or item.is_too_long or item.is_before_release,
+    'release': lambda item: not item.repeats,
 }
 AREAS = [f'area/{area}' for area in areas.DIRECTORIES]
 SECONDS_UNLISTED = 0.45  # the mean of the items that are too short to be listed in times.txt
+SECONDS_UNLISTED_SOAK = 100  # a guess for a soak item that was never timed, which only orders items and fills shards
 
 
 def by_name(items, word):
@@ -76,12 +77,12 @@ def singles(items, names):
 
 
 def seconds_of(item):
-    return item.seconds or SECONDS_UNLISTED
+    return item.seconds or (SECONDS_UNLISTED_SOAK if item.tier == 'soak' else SECONDS_UNLISTED)
 
 
 def in_order(items):
     """The longest item starts first. One that runs alone starts last, when it has the least to wait for."""
-    return sorted(items, key=lambda item: (item.is_alone, -item.seconds, item.name))
+    return sorted(items, key=lambda item: (item.is_alone, -seconds_of(item), item.name))
 
 
 def shard(items, index, count):

@@ -9,8 +9,8 @@ import statistics
 from pathlib import Path
 
 from runner import areas, selection, units
+from runner.inputs import source_files
 from runner.item import ROOT, Item
-from runner.records import source_files
 
 TIMES = ROOT / 'tests/runner/times.txt'
 RATIOS_MIN = 20  # items from which save_times takes the speed of this host
@@ -43,6 +43,9 @@ BROKEN_IN_CI = {'redis-fork-fails', 'workload'}
 LONG_SCENARIO_S = 2  # a scenario with this time in times.txt is in the tier `extra`; cli/check validates it
 SAMPLED_KEYS = ('time.*', 'outages.*', 'metastability.*')
 SAMPLED_LIBRARIES = ('redis-py-idle', 'requests-token')
+REWORDED_PARTS = 8  # an interruption loses only the parts that are running
+# How the name of a soak item begins, and that of the same test with fewer seeds.
+REPETITIONS = (('^soak/', 'scenario/'), ('^soak/(servers|kubernetes)/', 'server/'), ('^soak/(forks|image)/', r'\1/'))
 SLOW_TIDY = {'headers', 'lints'}
 # Pods, rollouts, and the readers of images, Compose files, manifests, bundles and HTTP also run as sanitized/NAME.
 SANITIZED = {'compose/read', 'kubernetes/read', 'kubernetes/fields', 'cli/pods', 'cli/controllers',
@@ -110,7 +113,7 @@ def break_items(squall):
     for name, subject in subjects.items():
         is_light = name in built_in or name in BROKEN_IN_CI
         yield script(f'{"" if is_light else "soak/"}breaks/{name}', 'tests/scenarios/breaks.py', squall, subject,
-                     tier='extra' if is_light else 'soak', is_before_release=True)
+                     tier='extra' if is_light else 'soak')
 
 
 def tidy_items(build):
@@ -135,6 +138,7 @@ def check_items(build, squall):
     yield script('image/sources', 'tests/image/sources.py', squall)
     yield script('runner', 'tests/runner/test.sh', targets=())
     yield script('budgets', 'tests/runner/budgets.py', targets=())
+    yield script('membership', 'tests/runner/membership.py', targets=())
     yield script('excerpt', 'tests/docs/excerpt_test.py', targets=())
     for path, topic in files(*(f'tests/cli/{area}/*.sh' for area in areas.DIRECTORIES)):
         if topic == 'programs_calibrate':
@@ -142,7 +146,7 @@ def check_items(build, squall):
                        targets=('all', f'{squall}-recorded'))
         else:
             yield Item(f'cli/{topic}', ('bash', path, squall, f'{build}/mine.so'), source=path)
-    for page in (path[len(f'{ROOT}/'):] for path in source_files() if path.endswith('.md')):
+    for page in (path for path in source_files() if path.endswith('.md')):
         yield script(f'docs/{page.removeprefix("docs/").removesuffix(".md")}' if page != 'docs/README.md'
                      else 'docs/index', 'tests/docs/docs.py', squall, page, source=page)
 
@@ -190,6 +194,8 @@ def extra_items(build, squall, extra):
     yield script('omitted', 'tests/platform/omitted.sh', build, targets=('all', f'{build}/bench'))
     for name in ('collapse', 'baseline'):
         yield script(f'theory/{name}', f'tests/theory/{name}.py', squall, 'light')
+    yield script('records', 'tests/runner/records_test.py', targets=())
+    yield script('calibration/tipping', 'tests/calibration/tipping.py', 'compare', targets=())
     yield script('calibration/partition', 'tests/calibration/check.py', squall)
     for name in ('failover', 'saturation', 'resync', 'transport'):
         yield script(f'calibration/{name}', f'tests/calibration/{name}.py', 'check', squall)
@@ -216,18 +222,24 @@ def soak_items(build, squall):
     minio = 'scenarios/compose/minio/minio.yml'
     yield script('soak/compose-minio', 'tests/scenarios/soak.sh', squall, minio, source=minio, is_too_long=True)
     yield script('soak/guests', 'tests/platform/guests.sh', squall, f'{build}/mine.so', 'all', source='')
-    yield script('soak/libraries', 'tests/libraries/libraries.py', '--squall', squall, '--seeds=2', source='',
-                 is_before_release=True)
+    yield script('soak/libraries', 'tests/libraries/libraries.py', '--squall', squall, '--seeds=2', source='')
     yield script('soak/sensitive', 'tests/process/sensitive_sites.py', targets=())
     yield script('soak/image/large', 'tests/image/large.py', squall)
     yield script('soak/golden', 'tests/golden/golden.sh', 'check', 'build/plain/squall', targets=('build-plain',))
     yield script('soak/compose', 'tests/compose/compare.py', f'{build}/compose-print',
                  targets=(f'{build}/compose-print',))
-    yield script('soak/package', 'tests/platform/package.sh', squall, 'whole')
-    yield script('soak/fresh/13', 'tests/platform/fresh_root.sh', '13', targets=(), reports_cases=False,
-                 is_before_release=True)
-    yield script('soak/reworded', 'tests/wording/reworded.sh', build,
-                 targets=('all', f'{build}/unit', f'{squall}-recorded'))
+    # The item `package` also builds in build/deb.
+    yield script('soak/package', 'tests/platform/package.sh', squall, 'whole', is_alone=True)
+    yield script('soak/fresh/13', 'tests/platform/fresh_root.sh', '13', targets=(), reports_cases=False)
+    for part in range(1, REWORDED_PARTS + 1):
+        yield script(f'soak/reworded/{part}', 'tests/wording/reworded.sh', build, f'--shard={part}/{REWORDED_PARTS}',
+                     '-n0', targets=('all', f'{build}/unit', f'{squall}-recorded'))
+
+
+def repeated_by(item: Item, shorter: set[str]) -> str:
+    """Returns the item of `shorter` that a soak item repeats with more seeds, or ''."""
+    names = (re.sub(pattern, name, item.name) for pattern, name in REPETITIONS if re.match(pattern, item.name))
+    return next((name for name in names if name in shorter), '')
 
 
 def items(build):
@@ -245,8 +257,9 @@ def items(build):
               for tier, members in tiers.items() for item in members]
     words = [row[0] for row in rows(ROOT / 'tests/runner/sample.txt')]
     sample = {item.name for item in selection.select([item for item, _ in placed], words)}
+    shorter = {item.name for item, tier in placed if tier != 'soak'}
     return [dataclasses.replace(item, tier='sample' if item.name in sample else tier,
-                                is_smoke=item.is_smoke or tier == 'quick',
+                                is_smoke=item.is_smoke or tier == 'quick', repeats=repeated_by(item, shorter),
                                 seconds=seconds.get(item.name, 0)) for item, tier in placed]
 
 

@@ -115,7 +115,7 @@ fake_failed=$(tests/run --failed --list fake/{passes,hangs} | cut -f1)
 holds 'an interrupted item counts as failed' test "$fake_failed" = fake/hangs
 run 0 '2 passed, 0 failed' fake/passes --resume
 holds 'a passed item does not run again' test "$(wc -l <build/runs)" -eq 1
-for changed in build/release/squall tests/fake/empty.sh; do
+for changed in tests/lib.sh tests/fake/passes.sh; do
     echo >>$changed
     : >build/runs
     run 0 '2 passed, 0 failed' fake/passes --resume

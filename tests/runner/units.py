@@ -11,7 +11,7 @@ from typing import NamedTuple
 from runner.item import ROOT, Item
 
 DECLARATION = re.compile(r'^(LONG_)?TEST\(\s*(\w+),\s*(\w+)\s*\)', re.M)
-# The Makefile builds the tests of only one architecture's instructions.
+# tests/tests.mk builds the tests of only one architecture's instructions.
 OTHER_ARCHITECTURE = 'test_aarch64.c' if platform.machine() == 'x86_64' else 'test_instructions.c'
 
 
@@ -43,11 +43,15 @@ def built_tests(program):
 
 @dataclasses.dataclass(frozen=True)
 class UnitItem(Item):
+    reads: tuple = ('tests/unit',)
     tests: tuple = ()
     absence: str = 'the build omits its model'  # why the program may lack a test
 
     def home(self) -> str:
         return self.tests[0].source
+
+    def cases(self) -> object:
+        return [test.name for test in self.tests]
 
     def resolve(self):
         built = built_tests(self.command[0])

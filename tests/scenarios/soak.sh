@@ -1,6 +1,6 @@
 #!/bin/bash
 # Runs a scenario with all its seeds, and replays one full-length run of every cell from the results file.
-# The results stay in out/soak, and what is there already is not run again.
+# The results stay in out/soak, so an interrupted campaign continues. They are deleted when the programs or inputs change.
 #   soak.sh SQUALL SCENARIO
 set -u
 cd "$(dirname "$0")/../.."
@@ -11,6 +11,11 @@ cd "$(dirname "$0")/../.."
 out=out/soak/$(basename "${2%.*}")
 mkdir -p out/soak
 log=$out.log
+fingerprint=${SQUALL_TEST_FINGERPRINT:-none}
+if ! grep -qsxF "$fingerprint" "$out.fingerprint"; then
+    rm -rf "$out" "$out.project"
+    echo "$fingerprint" >"$out.fingerprint"
+fi
 if ! prepare_example "$2" "$out.project"; then
     finish
     exit

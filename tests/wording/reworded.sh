@@ -1,14 +1,14 @@
 #!/bin/bash
 # Runs tests on a copy of the build whose messages are reworded (tests/wording/reword.py), and lets them rewrite their snapshots.
 # A test that fails quotes a message outside a snapshot. The snapshots are rewritten in a copy of the source tree.
-#   reworded.sh BUILD [SELECTION...]     default: unit tests, commands, manual, importers, scenarios and digests
+#   reworded.sh BUILD [SELECTION...] [OPTION...]     default: unit tests, commands, manual, importers, scenarios and digests
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 # shellcheck source=tests/lib.sh
 . tests/lib.sh
 build=$(realpath "$1")
 shift
-[ $# -gt 0 ] || set -- unit cli docs import scenario golden/release
+[[ ${1:--} != -* ]] || set -- unit cli docs import scenario golden/release "$@"
 copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
 log=$copy/build/log
