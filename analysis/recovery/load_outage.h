@@ -2,7 +2,7 @@
  *
  * What the clients of one load saw in a run of an outage test: before the faults, while the service
  * was away, and afterwards. The loads of such a test send few requests, so the rules count single
- * requests and use no time windows. docs/reference/recovery.md states them for users.
+ * requests and use no time windows. docs/reference/outage-tests.md states them for users.
  *
  * The rule for recovery gives the verdict (recovery_review.h). This module only measures the impact
  * and the times. Its BASELINE is the second half of the time before the first fault. If that has no

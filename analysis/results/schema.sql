@@ -280,7 +280,7 @@ CREATE TABLE IF NOT EXISTS region(
   latency TEXT NOT NULL CHECK(json_valid(latency)),
   PRIMARY KEY(run_id,ord)) STRICT, WITHOUT ROWID;
 -- The TCP traffic from a load or group to one port of a group of real programs, in the dur_ns after the warm-up.
--- docs/reference/recovery.md defines the columns. NULL: not measured.
+-- docs/reference/traffic.md defines the columns. NULL: not measured.
 CREATE TABLE IF NOT EXISTS hop(
   run_id INTEGER NOT NULL REFERENCES run ON DELETE CASCADE, ord INTEGER NOT NULL,
   is_load INTEGER NOT NULL CHECK(is_load IN(0,1)), caller TEXT NOT NULL, callee TEXT NOT NULL, port INTEGER NOT NULL,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The tables of an outage test (docs/reference/recovery.md), for the formats that give them a
+ * The tables of an outage test (docs/reference/outage-tests.md), for the formats that give them a
  * special place. Each enum indexes the values of a row. */
 #ifndef SQUALL_ANALYSIS_OUTAGES_H
 #define SQUALL_ANALYSIS_OUTAGES_H

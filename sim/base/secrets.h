@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The values that this process has read from Secrets, secret files and env files, and those that
- * logins have returned (docs/reference/output-formats.md). The list is global, because all outputs
+ * logins have returned (docs/reference/secrets.md). The list is global, because all outputs
  * must mask them. No simulated event depends on it. */
 #ifndef SQUALL_BASE_SECRETS_H
 #define SQUALL_BASE_SECRETS_H

@@ -44,7 +44,7 @@ STEADY_WRITES = 50
 FAULT_BETWEEN_S = (2, 4)  # the range covers the longest periodic timer, Sentinel's 2 s hello
 # A Sentinel election without a winner is repeated after 10 s. ZooKeeper suspects its leader after 10 s.
 OBSERVED_S = {'etcd': 16, 'redis': 16, 'zookeeper': 20}
-# ZooKeeper's predictions missed the real range (docs/validation.md).
+# ZooKeeper's predictions missed the real range (docs/predictions.md).
 # This limit was chosen afterwards, to detect a larger miss.
 ZOOKEEPER_SHORTFALL_S = 0.2
 ZOOKEEPER_JAR = '/usr/share/java/zookeeper.jar'
