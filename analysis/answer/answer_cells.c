@@ -142,8 +142,13 @@ static const char *choice_text(struct arena *arena, const struct choice *choice)
     return text;
 }
 
-/* "with sessions=false and workload=queue or log"; NULL: the set is no such combination. */
-static const char *product_of(struct answering *answering, const bool *is_member)
+struct product {
+    /* "with sessions=false and workload=queue or log"; NULL: the set is no such combination */
+    const char *text;
+    bool has_alternatives; /* some key has several values */
+};
+
+static struct product product_of(struct answering *answering, const bool *is_member)
 {
     const struct outcome *outcome = answering->outcome;
     struct choice choices[KEYS_MAX];
@@ -151,21 +156,23 @@ static const char *product_of(struct answering *answering, const bool *is_member
         choices[key] = choice_of(outcome, is_member, key);
     }
     if (!selects(outcome, is_member, choices)) {
-        return NULL;
+        return (struct product){.text = NULL};
     }
     const char *text = NULL;
+    bool has_alternatives = false;
     for (uint32_t key = KEYS_MAX; key-- > 0;) {
         const struct choice choice = choices[key];
         choices[key].count = 0;
         if (!selects(outcome, is_member, choices)) {
             choices[key] = choice;
+            has_alternatives |= choice.count > 1;
             const char *own = choice_text(answering->arena, &choice);
             text = text == NULL ? own
                                 : arena_printf(answering->arena, "%s%s and %s", own,
                                                choice.count > 1 ? "," : "", text);
         }
     }
-    return names_join_words(answering->arena, "with", text);
+    return (struct product){names_join_words(answering->arena, "with", text), has_alternatives};
 }
 
 /* A set that has neither one cell nor all. */
@@ -177,13 +184,13 @@ static const char *name_some(struct answering *answering, const bool *is_member,
     for (uint32_t i = 0; i < all; i++) {
         is_other[i] = !is_member[i];
     }
-    const char *product = product_of(answering, is_member);
+    const struct product product = product_of(answering, is_member);
     const bool is_rest = answering->named != NULL && memcmp(answering->named, is_other, all) == 0;
-    if (is_rest && (product == NULL || (count > TERMS_MAX && strstr(product, " or ") != NULL))) {
+    if (is_rest && (product.text == NULL || (count > TERMS_MAX && product.has_alternatives))) {
         return arena_printf(arena, "in the other %u configurations", count);
     }
-    if (product != NULL) {
-        return product;
+    if (product.text != NULL) {
+        return product.text;
     }
     const char *terms = terms_of(answering, is_member, "with");
     const char *exceptions = terms_of(answering, is_other, "");

@@ -23,16 +23,16 @@ struct hops {
 static const char *name_of(struct answering *answering, const struct hops *hops,
                            const union table_value *row)
 {
-    const char *name = row[FEEDBACK_COLUMN_HOP].text;
-    const char *colon = strrchr(name, ':');
-    const size_t length = colon == NULL ? strlen(name) : (size_t)(colon - name);
+    const char *caller = row[FEEDBACK_COLUMN_CALLER].text;
+    const char *callee = row[FEEDBACK_COLUMN_CALLEE].text;
     for (uint32_t i = 0; i < hops->count; i++) {
-        if (hops->rows[i] != row &&
-            strncmp(hops->rows[i][FEEDBACK_COLUMN_HOP].text, name, length + 1) == 0) {
-            return name;
+        const union table_value *other = hops->rows[i];
+        if (other != row && strcmp(other[FEEDBACK_COLUMN_CALLER].text, caller) == 0 &&
+            strcmp(other[FEEDBACK_COLUMN_CALLEE].text, callee) == 0) {
+            return row[FEEDBACK_COLUMN_HOP].text;
         }
     }
-    return arena_strndup(answering->arena, name, length);
+    return arena_printf(answering->arena, "%s -> %s", caller, callee);
 }
 
 /* The row with the highest value in a column, or NULL if all are unknown. */
@@ -98,10 +98,8 @@ static void say_saturated(struct answering *answering, const struct hops *hops)
     const union table_value *busy = highest(hops, FEEDBACK_COLUMN_UTILIZATION);
     const union table_value *pinned = highest(hops, FEEDBACK_COLUMN_QUEUE);
     if (busy != NULL && busy[FEEDBACK_COLUMN_UTILIZATION].number >= USAGE_SATURATED) {
-        const char *subject = busy[FEEDBACK_COLUMN_RESOURCE].text;
-        const size_t group = strcspn(subject, " ");
-        const char *resource = subject + group + (subject[group] == ' ' ? 1 : 0);
-        answer_saturated(answering, arena_strndup(answering->arena, subject, group), resource,
+        answer_saturated(answering, busy[FEEDBACK_COLUMN_CALLEE].text,
+                         busy[FEEDBACK_COLUMN_RESOURCE_KIND].text,
                          arena_printf(answering->arena, "%.0f%% busy",
                                       100 * busy[FEEDBACK_COLUMN_UTILIZATION].number));
     }

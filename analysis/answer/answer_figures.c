@@ -51,6 +51,7 @@ const char *answer_positions(struct answering *answering, const uint32_t *points
 struct survey {
     const struct question_metric *metric;
     const char *subject; /* "the success rate was" */
+    const char *verb;    /* "was" */
     uint32_t count;      /* of figures */
     uint32_t least;
     uint32_t most;
@@ -67,10 +68,11 @@ static struct survey survey_of(struct answering *answering, const struct questio
 {
     const struct question_figure *figures = metric->figures;
     const uint32_t points = question_point_count(answering->answer.data);
+    const char *verb = metric->source == QUESTION_ESTIMATE ? "is" : "was";
     struct survey survey = {.metric = metric,
                             .subject =
-                                arena_printf(answering->arena, "the %s %s", metric->title,
-                                             metric->source == QUESTION_ESTIMATE ? "is" : "was")};
+                                arena_printf(answering->arena, "the %s %s", metric->title, verb),
+                            .verb = verb};
     for (uint32_t i = 0; i < points; i++) {
         if (figures[i].text == NULL) {
             continue;
@@ -181,7 +183,7 @@ static bool say_alike_series(struct answering *answering, const struct survey *s
     }
     answer_say(answering, "for %s, %s %s", question->variants[0], survey->subject,
                series_of(answering, survey, 0));
-    answer_say(answering, "it%s about the same for %s", strrchr(survey->subject, ' '),
+    answer_say(answering, "it %s about the same for %s", survey->verb,
                answer_list(answering, question->variants + 1, question->variant_count - 1));
     return true;
 }
@@ -215,7 +217,7 @@ static void say_series(struct answering *answering, const struct survey *survey)
         const char *list = series_of(answering, survey, variant);
         const char *name = question->variants[variant];
         if (said++ > 0) {
-            answer_say(answering, "for %s, it%s %s", name, strrchr(survey->subject, ' '), list);
+            answer_say(answering, "for %s, it %s %s", name, survey->verb, list);
         } else if (question->unit == NULL) {
             answer_say(answering, "for %s, %s %s", name, survey->subject, list);
         } else {

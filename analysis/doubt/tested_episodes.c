@@ -6,10 +6,10 @@
 #include "analysis/fleet/decompose_store.h"
 #include "analysis/fleet/episode.h"
 #include "analysis/fleet/fleet_quorum.h"
+#include "sim/base/hash.h"
+#include "sim/base/map.h"
 #include "sim/base/order.h"
 #include "sim/spec/judging.h"
-
-#include <string.h>
 
 /* A clause for the observation of episodes. NULL: they evaluate all checks. */
 static const char *name_skipped_checks(struct judging *judging, uint32_t cell)
@@ -59,24 +59,27 @@ static void observe_quorums(struct judging *judging)
 {
     struct arena *arena = &judging->outcome->arena;
     const char *text = "";
+    struct map listed;
+    map_init(&listed);
     for (uint32_t i = 0; i < judging->outcome->decomposition_count; i++) {
         const struct outcome_decomposition *part = &judging->outcome->decompositions[i];
         const struct run_spec *spec = judging->asked->cells[part->cell].spec;
         for (uint32_t slot = 0; slot <= spec->fleet.node_group_count; slot++) {
             const struct fleet_quorum quorum = fleet_quorum_of(spec, slot);
-            const char *own =
-                arena_printf(arena, " %u of %u%s%s,", quorum.needed, quorum.nodes,
-                             spec->group_count > 1 ? " " : "",
-                             spec->group_count > 1 ? spec->groups[quorum.group].name : "");
-            text = quorum.is_observed && strstr(text, own) == NULL
-                       ? arena_printf(arena, "%s%s", text, own)
-                       : text;
+            const char *group = spec->group_count > 1 ? spec->groups[quorum.group].name : "";
+            const uint64_t key = hash_mix(hash_mix(hash_text(group), quorum.needed), quorum.nodes);
+            if (quorum.is_observed && map_find(&listed, key) == NULL) {
+                map_put(&listed, key, 0);
+                text = arena_printf(arena, "%s%s%u of %u%s%s", text, text[0] != '\0' ? ", " : "",
+                                    quorum.needed, quorum.nodes, spec->group_count > 1 ? " " : "",
+                                    group);
+            }
         }
     }
+    map_release(&listed);
     if (text[0] != '\0') {
-        judging_observation(
-            judging, "quorum",
-            arena_printf(arena, "the load needed%.*s replicas", (int)strlen(text) - 1, text));
+        judging_observation(judging, "quorum",
+                            arena_printf(arena, "the load needed %s replicas", text));
     }
 }
 

@@ -23,6 +23,10 @@
     "(SELECT value FROM metric o WHERE o.run_id=m.run_id AND o.name='" prefix                      \
     "'||" SUBJECT(FEEDBACK_CONNECTIONS_AFTER) ")"
 #define MEAN(prefix) ", iif(2*count(" VALUE(prefix) ")>count(*), avg(" VALUE(prefix) "), NULL)"
+/* A column of the hop that the metric `m` is named after. */
+#define OF_HOP(column)                                                                             \
+    ", (SELECT h." column " FROM hop h WHERE h.run_id=m.run_id AND "                               \
+    "h.caller||' -> '||h.callee||':'||h.port=" SUBJECT(FEEDBACK_CONNECTIONS_AFTER) ")"
 
 static const struct table_column columns[FEEDBACK_COLUMN_COUNT] = {
     {COLUMN_NAME, "hop", NULL, "hop", 0},
@@ -39,6 +43,9 @@ static const struct table_column columns[FEEDBACK_COLUMN_COUNT] = {
     {COLUMN_TEXT, "resource", NULL, "busiest resource", 0},
     {COLUMN_SHARE, "utilization", NULL, "utilization", 0},
     {COLUMN_RATIO, "multiplier", NULL, NULL, 0},
+    {COLUMN_TEXT, NULL, NULL, NULL, 0},
+    {COLUMN_TEXT, NULL, NULL, NULL, 0},
+    {COLUMN_TEXT, NULL, NULL, NULL, 0},
 };
 
 /* The ratio also grows if the caller receives fewer requests while its background traffic, such as
@@ -55,15 +62,20 @@ double feedback_table_multiplier(const union table_value *values)
                : NAN;
 }
 
+/* The columns before FEEDBACK_COLUMN_RESOURCE, then the caller and the callee. */
 static void take_hop(struct tabling *tabling, uint32_t cell, const struct results_row *row)
 {
     union table_value values[FEEDBACK_COLUMN_COUNT];
-    ASSERT(row->count == FEEDBACK_COLUMN_RESOURCE);
+    ASSERT(row->count == FEEDBACK_COLUMN_RESOURCE + 2);
     values[FEEDBACK_COLUMN_HOP].text = query_text(tabling->query, row->values[0].text);
-    for (uint32_t i = 1; i < row->count; i++) {
+    for (uint32_t i = 1; i < FEEDBACK_COLUMN_RESOURCE; i++) {
         values[i].number = row->values[i].type == RESULTS_NULL ? NAN : row->values[i].real;
     }
+    const struct results_value *ends = &row->values[FEEDBACK_COLUMN_RESOURCE];
+    values[FEEDBACK_COLUMN_CALLER].text = query_text(tabling->query, ends[0].text);
+    values[FEEDBACK_COLUMN_CALLEE].text = query_text(tabling->query, ends[1].text);
     values[FEEDBACK_COLUMN_RESOURCE].text = "";
+    values[FEEDBACK_COLUMN_RESOURCE_KIND].text = "";
     values[FEEDBACK_COLUMN_UTILIZATION].number = NAN;
     values[FEEDBACK_COLUMN_MULTIPLIER].number = feedback_table_multiplier(values);
     outcome_table_add(tabling->table, tabling->arena, cell, values, ARRAY_COUNT(values));
@@ -73,13 +85,17 @@ static void take_hop(struct tabling *tabling, uint32_t cell, const struct result
 static void take_resource(struct tabling *tabling, uint32_t cell, const struct results_row *row)
 {
     const char *resource = query_text(tabling->query, row->values[0].text);
-    const char *callee =
-        arena_printf(tabling->arena, " -> %.*s:", (int)strcspn(resource, " "), resource);
+    const char *space = strrchr(resource, ' ');
+    if (space == NULL) {
+        return;
+    }
+    const char *group = arena_strndup(tabling->arena, resource, (size_t)(space - resource));
     for (struct table_row *hop = tabling->table->first; hop != NULL; hop = hop->next) {
         union table_value *values = hop->values;
         if (hop->cell == cell && isnan(values[FEEDBACK_COLUMN_UTILIZATION].number) &&
-            strstr(values[FEEDBACK_COLUMN_HOP].text, callee) != NULL) {
+            strcmp(values[FEEDBACK_COLUMN_CALLEE].text, group) == 0) {
             values[FEEDBACK_COLUMN_RESOURCE].text = resource;
+            values[FEEDBACK_COLUMN_RESOURCE_KIND].text = space + 1;
             values[FEEDBACK_COLUMN_UTILIZATION].number = row->values[1].real;
         }
     }
@@ -93,6 +109,7 @@ static void load(struct tabling *tabling, uint32_t cell)
         MEAN(FEEDBACK_RATIO_BEFORE) MEAN(FEEDBACK_RATIO_AFTER)               //
         MEAN(FEEDBACK_FAILED) MEAN(FEEDBACK_ABANDONED)                       //
         MEAN(FEEDBACK_LIMIT) MEAN(FEEDBACK_QUEUE)                            //
+        OF_HOP("caller") OF_HOP("callee")                                    //
         FROM_METRICS(FEEDBACK_CONNECTIONS_AFTER) " ORDER BY m.name";
     static const char resources[] = "SELECT " SUBJECT(FEEDBACK_UTILIZATION) ", avg(m.value)" //
         FROM_METRICS(FEEDBACK_UTILIZATION) " ORDER BY round(avg(m.value), 2) DESC, m.name";

@@ -22,6 +22,10 @@ enum feedback_column {
     FEEDBACK_COLUMN_RESOURCE, /* the busiest one of the called group: "db CPU"; "": none */
     FEEDBACK_COLUMN_UTILIZATION,
     FEEDBACK_COLUMN_MULTIPLIER, /* how much the ratio grew; NaN: the hop does not multiply load */
+    /* The parts of HOP and RESOURCE, which no format shows. */
+    FEEDBACK_COLUMN_CALLER,
+    FEEDBACK_COLUMN_CALLEE,
+    FEEDBACK_COLUMN_RESOURCE_KIND, /* "CPU" */
     FEEDBACK_COLUMN_COUNT
 };
 
