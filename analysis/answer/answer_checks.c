@@ -2,9 +2,9 @@
  *
  * The answer of the checks. A failure names one check: an unexpected failure before an expected
  * one, and lost writes before anything else. A pass names only checks that passed in every run. */
+#include "analysis/answer/answering.h"
 #include "analysis/answer/question_build.h"
 #include "analysis/answer/stale_reads.h"
-#include "analysis/measure/partial_recovery.h"
 #include "analysis/metastability/metastability.h"
 #include "analysis/outcome/findings.h"
 #include "sim/base/order.h"
@@ -26,7 +26,7 @@ static enum outcome_question question_of(const struct outcome_claim *claim)
 
 static const char *passed_phrase(struct answering *answering, const char *name)
 {
-    const struct check_phrases *phrases = stale_reads_chosen_phrases(answering->answer.data, name);
+    const struct check_phrases *phrases = stale_reads_phrases(answering->outcome, name);
     const struct asked *asked = answering->asked;
     int64_t except_ns = 0;
     for (uint32_t i = 0; i < asked->cell_count && strcmp(name, LOST_WRITES) == 0; i++) {
@@ -45,7 +45,7 @@ static const char *passed_phrase(struct answering *answering, const char *name)
 
 const char *answer_failed_phrase(struct answering *answering, const char *name)
 {
-    const struct check_phrases *phrases = stale_reads_chosen_phrases(answering->answer.data, name);
+    const struct check_phrases *phrases = stale_reads_phrases(answering->outcome, name);
     if (strncmp(name, "crash:", strlen("crash:")) == 0) {
         return arena_printf(answering->arena, "a process crashed (%s)", name + strlen("crash:"));
     }
@@ -261,7 +261,8 @@ bool answer_failed_checks(struct answering *answering)
                                             failed.violated == 1 ? " (%lld in that run)"
                                                                  : " (at most %lld in one run)",
                                             (long long)failed.lost_most);
-    const bool is_partial = partial_recovery_is_in(chosen->message);
+    const struct check_row *row = figures_check(answering->figures, chosen->cell, chosen->name);
+    const bool is_partial = row != NULL && row->is_partial;
     answer_cite(answering, question_of(chosen), chosen);
     answer_say(answering, "%s%s in %lld of %s%s", answer_with_all(answering, failed.is_member),
                is_partial ? PARTIAL_RECOVERY_PHRASE : answer_failed_phrase(answering, chosen->name),

@@ -3,7 +3,6 @@
  * Names the busiest resource of the real programs in a configuration that failed a timing verdict.
  * A resource counts only if it was busy while the requests failed or were slow. */
 #include "analysis/answer/answering.h"
-#include "analysis/measure/partial_recovery.h"
 #include "analysis/run/usage_names.h"
 #include "analysis/tables/outages.h"
 #include "analysis/tables/utilization.h"
@@ -72,13 +71,15 @@ static bool is_timing_failure(const struct answering *answering)
         arms->stuck + arms->verdicts[OUTCOME_UNSTABLE] > 0) {
         return true;
     }
-    if (claim == NULL || partial_recovery_is_in(claim->message)) {
+    if (claim == NULL) {
         return false;
     }
     if (claim->kind == OUTCOME_THRESHOLD) {
         return claim->status == EXIT_THRESHOLD && strstr(claim->topic, "lost-writes") == NULL;
     }
-    return claim->kind == OUTCOME_CHECK && strcmp(claim->topic, "eventually") == 0 &&
+    const struct check_row *row = figures_check(answering->figures, claim->cell, claim->name);
+    const bool is_partial = row != NULL && row->is_partial;
+    return claim->kind == OUTCOME_CHECK && strcmp(claim->topic, "eventually") == 0 && !is_partial &&
            (claim->status == EXIT_CHECK_FAILED || claim->is_expected);
 }
 

@@ -17,4 +17,7 @@ const struct check_phrases *check_phrases_find(const char *name);
 enum check_rank { CHECK_RANK_LOSS, CHECK_RANK_VISIBLE, CHECK_RANK_INTERNAL, CHECK_RANK_COUNT };
 enum check_rank check_rank_of(const char *name);
 
+/* Replaces the `failed` phrase of a check of recovery if total goodput recovered. */
+#define PARTIAL_RECOVERY_PHRASE "some requests or calls did not recover in time"
+
 #endif

@@ -3,6 +3,7 @@
  * The question of a campaign that runs code. Its metrics are the failed checks, the recovery test
  * and the metrics of the thresholds. A scenario with none of these asks how its requests fared. The
  * axis is the last one of the sweep. */
+#include "analysis/answer/answering.h"
 #include "analysis/answer/question_build.h"
 #include "analysis/answer/stale_reads.h"
 #include "analysis/figures/captions.h"
@@ -65,7 +66,7 @@ static struct question_figure runs_figure(const struct answering *answering, uin
 static const char *check_title(struct answering *answering, const char *name)
 {
     struct arena *arena = answering->arena;
-    const struct check_phrases *phrases = stale_reads_choose_phrases(answering, name);
+    const struct check_phrases *phrases = stale_reads_phrases(answering->outcome, name);
     return phrases != NULL ? names_join_words(arena, "runs", phrases->runs)
            : text_glob("crash:*", name)
                ? arena_printf(arena, "runs with a crash (%s)", name + strlen("crash:"))

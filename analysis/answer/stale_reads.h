@@ -4,14 +4,10 @@
 #ifndef SQUALL_ANALYSIS_STALE_READS_H
 #define SQUALL_ANALYSIS_STALE_READS_H
 
-#include "analysis/answer/answering.h"
 #include "analysis/answer/check_phrases.h"
+#include "analysis/outcome/outcome.h"
 
 /* The phrases of a check that fit the runs; NULL: it has none. */
-const struct check_phrases *stale_reads_choose_phrases(struct answering *answering,
-                                                       const char *check);
-/* The same, once the outcome has its question. */
-const struct check_phrases *stale_reads_chosen_phrases(const struct question *question,
-                                                       const char *check);
+const struct check_phrases *stale_reads_phrases(const struct outcome *outcome, const char *check);
 
 #endif

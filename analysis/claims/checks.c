@@ -10,23 +10,12 @@
  *
  * Where a violation is expected, violations after a process died count as consequences of that
  * death. An unexpected death fails the cell by itself. */
-#include "analysis/check/evidence.h"
 #include "analysis/claims/judging.h"
 #include "analysis/figures/replay_commands.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/templates.h"
 
 #include <string.h>
-
-/* The message of a run in which the check lacked its evidence; NULL: there was none, or the check
- * has a violation to show. */
-static const char *missing_evidence(const struct check_row *row)
-{
-    const size_t length = strlen(EVIDENCE_PREFIX);
-    const bool is_missing = row->violated == 0 && row->message != NULL &&
-                            strncmp(row->message, EVIDENCE_PREFIX, length) == 0;
-    return is_missing ? row->message + length : NULL;
-}
 
 /* --------------------------------------------------------------------------------------- claims */
 
@@ -51,7 +40,7 @@ static const char *describe(struct judging *judging, const struct check_row *row
     }
     if (row->unknown > 0) {
         return arena_printf(arena, "%s in %lld of %lld runs",
-                            missing_evidence(row) != NULL ? "not evaluated" : "undecided",
+                            row->missing != NULL ? "not evaluated" : "undecided",
                             (long long)row->unknown, runs);
     }
     if (row->is_idle) {
@@ -68,7 +57,7 @@ static const char *gap_of(const struct check_row *row)
     if (row->is_idle) {
         return "not-exercised";
     }
-    if (missing_evidence(row) == NULL) {
+    if (row->missing == NULL) {
         return NULL;
     }
     return row->gap != NULL ? row->gap : "missing-evidence";
@@ -82,7 +71,6 @@ static void claim_check(struct judging *judging, const struct check_row *row,
     const bool is_consequence = row->is_late && expects_violations(cell);
     const bool is_expected =
         row->violated > 0 && (is_consequence || asked_is_meant(cell, row->name));
-    const char *missing = missing_evidence(row);
     const bool is_open = row->violated == 0 && (row->unknown > 0 || row->runs == 0);
     judging_claim(judging, (struct outcome_claim){
                                .kind = OUTCOME_CHECK,
@@ -97,9 +85,9 @@ static void claim_check(struct judging *judging, const struct check_row *row,
                                .is_open = is_open || row->is_idle,
                                .is_idle = row->is_idle,
                                .line = check != NULL ? check->place.line : 0,
-                               .message = row->is_idle      ? "no run exercised this check"
-                                          : missing != NULL ? missing
-                                                            : row->message,
+                               .message = row->is_idle           ? "no run exercised this check"
+                                          : row->missing != NULL ? row->missing
+                                                                 : row->message,
                                .replay = query_replay(judging->query, row->cell, row->seed),
                                .gap = gap_of(row),
                            });
@@ -122,7 +110,7 @@ static void claim_cell(struct judging *judging, uint32_t cell)
  * hold or lacked its evidence, or one that an image or a program's options have brought. */
 static bool is_shown(const struct check_row *row)
 {
-    return row->violated > 0 || missing_evidence(row) != NULL || row->is_implied ||
+    return row->violated > 0 || row->missing != NULL || row->is_implied ||
            spec_implied_index(row->name) < SPEC_IMPLIED_COUNT;
 }
 
@@ -200,8 +188,9 @@ static void sum_checks(struct judging *judging)
             total->known += row->known;
             total->unknown += row->unknown;
             total->comparisons += row->comparisons;
+            total->is_partial |= row->is_partial;
             total->idle += row->is_idle ? 1 : 0;
-            total->missing = total->missing != NULL ? total->missing : missing_evidence(row);
+            total->missing = total->missing != NULL ? total->missing : row->missing;
         }
     }
 }

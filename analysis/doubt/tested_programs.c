@@ -43,10 +43,11 @@ void observe_service(struct testing *testing, struct part *part, const struct ru
                 testing_observation(testing, part)->max == SERVICE_COMPLETED)) {
         part->state = PART_CLEARED;
     } else {
-        testing_explain(testing, part);
+        const struct part_note *note = testing_explain(testing, part);
         /* A program whose calls have stopped is still running, so it is no one-shot job. */
-        if (lowest == SERVICE_BROKEN && part->gap != NULL &&
-            strstr(part->gap, "did not recover") != NULL) {
+        if (lowest == SERVICE_BROKEN && note != NULL &&
+            query_fact(testing->judging->query, part->cell, note->seed, FACT_STOPPED_CALLS,
+                       part->name) > 0) {
             part->remedy =
                 "see why with --program-log; an 'eventually' check on goodput makes this a failure";
         }

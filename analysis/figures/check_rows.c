@@ -2,7 +2,7 @@
  *
  * Counts, for each check and cell, the runs that violated it or left it undecided.
  *
- * A check needs evidence before it can pass. A single run may lack that by chance, so some evidence
+ * A check needs evidence before it can pass. A single run may lack that at random, so some evidence
  * is required only once per cell. If no run of the cell has it, all its runs count as undecided for
  * that check. A check that compared nothing at all is idle.
  *
@@ -82,6 +82,24 @@ static void take_example(struct loading *loading, uint32_t cell, const struct re
     }
 }
 
+static void load_example_facts(struct loading *loading)
+{
+    for (uint32_t i = 0; i < loading->figures->rows.count; i++) {
+        struct check_row *row = vec_at(&loading->figures->rows, i);
+        if (row->seed == NULL) {
+            continue;
+        }
+        if (row->violated > 0) {
+            row->is_partial = query_fact(loading->query, row->cell, row->seed,
+                                         FACT_PARTIAL_RECOVERY, row->name) > 0;
+        } else {
+            const size_t offset =
+                query_fact(loading->query, row->cell, row->seed, FACT_MISSING_EVIDENCE, row->name);
+            row->missing = offset > 0 ? row->message + strnlen(row->message, offset) : NULL;
+        }
+    }
+}
+
 static void take_late(struct loading *loading, uint32_t cell, const struct results_row *row)
 {
     struct check_row *found = row_of(loading->figures, cell, row->values[1].text);
@@ -103,8 +121,7 @@ static void doubt_checks(struct loading *loading, uint32_t cell, const char *mes
         if (check->cell == cell && check->violated + check->known + check->unknown == 0 &&
             !check->is_idle && (needs & kind) != 0) {
             check->unknown = check->runs;
-            check->message =
-                arena_printf(&loading->outcome->arena, "%s%s", EVIDENCE_PREFIX, message);
+            check->missing = message;
             check->gap = gap;
         }
     }
@@ -345,6 +362,7 @@ void load_check_rows(struct loading *loading)
                 "min(printf('%020d%s', r.events, r.seed)) FROM violation v CROSS JOIN run r "
                 "USING(run_id) WHERE v.known=0 GROUP BY r.cell_id, v.invariant",
                 take_example);
+    load_example_facts(loading);
     loading_ask(
         loading,
         "SELECT r.cell_id, v.invariant FROM violation v CROSS JOIN run r USING(run_id) "
@@ -363,5 +381,7 @@ void load_check_rows(struct loading *loading)
                 take_unread_fault);
     doubt_without_evidence(loading);
     load_lost(loading);
-    loading->figures->stale_reads = count_stale_reads(loading);
+    const struct stale_reads runs = count_stale_reads(loading);
+    loading->figures->stale_reads = runs;
+    loading->outcome->has_only_stale_reads = runs.stale > 0 && runs.stale == runs.failed;
 }

@@ -27,8 +27,10 @@ struct check_row {
     bool is_late;     /* it was violated only in runs in which a process had died before */
     const char *seed; /* seed of the shortest violating run, or else undecided run; NULL: none */
     const char *message;
-    const char *gap;   /* identifier of the evidence that the whole cell lacks; NULL: none */
-    int64_t lost_most; /* acknowledged writes that one run lost; 0: not counted */
+    bool is_partial;     /* that run failed a check of recovery, although total goodput recovered */
+    const char *missing; /* the evidence that was lacking; NULL: none, or the check was violated */
+    const char *gap;     /* identifier of the evidence that the whole cell lacks; NULL: none */
+    int64_t lost_most;   /* acknowledged writes that one run lost; 0: not counted */
 };
 
 /* The runs of a cell that has an expected verdict of the recovery test. */

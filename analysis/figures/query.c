@@ -2,6 +2,7 @@
 #include "analysis/figures/query.h"
 
 #include "analysis/outcome/outcome.h"
+#include "analysis/results/facts.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/vec.h"
@@ -24,6 +25,18 @@ struct query query_of(struct results *results, const struct asked *asked, struct
 const char *query_text(struct query *query, const char *text)
 {
     return arena_strdup(query->arena, text);
+}
+
+size_t query_fact(struct query *query, uint32_t cell, const char *seed, enum fact fact,
+                  const char *subject)
+{
+    const int64_t run_id =
+        results_run_id(query->results, query->asked->cells[cell].id, strtoull(seed, NULL, 16));
+    size_t value = 0;
+    query->is_fine =
+        query->is_fine &&
+        facts_read(query->results, (struct fact_key){run_id, fact, subject}, &value, query->err);
+    return value;
 }
 
 const char *query_literal(struct query *query, const char *text)

@@ -7,6 +7,7 @@
 
 #include "analysis/outcome/asked.h"
 #include "analysis/results/cursor.h"
+#include "analysis/run/fact.h"
 #include "sim/base/arena.h"
 
 struct query_place {
@@ -45,6 +46,9 @@ struct query_rows query_select(struct query *query, uint32_t cell, const char *f
 bool query_next(struct query_rows *rows);
 /* The sum of the last column. */
 int64_t query_sum(struct query_rows rows);
+/* A fact of the cell's run with this seed, such as "0x01"; 0: the run lacks it. */
+size_t query_fact(struct query *query, uint32_t cell, const char *seed, enum fact fact,
+                  const char *subject);
 /* The text as a string literal of SQL. */
 const char *query_literal(struct query *query, const char *text);
 /* A copy that lasts as long as the outcome. */

@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/fleet/episode_choice.h"
 
+#include "analysis/results/facts.h"
+
 #include <stdio.h>
 #include <string.h>
 
 #define OPTION " --episode "
 
-const char *episode_label_in(const char *text)
+const char *episode_label_in(const char *command)
 {
-    const char *last = strrchr(text, ' ');
+    const char *last = strrchr(command, ' ');
     const size_t length = strlen(OPTION);
-    return last != NULL && (size_t)(last + 1 - text) >= length &&
+    return last != NULL && (size_t)(last + 1 - command) >= length &&
                    strncmp(last + 1 - length, OPTION, length) == 0
                ? last + 1
                : NULL;
@@ -29,14 +31,24 @@ bool episode_choose(struct results *results, int64_t run_id, const char *label,
 {
     static const char sql[] =
         "SELECT class||'#'||number AS label, trace_hash FROM episode WHERE run_id=CAST(?1 AS "
-        "INTEGER) AND iif(?2<>'', label=?2, (SELECT message FROM violation WHERE run_id=CAST(?1 AS "
-        "INTEGER) AND known=0 ORDER BY ord LIMIT 1) GLOB '*" OPTION "'||label)";
-    char id[24];
+        "INTEGER) AND iif(?2<>'', label=?2, 1+ord=CAST(?3 AS INTEGER))";
     int64_t tables = 0;
-    (void)snprintf(id, sizeof(id), "%lld", (long long)run_id);
-    const char *const parameters[] = {id, label != NULL ? label : ""};
     *choice = (struct episode_choice){0};
-    return results_query_integer(results, "SELECT count(*) FROM sqlite_schema WHERE name='episode'",
-                                 0, &tables, err) &&
-           (tables == 0 || results_query(results, sql, parameters, 2, take_episode, choice, err));
+    if (!results_query_integer(results, "SELECT count(*) FROM sqlite_schema WHERE name='episode'",
+                               0, &tables, err)) {
+        return false;
+    }
+    if (tables == 0) {
+        return true;
+    }
+    size_t failed = 0;
+    if (!facts_read(results, (struct fact_key){run_id, FACT_FAILED_EPISODE, ""}, &failed, err)) {
+        return false;
+    }
+    char id[24];
+    char position[24];
+    (void)snprintf(id, sizeof(id), "%lld", (long long)run_id);
+    (void)snprintf(position, sizeof(position), "%zu", failed);
+    const char *const parameters[] = {id, label != NULL ? label : "", position};
+    return results_query(results, sql, parameters, 3, take_episode, choice, err);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Finds the episode to debug. A violation in an episode counts for its seed, and its message ends
- * with the option that replays the episode. */
+ * Finds the episode to debug. A violation in an episode counts for its seed, and the run stores
+ * which episode that was. */
 #ifndef SQUALL_ANALYSIS_EPISODE_CHOICE_H
 #define SQUALL_ANALYSIS_EPISODE_CHOICE_H
 
@@ -13,8 +13,8 @@ struct episode_choice {
     char digest[17];
 };
 
-/* The label at the end of a violation's message or of a replay command, or NULL. */
-const char *episode_label_in(const char *text);
+/* The label at the end of a replay command, or NULL. */
+const char *episode_label_in(const char *command);
 /* Finds the stored episode with this label. If `label` is NULL, it finds the episode of the run's
  * first violation. */
 bool episode_choose(struct results *results, int64_t run_id, const char *label,

@@ -10,7 +10,6 @@
  * Users that a permanent fault adds to or removes from a closed load are not accounted for. */
 #include "analysis/measure/goodput_recovery.h"
 
-#include "analysis/measure/partial_recovery.h"
 #include "analysis/recovery/fault_span.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
@@ -542,14 +541,19 @@ static void explain_absence(const struct goodput_recovery *recovery,
                 recovery->best_per_mille / 10, recovery->best_per_mille % 10);
 }
 
+bool goodput_recovery_is_partial(const struct goodput_recovery *recovery)
+{
+    return recovery->finding.answer.state != RECOVERY_IN_TIME &&
+           recovery->state != GOODPUT_RECOVERY_SHORT;
+}
+
 void goodput_recovery_explain(const struct goodput_recovery *recovery,
                               const struct goodput_recovery_question *question,
                               const struct run_spec *spec, struct text *text)
 {
     char after[32];
-    if (recovery->finding.answer.state != RECOVERY_IN_TIME &&
-        recovery->state != GOODPUT_RECOVERY_SHORT) {
-        text_add(text, PARTIAL_RECOVERY_PREFIX);
+    if (goodput_recovery_is_partial(recovery)) {
+        text_add(text, "total goodput recovered after the last fault, but ");
         recovery_explain(spec, &recovery->finding, text);
         return;
     }

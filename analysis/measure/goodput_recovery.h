@@ -89,5 +89,7 @@ bool goodput_recovery_is_open(const struct goodput_recovery *recovery);
 void goodput_recovery_explain(const struct goodput_recovery *recovery,
                               const struct goodput_recovery_question *question,
                               const struct run_spec *spec, struct text *text);
+/* True if total goodput recovered, but some requests or calls did not. */
+bool goodput_recovery_is_partial(const struct goodput_recovery *recovery);
 
 #endif

@@ -179,6 +179,7 @@ struct outcome_check {
     int64_t comparisons;
     int64_t idle;        /* cells in which it compared nothing, in any run */
     const char *missing; /* the evidence that one of the unknown runs lacked; NULL: none did */
+    bool is_partial;     /* it failed in some cell although total goodput recovered */
 };
 
 /* Injections of a power loss. Results of earlier builds do not have these counts. */
@@ -306,6 +307,7 @@ struct outcome {
     struct outcome_check *checks; /* the configured ones, then others that were violated */
     struct outcome_fault *faults; /* the counted faults, in the scenario's order */
     uint32_t check_count;
+    bool has_only_stale_reads; /* they explain every failure of no-lost-acked-write */
     uint32_t fault_count;
     struct results_threshold *thresholds; /* as the results file keeps them */
     uint32_t threshold_count;

@@ -53,7 +53,8 @@ static void note(const struct review *review, const struct recovery_finding *fin
 {
     const struct recovery_unchecked *run = review->run;
     const struct recovery_subject subject = recovery_subject_of(run->spec, finding);
-    run->note(run->note_context, subject.kind, subject.name, text_of(text));
+    const bool has_stopped_calls = finding->kind != NULL && finding->is_without_fault;
+    run->note(run->note_context, subject.kind, subject.name, text_of(text), has_stopped_calls);
     if (subject.kind == PART_UNTESTED_SERVICE) {
         run->observer.observe(run->observer.context, PART_UNTESTED_SERVICE, subject.name,
                               SERVICE_BROKEN);

@@ -17,8 +17,9 @@ struct recovery_unchecked {
         retired; /* nodes that need not run: spares, former members and completed jobs */
     bool has_final_reads;
     struct part_observer observer;
-    /* Receives the reason why a part stays untested. */
-    void (*note)(void *context, enum part_kind kind, const char *name, const char *text);
+    /* Receives the reason why a part stays untested, and whether that is its missing calls. */
+    void (*note)(void *context, enum part_kind kind, const char *name, const char *text,
+                 bool has_stopped_calls);
     void *note_context;
 };
 

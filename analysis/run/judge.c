@@ -25,6 +25,7 @@
 #include "analysis/measure/goodput_recovery.h"
 #include "analysis/metastability/trigger.h"
 #include "analysis/recovery/call_notes.h"
+#include "analysis/run/fact.h"
 #include "analysis/run/fault_effects.h"
 #include "analysis/run/judge_state.h"
 #include "analysis/run/run_verdict.h"
@@ -451,6 +452,9 @@ static void add_row(struct judge *judge, const struct check *check, struct run_r
     row->is_unknown = check->is_unknown ||
                       (!check->is_violated && evidence_is_missing(&judge->evidence, check->evidence,
                                                                   row->why, sizeof(row->why)));
+    if (check->is_unknown ? check->lacks_evidence : row->is_unknown) {
+        fact_set(result, FACT_MISSING_EVIDENCE, row->name, strlen(EVIDENCE_PREFIX));
+    }
 }
 
 /* One row for each always and eventually check, in the order of the spec. */
@@ -496,6 +500,10 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
             }
             if (has_recovered) {
                 call_notes_add(&recovery.terms, result);
+            }
+            if (goodput_recovery_is_partial(&recovery)) {
+                fact_set(result, FACT_PARTIAL_RECOVERY, result_check_row(result, asked->name)->name,
+                         1);
             }
             is_late = is_late || recovery.is_late_by_chance;
             late_count += recovery.is_late_by_chance && (recovery.state == GOODPUT_RECOVERY_SHORT ||

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "reports/text/check_failure.h"
 
-#include "analysis/measure/partial_recovery.h"
-
 #include <string.h>
 
 bool check_failure_is_expected(const struct outcome *outcome, const struct outcome_check *check)
@@ -30,16 +28,4 @@ bool check_failure_is_withdrawn(const struct outcome *outcome, const struct outc
         }
     }
     return is_unknown;
-}
-
-bool check_failure_is_partial(const struct outcome *outcome, const struct outcome_check *check)
-{
-    for (uint32_t i = 0; i < outcome->claim_count && check->violated > 0; i++) {
-        const struct outcome_claim *claim = &outcome->claims[i];
-        if (claim->kind == OUTCOME_CHECK && strcmp(claim->name, check->name) == 0 &&
-            partial_recovery_is_in(claim->message)) {
-            return true;
-        }
-    }
-    return false;
 }

@@ -10,7 +10,5 @@
 bool check_failure_is_expected(const struct outcome *outcome, const struct outcome_check *check);
 /* Has the check failed only where the CPU's speed or a late interrupt may be the cause? */
 bool check_failure_is_withdrawn(const struct outcome *outcome, const struct outcome_check *check);
-/* True if a recovery check failed although total goodput recovered. */
-bool check_failure_is_partial(const struct outcome *outcome, const struct outcome_check *check);
 
 #endif

@@ -5,7 +5,6 @@
 
 #include "analysis/figures/baseline.h"
 #include "analysis/fleet/episode.h"
-#include "analysis/measure/partial_recovery.h"
 #include "analysis/metastability/metastability.h"
 #include "analysis/answer/stale_reads.h"
 #include "analysis/outcome/action_nouns.h"
@@ -133,9 +132,8 @@ static void print_counts(const struct page *page, const struct outcome_check *ch
         fprintf(page->out, ", not exercised in %lld of %u configurations", (long long)check->idle,
                 page->outcome->cell_count);
     }
-    const struct check_phrases *phrases =
-        stale_reads_chosen_phrases(page->outcome->answer.data, check->name);
-    if (check_failure_is_partial(page->outcome, check)) {
+    const struct check_phrases *phrases = stale_reads_phrases(page->outcome, check->name);
+    if (check->is_partial) {
         fputs(": " PARTIAL_RECOVERY_PHRASE, page->out);
     } else if (phrases != NULL && check->known == 0 && check->unknown == 0 && check->idle == 0) {
         fprintf(page->out, ": %s", check->violated > 0 ? phrases->failed : phrases->passed);

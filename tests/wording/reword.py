@@ -26,7 +26,7 @@ EXCEPTIONS = (
     (r"/signature(_phrases|_stored)?\.[ch]", "", "failure signatures are released, and old results are parsed"),
     (r"sim/input/schema_page\.c", r"## Spellings of values", "a link names this heading"),
     (r"analysis/results/store\.c", r"^\w+(, \w+)+$", "lists of SQL columns"),
-    (r"analysis/check/evidence\.h", r"^not evaluated: $", "a tag in results files"),
+    (r"analysis/results/facts_stored\.c", "", "old results are parsed"),
     (r"models/merging/", r"^(first edition|nothing yet|key %llu|%llu requests|%llu transaction%s)$",
      "commit messages reach digests"),
     (r"sim/process/(preload|loader|arch)/", "", "programs read this text, for example in /proc"),

@@ -5,6 +5,7 @@
 
 #include "analysis/check/signature.h"
 #include "analysis/fleet/episode_validation.h"
+#include "analysis/run/fact.h"
 #include "analysis/run/run_verdict.h"
 #include "sim/base/base.h"
 #include "sim/base/cpu_recording.h"
@@ -117,6 +118,15 @@ const struct run_result *episodes_fetch(struct episodes *episodes, const struct 
 /* --------------------------------------------------------------------------------- what comes out
  */
 
+/* Precedes each failure of an episode. The seed's replay command names that of its first failure.
+ */
+static void blame_episode(struct run_result *result, uint32_t index)
+{
+    if (result_first_violation(result) == NULL) {
+        fact_set(result, FACT_FAILED_EPISODE, "", 1 + (size_t)index);
+    }
+}
+
 static void violate(const struct session *session, uint32_t index, struct run_result *result)
 {
     const struct result_episode *row = vec_at(&result->episodes, index);
@@ -126,6 +136,7 @@ static void violate(const struct session *session, uint32_t index, struct run_re
     char window[32];
     units_format_duration(episode_patience_ns(fleet), window, sizeof(window));
     if (result->violations.count < RESULT_VIOLATIONS_MAX) {
+        blame_episode(result, index);
         struct result_violation *violation = vec_push(&result->violations);
         *violation = (struct result_violation){
             .time_ns = row->at_ns, .event = RESULT_EVENT_NONE, .node = SQ_NODE_NONE};
@@ -398,6 +409,9 @@ static void adopt_violations(const struct run_result *from, const struct result_
             !signature_has_room(&result->violations, own->is_known)) {
             continue;
         }
+        if (!own->is_known) {
+            blame_episode(result, result->episodes.count); /* its row is added next */
+        }
         struct result_violation *violation = vec_push(&result->violations);
         *violation = *own;
         violation->event = RESULT_EVENT_NONE;
@@ -554,8 +568,8 @@ static bool run_main(struct session *session, struct run_result *result)
 static bool is_wrong(const struct episodes *episodes, uint32_t slot, struct fleet_quorum quorum)
 {
     const uint32_t supported = episodes->supported[slot];
-    bool matters = supported > quorum.needed ||
-                   (slot == 0 && supported == 0 && episodes->estimate.hits == 0);
+    bool matters =
+        supported > quorum.needed || (slot == 0 && supported == 0 && episodes->estimate.hits == 0);
     for (uint32_t i = 0; i < episodes->fleet.class_count; i++) {
         const struct decompose_class *class_ = &episodes->fleet.classes[i];
         matters |= class_->group == quorum.group && class_->after < quorum.needed &&

@@ -2,6 +2,7 @@
 #include "sim/worker/run/limit_note.h"
 
 #include "analysis/recovery/storm.h"
+#include "analysis/run/fact.h"
 #include "analysis/run/run_verdict.h"
 #include "sim/base/units.h"
 #include "sim/client/load.h"
@@ -100,6 +101,7 @@ static void doubt_checks(struct run_result *result)
             row->is_unknown = true;
             result_copy_text(row->why, sizeof(row->why),
                              "a limit ended the run before all nodes were ready");
+            fact_set(result, FACT_MISSING_EVIDENCE, row->name, 0);
         }
     }
 }

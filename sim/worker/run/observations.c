@@ -2,6 +2,7 @@
 #include "sim/worker/run/observations.h"
 
 #include "analysis/recovery/recovery_unchecked.h"
+#include "analysis/run/fact.h"
 #include "analysis/run/result.h"
 #include "sim/base/order.h"
 #include "sim/client/audit.h"
@@ -71,9 +72,33 @@ static void add_step_metric(void *context, const char *metric, uint64_t value)
     (value > 0 ? result_set_metric : result_add_metric)(context, name, (double)value);
 }
 
-static void add_note(void *context, enum part_kind kind, const char *name, const char *text)
+struct noting {
+    struct notes *notes;
+    struct run_result *result;
+};
+
+static bool has_note(const struct notes *notes, uint32_t kind, const char *subject)
 {
-    notes_add(context, interference_note(part_interference(kind)), SQ_NODE_NONE, name, text);
+    for (uint32_t i = 0; i < notes->items.count; i++) {
+        const struct notes_item *note = vec_at(&notes->items, i);
+        if (note->kind == kind && strcmp(note->subject, subject) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Only a part's first note is shown. A service that has exited has one before its calls are missed.
+ */
+static void add_note(void *context, enum part_kind kind, const char *name, const char *text,
+                     bool has_stopped_calls)
+{
+    const struct noting *noting = context;
+    const uint32_t note_kind = interference_note(part_interference(kind));
+    if (has_stopped_calls && !has_note(noting->notes, note_kind, name)) {
+        fact_set(noting->result, FACT_STOPPED_CALLS, name, 1);
+    }
+    notes_add(noting->notes, note_kind, SQ_NODE_NONE, name, text);
 }
 
 static void observe_recovery(struct world *world, struct run_result *result)
@@ -83,7 +108,7 @@ static void observe_recovery(struct world *world, struct run_result *result)
                                      .has_final_reads = audit_is_wanted(world->spec),
                                      .observer = {observe, result},
                                      .note = add_note,
-                                     .note_context = &world->notes};
+                                     .note_context = &(struct noting){&world->notes, result}};
     for (sq_node i = 0; i < world->node_count; i++) {
         if (!node_is_member(&world->nodes[i]) || lifecycle_has_completed(&world->nodes[i])) {
             node_set_add(&run.retired, i);

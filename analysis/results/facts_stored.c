@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * squall 0.7.0 and earlier stored no facts, so this file finds them in those releases' messages.
+ * Newer runs never come here. The phrases must therefore stay when a message is reworded.
+ *
+ * Example: an old run's first violation ends with "replay it with --episode leader-lost:3-2#0".
+ * If that is the run's third episode, FACT_FAILED_EPISODE is 3. */
+#include "analysis/results/facts.h"
+
+#include "sim/base/base.h"
+
+#define OF_RUN " WHERE run_id=CAST(?1 AS INTEGER) "
+
+const char *facts_stored_sql(enum fact fact)
+{
+    switch (fact) {
+    case FACT_PARTIAL_RECOVERY:
+        return "SELECT 1 FROM violation" OF_RUN "AND invariant=?2 AND known=0 AND "
+               "instr(message, 'total goodput recovered after the last fault, but ')";
+    case FACT_MISSING_EVIDENCE:
+        return "SELECT length('not evaluated: ') FROM doubt" OF_RUN
+               "AND invariant=?2 AND message GLOB 'not evaluated: *'";
+    case FACT_STOPPED_CALLS:
+        return "SELECT text GLOB '*did not recover*' FROM note" OF_RUN
+               "AND kind='untested-service' AND subject=?2 ORDER BY ord";
+    case FACT_FAILED_EPISODE:
+        return "SELECT 1+ord FROM episode" OF_RUN
+               "AND ?2='' AND (SELECT message FROM violation" OF_RUN
+               "AND known=0 ORDER BY ord LIMIT 1) GLOB '* --episode '||class||'#'||number";
+    case FACT_COUNT:
+        break;
+    }
+    UNREACHABLE();
+}
