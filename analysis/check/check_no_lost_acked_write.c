@@ -35,10 +35,7 @@ struct lost_write {
     struct map visited; /* for freshness_count_missed */
     struct losses losses;
     struct loss_windows windows;
-    struct map behind; /* object -> the update that its last read missed, plus 1; 0: none */
-    uint64_t behind_count;
-    uint64_t reappeared; /* reads that returned the update that the read before it had missed */
-    bool has_unwritten;
+    struct missed_writes missed;
     bool is_begun;
     uint32_t unseen; /* bits by workload: its acknowledged updates are not register writes */
 };
@@ -50,11 +47,9 @@ static void release(struct check *check)
         freshness_release(&state->freshness);
         map_release(&state->written);
         map_release(&state->visited);
-        vec_release(&state->losses.writes);
-        map_release(&state->losses.missed);
-        vec_release(&state->losses.stops);
+        losses_release(&state->losses);
         loss_windows_release(&state->windows);
-        map_release(&state->behind);
+        missed_writes_release(&state->missed);
     }
 }
 
@@ -65,11 +60,9 @@ static void begin(struct check *check)
         freshness_init(&state->freshness);
         map_init(&state->written);
         map_init(&state->visited);
-        vec_init(&state->losses.writes, sizeof(struct losses_write), UINT32_MAX);
-        map_init(&state->losses.missed);
-        vec_init(&state->losses.stops, sizeof(struct sq_life_event), UINT32_MAX);
+        losses_init(&state->losses);
         loss_windows_init(&state->windows);
-        map_init(&state->behind);
+        missed_writes_init(&state->missed);
         state->is_begun = true;
     }
     freshness_begin(&state->freshness);
@@ -77,12 +70,8 @@ static void begin(struct check *check)
     map_clear(&state->written);
     map_clear(&state->visited);
     loss_windows_begin(&state->windows, check->asked != NULL ? check->asked->except_last_ns : 0);
-    vec_clear(&state->losses.writes);
-    map_clear(&state->losses.missed);
-    vec_clear(&state->losses.stops);
-    map_clear(&state->behind);
-    state->behind_count = state->reappeared = 0;
-    state->has_unwritten = false;
+    losses_begin(&state->losses, check->run->spec);
+    missed_writes_begin(&state->missed);
     check->missed_writes = 0;
 }
 
@@ -91,27 +80,16 @@ const struct losses *losses_of(const struct check *check)
     return &((const struct lost_write *)check->state)->losses;
 }
 
+const struct missed_writes *missed_writes_of(const struct check *check)
+{
+    return &((const struct lost_write *)check->state)->missed;
+}
+
 static void on_life(struct check *check, const struct sq_life_event *life)
 {
     struct lost_write *state = check->state;
-    if (check->run->spec->outage != NULL && life->what >= SQ_LIFE_CRASH) {
-        vec_append(&state->losses.stops, life);
-    }
+    losses_on_life(&state->losses, life);
     loss_windows_on_life(&state->windows, check->run, life);
-}
-
-static void record(struct check *check, const struct sq_operation *operation,
-                   struct freshness_verdict verdict)
-{
-    struct losses *losses = &((struct lost_write *)check->state)->losses;
-    if (operation->kind == SQ_KV_UPDATE && operation->outcome == SQ_OUTCOME_OK) {
-        const struct losses_write write = {operation->id,
-                                           operation->load % check->run->spec->load_count,
-                                           operation->invoked, operation->completed};
-        vec_append(&losses->writes, &write);
-    } else if (verdict.is_stale && map_find(&losses->missed, verdict.update) == NULL) {
-        map_put(&losses->missed, verdict.update, (uint64_t)operation->invoked);
-    }
 }
 
 static void on_fault(struct check *check)
@@ -173,28 +151,6 @@ static struct freshness_verdict judge_read(struct lost_write *state,
     return verdict;
 }
 
-static void follow_missed(struct lost_write *state, const struct kv_history *history,
-                          const struct kv_operation *read, struct freshness_verdict verdict)
-{
-    const uint64_t *known = map_find(&state->behind, read->object);
-    const uint64_t missed = known != NULL ? *known : 0;
-    if (verdict.is_stale) {
-        state->behind_count += missed == 0;
-        map_put(&state->behind, read->object, verdict.update + 1);
-    } else if (missed > 0 && verdict.update + 1 >= missed) {
-        state->reappeared += read->value == kv_history_at(history, missed - 1)->value;
-        state->behind_count--;
-        map_put(&state->behind, read->object, 0);
-    }
-}
-
-bool missed_writes_look_stale(const struct check *check, uint64_t *behind)
-{
-    const struct lost_write *state = check->state;
-    *behind = state->behind_count;
-    return state->reappeared > state->behind_count && !state->has_unwritten;
-}
-
 static void on_complete(struct check *check, const struct sq_operation *operation)
 {
     struct lost_write *state = check->state;
@@ -202,9 +158,7 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
     const struct freshness_verdict verdict = judge_read(state, history, operation);
     check->comparisons += verdict.is_judged;
     const struct run_spec *spec = check->run->spec;
-    if (spec->outage != NULL) {
-        record(check, operation, verdict);
-    }
+    losses_on_complete(&state->losses, operation, verdict);
     if (operation->step_count > 0 && operation->outcome == SQ_OUTCOME_OK) {
         const struct spec_load *load = &spec->loads[operation->load % spec->load_count];
         const bool is_unseen =
@@ -215,11 +169,11 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
         return;
     }
     const struct kv_operation *mine = kv_history_at(history, operation->id);
-    follow_missed(state, history, mine, verdict);
+    missed_writes_on_read(&state->missed, history, mine, verdict);
     if (!verdict.is_stale && !is_unwritten(state, operation)) {
         return;
     }
-    state->has_unwritten |= !verdict.is_stale;
+    state->missed.has_unwritten |= !verdict.is_stale;
     check->missed_writes +=
         freshness_count_missed(&state->freshness, history, operation->id, &state->visited);
     const struct kv_operation *update = kv_history_at(history, verdict.update);

@@ -4,16 +4,28 @@
 #ifndef SQUALL_ANALYSIS_MISSED_WRITES_H
 #define SQUALL_ANALYSIS_MISSED_WRITES_H
 
-#include <stdbool.h>
-#include <stdint.h>
+#include "analysis/measure/freshness.h"
 
 /* Metric of a run whose missed writes look stale: the keys whose last read still missed one. */
 #define MISSED_WRITES_STALE_METRIC "missed_writes_stale"
 
-struct check;
+struct missed_writes {
+    struct map behind;     /* object -> the update that its last read missed, plus 1; 0: none */
+    uint64_t behind_count; /* the objects whose last read missed an update */
+    uint64_t reappeared;   /* reads that returned the update that the read before had missed */
+    bool has_unwritten;    /* a read returned a value that no client wrote; the check sets it */
+};
 
-/* True if later reads returned more of the missed writes than there are keys whose last read missed
- * one. `behind` gets the number of those keys. */
-bool missed_writes_look_stale(const struct check *check, uint64_t *behind);
+void missed_writes_init(struct missed_writes *missed);
+void missed_writes_release(struct missed_writes *missed);
+void missed_writes_begin(struct missed_writes *missed);
+/* Takes each read that follows an acknowledged update of its key. */
+void missed_writes_on_read(struct missed_writes *missed, const struct kv_history *history,
+                           const struct kv_operation *read, struct freshness_verdict verdict);
+bool missed_writes_look_stale(const struct missed_writes *missed);
+
+struct check;
+/* `check` has the functions of check_no_lost_acked_write. */
+const struct missed_writes *missed_writes_of(const struct check *check);
 
 #endif

@@ -437,9 +437,9 @@ static void add_row(struct judge *judge, const struct check *check, struct run_r
     }
     if (check->missed_writes > 0) {
         result_add_metric(result, FRESHNESS_MISSED_METRIC, (double)check->missed_writes);
-        uint64_t behind = 0;
-        if (missed_writes_look_stale(check, &behind)) {
-            result_add_metric(result, MISSED_WRITES_STALE_METRIC, (double)behind);
+        const struct missed_writes *missed = missed_writes_of(check);
+        if (missed_writes_look_stale(missed)) {
+            result_add_metric(result, MISSED_WRITES_STALE_METRIC, (double)missed->behind_count);
         }
     }
     if ((check->unobserved & EVIDENCE_HANDOVER) != 0) {
