@@ -32,6 +32,7 @@
 #include "sim/base/base.h"
 #include "sim/base/secrets.h"
 #include "sim/base/text.h"
+#include "sim/base/time.h"
 #include "sim/spec/outage_test.h"
 #include "sim/spec/program.h"
 
@@ -50,6 +51,21 @@ bool judge_is_accepted(const struct judge *judge, const struct judge_finding *fi
                         &(struct known_violation){finding->check, alias, finding->signature.text,
                                                   finding->place->node, finding->place->time,
                                                   &judge->violations, &judge->probes});
+}
+
+bool judge_is_prevented(const struct judge *judge, const struct judge_finding *finding,
+                        struct text *why)
+{
+    const sq_node node = known_crashes_find(&judge->known_crashes, finding->place->time);
+    if (node == SQ_NODE_NONE || judge_is_accepted(judge, finding, NULL)) {
+        return false;
+    }
+    text_clear(why);
+    text_printf(why,
+                "a known crash kept %s down. Repair that bug, or list this check in its "
+                "'consequences'",
+                judge->run.nodes[node].name);
+    return true;
 }
 
 void judge_add_violation(struct judge *judge, const struct judge_finding *finding, bool is_known)
@@ -83,12 +99,33 @@ void judge_add_violation(struct judge *judge, const struct judge_finding *findin
     }
 }
 
+static struct check *active_named(const struct judge *judge, const char *name)
+{
+    for (uint32_t i = 0; i < judge->active_count; i++) {
+        if (strcmp(judge->active[i]->name, name) == 0) {
+            return judge->active[i];
+        }
+    }
+    return NULL;
+}
+
 static void on_check_violation(void *context, const struct check *check,
                                const struct check_place *place, const char *message)
 {
     const struct judge_finding finding = {check->name, place, message,
                                           signature_of_check(check->name, message)};
-    judge_add_violation(context, &finding, judge_is_accepted(context, &finding, NULL));
+    /* Operations with wrong results violate safety, whichever node is down. */
+    const bool is_liveness = check->ops->needs_time && place->operation_count == 0;
+    struct text why;
+    text_init(&why);
+    if (is_liveness && judge_is_prevented(context, &finding, &why)) {
+        struct check *prevented = active_named(context, check->name);
+        prevented->is_violated = false;
+        check_doubt(prevented, "%s", text_of(&why));
+    } else {
+        judge_add_violation(context, &finding, judge_is_accepted(context, &finding, NULL));
+    }
+    text_release(&why);
 }
 
 /* ------------------------------------------------------------------------------ life of a judge */
@@ -324,6 +361,7 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
     judge->needs_view = false;
     vec_clear(&judge->violations);
     probes_begin(&judge->probes);
+    known_crashes_begin(&judge->known_crashes, spec);
     vec_clear(&judge->last_attempt);
     check_describe_nodes(spec, judge->nodes, judge->node_names);
     judge->run.spec = spec;
@@ -388,7 +426,14 @@ static struct goodput_recovery judge_recovery(struct judge *judge, const struct 
         text_clear(&why);
         text_add(&why, "squall made a program fail, or could not log in");
     }
-    if (is_excused || goodput_recovery_is_open(&recovery)) {
+    const int64_t due_ns = time_add(recovery.ends_ns, asked->within_ns);
+    const struct check_place place = {.time = due_ns < end->sim_ns ? due_ns : end->sim_ns,
+                                      .event = RESULT_EVENT_NONE,
+                                      .node = SQ_NODE_NONE};
+    const struct judge_finding finding = {asked->name, &place, text_of(&why),
+                                          signature_of_check(asked->name, "")};
+    if (is_excused || goodput_recovery_is_open(&recovery) ||
+        (!has_recovered && judge_is_prevented(judge, &finding, &why))) {
         row->is_unknown = true;
         judge->undecided = judge->undecided != NULL ? judge->undecided : asked->name;
         result_copy_text(row->why, sizeof(row->why), text_of(&why));
@@ -396,12 +441,6 @@ static struct goodput_recovery judge_recovery(struct judge *judge, const struct 
         row->comparisons = 1;
     }
     if (!has_recovered && !row->is_unknown) {
-        const int64_t due_ns = recovery.ends_ns + asked->within_ns;
-        const struct check_place place = {.time = due_ns < end->sim_ns ? due_ns : end->sim_ns,
-                                          .event = RESULT_EVENT_NONE,
-                                          .node = SQ_NODE_NONE};
-        const struct judge_finding finding = {asked->name, &place, text_of(&why),
-                                              signature_of_check(asked->name, "")};
         const bool is_known = judge_is_accepted(judge, &finding, NULL);
         if (!is_known && judge_first_violation(judge) == NULL) {
             keep_unrecovered(judge, &recovery);
@@ -415,16 +454,6 @@ static struct goodput_recovery judge_recovery(struct judge *judge, const struct 
 static bool has_limit(const struct judge_end *end)
 {
     return end->limit != NULL && end->limit[0] != '\0';
-}
-
-static struct check *active_named(const struct judge *judge, const char *name)
-{
-    for (uint32_t i = 0; i < judge->active_count; i++) {
-        if (strcmp(judge->active[i]->name, name) == 0) {
-            return judge->active[i];
-        }
-    }
-    return NULL;
 }
 
 /* A violation, or the check's own doubt, outranks missing evidence. */

@@ -129,6 +129,7 @@ static void on_life(void *context, const struct sq_life_event *life)
     }
     activity_on_life(&judge->activity, life);
     evidence_on_life(&judge->evidence, life);
+    known_crashes_on_life(&judge->known_crashes, life);
     measures_on_life(&judge->measures, life);
     plugins_tell(&judge->plugins, (struct plugin_event){.kind = PLUGIN_LIFE,
                                                         .thing = life,
@@ -275,6 +276,9 @@ static void on_always(void *context, sq_node node, sq_time time, uint64_t event,
                                     given != NULL ? *given : signature_of_stored(cut, text)};
     choose_signature(judge, &finding, alias);
     const bool is_known = judge_is_accepted(judge, &finding, alias);
+    if (is_known) {
+        known_crashes_on_violation(&judge->known_crashes, &place);
+    }
     if (!signature_is_among(&judge->violations, &finding.signature, is_known)) {
         judge_add_violation(judge, &finding, is_known);
     }

@@ -25,7 +25,8 @@ static const char *format_time(int64_t ns, char *out, size_t size)
     return units_format_instant((ns + step_ns / 2) / step_ns * step_ns, out, size);
 }
 
-static void violate(struct judge *judge, const struct verdict_on_load *load)
+/* False: a known crash has prevented the recovery, and `why` says so. */
+static bool violate(struct judge *judge, const struct verdict_on_load *load, struct text *why)
 {
     const struct load_outage *outage = &load->outage;
     char time[UNITS_BYTES];
@@ -55,6 +56,10 @@ static void violate(struct judge *judge, const struct verdict_on_load *load)
     const struct judge_finding finding = {
         SPEC_OUTAGE_CHECK, &place, text_of(&message),
         signature_of_name(SPEC_OUTAGE_CHECK, load->name, strlen(load->name))};
+    if (judge_is_prevented(judge, &finding, why)) {
+        text_release(&message);
+        return false;
+    }
     const bool is_known = judge_is_accepted(judge, &finding, NULL);
     if (!is_known && judge_first_violation(judge) == NULL) {
         judge->unrecovered = (struct unrecovered){
@@ -62,6 +67,7 @@ static void violate(struct judge *judge, const struct verdict_on_load *load)
     }
     judge_add_violation(judge, &finding, is_known);
     text_release(&message);
+    return true;
 }
 
 static void explain_doubt(const struct run_spec *spec, const struct verdict_on_load *load,
@@ -111,8 +117,8 @@ static bool judge_nodes(struct judge *judge, const struct outage_times *times, s
         const struct recovery_finding finding = recovery_of_nodes(&terms, flow);
         if (finding.answer.state == RECOVERY_NEVER) {
             const struct recovery_subject subject = recovery_subject_of(terms.spec, &finding);
-            violate(judge, &(struct verdict_on_load){subject.name, times, .finding = finding});
-            is_violated = true;
+            is_violated |= violate(
+                judge, &(struct verdict_on_load){subject.name, times, .finding = finding}, why);
         } else if (finding.answer.state == RECOVERY_UNDECIDED && why->length == 0) {
             recovery_explain(terms.spec, &finding, why);
         }
@@ -157,8 +163,7 @@ bool judge_outage(struct judge *judge, const struct judge_end *end, struct run_r
                          : "");
         } else if (recovery >= RECOVERY_LATE) {
             row->comparisons++;
-            is_violated = true;
-            violate(judge, &load);
+            is_violated |= violate(judge, &load, &why);
         } else if (why.length == 0) {
             explain_doubt(spec, &load, &why);
         }

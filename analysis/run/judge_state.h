@@ -11,6 +11,8 @@
 #include "analysis/run/judge.h"
 #include "analysis/measure/measure.h"
 #include "analysis/run/judge_cause.h"
+#include "analysis/run/known_crashes.h"
+#include "sim/base/text.h"
 #include "sim/spec/templates.h"
 
 #define ROWS_MAX   (RESULT_CHECKS_MAX / 2) /* checks of a spec that get a row in the result */
@@ -53,6 +55,7 @@ struct judge {
     const char *undecided; /* the first check that could not decide although it had its evidence */
     struct unrecovered unrecovered;
     struct probes probes;
+    struct known_crashes known_crashes;
     struct activity activity;
     struct plugins plugins;  /* the active ones */
     struct vec last_attempt; /* sq_time by operation id */
@@ -71,6 +74,10 @@ struct judge_finding {
  * the violation may be known, or NULL. */
 bool judge_is_accepted(const struct judge *judge, const struct judge_finding *finding,
                        const char *alias);
+/* Whether a known crash explains this failure of a liveness check (known_crashes.c). The check is
+ * then undecided, and `why` is replaced with the reason. */
+bool judge_is_prevented(const struct judge *judge, const struct judge_finding *finding,
+                        struct text *why);
 /* Records a violation, unless the list is full. */
 void judge_add_violation(struct judge *judge, const struct judge_finding *finding, bool is_known);
 /* judge_outage.c: decides the check of an outage test. Returns true if it is undecided only because
