@@ -245,6 +245,7 @@ static void add_finding(struct text *out, const struct outcome_finding *finding)
     json_add_string(out, "conditions", finding->conditions);
     json_add_integer(out, "runs", finding->runs);
     json_add_integer(out, "first_in", finding->first_in);
+    json_add_integer(out, "spoiled_runs", finding->spoiled_runs);
     json_add_integer(out, "cell", example->cell);
     json_add_seed(out, "seed", example->seed);
     json_add_integer(out, "events", example->events);

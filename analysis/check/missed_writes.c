@@ -2,8 +2,8 @@
  *
  * A read that misses an acknowledged write fails no-lost-acked-write. The write may be lost, or the
  * read may only be stale. The reads look stale if more missed writes reappeared in a later read
- * than are still missing at the end, and no read returned a value that nobody wrote. This changes
- * only the explanation, and never the verdict.
+ * than are still missing at the end, and no read returned a value that no client wrote. This
+ * changes only the explanation, and never the verdict.
  *
  * Example: reads from a slow replica miss a write on each of 10 keys. Later reads return 9 of those
  * writes, and 1 key is not read again. 9 is more than 1, so the reads look stale. */

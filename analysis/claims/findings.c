@@ -11,6 +11,7 @@
 #include "analysis/outcome/findings.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/spec/cause_note.h"
 #include "sim/spec/image_defect.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/outage.h"
@@ -36,19 +37,25 @@ enum {
     AT_FIRST,
     AT_VERDICT,
     AT_SIGNATURE,
-    AT_STACK
+    AT_STACK,
+    AT_SPOILED /* the digest of the run that this known bug spoiled, or NULL */
 };
 
 /* Violations are ordered by time. Of simultaneous ones, the known ones come first, and then the
- * order of discovery decides. A run whose process died has no row for that. */
+ * order of discovery decides. A run whose process died has no row for that. The known bugs of a
+ * spoiled run do not precede the failures of its repetition. */
 static const char violations_sql[] =
     "SELECT r.cell_id, r.seed, r.events, v.invariant, v.message, v.sim_ns/1e9, v.known, "
     "NOT EXISTS (SELECT 1 FROM violation w WHERE w.run_id=v.run_id AND iif(w.known=v.known, "
-    "(w.sim_ns, w.ord)<(v.sim_ns, v.ord), w.sim_ns<v.sim_ns+w.known)), r.verdict, "
-    "json_extract(v.detail, '$.signature'), ifnull(json_extract(v.detail, '$.stack'), '') "
+    "(w.sim_ns, w.ord)<(v.sim_ns, v.ord), w.sim_ns<v.sim_ns+w.known AND NOT EXISTS (SELECT 1 "
+    "FROM note n WHERE n.run_id=v.run_id AND n.kind='" NOTE_SPOILED_WORD "'))), r.verdict, "
+    "json_extract(v.detail, '$.signature'), ifnull(json_extract(v.detail, '$.stack'), ''), "
+    "iif(v.known, (SELECT n.text FROM note n WHERE n.run_id=v.run_id AND "
+    "n.kind='" NOTE_SPOILED_WORD "' AND "
+    "instr(json_extract(v.detail, '$.signature'), n.subject)=1), NULL) "
     "FROM violation v CROSS JOIN run r "
     "USING(run_id) UNION ALL SELECT cell_id, seed, events, reason, '', NULL, 0, NOT EXISTS (SELECT "
-    "1 FROM violation w WHERE w.run_id=r.run_id), verdict, NULL, '' FROM run r "
+    "1 FROM violation w WHERE w.run_id=r.run_id), verdict, NULL, '', NULL FROM run r "
     "WHERE verdict<>'pass' AND verdict='error'";
 
 static bool is_expected(const struct judging *judging, uint32_t cell, const char *check,
@@ -115,7 +122,10 @@ static void take_violation(struct judging *judging, struct grouping *grouping,
     const uint64_t pair = hash_mix(
         hash_mix((uint64_t)(finding - (struct outcome_finding *)grouping->items.items), row->cell),
         run.seed);
-    finding->runs += map_find(&grouping->runs, pair) == NULL;
+    const bool is_new_run = map_find(&grouping->runs, pair) == NULL;
+    const bool has_spoiled = values[AT_SPOILED].type != RESULTS_NULL;
+    finding->runs += is_new_run;
+    finding->spoiled_runs += is_new_run && has_spoiled;
     map_put(&grouping->runs, pair, 0);
     finding->first_in += is_first;
     if (is_better) {
@@ -123,6 +133,11 @@ static void take_violation(struct judging *judging, struct grouping *grouping,
         run.reason = query_text(judging->query, check);
         run.message = query_text(judging->query, values[AT_MESSAGE].text);
         run.replay = query_replay(judging->query, row->cell, values[AT_SEED].text);
+        if (has_spoiled && run.replay[0] != '\0') { /* the digest selects the seed's first run */
+            run.replay = arena_printf(&judging->outcome->arena, "%s --seed %s --expect-hash %s",
+                                      judging->asked->cells[row->cell].replay, values[AT_SEED].text,
+                                      values[AT_SPOILED].text);
+        }
         finding->example = run;
         finding->has_one_outage = has_one_outage;
         finding->stack = query_text(judging->query, values[AT_STACK].text);

@@ -18,6 +18,8 @@ struct outcome_finding {
     int64_t first_in;    /* of these, runs with no earlier failure */
     bool has_one_outage; /* its example took one service away, which is the easiest to understand */
     const char *counts;  /* both numbers in words */
+    /* Of `runs`, those that a repetition has replaced. */
+    int64_t spoiled_runs;
     /* The shortest run in which it came first, or else the shortest. `reason` is the check. */
     struct outcome_failure example;
     const char *stack; /* lines with the top of the program's stack in that run, or "" */

@@ -106,6 +106,20 @@ static void print_accepted(const struct outcome_findings *findings, const char *
     }
 }
 
+void text_spoiled(const struct outcome *outcome, FILE *out)
+{
+    for (uint32_t i = 0; outcome->findings != NULL && i < outcome->findings->count; i++) {
+        const struct outcome_finding *finding = &outcome->findings->items[i];
+        if (finding->spoiled_runs > 0 && !finding->is_of_image) {
+            print_text("  note: the known bug '", finding->signature, out);
+            fprintf(out,
+                    "' spoiled %lld of %lld runs, so squall checked repetitions with other fault "
+                    "times.\n",
+                    (long long)finding->spoiled_runs, (long long)outcome->runs);
+        }
+    }
+}
+
 void text_unmatched(const struct outcome *outcome, FILE *out)
 {
     const struct outcome_findings *findings = outcome->findings;
@@ -205,6 +219,7 @@ void text_findings(const struct asked *asked, const struct outcome *outcome, boo
     if (findings != NULL) {
         print_accepted(findings, gap, out);
         fputs(findings->unmatched_count > 0 ? gap : "", out);
+        text_spoiled(outcome, out);
         text_unmatched(outcome, out);
     }
 }

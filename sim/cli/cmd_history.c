@@ -185,7 +185,8 @@ static int check_digest(const struct history_run *run, const char *path, uint64_
                     (stored.hex[0] != '\0' ||
                      err_input(&err, MISTAKE_NO_MATCH,
                                "'%s' has no run with this configuration and seed", path));
-    const bool is_same = digest == strtoull(stored.hex, NULL, 16);
+    /* A replaced run was chosen by its digest, and the results may have its repetition. */
+    const bool is_same = failure->is_replaced || digest == strtoull(stored.hex, NULL, 16);
     is_known = is_known && (is_same || mismatch_compare_stored(&mismatch, results, &stored, &err));
     results_close(results, NULL); /* nothing was written */
     const int status = !is_known ? fail(&err)

@@ -16,6 +16,7 @@
 #include "sim/cli/given_recording.h"
 #include "sim/cli/mismatch.h"
 #include "sim/cli/open_bundle.h"
+#include "sim/cli/run_choice.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/run/limit_note.h"
 #include "sim/worker/machine.h"
@@ -537,6 +538,13 @@ static int check_run(struct failure *failure, const struct failure_options *aske
     struct stored_question run = failure_question(failure, asked);
     run.digest = bundle_expected_digest(asked->expected, has_own_seed && asked->set_count == 0);
     int status = given_recording_load(&failure->opened.plan, &run, results_name(asked));
+    if (status == EXIT_HELD) {
+        const struct run_choice choice = {.run = run, .out = results_name(asked)};
+        struct run_result judged;
+        result_init(&judged);
+        failure->is_replaced = run_choice_apply(&choice, &failure->opened.plan, &judged);
+        result_release(&judged);
+    }
     if (status != EXIT_HELD || run.digest == NULL) {
         return status != EXIT_HELD ? status : failure_check_bundle(run.cell, run.seed);
     }
@@ -668,7 +676,8 @@ void failure_explain_pass(const struct failure *failure, const struct failure_op
 {
     struct stored_digest stored;
     /* The scenario of an episode has no plan and no stored runs. */
-    if (failure->opened.scenario == NULL || !find_stored_failure(failure, asked, &stored)) {
+    if (failure->opened.scenario == NULL || failure->is_replaced ||
+        !find_stored_failure(failure, asked, &stored)) {
         return;
     }
     struct stored_question run = failure_question(failure, asked);

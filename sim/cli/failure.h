@@ -49,6 +49,7 @@ struct failure {
     const char *command;   /* replays the stored cell from the scenario file; NULL: not known */
     const char *threshold; /* the crossed threshold that names this run in the results, or NULL */
     const char *episode;   /* the label of the episode that shows the stored failure, or NULL */
+    bool is_replaced;      /* a known bug spoiled the run, so a repetition gave the verdict */
 };
 
 /* Returns EXIT_HELD on success. Otherwise the error was printed and nothing needs closing.

@@ -382,6 +382,12 @@ static void unfold_outage(struct shrink *shrink)
     const struct spec_outage *outage = shrink->original->outage;
     units_format_duration(outage->within_ns, within, sizeof(within));
     const struct yaml_node *tree = outages_expand(shrink->tree, arena);
+    const bool is_delayed = outage->kind == OUTAGE_FRESH && shrink->run.repetition > 0;
+    if (is_delayed) { /* a repetition would not delay an ordinary fault */
+        char at[UNITS_BYTES];
+        units_format_duration(shrink->original->faults[0].at_ns, at, sizeof(at));
+        tree = tree_edit_put(arena, tree, "faults[0].at", at);
+    }
     const struct yaml_node *trees[] = {
         tree_edit_drop(arena, tree, "outages"),
         tree_edit_put(arena, tree, "outages",

@@ -14,6 +14,7 @@
 #include "sim/host/program/pauses.h"
 #include "sim/search/ddmin.h"
 #include "sim/search/tree_edit.h"
+#include "sim/worker/run/repetition.h"
 #include "sim/worker/run/rerun.h"
 
 #include <inttypes.h>
@@ -103,7 +104,9 @@ static void list_pauses(struct stall *stall)
         return;
     }
     runner_init_watched(&runner, NULL, 0, RUNNER_CLOCK_ON);
-    struct seed_request request = runner_request(&runner, &opened.plan.cells[0], shrink->run.seed);
+    const struct cell *cell =
+        repetition_cell(&runner, &opened.plan.cells[0], shrink->run.repetition);
+    struct seed_request request = runner_request(&runner, cell, shrink->run.seed);
     request.recording = &shrink->run.recording;
     rerun(&request);
     keep_pauses(stall, pauses_log(runner.world)->latest);

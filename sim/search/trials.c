@@ -14,6 +14,7 @@
 #include "sim/worker/run/limit_note.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/pool.h"
+#include "sim/worker/run/repetition.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -189,6 +190,7 @@ static void on_delivery(void *context, const struct delivery *delivery)
     batch->is_found = true;
     run->tree = batch->origins[delivery->order.cell];
     run->seed = delivery->order.seed;
+    run->repetition = repetition_number(result);
     run->digest = result->digest;
     run->node_count = spec->node_count;
     run->limit_ns = spec->limit_ns;

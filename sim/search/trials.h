@@ -46,6 +46,7 @@ struct trials_question {
 struct trials_run {
     uint32_t tree;
     uint64_t seed;
+    uint32_t repetition; /* as in struct run_spec */
     uint32_t node_count;
     int64_t limit_ns;
     uint64_t operations; /* operations that clients requested */

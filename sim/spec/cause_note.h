@@ -15,8 +15,12 @@
 #define NOTE_OUTPUT      (NOTE_CAUSE + 1)
 #define NOTE_OUTPUT_WORD "cause-output"
 /* Its node is the calling service, its subject the hop, and its count that of the attempts. */
-#define NOTE_STORM             (NOTE_OUTPUT + 1)
-#define NOTE_STORM_WORD        "connection-storm"
-#define NOTE_RESULT_KIND_COUNT (NOTE_STORM + 1)
+#define NOTE_STORM      (NOTE_OUTPUT + 1)
+#define NOTE_STORM_WORD "connection-storm"
+/* The result is that of a repetition, whose number is the count. The subject is the start of the
+ * signature of a known bug in the seed's first run, and the text is that run's digest. */
+#define NOTE_SPOILED           (NOTE_STORM + 1)
+#define NOTE_SPOILED_WORD      "spoiled-run"
+#define NOTE_RESULT_KIND_COUNT (NOTE_SPOILED + 1)
 
 #endif

@@ -2,6 +2,7 @@
  *
  * squall replay: one seed again, exactly. Its digest is compared with the one that results.sqlite
  * remembers; it can be stopped at an instant or just before the failure, and traced. */
+#include "analysis/run/run_verdict.h"
 #include "sim/base/outfile.h"
 #include "sim/base/diagnostics.h"
 #include "sim/cli/private_file.h"
@@ -28,6 +29,7 @@
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/campaign/campaign.h"
+#include "sim/cli/run_choice.h"
 #include "sim/debug/breakpoint.h"
 #include "sim/debug/disk_history.h"
 #include "sim/debug/log_lines.h"
@@ -456,6 +458,10 @@ static void tell_swarm(const struct run_spec *spec, const struct world *world, s
 /* What the seed selects. It is printed before the run, which may crash. */
 static void print_mix(const struct run_spec *spec, uint64_t seed, FILE *out)
 {
+    if (spec->repetition > 0) {
+        fprintf(out, "A known bug spoiled this seed's first run, so this is repetition %u.\n",
+                (unsigned)spec->repetition);
+    }
     if (spec_boot_seed(spec, seed) != seed) {
         fprintf(out, "Until time 0, this run is that of seed %llu (seedsPerBoot).\n",
                 (unsigned long long)spec_boot_seed(spec, seed));
@@ -530,6 +536,11 @@ static void finish_run(struct ending ending, bool is_whole, struct run_result *r
                                          .context = &ending};
     replay_stacks_collect(ending.run->runner->world, ending.arguments->wants_stacks);
     seed_run_end(ending.run, options, result);
+    struct run_result *repetition = &ending.arguments->repetition;
+    if (has_controls && ending.arguments->is_replaced && repetition->verdict == VERDICT_PASS &&
+        result_first_violation(result) == NULL) {
+        run_verdict_adopt(result, repetition);
+    }
 }
 
 /* The search for the guilty fault of real programs takes several reruns. */
@@ -718,6 +729,16 @@ static int open_scenario(struct replay_arguments *arguments, struct opened *open
     return status;
 }
 
+static void choose_run(struct replay_arguments *arguments, struct plan *plan)
+{
+    char episode[EPISODE_LABEL_SIZE];
+    struct run_choice choice = {.run = replay_stored_question(arguments, plan, episode),
+                                .out = arguments->out,
+                                .needs_all_runs = replay_bundle_is_packing()};
+    choice.run.digest = arguments->expected;
+    arguments->is_replaced = run_choice_apply(&choice, plan, &arguments->repetition);
+}
+
 static int replay_seed(int argc, char **argv, bool is_bisecting)
 {
     struct replay_arguments arguments;
@@ -753,15 +774,18 @@ static int replay_seed(int argc, char **argv, bool is_bisecting)
         (!arguments.has_episode && asked_is_estimate(&opened.plan.cells[arguments.cell].spec));
     struct crash_context context = {&arguments, &opened.plan};
     crash_on_death(arguments.json != NULL ? compare_crash : NULL, &context);
+    result_init(&arguments.repetition);
     status =
         replay_inspect_prepare(&arguments, &opened.plan.cells[arguments.cell].spec, is_estimate);
     if (status == EXIT_HELD) {
+        choose_run(&arguments, &opened.plan);
         status = is_estimate ? replay_estimate(&arguments, &opened) : replay(&arguments, &opened);
     }
     if (arguments.gdb.is_prepared) {
         status = replay_gdb_close(&arguments.gdb, replay(&arguments, &opened));
     }
     crash_on_death(NULL, NULL);
+    result_release(&arguments.repetition);
     text_release(&arguments.disk_cause);
     text_release(&arguments.guilty_fault);
     text_release(&arguments.stacks);

@@ -63,6 +63,8 @@ struct replay_arguments {
     struct text crossed;      /* a line for each threshold that the run crosses by itself */
     struct text crossed_json; /* the same as the items of a JSON array */
     const char *threshold; /* with results: the crossed threshold that names the run; else NULL */
+    bool is_replaced;      /* a known bug spoiled the run, so a repetition gave the verdict */
+    struct run_result repetition; /* that repetition */
     uint32_t heap_slot;
     int heap_fill;
 };

@@ -54,6 +54,11 @@ const struct run_bundle *replay_bundle_original(void)
     return replayed;
 }
 
+bool replay_bundle_is_packing(void)
+{
+    return destination != NULL;
+}
+
 /* "": the scenario's own run. */
 static const char *episode_of(const struct replay_arguments *arguments, struct arena *arena)
 {

@@ -19,6 +19,8 @@ void replay_bundle_check(struct argp_state *state, const struct replay_arguments
 int replay_bundle_open(struct replay_arguments *arguments, struct opened *opened);
 /* The bundle whose own run is being replayed, or NULL. */
 const struct run_bundle *replay_bundle_original(void);
+/* True with --pack. */
+bool replay_bundle_is_packing(void);
 
 /* False: the caller replays the run. With --pack, it does so in a child process. The
  * parent then writes and verifies the bundle, closes `opened`, sets `status`, and returns true. */

@@ -94,6 +94,9 @@ static bool read_results(struct comparison *comparison, struct plan *plan, struc
     if (!stored_digest_find(results, &question, &comparison->newest, err)) {
         return false;
     }
+    if (arguments->is_replaced && differs(comparison, &comparison->newest)) {
+        comparison->newest = (struct stored_digest){0}; /* it is the repetition */
+    }
     if (!comparison->meets_expected && strcmp(arguments->expected, comparison->newest.hex) != 0) {
         question.digest = arguments->expected;
         if (!stored_digest_find(results, &question, original, err)) {

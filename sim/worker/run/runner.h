@@ -32,6 +32,8 @@ struct runner {
     struct assert_context *outer; /* that of the caller, which hears what the machine refuses */
     bool is_watched;              /* see runner_init_watched */
     struct arena retest_arena;    /* for the spec of a retest, to which the world refers */
+    struct cell repeated_cell;    /* likewise, see repetition_cell */
+    struct spec_fault repeated_fault;
 };
 
 /* The run that seed_run or rerun is to make. */

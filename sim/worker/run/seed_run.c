@@ -4,6 +4,7 @@
 #include "sim/base/base.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/run/arms.h"
+#include "sim/worker/run/repetition.h"
 
 void seed_run(const struct seed_request *request, struct seed_options options,
               struct run_result *result)
@@ -43,6 +44,7 @@ void seed_run_end(const struct seed_request *request, struct seed_options option
         const struct control_subject subject = {runner, request->cell, result, options.retest,
                                                 options.context};
         controls_apply(&subject, result);
+        repetition_apply(&subject, options.repeat, result);
     }
     if (has_arms) {
         seed_run_add_arms(request, result);

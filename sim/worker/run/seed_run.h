@@ -6,6 +6,7 @@
  * A result has three stages:
  *   1. The checks judge the run. They may ask for a reference run.
  *   2. The controls test whether squall itself has caused the result (control/controls.def).
+ *      If a known bug has spoiled the run, a repetition goes through both stages (repetition.h).
  *   3. The other arms decide a recovery test (arms.h). They replace the run in the world. */
 #ifndef SQUALL_WORKER_SEED_RUN_H
 #define SQUALL_WORKER_SEED_RUN_H
@@ -28,11 +29,12 @@ struct seed_options {
     /* Called after stage 1. Listeners to the world stop here, or they hear further runs. */
     void (*on_judged)(void *context, struct run_result *result);
     control_retest_fn *retest; /* NULL: no retest, which never changes a violation */
+    control_retest_fn *repeat; /* NULL: the caller has chosen the run, so none replaces it */
     void *context;
 };
 
-/* Fills an initialized result. The world then holds the run, unless arms or a retest have followed.
- */
+/* Fills an initialized result. The world then holds the run, unless arms, a retest or a repetition
+ * have followed. */
 void seed_run(const struct seed_request *request, struct seed_options options,
               struct run_result *result);
 

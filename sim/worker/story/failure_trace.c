@@ -16,6 +16,7 @@
 #include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/episode/episodes.h"
+#include "sim/worker/run/repetition.h"
 #include "sim/worker/run/rerun.h"
 #include "sim/worker/software/cpu_file.h"
 #include "sim/worker/story/disk_cause_text.h"
@@ -390,6 +391,13 @@ static bool next_order(void *context, struct order *order)
     struct teller *teller = context;
     while (teller->given < teller->count) {
         *order = teller->orders[teller->given++];
+        uint32_t repetition = 0;
+        if (!repetition_read_number(teller->results, run_id_of(teller, order), &repetition,
+                                    teller->err)) {
+            teller->is_failed = true;
+            return false;
+        }
+        order->repetition = (uint16_t)repetition;
         if (!spec_measures_cpu(&teller->pool->plan->cells[order->cell].spec) ||
             recording_rows_have(teller->results, run_id_of(teller, order))) {
             return true;

@@ -85,9 +85,9 @@ again=system.groups.db.options.environment.AGAIN
 expect_outcome 0 'any(.outage_notes[]; .topic == "image-defect")' '.outage_loads[0].recovery == "in-time"' -- fresh --recheck 100%
 expect_outcome 1 '.causes[0].output | test("pg_hba")' -- fresh --set 'knownDefects=[]'
 expect_outcome 3 -- fresh --set "$again=rm rules"
-expect_outcome 3 'any(.claims[]; .status == 3 and (tostring | test("status 7")))' -- fresh --set "$again=exit 7"
-expect_outcome 3 'claim("no-lost-acked-write") | tostring | test("status 7")' -- \
-    fresh --set "$again=exit 7" --set 'checks=[always: no-lost-acked-write]'
+expect_outcome 1 'any(.findings[]; (.accepted | not) and (.message | test("status 7")))' -- fresh --set "$again=exit 7"
+expect_outcome 3 'claim("no-lost-acked-write").status == 3' -- \
+    fresh --set "$again=rm rules" --set 'checks=[always: no-lost-acked-write]'
 stored out/unsynced-login 'SELECT max(known + unknown - runs) FROM check_count' 0
 
 # A known crash covers the command that it prevents, if other runs have made that check.

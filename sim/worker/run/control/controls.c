@@ -14,19 +14,6 @@ static const struct {
 #undef CONTROL
 };
 
-/* The finding also explains the other checks that could not be made, better than they can. */
-static void doubt_checks(const struct control_finding *finding, struct run_result *result)
-{
-    const struct result_check *named = result_check_row(result, finding->name);
-    for (uint32_t i = 0; i < result->checks.count; i++) {
-        struct result_check *row = vec_at(&result->checks, i);
-        if (row == named || row->is_unknown) {
-            row->is_known = false; /* a run counts only once for each check */
-            run_verdict_doubt(result, row, finding->note.text);
-        }
-    }
-}
-
 static void apply(enum control_effect effect, const struct control_finding *finding,
                   struct run_result *result)
 {
@@ -40,14 +27,6 @@ static void apply(enum control_effect effect, const struct control_finding *find
         break;
     case CONTROL_ADDS_DOUBT:
         result_add_note(result, &finding->note);
-        break;
-    case CONTROL_REPLACES_CHECKS:
-        if (finding->repetition != NULL) {
-            run_verdict_adopt(result, finding->repetition);
-            result_release(finding->repetition);
-        } else {
-            doubt_checks(finding, result);
-        }
         break;
     case CONTROL_ADDS_METRIC:
         result_add_metric(result, finding->name, finding->value);

@@ -3,8 +3,9 @@
  * A control repeats a finished run with one change, to show whether squall itself has caused the
  * result. It only returns a finding, which controls_apply applies. controls.def is their table.
  *
- * Two other kinds of repetition are no controls. The checks read the reference run before a result
- * exists (reference_run.h), and a campaign samples other CPU speeds (speed_variants.h). */
+ * Three other kinds of repetition are no controls. The checks read the reference run before a
+ * result exists (reference_run.h), and a campaign samples other CPU speeds (speed_variants.h). The
+ * repetition of a run that a known bug has spoiled replaces that run (../repetition.h). */
 #ifndef SQUALL_WORKER_CONTROLS_H
 #define SQUALL_WORKER_CONTROLS_H
 
@@ -29,15 +30,13 @@ enum control_effect {
     CONTROL_WITHDRAWS_CHECK, /* one check's violations become a lack of evidence */
     CONTROL_ADDS_DOUBT,      /* the outcome weighs it, as sim/spec/doubt.def says */
     CONTROL_ADDS_METRIC,
-    CONTROL_REPLACES_CHECKS, /* by those of the repetition. Without one, a check is unknown. */
 };
 
 struct control_finding {
-    struct result_note note;       /* the doubt; a withdrawal uses only its text */
-    const char *name;              /* of the check or the metric */
-    double value;                  /* of the metric */
-    bool voids_digest;             /* the seed alone does not decide the run's events */
-    struct run_result *repetition; /* controls_apply releases it */
+    struct result_note note; /* the doubt; a withdrawal uses only its text */
+    const char *name;        /* of the check or the metric */
+    double value;            /* of the metric */
+    bool voids_digest;       /* the seed alone does not decide the run's events */
 };
 
 struct control_ops {

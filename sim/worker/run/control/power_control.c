@@ -11,6 +11,7 @@
 #include "sim/fault/fault.h"
 #include "sim/spec/fault_power.h"
 #include "sim/spec/threshold.h"
+#include "sim/worker/run/repetition.h"
 
 #define RETEST_SEED 1
 
@@ -42,7 +43,8 @@ static bool is_needed(const struct control_subject *subject)
 {
     const struct world *world = subject->runner->world;
     return subject->retest != NULL && subject->result->seed == RETEST_SEED &&
-           subject->result->verdict == VERDICT_PASS && can_retest(world->spec) && was_lucky(world);
+           subject->result->verdict == VERDICT_PASS && can_retest(world->spec) &&
+           was_lucky(world) && !repetition_is_spoiled(world->spec, subject->result);
 }
 
 static bool compare(const struct control_subject *subject, struct control_finding *finding)

@@ -79,9 +79,9 @@ static void find_shared(struct runner *runner, int64_t until_ns, struct flows *f
     const int64_t planned_ns = spec->limit_ns - spec->outage->added_ns;
     const int64_t step_ns = until_ns <= planned_ns ? planned_ns : planned_ns / 2;
     const int64_t length_ns = (until_ns + step_ns - 1) / step_ns * step_ns;
-    const uint64_t key = hash_mix(
-        hash_mix(hash_mix(runner->world->own_seed, spec->renewal.chance), (uint64_t)length_ns),
-        (uintptr_t)spec->groups);
+    const uint64_t key =
+        hash_mix(hash_mix(hash_mix(runner->world->own_seed, spec->repetition), (uint64_t)length_ns),
+                 (uintptr_t)spec->groups);
     struct vec bytes;
     vec_init(&bytes, 1, UINT32_MAX);
     ledger_begin(runner->ledger, LEDGER_REFERENCE, key);
