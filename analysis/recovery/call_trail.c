@@ -1,12 +1,24 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later */
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Finds the service at fault by following failed requests from one service to the next. A hop is
+ * the traffic from one service to a port of another.
+ *
+ * 1. Start at the service whose requests fail.
+ * 2. Compare each of its outgoing hops, late in the failure, with the time before the faults.
+ *    Take the hop that has changed for the worst (enum hop_state).
+ * 3. If the calls on that hop fail, move to its callee, and repeat step 2.
+ * 4. If the trail ends at a service that has stopped, that is the cause. Otherwise the cause is
+ *    the state of the last hop.
+ *
+ * Example: clients get errors from proxy, and proxy gets HTTP 500 from api. api called db every
+ * second before the faults, and has not called it since. The cause is that api no longer calls
+ * db. */
 #include "analysis/recovery/call_trail.h"
 
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/node_names.h"
-
-#include <inttypes.h>
 
 #define MISSED_PAUSES_MIN 3 /* a shorter silence may be an ordinary pause between calls */
 
@@ -31,7 +43,6 @@ struct tracing {
     struct call_selection early;
     struct call_selection late;
     struct node_set visited; /* groups */
-    struct text text;
 };
 
 static const char *name_of(const struct tracing *tracing, uint32_t group)
@@ -151,8 +162,14 @@ static struct step next_step(const struct tracing *tracing, uint32_t group)
 
 /* ------------------------------------------------------------------------------------ the end */
 
-/* Describes a node of the group that was broken at the end of the run, or a group that was down. */
-static bool say_broken(struct tracing *tracing, uint32_t index, struct call_trail *trail)
+static struct call_trail blame(enum failure_cause_form form, uint32_t group)
+{
+    return (struct call_trail){{form, group, SQ_NODE_NONE, .time_ns = FAILURE_CAUSE_NO_TIME},
+                               group};
+}
+
+/* Sets the trail if a node of the group was broken at the end of the run, or all were down. */
+static bool find_stopped(const struct tracing *tracing, uint32_t index, struct call_trail *trail)
 {
     const struct run_spec *spec = tracing->terms->spec;
     const struct spec_group *group = &spec->groups[index];
@@ -165,77 +182,87 @@ static bool say_broken(struct tracing *tracing, uint32_t index, struct call_trai
             const struct result_note *note = vec_at(&tracing->result->notes, i);
             if (note->kind == interference_note(INTERFERENCE_UNTESTED_SERVICE) &&
                 strcmp(note->node, name) == 0) {
-                *trail = (struct call_trail){"stopped", index, node, .witness = index};
-                text_add(&tracing->text, note->text);
+                *trail = blame(FORM_BROKEN, index);
+                trail->cause.node = node;
+                result_copy_text(trail->cause.error, sizeof(trail->cause.error), note->text);
                 return true;
             }
         }
     }
     if (is_down) {
-        *trail = (struct call_trail){"stopped", index, SQ_NODE_NONE, .witness = index};
-        text_printf(&tracing->text, "at the end of the run, %s was down", group->name);
+        *trail = blame(FORM_DOWN, index);
     }
     return is_down;
 }
 
-/* The service at fault is the subject. */
-static void say_errors(struct tracing *tracing, const struct step *step, bool blames_caller)
+static enum failure_cause_form form_of(const struct tracing *tracing, const struct step *step)
 {
-    struct text *text = &tracing->text;
-    const char *caller = name_of(tracing, step->hop->caller);
-    const char *callee = name_of(tracing, step->hop->callee);
-    text_printf(text, blames_caller ? "%s keeps sending " : "%s answers ",
-                blames_caller ? caller : callee);
-    recovery_name_kind(step->kind, text);
-    text_printf(text, blames_caller ? " that %s rejects with %s" : " from %s with %s",
-                blames_caller ? callee : caller,
-                step->kind->last_error[0] != '\0' ? step->kind->last_error : "errors");
-}
-
-static void say_step(struct tracing *tracing, const struct step *step, struct call_trail *trail)
-{
-    struct text *text = &tracing->text;
-    const char *caller = name_of(tracing, step->hop->caller);
-    const char *callee = name_of(tracing, step->hop->callee);
-    trail->group = trail->witness = step->hop->caller;
     switch (step->state) {
     case HOP_IDLE:
-        UNREACHABLE();
+        break;
     case HOP_ANSWERED:
-        trail->kind = "own-errors";
-        text_printf(text,
-                    "requests %s in %s, although it still calls %s and gets replies without errors",
-                    tracing->finding->answer.slow_ns > 0 ? "are slow" : "fail", caller, callee);
-        break;
+        return tracing->finding->answer.slow_ns > 0 ? FORM_SLOW_ITSELF : FORM_FAILS_ITSELF;
     case HOP_SILENT:
-        trail->kind = "missing-calls";
-        text_printf(text, "%s gets requests, but has not %s", caller,
-                    step->kind->level > 0 ? "sent " : "called ");
-        if (step->kind->level > 0) {
-            recovery_name_kind(step->kind, text);
-            text_add(text, " to ");
-        }
-        text_printf(text, "%s since %" PRId64 "s", callee, step->last_ns / NS_PER_S);
-        break;
+        return FORM_NO_CALLS;
     case HOP_UNANSWERED:
-        trail->kind = "unanswered-calls";
-        text_printf(text, "%s gets no reply to its calls to %s, although %s is running", caller,
-                    callee, callee);
-        break;
+        return FORM_NO_REPLY;
     case HOP_ERRORS:
-        trail->kind = "failed-calls";
-        trail->witness = step->hop->callee;
         /* HTTP tells whose mistake it is. A store's error is mostly about the call. */
-        trail->group = text_glob("HTTP 5*", step->kind->last_error) ? trail->witness : trail->group;
-        say_errors(tracing, step, trail->group == step->hop->caller);
-        break;
+        return text_glob("HTTP 5*", step->kind->last_error) ? FORM_ANSWERS_ERRORS
+                                                            : FORM_IS_REJECTED;
     case HOP_UNCONNECTED:
-        trail->kind = "failed-connections";
-        trail->group = trail->witness = step->hop->callee;
-        text_printf(text, "%s:%" PRIu32 " does not accept the connections of %s", callee,
-                    step->hop->port, caller);
-        break;
+        return FORM_REFUSES;
     }
+    UNREACHABLE();
+}
+
+static struct call_trail end_at_step(const struct tracing *tracing, const struct step *step)
+{
+    const struct request_flow *hop = step->hop;
+    const enum failure_cause_form form = form_of(tracing, step);
+    const bool blames_callee = form == FORM_ANSWERS_ERRORS || form == FORM_REFUSES;
+    struct call_trail trail = blame(form, blames_callee ? hop->callee : hop->caller);
+    struct failure_cause *cause = &trail.cause;
+    cause->peer = name_of(tracing, blames_callee ? hop->caller : hop->callee);
+    cause->port = hop->port;
+    if (step->state == HOP_SILENT) {
+        cause->call = step->kind;
+        cause->time_ns = step->last_ns;
+    } else if (step->state == HOP_ERRORS) {
+        cause->call = step->kind;
+        result_copy_text(cause->error, sizeof(cause->error), step->kind->last_error);
+        trail.witness = hop->callee;
+    }
+    return trail;
+}
+
+/* Without a trail, the caller answers for missing calls, and the callee for failed requests. */
+static struct call_trail end_at_finding(const struct tracing *tracing)
+{
+    const struct recovery_finding *finding = tracing->finding;
+    const struct request_flow *flow = finding->flow;
+    struct call_trail trail;
+    struct failure_cause *cause = &trail.cause;
+    if (finding->kind != NULL) {
+        trail =
+            blame(finding->calls.is_silent ? FORM_CALLS_ENDED : FORM_CALLS_DECREASED, flow->caller);
+        cause->peer = name_of(tracing, flow->callee);
+        cause->call = finding->kind;
+        result_copy_text(cause->error, sizeof(cause->error), finding->error);
+    } else {
+        trail = blame(finding->answer.slow_ns > 0 ? FORM_REQUESTS_SLOW : FORM_REQUESTS_FAIL,
+                      flow->callee);
+        cause->peer = flow->role == FLOW_HOP ? name_of(tracing, flow->caller)
+                                             : tracing->terms->spec->loads[flow->caller].name;
+        cause->call = recovery_most_failed(finding);
+        result_copy_text(cause->error, sizeof(cause->error),
+                         cause->call != NULL ? cause->call->last_error : "");
+    }
+    cause->node = finding->filter.label == FLOW_NODE ? finding->filter.value : SQ_NODE_NONE;
+    cause->port = flow->port;
+    cause->time_ns = finding->answer.from_ns;
+    cause->finding = finding;
+    return trail;
 }
 
 /* Starts at the group whose requests fail. The deepest service that is broken explains those in
@@ -243,20 +270,20 @@ static void say_step(struct tracing *tracing, const struct step *step, struct ca
 static void follow(struct tracing *tracing, struct call_trail *trail)
 {
     struct step last = {.state = HOP_IDLE};
-    uint32_t group = trail->group;
+    uint32_t group = trail->cause.group;
     for (bool goes_on = true; goes_on;) {
         node_set_add(&tracing->visited, group);
         const struct step step = next_step(tracing, group);
         goes_on = step.state > HOP_SILENT;
-        if (step.state == HOP_SILENT && say_broken(tracing, step.hop->callee, trail)) {
+        if (step.state == HOP_SILENT && find_stopped(tracing, step.hop->callee, trail)) {
             return;
         }
         /* A service that gets no connection has no reason to make calls. */
         last = goes_on || (step.state != HOP_IDLE && last.state != HOP_UNCONNECTED) ? step : last;
         group = goes_on ? step.hop->callee : group;
     }
-    if (!say_broken(tracing, group, trail) && last.state != HOP_IDLE) {
-        say_step(tracing, &last, trail);
+    if (!find_stopped(tracing, group, trail) && last.state != HOP_IDLE) {
+        *trail = end_at_step(tracing, &last);
     }
 }
 
@@ -288,25 +315,16 @@ struct call_trail call_trail_follow(const struct unrecovered *unrecovered,
     struct tracing tracing = {terms, finding, result, call_during(all, start_ns / 2, start_ns),
                               .late = call_during(all, (from_ns + until_ns) / 2, until_ns)};
     const bool lacks_calls = finding->kind != NULL;
-    const uint32_t group = lacks_calls ? finding->flow->caller : finding->flow->callee;
-    struct call_trail trail = {lacks_calls ? "missing-calls" : "own-errors", group, SQ_NODE_NONE,
-                               .witness = group};
-    text_init(&tracing.text);
+    struct call_trail trail = end_at_finding(&tracing);
     if (lacks_calls) {
-        (void)(say_broken(&tracing, finding->flow->callee, &trail) ||
-               say_broken(&tracing, group, &trail));
+        (void)(find_stopped(&tracing, finding->flow->callee, &trail) ||
+               find_stopped(&tracing, finding->flow->caller, &trail));
     } else if (from_ns < until_ns && is_rejected(&tracing)) {
         struct step step = {HOP_ERRORS, .hop = finding->flow};
         step.kind = most_failed(&tracing, step);
-        say_step(&tracing, &step, &trail);
+        trail = end_at_step(&tracing, &step);
     } else if (from_ns < until_ns) { /* otherwise only a longer run has shown it */
         follow(&tracing, &trail);
     }
-    if (tracing.text.length == 0) {
-        trail.node = finding->filter.label == FLOW_NODE ? finding->filter.value : SQ_NODE_NONE;
-        recovery_explain(terms->spec, finding, &tracing.text);
-    }
-    result_copy_text(trail.text, sizeof(trail.text), text_of(&tracing.text));
-    text_release(&tracing.text);
     return trail;
 }

@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Follows the requests that did not recover from one service to the next, and says where they end.
- * It compares the later half of the failure with the time before the faults. It states only what
- * the traffic shows, and changes no verdict. */
+ * Finds the service at fault for requests that did not recover. It changes no verdict. */
 #ifndef SQUALL_ANALYSIS_CALL_TRAIL_H
 #define SQUALL_ANALYSIS_CALL_TRAIL_H
 
-#include "analysis/recovery/recovery_review.h"
+#include "analysis/recovery/failure_cause.h"
 
 struct unrecovered {
     struct recovery_terms terms;
@@ -14,14 +12,12 @@ struct unrecovered {
 };
 
 struct call_trail {
-    const char *kind; /* an identifier of the list `causes` in JSON */
-    uint32_t group;   /* at fault */
-    sq_node node;     /* of that group; SQ_NODE_NONE: no single one is known */
+    struct failure_cause cause;
     uint32_t witness; /* the group whose output may explain it */
-    char text[RESULT_WORDS_SIZE];
 };
 
-/* The result must have its notes, and the windows of its hops. */
+/* The result must have its notes, and the windows of its hops. The cause borrows from
+ * `unrecovered`. */
 struct call_trail call_trail_follow(const struct unrecovered *unrecovered,
                                     const struct run_result *result);
 

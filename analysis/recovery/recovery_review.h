@@ -103,6 +103,11 @@ void recovery_name(const struct run_spec *spec, const struct recovery_finding *f
                    struct text *text);
 /* "the calls 'BRPOP jobs'", "the messages on 'events'" */
 void recovery_name_kind(const struct call_kind *kind, struct text *text);
+/* Adds the name of a kind of call, without secrets and tokens. */
+void recovery_mask_kind(const char *name, struct text *text);
+/* The narrowest kind of call with the most failures at the finding's callee. NULL: there is none,
+ * as for a load. */
+const struct call_kind *recovery_most_failed(const struct recovery_finding *finding);
 /* A sentence with the name and the figures, without a full stop. */
 void recovery_explain(const struct run_spec *spec, const struct recovery_finding *finding,
                       struct text *text);

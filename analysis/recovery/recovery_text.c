@@ -57,7 +57,7 @@ struct recovery_subject recovery_subject_of(const struct run_spec *spec,
 
 /* A name may end inside a secret, which then has no mask. So whatever looks like one is left out.
  */
-static void add_words(const char *name, struct text *text)
+void recovery_mask_kind(const char *name, struct text *text)
 {
     for (name = secrets_mask(name); *name != '\0';) {
         const size_t length = strcspn(name, CALL_SEPARATORS);
@@ -76,7 +76,7 @@ void recovery_name_kind(const struct call_kind *kind, struct text *text)
     const bool is_request = kind->name[0] >= 'A' && kind->name[0] <= 'Z';
     if (is_push || is_request) {
         text_add(text, is_push ? "the messages on '" : "the calls '");
-        add_words(kind->name + (is_push ? push : 0), text);
+        recovery_mask_kind(kind->name + (is_push ? push : 0), text);
         text_add(text, "'");
     } else {
         text_add(text, "the traffic");
@@ -163,8 +163,7 @@ static void add_missing_calls(const struct run_spec *spec, const struct recovery
     }
 }
 
-/* Names the narrowest kind with the most failures of the callee. Only a hop has kinds. */
-static void add_failed_call(const struct recovery_finding *finding, struct text *text)
+const struct call_kind *recovery_most_failed(const struct recovery_finding *finding)
 {
     const struct request_flow *hop = finding->flow;
     const struct call_kind *found = NULL;
@@ -180,6 +179,12 @@ static void add_failed_call(const struct recovery_finding *finding, struct text 
         found = count >= most ? failures.kind : found;
         most = max_i64(most, count);
     }
+    return found;
+}
+
+static void add_failed_call(const struct recovery_finding *finding, struct text *text)
+{
+    const struct call_kind *found = recovery_most_failed(finding);
     if (found != NULL) {
         text_add(text, ", above all ");
         recovery_name_kind(found, text);

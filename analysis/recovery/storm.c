@@ -1,12 +1,20 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later */
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A service causes a connection storm if it tries to connect again and again, without a pause.
+ *
+ * 1. Take the time windows in which it had over 100 failed attempts per second and node, to one
+ *    port of another service.
+ * 2. They are a storm if they hold at least 1,000 attempts, and at least 10 for each request
+ *    that the service itself received meanwhile.
+ *
+ * Example: db is down for 5 s, and api tries to connect 6,000 times. That is a storm if api
+ * received 5 requests in that time. It is none if api received 3,000. */
 #include "analysis/recovery/storm.h"
 
+#include "analysis/recovery/failure_cause.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/spec/cause_note.h"
-
-#include <inttypes.h>
-#include <stdio.h>
 
 #define RATE_PER_S_MIN  100 /* of failed attempts, for each calling node */
 #define ATTEMPTS_MIN    1000
@@ -19,14 +27,20 @@ struct storm {
     int64_t until_ns;
 };
 
+static uint32_t caller_of(const struct run_spec *spec, const struct result_hop *hop)
+{
+    uint32_t group = 0;
+    while (strcmp(spec->groups[group].name, hop->caller) != 0) {
+        group++;
+        ASSERT(group < spec->group_count);
+    }
+    return group;
+}
+
 static struct storm measure(const struct run_spec *spec, const struct run_result *result,
                             uint32_t index)
 {
-    const struct result_hop *hop = vec_at(&result->hops, index);
-    int64_t nodes = 1;
-    for (uint32_t i = 0; i < spec->group_count; i++) {
-        nodes = strcmp(spec->groups[i].name, hop->caller) == 0 ? spec->groups[i].count : nodes;
-    }
+    const int64_t nodes = spec->groups[caller_of(spec, vec_at(&result->hops, index))].count;
     struct storm storm = {.from_ns = INT64_MAX};
     for (uint32_t i = 0; i < result->hop_windows.count; i++) {
         const struct result_hop_window *window = vec_at(&result->hop_windows, i);
@@ -68,15 +82,15 @@ void storm_add_notes(const struct run_spec *spec, struct run_result *result)
             storm.attempts < PER_REQUEST_MIN * requests_to(result, hop->caller, storm)) {
             continue;
         }
-        struct result_note note = {.kind = NOTE_STORM, .count = (uint64_t)storm.attempts};
-        result_copy_text(note.node, sizeof(note.node), hop->caller);
-        (void)snprintf(note.subject, sizeof(note.subject), "%s:%" PRIu32, hop->callee, hop->port);
-        (void)snprintf(note.text, sizeof(note.text),
-                       "%s made %" PRId64 " failed attempts to connect to %s:%" PRIu32 ", %" PRId64
-                       " per second",
-                       hop->caller, storm.attempts, hop->callee, hop->port,
-                       storm.attempts * NS_PER_S / storm.duration_ns);
-        result_add_note(result, &note);
+        const struct failure_cause cause = {.form = FORM_STORM,
+                                            .group = caller_of(spec, hop),
+                                            .node = SQ_NODE_NONE,
+                                            .time_ns = storm.from_ns,
+                                            .duration_ns = storm.duration_ns,
+                                            .peer = hop->callee,
+                                            .port = hop->port,
+                                            .attempts = storm.attempts};
+        failure_cause_add(spec, &cause, result);
     }
 }
 

@@ -13,6 +13,6 @@ const struct unrecovered *judge_unrecovered(const struct judge *judge);
 /* For an outage test whose first violation is a lost write. The result must have the windows of its
  * hops. The loads ended at `limit_ns`. False: nothing shows which service has lost it. */
 bool judge_explain_loss(const struct judge *judge, int64_t limit_ns,
-                        const struct run_result *result, struct call_trail *trail);
+                        const struct run_result *result, struct failure_cause *cause);
 
 #endif

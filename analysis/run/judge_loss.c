@@ -1,17 +1,21 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Names the service that lost writes. A stop that has destroyed the latest lost record lies between
- * that record and the next one that survived. Without such a stop, the record was never stored. */
+ * Names the service that lost acknowledged writes.
+ *
+ * 1. Take the latest lost write. It was lost before the next write that survived, and before the
+ *    read that missed it.
+ * 2. If exactly one service stopped in that time, it is at fault. If several did, none is named.
+ * 3. If none stopped, the write was never stored. If the calls on exactly one hop were failing
+ *    then, their caller is at fault, because it acknowledged the write anyway.
+ *
+ * Example: the writes from 13 s to 15 s are missing, and one at 21 s has survived. Only db
+ * stopped between 15 s and 21 s, in a power loss. So db lost the writes of its last 2 s. */
 #include "analysis/check/losses.h"
 #include "analysis/run/judge_state.h"
 #include "sim/base/order.h"
-#include "sim/base/units.h"
-#include "sim/spec/cause_note.h"
 #include "sim/spec/http_session.h"
 #include "sim/spec/outage_test.h"
 #include "sim/spec/program.h"
-
-#include <inttypes.h>
 
 /* The latest lost writes of one load, without a survivor between them. */
 struct gap {
@@ -73,47 +77,36 @@ static const struct sq_life_event *find_stop(const struct check_run *run,
     return first;
 }
 
-static const char *phrase_of(const struct check_run *run, int64_t limit_ns,
-                             const struct sq_life_event *stop)
+static enum failure_cause_form form_of(const struct check_run *run, int64_t limit_ns,
+                                       const struct sq_life_event *stop)
 {
     const struct spec_outage *outage = run->spec->outage;
     const uint32_t group = run->nodes[stop->node].group;
     if (stop->what == SQ_LIFE_POWER && outage->kind != OUTAGE_NODE_LOSS) {
-        return "a power loss drops what it has not synced to its disk";
+        return FORM_POWER_LOSS;
     }
     if (stop->time >= limit_ns) {
-        return "they did not outlast its graceful restart before the final reads";
+        return FORM_FINAL_RESTART;
     }
     if (outage->kind >= OUTAGE_FRESH ||
         spec_group_of_service(run->spec, outage->service) != group) {
-        return "they did not outlast its restart";
+        return FORM_RESTART;
     }
     if (outage->kind > OUTAGE_RECREATE) {
-        return "a new pod has only the data of its persistent volumes";
+        return FORM_NEW_POD;
     }
     return outage->kind == OUTAGE_RECREATE ||
                    spec_program_of(&run->spec->groups[group])->pod[0] != '\0'
-               ? "a new container has only the data of its volumes"
-               : "a kill drops what it has only in memory";
+               ? FORM_NEW_CONTAINER
+               : FORM_KILL;
 }
 
-static void say_stop(const struct check_run *run, int64_t limit_ns, const struct gap *gap,
-                     const struct sq_life_event *stop, struct text *text)
+static enum failure_cause_loss loss_of(const struct gap *gap)
 {
-    const struct spec_group *group = &run->spec->groups[run->nodes[stop->node].group];
-    const int64_t age_ms = max_i64(stop->time - gap->first_ns, 0) / NS_PER_MS;
-    text_printf(text, "%s lost ", group->name);
     if (gap->has_all) {
-        text_add(text, "all earlier writes");
-    } else if (gap->first_ns < gap->last_ns) {
-        text_printf(text, "the writes of the last %" PRId64 ".%" PRId64 "s", age_ms / 1000,
-                    age_ms % 1000 / 100);
-    } else {
-        text_add(text, "acknowledged writes");
+        return LOST_ALL_WRITES;
     }
-    text_printf(text, " at %" PRId64 "s: %s%s", stop->time / NS_PER_S,
-                phrase_of(run, limit_ns, stop),
-                group->count - group->spare_count > 1 ? ", and no replica restored them" : "");
+    return gap->first_ns < gap->last_ns ? LOST_LATEST_WRITES : LOST_SOME_WRITES;
 }
 
 static bool has_trouble(const struct traffic_counts *counts)
@@ -142,7 +135,7 @@ static const struct result_hop *find_failed_hop(const struct run_result *result,
 }
 
 static bool explain(const struct check *check, int64_t limit_ns, const struct run_result *result,
-                    struct call_trail *trail, struct text *text)
+                    struct failure_cause *cause)
 {
     const struct check_run *run = check->run;
     const struct gap gap = find_gap(run->spec, losses_of(check));
@@ -152,38 +145,39 @@ static bool explain(const struct check *check, int64_t limit_ns, const struct ru
     bool is_alone = false;
     const struct sq_life_event *stop = find_stop(run, losses_of(check), &gap, &is_alone);
     if (stop != NULL) {
-        trail->group = run->nodes[stop->node].group;
-        say_stop(run, limit_ns, &gap, stop, text);
+        *cause = (struct failure_cause){.form = form_of(run, limit_ns, stop),
+                                        .group = run->nodes[stop->node].group,
+                                        .node = SQ_NODE_NONE,
+                                        .time_ns = stop->time,
+                                        .duration_ns = max_i64(stop->time - gap.first_ns, 0),
+                                        .loss = loss_of(&gap)};
         return is_alone;
     }
     const struct result_hop *hop =
         gap.load->requests != NULL ? find_failed_hop(result, &gap) : NULL;
     if (hop != NULL) {
-        trail->group = spec_group_of_service(run->spec, hop->caller);
-        text_printf(text,
-                    "%s acknowledged writes from %" PRId64 "s to %" PRId64
-                    "s although its calls to %s were failing, and did not store them later",
-                    hop->caller, min_i64(gap.first_ns, gap.last_ns) / NS_PER_S,
-                    gap.last_ns / NS_PER_S, hop->callee);
+        const int64_t from_ns = min_i64(gap.first_ns, gap.last_ns);
+        *cause = (struct failure_cause){.form = FORM_NEVER_STORED,
+                                        .group = spec_group_of_service(run->spec, hop->caller),
+                                        .node = SQ_NODE_NONE,
+                                        .time_ns = from_ns,
+                                        .duration_ns = gap.last_ns - from_ns,
+                                        .peer = hop->callee,
+                                        .port = hop->port};
     }
     return hop != NULL;
 }
 
 bool judge_explain_loss(const struct judge *judge, int64_t limit_ns,
-                        const struct run_result *result, struct call_trail *trail)
+                        const struct run_result *result, struct failure_cause *cause)
 {
     const struct result_violation *first = result_first_violation(result);
-    struct text text;
     bool is_found = false;
-    text_init(&text);
-    *trail = (struct call_trail){NOTE_CAUSE_LOSS, .node = SQ_NODE_NONE};
     for (uint32_t i = 0; i < judge->active_count && first != NULL && !is_found; i++) {
         const struct check *check = judge->active[i];
         is_found = check->ops == &check_no_lost_acked_write &&
                    strcmp(check->name, first->check) == 0 &&
-                   explain(check, limit_ns, result, trail, &text);
+                   explain(check, limit_ns, result, cause);
     }
-    result_copy_text(trail->text, sizeof(trail->text), text_of(&text));
-    text_release(&text);
     return is_found;
 }

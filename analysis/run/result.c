@@ -100,7 +100,7 @@ const char *note_kind_name(uint32_t kind)
                                         "rejected-tell", "server-error",       "failed-command"};
     static_assert(ARRAY_COUNT(names) == SQ_NOTE_COUNT, "one name for each kind");
     static const char *const causes[] = {NOTE_CAUSE_WORD, NOTE_OUTPUT_WORD, NOTE_STORM_WORD,
-                                         NOTE_SPOILED_WORD};
+                                         NOTE_SPOILED_WORD, NOTE_FIELD_WORD};
     ASSERT(kind < NOTE_RESULT_KIND_COUNT);
     if (kind >= NOTE_CAUSE) {
         return causes[kind - NOTE_CAUSE];

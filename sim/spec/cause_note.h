@@ -19,8 +19,12 @@
 #define NOTE_STORM_WORD "connection-storm"
 /* The result is that of a repetition, whose number is the count. The subject is the start of the
  * signature of a known bug in the seed's first run, and the text is that run's digest. */
-#define NOTE_SPOILED           (NOTE_STORM + 1)
-#define NOTE_SPOILED_WORD      "spoiled-run"
-#define NOTE_RESULT_KIND_COUNT (NOTE_SPOILED + 1)
+#define NOTE_SPOILED      (NOTE_STORM + 1)
+#define NOTE_SPOILED_WORD "spoiled-run"
+/* A field of the cause or storm with the same node. Its subject is that note's subject, a space and
+ * the field's name, as in "missing-calls peer". Its text is the value. */
+#define NOTE_FIELD             (NOTE_SPOILED + 1)
+#define NOTE_FIELD_WORD        "cause-field"
+#define NOTE_RESULT_KIND_COUNT (NOTE_FIELD + 1)
 
 #endif

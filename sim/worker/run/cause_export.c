@@ -1,4 +1,13 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later */
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Gives a failed run of programs at most one cause. The first of these that applies decides:
+ *
+ * 1. Requests did not recover. call_trail.c finds the service, whose last output is quoted.
+ * 2. A program failed in an outage test. That program is at fault.
+ * 3. Writes were lost. judge_loss.c finds the service.
+ *
+ * Example: api logs "pool exhausted", and never calls db again. The run gets a note with that
+ * cause, and another one with the log line. Connection storms are noted even if the run passes. */
 #include "sim/worker/run/cause_export.h"
 
 #include "analysis/recovery/storm.h"
@@ -7,23 +16,10 @@
 #include "sim/host/node.h"
 #include "sim/host/program/last_output.h"
 #include "sim/spec/cause_note.h"
-#include "sim/spec/cluster.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
-
-static void add_cause(const struct world *world, const struct call_trail *trail,
-                      struct run_result *result)
-{
-    const struct spec_group *group = &world->spec->groups[trail->group];
-    struct result_note note = {.kind = NOTE_CAUSE, .count = 1};
-    result_copy_text(note.node, sizeof(note.node),
-                     trail->node != SQ_NODE_NONE ? spec_part_of(group, trail->node)->name
-                                                 : group->name);
-    result_copy_text(note.subject, sizeof(note.subject), trail->kind);
-    result_copy_text(note.text, sizeof(note.text), trail->text);
-    result_add_note(result, &note);
-}
 
 static void add_line(const struct node *node, const char *label, const struct output_line *line,
                      struct run_result *result)
@@ -39,8 +35,8 @@ static void add_line(const struct node *node, const char *label, const struct ou
 /* Without a single node at fault, it is the one with the latest error. */
 static const struct node *find_witness(const struct world *world, const struct call_trail *trail)
 {
-    if (trail->node != SQ_NODE_NONE) {
-        return &world->nodes[trail->node];
+    if (trail->cause.node != SQ_NODE_NONE) {
+        return &world->nodes[trail->cause.node];
     }
     const struct spec_group *group = &world->spec->groups[trail->witness];
     const struct node *found = &world->nodes[group->first];
@@ -73,6 +69,37 @@ static void add_output(const struct node *node, int64_t since_ns, struct run_res
     }
 }
 
+static bool has_word(const char *line, const char *word)
+{
+    for (const char *at = line; *at != '\0' && (at = strstr(at, word)) != NULL; at++) {
+        if ((at == line || !isalnum((unsigned char)at[-1])) &&
+            !isalnum((unsigned char)at[strlen(word)])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The other service that the program's last line or last error names, or NULL. The signature of an
+ * exit has no digits, so it does not tell "cannot reach db1" from "cannot reach db2". */
+static const char *find_mentioned_peer(const struct node *node)
+{
+    const struct run_spec *spec = node->world->spec;
+    const struct last_output *output = services_last_output(node);
+    const char *const lines[] = {output->last.text, output->error.text};
+    const char *longest = NULL; /* "db-2" also has the word "db" */
+    for (uint32_t line = 0; line < ARRAY_COUNT(lines) && longest == NULL; line++) {
+        for (uint32_t i = 0; i < spec->group_count; i++) {
+            const char *name = spec->groups[i].name;
+            if (i != node->group_index && has_word(lines[line], name) &&
+                (longest == NULL || strlen(name) > strlen(longest))) {
+                longest = name;
+            }
+        }
+    }
+    return longest;
+}
+
 void cause_export(const struct runner *runner, struct run_result *result)
 {
     const struct world *world = runner->world;
@@ -82,17 +109,21 @@ void cause_export(const struct runner *runner, struct run_result *result)
     storm_add_notes(world->spec, result);
     const struct result_violation *first = result_first_violation(result);
     const struct unrecovered *unrecovered = judge_unrecovered(runner->judge);
-    struct call_trail loss;
+    struct failure_cause loss;
     if (unrecovered != NULL) {
         const struct call_trail trail = call_trail_follow(unrecovered, result);
-        add_cause(world, &trail, result);
+        failure_cause_add(world->spec, &trail.cause, result);
         add_output(find_witness(world, &trail), unrecovered->terms.start_ns, result);
     } else if (first != NULL && world->spec->outage != NULL && first->node < world->node_count &&
                strcmp(first->check, "process.runs") == 0) {
-        const struct call_trail trail = {"stopped", world->nodes[first->node].group_index,
-                                         .node = first->node};
-        add_cause(world, &trail, result);
+        const struct node *node = &world->nodes[first->node];
+        const struct failure_cause cause = {.form = FORM_EXITED,
+                                            .group = node->group_index,
+                                            .node = first->node,
+                                            .time_ns = first->time_ns,
+                                            .peer = find_mentioned_peer(node)};
+        failure_cause_add(world->spec, &cause, result);
     } else if (judge_explain_loss(runner->judge, world->limit_ns, result, &loss)) {
-        add_cause(world, &loss, result);
+        failure_cause_add(world->spec, &loss, result);
     }
 }
