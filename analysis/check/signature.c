@@ -67,6 +67,15 @@ static bool is_unmasked(const char *text, const char *masked)
 bool signature_matches(const char *pattern, const char *signature)
 {
     const size_t length = strlen(pattern);
+    /* A pattern that names no calls sees only the stem, which was the whole signature up to 0.7.0.
+     * So "requests-recover *db*" accepts the service db, but not a worker that has stopped calling
+     * it. */
+    char stem[SIGNATURE_SIZE];
+    const size_t stem_length = signature_stem_length(signature);
+    if (signature[stem_length] != '\0' && signature_stem_length(pattern) == length) {
+        (void)snprintf(stem, sizeof(stem), "%.*s", (int)stem_length, signature);
+        signature = stem;
+    }
     return strcmp(pattern, signature) == 0 || text_glob(pattern, signature) ||
            (signature_names_duplicates(pattern) && strncmp(signature, pattern, length) == 0 &&
             signature[length] == ' ') ||

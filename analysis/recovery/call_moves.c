@@ -46,8 +46,8 @@ static bool has_end(const struct request_flow *hop, uint32_t group)
 static bool may_replace(const struct request_flow *other, const struct request_flow *hop,
                         const struct call_kind *kind)
 {
-    return other->role == FLOW_HOP &&
-           (kind->level > 1 || has_end(other, hop->caller) || has_end(other, hop->callee));
+    return other->role == FLOW_HOP && (kind->level > CALL_LEVEL_VERB ||
+                                       has_end(other, hop->caller) || has_end(other, hop->callee));
 }
 
 /* The gain of the hop's other callers, and of other hops. */
@@ -79,7 +79,7 @@ static int64_t gain_of_values(const struct search *search, struct call_selection
     struct call_selection failed =
         call_during(period, (period.from_ns + period.until_ns) / 2, period.until_ns);
     failed.measure = CALLS_FAILED;
-    if (kind->level <= 1 || call_pulse_of(own, failed).count > 0) {
+    if (kind->level <= CALL_LEVEL_VERB || call_pulse_of(own, failed).count > 0) {
         return 0;
     }
     const struct call_kind *parent = hop_kind_like(own, vec_at(&usual->kinds, kind->parent));
@@ -106,7 +106,8 @@ bool call_has_moved(const struct call_question *question, struct call_selection 
     int64_t most = 0;
     for (uint32_t i = 0; i < usual->kinds.count; i++) {
         period.kind = vec_at(&usual->kinds, i);
-        const bool is_wider = period.kind->level > 0 && call_kind_is_within(kind, period.kind);
+        const bool is_wider =
+            period.kind->level > CALL_LEVEL_HOP && call_kind_is_within(kind, period.kind);
         if (!is_wider && !call_kind_is_within(period.kind, kind)) {
             continue;
         }
@@ -125,7 +126,7 @@ bool call_has_new_value(const struct call_question *question)
 {
     const struct request_flow *hop = recovery_twin(question->own, question->hop);
     for (const struct call_kind *kind = hop_kind_like(hop, question->after.kind);
-         kind != NULL && kind->level > 1; kind = hop_kind_at(hop, kind->parent)) {
+         kind != NULL && kind->level > CALL_LEVEL_VERB; kind = hop_kind_at(hop, kind->parent)) {
         const struct call_kind *parent = vec_at(&hop->kinds, kind->parent);
         const struct call_kind *newest = vec_at(&hop->kinds, parent->first_child);
         const struct hop_call *first = vec_at(&hop->calls, newest->first_call);

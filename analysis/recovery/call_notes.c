@@ -44,7 +44,7 @@ static void add_name(struct noting *noting, const struct call_kind *kind)
 static void note_untested(struct noting *noting, const struct call_review *review)
 {
     static const struct call_kind any_kind;
-    static const struct call_kind unparsed = {.name = CALL_VERB_UNPARSED, .level = 1};
+    static const struct call_kind unparsed = {.name = CALL_VERB_UNPARSED, .level = CALL_LEVEL_VERB};
     const struct recovery_terms *terms = noting->terms;
     const struct spec_outage *outage = terms->spec->outage;
     /* The seed that runs to its full length decides what is too rare. */

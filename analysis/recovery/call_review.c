@@ -35,12 +35,11 @@ static bool has_fixed_rate(const struct run_spec *spec)
     return is_fixed;
 }
 
-/* Goes through the callers of a hop, their kinds, and the two measures. */
+/* What all questions about a hop share. */
 struct inquiry {
     const struct recovery_terms *terms;
     const struct vec *kinds;
     struct call_question question;
-    uint32_t step;
     bool is_unused; /* as in struct call_review */
 };
 
@@ -66,58 +65,73 @@ static struct inquiry inquire(const struct recovery_terms *terms, const struct r
                             .is_unused = is_unused};
 }
 
-/* A key or path may belong to a node that the scenario has removed, so only verbs count then. */
-static bool next_question(struct inquiry *inquiry, struct call_question *question)
+/* The whole hop includes keep-alives, so it can only show that the caller is alive. A key or path
+ * may belong to a node that the scenario has removed, so only verbs count then. */
+static bool is_meaningful(const struct run_spec *spec, const struct call_selection *calls)
 {
-    const struct recovery_terms *terms = inquiry->terms;
-    const uint32_t index = inquiry->question.hop->caller;
-    const struct spec_group *group = &terms->spec->groups[index];
-    const uint32_t per_caller = 2 * inquiry->kinds->count;
-    const uint32_t callers = group->count > 1 ? 1 + group->count : 1; /* the first is all of them */
-    struct call_selection *after = &question->after;
-    while (per_caller > 0 && inquiry->step < callers * per_caller) {
-        const uint32_t step = inquiry->step++;
-        *question = inquiry->question;
-        after->kind = vec_at(inquiry->kinds, step % per_caller / 2);
-        after->measure = step % 2 == 0 ? CALLS_USEFUL : CALLS_ALIVE;
-        if (step >= per_caller) {
-            after->caller = (struct flow_filter){FLOW_NODE, group->first + (step / per_caller) - 1};
-            after->from_ns = max_i64(after->from_ns, up_ns_of(terms, index, after->caller));
-        }
-        const bool has_time = after->from_ns <= after->until_ns - VERDICT_LONG_GRACE_NS;
-        const bool is_meaningful =
-            after->kind->level == 0
-                ? after->measure == CALLS_ALIVE
-                : after->kind->level == 1 || !recovery_has_lasting_fault(terms->spec);
-        if (has_time && is_meaningful) {
-            return true;
-        }
+    if (calls->kind->level == CALL_LEVEL_HOP) {
+        return calls->measure == CALLS_ALIVE;
     }
-    return false;
+    return calls->kind->level == CALL_LEVEL_VERB || !recovery_has_lasting_fault(spec);
 }
 
-/* The worst state without a second run. `worst` is the question that has it. */
-static enum call_state screen(const struct recovery_terms *terms, const struct request_flow *hop,
-                              struct call_question *worst)
+typedef void question_fn(void *context, const struct call_question *question);
+
+static void for_each_question(const struct inquiry *inquiry, question_fn *visit, void *context)
 {
-    struct inquiry inquiry = inquire(terms, hop, terms->flows);
-    /* A rare caller may have had its only turn before the scenario's time began. */
-    enum call_state state = inquiry.is_unused ? CALLS_RARE : CALLS_FINE;
-    *worst = inquiry.question;
-    for (struct call_question question; next_question(&inquiry, &question);) {
-        const enum call_state own = call_rule_screen(&question);
-        if (own > state) {
-            state = own;
-            *worst = question;
+    static const enum call_measure measures[] = {CALLS_USEFUL, CALLS_ALIVE};
+    const struct recovery_terms *terms = inquiry->terms;
+    const uint32_t group_index = inquiry->question.hop->caller;
+    const struct spec_group *group = &terms->spec->groups[group_index];
+    /* Caller 0 is the whole group. Its nodes follow, if it has several. */
+    const uint32_t caller_count = group->count > 1 ? 1 + group->count : 1;
+    for (uint32_t caller = 0; caller < caller_count; caller++) {
+        struct call_question question = inquiry->question;
+        struct call_selection *calls = &question.after;
+        if (caller > 0) {
+            calls->caller = (struct flow_filter){FLOW_NODE, group->first + caller - 1};
+            calls->from_ns = max_i64(calls->from_ns, up_ns_of(terms, group_index, calls->caller));
+        }
+        const bool has_time = calls->from_ns <= calls->until_ns - VERDICT_LONG_GRACE_NS;
+        for (uint32_t kind = 0; has_time && kind < inquiry->kinds->count; kind++) {
+            calls->kind = vec_at(inquiry->kinds, kind);
+            for (uint32_t measure = 0; measure < ARRAY_COUNT(measures); measure++) {
+                calls->measure = measures[measure];
+                if (is_meaningful(terms->spec, calls)) {
+                    visit(context, &question);
+                }
+            }
         }
     }
-    return state;
+}
+
+/* The worst state without a second run, and the question that has it. */
+struct suspicion {
+    enum call_state state;
+    struct call_question question;
+};
+
+static void screen_question(void *context, const struct call_question *question)
+{
+    struct suspicion *worst = context;
+    const enum call_state state = call_rule_screen(question);
+    if (state > worst->state) {
+        *worst = (struct suspicion){state, *question};
+    }
+}
+
+static struct suspicion screen(const struct recovery_terms *terms, const struct request_flow *hop)
+{
+    const struct inquiry inquiry = inquire(terms, hop, terms->flows);
+    /* A rare caller may have had its only turn before the scenario's time began. */
+    struct suspicion worst = {inquiry.is_unused ? CALLS_RARE : CALLS_FINE, inquiry.question};
+    for_each_question(&inquiry, screen_question, &worst);
+    return worst;
 }
 
 bool call_review_has_resumed(const struct recovery_terms *terms, const struct request_flow *hop)
 {
-    struct call_question worst;
-    return screen(terms, hop, &worst) == CALLS_FINE;
+    return screen(terms, hop).state == CALLS_FINE;
 }
 
 /* The cases of an outage test that share their boot also share this run. */
@@ -187,8 +201,8 @@ static bool says_more(const struct recovery_finding *finding, const struct recov
     if (known->kind == NULL || finding->answer.state != known->answer.state) {
         return finding->answer.state > known->answer.state;
     }
-    if (known->kind->level == 0 || finding->kind->level == 0) {
-        return finding->kind->level > 0;
+    if (known->kind->level == CALL_LEVEL_HOP || finding->kind->level == CALL_LEVEL_HOP) {
+        return finding->kind->level > CALL_LEVEL_HOP;
     }
     if (finding->calls.is_silent != known->calls.is_silent) {
         return finding->calls.is_silent;
@@ -217,25 +231,44 @@ static void add_rare(struct call_review *review, const struct call_kind *kind)
     review->rare_count++;
 }
 
-static void ask(struct recovery_terms terms, struct call_question question,
-                struct call_review *review)
+struct reviewing {
+    const struct recovery_terms *terms;
+    struct call_review review;
+    struct vec *deficits; /* NULL: only the worst is wanted */
+};
+
+/* Once the hop has failed, a rarer kind is not worth a still longer run. That changes if the first
+ * failure may be a known bug. */
+static int64_t patience_ns(const struct reviewing *reviewing)
 {
+    const struct recovery_answer *worst = &reviewing->review.finding.answer;
+    const bool may_be_known =
+        reviewing->deficits != NULL && reviewing->terms->spec->known_count > 0;
+    return worst->state == RECOVERY_NEVER && !may_be_known ? worst->until_ns : INT64_MAX;
+}
+
+static void ask(void *context, const struct call_question *asked)
+{
+    struct reviewing *reviewing = context;
+    struct call_review *review = &reviewing->review;
+    struct recovery_terms terms = *reviewing->terms; /* a proof moves both to a longer run */
+    struct call_question question = *asked;
     const struct call_kind *kind = question.after.kind;
     const struct recovery_finding subject = {
         .flow = question.hop, .filter = question.after.caller, .kind = kind};
     if (recovery_is_accepted(&terms, &subject)) {
         return;
     }
-    /* Once the hop has failed, a rarer kind is not worth a still longer run. */
-    const struct recovery_answer *known = &review->finding.answer;
-    const struct call_answer answer =
-        prove(&terms, &question, known->state == RECOVERY_NEVER ? known->until_ns : INT64_MAX);
+    const struct call_answer answer = prove(&terms, &question, patience_ns(reviewing));
     if (answer.state >= CALLS_LACKING) {
         const struct recovery_finding finding =
             finding_of(&question, &answer,
                        is_proven(&terms, &question, &answer) ? RECOVERY_NEVER : RECOVERY_UNDECIDED);
         review->finding = says_more(&finding, &review->finding) ? finding : review->finding;
-    } else if (answer.state != CALLS_FINE && kind->level > 0) {
+        if (reviewing->deficits != NULL) {
+            vec_append(reviewing->deficits, &(struct call_deficit){question, finding});
+        }
+    } else if (answer.state != CALLS_FINE && kind->level > CALL_LEVEL_HOP) {
         add_rare(review, kind);
     } else if (answer.resumed_ns > 0 && answer.resumed_ns >= review->resumed_ns) {
         review->resumed_ns = answer.resumed_ns;
@@ -244,28 +277,39 @@ static void ask(struct recovery_terms terms, struct call_question question,
     review->is_unused &= !answer.is_seen;
 }
 
-struct call_review call_review_of(const struct recovery_terms *terms,
-                                  const struct request_flow *hop)
+static struct call_review review_hop(const struct recovery_terms *terms,
+                                     const struct request_flow *hop, struct vec *deficits)
 {
     ASSERT(hop->role == FLOW_HOP);
     const struct flows *flows = terms->flows;
     const struct flows *usual = call_review_reference(terms);
-    struct call_question question = {0};
-    const enum call_state suspicion = usual == NULL ? screen(terms, hop, &question) : CALLS_FINE;
-    usual = suspicion != CALLS_FINE ? flows->reference(flows->context) : usual;
-    struct inquiry inquiry = inquire(terms, hop, usual != NULL ? usual : flows);
-    struct call_review review = {.is_unused = inquiry.is_unused};
+    const struct suspicion suspicion =
+        usual == NULL ? screen(terms, hop) : (struct suspicion){.state = CALLS_FINE};
+    usual = suspicion.state != CALLS_FINE ? flows->reference(flows->context) : usual;
+    const struct inquiry inquiry = inquire(terms, hop, usual != NULL ? usual : flows);
+    struct reviewing reviewing = {terms, {.is_unused = inquiry.is_unused}, deficits};
+    struct call_review *review = &reviewing.review;
     if (usual != NULL) {
-        while (next_question(&inquiry, &question)) {
-            ask(*terms, question, &review);
-        }
-    } else if (suspicion == CALLS_LACKING) { /* nothing can clear it */
+        for_each_question(&inquiry, ask, &reviewing);
+    } else if (suspicion.state == CALLS_LACKING) { /* nothing can clear it */
+        const struct call_answer answer = {.from_ns = suspicion.question.after.from_ns};
         const struct recovery_finding finding =
-            finding_of(&question, &(struct call_answer){.from_ns = question.after.from_ns},
-                       RECOVERY_UNDECIDED);
-        review.finding = recovery_is_accepted(terms, &finding) ? review.finding : finding;
-    } else if (suspicion == CALLS_RARE && !review.is_unused) {
-        add_rare(&review, question.after.kind);
+            finding_of(&suspicion.question, &answer, RECOVERY_UNDECIDED);
+        review->finding = recovery_is_accepted(terms, &finding) ? review->finding : finding;
+    } else if (suspicion.state == CALLS_RARE && !review->is_unused) {
+        add_rare(review, suspicion.question.after.kind);
     }
-    return review;
+    return *review;
+}
+
+struct call_review call_review_of(const struct recovery_terms *terms,
+                                  const struct request_flow *hop)
+{
+    return review_hop(terms, hop, NULL);
+}
+
+void call_review_deficits(const struct recovery_terms *terms, const struct request_flow *hop,
+                          struct vec *deficits)
+{
+    (void)review_hop(terms, hop, deficits);
 }

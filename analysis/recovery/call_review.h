@@ -23,6 +23,16 @@ struct call_review {
 /* The kinds stay valid as long as the flows do. */
 struct call_review call_review_of(const struct recovery_terms *terms,
                                   const struct request_flow *hop);
+
+/* A question whose calls are lacking or lost, as it was asked of the longest run. */
+struct call_deficit {
+    struct call_question question;
+    struct recovery_finding finding;
+};
+
+/* Appends each struct call_deficit of the hop, where call_review_of keeps only the worst. */
+void call_review_deficits(const struct recovery_terms *terms, const struct request_flow *hop,
+                          struct vec *deficits);
 /* Needs no second run. True if each kind that the hop has had is back, at about its earlier rate.
  */
 bool call_review_has_resumed(const struct recovery_terms *terms, const struct request_flow *hop);

@@ -75,7 +75,7 @@ static bool is_significant(const struct call_pulse *missed, bool is_timer, uint6
 /* True if the name seems to have a serial number, as "GET job:7" does on a hop with "GET job:8". */
 static bool has_number(const struct request_flow *hop, const struct call_kind *kind)
 {
-    for (kind = hop_kind_like(hop, kind); kind != NULL && kind->level > 0;
+    for (kind = hop_kind_like(hop, kind); kind != NULL && kind->level > CALL_LEVEL_HOP;
          kind = hop_kind_at(hop, kind->parent)) {
         const struct call_kind *parent = vec_at(&hop->kinds, kind->parent);
         for (const struct call_kind *other = hop_kind_at(hop, parent->first_child);
@@ -109,7 +109,7 @@ static bool is_overdue(const struct silence *silence, const struct call_kind *ki
     /* Irregular calls often skip a turn, so they must have missed several, or be all of the hop. */
     const bool has_missed_several =
         has_skipped_turn && silence->missed.turns >= VERDICT_FAILURES_MIN;
-    return silence->is_total && (has_missed_several || kind->level == 0);
+    return silence->is_total && (has_missed_several || kind->level == CALL_LEVEL_HOP);
 }
 
 /* An unusual silence is LOST or LACKING. A shorter one is FINE if the calls end without faults too.
@@ -187,7 +187,8 @@ static struct recovery_count count_replies(const struct comparison *comparison,
 /* The rate of a whole hop includes its keep-alives. */
 static bool has_rate(const struct comparison *comparison)
 {
-    return comparison->after.kind->level > 0 && comparison->question->ratio_millionths > 0 &&
+    return comparison->after.kind->level > CALL_LEVEL_HOP &&
+           comparison->question->ratio_millionths > 0 &&
            length_of(comparison->late) >= VERDICT_LONG_GRACE_NS;
 }
 

@@ -91,7 +91,7 @@ static bool find_silence(const struct tracing *tracing, struct step *step)
 {
     for (uint32_t i = 0; i < step->hop->kinds.count; i++) {
         step->kind = vec_at(&step->hop->kinds, i);
-        if (step->kind->level > 1) {
+        if (step->kind->level > CALL_LEVEL_VERB) {
             continue;
         }
         const struct call_pulse early = pulse_of(step, tracing->early, CALLS_ALIVE);

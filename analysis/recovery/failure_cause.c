@@ -56,7 +56,7 @@ static const struct {
 static void say_no_calls(const char *service, const struct failure_cause *cause, struct text *text)
 {
     text_printf(text, "%s gets requests, but has not ", service);
-    if (cause->call->level > 0) {
+    if (cause->call->level > CALL_LEVEL_HOP) {
         text_add(text, "sent ");
         recovery_name_kind(cause->call, text);
         text_add(text, " to ");

@@ -1,7 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The check of an outage test. Each load must succeed before the faults, and again in time after
- * them. Every load, node or hop that does not recover is a violation with its own signature. */
+ * The check of an outage test: each load must succeed before the faults, and again in time after
+ * them. A load that recovers late or never is a violation. One that failed even before the
+ * faults, or sent too few requests, leaves the check undecided. If all loads have recovered,
+ * judge_hidden.c checks the nodes and the calls between programs.
+ *
+ * Example: db returns at 75 s, and `outages.within` is 30 s. The load "pages" fails until 120 s.
+ * That is 15 s too late, so the run fails with the signature "requests-recover pages". */
 #include "analysis/measure/outage_view.h"
 #include "analysis/recovery/call_notes.h"
 #include "analysis/run/judge_state.h"
@@ -25,34 +30,45 @@ static const char *format_time(int64_t ns, char *out, size_t size)
     return units_format_instant((ns + step_ns / 2) / step_ns * step_ns, out, size);
 }
 
-/* False: a known crash has prevented the recovery, and `why` says so. */
-static bool violate(struct judge *judge, const struct verdict_on_load *load, struct text *why)
+static void explain_failure(const struct run_spec *spec, const struct verdict_on_load *load,
+                            struct text *message)
 {
     const struct load_outage *outage = &load->outage;
     char time[UNITS_BYTES];
     char within[UNITS_BYTES];
-    struct text message;
-    text_init(&message);
     if (outage->recovery == RECOVERY_LATE) {
-        recovery_name(judge->run.spec, &load->finding, &message);
-        text_printf(&message, " succeeded again only %s after the last fault",
+        recovery_name(spec, &load->finding, message);
+        text_printf(message, " succeeded again only %s after the last fault",
                     format_time(outage->recovery_ns, time, sizeof(time)));
     } else {
-        recovery_explain(judge->run.spec, &load->finding, &message);
-        text_printf(&message, ". The last fault ended at %s",
+        recovery_explain(spec, &load->finding, message);
+        text_printf(message, ". The last fault ended at %s",
                     format_time(load->times->end_ns, time, sizeof(time)));
     }
     /* squall's own limit does not apply to what clients cannot see, because it watches for longer.
      */
-    if (load->outage.recovery >= RECOVERY_LATE || !judge->run.spec->outage->is_automatic) {
-        text_printf(&message, ", and recovery may take %s",
+    if (load->outage.recovery >= RECOVERY_LATE || !spec->outage->is_automatic) {
+        text_printf(message, ", and recovery may take %s",
                     units_format_duration((load->times->due_ns - load->times->end_ns) / NS_PER_MS *
                                               NS_PER_MS,
                                           within, sizeof(within)));
     }
-    const struct check_place place = {.time = min_i64(load->times->due_ns, load->times->limit_ns),
-                                      .event = RESULT_EVENT_NONE,
-                                      .node = SQ_NODE_NONE};
+}
+
+static struct check_place place_of(const struct outage_times *times)
+{
+    return (struct check_place){.time = min_i64(times->due_ns, times->limit_ns),
+                                .event = RESULT_EVENT_NONE,
+                                .node = SQ_NODE_NONE};
+}
+
+/* False: a known crash has prevented the recovery, and `why` says so. */
+static bool violate(struct judge *judge, const struct verdict_on_load *load, struct text *why)
+{
+    struct text message;
+    text_init(&message);
+    explain_failure(judge->run.spec, load, &message);
+    const struct check_place place = place_of(load->times);
     const struct judge_finding finding = {
         SPEC_OUTAGE_CHECK, &place, text_of(&message),
         signature_of_name(SPEC_OUTAGE_CHECK, load->name, strlen(load->name))};
@@ -106,24 +122,11 @@ static void explain_doubt(const struct run_spec *spec, const struct verdict_on_l
     }
 }
 
-/* Returns true for a violation. Its signature names the service, or the load whose retries hide it.
- */
-static bool judge_nodes(struct judge *judge, const struct outage_times *times, struct text *why)
+static void explain_hidden(const struct judge_hidden_check *check,
+                           const struct recovery_finding *finding, struct text *message)
 {
-    const struct recovery_terms terms = outage_view_terms(&judge->measures.run, times);
-    bool is_violated = false;
-    const struct request_flow *flow = NULL;
-    for (uint32_t at = 0; (flow = recovery_next_flow(&terms, &at)) != NULL;) {
-        const struct recovery_finding finding = recovery_of_nodes(&terms, flow);
-        if (finding.answer.state == RECOVERY_NEVER) {
-            const struct recovery_subject subject = recovery_subject_of(terms.spec, &finding);
-            is_violated |= violate(
-                judge, &(struct verdict_on_load){subject.name, times, .finding = finding}, why);
-        } else if (finding.answer.state == RECOVERY_UNDECIDED && why->length == 0) {
-            recovery_explain(terms.spec, &finding, why);
-        }
-    }
-    return is_violated;
+    const struct verdict_on_load hidden = {.times = check->context, .finding = *finding};
+    explain_failure(check->terms->spec, &hidden, message);
 }
 
 bool judge_outage(struct judge *judge, const struct judge_end *end, struct run_result *result)
@@ -169,7 +172,10 @@ bool judge_outage(struct judge *judge, const struct judge_end *end, struct run_r
         }
     }
     if (!is_violated && why.length == 0 && !end->has_lost_program && judge->violations.count == 0) {
-        is_violated = judge_nodes(judge, &times, &why);
+        const struct judge_hidden_check check = {SPEC_OUTAGE_CHECK, &terms,
+                                                 place_of(&times),  .names_subject = true,
+                                                 explain_hidden,    &times};
+        is_violated = judge_hidden(judge, &check, &why);
         call_notes_add(&terms, result);
     }
     row->is_unknown = why.length > 0 && !is_violated;

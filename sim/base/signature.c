@@ -8,12 +8,14 @@
 #include <stdio.h>
 #include <string.h>
 
-#define DIGITS        "0123456789"
-#define WORD_BYTES    DIGITS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-#define FRAME_BYTES   WORD_BYTES "_+$"
-#define HEX_ID_MIN    8   /* this many hexadecimal letters in a row are an ID */
-#define LINE_MAX_KEPT 160 /* bytes of a normalized line */
-#define TIME_MAX_AT   48  /* a log line's time of day starts within this many bytes */
+#define DIGITS          "0123456789"
+#define WORD_BYTES      DIGITS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+#define FRAME_BYTES     WORD_BYTES "_+$"
+#define HEX_ID_MIN      8     /* this many hexadecimal letters in a row are an ID */
+#define LINE_MAX_KEPT   160   /* bytes of a normalized line */
+#define TIME_MAX_AT     48    /* a log line's time of day starts within this many bytes */
+#define TOKEN_MIN       12    /* letters of a random ID without a digit */
+#define CHOSEN_PORT_MIN 32768 /* from here on, the kernel may have chosen a port */
 
 /* It is longer than a signature, because normalizing may shorten it again. */
 struct draft {
@@ -216,4 +218,58 @@ struct signature signature_of_name(const char *check, const char *name, size_t l
     add(&draft, " ");
     add_bytes(&draft, name, line_end != NULL ? (size_t)(line_end - name) : length);
     return finish(&draft);
+}
+
+/* ---------------------------------------------------------------------------------------- calls */
+
+/* True for a word that may be an ID or a masked secret. The version of an API is none. */
+static bool is_value(const char *word, size_t length)
+{
+    size_t capitals = 0;
+    size_t small = 0;
+    for (size_t i = 0; i < length; i++) {
+        capitals += word[i] >= 'A' && word[i] <= 'Z';
+        small += word[i] >= 'a' && word[i] <= 'z';
+    }
+    const bool is_version = length == 2 && word[0] == 'v';
+    const bool has_random_case = length >= TOKEN_MIN && small > 0 && 4 * capitals > length;
+    return (is_variable(word, length) && !is_version) || has_random_case ||
+           memchr(word, '*', length) != NULL;
+}
+
+struct signature signature_of_calls(const struct signature_calls *calls)
+{
+    struct draft draft = {.length = 0};
+    char port[16] = ":N ";
+    if (calls->port < CHOSEN_PORT_MIN) {
+        (void)snprintf(port, sizeof(port), ":%u ", calls->port);
+    }
+    add(&draft, calls->stem);
+    add(&draft, calls->phrase);
+    add(&draft, calls->caller);
+    add(&draft, "/");
+    add(&draft, calls->callee);
+    add(&draft, port);
+    for (const char *word = calls->kind; *word != '\0';) {
+        const size_t length = strcspn(word, calls->separators);
+        const size_t gap = strspn(word + length, calls->separators);
+        const bool is_hidden = is_value(word, length);
+        add_bytes(&draft, is_hidden ? "N" : word, is_hidden ? 1 : length);
+        add_bytes(&draft, word + length, gap);
+        word += length + gap;
+    }
+    return finish(&draft);
+}
+
+size_t signature_stem_length(const char *text)
+{
+    static const char *const phrases[] = {PHRASE_MISSING_CALLS, PHRASE_FEWER_CALLS,
+                                          PHRASE_FAILED_CALLS};
+    for (size_t i = 0; i < ARRAY_COUNT(phrases); i++) {
+        const char *phrase = strstr(text, phrases[i]);
+        if (phrase != NULL) {
+            return (size_t)(phrase - text);
+        }
+    }
+    return strlen(text);
 }

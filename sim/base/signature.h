@@ -7,6 +7,7 @@
  *     an anomaly       watch missed-event
  *     a crash          crash:SIGABRT assertion index > N in termOf (libraft.so) from replicate
  *     a program        process.runs exited with status 2: panic: index N is out of range
+ *     lost calls       requests-recover worker missing-calls worker/db:6379 BRPOP jobs
  *     an SDK assertion antithesis balances add up
  *     a test command   antithesis.commands main/anytime_read exited with status 1: KeyError in get
  *
@@ -59,6 +60,21 @@ struct signature_command {
     const char *error;  /* its panic or exception, or "" */
 };
 
+/* Calls between programs that did not recover. */
+struct signature_calls {
+    const char *stem;   /* the check's own signature, which as a pattern matches all its calls */
+    const char *phrase; /* from signature_phrases.h */
+    const char *caller;
+    const char *callee;
+    unsigned port;
+    const char *kind;       /* with its secrets masked; "": any call */
+    const char *separators; /* of the kind's words */
+};
+
+struct signature signature_of_calls(const struct signature_calls *calls);
+/* The length of the stem of a signature or pattern. It is the whole length if no calls are named.
+ */
+size_t signature_stem_length(const char *text);
 struct signature signature_of_crash(const struct signature_crash *crash);
 struct signature signature_of_program(const struct signature_program *program);
 struct signature signature_of_command(const char *check, const struct signature_command *command);

@@ -58,6 +58,10 @@
 #define PHRASE_STDERR    "its stderr: "
 #define PHRASE_NO_STDERR "its stderr is empty"
 
+#define PHRASE_MISSING_CALLS " missing-calls "
+#define PHRASE_FEWER_CALLS   " fewer-calls "
+#define PHRASE_FAILED_CALLS  " failed-calls "
+
 #define PHRASE_WRONG_BALANCE  "wrong-balance"
 #define PHRASE_LEASE_OUTLIVED "lease-outlived-ttl"
 

@@ -13,6 +13,8 @@
 
 #define CALL_NAME_SIZE    96
 #define CALL_ERROR_SIZE   16
+#define CALL_LEVEL_HOP    0    /* the level of the kind "" */
+#define CALL_LEVEL_VERB   1    /* that of "HGET" */
 #define CALL_LEVELS       6    /* the whole hop, the verb, and four further words */
 #define CALL_SIBLINGS_MAX 32   /* with a digit, and as many without one */
 #define CALL_KINDS_MAX    2048 /* of a hop */
