@@ -1,4 +1,14 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later */
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Calls that are missing in one place are not lost if they have moved to another.
+ *
+ * 1. Count the missing calls, compared with the run without faults.
+ * 2. Count the additional calls of that kind from other callers and to other callees. Add those
+ *    whose name differs only in a value, such as a worker's ID.
+ * 3. The calls have moved if the additional ones make up for at least half of the missing ones.
+ *
+ * Example: after a failover, api sends 100 fewer "SET cart" to east, and 95 more to west. They
+ * have moved. So has "HSET worker:17" if a restarted worker sends "HSET worker:23" instead. */
 #include "analysis/recovery/call_moves.h"
 
 #include "analysis/recovery/recovery_review.h"

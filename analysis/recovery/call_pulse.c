@@ -1,4 +1,12 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later */
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Measures the rhythm of one kind of call in a period: the number of calls, the longest pause,
+ * and the turns. A turn is a burst of calls, and a pause of over 1 s begins the next one. The
+ * calls come from a timer if the mean time between turns is at least three quarters of the
+ * longest pause.
+ *
+ * Example: calls at 5.0, 5.1, 10.0 and 15.0 s are 4 calls in 3 turns. The mean time between
+ * turns and the longest pause are both 5 s, so they come from a timer. */
 #include "analysis/recovery/call_pulse.h"
 
 #include "sim/base/order.h"

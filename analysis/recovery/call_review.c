@@ -1,4 +1,18 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later */
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Checks that one service has resumed all its calls to another one after the faults.
+ *
+ * 1. Ask one question for each caller (the whole group, then each node), each kind of call, and
+ *    each measure (replies with a content, then any reply that is no error).
+ * 2. Compare those calls with the time before the faults. If none seem to be missing, stop. Most
+ *    outage tests skip this step, because they have a run without faults anyway.
+ * 3. Compare them with the same seed's run without faults (call_rule.c).
+ * 4. While calls are missing, repeat both runs for longer, until the calls resume or their loss
+ *    is proven. If no longer run is possible, the answer is undecided.
+ *
+ * Example: worker-2 sent "BRPOP jobs" every second, and sends none in the 20 s after the faults.
+ * Without faults it continues. A longer run still shows none after 300 s, so it has not
+ * recovered. */
 #include "analysis/recovery/call_review.h"
 
 #include "sim/base/order.h"

@@ -1,11 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The rule for the calls between programs: each kind that the run without faults keeps making is
- * made about as often, and answered as well, after the faults. It is a pure function of two runs.
- *
- * Only a deficit that lasts to the end counts. It is a SILENCE that is much longer than any pause
- * without faults, or a RATE that is lower than in any stretch without faults. Calls may move to
- * other members, and a value in a name may give way to another one. */
+ * The rule for the calls between programs (call_rule.c). It is a pure function of two runs. */
 #ifndef SQUALL_ANALYSIS_CALL_RULE_H
 #define SQUALL_ANALYSIS_CALL_RULE_H
 

@@ -1,4 +1,14 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later */
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Measures how much of a period without successful requests no fault can explain. That time is
+ * called calm. A fault explains the time in which it is active, if all of these hold:
+ *
+ * - It is strong enough to block a request until its timeout.
+ * - It hits the load's target, or a node that exchanges traffic with it, even indirectly.
+ * - If its effect is constant, no request has succeeded under it after its first second.
+ *
+ * Example: no request succeeds from 10 s to 30 s. The database is down from 10 s to 15 s, and an
+ * unrelated node from 20 s to 25 s. Only the first fault counts, so 15 s are calm. */
 #include "analysis/recovery/calm.h"
 
 #include "sim/base/order.h"

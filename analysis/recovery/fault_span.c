@@ -1,4 +1,12 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later */
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Finds the span of a run's faults, from the start of the first to the end of the last. Recovery
+ * is measured from its end. The options select the faults that count, and say whether a fault
+ * that the scenario never ends keeps the span open. The span also keeps its last pause of over 8
+ * s, in which recovery can be checked if the last fault leaves no time.
+ *
+ * Example: a kill lasts from 10 s to 15 s, and a partition from 40 s to 45 s. The span is 10 s
+ * to 45 s, and its pause is 15 s to 40 s. */
 #include "analysis/recovery/fault_span.h"
 
 #include "sim/base/base.h"

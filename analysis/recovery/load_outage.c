@@ -1,4 +1,16 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later */
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Classifies what the clients of one load saw while a service was away. The first match decides:
+ *
+ * 1. Down: at least 90% of its requests, or of one kind of them, failed or waited for the
+ *    service.
+ * 2. Unaffected, or only slower: no request failed. If some failed even before the faults, their
+ *    share must not have risen significantly.
+ * 3. Failover: the failures ended within the first 80% of the service's absence.
+ * 4. Partial: some requests kept failing.
+ *
+ * Example: the primary is away from 15 s to 75 s. Requests fail from 15 s to 21 s, and then
+ * succeed. That is a failover of 6 s. */
 #include "analysis/recovery/load_outage.h"
 
 #include "sim/base/order.h"

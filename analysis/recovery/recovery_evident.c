@@ -1,4 +1,13 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later */
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A run may end early if its recovery is evident. All of these must hold:
+ *
+ * - In the last 20 s, no request has failed, or taken 250 ms longer than any before the faults.
+ * - In that time, each load has sent at least 10 requests, and one of each of its kinds.
+ * - Each kind of call between programs is back at about its earlier rate.
+ *
+ * Example: db returns at 75 s, and all requests succeed from 77 s on. The recovery is evident at
+ * 97 s, unless a worker has yet to poll db again. */
 #include "analysis/recovery/recovery_evident.h"
 
 #include "analysis/recovery/call_review.h"

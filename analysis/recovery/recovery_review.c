@@ -1,4 +1,18 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later */
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Finds what has not recovered in a run, by applying recovery_rule.c to each part of its
+ * traffic.
+ *
+ * 1. Check the failures of each load, in total and for each kind of request. Then check its
+ *    latency.
+ * 2. If the loads have recovered, check the requests to each node, and the calls between
+ *    programs (call_review.c). Retries can hide these failures from clients.
+ * 3. Each check compares with the time before the faults. If the result is not clear, it
+ *    compares with the same seed's run without faults. If the run ends too soon, a longer one
+ *    decides.
+ *
+ * Example: 1% of a load's requests are writes, and after a failover all of those fail. The load
+ * as a whole stays within the margin of 2%, but the check of its writes finds the failure. */
 #include "analysis/recovery/recovery_review.h"
 
 #include "analysis/recovery/call_review.h"

@@ -1,12 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Applies the rule for recovery (recovery_rule.h) to a run: to each kind of request of each load,
- * and to each node. call_review.h adds the calls between programs. Every mode calls these functions
- * with its own terms.
- *
- * The reference is the time before the first fault. If that leaves a suspicion, the whole run of
- * the same seed without faults replaces it. If the run ends before the answer is clear, a longer
- * run with the same course decides. */
+ * Applies the rule for recovery (recovery_rule.h) to a run. Every mode calls these functions
+ * with its own terms. */
 #ifndef SQUALL_ANALYSIS_RECOVERY_REVIEW_H
 #define SQUALL_ANALYSIS_RECOVERY_REVIEW_H
 

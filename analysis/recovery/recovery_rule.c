@@ -1,10 +1,18 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Stretches are found with a cumulative sum (Page's CUSUM), the most severe kind first. A total
- * outage therefore ends at its last request, and a partial one that follows is tested by itself.
+ * The rule for recovery: requests must succeed as often after the faults as in a reference, such
+ * as the time before them.
  *
- * Fisher's test uses only the basic operations of IEEE 754, one per statement where they could be
- * fused. Its result is therefore the same on every host. */
+ * 1. Find the outages. An outage is a stretch of requests with a lower success rate than the
+ *    reference. It must be lower by more than 2%, by more than chance explains (Fisher's exact
+ *    test), and by more than the reference's own bursts of failures.
+ * 2. Take the last outage. It has ended if the later requests are significantly better, and
+ *    closer to the reference than to the outage.
+ * 3. The recovery is in time if it ended before the deadline, and late if it ended after it. If
+ *    it continues beyond the deadline without an end, there is no recovery.
+ *
+ * Example: all 500 requests succeeded before a fault that ends at 30 s, and the deadline is 40
+ * s. All requests fail until 45 s, and then all succeed. The recovery is late. */
 #include "analysis/recovery/recovery_rule.h"
 
 #include "sim/base/order.h"
@@ -41,7 +49,10 @@ struct stretch {
 /* ---------------------------------------------------------------------------------- statistics */
 
 /* Sums the hypergeometric probabilities of at most, and of more than, `count.good` successes. Both
- * sums are relative to the probability of exactly that number. */
+ * sums are relative to the probability of exactly that number.
+ *
+ * It uses only the basic operations of IEEE 754, one per statement where they could be fused. Its
+ * result is therefore the same on every host. */
 bool recovery_is_worse(struct recovery_count count, struct recovery_count other, uint64_t odds)
 {
     const int64_t successes = count.good + other.good;
@@ -327,6 +338,8 @@ static void describe(const struct search *search, struct stretch outage,
     }
 }
 
+/* Stretches are found with a cumulative sum (Page's CUSUM), the most severe kind first. A total
+ * outage therefore ends at its last request, and a partial one that follows is tested by itself. */
 struct recovery_answer recovery_rule(const struct recovery_question *question)
 {
     static const int64_t losses[] = {MILLION / 2, MILLION / 8, VERDICT_MARGIN_MILLIONTHS};

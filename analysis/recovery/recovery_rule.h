@@ -1,12 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The rule for recovery: whatever worked before the faults works as well after them. It is a pure
- * function of two series of requests, and its constants are in sim/spec/verdict.h.
- *
- * An OUTAGE is a stretch of requests with a lower share of good ones than the reference. It must be
- * lower by more than the margin, by more than chance explains (Fisher's exact test), and by more
- * than the reference's own bursts. It has ENDED if the later requests are significantly better, and
- * closer to the reference than to the outage. The last outage decides. */
+ * The rule for recovery (recovery_rule.c). It is a pure function of two series of requests, and
+ * its constants are in sim/spec/verdict.h. */
 #ifndef SQUALL_ANALYSIS_RECOVERY_RULE_H
 #define SQUALL_ANALYSIS_RECOVERY_RULE_H
 

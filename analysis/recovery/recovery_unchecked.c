@@ -1,7 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The rule for recovery needs faults that have ended. Requests that have stopped altogether need no
- * reference, so they also count between faults and in runs without any. */
+ * A run must not pass if it leaves something broken that none of its checks asks about. This
+ * file notes such a load, request or service as untested, which makes the verdict UNKNOWN.
+ *
+ * 1. For each load, look for requests that have stopped succeeding altogether while no fault was
+ *    active. That needs no reference, so it also works between faults and without any.
+ * 2. Otherwise apply the rule for recovery (recovery_review.c) to the time after the last fault.
+ *    If that is too short, use the last pause between faults.
+ * 3. If no load is broken, apply that rule to the nodes and to the calls between programs.
+ *
+ * Example: a scenario checks only `linearizable`. After a kill, every write fails for the rest
+ * of the run. The history is linearizable, but the writes are noted as untested. */
 #include "analysis/recovery/recovery_unchecked.h"
 
 #include "analysis/recovery/calm.h"
