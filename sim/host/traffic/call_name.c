@@ -14,8 +14,7 @@
 #define VERB_MAX     24
 #define SQL_PING_MAX 32 /* characters, as in "SELECT 1+1 AS result" */
 
-/* Returns the text after the verb. */
-static const char *set_verb(struct call_name *name, const char *text)
+const char *call_name_read_verb(struct call_name *name, const char *text)
 {
     const size_t length = min_u64(strspn(text, LETTERS), VERB_MAX);
     *name = (struct call_name){0};
@@ -72,12 +71,18 @@ struct call_name call_name_of(const char *verb, const char *object)
 }
 
 /* The absolute URL in a request to a proxy may have a password. */
+const char *call_name_read_method(struct call_name *name, const char *request_line)
+{
+    const char *rest = call_name_read_verb(name, request_line);
+    return strncmp(rest, " /", 2) == 0 ? rest + 1 : NULL;
+}
+
 struct call_name call_name_of_http(const char *request_line)
 {
     struct call_name name;
-    const char *rest = set_verb(&name, request_line);
-    if (strncmp(rest, " /", 2) == 0) {
-        set_object(&name, rest + 1, strcspn(rest + 1, "?;"));
+    const char *path = call_name_read_method(&name, request_line);
+    if (path != NULL) {
+        set_object(&name, path, strcspn(path, "?;"));
     }
     return name;
 }
@@ -140,7 +145,7 @@ struct call_name call_name_of_table(const char *statement)
     struct call_name name;
     statement = skip_comments(statement);
     const char *table = find_object(statement, false);
-    set_verb(&name, statement);
+    call_name_read_verb(&name, statement);
     set_object(&name, table, strspn(table, IDENTIFIER));
     return name;
 }
@@ -149,12 +154,12 @@ struct call_name call_name_of_sql(const char *statement)
 {
     struct call_name name;
     statement = skip_comments(statement);
-    const char *rest = set_verb(&name, statement);
+    const char *rest = call_name_read_verb(&name, statement);
     /* A driver may send a whole transaction as one query. */
     const char *next = strchr(rest, ';');
     if (is_among(name.text, " BEGIN START ") && next != NULL && *skip_comments(next + 1) != '\0') {
         statement = skip_comments(next + 1);
-        rest = set_verb(&name, statement);
+        rest = call_name_read_verb(&name, statement);
     }
     const bool has_channel = is_among(name.text, " LISTEN UNLISTEN NOTIFY ");
     const char *object =
@@ -204,7 +209,7 @@ static void begin_command(struct call_name *name, const char *text)
         {" BLMPOP BZMPOP ", PURPOSE_WAIT, STORAGE_NONE, 3},
         {" XREAD XREADGROUP ", PURPOSE_WAIT, STORAGE_NONE, KEY_AFTER_STREAMS},
     };
-    set_verb(name, text);
+    call_name_read_verb(name, text);
     name->key_place = 1;
     for (uint32_t i = 0; i < ARRAY_COUNT(commands); i++) {
         if (is_among(name->text, commands[i].verbs)) {

@@ -30,6 +30,11 @@ struct call_name {
     uint64_t expiry_place;
 };
 
+/* Starts a name with the first word of the text, in capitals. Returns the text after that word. */
+const char *call_name_read_verb(struct call_name *name, const char *text);
+/* The same for an HTTP request. Returns the start of its path, or NULL if it has none. */
+const char *call_name_read_method(struct call_name *name, const char *request_line);
+
 /* A verb and an object, which ends at the first character that is no visible ASCII. */
 struct call_name call_name_of(const char *verb, const char *object);
 struct call_name call_name_of_http(const char *request_line);

@@ -1,4 +1,13 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later */
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Names a step by its request's verb and object, without the values that vary. call_name.c reads
+ * the verb, the HTTP path and the SQL table. This file only shortens the object:
+ *
+ * - In a path, each segment that is not a plain word becomes {}.
+ * - A Redis command keeps the first word of its first argument, unless that word has a digit.
+ *
+ * Example: "POST /orders/17/pay?user=ann" becomes "POST /orders/{}/pay", and "set lock:17 x"
+ * becomes "SET lock". Scenarios select steps by these names, so they must never change. */
 #include "sim/host/traffic/request_kind.h"
 
 #include "sim/base/base.h"
@@ -27,27 +36,14 @@ static void append(char *name, const char *before, const char *text, size_t leng
     }
 }
 
-/* Returns the text after the verb. */
-static const char *take_verb(char *name, const char *text)
+static void set_name(char *name, const char *text)
 {
-    const size_t length = strspn(text, LETTERS);
-    append(name, "", text, length);
-    for (; *name != '\0'; name++) {
-        *name = (char)(*name & ~' ');
-    }
-    return text + length;
+    append(name, "", text, strlen(text));
 }
 
-static bool is_http(const char *text)
+static void name_http(char *name, const struct call_name *method, const char *text)
 {
-    const size_t length = strspn(text, CAPITALS);
-    return length > 0 && strncmp(text + length, " /", 2) == 0;
-}
-
-/* A segment of the path that is not a word is taken for a value. */
-static void name_http(char *name, const char *text)
-{
-    text = take_verb(name, text) + 1;
+    set_name(name, method->text);
     append(name, "", " ", 1);
     while (*text == '/') {
         const size_t length = strcspn(text + 1, "/? ");
@@ -67,10 +63,13 @@ static const char *skip_lengths(const char *text)
     return text;
 }
 
-/* The object is the first word of the key. Passwords and scripts are no keys. */
+/* The first argument need not be the key that names the call, as in "XREAD BLOCK". Passwords and
+ * scripts are left out. */
 static void name_redis(char *name, const char *text)
 {
-    text = skip_lengths(take_verb(name, skip_lengths(text)));
+    struct call_name command;
+    text = skip_lengths(call_name_read_verb(&command, skip_lengths(text)));
+    set_name(name, command.text);
     const size_t length = strspn(text, LETTERS "_");
     if (name[0] != '\0' && strcmp(name, "AUTH") != 0 && parser_skip(name, "eval") == NULL &&
         strspn(text + length, DIGITS) == 0) {
@@ -81,7 +80,7 @@ static void name_redis(char *name, const char *text)
 static void name_sql(char *name, const char *text)
 {
     const struct call_name call = call_name_of_table(text);
-    append(name, "", call.text, strlen(call.text));
+    set_name(name, call.text);
 }
 
 /* A Bind of the unnamed statement belongs to the Parse before it. */
@@ -97,7 +96,7 @@ static void name_postgresql(char *name, const char *message)
     } else if (message[0] == 'B') {
         append(name, "EXECUTE ", second, strspn(second, LETTERS DIGITS "_"));
     } else if (message[0] == 'X') {
-        take_verb(name, "quit");
+        set_name(name, "QUIT");
     }
 }
 
@@ -108,7 +107,7 @@ static void name_mysql(char *name, const char *packet)
     if (command == MYSQL_QUERY || command == MYSQL_PREPARE) {
         name_sql(name, body[0] == '\0' ? body + 2 : body); /* an empty list of attributes */
     } else if (command == MYSQL_EXECUTE) {
-        take_verb(name, "execute");
+        set_name(name, "EXECUTE");
     }
 }
 
@@ -123,13 +122,16 @@ bool request_kind_of(const char *protocol, struct sq_buffer head, char name[REQU
     memcpy(text, head.data, min_u64(head.size, STEP_HEAD_BYTES));
     const size_t verb = strspn(text, CAPITALS);
     const bool is_inline = verb > 2 && strspn(text + verb, BLANKS) > 0;
+    struct call_name method;
+    const char *path = call_name_read_method(&method, text);
+    const bool is_http = verb > 0 && path == text + verb + 1; /* a method has only capitals */
     name[0] = '\0';
     if (is_protocol(protocol, "postgresql")) {
         name_postgresql(name, text);
     } else if (is_protocol(protocol, "mysql")) {
         name_mysql(name, text);
-    } else if (!is_protocol(protocol, "redis") && is_http(text)) {
-        name_http(name, text);
+    } else if (!is_protocol(protocol, "redis") && is_http) {
+        name_http(name, &method, path);
     } else if (!is_protocol(protocol, "http") && (text[0] == '*' || is_inline)) {
         name_redis(name, text);
     }
