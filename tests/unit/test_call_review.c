@@ -4,6 +4,7 @@
  */
 #include "analysis/recovery/call_review.h"
 
+#include "analysis/recovery/lost_calls.h"
 #include "sim/base/rng.h"
 #include "sim/core/request_flows.h"
 #include "sim/spec/judging.h"
@@ -44,6 +45,7 @@ struct story {
     bool is_final;  /* no longer run is possible */
     bool has_limit; /* that the user wrote */
     uint64_t seed;
+    bool has_known_bug;
 };
 
 /* A run, or a longer one, with its reference. */
@@ -59,6 +61,7 @@ static int64_t watched_s;
 static struct call_review review;
 static char kind[CALL_NAME_SIZE]; /* that the review names */
 static bool has_resumed;
+static char lost_kinds[256]; /* each ends with ";", or with "?" if its loss is not proven */
 
 static bool is_active(const struct thread *thread, int64_t at_s, bool has_faults)
 {
@@ -123,6 +126,24 @@ static const struct flows *longer(void *context, int64_t until_ns)
     return &next->own;
 }
 
+static void list_lost_kinds(const struct recovery_terms *terms)
+{
+    struct vec findings;
+    vec_init(&findings, sizeof(struct recovery_finding), UINT32_MAX);
+    if (review.finding.answer.state == RECOVERY_NEVER) {
+        lost_calls_list(terms, flows_at(terms->flows, 1), &findings);
+        CHECK(findings.count > 0);
+    }
+    lost_kinds[0] = '\0';
+    for (uint32_t i = 0; i < findings.count; i++) {
+        const struct recovery_finding *finding = vec_at(&findings, i);
+        const size_t used = strlen(lost_kinds);
+        (void)snprintf(lost_kinds + used, sizeof(lost_kinds) - used, "%s%s", finding->kind->name,
+                       finding->answer.state == RECOVERY_NEVER ? ";" : "?");
+    }
+    vec_release(&findings);
+}
+
 static enum recovery_state state_of(struct story told)
 {
     static const int64_t up_since_ns[4];
@@ -138,6 +159,7 @@ static enum recovery_state state_of(struct story told)
                                   .group_count = 3,
                                   .checks = &check,
                                   .check_count = told.has_limit,
+                                  .known_count = told.has_known_bug,
                                   .limit_ns = told.until_s * NS_PER_S};
     const struct recovery_terms terms = {&spec, &pairs[0].own, START_S * NS_PER_S, 30 * NS_PER_S,
                                          .ratio_millionths = UNITS_RATIO_ONE};
@@ -156,6 +178,7 @@ static enum recovery_state state_of(struct story told)
     record(&pairs[0].own, spec.limit_ns, true);
     has_resumed = call_review_has_resumed(&terms, flows_at(terms.flows, 1));
     review = call_review_of(&terms, flows_at(terms.flows, 1));
+    list_lost_kinds(&terms);
     const struct call_kind *named =
         review.finding.kind != NULL ? review.finding.kind : review.rare[0];
     (void)snprintf(kind, sizeof(kind), "%s", named != NULL ? named->name : "");
@@ -314,4 +337,48 @@ TEST(call_review, the_kinds_of_a_hop_are_capped)
     CHECK(hop_kind_is_value(hop, &(struct call_kind){.name = "GET 1:1:29"}));
     CHECK(!hop_kind_is_value(hop, &(struct call_kind){.name = "GET 1"}));
     flows_release(&flows);
+}
+
+static const char *lost_in(struct story told)
+{
+    CHECK_EQUAL(state_of(told), RECOVERY_NEVER);
+    return lost_kinds;
+}
+
+static const struct thread flags = {"GET flags", .fate = DIES};
+
+TEST(call_review, each_lost_kind_is_listed_once)
+{
+    const struct thread jobs = {"GET jobs", .fate = LIVES};
+    const struct thread ids = {"GET ", DIES, .values = 1000000};
+    const struct thread replica = {flags.name, .worker = 1};
+    CHECK_TEXT(lost_in((struct story){115, .threads = {flags, jobs}}), "GET flags;");
+    CHECK_TEXT(lost_in((struct story){115, .threads = {flags, replica}}), "GET flags;");
+    CHECK_TEXT(lost_in((struct story){115, .threads = {flags, dead}}), "BRPOP jobs;GET flags;");
+    CHECK_TEXT(lost_in((struct story){115, .threads = {dead, flags}}), "BRPOP jobs;GET flags;");
+    CHECK_TEXT(lost_in((struct story){115, .threads = {flags, ids}}), "GET;GET flags;");
+}
+
+TEST(call_review, a_known_bug_hides_no_rarer_kind)
+{
+    const struct thread job = {"GET reports", DIES, .period_s = 40};
+    struct story told = {115, {flags, job}, .has_limit = true};
+    CHECK_TEXT(lost_in(told), "GET flags;");
+    told.has_known_bug = true;
+    CHECK_TEXT(lost_in(told), "GET flags;GET reports;");
+    told.until_s = 150;
+    told.is_final = true;
+    CHECK_TEXT(lost_in(told), "GET flags;GET reports?");
+}
+
+TEST(call_review, random_keys_give_the_same_list_in_each_seed)
+{
+    const struct thread users = {"HGET user:", DIES, .period_s = 2, .values = 20,
+                                 .is_random = true};
+    const struct thread noise = {"GET page:", .period_s = 2, .values = 20, .is_random = true};
+    for (uint64_t seed = 1; seed <= 20; seed++) {
+        CHECK_TEXT(lost_in((struct story){
+                       115, {users, flags, noise}, .seed = seed, .has_known_bug = seed % 2 == 0}),
+                   "GET flags;HGET user;");
+    }
 }

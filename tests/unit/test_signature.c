@@ -166,3 +166,35 @@ TEST(signature, an_entry_may_quote_a_masked_secret)
     CHECK(signature_matches("process.runs exit:1 no database production found", masked));
     CHECK(!signature_matches("process.runs exit:1 no table production found", masked));
 }
+
+#define LOST_CALLS "requests-recover worker missing-calls worker/db1:6379 "
+
+TEST(signature, lost_calls_have_no_id_or_secret)
+{
+    static const char *const kinds[][2] = {
+        {"BRPOP queue:mail", LOST_CALLS "BRPOP queue:mail"},
+        {"GET /v2/jobs/17/state", LOST_CALLS "GET /v2/jobs/N/state"},
+        {"HSET w:0f3a9c1e-abcd-4fed-beef:beat", LOST_CALLS "HSET w:N:beat"},
+        {"HSET w:deadbeef", LOST_CALLS "HSET w:N"},
+        {"GET /qXwZrTbnMKlpsD/nextPendingJob", LOST_CALLS "GET /N/nextPendingJob"},
+        {"GET /bot***/updates", LOST_CALLS "GET /N/updates"}};
+    for (size_t i = 0; i < ARRAY_COUNT(kinds); i++) {
+        const struct signature signature = signature_of_calls(
+            &(struct signature_calls){"requests-recover worker", PHRASE_MISSING_CALLS, "worker",
+                                      "db1", 6379, kinds[i][0], " :/"});
+        CHECK_TEXT(signature.text, kinds[i][1]);
+    }
+}
+
+TEST(signature, a_pattern_without_calls_matches_what_it_matched)
+{
+    const char *const jobs = LOST_CALLS "BRPOP jobs";
+    CHECK(signature_matches("requests-recover worker", jobs));
+    CHECK(signature_matches("* work?r", jobs));
+    CHECK(!signature_matches("requests-recover work", jobs));
+    CHECK(!signature_matches("requests-recover *db1*", jobs));
+    CHECK(signature_matches(jobs, jobs));
+    CHECK(signature_matches("* missing-calls * BRPOP *", jobs));
+    CHECK(!signature_matches(LOST_CALLS "BRPOP", jobs));
+    CHECK(!signature_matches(jobs, "requests-recover worker"));
+}

@@ -62,4 +62,27 @@ balanced=(--set "$worker.HOSTS=east-1 west-1" --set "$worker.PERIOD=2")
 expect_outcome 0 "$lost" -- calls "${balanced[@]}" --set "$worker.FAILED=HOSTS='west-1 west-1'"
 expect_outcome 0 'none(claims("interference"), claims("untested"))' -- calls --set "$worker.FAILED=HOSTS=west-1"
 
+# Each kind of call has its own signature. This worker has two loops, and those in DIES end at their first failure.
+# shellcheck disable=SC2016
+loop='while busybox sleep 5; do printf "GET /$1 HTTP/1.0\r\n\r\n" | busybox nc east-1 80 >/dev/null || case $DIES in *$1*) break; esac; done'
+loops()
+{
+    calls --set "system.groups.worker.options.command=[busybox, sh, -c, 'loop() { $loop; }; loop commands & loop jobs; exec busybox sleep 9999']" \
+        --set "$worker.DIES=$1" --set "knownDefects=[${2:+{signature: \"$2\", reason: planted\}}]" "${@:3}"
+}
+brief=(--set 'outages={case: kill-east, minDuration: 6s, maxDuration: 6s, within: 80s}')
+commands='missing-calls worker/east:80 GET /commands' jobs='missing-calls worker/east:80 GET /jobs' stem='requests-recover worker'
+new() { echo "[.findings[] | select(.accepted | not) | .signature] == [\"$1\"]"; }
+expect_outcome 1 "$(new "$stem $commands")" '.findings[0].runs == 2' -- loops commands '' "${brief[@]}" --seeds 1..2
+expect_outcome 0 '.findings[0].accepted' -- loops commands "$stem $commands" "${brief[@]}"
+expect_outcome 1 "$(new "$stem $jobs")" -- loops jobs "$stem $commands" "${brief[@]}"
+expect_outcome 1 "$(new "$stem $jobs")" '.causes[0].text | test("GET /jobs")' -- loops commands+jobs "$stem $commands" "${brief[@]}"
+expect_outcome 0 '.unmatched_signatures == []' -- loops commands+jobs "$stem" "${brief[@]}"
+
+eventually=(--set outages=null --set 'time={warmup: 0s, limit: 125s}'
+    --set 'faults=[{name: crash, kind: NodeChaos, action: kill, selector: {group: east}, at: 32s, duration: 6s}]'
+    --set 'checks=[{eventually: {name: recovers, predicate: goodput >= 0.9 * baseline, within: 20s}}]')
+expect_outcome 1 "$(new "recovers $jobs")" -- loops commands+jobs "recovers $commands" "${eventually[@]}"
+expect_outcome 0 '.findings[0].accepted' -- loops commands+jobs recovers "${eventually[@]}"
+
 finish
