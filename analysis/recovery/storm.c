@@ -30,7 +30,7 @@ struct storm {
 static uint32_t caller_of(const struct run_spec *spec, const struct result_hop *hop)
 {
     uint32_t group = 0;
-    while (strcmp(spec->groups[group].name, hop->caller) != 0) {
+    while (strncmp(spec->groups[group].name, hop->caller, sizeof(hop->caller) - 1) != 0) {
         group++;
         ASSERT(group < spec->group_count);
     }

@@ -1,10 +1,22 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later */
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Lists the cause of each failed case, and lets the cases with the same cause share one
+ * sentence. Two causes are the same if all their fields but the time are equal
+ * (failure_cause.h). A failure that only its violation describes must also have the same
+ * signature.
+ *
+ * Example: api stops calling db1 at 14 s in kill-db1, and at 19 s in partition-db1. That gives
+ * one sentence, "Cause in kill-db1 (likewise in partition-db1): ...". In kill-db2, api stops
+ * calling db2. The peer differs, so that case gets its own sentence. */
 #include "analysis/tables/case_causes.h"
 
+#include "analysis/tables/cause_stored.h"
 #include "analysis/tables/outage_review.h"
 #include "analysis/tables/tabling.h"
 #include "sim/base/color_codes.h"
 #include "sim/spec/cause_note.h"
+
+#include <stdlib.h>
 
 static const struct table_column columns[CAUSE_COLUMNS] = {
     [CAUSE_CASE] = {COLUMN_NAME, "case", NULL, NULL, 0},
@@ -12,11 +24,42 @@ static const struct table_column columns[CAUSE_COLUMNS] = {
     [CAUSE_KIND] = {COLUMN_TEXT, "kind", NULL, NULL, 0},
     [CAUSE_TEXT] = {COLUMN_TEXT, "text", NULL, NULL, 0},
     [CAUSE_OUTPUT] = {COLUMN_TEXT, "output", NULL, NULL, 0},
+    [CAUSE_PEER] = {COLUMN_TEXT, "peer", NULL, NULL, 0},
+    [CAUSE_PORT] = {COLUMN_COUNT, "port", NULL, NULL, 0},
+    [CAUSE_CALL] = {COLUMN_TEXT, "call", NULL, NULL, 0},
+    [CAUSE_ERROR] = {COLUMN_TEXT, "error", NULL, NULL, 0},
+    [CAUSE_TIME] = {COLUMN_SECONDS, "time_s", NULL, NULL, 0},
+    [CAUSE_SAME_AS] = {COLUMN_TEXT, "same_as", NULL, NULL, 0},
     [CAUSE_SENTENCE] = {COLUMN_TEXT, NULL, NULL, NULL, 0},
 };
 
-/* The columns of both queries. Rows with the same service, kind and key share a sentence. */
-enum field { CELL, SERVICE, KIND, TEXT, OUTPUT, KEY };
+/* The columns of both queries. SIGNATURE is NULL unless TEXT is the message of a violation. */
+enum field {
+    CELL,
+    SERVICE,
+    KIND,
+    TEXT,
+    OUTPUT,
+    SIGNATURE,
+    FORM,
+    PEER,
+    PORT,
+    CALL,
+    ERROR,
+    EXTENT,
+    TIME
+};
+
+/* clang-format off */
+/* The columns from FORM on, for the note `c`. They are NULL in older results. */
+#define FIELD_SQL(name) \
+    "(SELECT f.text FROM note f WHERE f.run_id=c.run_id AND f.kind='" NOTE_FIELD_WORD "' " \
+    "AND f.node=c.node AND f.subject=c.subject||' " name "')"
+#define FIELDS_SQL \
+    FIELD_SQL("form") ", " FIELD_SQL("peer") ", " FIELD_SQL("port") ", " \
+    FIELD_SQL("call") ", " FIELD_SQL("error") ", " FIELD_SQL("extent") ", " \
+    "nullif(" FIELD_SQL("time_ns") ", '')/1e9 "
+/* clang-format on */
 
 struct cause {
     uint32_t cell;
@@ -31,7 +74,7 @@ static const char failures_sql[] =
     "coalesce(nullif(c.text, ''), v.message), "
     "ifnull((SELECT group_concat(subject||': \"'||text||'\".', ' ') FROM (SELECT * FROM note o "
     "WHERE o.run_id=r.run_id AND o.kind='" NOTE_OUTPUT_WORD "' ORDER BY o.ord)), ''), "
-    "coalesce(nullif(c.text, ''), json_extract(v.detail, '$.signature'), v.message) "
+    "iif(c.text<>'', NULL, json_extract(v.detail, '$.signature')), " FIELDS_SQL
     "FROM (SELECT cell_id, run_id, min(seed) FROM run WHERE verdict='fail' GROUP BY 1) r "
     "CROSS JOIN violation v ON v.run_id=r.run_id AND v.ord=(SELECT min(ord) FROM violation w "
     "WHERE w.run_id=r.run_id AND NOT w.known) "
@@ -40,31 +83,36 @@ static const char failures_sql[] =
     "AND (c.subject<>'" NOTE_CAUSE_LOSS "' OR v.invariant='no-lost-acked-write') ORDER BY 1";
 
 static const char storms_sql[] =
-    "SELECT r.cell_id, n.node, n.kind, n.text, '', n.subject, min(r.seed) FROM note n "
+    "SELECT c.cell_id, c.node, c.kind, c.text, '', NULL, " FIELDS_SQL
+    "FROM (SELECT r.cell_id, n.*, min(r.seed) FROM note n "
     "CROSS JOIN run r USING(run_id) WHERE n.kind='" NOTE_STORM_WORD "' "
-    "GROUP BY 1, 2, 6 ORDER BY n.n DESC, 1, 2, 6";
+    "GROUP BY r.cell_id, n.node, n.subject) c ORDER BY c.n DESC, 1, 2, c.subject";
 
-/* Times and counts differ between the cases of one cause. */
+/* Causes with the same key share a sentence. */
 static const char *key_of(struct arena *arena, const struct results_value *in)
 {
-    char *words = arena_strdup(arena, in[KEY].text);
-    char *end = words;
-    for (const char *at = in[KEY].text; *at != '\0'; at++) {
-        if (strchr("0123456789.", *at) == NULL) {
-            *end++ = *at;
-        }
+    static const enum field compared[] = {SERVICE, KIND, SIGNATURE, FORM,  PEER,
+                                          PORT,    CALL, ERROR,     EXTENT};
+    const bool has_only_sentence =
+        in[FORM].type == RESULTS_NULL && in[SIGNATURE].type == RESULTS_NULL;
+    const char *key = has_only_sentence ? cause_stored_key(arena, in[TEXT].text) : "";
+    for (uint32_t i = 0; i < ARRAY_COUNT(compared); i++) {
+        key = arena_printf(arena, "%s\n%s", key, in[compared[i]].text);
     }
-    *end = '\0';
-    return arena_printf(arena, "%s %s %s", in[SERVICE].text, in[KIND].text, words);
+    return key;
 }
 
-static const char *case_name(const struct tabling *tabling, uint32_t cell)
+/* "kill-db", unless the cell has a further setting or a caption. */
+static const char *case_name(const struct tabling *tabling, uint32_t index)
 {
-    const struct spec_outage *outage = tabling->asked->cells[cell].spec->outage;
-    const char *name = tabling->outcome->cells[cell].name;
-    const bool has_other_setting =
-        strchr(name, ' ') != NULL || (*name != '\0' && strstr(name, "outage=") == NULL);
-    return outage != NULL && !has_other_setting ? outage->name : name;
+    const struct spec_outage *outage = tabling->asked->cells[index].spec->outage;
+    const struct outcome_cell *cell = &tabling->outcome->cells[index];
+    bool is_only_case = outage != NULL;
+    for (uint32_t i = 0; i < cell->setting_count && is_only_case; i++) {
+        is_only_case = strcmp(cell->settings[i].key, "outage") == 0 &&
+                       strcmp(cell->settings[i].value, outage->name) == 0;
+    }
+    return is_only_case ? outage->name : cell->name;
 }
 
 /* The first line of a message, with the lines of a program's output that follow it. */
@@ -98,6 +146,13 @@ static void read_causes(struct tabling *tabling, const char *sql, struct vec *ca
              [CAUSE_KIND] = {.text = query_text(tabling->query, in[KIND].text)},
              [CAUSE_TEXT] = {.text = first_line(arena, in[TEXT].text)},
              [CAUSE_OUTPUT] = {.text = color_codes_remove(arena_strdup(arena, in[OUTPUT].text))},
+             [CAUSE_PEER] = {.text = query_text(tabling->query, in[PEER].text)},
+             [CAUSE_PORT] = {.count =
+                                 *in[PORT].text != '\0' ? strtol(in[PORT].text, NULL, 10) : -1},
+             [CAUSE_CALL] = {.text = query_text(tabling->query, in[CALL].text)},
+             [CAUSE_ERROR] = {.text = query_text(tabling->query, in[ERROR].text)},
+             [CAUSE_TIME] = {.number = in[TIME].real},
+             [CAUSE_SAME_AS] = {.text = ""},
              [CAUSE_SENTENCE] = {.text = ""}}};
         vec_append(causes, &cause);
     }
@@ -116,6 +171,7 @@ static const char *sentence_of(struct arena *arena, const struct vec *causes,
         if (other->key != NULL && strcmp(other->key, key) == 0) {
             other->key = NULL;
             if (other->cell != first->cell) {
+                other->values[CAUSE_SAME_AS] = values[CAUSE_CASE];
                 vec_append(&names, (const void *)&other->values[CAUSE_CASE].text);
             }
         }

@@ -14,6 +14,12 @@ enum cause_column {
     CAUSE_KIND,
     CAUSE_TEXT,
     CAUSE_OUTPUT,
+    CAUSE_PEER,
+    CAUSE_PORT,
+    CAUSE_CALL,
+    CAUSE_ERROR,
+    CAUSE_TIME,
+    CAUSE_SAME_AS,  /* the first case with this cause; "" in its own row */
     CAUSE_SENTENCE, /* for all cases with this cause; "" in all of their rows but the first */
     CAUSE_COLUMNS
 };

@@ -79,6 +79,10 @@ expect_outcome 1 "$(new "$stem $jobs")" -- loops jobs "$stem $commands" "${brief
 expect_outcome 1 "$(new "$stem $jobs")" '.causes[0].text | test("GET /jobs")' -- loops commands+jobs "$stem $commands" "${brief[@]}"
 expect_outcome 0 '.unmatched_signatures == []' -- loops commands+jobs "$stem" "${brief[@]}"
 
+# A callee's accepted errors do not cover the calls that are missing.
+expect_outcome 1 "$(new "requests-recover east $jobs")" -- calls "${brief[@]}" --set "$worker.FAILED=REQUEST='PUT /jobs HTTP/1.0'" \
+    --set 'knownDefects=[{signature: "requests-recover east failed-calls worker/east:80", reason: planted}]'
+
 eventually=(--set outages=null --set 'time={warmup: 0s, limit: 125s}'
     --set 'faults=[{name: crash, kind: NodeChaos, action: kill, selector: {group: east}, at: 32s, duration: 6s}]'
     --set 'checks=[{eventually: {name: recovers, predicate: goodput >= 0.9 * baseline, within: 20s}}]')

@@ -51,6 +51,35 @@ expect_outcome 1 '[.causes[] | [.case, .service, .kind]] | sort == [["kill-db", 
     --set 'outages={kill: [db], partition: [db], freshPowerLoss: false}'
 snapshot first-lines sed -n 5p
 
+# A different peer, port or status is a different cause. A different time is none.
+cp "$root/tests/cli/case_causes/stores.py" .
+cat >stores.yaml <<'END'
+squall: 2
+name: stores
+system:
+  groups:
+    - {name: db1, model: process, nodes: 1, options: &store {protocol: http, ready: {port: 80}, command: [/usr/bin/python3, -S, ./stores.py]}}
+    - {name: db2, model: process, nodes: 1, options: *store}
+    - {name: api, model: process, nodes: 1, options: {<<: *store, environment: {STORES: "db1-1:80 db2-1:80"}}}
+client: {timeout: 1s, deadline: 1s, retry: {maxAttempts: 1}}
+load:
+  pages: {target: api, executor: constant-arrival-rate, rate: 1/s, requests: [{path: /}]}
+outages: {kill: [db1, db2], partition: [], freshPowerLoss: false, minDuration: 5s, maxDuration: 5s, within: 10s}
+seeds: 1
+END
+stores() { squall run stores.yaml --allow-processes -j1 --recheck 0% --restart --set "$api.environment.BUG=$1" "${@:2}"; }
+distinct() { echo "[.causes[] | select(.same_as == \"\") | .$1] | sort == $2"; }
+expect_outcome 1 "$(distinct peer '["db1", "db2"]')" -- stores exit
+expect_outcome 1 "$(distinct port '[81, 82]')" -- stores port
+expect_outcome 1 "$(distinct error '["HTTP 500", "HTTP 503"]')" '.causes[0].call == "GET /rows"' -- stores status
+echo 'sweep: {time.warmup: [5s, 9s]}' >>stores.yaml
+expect_outcome 1 "$(distinct peer '["db1", "db2"]')" '[.causes[].time_s | floor] | unique | length > 1' '.causes | length == 4' \
+    -- stores leak
+
+# Results of 0.7.0 have no fields.
+sqlite3 out/stores/results.sqlite "DELETE FROM note WHERE kind='cause-field'"
+expect_outcome 1 "$(distinct peer '["", ""]')" '.causes | length == 4' -- squall gate out/stores
+
 expect_outcome 1 "$(is api missing-calls)" -- tiers leak --set 'time={warmup: 0s, limit: 70s}' \
     --set 'faults=[{name: crash, kind: NodeChaos, action: kill, selector: {group: db}, at: 30s, duration: 3s}]' \
     --set 'checks=[{eventually: {predicate: goodput >= 0.9 * baseline, within: 20s}}]'
