@@ -34,10 +34,10 @@ static bool is_proven(const struct lost_kind *lost)
     return lost->deficit.finding.answer.state == RECOVERY_NEVER;
 }
 
-static bool is_below(const struct lost_kind *lost, const struct lost_kind *wider)
+static bool is_below(const struct lost_kind *inner, const struct lost_kind *outer)
 {
-    return kind_of(lost)->level > kind_of(wider)->level &&
-           call_kind_is_within(kind_of(lost), kind_of(wider));
+    return kind_of(inner)->level > kind_of(outer)->level &&
+           call_kind_is_within(kind_of(inner), kind_of(outer));
 }
 
 /* The calls of a kind in the time of the deficit. A second of a subscription counts as one call. */
@@ -117,13 +117,13 @@ static bool is_data(const struct vec *all, const struct lost_kind *lost)
     return false;
 }
 
-/* True if a proven and distinct kind lies above `lost`, and below `top` unless that is NULL. */
-static bool is_covered(const struct vec *all, const struct lost_kind *lost,
+/* True if a proven and distinct kind lies above `bottom`, and below `top` unless that is NULL. */
+static bool is_covered(const struct vec *all, const struct lost_kind *bottom,
                        const struct lost_kind *top)
 {
     for (uint32_t i = 0; i < all->count; i++) {
         const struct lost_kind *wider = vec_at(all, i);
-        if (wider->is_distinct && is_proven(wider) && is_below(lost, wider) &&
+        if (wider->is_distinct && is_proven(wider) && is_below(bottom, wider) &&
             (top == NULL || is_below(wider, top))) {
             return true;
         }

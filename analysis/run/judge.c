@@ -27,6 +27,7 @@
 #include "analysis/recovery/call_notes.h"
 #include "analysis/run/fact.h"
 #include "analysis/run/fault_effects.h"
+#include "analysis/run/judge_hidden.h"
 #include "analysis/run/judge_state.h"
 #include "analysis/run/run_verdict.h"
 #include "sim/base/base.h"
@@ -408,32 +409,6 @@ static void keep_unrecovered(struct judge *judge, const struct goodput_recovery 
     }
 }
 
-static void explain_hidden(const struct judge_hidden_check *check,
-                           const struct recovery_finding *finding, struct text *message)
-{
-    const struct goodput_recovery_question question = goodput_recovery_asked(check->context);
-    const struct goodput_recovery recovery = {.state = GOODPUT_RECOVERY_MISSED,
-                                              .finding = *finding};
-    goodput_recovery_explain(&recovery, &question, check->terms->spec, message);
-}
-
-/* The loads have recovered, but a node or a hop has not. */
-static void violate_hidden(struct judge *judge, const struct spec_check *asked,
-                           const struct goodput_recovery *recovery, struct check_place place,
-                           struct result_check *row)
-{
-    const struct judge_hidden_check check = {asked->name, &recovery->terms, place,
-                                             .explain = explain_hidden, .context = asked};
-    struct text why;
-    text_init(&why);
-    if (!judge_hidden(judge, &check, &why) && why.length > 0) {
-        row->is_unknown = true;
-        judge->undecided = judge->undecided != NULL ? judge->undecided : asked->name;
-        result_copy_text(row->why, sizeof(row->why), text_of(&why));
-    }
-    text_release(&why);
-}
-
 static struct goodput_recovery judge_recovery(struct judge *judge, const struct spec_check *asked,
                                               const struct judge_end *end, struct result_check *row)
 {
@@ -469,7 +444,7 @@ static struct goodput_recovery judge_recovery(struct judge *judge, const struct 
     if (!has_recovered && !row->is_unknown) {
         if (recovery.finding.answer.state == RECOVERY_NEVER &&
             recovery.finding.flow->role != FLOW_LOAD) {
-            violate_hidden(judge, asked, &recovery, place, row);
+            judge_hidden_eventually(judge, asked, &recovery, place, row);
         } else {
             const bool is_known = judge_is_accepted(judge, &finding, NULL);
             if (!is_known && judge_first_violation(judge) == NULL) {

@@ -12,6 +12,8 @@
  *
  * Example: after a restart of db, worker sends neither "SUBSCRIBE commands" nor "BRPOP jobs".
  * These are two violations. If `knownDefects` lists only the first, the run still fails. */
+#include "analysis/run/judge_hidden.h"
+
 #include "analysis/check/signature.h"
 #include "analysis/recovery/lost_calls.h"
 #include "analysis/run/judge_state.h"
@@ -125,4 +127,29 @@ bool judge_hidden(struct judge *judge, const struct judge_hidden_check *check, s
     }
     text_release(&inspection.why_known);
     return inspection.has_failed;
+}
+
+static void explain_eventually(const struct judge_hidden_check *check,
+                               const struct recovery_finding *finding, struct text *message)
+{
+    const struct goodput_recovery_question question = goodput_recovery_asked(check->context);
+    const struct goodput_recovery recovery = {.state = GOODPUT_RECOVERY_MISSED,
+                                              .finding = *finding};
+    goodput_recovery_explain(&recovery, &question, check->terms->spec, message);
+}
+
+void judge_hidden_eventually(struct judge *judge, const struct spec_check *asked,
+                             const struct goodput_recovery *recovery, struct check_place place,
+                             struct result_check *row)
+{
+    const struct judge_hidden_check check = {asked->name, &recovery->terms, place,
+                                             .explain = explain_eventually, .context = asked};
+    struct text why;
+    text_init(&why);
+    if (!judge_hidden(judge, &check, &why) && why.length > 0) {
+        row->is_unknown = true;
+        judge->undecided = judge->undecided != NULL ? judge->undecided : asked->name;
+        result_copy_text(row->why, sizeof(row->why), text_of(&why));
+    }
+    text_release(&why);
 }

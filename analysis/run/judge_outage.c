@@ -9,6 +9,7 @@
  * That is 15 s too late, so the run fails with the signature "requests-recover pages". */
 #include "analysis/measure/outage_view.h"
 #include "analysis/recovery/call_notes.h"
+#include "analysis/run/judge_hidden.h"
 #include "analysis/run/judge_state.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"

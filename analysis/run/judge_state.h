@@ -80,22 +80,6 @@ bool judge_is_prevented(const struct judge *judge, const struct judge_finding *f
                         struct text *why);
 /* Records a violation, unless the list is full. */
 void judge_add_violation(struct judge *judge, const struct judge_finding *finding, bool is_known);
-
-/* A check of recovery whose loads have recovered. */
-struct judge_hidden_check {
-    const char *name;
-    const struct recovery_terms *terms;
-    struct check_place place;
-    bool names_subject; /* its signatures continue with the service or load */
-    /* Writes the message of a violation. */
-    void (*explain)(const struct judge_hidden_check *check, const struct recovery_finding *finding,
-                    struct text *message);
-    const void *context;
-};
-
-/* judge_hidden.c: adds the violations of nodes and hops. True: one of them is no known bug.
- * Otherwise the check is undecided if `why`, which must be empty, has got a reason. */
-bool judge_hidden(struct judge *judge, const struct judge_hidden_check *check, struct text *why);
 /* judge_outage.c: decides the check of an outage test. Returns true if it is undecided only because
  * a random fault ended too late. */
 bool judge_outage(struct judge *judge, const struct judge_end *end, struct run_result *result);

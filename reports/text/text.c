@@ -27,6 +27,7 @@
 #include "reports/text/unmet.h"
 #include "reports/text/wrap.h"
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/base/text.h"
 #include "sim/spec/lifecycle.h"
 #include "sim/spec/mix.h"
@@ -116,7 +117,7 @@ static void print_counts(const struct page *page, const struct outcome_check *ch
         }
     } else {
         fprintf(page->out, "passed in %lld of %lld runs",
-                (long long)(runs - check->known - check->unknown), runs);
+                (long long)max_i64(runs - check->known - check->unknown, 0), runs);
     }
     if (check->known > 0) {
         fprintf(page->out, ", known bug in %lld", (long long)check->known);
