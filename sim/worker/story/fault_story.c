@@ -6,6 +6,7 @@
 
 #include "analysis/story/rerun.h"
 #include "sim/base/base.h"
+#include "sim/base/hash.h"
 #include "sim/base/order.h"
 #include "sim/base/signature.h"
 #include "sim/base/units.h"
@@ -96,12 +97,14 @@ static void record(struct recording *recording, struct guilt *guilt)
     rerun_stop(run);
 }
 
-static bool is_event_of(const struct story *all, const struct story_event *event,
+static bool is_event_of(const struct surroundings *surroundings, const struct story_event *event,
                         const struct result_fault *fault)
 {
-    const char *text = story_text(all, event);
-    return event->kind == STORY_FAULT && event->start_ns == fault->start_ns &&
-           strncmp(text, fault->name, strlen(fault->name)) == 0 && text[strlen(fault->name)] == ':';
+    if (event->kind != STORY_FAULT || event->start_ns != fault->start_ns) {
+        return false;
+    }
+    const uint64_t *name = vec_at(&surroundings->names, (uint32_t)event->value);
+    return *name == hash_text(fault->name);
 }
 
 /* Adds the events of a suspect. The guilty one sets the time and the targets of the scene. */
@@ -111,7 +114,7 @@ static void write_suspect(const struct recording *recording, const struct result
     const struct story *all = &recording->surroundings.all;
     for (uint32_t i = 0; i < all->events.count; i++) {
         struct story_event event = *story_at(all, i);
-        if (!is_event_of(all, &event, fault)) {
+        if (!is_event_of(&recording->surroundings, &event, fault)) {
             continue;
         }
         if (fault == guilt_fault(recording->guilt)) {

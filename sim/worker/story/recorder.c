@@ -301,16 +301,15 @@ static void add_write(struct recorder *recorder, const struct trace_record *reco
 {
     struct story *story = recorder->story;
     struct text *words = &recorder->words;
-    text_printf(words, "write %s at offset ", call->path != NULL ? call->path : "a file");
+    const char *path = call->path != NULL ? call->path : "a file";
+    text_printf(words, "write %s at offset ", path);
     struct story_event *last =
         story->events.count > 0 ? story_at(story, story->events.count - 1) : NULL;
     if (last != NULL && last->kind == STORY_DISK && last->who == record->node && last->value > 0 &&
-        strncmp(story_text(story, last), text_of(words), words->length) == 0) {
-        const char *before = story_text(story, last);
+        recorder->write_path == hash_text(path)) {
         last->value++;
-        text_clear(words);
-        text_add_bytes(words, before, strcspn(before, ","));
-        text_printf(words, ", the first of %" PRId64 " writes", last->value);
+        text_printf(words, "%" PRIu64 ", the first of %" PRId64 " writes", recorder->write_offset,
+                    last->value);
         finish(recorder, story->events.count - 1, record->time_ns);
         set_words(recorder, last);
         return;
@@ -319,6 +318,8 @@ static void add_write(struct recorder *recorder, const struct trace_record *reco
         add(recorder, STORY_DISK, STORY_NEAR, record->node, record->time_ns);
     if (event != NULL) {
         text_printf(words, "%" PRIu64, call->offset);
+        recorder->write_path = hash_text(path);
+        recorder->write_offset = call->offset;
         event->value = 1;
         event->start_ns = start_of(call, record);
         set_words(recorder, event);
@@ -534,7 +535,8 @@ static void on_fault(struct recorder *recorder, const struct trace_record *recor
 /* A leader change explains a later violation too, so it is recorded before the focus begins. It
  * replaces the node's note of the same instant, because a model may report both a role and a term.
  */
-static void add_leader_change(struct recorder *recorder, const struct trace_record *record)
+static void add_leader_change(struct recorder *recorder, const struct trace_record *record,
+                              enum sq_role role)
 {
     struct story *story = recorder->story;
     const bool is_other = weight_of_node(recorder, record->node) == STORY_ASIDE;
@@ -549,6 +551,7 @@ static void add_leader_change(struct recorder *recorder, const struct trace_reco
         event = story_add(story, STORY_NOTE, record->node, record->time_ns);
     }
     if (event != NULL) {
+        event->value = role;
         event->weight = STORY_CAUSE;
         event->start_order = recorder->order;
         event->end_order = recorder->order;
@@ -557,7 +560,7 @@ static void add_leader_change(struct recorder *recorder, const struct trace_reco
 }
 
 /* Roles are not in the trace, whose digest is fixed. A new role is noticed at the node's next
- * record, at the latest when its handler ends. */
+ * record, at the latest when its handler ends. The note's `value` is the new role. */
 static void watch_role(struct recorder *recorder, const struct trace_record *record)
 {
     static const char *const names[] = {"", "follower", "candidate", "leader"};
@@ -579,7 +582,7 @@ static void watch_role(struct recorder *recorder, const struct trace_record *rec
     if (role == SQ_ROLE_LEADER || before == SQ_ROLE_LEADER) {
         /* The only node of a group leads it whenever it is up. */
         if (recorder->world->nodes[record->node].group->count > 1) {
-            add_leader_change(recorder, record);
+            add_leader_change(recorder, record, role);
         }
     } else {
         const enum story_weight weight = weight_of_node(recorder, record->node);
@@ -587,6 +590,7 @@ static void watch_role(struct recorder *recorder, const struct trace_record *rec
             add(recorder, STORY_NOTE, weight == STORY_ASIDE ? weight : STORY_NEAR, record->node,
                 record->time_ns);
         if (event != NULL) {
+            event->value = role;
             set_words(recorder, event);
         }
     }
@@ -599,7 +603,7 @@ static void on_seen(struct recorder *recorder, const struct trace_record *record
     const uint64_t what = record->word >> 48;
     if (what == SQ_SEE_LEADER) {
         trace_add_words(&recorder->words, recorder->world, record, name);
-        add_leader_change(recorder, record);
+        add_leader_change(recorder, record, SQ_ROLE_NONE);
         return;
     }
     const bool is_value = what == SQ_SEE_GAUGE;

@@ -24,6 +24,8 @@ struct recorder {
     struct map faults;               /* id -> event */
     struct map written;              /* hash of a file that such an operation wrote -> where */
     uint64_t attempted;              /* id + 1 of the operation whose request leaves next */
+    uint64_t write_path;             /* hash of the file of the latest event for writes */
+    uint64_t write_offset;           /* of that event's first write */
     uint32_t shown;                  /* in-flight operations that show the violation */
     uint32_t handling[NODE_SET_MAX]; /* each node's current event, or STORY_NOBODY */
     uint32_t booting[NODE_SET_MAX];  /* each node's boot event while it boots, or STORY_NOBODY */

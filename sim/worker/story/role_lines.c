@@ -146,7 +146,7 @@ static void add_change(struct story *story, uint32_t who, const struct role_chan
     for (uint32_t i = 0; i < story->events.count; i++) {
         struct story_event *event = story_at(story, i);
         if (event->kind == STORY_NOTE && event->who == who && event->start_ns == change->at_ns &&
-            strncmp(story_text(story, event), "is ", strlen("is ")) == 0) {
+            event->value != SQ_ROLE_NONE) {
             event->is_pinned = true;
             return;
         }

@@ -5,6 +5,7 @@
 #include "sim/worker/story/surroundings.h"
 
 #include "sim/base/base.h"
+#include "sim/base/hash.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/worker/trace_format.h"
@@ -66,6 +67,7 @@ static void on_fault(struct surroundings *surroundings, const struct trace_recor
     event->end_order = UINT64_MAX;
     event->value = surroundings->targets.count;
     map_put(&surroundings->faults, fault->id, surroundings->all.events.count - 1);
+    *(uint64_t *)vec_push(&surroundings->names) = hash_text(fault->name);
     struct node_set *nodes = vec_push(&surroundings->targets);
     for (uint32_t i = 0; i < world->node_count; i++) {
         if (lists(fault->target, world->nodes[i].env.name) ||
@@ -168,6 +170,7 @@ void surroundings_begin(struct surroundings *surroundings, struct world *world)
     story_init(&surroundings->all);
     surroundings_add_lanes(world, &surroundings->all);
     vec_init(&surroundings->targets, sizeof(struct node_set), STORY_EVENTS_MAX);
+    vec_init(&surroundings->names, sizeof(uint64_t), STORY_EVENTS_MAX);
     map_init(&surroundings->faults);
     text_init(&surroundings->words);
     trace_sink_add(&world->trace, &surroundings->sink);
@@ -184,6 +187,7 @@ void surroundings_release(struct surroundings *surroundings)
 {
     story_release(&surroundings->all);
     vec_release(&surroundings->targets);
+    vec_release(&surroundings->names);
     map_release(&surroundings->faults);
     text_release(&surroundings->words);
     pod_story_release(&surroundings->pods);

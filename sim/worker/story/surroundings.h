@@ -26,6 +26,7 @@ struct surroundings {
     int64_t until_ns; /* the run is stopped after this time */
     struct story all; /* has the lanes of the story. A fault's `value` is its index in `targets` */
     struct vec targets; /* struct node_set */
+    struct vec names;   /* uint64_t: the hash of each fault's name, in the same order */
     struct map faults;  /* id -> event */
     struct node_set leaders;
     const struct spec_threshold *watched; /* on a gauge or counter; NULL: none */
