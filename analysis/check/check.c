@@ -123,7 +123,8 @@ void check_conclude(struct check *check, const struct finding *finding)
                                           .node = SQ_NODE_NONE,
                                           .operations = finding->operations,
                                           .operation_count = finding->operation_count,
-                                          .other_order = finding->other_order};
+                                          .other_order = finding->other_order,
+                                          .anomaly = finding->anomaly};
         add_wait(&line, check, finding);
         check_violate(check, &place, "%s", text_of(&line));
     } else if (finding->verdict == FINDING_UNKNOWN) {

@@ -62,6 +62,7 @@ struct check_place {
     const uint32_t *operations;
     uint32_t operation_count;
     uint64_t other_order; /* as in struct finding */
+    const char *anomaly;  /* such as "two-holders", for the signature; NULL: it has no name */
 };
 
 /* What the judge is told. */

@@ -197,10 +197,9 @@ static void examine_expiry(struct review *review, const struct sq_operation *ope
     if (spare_ns >= 0 && (uint64_t)spare_ns / 2 / NS_PER_MS >= lease->ttl_ms &&
         !coordination_is_disturbed(review->check, lease->renewal->invoked, operation->completed)) {
         coordination_violate(
-            review->check, operation, lease->renewal,
-            PHRASE_LEASE_OUTLIVED ": %s found that lease %" PRIu64 " %s %" PRId64
-                                  " ms after %s had %s it for %" PRIu64
-                                  " ms. No outage or election in between could have extended it",
+            review->check, PHRASE_LEASE_OUTLIVED, operation, lease->renewal,
+            "%s found that lease %" PRIu64 " %s %" PRId64 " ms after %s had %s it for %" PRIu64
+            " ms. No outage or election in between could have extended it",
             coordination_name(review->check, operation).text, user->steps[0].value,
             user == operation ? "could still be renewed" : "still held its lock",
             idle_ns / NS_PER_MS, coordination_name(review->check, lease->renewal).text,
@@ -236,8 +235,8 @@ static void examine_lease(struct review *review, const struct sq_operation *oper
     }
     if (is_tested && operation->status == SQ_E_PRECONDITION) {
         coordination_violate(
-            review->check, operation, lease->renewal,
-            "lease-ended-early: %s found that lease %" PRIu64 " %s lock %" PRIu64 " %s%" PRId64
+            review->check, "lease-ended-early", operation, lease->renewal,
+            "%s found that lease %" PRIu64 " %s lock %" PRIu64 " %s%" PRId64
             " ms after %s was sent and %s it for %" PRIu64 " ms",
             coordination_name(review->check, operation).text, step->value,
             is_renewal ? "for" : "had lost", step->key, is_renewal ? "had ended " : "",
@@ -271,8 +270,8 @@ static void examine_holder(struct review *review, struct lock *lock,
         review->check->comparisons++;
         if (keeps_its_lock(review, lease_of(review, holder), now)) {
             coordination_violate(
-                review->check, operation, holder,
-                "two-holders: %s gave lock %" PRIu64 " to lease %" PRIu64
+                review->check, "two-holders", operation, holder,
+                "%s gave lock %" PRIu64 " to lease %" PRIu64
                 ", but %s had given it to lease %" PRIu64 ", which was still valid",
                 coordination_name(review->check, operation).text, operation->steps[0].key,
                 operation->steps[0].value, coordination_name(review->check, holder).text,
@@ -295,8 +294,8 @@ static void examine_token(struct review *review, struct lock *lock,
         lock->highest = operation;
     } else if (has_other_lease(highest, operation) && precedes(highest, operation)) {
         coordination_violate(
-            review->check, operation, highest,
-            "token-not-increasing: %s acquired lock %" PRIu64 " with the fencing token %" PRIu64
+            review->check, "token-not-increasing", operation, highest,
+            "%s acquired lock %" PRIu64 " with the fencing token %" PRIu64
             ", but %s had already returned the token %" PRIu64,
             coordination_name(review->check, operation).text, operation->steps[0].key, token,
             coordination_name(review->check, highest).text, spec_results(highest, 0)[0]);
@@ -321,21 +320,20 @@ static void examine_swap(struct review *review, struct lock *lock,
                             precedes(last, operation);
     review->check->comparisons++;
     if (old == 0 && !is_between) {
-        coordination_violate(review->check, operation, lease->first_swap,
-                             "lost-write: %s found the resource of lock %" PRIu64
+        coordination_violate(review->check, "lost-write", operation, lease->first_swap,
+                             "%s found the resource of lock %" PRIu64
                              " empty, but %s had written to it",
                              coordination_name(review->check, operation).text, step->key,
                              coordination_name(review->check, lease->first_swap).text);
     } else if (old != step->value || is_between) {
-        coordination_violate(review->check, operation, is_between ? last : lease->first_swap,
-                             "interleaved-holders: lease %" PRIu64
-                             " wrote to the resource of lock %" PRIu64 " in %s and in %s %s, "
-                             "and lease %" PRIu64 " wrote to it in between",
-                             step->value, step->key,
-                             coordination_name(review->check, lease->first_swap).text,
-                             coordination_name(review->check, operation).text,
-                             step->other != 0 ? "with a fencing token" : "without a fencing token",
-                             is_between ? last->steps[0].value : old);
+        coordination_violate(
+            review->check, "interleaved-holders", operation, is_between ? last : lease->first_swap,
+            "lease %" PRIu64 " wrote to the resource of lock %" PRIu64 " in %s and in %s %s, "
+            "and lease %" PRIu64 " wrote to it in between",
+            step->value, step->key, coordination_name(review->check, lease->first_swap).text,
+            coordination_name(review->check, operation).text,
+            step->other != 0 ? "with a fencing token" : "without a fencing token",
+            is_between ? last->steps[0].value : old);
     }
 }
 

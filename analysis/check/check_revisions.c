@@ -82,14 +82,14 @@ static void check_order(struct check *check, uint32_t index, const struct vec *p
                                            : NULL;
     check->comparisons += peak != NULL;
     if (peak != NULL && revision < peak->revision) {
-        coordination_violate(check, operation, peak->operation,
-                             "revision-decreased: %s returned revision %" PRIu64 " for key %" PRIu64
+        coordination_violate(check, "revision-decreased", operation, peak->operation,
+                             "%s returned revision %" PRIu64 " for key %" PRIu64
                              ", but %s had already returned revision %" PRIu64,
                              coordination_name(check, operation).text, revision, key,
                              coordination_name(check, peak->operation).text, peak->revision);
     } else if (has_changed && rival != NULL) {
-        coordination_violate(check, operation, rival,
-                             "revision-reused: %s changed key %" PRIu64 " at revision %" PRIu64
+        coordination_violate(check, "revision-reused", operation, rival,
+                             "%s changed key %" PRIu64 " at revision %" PRIu64
                              ", but %s had already returned that revision",
                              coordination_name(check, operation).text, key, revision,
                              coordination_name(check, rival).text);
@@ -127,16 +127,16 @@ static void check_read(struct check *check, struct known_changes *changes,
     check->comparisons++;
     if (seen.value != 0 && seen.revision > revision) {
         coordination_violate(
-            check, operation, NULL, "read-from-future: read %s at revision %" PRIu64 " showed %s",
+            check, "read-from-future", operation, NULL, "read %s at revision %" PRIu64 " showed %s",
             coordination_name(check, operation).text, revision, known_change_name(&seen).text);
     } else if (seen.value != 0 && latest != NULL && latest->revision > seen.revision) {
-        coordination_violate(check, operation, latest->source,
-                             "stale-read: read %s at revision %" PRIu64 " showed %s and missed %s",
+        coordination_violate(check, "stale-read", operation, latest->source,
+                             "read %s at revision %" PRIu64 " showed %s and missed %s",
                              coordination_name(check, operation).text, revision,
                              known_change_name(&seen).text, known_change_name(latest).text);
     } else if (seen.value == 0 && !may_be_absent(changes, latest, revision)) {
-        coordination_violate(check, operation, latest->source,
-                             "lost-write: %s found no value at revision %" PRIu64 " and missed %s",
+        coordination_violate(check, "lost-write", operation, latest->source,
+                             "%s found no value at revision %" PRIu64 " and missed %s",
                              coordination_name(check, operation).text, revision,
                              known_change_name(latest).text);
     }

@@ -123,15 +123,15 @@ static void check_progress(struct review *review, struct watch *watch, uint64_t 
     const struct known_change *missing = find_missing(review, watch, after);
     watch->is_over = missing != NULL || after < watch->start;
     if (missing != NULL) {
-        coordination_violate(review->check, watch->poll, missing->source,
-                             "early-progress: %s reported progress up to revision %" PRIu64
-                             " in poll #%" PRIu64 ", but had not delivered %s",
+        coordination_violate(review->check, "early-progress", watch->poll, missing->source,
+                             "%s reported progress up to revision %" PRIu64 " in poll #%" PRIu64
+                             ", but had not delivered %s",
                              watch_name(review, watch).text, revision, watch->poll->id,
                              known_change_name(missing).text);
     } else if (watch->is_over) {
-        coordination_violate(review->check, watch->poll, watch->opening,
-                             "progress-before-start: %s reported progress up to revision %" PRIu64
-                             " in poll #%" PRIu64 ", so a client that resumes there gets changes "
+        coordination_violate(review->check, "progress-before-start", watch->poll, watch->opening,
+                             "%s reported progress up to revision %" PRIu64 " in poll #%" PRIu64
+                             ", so a client that resumes there gets changes "
                              "from before its start",
                              watch_name(review, watch).text, revision, watch->poll->id);
     }
@@ -142,8 +142,8 @@ static void check_compaction(struct review *review, struct watch *watch, uint64_
 {
     watch->is_over = true;
     if (oldest != 0 && oldest <= watch->start) {
-        coordination_violate(review->check, watch->poll, watch->opening,
-                             "false-compaction: %s was ended as compacted in poll #%" PRIu64
+        coordination_violate(review->check, "false-compaction", watch->poll, watch->opening,
+                             "%s was ended as compacted in poll #%" PRIu64
                              ", but the store still had all revisions from %" PRIu64 " on",
                              watch_name(review, watch).text, watch->poll->id, oldest);
     }
@@ -177,10 +177,9 @@ static void check_change(struct review *review, struct watch *watch, struct sq_w
                        known_change_name(missing).text);
     }
     if (anomaly != NULL) {
-        coordination_violate(review->check, watch->poll, other,
-                             "%s: %s delivered %s in poll #%" PRIu64 "%s", anomaly,
-                             watch_name(review, watch).text, known_change_name(&seen).text,
-                             watch->poll->id, detail);
+        coordination_violate(
+            review->check, anomaly, watch->poll, other, "%s delivered %s in poll #%" PRIu64 "%s",
+            watch_name(review, watch).text, known_change_name(&seen).text, watch->poll->id, detail);
     }
     watch->is_over = anomaly != NULL || known == NULL; /* the table has reported that one */
     watch->last = event.revision;

@@ -200,8 +200,9 @@ struct coordination_text coordination_name(const struct check *check,
     return name;
 }
 
-void coordination_violate(struct check *check, const struct sq_operation *operation,
-                          const struct sq_operation *other, const char *format, ...)
+void coordination_violate(struct check *check, const char *anomaly,
+                          const struct sq_operation *operation, const struct sq_operation *other,
+                          const char *format, ...)
 {
     struct coordination *state = check->state;
     const bool has_other = other != NULL && other != operation;
@@ -213,17 +214,17 @@ void coordination_violate(struct check *check, const struct sq_operation *operat
         .place = {.time = last->completed,
                   .event = RESULT_EVENT_NONE,
                   .node = operation->replied_by,
-                  .operation_count = has_other ? 2 : 1},
+                  .operation_count = has_other ? 2 : 1,
+                  .anomaly = anomaly},
         .ids = {(uint32_t)(has_other ? other : operation)->id, (uint32_t)operation->id}};
     va_list arguments;
     va_start(arguments, format);
     const int length = vsnprintf(found.message, sizeof(found.message), format, arguments);
     va_end(arguments);
-    const size_t anomaly = strcspn(found.message, ": ");
-    ASSERT(length >= 0 && found.message[anomaly] == ':');
+    ASSERT(length >= 0);
     for (uint32_t i = 0; i < state->violations.count; i++) {
         struct violation *kept = vec_at(&state->violations, i);
-        if (strncmp(kept->message, found.message, anomaly + 1) == 0) {
+        if (strcmp(kept->place.anomaly, anomaly) == 0) {
             *kept = found.order < kept->order ? found : *kept;
             return;
         }
@@ -249,7 +250,8 @@ void coordination_conclude(struct check *check)
             struct violation *violation = vec_at(&state->violations, i);
             violation->place.operations = violation->ids;
             check->is_violated = false; /* or check_violate would ignore it */
-            check_violate(check, &violation->place, "%s", violation->message);
+            check_violate(check, &violation->place, "%s: %s", violation->place.anomaly,
+                          violation->message);
         }
         return;
     }

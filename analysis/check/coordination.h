@@ -57,10 +57,11 @@ bool coordination_is_disturbed(const struct check *check, sq_time from, sq_time 
 struct coordination_text coordination_name(const struct check *check,
                                            const struct sq_operation *operation);
 
-/* The response to `operation` shows a violation. `other` is part of it, or NULL. */
-void coordination_violate(struct check *check, const struct sq_operation *operation,
-                          const struct sq_operation *other, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
+/* The response to `operation` shows a violation. `other` is part of it, or NULL. `anomaly` is a
+ * constant, and a part of the released signature. */
+void coordination_violate(struct check *check, const char *anomaly,
+                          const struct sq_operation *operation, const struct sq_operation *other,
+                          const char *format, ...) __attribute__((format(printf, 5, 6)));
 /* Reports the earliest violation. If the scenario accepts known bugs, it reports the earliest one
  * of each anomaly, so that an accepted anomaly hides no other. Without a violation, a malformed
  * response makes the check unknown. */

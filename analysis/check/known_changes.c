@@ -107,12 +107,12 @@ static void reject(const struct builder *builder, const struct known_change *cha
     const uint32_t kind =
         change->source->steps[0].kind == SQ_STEP_POLL ? SQ_STEP_POLL : SQ_STEP_GET;
     if (kind == builder->blamed) {
-        coordination_violate(
-            builder->check, change->source, other, "%s: %s %s showed %s, but %s%s%s", anomaly,
-            kind == SQ_STEP_POLL ? "poll" : "read",
-            coordination_name(builder->check, change->source).text, known_change_name(change).text,
-            other != NULL ? coordination_name(builder->check, other).text : "",
-            other != NULL ? " " : "", reason);
+        coordination_violate(builder->check, anomaly, change->source, other,
+                             "%s %s showed %s, but %s%s%s", kind == SQ_STEP_POLL ? "poll" : "read",
+                             coordination_name(builder->check, change->source).text,
+                             known_change_name(change).text,
+                             other != NULL ? coordination_name(builder->check, other).text : "",
+                             other != NULL ? " " : "", reason);
     }
 }
 

@@ -16,27 +16,31 @@ bool signature_names_duplicates(const char *check)
            strcmp(check, "sound-by-type") == 0;
 }
 
-/* These checks start each message with the name of an anomaly and a colon. The other anomalies of
- * `bank` were released with the check's name as their signature. */
-static bool names_anomalies(const char *check, const char *message)
+/* All other anomalies were released with only the check's name as their signature. */
+static bool has_own_signature(const char *check, const char *anomaly)
 {
     if (signature_names_duplicates(check)) {
-        char anomaly[RESULT_NAME_SIZE];
-        (void)snprintf(anomaly, sizeof(anomaly), "%.*s", (int)strcspn(message, ":"), message);
         return finding_is_duplicate(anomaly);
     }
     if (strcmp(check, "bank") == 0) {
-        return strncmp(message, PHRASE_WRONG_BALANCE, strlen(PHRASE_WRONG_BALANCE)) == 0;
+        return text_glob(PHRASE_WRONG_BALANCE "*", anomaly);
     }
     return strcmp(check, "watch") == 0 || strcmp(check, "revisions") == 0 ||
            strcmp(check, "lease") == 0 || strcmp(check, "lock") == 0;
 }
 
-struct signature signature_of_check(const char *check, const char *message)
+struct signature signature_of_check(const char *check, const char *anomaly)
 {
+    const char *name = anomaly != NULL && has_own_signature(check, anomaly) ? anomaly : "";
+    return signature_of_name(check, name, strlen(name));
+}
+
+struct signature signature_of_foreign(const char *check, const char *message)
+{
+    char word[RESULT_MESSAGE_SIZE];
     const size_t length = strcspn(message, ": \n");
-    return signature_of_name(
-        check, message, names_anomalies(check, message) && message[length] == ':' ? length : 0);
+    (void)snprintf(word, sizeof(word), "%.*s", (int)length, message);
+    return signature_of_check(check, message[length] == ':' ? word : NULL);
 }
 
 bool signature_is_among(const struct vec *violations, const struct signature *signature,

@@ -12,8 +12,10 @@
 
 /* True if the check's duplicates have a signature of their own, such as `queue duplicate`. */
 bool signature_names_duplicates(const char *check);
-/* For a violation that a checker or a model reports. */
-struct signature signature_of_check(const char *check, const char *message);
+/* For a violation that one of squall's checks reports. `anomaly` may be NULL or "". */
+struct signature signature_of_check(const char *check, const char *anomaly);
+/* For a message of a plugin or of an older release, which may begin with "ANOMALY:". */
+struct signature signature_of_foreign(const char *check, const char *message);
 /* For a stored violation without a signature. It also serves a plugin that reports a violation
  * under the name of a crash, of process.runs or of antithesis. */
 struct signature signature_of_stored(const char *check, const char *message);

@@ -101,5 +101,5 @@ struct signature signature_of_stored(const char *check, const char *message)
         split(text, skip(&text, "the assertion '") ? "' failed" : " (the line: ");
         return signature_of_name(check, text, strlen(text));
     }
-    return signature_of_check(check, text);
+    return signature_of_foreign(check, text);
 }

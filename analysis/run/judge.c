@@ -113,8 +113,10 @@ static struct check *active_named(const struct judge *judge, const char *name)
 static void on_check_violation(void *context, const struct check *check,
                                const struct check_place *place, const char *message)
 {
-    const struct judge_finding finding = {check->name, place, message,
-                                          signature_of_check(check->name, message)};
+    const struct signature signature = check->ops == &check_plugin
+                                           ? signature_of_foreign(check->name, message)
+                                           : signature_of_check(check->name, place->anomaly);
+    const struct judge_finding finding = {check->name, place, message, signature};
     /* Operations with wrong results violate safety, whichever node is down. */
     const bool is_liveness = check->ops->needs_time && place->operation_count == 0;
     struct text why;
