@@ -102,7 +102,7 @@ void judge_notes(struct judging *judging)
         "USING(run_id) "
         "WHERE t.kind NOT IN ('" NOTE_HTTP_RESPONSE_WORD "', '" NOTE_CAUSE_WORD
         "', '" NOTE_OUTPUT_WORD "', '" NOTE_STORM_WORD "', '" NOTE_SPOILED_WORD
-        "', '" NOTE_FIELD_WORD "') AND NOT " IS_COVERED "), "
+        "', '" NOTE_FIELD_WORD "', '" NOTE_REPLY_WORD "') AND NOT " IS_COVERED "), "
         "nodes AS (SELECT cell_id, kind, subject, group_concat(node, ', ') AS names FROM (SELECT "
         "DISTINCT cell_id, kind, subject, node FROM n ORDER BY 1, 2, 3, length(node), node) "
         "GROUP BY 1, 2, 3) "

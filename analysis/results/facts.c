@@ -7,6 +7,8 @@
  * for that, so its check does not count as lacking evidence. */
 #include "analysis/results/facts.h"
 
+#include "sim/spec/cause_note.h"
+
 #include <stdio.h>
 
 static bool take_value(void *context, const struct results_row *row)
@@ -16,24 +18,55 @@ static bool take_value(void *context, const struct results_row *row)
     return false;
 }
 
-bool facts_read(struct results *results, struct fact_key key, size_t *value, struct err *err)
+static bool take_reply(void *context, const struct results_row *row)
 {
-    static const char older[] =
+    result_copy_text(context, RESULT_WORDS_SIZE, row->values[0].text);
+    return false;
+}
+
+static bool read_age(struct results *results, int64_t run_id, bool *is_older, struct err *err)
+{
+    static const char sql[] =
         "SELECT count(*) FROM main.run JOIN main.cell USING(cell_id) JOIN build USING(build_id) "
         "WHERE run_id=CAST(?1 AS INTEGER) AND version GLOB '0.[0-7].*'";
-    static const char metric[] =
+    size_t count = 0;
+    const bool is_fine = results_query_id(results, sql, run_id, take_value, &count, err);
+    *is_older = count > 0;
+    return is_fine;
+}
+
+bool facts_read(struct results *results, struct fact_key key, size_t *value, struct err *err)
+{
+    static const char sql[] =
         "SELECT CAST(value AS INTEGER) FROM metric WHERE run_id=CAST(?1 AS INTEGER) AND name=?2";
-    size_t older_runs = 0;
+    bool is_older = false;
     *value = 0;
-    if (!results_query_id(results, older, key.run_id, take_value, &older_runs, err)) {
+    if (!read_age(results, key.run_id, &is_older, err)) {
         return false;
     }
-    const bool is_older = older_runs > 0;
     char id[24];
     char name[RESULT_METRIC_SIZE];
     (void)snprintf(id, sizeof(id), "%lld", (long long)key.run_id);
     const char *const parameters[] = {id, is_older ? key.subject
                                                    : fact_name(key.fact, key.subject, name)};
-    return results_query(results, is_older ? facts_stored_sql(key.fact) : metric, parameters, 2,
+    return results_query(results, is_older ? facts_stored_sql(key.fact) : sql, parameters, 2,
                          take_value, value, err);
+}
+
+bool facts_read_reply(struct results *results, int64_t run_id, uint32_t ord,
+                      char reply[RESULT_WORDS_SIZE], struct err *err)
+{
+    static const char sql[] = "SELECT reply.text FROM note error JOIN note reply USING(run_id, "
+                              "node, subject) WHERE run_id=CAST(?1 AS INTEGER) AND "
+                              "error.ord=CAST(?2 AS INTEGER) AND reply.kind='" NOTE_REPLY_WORD "'";
+    bool is_older = false;
+    char id[24];
+    char number[16];
+    (void)snprintf(id, sizeof(id), "%lld", (long long)run_id);
+    (void)snprintf(number, sizeof(number), "%u", ord);
+    const char *const parameters[] = {id, number};
+    reply[0] = '\0';
+    return read_age(results, run_id, &is_older, err) &&
+           results_query(results, is_older ? facts_stored_reply_sql() : sql, parameters, 2,
+                         take_reply, reply, err);
 }

@@ -15,8 +15,13 @@ struct fact_key {
 
 /* `value` becomes 0 if the run lacks the fact. */
 bool facts_read(struct results *results, struct fact_key key, size_t *value, struct err *err);
-/* For facts_read: SQL that derives the fact about subject ?2 from the messages of the older run ?1.
- */
+/* The server's own words in the run's server-error note number `ord`; "": it quotes none. */
+bool facts_read_reply(struct results *results, int64_t run_id, uint32_t ord,
+                      char reply[RESULT_WORDS_SIZE], struct err *err);
+
+/* For these functions: SQL that searches the messages of the older run ?1. ?2 is the fact's
+ * subject, or the note's number. */
 const char *facts_stored_sql(enum fact fact);
+const char *facts_stored_reply_sql(void);
 
 #endif

@@ -32,3 +32,12 @@ const char *facts_stored_sql(enum fact fact)
     }
     UNREACHABLE();
 }
+
+/* The text between the first and the last backquote. rtrim removes all other characters from the
+ * end. */
+const char *facts_stored_reply_sql(void)
+{
+    return "SELECT substr(text, open+1, close-open-1) FROM (SELECT text, instr(text, '`') AS open, "
+           "length(rtrim(text, replace(text, '`', ''))) AS close FROM note" OF_RUN
+           "AND ord=CAST(?2 AS INTEGER)) WHERE close>open";
+}

@@ -99,8 +99,8 @@ const char *note_kind_name(uint32_t kind)
     static const char *const names[] = {"refused-call",  "refused-connection", "refused-lookup",
                                         "rejected-tell", "server-error",       "failed-command"};
     static_assert(ARRAY_COUNT(names) == SQ_NOTE_COUNT, "one name for each kind");
-    static const char *const causes[] = {NOTE_CAUSE_WORD, NOTE_OUTPUT_WORD, NOTE_STORM_WORD,
-                                         NOTE_SPOILED_WORD, NOTE_FIELD_WORD};
+    static const char *const causes[] = {NOTE_CAUSE_WORD,   NOTE_OUTPUT_WORD, NOTE_STORM_WORD,
+                                         NOTE_SPOILED_WORD, NOTE_FIELD_WORD,  NOTE_REPLY_WORD};
     ASSERT(kind < NOTE_RESULT_KIND_COUNT);
     if (kind >= NOTE_CAUSE) {
         return causes[kind - NOTE_CAUSE];

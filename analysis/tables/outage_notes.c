@@ -2,6 +2,7 @@
  *
  * The sentences below the table of an outage test. They name the services of each role, and give
  * the results of the cases that concern the whole system. */
+#include "analysis/results/facts.h"
 #include "analysis/tables/outage_review.h"
 #include "analysis/tables/outages.h"
 #include "analysis/tables/tabling.h"
@@ -258,20 +259,18 @@ static void add_server_error(struct tabling *tabling, uint32_t cell)
 {
     struct query_rows row =
         query_select(tabling->query, cell,
-                     "SELECT n.text FROM run r CROSS JOIN note n USING(run_id) WHERE "
-                     "r.cell_id=?1 AND r.verdict='fail' AND n.kind='server-error' "
+                     "SELECT n.text, run_id, n.ord FROM run r CROSS JOIN note n USING(run_id) "
+                     "WHERE r.cell_id=?1 AND r.verdict='fail' AND n.kind='server-error' "
                      "ORDER BY n.n DESC, r.seed, n.ord LIMIT 1");
     while (query_next(&row)) {
-        const char *text = row.values[0].text;
-        const char *open = strchr(text, '`');
-        const char *close = strrchr(text, '`');
-        struct arena *arena = tabling->arena;
+        struct query *query = tabling->query;
+        char reply[RESULT_WORDS_SIZE];
+        query->is_fine = facts_read_reply(query->results, row.values[1].integer,
+                                          (uint32_t)row.values[2].integer, reply, query->err);
         add_note(tabling, "server-error",
-                 arena_printf(arena, "Most frequent error of a server in %s: %s.",
+                 arena_printf(tabling->arena, "Most frequent error of a server in %s: %s.",
                               tabling->asked->cells[row.cell].spec->outage->name,
-                              open != close
-                                  ? arena_strndup(arena, open + 1, (size_t)(close - open) - 1)
-                                  : text));
+                              reply[0] != '\0' ? reply : row.values[0].text));
     }
 }
 

@@ -6,7 +6,7 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/secrets.h"
-#include "sim/spec/interference.h"
+#include "sim/spec/cause_note.h"
 
 #include <stdio.h>
 
@@ -48,8 +48,8 @@ static bool is_of_setup(const char *text)
 void notes_add(struct notes *notes, uint32_t kind, sq_node node, const char *subject,
                const char *text)
 {
-    static_assert(NOTE_KIND_COUNT <= NOTES_KINDS_MAX, "one count for each kind");
-    ASSERT(kind < NOTE_KIND_COUNT);
+    static_assert(NOTE_RESULT_KIND_COUNT <= NOTES_KINDS_MAX, "one count for each kind");
+    ASSERT(kind < NOTE_RESULT_KIND_COUNT);
     const uint64_t *index = map_find(&notes->known, key_of(kind, node, subject));
     if (index == NULL && notes->counts[kind] >= NOTES_PER_KIND) {
         subject = NOTES_OTHERS;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The notes that explain a run. The analysis adds them to its result, and they are no doubts. */
+ * The notes that explain a run. They are no doubts. */
 #ifndef SQUALL_SPEC_CAUSE_NOTE_H
 #define SQUALL_SPEC_CAUSE_NOTE_H
 
@@ -23,8 +23,11 @@
 #define NOTE_SPOILED_WORD "spoiled-run"
 /* A field of the cause or storm with the same node. Its subject is that note's subject, a space and
  * the field's name, as in "missing-calls peer". Its text is the value. */
-#define NOTE_FIELD             (NOTE_SPOILED + 1)
-#define NOTE_FIELD_WORD        "cause-field"
-#define NOTE_RESULT_KIND_COUNT (NOTE_FIELD + 1)
+#define NOTE_FIELD      (NOTE_SPOILED + 1)
+#define NOTE_FIELD_WORD "cause-field"
+/* The server's own words in the server-error note with the same node and subject. */
+#define NOTE_REPLY             (NOTE_FIELD + 1)
+#define NOTE_REPLY_WORD        "server-reply"
+#define NOTE_RESULT_KIND_COUNT (NOTE_REPLY + 1)
 
 #endif

@@ -5,6 +5,7 @@
  *
  * The client is on the server's node, so its statements take no time to arrive. It pauses between
  * the steps, as a remote client does. Otherwise transactions would rarely overlap. */
+#include "sim/host/server_reply.h"
 #include "sim/process/protocol/postgres.h"
 
 #include "sim/host/program/program_load.h"
@@ -195,6 +196,7 @@ static void note_error(const struct postgres_link *link, const struct postgres_e
     (void)snprintf(text, sizeof(text), "the server replied `%.240s` (%s)", error->text, subject);
     env->trace->log(env, "%s", text);
     env->trace->note(env, SQ_NOTE_SERVER_ERROR, subject, text);
+    server_reply_note(env, subject, "%.240s", error->text);
 }
 
 /* A password that is not ASCII may need SASLprep (postgres_login.c). */
@@ -213,6 +215,7 @@ static void note_rejection(const struct postgres_link *link, const struct postgr
                            : "";
     char text[256];
     (void)snprintf(text, sizeof(text), "the server replied `%.160s`%s", error->text, hint);
+    server_reply_note(link->process->env, NULL, "%.160s", error->text);
     postgres_on_rejection(link, text);
 }
 

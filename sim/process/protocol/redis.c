@@ -4,6 +4,7 @@
 #include "sim/process/protocol/redis.h"
 
 #include "sim/host/program/program_load.h"
+#include "sim/host/server_reply.h"
 #include "sim/process/deploy/roles.h"
 #include "sim/process/host/net/tcp.h"
 
@@ -222,6 +223,7 @@ static void note_error(struct process *process, const struct resp_value *answere
                  answered->text, more);
     } else {
         snprintf(text, sizeof(text), "the server replied `%.*s%s`", size, answered->text, more);
+        server_reply_note(env, code, "%.*s%s", size, answered->text, more);
     }
     env->trace->note(env, command != NULL ? SQ_NOTE_REJECTED_SIGNAL : SQ_NOTE_SERVER_ERROR, code,
                      text);
@@ -230,8 +232,9 @@ static void note_error(struct process *process, const struct resp_value *answere
 static void note_rejection(struct process *process, const struct resp_value *error)
 {
     char text[200];
-    (void)snprintf(text, sizeof(text), "the server replied `%.*s`",
-                   (int)(error->size < 160 ? error->size : 160), error->text);
+    const int size = (int)(error->size < 160 ? error->size : 160);
+    (void)snprintf(text, sizeof(text), "the server replied `%.*s`", size, error->text);
+    server_reply_note(process->env, NULL, "%.*s", size, error->text);
     connection_note_rejection(process, text);
 }
 

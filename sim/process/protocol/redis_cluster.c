@@ -7,6 +7,7 @@
  * After MOVED, cluster clients fetch the whole slot map. The reply therefore waits for CLUSTER
  * SLOTS on the same server. That command uses the connection for signals, where no WAIT blocks it.
  */
+#include "sim/host/server_reply.h"
 #include "sim/process/protocol/redis.h"
 
 #include "sim/host/program/dns_zone.h"
@@ -61,11 +62,14 @@ static sq_node find_target(const struct process *process, const struct resp_valu
 static void note_unknown_target(struct sq_env *env, const struct resp_value *error, bool is_ask)
 {
     char text[256];
+    const int size = (int)(error->size < 120 ? error->size : 120);
+    const char *code = is_ask ? "ASK" : "MOVED";
     snprintf(text, sizeof(text),
              "the server replied `%.*s`, but no node of its group serves clients at that address "
              "and port",
-             (int)(error->size < 120 ? error->size : 120), error->text);
-    env->trace->note(env, SQ_NOTE_SERVER_ERROR, is_ask ? "ASK" : "MOVED", text);
+             size, error->text);
+    env->trace->note(env, SQ_NOTE_SERVER_ERROR, code, text);
+    server_reply_note(env, code, "%.*s", size, error->text);
 }
 
 bool redis_is_redirection(const struct resp_value *value)

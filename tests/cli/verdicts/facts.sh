@@ -15,7 +15,7 @@ outcome_after()
 # rests_on FACT RESULTS OLD_WORDS: the last is SQL that gives the messages the wording of 0.7.0.
 rests_on()
 {
-    local forget="DELETE FROM metric WHERE name GLOB 'fact.$1*'" with_fact
+    local forget="DELETE FROM metric WHERE name GLOB 'fact.$1*'; DELETE FROM note WHERE kind='$1'" with_fact
     local shout='UPDATE violation SET message=upper(message); UPDATE doubt SET message=upper(message);
         UPDATE note SET text=upper(text)'
     with_fact=$(outcome_after "$2" "$3")
@@ -92,6 +92,36 @@ worker() { squall run worker.yaml --allow-processes -j1 --recheck 0% "$@"; }
 expect 1 -- worker --out checked --set 'checks=[eventually: {predicate: goodput >= 0.9 * baseline, within: 30s}]'
 rests_on partial-recovery checked "UPDATE violation SET message='total goodput recovered after the last fault, but no call did'"
 expect 3 'untested-service' -- worker --out unchecked --set 'thresholds={success: ["rate > 50%"]}'
-rests_on stopped-calls unchecked "UPDATE note SET text='its calls did not recover' WHERE kind='untested-service'"
+rests_on stopped-calls unchecked "UPDATE note SET text='its calls did not recover' WHERE kind='untested-service'" # not squall's wording
+
+# After its first restart, the server answers every command with the error in its argument.
+cat >server.py <<'END'
+import _socket as net, os, sys
+reply = f'-{sys.argv[1]}\r\n'.encode() if os.path.exists('started') else b'+OK\r\n'
+open('started', 'w').close()
+listener = net.socket()
+listener.setsockopt(net.SOL_SOCKET, net.SO_REUSEADDR, 1)
+listener.bind(('', 6379))
+listener.listen()
+while True:
+    client = listener._accept()[0]
+    while request := os.read(client, 4096):
+        os.write(client, reply * request.count(b'*'))
+END
+cat >server.yaml <<'END'
+squall: 2
+name: server
+system:
+  groups:
+    - {name: db, model: process, nodes: 1, options: {protocol: redis, ready: {port: 6379}, command: [python3], connections: 1, reads: any}}
+load: {app: {target: db, rate: 2/s, workload: {readProportion: 0%, updateProportion: 100%}}}
+outages: {case: kill-db, within: 10s, minDuration: 5s, maxDuration: 5s}
+seeds: 1
+END
+for error in 'NOAUTH who are you' 'ERR no table'; do
+    expect_outcome 1 "any(.outage_notes[][] | strings; endswith(\": $error.\"))" -- squall run server.yaml --allow-processes -j1 \
+        --recheck 0% --restart --out refused --set "system.groups.db.options.command=[python3, -S, ./server.py, $error]"
+done
+rests_on server-reply refused "UPDATE note SET text='it said \`ERR no table\`, so log in' WHERE kind='server-error'"
 
 finish

@@ -130,7 +130,8 @@ snapshot lower-bound grep -m1 -o ' 500ms, .*'
 # A node that cannot restart fails the run, although the other node serves all requests.
 expect 1 'process.runs.*db-[12].*--episode (quorum|machine)-back' -- \
     run --set 'system.groups.db.options.files={start.sh: "test -f started && exit 7; echo > started; sync"}'
-expect_outcome 1 '.savings[0].change == "restart-policy"' -- squall gate out/takeover
+expect_outcome 1 '.savings[0].change == "restart-policy"' \
+    '.failures[0] | (.replay | split(" ")[-1]) == (.message | split(" ")[-1])' -- squall gate out/takeover
 
 # A lookup that only a restarted node makes is reported.
 expect 3 'refused-lookup.*elsewhere' -- run --set \
