@@ -27,7 +27,10 @@ struct report_run {
     bool has_story; /* the events that led to its failure are stored */
 };
 
+struct outcome_cell;
+
 struct report_cell {
+    const struct outcome_cell *judged; /* NULL: the report has no outcome for it */
     int64_t cell_id;
     const char *label;  /* as the file has it; "" for a scenario without a sweep */
     const char *title;  /* label, or "all runs" when that is empty */

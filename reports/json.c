@@ -72,6 +72,7 @@ static void add_cell(struct text *out, const struct outcome_cell *cell)
     json_add_string(out, "name", cell->plain_name);
     json_add_string(out, "because", cell->because == NULL ? "" : cell->because);
     add_status(out, cell->status);
+    json_add_string(out, "withdrawn_by", cell->standing.doubt);
     json_add_count(out, "asked", cell->asked);
     json_add_count(out, "spared", cell->spared);
     json_add_count(out, "missing", cell->missing);
@@ -121,6 +122,7 @@ static void add_claim(struct text *out, const struct outcome_claim *claim)
     add_number(out, "high", claim->interval.high);
     add_status(out, claim->status);
     json_add_bool(out, "expected", claim->is_expected);
+    json_add_string(out, "withdrawn_by", claim->withdrawn_by);
     json_add_bool(out, "open", claim->is_open);
     json_add_count(out, "needed", claim->needed);
     json_add_optional(out, "line", claim->line, 0);
@@ -140,6 +142,7 @@ static void add_check(struct text *out, const struct outcome_check *check)
     json_add_integer(out, "known", check->known);
     json_add_integer(out, "unknown", check->unknown);
     json_add_integer(out, "observations", check->comparisons);
+    json_add_string(out, "withdrawn_by", check->standing.doubt);
     text_add(out, "}");
 }
 
@@ -229,7 +232,8 @@ static void add_failure(struct text *out, const struct outcome_failure *failure)
     json_add_string(out, "struck", failure->struck);
     add_number(out, "at_s", failure->at_s);
     json_add_integer(out, "events", failure->events);
-    json_add_bool(out, "expected", failure->is_expected);
+    json_add_bool(out, "expected", standing_is_expected(failure->standing));
+    json_add_string(out, "withdrawn_by", failure->standing.doubt);
     text_add(out, "}");
 }
 
@@ -240,7 +244,8 @@ static void add_finding(struct text *out, const struct outcome_finding *finding)
     json_add_string(out, "signature", finding->signature);
     json_add_string(out, "check", example->reason);
     json_add_bool(out, "accepted", finding->is_accepted);
-    json_add_bool(out, "expected", example->is_expected);
+    json_add_bool(out, "expected", standing_is_expected(example->standing));
+    json_add_string(out, "withdrawn_by", example->standing.doubt);
     json_add_string(out, "reason", finding->reason);
     json_add_string(out, "conditions", finding->conditions);
     json_add_integer(out, "runs", finding->runs);

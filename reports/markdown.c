@@ -171,6 +171,8 @@ static void add_recovery(struct text *row, const struct outcome_cell *cell)
 static void add_cells(struct text *out, const struct outcome *outcome, size_t end)
 {
     struct table table = {.out = out, .end = end};
+    struct arena arena;
+    arena_init(&arena);
     text_printf(out,
                 "\n<details%s><summary>%u %s</summary>\n\n"
                 "| configuration | result | runs | passed | failed | unknown | errors "
@@ -180,7 +182,7 @@ static void add_cells(struct text *out, const struct outcome *outcome, size_t en
                 outcome->cell_count == 1 ? "configuration" : "configurations");
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         const struct outcome_cell *cell = &outcome->cells[i];
-        add_tagged(&table.row, "| ", text_cell_name(cell), "");
+        add_tagged(&table.row, "| ", text_cell_name(cell, &arena), "");
         add_tagged(&table.row, " (", strcmp(cell->plain_name, cell->label) == 0 ? "" : cell->label,
                    ")");
         text_add(&table.row, " |");
@@ -194,6 +196,7 @@ static void add_cells(struct text *out, const struct outcome *outcome, size_t en
     }
     end_table(&table);
     text_add(out, "\n</details>\n");
+    arena_release(&arena);
 }
 
 /* A diagram for each failure that was told; both draw Mermaid. */
@@ -207,7 +210,7 @@ static void add_stories(struct text *out, const struct outcome *outcome, size_t 
                 : outcome_example_of(&outcome->claims[i - outcome->failure_count]);
         const struct outcome_failure *failure = &shown;
         struct story story;
-        if (failure->moments == NULL || failure->is_expected) {
+        if (failure->moments == NULL || failure->standing.kind != STANDING_HOLDS) {
             continue;
         }
         story_init(&story);

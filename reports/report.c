@@ -94,8 +94,10 @@ static void take_names(struct report_data *data, const struct outcome *outcome)
     for (uint32_t i = 0; outcome != NULL && i < data->cell_count; i++) {
         const uint64_t *index = map_find(&cells, (uint64_t)data->cells[i].cell_id);
         if (index != NULL && outcome->cells[*index].name[0] != '\0') {
-            data->cells[i].name = outcome->cells[*index].name;
+            data->cells[i].name = standing_marked(&data->arena, outcome->cells[*index].name,
+                                                  outcome->cells[*index].standing);
         }
+        data->cells[i].judged = index != NULL ? &outcome->cells[*index] : NULL;
     }
     map_release(&cells);
 }
@@ -176,12 +178,17 @@ static bool load_fleet(struct report_fleet *fleet, struct report_data *data,
     }
     uint32_t kept = 0;
     for (uint32_t i = 0; i < fleet->point_count; i++) {
+        const struct outcome_cell *judged = fleet->points[i].cell->judged;
+        const bool is_stale =
+            outcome != NULL && judged == NULL && fleet->points[i].method == ESTIMATE_DECOMPOSE;
+        if (is_stale || (judged != NULL && standing_is_withdrawn(judged->estimate))) {
+            continue;
+        }
         struct fleet_point *point = &fleet->points[kept++];
         *point = fleet->points[i];
         if (!point->has_estimate || point->method != ESTIMATE_DECOMPOSE) {
             continue;
         }
-        bool is_withheld = outcome != NULL;
         const double value = point->estimate.unavailability;
         point->estimate.interval = (struct interval){value, value};
         for (uint32_t k = 0; outcome != NULL && k < outcome->downtime_count; k++) {
@@ -190,10 +197,8 @@ static bool load_fleet(struct report_fleet *fleet, struct report_data *data,
                 point->estimate = row->estimate;
                 point->downtime = row;
                 point->is_reached = row->estimate.half_width <= point->theory.half_width;
-                is_withheld = false;
             }
         }
-        kept -= is_withheld ? 1 : 0;
     }
     fleet->point_count = kept;
     return true;

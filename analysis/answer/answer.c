@@ -100,6 +100,27 @@ static const struct outcome_claim *decisive_claim(const struct outcome *outcome)
     return best;
 }
 
+/* No other sentence states a withdrawn result. This one names the first of them, and its doubt. */
+static void say_withdrawn(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    const struct outcome_claim *first = NULL;
+    bool *is_member = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool));
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->withdrawn_by != NULL && claim->status == EXIT_UNKNOWN) {
+            first = first != NULL ? first : claim;
+            is_member[claim->cell] |= strcmp(claim->name, first->name) == 0 &&
+                                      strcmp(claim->withdrawn_by, first->withdrawn_by) == 0;
+        }
+    }
+    if (first != NULL && first != answering->answer.claim) {
+        answer_say(answering, "%sthe %s '%s' failed, but squall withdrew that failure (%s)",
+                   answer_with_all(answering, is_member), outcome_kind_name(first->kind),
+                   first->name, first->withdrawn_by);
+    }
+}
+
 /* A failure elsewhere must not make a doubted configuration look safe. */
 static void say_doubted_cell(struct answering *answering)
 {
@@ -330,6 +351,7 @@ struct outcome_answer answer_of(const struct outcome *outcome, const struct aske
     text_init(&answering.text);
     answer_unrun_programs(&answering);
     say_all(&answering);
+    say_withdrawn(&answering);
     ASSERT(answering.text.length > 0);
     answering.answer.text = text_finish(&answering.text, arena);
     return answering.answer;

@@ -125,19 +125,20 @@ static bool say_other_failures(struct answering *answering, const struct outcome
     uint32_t count = 0;
     for (uint32_t i = 0; i < outcome->check_count; i++) {
         const struct outcome_check *check = &outcome->checks[i];
-        if (check->violated == 0 || strcmp(check->name, chosen->name) == 0 ||
+        if (check->violated == check->withdrawn || strcmp(check->name, chosen->name) == 0 ||
             metastability_description(check->name) != NULL) {
             continue;
         }
         if (count < CHECKS_NAMED) {
-            clauses[count] = arena_printf(answering->arena, "%s in %s",
-                                          answer_failed_phrase(answering, check->name),
-                                          answer_runs(answering, check->violated));
+            clauses[count] = arena_printf(
+                answering->arena, "%s in %s", answer_failed_phrase(answering, check->name),
+                answer_runs(answering, check->violated - check->withdrawn));
         }
         count++;
         for (uint32_t cell = 0; cell < outcome->cell_count; cell++) {
             const struct check_row *row = figures_check(answering->figures, cell, check->name);
-            is_member[cell] |= row != NULL && row->violated > 0;
+            is_member[cell] |= row != NULL && row->violated > 0 &&
+                               outcome_withdrawn_by(outcome, cell, check->name) == NULL;
         }
     }
     if (count > CHECKS_NAMED) {

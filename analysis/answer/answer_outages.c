@@ -90,7 +90,9 @@ static const char *with_failed_cells(struct answering *answering, const struct o
     bool *is_member = arena_alloc_array(answering->arena, count, sizeof(bool));
     for (uint32_t cell = 0; cell < count; cell++) {
         const struct check_row *row = figures_check(answering->figures, cell, claim->name);
-        is_member[cell] = cell == claim->cell || (row != NULL && row->violated > 0);
+        is_member[cell] = cell == claim->cell ||
+                          (row != NULL && row->violated > 0 &&
+                           outcome_withdrawn_by(answering->outcome, cell, claim->name) == NULL);
     }
     return answer_with_all(answering, is_member);
 }

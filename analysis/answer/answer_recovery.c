@@ -26,6 +26,9 @@ struct subset {
 
 static int64_t runs_with(const struct outcome_arms *arms, enum result result)
 {
+    if (standing_is_withdrawn(arms->standing)) {
+        return 0;
+    }
     switch (result) {
     case NOT_RECOVERED:
         return arms->stuck;

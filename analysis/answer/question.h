@@ -17,6 +17,7 @@ struct question_figure {
     double value; /* seconds, a fraction or a number; infinite: never; NaN: there is only a text */
     uint32_t cell;
     bool is_failed; /* it shows a failed check, a crossed threshold or a lack of recovery */
+    const char *withdrawn_by;                /* a doubt, which the text names; NULL: none */
     const struct outcome_downtime *estimate; /* by the most reliable method; NULL: none */
 };
 

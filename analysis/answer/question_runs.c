@@ -107,6 +107,7 @@ static void add_check(struct question *question, struct answering *answering,
             figure->text = arena_printf(answering->arena, "%s (%lld undecided)", figure->text,
                                         (long long)row->unknown);
         }
+        figure->withdrawn_by = outcome_withdrawn_by(outcome, cell, check->name);
     }
 }
 
@@ -162,7 +163,8 @@ static void add_recovery(struct question *question, struct answering *answering,
                                      .value = is_failed ? (double)INFINITY : arms->recovery_s,
                                      .cell = cell,
                                      .is_failed =
-                                         is_failed || question_recovers_late(answering, cell)};
+                                         is_failed || question_recovers_late(answering, cell),
+                                     .withdrawn_by = arms->standing.doubt};
     }
 }
 
@@ -367,7 +369,11 @@ static void add_measurement(struct question *question, const struct answering *a
     }
     figure->value = measured->value * (unit_s_of(threshold) > 0 ? unit_s_of(threshold) : 1);
     figure->cell = measured->cell;
-    figure->is_failed |= measured->is_crossed;
+    /* Of two thresholds on one figure, a crossing that holds outranks a withdrawn one. */
+    if (measured->is_crossed && (!figure->is_failed || figure->withdrawn_by != NULL)) {
+        figure->is_failed = true;
+        figure->withdrawn_by = measured->standing.doubt;
+    }
 }
 
 enum rank { CROSSED, CAPTIONED, USUAL, OMITTED };
@@ -452,13 +458,16 @@ static void add_success(struct question *question, const struct answering *answe
     const struct outcome *outcome = answering->outcome;
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         const struct outcome_cell *cell = &outcome->cells[i];
-        if (cell->offered > 0) {
+        if (cell->offered > 0 && !isnan(cell->success.value)) {
             const double success = (double)cell->ok / (double)cell->offered;
             struct question_metric *metric =
                 question_metric(question, answering->arena, QUESTION_MEASURED, SUCCESS_RATE);
             metric->is_share = true;
-            metric->figures[i] = (struct question_figure){
-                .text = question_percent(answering->arena, success), .value = success, .cell = i};
+            metric->figures[i] =
+                (struct question_figure){.text = question_percent(answering->arena, success),
+                                         .value = success,
+                                         .cell = i,
+                                         .withdrawn_by = cell->standing.doubt};
         }
     }
 }
@@ -532,7 +541,8 @@ static void add_requests(struct question *question, const struct answering *answ
                                                    (long long)cell->struck)
                                     : question_duration(arena, cell->recovery_s),
             .value = unrecovered > 0 ? (double)INFINITY : cell->recovery_s,
-            .cell = index};
+            .cell = index,
+            .withdrawn_by = cell->standing.doubt};
     }
     if (outcome->failing > 0 || cell->offered == 0) {
         question_metric(question, arena, QUESTION_DETAIL, "failed runs")->figures[index] =
@@ -551,6 +561,22 @@ static void add_open_runs(struct question *question, const struct answering *ans
         question_metric(question, answering->arena, QUESTION_DETAIL, "runs without a verdict")
             ->figures[i] =
             runs_figure(answering, i, outcome->cells[i].unknown + outcome->cells[i].error);
+    }
+}
+
+/* Sentences, the table and the bar chart all take the text, so none can omit the mark. */
+static void mark_withdrawn(struct question *question, struct arena *arena)
+{
+    for (struct question_metric *metric = question->metrics; metric != NULL;
+         metric = metric->next) {
+        for (uint32_t i = 0; i < question_point_count(question); i++) {
+            struct question_figure *figure = &metric->figures[i];
+            if (figure->withdrawn_by != NULL && figure->text != NULL) {
+                figure->text =
+                    arena_printf(arena, "%s" STANDING_MARK, figure->text, figure->withdrawn_by);
+                figure->is_failed = false;
+            }
+        }
     }
 }
 
@@ -583,5 +609,6 @@ struct question *question_of_runs(struct answering *answering)
         add_requests(question, answering, i);
     }
     add_open_runs(question, answering);
+    mark_withdrawn(question, arena);
     return question;
 }

@@ -1,4 +1,8 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later */
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Turns the claims into the verdict. The status of a cell is the worst of its claims, and that of
+ * the campaign is the worst of all claims. For example, one failed check and one doubt give FAIL,
+ * because a failure outranks UNKNOWN (analysis/outcome/status.h). */
 #include "analysis/claims/judging.h"
 
 /* Claims of the whole come first, then those of each cell, by kind. */
@@ -13,7 +17,7 @@ static int compare_claims(const void *left, const void *right)
 }
 
 /* A run has not passed if one of its checks was never evaluated in the whole cell. */
-void judging_discount_passes(struct judging *judging)
+static void discount_passes(struct judging *judging)
 {
     const struct outcome *outcome = judging->outcome;
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
@@ -30,20 +34,13 @@ void judging_discount_passes(struct judging *judging)
     }
 }
 
-void judging_conclude(struct judging *judging)
+static void publish_claims(struct judging *judging)
 {
     struct outcome *outcome = judging->outcome;
     vec_sort(&judging->claims, compare_claims);
     outcome->claim_count = judging->claims.count;
     outcome->claims = arena_memdup(&outcome->arena, judging->claims.items,
                                    judging->claims.count * sizeof(struct outcome_claim));
-    outcome->threshold_count = judging->thresholds.count;
-    outcome->thresholds =
-        arena_memdup(&outcome->arena, judging->thresholds.items,
-                     judging->thresholds.count * sizeof(struct results_threshold));
-    outcome->measurement_count = judging->measurements.count;
-    outcome->measurements = arena_memdup(&outcome->arena, judging->measurements.items,
-                                         judging->measurements.count * sizeof(struct measurement));
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
         const struct outcome_claim *claim = &outcome->claims[i];
         outcome->status = exit_worse(outcome->status, claim->status);
@@ -52,4 +49,23 @@ void judging_conclude(struct judging *judging)
             *status = exit_worse(*status, claim->status);
         }
     }
+}
+
+void judging_conclude(struct judging *judging)
+{
+    struct outcome *outcome = judging->outcome;
+    publish_claims(judging);
+    judge_standings(judging);
+    judge_failed_runs(judging);
+    /* Findings are grouped by standing, and add claims of their own. */
+    judge_findings(judging);
+    publish_claims(judging);
+    discount_passes(judging);
+    outcome->threshold_count = judging->thresholds.count;
+    outcome->thresholds =
+        arena_memdup(&outcome->arena, judging->thresholds.items,
+                     judging->thresholds.count * sizeof(struct results_threshold));
+    outcome->measurement_count = judging->measurements.count;
+    outcome->measurements = arena_memdup(&outcome->arena, judging->measurements.items,
+                                         judging->measurements.count * sizeof(struct measurement));
 }

@@ -57,12 +57,18 @@ const char *judging_with_reset(struct judging *judging, const struct outcome_fai
     return failure->struck;
 }
 
-static void take_failure(struct judging *judging, uint32_t cell, const struct results_row *row)
+static void take_failure(struct judging *judging, uint32_t cell, const struct results_value *values,
+                         bool wants_withdrawn)
 {
     struct outcome *outcome = judging->outcome;
-    const struct results_value *values = row->values;
     const struct asked_cell *asked = &judging->asked->cells[cell];
     if (outcome->failure_count == OUTCOME_FAILURES_MAX) {
+        return;
+    }
+    const char *check = values[7].text;
+    const struct standing standing = judging_standing(
+        judging, cell, check, expects_violations(asked) && expects_violation(asked->spec, check));
+    if (standing_is_withdrawn(standing) != wants_withdrawn) {
         return;
     }
     struct outcome_failure *failure = &outcome->failures[outcome->failure_count++];
@@ -77,27 +83,40 @@ static void take_failure(struct judging *judging, uint32_t cell, const struct re
             drawn_text(judging, asked->spec, strtoull(values[1].text, NULL, 16), values[8].text),
         .at_s = values[5].real,
         .events = values[6].integer,
-        .is_expected = expects_violations(asked) && expects_violation(asked->spec, values[7].text),
+        .standing = standing,
     };
     failure->struck = judging_with_reset(judging, failure);
 }
 
 /* The shortest come first. An outage test begins with its first seed, which has full length. */
+static void list_failures(struct judging *judging, bool wants_withdrawn)
+{
+    struct query_rows row = query_select(
+        judging->query, OUTCOME_WHOLE,
+        "SELECT r.cell_id, r.seed, r.verdict, r.reason||iif(r.verdict='error', "
+        "coalesce(', after '||v.invariant,''),''), coalesce(v.message, d.message, ''), "
+        "v.sim_ns/1e9, r.events, r.reason, coalesce((SELECT group_concat(name, ', ') FROM "
+        "(SELECT f.name FROM fault f WHERE f.run_id=r.run_id GROUP BY f.name ORDER BY "
+        "min(f.ord))), 'no fault') FROM run r LEFT JOIN violation v ON "
+        "v.run_id=r.run_id AND v.ord=(SELECT min(ord) FROM violation w WHERE "
+        "w.run_id=r.run_id AND w.known=0) LEFT JOIN doubt d ON d.run_id=r.run_id AND "
+        "d.ord=(SELECT min(ord) FROM doubt e WHERE e.run_id=r.run_id) "
+        "WHERE r.verdict<>'pass' ORDER BY iif(r.cell_id IN (SELECT cell_id FROM cell_param "
+        "WHERE name='outages.case'), r.seed, 0), r.events, r.seed, r.cell_id");
+    while (query_next(&row)) {
+        take_failure(judging, row.cell, row.values, wants_withdrawn);
+    }
+}
+
+/* The list has a limit, so withdrawn failures come last. */
 void judge_failed_runs(struct judging *judging)
 {
     struct outcome *outcome = judging->outcome;
     outcome->failures =
         arena_alloc_array(&outcome->arena, OUTCOME_FAILURES_MAX, sizeof(*outcome->failures));
-    judging_ask(judging,
-                "SELECT r.cell_id, r.seed, r.verdict, r.reason||iif(r.verdict='error', "
-                "coalesce(', after '||v.invariant,''),''), coalesce(v.message, d.message, ''), "
-                "v.sim_ns/1e9, r.events, r.reason, coalesce((SELECT group_concat(name, ', ') FROM "
-                "(SELECT f.name FROM fault f WHERE f.run_id=r.run_id GROUP BY f.name ORDER BY "
-                "min(f.ord))), 'no fault') FROM run r LEFT JOIN violation v ON "
-                "v.run_id=r.run_id AND v.ord=(SELECT min(ord) FROM violation w WHERE "
-                "w.run_id=r.run_id AND w.known=0) LEFT JOIN doubt d ON d.run_id=r.run_id AND "
-                "d.ord=(SELECT min(ord) FROM doubt e WHERE e.run_id=r.run_id) "
-                "WHERE r.verdict<>'pass' ORDER BY iif(r.cell_id IN (SELECT cell_id FROM cell_param "
-                "WHERE name='outages.case'), r.seed, 0), r.events, r.seed, r.cell_id",
-                take_failure);
+    list_failures(judging, false);
+    if (outcome->failure_count < OUTCOME_FAILURES_MAX &&
+        outcome->failure_count < outcome->failing) {
+        list_failures(judging, true);
+    }
 }

@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Groups the stored violations by signature. A signature has separate findings for the runs in
- * which it is new, expected and accepted, because that depends on the configuration and on earlier
- * failures. The claims of the checks decide the exit status; those of findings only agree with
- * them.
- */
+ * Groups the stored violations into findings. Two violations belong to one finding if they have the
+ * same signature and standing, and `knownDefects` accepts both or neither. A finding's example is
+ * the shortest run in which it was the first failure, because a later failure may be a consequence.
+ *
+ * For example, 8 runs crash in one function and then lose a write, and 1 run only loses a write.
+ * That gives two findings, and the example of the lost write is the run without a crash.
+ *
+ * The claims of the checks decide the exit status. Those of findings only agree with them. */
 #include "analysis/check/signature.h"
 #include "analysis/claims/judging.h"
 #include "analysis/figures/replay_commands.h"
@@ -22,7 +25,7 @@
 
 struct grouping {
     struct vec items; /* struct outcome_finding */
-    struct map index; /* hash of the signature and the two flags -> index in `items` */
+    struct map index; /* hash of the signature, acceptance and standing -> index in `items` */
     struct map runs;  /* the pairs of a finding and a run that were counted */
 };
 
@@ -68,9 +71,10 @@ static bool is_expected(const struct judging *judging, uint32_t cell, const char
 }
 
 static struct outcome_finding *finding_for(struct judging *judging, struct grouping *grouping,
-                                           const char *signature, bool is_accepted, bool is_meant)
+                                           const char *signature, bool is_accepted,
+                                           struct standing standing)
 {
-    const uint64_t key = hash_mix(hash_text(signature), (uint64_t)is_accepted << 1 | is_meant);
+    const uint64_t key = hash_mix(hash_text(signature), (uint64_t)is_accepted << 2 | standing.kind);
     const uint64_t *index = map_find(&grouping->index, key);
     if (index != NULL) {
         return vec_at(&grouping->items, (uint32_t)*index);
@@ -79,7 +83,7 @@ static struct outcome_finding *finding_for(struct judging *judging, struct group
     struct outcome_finding *finding = vec_push(&grouping->items);
     *finding = (struct outcome_finding){.signature = query_text(judging->query, signature),
                                         .is_accepted = is_accepted,
-                                        .example.is_expected = is_meant};
+                                        .example.standing = standing};
     return finding;
 }
 
@@ -104,14 +108,17 @@ static void take_violation(struct judging *judging, struct grouping *grouping,
         recovered = signature_of_stored(check, values[AT_MESSAGE].text);
         signature = recovered.text;
     }
+    const struct standing standing =
+        is_accepted ? (struct standing){0}
+                    : judging_standing(judging, row->cell, check,
+                                       is_expected(judging, row->cell, check, is_death));
     struct outcome_finding *finding =
-        finding_for(judging, grouping, signature, is_accepted,
-                    !is_accepted && is_expected(judging, row->cell, check, is_death));
+        finding_for(judging, grouping, signature, is_accepted, standing);
     struct outcome_failure run = {.cell = row->cell,
                                   .seed = strtoull(values[AT_SEED].text, NULL, 16),
                                   .at_s = values[AT_TIME].real,
                                   .events = values[AT_EVENTS].integer,
-                                  .is_expected = finding->example.is_expected};
+                                  .standing = standing};
     const struct spec_outage *outage = judging->asked->cells[row->cell].spec->outage;
     const bool has_one_outage = is_first && outage != NULL && outage->service != NULL;
     const bool is_better = finding->runs == 0 || (is_first != (finding->first_in > 0) ? is_first
@@ -149,7 +156,7 @@ static int compare_findings(const void *left, const void *right)
     const struct outcome_finding *a = left;
     const struct outcome_finding *b = right;
     const int64_t keys[][2] = {{a->is_accepted, b->is_accepted},
-                               {a->example.is_expected, b->example.is_expected},
+                               {a->example.standing.kind, b->example.standing.kind},
                                {b->has_one_outage, a->has_one_outage},
                                {b->first_in, a->first_in},
                                {b->runs, a->runs}};
@@ -264,7 +271,7 @@ static void claim_finding(struct judging *judging, const struct outcome_finding 
     const struct outcome_failure *example = &finding->example;
     const bool is_check =
         strcmp(finding->signature, example->reason) == 0 && *example->message != 0;
-    if (!finding->is_accepted && (example->is_expected || is_check)) {
+    if (!finding->is_accepted && (standing_is_expected(example->standing) || is_check)) {
         return; /* the claim of its check says the same */
     }
     /* Where a violation is expected, the cell's expectation decides about a run that died. */
@@ -286,6 +293,10 @@ static void claim_finding(struct judging *judging, const struct outcome_finding 
                                .message = example->message,
                                .replay = example->replay,
                            });
+    if (standing_is_withdrawn(example->standing)) {
+        judging_withdraw(judging, vec_at(&judging->claims, judging->claims.count - 1),
+                         example->standing, NULL);
+    }
 }
 
 /* ----------------------------------------------------------------------- unmatched signatures */

@@ -92,8 +92,6 @@ void judging_make_claims(struct judging *judging)
     judge_limits(judging);
     judge_faults(judging);
     judge_baseline(judging);
-    judge_findings(judging);
     judge_campaign(judging);
     determinism_judge(judging);
-    judge_failed_runs(judging);
 }

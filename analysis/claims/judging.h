@@ -33,7 +33,15 @@ void judging_release(struct judging *judging);
 void judging_make_claims(struct judging *judging);
 /* After the doubts: gives the outcome its final claims and statuses. */
 void judging_conclude(struct judging *judging);
-void judging_discount_passes(struct judging *judging);
+
+/* Makes a failed claim unknown. `message` replaces that of the claim, unless it is NULL. */
+void judging_withdraw(struct judging *judging, struct outcome_claim *claim,
+                      struct standing standing, const char *message);
+/* The standing of a check's violations in a cell. It needs the outcome's claims. */
+struct standing judging_standing(const struct judging *judging, uint32_t cell, const char *check,
+                                 bool is_expected);
+/* standings.c: sums up the standings by cell and by check. It needs the outcome's claims. */
+void judge_standings(struct judging *judging);
 
 /* Calls on_row for each row of a query on all cells. */
 void judging_ask(struct judging *judging, const char *sql,
@@ -59,7 +67,7 @@ const char *judging_drawn(struct judging *judging, uint32_t cell, uint64_t seed)
 /* `failure->struck`, and the fault mix's final reset if the failure closely follows that. */
 const char *judging_with_reset(struct judging *judging, const struct outcome_failure *failure);
 
-/* findings.c: failures grouped by signature. It needs the rows of the checks. */
+/* findings.c: failures grouped by signature. It needs the standings. */
 void judge_findings(struct judging *judging);
 /* failed_runs.c: the shortest runs that did not pass. */
 void judge_failed_runs(struct judging *judging);

@@ -8,7 +8,7 @@
 #include "analysis/figures/replay_commands.h"
 #include "analysis/fleet/decompose_store.h"
 #include "analysis/fleet/objective.h"
-#include "analysis/run/own_limits.h"
+
 #include "sim/base/base.h"
 #include "sim/spec/boot.h"
 #include "sim/spec/interference.h"
@@ -127,6 +127,18 @@ static bool is_cut_by_timeouts(const struct limit *limit, double observed)
            threshold_judge(&reached, limit->data).is_timed_out;
 }
 
+/* The doubt that has withheld an estimate which the threshold needs; NULL: none has. */
+static const char *withheld_by(const struct judging *judging, const struct limit *limit)
+{
+    const struct outcome_cell *cells = judging->outcome->cells;
+    const struct spec_threshold *spec = limit->spec;
+    if (spec->estimate.service == NULL) {
+        return NULL;
+    }
+    const char *own = cells[limit->cell].estimate.doubt;
+    return own == NULL && spec->than != NULL ? cells[spec->than_cell].estimate.doubt : own;
+}
+
 static void claim_limit(struct judging *judging, const struct limit *limit,
                         const struct threshold_outcome *judged)
 {
@@ -142,6 +154,7 @@ static void claim_limit(struct judging *judging, const struct limit *limit,
     struct outcome_claim claim = {
         .kind = OUTCOME_THRESHOLD,
         .cell = limit->cell,
+        .threshold = spec,
         .topic = spec->text,
         .name = arena_printf(arena, "%s: %s", spec->text, spec->expression),
         .observed =
@@ -175,59 +188,6 @@ static void claim_limit(struct judging *judging, const struct limit *limit,
     const struct results_threshold row = {cell->id, claim.name, judged->observed,
                                           judgements[judged->verdict], spec->place.line};
     vec_append(&judging->thresholds, &row);
-}
-
-/* The rest of the runs might have made up for a rate or a percentile, but not for an extreme. */
-static void doubt_if_cut(const struct judging *judging, const struct limit *limit,
-                         struct threshold_outcome *judged)
-{
-    const enum threshold_aggregation aggregation = limit->spec->limit.aggregation;
-    if (judged->verdict == THRESHOLD_CROSSED && aggregation != THRESHOLD_MIN &&
-        aggregation != THRESHOLD_MAX &&
-        judging->figures->cells[limit->cell].cut == judging->outcome->cells[limit->cell].runs) {
-        judged->verdict = THRESHOLD_UNDECIDED;
-        judged->reason = "a CPU or event limit ended every run";
-    }
-}
-
-static void doubt_if_withheld(const struct judging *judging, const struct limit *limit,
-                              struct threshold_outcome *judged)
-{
-    const struct spec_threshold *spec = limit->spec;
-    if (spec->estimate.service != NULL &&
-        (judging->figures->cells[limit->cell].is_estimate_withheld ||
-         (spec->than != NULL && judging->figures->cells[spec->than_cell].is_estimate_withheld))) {
-        *judged = (struct threshold_outcome){
-            .verdict = THRESHOLD_UNDECIDED, .observed = NAN, .reason = "the estimate is withheld"};
-    }
-}
-
-/* The requests may have failed only because of squall. */
-static void doubt_if_refused(struct judging *judging, const struct limit *limit,
-                             struct threshold_outcome *judged)
-{
-    if (judged->verdict != THRESHOLD_CROSSED || strstr(limit->spec->text, "lost-writes") != NULL) {
-        return;
-    }
-    const struct outcome_cell *cell = &judging->outcome->cells[limit->cell];
-    struct own_limits_counts counts = {.failed = (uint64_t)(cell->offered - cell->ok),
-                                       .timeouts = (uint64_t)cell->unanswered[SQ_E_TIMEOUT]};
-    bool has_lost_service = false;
-    struct query_rows row = query_select(
-        judging->query, limit->cell,
-        "SELECT t.subject, t.kind, sum(t.n) FROM note t CROSS JOIN run r USING(run_id) "
-        "WHERE r.cell_id=?1 GROUP BY 1, 2");
-    while (query_next(&row)) {
-        const enum own_limits_effect effect = own_limits_effect_of(
-            judging->asked->cells[row.cell].spec, row.values[1].text, row.values[0].text);
-        has_lost_service |= effect == OWN_LIMITS_SERVICE;
-        counts.rejected += effect == OWN_LIMITS_REQUESTS ? (uint64_t)row.values[2].integer : 0;
-    }
-    if (has_lost_service || own_limits_cover(counts)) {
-        judged->verdict = THRESHOLD_UNDECIDED;
-        judged->reason = has_lost_service ? "squall made a program fail, or could not log in"
-                                          : "squall itself failed the requests";
-    }
 }
 
 /* `is_judged`: of the scenario's thresholds, by number; set where one is about this cell. */
@@ -266,9 +226,14 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
         }
         struct threshold_outcome judged = threshold_judge(&limit.spec->limit, limit.data);
         if (!limit.spec->is_elsewhere) {
-            doubt_if_cut(judging, &limit, &judged);
-            doubt_if_withheld(judging, &limit, &judged);
-            doubt_if_refused(judging, &limit, &judged);
+            const char *doubt = withheld_by(judging, &limit);
+            if (doubt != NULL) {
+                judged = (struct threshold_outcome){
+                    .verdict = THRESHOLD_UNDECIDED,
+                    .observed = NAN,
+                    .reason = arena_printf(&judging->outcome->arena,
+                                           "the estimate is withheld (%s)", doubt)};
+            }
             claim_limit(judging, &limit, &judged);
             is_judged[i] = true;
         }

@@ -7,6 +7,7 @@
 void doubts_apply(struct judging *judging)
 {
     vec_init(&judging->doubts, sizeof(struct judging_doubt), UINT32_MAX);
+    judge_threshold_limits(judging);
     judge_estimate_flaws(judging);
     judge_episodes(judging);
     judge_downtime_interference(judging);

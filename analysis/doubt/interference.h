@@ -47,6 +47,8 @@ const char *judging_accept_entry(struct judging *judging, const char *word, cons
 /* Adds a line to the list "Tested", after those of the parts. The texts are copied. */
 void judging_observation(struct judging *judging, const char *topic, const char *text);
 
+/* threshold_limits.c: crossed thresholds that squall's limits explain. */
+void judge_threshold_limits(struct judging *judging);
 /* withheld_estimates.c: the flaws of availability estimates. */
 void judge_estimate_flaws(struct judging *judging);
 /* tested_episodes.c: the observations of their episodes. */

@@ -52,7 +52,7 @@ static void judge_question(struct judging *judging, uint32_t cell,
             judging->has_points ? "the result changes" : "a failing run passes", doubt->subject);
         doubt->remedy = REMEDY;
         doubt->doubted = "";
-        timing_claims_withdraw(judging, cell, question, doubt->text);
+        timing_claims_withdraw(judging, cell, question, doubt->kind, doubt->text);
     } else if (passed != NULL && answers.repeated > 0 && is_broken(judging, cell, &answers)) {
         doubt->text = arena_printf(arena,
                                    "%s if the threads of the group '%s' can see each other's "
@@ -66,7 +66,8 @@ static void judge_question(struct judging *judging, uint32_t cell,
                                         "computations in the group '%s' overlapped, and no run "
                                         "with preemption has confirmed the verdict",
                                         doubt->subject);
-        if ((passed != NULL || timing_claims_withdraw(judging, cell, question, text)) &&
+        if ((passed != NULL ||
+             timing_claims_withdraw(judging, cell, question, doubt->kind, text)) &&
             doubt->text == NULL) {
             doubt->text = text;
             doubt->remedy = RERUN;
@@ -88,7 +89,7 @@ static void doubt_episodes(struct judging *judging, uint32_t cell, struct interf
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
         const struct speed_question question = {.spec = spec, .threshold = &spec->thresholds[i]};
         if (question.threshold->estimate.service != NULL) {
-            timing_claims_withdraw(judging, cell, &question, doubt->text);
+            timing_claims_withdraw(judging, cell, &question, doubt->kind, doubt->text);
         }
     }
 }

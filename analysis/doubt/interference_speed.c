@@ -127,7 +127,7 @@ static struct doubt judge_question(struct judging *judging, uint32_t cell,
         return doubt.is_unconfirmed ? (struct doubt){0} : doubt;
     }
     if (doubt.text != NULL) {
-        timing_claims_withdraw(judging, cell, question, NULL);
+        timing_claims_withdraw(judging, cell, question, INTERFERENCE_SPEED_DEPENDENT, NULL);
     }
     return doubt;
 }
@@ -143,7 +143,7 @@ static struct doubt judge_estimate(struct judging *judging, uint32_t cell,
         threshold_holds(limit, claim->value * 2) == threshold_holds(limit, claim->value / 2)) {
         return (struct doubt){0};
     }
-    timing_claims_withdraw(judging, cell, &question, NULL);
+    timing_claims_withdraw(judging, cell, &question, INTERFERENCE_SPEED_DEPENDENT, NULL);
     return (struct doubt){
         .text = arena_printf(&judging->outcome->arena,
                              "the estimate (%s) is within a factor of 2 of the threshold '%s', "

@@ -129,50 +129,20 @@ const char *timing_claims_name(const struct judging *judging, const struct speed
                                    : "the recovery test";
 }
 
-static void withdraw(struct judging *judging, struct outcome_claim *claim)
-{
-    claim->status = EXIT_UNKNOWN;
-    claim->is_open = true;
-    for (uint32_t i = 0; claim->kind == OUTCOME_THRESHOLD && i < judging->thresholds.count; i++) {
-        struct results_threshold *row = vec_at(&judging->thresholds, i);
-        if (row->cell_id == judging->asked->cells[claim->cell].id &&
-            strcmp(row->expression, claim->name) == 0) {
-            row->judgement = RESULTS_UNSETTLED;
-            claim->message = "it depends on the CPU's speed";
-        }
-    }
-}
-
-/* The findings of the cell stand as long as one of its checks fails. */
-static void withdraw_findings(struct judging *judging, uint32_t cell)
-{
-    struct outcome_claim *claim = NULL;
-    while ((claim = judging_next_claim(judging, cell, claim)) != NULL) {
-        if (claim->kind == OUTCOME_CHECK && timing_claim_is_failed(claim)) {
-            return;
-        }
-    }
-    while ((claim = judging_next_claim(judging, cell, claim)) != NULL) {
-        if (claim->kind == OUTCOME_FINDING && timing_claim_is_failed(claim)) {
-            withdraw(judging, claim);
-        }
-    }
-}
-
 bool timing_claims_withdraw(struct judging *judging, uint32_t cell,
-                            const struct speed_question *question, const char *message)
+                            const struct speed_question *question, enum interference_kind kind,
+                            const char *message)
 {
     bool is_found = false;
     struct outcome_claim *claim = NULL;
     while ((claim = timing_claims_next(judging, cell, question, claim)) != NULL) {
         if (timing_claim_is_failed(claim)) {
-            withdraw(judging, claim);
-            claim->message = message != NULL ? message : claim->message;
+            const char *usual =
+                claim->kind == OUTCOME_THRESHOLD ? "it depends on the CPU's speed" : NULL;
+            judging_withdraw(judging, claim, standing_withdrawn_by(interference_row_of(kind)->word),
+                             message != NULL ? message : usual);
             is_found = true;
         }
-    }
-    if (is_found) {
-        withdraw_findings(judging, cell);
     }
     return is_found;
 }
@@ -189,7 +159,8 @@ bool timing_claims_doubt_failures(struct judging *judging, uint32_t cell,
                 (doubt->may_explain == NULL || doubt->may_explain(doubt, &at, claim))) {
                 is_doubted = true;
                 if (!judging_accepts(judging, cell, doubt->found.kind, doubt->found.subject)) {
-                    timing_claims_withdraw(judging, cell, &at, doubt->found.text);
+                    timing_claims_withdraw(judging, cell, &at, doubt->found.kind,
+                                           doubt->found.text);
                 }
             }
         }

@@ -36,7 +36,8 @@ const char *timing_claims_name(const struct judging *judging,
 /* Withdraws the question's failed claims, with this message unless it is NULL. False: it has none.
  */
 bool timing_claims_withdraw(struct judging *judging, uint32_t cell,
-                            const struct speed_question *question, const char *message);
+                            const struct speed_question *question, enum interference_kind kind,
+                            const char *message);
 bool timing_claim_is_failed(const struct outcome_claim *claim);
 
 /* Something about one group that may have caused failures. */

@@ -51,13 +51,12 @@ static bool evaluate(struct outcome *outcome, struct query query, bool has_point
     judging_make_claims(&judging);
     doubts_apply(&judging);
     judging_conclude(&judging);
+    judging_release(&judging);
 
     const struct outage_review outages = tables_fill(outcome, &figures, &query);
     if (query.is_fine) {
         outcome->answer = answer_of(outcome, query.asked, &figures, &outages, &outcome->arena);
     }
-    judging_discount_passes(&judging);
-    judging_release(&judging);
     figures_release(&figures);
     if (!query.is_fine) {
         outcome_release(outcome);

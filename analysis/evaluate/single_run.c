@@ -44,7 +44,7 @@ static bool find_seed(const void *context, uint64_t seed, uint64_t *index)
 }
 
 /* The identifier of the claim's doubt, if that makes the run unknown; else NULL. A threshold
- * without a gap may only need more runs. */
+ * that is not withdrawn and has no gap may only need more runs. */
 static const char *doubt_of(const struct outcome *outcome, const struct outcome_claim *claim,
                             bool has_failed)
 {
@@ -53,7 +53,10 @@ static const char *doubt_of(const struct outcome *outcome, const struct outcome_
     if (claim->status != EXIT_UNKNOWN || (has_failed && !overturns)) {
         return NULL;
     }
-    return claim->kind == OUTCOME_THRESHOLD ? claim->gap : claim->topic;
+    if (claim->kind != OUTCOME_THRESHOLD) {
+        return claim->topic;
+    }
+    return claim->withdrawn_by != NULL ? claim->withdrawn_by : claim->gap;
 }
 
 static void collect(struct outcome *outcome, bool has_failed, struct single_run *judged,

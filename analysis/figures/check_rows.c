@@ -290,6 +290,7 @@ static void count_cut_runs(struct loading *loading)
         struct cell_figures *sums = &loading->cells[row.cell];
         const bool is_cut = interference_reach_of(row.values[1].text) >= REACH_CUT;
         sums->cut += is_cut || is_excused(loading, &row) ? row.values[3].integer : 0;
+        sums->cut_by = is_cut ? query_text(loading->query, row.values[1].text) : sums->cut_by;
         sums->cut_accepted += is_excused(loading, &row) ? row.values[3].integer : 0;
     }
     row = query_select(loading->query, OUTCOME_WHOLE,

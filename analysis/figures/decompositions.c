@@ -47,7 +47,7 @@ void load_decompositions(struct loading *loading)
     }
     for (uint32_t i = 0; i < asked->cell_count; i++) {
         if (asked_has_episodes(asked->cells[i].spec) && loading->query->is_fine &&
-            !loading->cells[i].is_estimate_withheld) {
+            !standing_is_withdrawn(loading->outcome->cells[i].estimate)) {
             load_part(loading, i, comparisons > 0 ? 1.0 / comparisons : 1);
         }
     }

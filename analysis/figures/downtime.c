@@ -496,6 +496,15 @@ static void add_gain(const struct outcome *outcome, struct outcome_downtime *row
     row->gain = downtime_difference(row->fewer, row);
 }
 
+/* No machine fails in the cell's own run, so its rates cannot stand in for a withheld estimate.
+ * Only a success rate of 0 would be no better with failures. */
+static void clear_rates(struct outcome_cell *cell)
+{
+    const struct outcome_range unknown = {NAN, NAN, NAN, false};
+    cell->availability = unknown;
+    cell->success = cell->ok > 0 ? unknown : cell->success;
+}
+
 void load_downtime(struct loading *loading)
 {
     const struct asked *asked = loading->asked;
@@ -519,8 +528,8 @@ void load_downtime(struct loading *loading)
     vec_init(&rows, sizeof(struct outcome_downtime),
              asked->cell_count * FLEET_SERVICES * ESTIMATE_METHOD_COUNT);
     for (uint32_t i = 0; i < asked->cell_count && loading->query->is_fine; i++) {
-        if (loading->cells[i].is_estimate_withheld) {
-            outcome->cells[i].availability = (struct outcome_range){NAN, NAN, NAN, false};
+        if (standing_is_withdrawn(outcome->cells[i].estimate)) {
+            clear_rates(&outcome->cells[i]);
         } else if (asked->cells[i].spec->fleet.is_asked) {
             add_cell(loading, &rows, i, is_variant, sums);
         }

@@ -120,7 +120,10 @@ static bool is_accepted(const struct loading *loading, const struct estimate_fla
 static void add_flaw(struct loading *loading, struct estimate_flaw flaw)
 {
     vec_append(&loading->figures->flaws, &flaw);
-    loading->cells[flaw.cell].is_estimate_withheld |= !is_accepted(loading, &flaw);
+    struct standing *estimate = &loading->outcome->cells[flaw.cell].estimate;
+    if (!standing_is_withdrawn(*estimate) && !is_accepted(loading, &flaw)) {
+        *estimate = standing_withdrawn_by(interference_row_of(flaw.kind)->word);
+    }
 }
 
 static void review_episodes(struct loading *loading, uint32_t cell)

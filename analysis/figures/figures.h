@@ -51,6 +51,7 @@ struct cell_figures {
     double recovery_ns;      /* sum over the runs that recovered */
     int64_t recoveries;
     int64_t cut;          /* runs that time.cpuLimit or time.eventLimit left without a verdict */
+    const char *cut_by;   /* the reason of one of them */
     int64_t cut_accepted; /* of these: the scenario accepts that limit */
     struct vec digests;   /* uint64_t, ascending, of runs that ended by themselves */
     int64_t boots_ended;  /* the boots of those runs */
@@ -68,8 +69,7 @@ struct cell_figures {
     /* In an outage test: */
     bool is_of_job; /* the case found its service completed in every run, and tests nothing */
     /* In an estimate: */
-    int64_t warmup_ns;         /* the longer warm-up that the episodes needed; 0: none */
-    bool is_estimate_withheld; /* see estimate_flaws.h */
+    int64_t warmup_ns; /* the longer warm-up that the episodes needed; 0: none */
 };
 
 struct probe_count {

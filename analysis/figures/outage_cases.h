@@ -50,6 +50,7 @@ struct outage_case {
     const struct outage_load *slowest;
     const char *late_calls; /* `last_calls`, if they resumed well after the loads; else NULL */
     int64_t late_calls_ns;
+    const char *withdrawn_by; /* the doubt about its failed recovery, which is then undecided */
     enum outage_data data;
     const char *other_failure; /* a failed check that is about neither recovery nor data; or NULL */
 };

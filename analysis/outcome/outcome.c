@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/outcome/outcome.h"
 
+#include "analysis/metastability/metastability.h"
 #include "sim/base/base.h"
 
 #include <string.h>
@@ -31,6 +32,22 @@ const char *outcome_verdict_name(uint32_t verdict)
                   "the same verdicts in the same order, but for none");
     ASSERT(verdict < OUTCOME_VERDICT_COUNT);
     return metastability_name((enum metastability)(METASTABILITY_STABLE + verdict));
+}
+
+const char *outcome_withdrawn_by(const struct outcome *outcome, uint32_t cell, const char *check)
+{
+    const struct outcome_cell *own = &outcome->cells[cell];
+    if (metastability_description(check) != NULL) {
+        return own->arms.standing.doubt;
+    }
+    for (uint32_t i = 0; standing_is_withdrawn(own->standing) && i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->cell == cell && claim->kind == OUTCOME_CHECK &&
+            strcmp(claim->name, check) == 0) {
+            return claim->withdrawn_by;
+        }
+    }
+    return NULL;
 }
 
 struct outcome_claim *outcome_amend_claims(struct outcome *outcome)

@@ -16,6 +16,7 @@
 #include "analysis/outcome/asked.h"
 #include "analysis/outcome/outcome_table.h"
 #include "analysis/outcome/software.h"
+#include "analysis/outcome/standing.h"
 #include "analysis/outcome/status.h"
 #include "analysis/results/results.h"
 #include "analysis/statistics/statistics.h"
@@ -77,6 +78,8 @@ struct outcome_claim {
     const char *message;      /* message of the shortest violating run; "" if there is none */
     const char *replay;       /* the command that repeats that run; "" */
     const char *gap;          /* stable identifier of what a check or fault lacked; NULL: nothing */
+    const char *withdrawn_by; /* the doubt that has turned its failure into UNKNOWN; NULL: none */
+    const struct spec_threshold *threshold; /* of a threshold's claim on one cell; else NULL */
     /* A crossed threshold with `replay`: the seed of that run, and its story as in a failure. */
     uint64_t seed;
     const struct vec *moments;
@@ -119,7 +122,8 @@ struct outcome_arms {
     int64_t probe_ns; /* length of the longest probe; 0: none was run, or it is a restart */
     int64_t extended; /* runs whose probe was longer than the scenario specifies */
     const char *gate; /* "accepted", "rejected", "open, 12 more seeds"; "-": nothing is decided */
-    uint64_t gate_needed; /* the fewest further seeds with which an open gate accepts */
+    uint64_t gate_needed;     /* the fewest further seeds with which an open gate accepts */
+    struct standing standing; /* of its failed verdicts: holds or withdrawn */
 };
 
 /* One setting of a cell's label, as people read it. */
@@ -165,6 +169,8 @@ struct outcome_cell {
     int64_t unclear;   /* of these: not known; the others never recovered */
     double recovery_s; /* mean of those that recovered; NaN: none */
     double recovery_s_max;
+    struct standing estimate; /* withdrawn: it has no figures (figures/estimate_flaws.h) */
+    struct standing standing; /* withdrawn if any of its results is. Tables then mark its rows. */
 };
 
 /* A check over all cells together. */
@@ -177,9 +183,12 @@ struct outcome_check {
     int64_t known; /* violated by a known bug */
     int64_t unknown;
     int64_t comparisons;
-    int64_t idle;        /* cells in which it compared nothing, in any run */
-    const char *missing; /* the evidence that one of the unknown runs lacked; NULL: none did */
-    bool is_partial;     /* it failed in some cell although total goodput recovered */
+    bool is_partial;          /* it failed in some cell although total goodput recovered */
+    int64_t idle;             /* cells in which it compared nothing, in any run */
+    const char *missing;      /* the evidence that one of the unknown runs lacked; NULL: none did */
+    int64_t withdrawn;        /* of the violations */
+    const char *withdrawn_by; /* the doubt about one of those */
+    struct standing standing; /* of all violations together: it holds if one of them does */
 };
 
 /* Injections of a power loss. Results of earlier builds do not have these counts. */
@@ -238,7 +247,8 @@ struct measurement {
     const struct spec_threshold *threshold;
     double value;
     bool is_crossed;
-    bool is_lower_bound; /* clients timed out */
+    bool is_lower_bound;      /* clients timed out */
+    struct standing standing; /* of its crossing: holds or withdrawn */
 };
 
 /* A run that did not pass. */
@@ -252,7 +262,7 @@ struct outcome_failure {
     const char *struck;  /* if seeds choose faults: the injected ones, "kill, loss"; else "" */
     double at_s;         /* time of the first violation; NaN: none */
     int64_t events;
-    bool is_expected;          /* the scenario expects such a failure */
+    struct standing standing;
     const struct vec *moments; /* struct result_moment: its story; NULL: not recorded (yet) */
 };
 
@@ -353,6 +363,9 @@ const struct decompose_report *outcome_episodes(const struct outcome *outcome, u
                                                 const struct estimate_sums *sums);
 /* The label of the most frequent error of failed requests in these cells. */
 const char *outcome_commonest_error(const struct outcome_cell *cells, uint32_t count);
+
+/* The doubt that has withdrawn the violations of a check in a cell; NULL: none has. */
+const char *outcome_withdrawn_by(const struct outcome *outcome, uint32_t cell, const char *check);
 
 /* Replaces the claims by a copy, to which the owner of the outcome can add stories and lines. */
 struct outcome_claim *outcome_amend_claims(struct outcome *outcome);

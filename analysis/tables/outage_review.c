@@ -88,7 +88,8 @@ static void review_checks(struct tabling *tabling, uint32_t cell, struct outage_
     for (uint32_t i = 0; i < tabling->figures->rows.count; i++) {
         const struct check_row *row = vec_at(&tabling->figures->rows, i);
         if (row->cell == cell && row->violated > 0 && !checks_data(row->name) &&
-            strcmp(row->name, SPEC_OUTAGE_CHECK) != 0) {
+            strcmp(row->name, SPEC_OUTAGE_CHECK) != 0 &&
+            outcome_withdrawn_by(tabling->outcome, cell, row->name) == NULL) {
             outage->other_failure = row->name;
         }
     }
@@ -98,13 +99,15 @@ static void review_checks(struct tabling *tabling, uint32_t cell, struct outage_
  * image. */
 static void find_slowest(const struct check_row *check, struct outage_case *outage)
 {
-    const bool is_violated = check != NULL && (check->violated > 0 ||
-                                               (check->known > 0 && outage->image_defect == NULL));
+    const bool is_violated =
+        check != NULL && outage->withdrawn_by == NULL &&
+        (check->violated > 0 || (check->known > 0 && outage->image_defect == NULL));
     for (uint32_t i = 0; i < outage->spec->load_count; i++) {
         struct outage_load *load = &outage->loads[i];
         if (load->worst.recovery >= RECOVERY_LATE
                 ? !is_violated
-                : load->worst.recovery == RECOVERY_IN_TIME && outage->has_broken_service) {
+                : load->worst.recovery == RECOVERY_IN_TIME &&
+                      (outage->has_broken_service || outage->withdrawn_by != NULL)) {
             load->worst.recovery = RECOVERY_UNDECIDED;
             load->worst.recovery_ns = -1;
         }
@@ -338,6 +341,7 @@ static struct outage_case review_case(struct tabling *tabling, uint32_t cell)
     struct outage_case outage = tabling->figures->outages[cell];
     outage.loads =
         arena_memdup(tabling->arena, outage.loads, outage.spec->load_count * sizeof(*outage.loads));
+    outage.withdrawn_by = outcome_withdrawn_by(tabling->outcome, cell, SPEC_OUTAGE_CHECK);
     review_checks(tabling, cell, &outage);
     find_slowest(figures_check(tabling->figures, cell, SPEC_OUTAGE_CHECK), &outage);
     const struct outage_load *load = outage.slowest;

@@ -1,9 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Sums up the stored runs of an outage test by case and by service. Each figure is that of the
- * worst run. The tables and the answer are written from this review, which needs the rows of the
- * checks.
- */
+ * Sums up an outage test by service. Each service has several cases, such as its kill and its
+ * partition, and gets the worst result among them:
+ *
+ *   * Its role says how the requests fared while it was away.
+ *   * Its recovery counts as failed only if the recovery check failed, and no doubt withdrew that
+ *     failure. Otherwise, requests that never recovered give "unknown".
+ *   * Its data counts as kept only if checked writes could reach it.
+ *
+ * For example, all requests fail while db is killed, and recover 2 s after its return. Its power
+ * loss loses a write. db is then a single point of failure, with a recovery of 2 s and lost
+ * data. */
 #ifndef SQUALL_ANALYSIS_OUTAGE_REVIEW_H
 #define SQUALL_ANALYSIS_OUTAGE_REVIEW_H
 

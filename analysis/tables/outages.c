@@ -167,6 +167,17 @@ static const char *background_text(struct arena *arena, const struct outage_serv
                                                     : outage_recovery_phrase(arena, slowest);
 }
 
+/* The doubt that has withdrawn a failed recovery of the service; NULL: there is none. */
+static const char *withdrawn_by(const struct outage_service *service)
+{
+    for (uint32_t kind = 0; kind < OUTAGE_FRESH; kind++) {
+        if (service->cases[kind] != NULL && service->cases[kind]->withdrawn_by != NULL) {
+            return service->cases[kind]->withdrawn_by;
+        }
+    }
+    return NULL;
+}
+
 static const char *recovery_text(struct arena *arena, const struct outage_service *service)
 {
     const struct outage_load *slowest = slowest_of(service);
@@ -180,6 +191,9 @@ static const char *recovery_text(struct arena *arena, const struct outage_servic
                 return with_cases(arena, is_service ? "a service failed" : "a check failed",
                                   1U << kind);
             }
+        }
+        if (withdrawn_by(service) != NULL) {
+            return arena_printf(arena, "in doubt: %s", withdrawn_by(service));
         }
         const bool has_recovered = slowest != NULL && slowest->worst.recovery == RECOVERY_IN_TIME;
         return has_recovered ? background_text(arena, service, slowest) : text;

@@ -45,9 +45,10 @@ const char *page_name(const struct page *page, const struct outcome_cell *cell)
     if (cell->plain_name == NULL) { /* a point of an experiment */
         return page_label(cell->label);
     }
-    return strcmp(cell->plain_name, cell->label) == 0
-               ? page_label(cell->name)
-               : arena_printf(page->arena, "%s (%s)", cell->name, cell->label);
+    const char *name = strcmp(cell->plain_name, cell->label) == 0
+                           ? page_label(cell->name)
+                           : arena_printf(page->arena, "%s (%s)", cell->name, cell->label);
+    return standing_marked(page->arena, name, cell->standing);
 }
 
 bool page_is_about_answer(const struct page *page, const struct plot_figure *figure)

@@ -137,7 +137,9 @@ static void add_cell(struct page *page, const struct outcome_cell *cell,
     table_field(page, cell->pass == cell->runs ? "" : "no", runs_text(arena, cell));
     table_field(page, "n", number_grouped(arena, cell->offered));
     table_field(page, "n",
-                cell->offered == 0 ? DASH : number_percent(arena, (double)cell->ok / offered));
+                cell->offered == 0 || isnan(cell->success.value)
+                    ? DASH
+                    : number_percent(arena, (double)cell->ok / offered));
     table_field(page, "n",
                 cell->offered == 0 ? DASH
                                    : arena_printf(arena, "%.2f", (double)cell->attempts / offered));

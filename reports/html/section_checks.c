@@ -2,7 +2,6 @@
  *
  * Report section: the configured checks, rare events and thresholds, with their results. */
 #include "reports/html/page.h"
-#include "reports/text/check_failure.h"
 
 #include <string.h>
 
@@ -25,6 +24,10 @@ static const char *runs_text(struct page *page, const struct outcome_check *chec
     const char *text =
         arena_printf(arena, "failed in %s of %s runs", number_grouped(arena, check->violated),
                      number_grouped(arena, check->runs));
+    if (check->withdrawn > 0) {
+        text = arena_printf(arena, "%s, %s in doubt (%s)", text,
+                            number_grouped(arena, check->withdrawn), check->withdrawn_by);
+    }
     if (check->known > 0) {
         text = arena_printf(arena, "%s, %s hit a known bug", text,
                             number_grouped(arena, check->known));
@@ -45,7 +48,7 @@ static void add_check(struct page *page, const struct outcome_check *check)
     if (is_probe) {
         add_mark(page, check->runs > 0 ? MARK_HELD : MARK_OPEN,
                  check->runs > 0 ? "reached" : "never reached");
-    } else if (check_failure_is_withdrawn(page->outcome, check)) {
+    } else if (standing_is_withdrawn(check->standing)) {
         add_mark(page, MARK_OPEN, "undecided");
     } else {
         const bool is_open = check->unknown > 0 || check->runs == 0 || check->idle > 0;

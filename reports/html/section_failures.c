@@ -48,7 +48,8 @@ static void add_command(struct page *page, const char *message, const char *comm
 static void add_failure(struct page *page, const char *label, const struct outcome_failure *failure)
 {
     table_row_begin(page);
-    table_field(page, failure->is_expected ? "" : "no", failure->reason);
+    table_field(page, failure->standing.kind == STANDING_HOLDS ? "no" : "",
+                standing_marked(page->arena, failure->reason, failure->standing));
     if (has_cells(page)) {
         table_field(page, "", page_label(label));
     }
@@ -85,7 +86,7 @@ static void add_story(struct page *page, const struct outcome_failure *failure)
     story_init(&story);
     moments_read(failure->moments, &story);
     text_add(text, "<figure><figcaption><b>Events before the failure of ");
-    html_escape(text, failure->reason);
+    html_escape(text, standing_marked(page->arena, failure->reason, failure->standing));
     text_add(text, "</b>, ");
     if (has_cells(page)) {
         html_escape(text, page_name(page, &page->outcome->cells[failure->cell]));
@@ -115,7 +116,8 @@ const struct outcome_failure *page_lead_failure(const struct page *page)
     }
     for (uint32_t i = 0; i < outcome->failure_count; i++) {
         const struct outcome_failure *failure = &outcome->failures[i];
-        if (failure->moments == NULL || (failure->is_expected && !claim->is_expected)) {
+        if (failure->moments == NULL || standing_is_withdrawn(failure->standing) ||
+            (standing_is_expected(failure->standing) && !claim->is_expected)) {
             continue;
         }
         if (failure->cell == claim->cell && strcmp(failure->reason, claim->name) == 0) {
@@ -226,7 +228,8 @@ static void add_findings(struct page *page, bool is_accepted, const char *before
             continue;
         }
         table_row_begin(page);
-        table_field(page, is_accepted || example->is_expected ? "" : "no", finding->signature);
+        table_field(page, is_accepted || example->standing.kind != STANDING_HOLDS ? "" : "no",
+                    standing_marked(page->arena, finding->signature, example->standing));
         table_number(page, finding->runs);
         table_number(page, finding->first_in);
         const char *remark = is_accepted

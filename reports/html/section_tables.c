@@ -73,7 +73,9 @@ static uint32_t label_index(const struct page *page, const struct outcome_table 
 {
     const uint32_t index = table->schema->columns[0].type == COLUMN_NAME ? 1 : 0;
     const bool has_cells = table->first != NULL && table->first->cell != OUTCOME_WHOLE;
-    return page->outcome->cell_count > 1 && has_cells && !table->is_uniform ? index : UINT32_MAX;
+    const bool needs_name = has_cells && (page->outcome->cell_count > 1 ||
+                                          standing_is_withdrawn(page->outcome->cells[0].standing));
+    return needs_name && !table->is_uniform ? index : UINT32_MAX;
 }
 
 /* The titles as table_begin takes them. */

@@ -59,7 +59,8 @@ static void add_box(struct page *page, const struct grid *grid, const struct out
         done += runs;
     }
     text_printf(text, "%s)\">%s</td>", total == 0 ? ",#fff,#fff" : "",
-                total == 0 ? "not run" : text_of(&words));
+                total == 0 ? "not run"
+                           : standing_marked(page->arena, text_of(&words), cell->arms.standing));
     text_release(&words);
 }
 

@@ -8,6 +8,7 @@
  * the page around it. */
 #include "reports/plot/plot.h"
 
+#include "reports/plot/doubt_mark.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 
@@ -40,6 +41,7 @@ bool plot_finish(struct plot_context *context, struct figure *figure,
     done.width = figure->width;
     done.height = figure->height;
     done.is_drawn = context->has_gnuplot;
+    doubt_mark_add(context, figure, &done);
     bool is_fine = figure_write(figure, err);
     if (is_fine) {
         vec_append(&context->figures, &done);

@@ -108,7 +108,7 @@ static bool print_users(struct results *results, const struct asked *asked,
         if (!is_asked(asked->cells[i].spec) && !values.has[5]) {
             continue;
         }
-        layout_row(&layout, text_cell_name(&outcome->cells[i]));
+        layout_row(&layout, text_cell_name(&outcome->cells[i], &layout.arena));
         for (uint32_t value = 0; titles[value] != NULL; value++) {
             if (values.has[value]) {
                 add_share(&layout, values.values[value]);
@@ -144,7 +144,7 @@ static bool print_detector(struct results *results, const struct asked *asked,
         is_fine = ask(results, sql, asked->cells[i].id, &values, err);
         const double *times = values.values;
         const double sum = times[0] + times[1] + times[2] + times[3];
-        layout_row(&layout, text_cell_name(&outcome->cells[i]));
+        layout_row(&layout, text_cell_name(&outcome->cells[i], &layout.arena));
         for (uint32_t state = 0; titles[state] != NULL; state++) {
             add_share(&layout, sum > 0 ? times[state] / sum : 0);
         }
@@ -191,7 +191,7 @@ static bool print_visibility(struct results *results, const struct outcome *outc
         is_fine = threshold_data_load_times(&data, results, outcome->cells[i].id, err);
         if (is_fine && data.visibility.count > 0) {
             const struct threshold_outcome late = visible(&data, "p(99.9) >= 0s @ 97.5%");
-            layout_row(&layout, text_cell_name(&outcome->cells[i]));
+            layout_row(&layout, text_cell_name(&outcome->cells[i], &layout.arena));
             layout_value(&layout, "%llu", (unsigned long long)data.visibility.count);
             add_share(&layout, (double)data.visibility.bins[0] / (double)data.visibility.count);
             layout_value(&layout, "%s", time_text(&layout, visible(&data, "p(99) >= 0s").observed));

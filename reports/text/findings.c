@@ -40,6 +40,9 @@ static void print_text(const char *before, const char *string, FILE *out)
 static void print_reason(const struct outcome_failure *failure, FILE *out)
 {
     print_text("    ", failure->reason, out);
+    if (standing_is_withdrawn(failure->standing)) {
+        fprintf(out, STANDING_MARK, failure->standing.doubt);
+    }
     print_text(failure->message[0] != '\0' ? ": " : "", failure->message, out);
     fputc('\n', out);
 }
@@ -72,7 +75,7 @@ static void print_finding(const struct asked *asked, const struct outcome_findin
     print_reason(&finding->example, out);
     print_stack(finding->stack, out);
     fprintf(out, "      %s%s\n", finding->counts,
-            finding->example.is_expected ? ", as expected" : "");
+            standing_is_expected(finding->example.standing) ? ", as expected" : "");
     if (strcmp(finding->signature, finding->example.reason) != 0) {
         print_signature(finding->signature, out);
     }
@@ -158,29 +161,29 @@ static bool is_first_of_kind(const struct outcome *outcome, const struct outcome
 {
     for (const struct outcome_failure *other = outcome->failures; other < failure; other++) {
         if (strcmp(other->reason, failure->reason) == 0 &&
-            other->is_expected == failure->is_expected) {
+            other->standing.kind == failure->standing.kind) {
             return false;
         }
     }
     return true;
 }
 
-/* Prints the kinds of failures that the scenario expects, or the others. */
-static void print_kinds(const struct asked *asked, const struct outcome *outcome, bool is_expected,
-                        FILE *out)
+/* Prints the kinds of failures with this standing. */
+static void print_kinds(const struct asked *asked, const struct outcome *outcome,
+                        enum standing_kind standing, FILE *out)
 {
     const struct outcome_findings *findings = outcome->findings;
     const bool is_grouped = are_grouped(findings);
     for (uint32_t i = 0; is_grouped && i < findings->count; i++) {
         const struct outcome_finding *finding = &findings->items[i];
-        if (!finding->is_accepted && finding->example.is_expected == is_expected) {
+        if (!finding->is_accepted && finding->example.standing.kind == standing) {
             print_finding(asked, finding, out);
         }
     }
     for (uint32_t i = 0; i < outcome->failure_count; i++) {
         const struct outcome_failure *failure = &outcome->failures[i];
         if ((!is_grouped || strcmp(failure->verdict, "unknown") == 0) &&
-            failure->is_expected == is_expected && is_first_of_kind(outcome, failure)) {
+            failure->standing.kind == standing && is_first_of_kind(outcome, failure)) {
             print_reason(failure, out);
             print_replay(asked, failure, out);
         }
@@ -193,8 +196,9 @@ void text_failures(const struct asked *asked, const struct outcome *outcome, FIL
         fprintf(out, "  %lld of %lld runs did not pass%s:\n", (long long)outcome->failing,
                 (long long)outcome->runs,
                 outcome->failing > 1 ? ". Each kind of failure, with its shortest run" : "");
-        print_kinds(asked, outcome, false, out);
-        print_kinds(asked, outcome, true, out);
+        print_kinds(asked, outcome, STANDING_HOLDS, out);
+        print_kinds(asked, outcome, STANDING_WITHDRAWN, out);
+        print_kinds(asked, outcome, STANDING_EXPECTED, out);
     }
 }
 

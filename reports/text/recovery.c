@@ -33,7 +33,7 @@ static bool on_verdict(void *context, const struct results_row *row)
     struct verdict_rows *rows = context;
     struct layout *layout = &rows->layout;
     const struct results_value *values = row->values;
-    layout_row(layout, text_cell_name(rows->cell));
+    layout_row(layout, text_cell_name(rows->cell, &layout->arena));
     layout_value(layout, "%s", values[0].text);
     layout_value(layout, "%lld of %lld", (long long)values[1].integer, (long long)rows->cell->runs);
     add_number(layout, &values[2], true);
@@ -146,7 +146,7 @@ static void print_probabilities(const struct asked *asked, const struct outcome 
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         const struct outcome_cell *cell = &outcome->cells[i];
         if (!isnan(cell->stuck.value)) {
-            layout_row(&layout, text_cell_name(cell));
+            layout_row(&layout, text_cell_name(cell, &layout.arena));
             layout_value(&layout, "%.1f%%", 100 * cell->stuck.value);
             layout_value(&layout, "%.1f%% to %.1f%%", 100 * cell->stuck.low,
                          100 * cell->stuck.high);

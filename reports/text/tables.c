@@ -92,11 +92,14 @@ static const char *name_of_row(const struct outcome *outcome, const struct outco
     }
     const struct outcome_cell *cell = &outcome->cells[row->cell];
     if (*name == '\0') {
-        return text_cell_name(cell);
+        return text_cell_name(cell, arena);
     }
-    return *cell->name == '\0' || table->is_uniform
-               ? name
-               : arena_printf(arena, "%s (%s)", name, cell->name);
+    if (table->is_uniform) {
+        return name;
+    }
+    return standing_marked(
+        arena, *cell->name == '\0' ? name : arena_printf(arena, "%s (%s)", name, cell->name),
+        cell->standing);
 }
 
 static void print_table(const struct outcome *outcome, const struct outcome_table *table, FILE *out)

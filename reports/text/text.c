@@ -8,7 +8,6 @@
 #include "analysis/metastability/metastability.h"
 #include "analysis/answer/stale_reads.h"
 #include "analysis/outcome/action_nouns.h"
-#include "reports/text/check_failure.h"
 #include "reports/text/clients.h"
 #include "reports/text/recovery_summary.h"
 #include "reports/text/compare.h"
@@ -32,6 +31,7 @@
 #include "sim/spec/lifecycle.h"
 #include "sim/spec/mix.h"
 
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -78,9 +78,9 @@ static void dotted(const struct page *page, const char *word, const char *name)
     fputc(' ', page->out);
 }
 
-const char *text_cell_name(const struct outcome_cell *cell)
+const char *text_cell_name(const struct outcome_cell *cell, struct arena *arena)
 {
-    return cell->name[0] == '\0' ? "all runs" : cell->name;
+    return standing_marked(arena, cell->name[0] == '\0' ? "all runs" : cell->name, cell->standing);
 }
 
 static const char *runs_word(int64_t count)
@@ -111,7 +111,11 @@ static void print_counts(const struct page *page, const struct outcome_check *ch
     const long long runs = check->is_asked ? check->runs : page->outcome->runs;
     if (check->violated > 0) {
         fprintf(page->out, "failed in %lld of %lld runs", (long long)check->violated, runs);
-        fputs(check_failure_is_expected(page->outcome, check) ? ", as expected" : "", page->out);
+        fputs(standing_is_expected(check->standing) ? ", as expected" : "", page->out);
+        if (check->withdrawn > 0) {
+            fprintf(page->out, ", %lld of them in doubt (%s)", (long long)check->withdrawn,
+                    check->withdrawn_by);
+        }
         if (metastability_description(check->name) != NULL) {
             fprintf(page->out, ": %s", metastability_description(check->name));
         }
@@ -144,9 +148,9 @@ static void print_counts(const struct page *page, const struct outcome_check *ch
 
 static void print_check(const struct page *page, const struct outcome_check *check)
 {
-    const bool is_close = check_failure_is_withdrawn(page->outcome, check);
-    const bool is_bad = check->violated > 0 && !is_close;
-    const bool is_open = is_close || check->unknown > 0 || check->runs == 0 || check->idle > 0;
+    const bool is_withdrawn = standing_is_withdrawn(check->standing);
+    const bool is_bad = check->violated > 0 && !is_withdrawn;
+    const bool is_open = is_withdrawn || check->unknown > 0 || check->runs == 0 || check->idle > 0;
     const enum mark result = is_bad ? MARK_BAD : is_open ? MARK_OPEN : MARK_GOOD;
     if (is_hidden(page, result)) {
         return;
@@ -160,9 +164,9 @@ static void print_check(const struct page *page, const struct outcome_check *che
         strcmp(check->name, EPISODE_CHECK_LASTING) == 0 ||
         (metastability_description(check->name) != NULL && strcmp(check->name, "verdict") != 0);
     dotted(page, is_never ? "never" : check->topic, check->name);
-    if (is_close) {
-        fprintf(page->out, "failed in %lld %s, but measured CPU time leaves a doubt\n",
-                (long long)check->violated, runs_word(check->violated));
+    if (is_withdrawn) {
+        fprintf(page->out, "failed in %lld %s" STANDING_MARK "\n", (long long)check->violated,
+                runs_word(check->violated), check->standing.doubt);
     } else if (check->missing != NULL && !is_bad) {
         fprintf(page->out, "not evaluated in %lld of %lld runs\n      %s\n",
                 (long long)check->unknown, (long long)check->runs, check->missing);
@@ -240,8 +244,9 @@ struct optional {
 static void add_cell(struct layout *layout, const struct outcome_cell *cell, struct optional shown)
 {
     layout_row(layout, strcmp(cell->plain_name, cell->label) == 0
-                           ? text_cell_name(cell)
-                           : arena_printf(&layout->arena, "%s (%s)", cell->name, cell->label));
+                           ? text_cell_name(cell, &layout->arena)
+                           : arena_printf(&layout->arena, "%s (%s)",
+                                          text_cell_name(cell, &layout->arena), cell->label));
     layout_value(layout, "%lld", (long long)cell->runs);
     layout_value(layout, "%lld", (long long)cell->fail);
     if (shown.has_unknown) {
@@ -253,7 +258,7 @@ static void add_cell(struct layout *layout, const struct outcome_cell *cell, str
     if (!shown.has_requests) {
         return;
     }
-    if (cell->offered == 0) {
+    if (cell->offered == 0 || isnan(cell->success.value)) {
         layout_value(layout, "-");
         layout_value(layout, "-");
     } else {
@@ -390,7 +395,11 @@ static void print_verdict_table(const struct page *page)
     struct text *texts = calloc(count, sizeof(*texts));
     ASSERT(texts != NULL);
     for (uint32_t i = 0; i < count; i++) {
-        list_verdicts(&page->outcome->cells[i].arms, &texts[i]);
+        const struct outcome_arms *arms = &page->outcome->cells[i].arms;
+        list_verdicts(arms, &texts[i]);
+        if (standing_is_withdrawn(arms->standing)) {
+            text_printf(&texts[i], STANDING_MARK, arms->standing.doubt);
+        }
     }
     print_table(page, "RUNS BY VERDICT", texts, &grid);
     for (uint32_t i = 0; i < count; i++) {
@@ -425,7 +434,7 @@ static bool print_crashes(const struct page *page, struct results *results, stru
         layout_init(&layout, title);
         layout_column(&layout, LAYOUT_WORD, "disk images");
         for (uint32_t i = 0; i < count; i++) {
-            layout_row(&layout, text_cell_name(&cells[i]));
+            layout_row(&layout, text_cell_name(&cells[i], &layout.arena));
             layout_value(&layout, "%s", text_of(&texts[i]));
         }
         layout_finish(&layout, page->out);

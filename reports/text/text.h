@@ -28,7 +28,7 @@ void text_claims(const struct asked *asked, const struct outcome *outcome, enum 
 /* Prints "PASS (exit 0)", followed by the answer's remark if it has one, and ends the line. */
 void text_verdict(const struct outcome *outcome, FILE *out);
 /* The name of a cell in a table: "all runs" for a scenario without a sweep. */
-const char *text_cell_name(const struct outcome_cell *cell);
+const char *text_cell_name(const struct outcome_cell *cell, struct arena *arena);
 /* True if the locale indicates that the terminal can show more than ASCII. */
 bool text_has_symbols(void);
 /* The title of the loads' attempts per request. It says "client" if programs may also retry. */

@@ -3,6 +3,7 @@
  * squall pinpoint: when the failure of a run became inevitable, and what happened then. */
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"
+#include "sim/cli/run_doubts.h"
 #include "sim/debug/trace_text.h"
 
 #include "analysis/statistics/statistics.h"
@@ -146,6 +147,7 @@ int cmd_pinpoint(int argc, char **argv)
     if (status != EXIT_HELD) {
         return status;
     }
+    arguments.pinpoint.on_original = run_doubts_warn;
     arguments.pinpoint.jobs = shared_options.jobs;
     arguments.pinpoint.deadline_ns = shared_options.deadline_ns;
     arguments.pinpoint.cell = failure.cell;

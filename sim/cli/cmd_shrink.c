@@ -13,6 +13,7 @@
 #include "analysis/figures/crossing.h"
 #include "sim/base/units.h"
 #include "sim/cli/private_file.h"
+#include "sim/cli/run_doubts.h"
 #include "sim/search/episode_scenario.h"
 #include "sim/search/shrink.h"
 #include "sim/spec/program.h"
@@ -153,6 +154,7 @@ static int shrink(const struct arguments *arguments, const struct failure *failu
                                          .check = arguments->failure.check,
                                          .threshold = failure->threshold,
                                          .output = output,
+                                         .on_original = run_doubts_warn,
                                          .jobs = shared_options.jobs,
                                          .runs_max = arguments->runs_max,
                                          .deadline_ns = shared_options.deadline_ns,

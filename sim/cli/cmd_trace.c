@@ -10,6 +10,7 @@
 #include "reports/story/write_story.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
+#include "sim/cli/run_doubts.h"
 #include "sim/worker/run/rerun.h"
 #include "sim/worker/run/seed_run.h"
 #include "sim/worker/story/request_story.h"
@@ -136,6 +137,7 @@ static bool tell(const struct seed_request *telling, const struct arguments *arg
     struct run_result result;
     result_init(&result);
     seed_run(telling, (struct seed_options){.extent = SEED_FINAL}, &result);
+    run_doubts_warn(telling->spec, &result);
     const struct result_violation *first = result_find_violation(&result, arguments->failure.check);
     const char *check = arguments->failure.check;
     const struct spec_threshold *crossed =

@@ -17,6 +17,7 @@
 #include "sim/cli/mismatch.h"
 #include "sim/cli/open_bundle.h"
 #include "sim/cli/run_choice.h"
+#include "sim/cli/run_doubts.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/run/limit_note.h"
 #include "sim/worker/machine.h"
@@ -356,7 +357,6 @@ static int open_results(struct failure *failure, const struct failure_options *a
     struct text path;
     struct err err = {0};
     text_init(&path);
-    model_sqlite_single.prepare(); /* configures SQLite before its first use */
     const bool is_found = find_results(asked->scenario, &path, &err) &&
                           choose_run(text_of(&path), asked, choice, &err);
     const int status = is_found ? open_choice(failure, choice, text_of(&path)) : fail(&err);
@@ -404,9 +404,6 @@ static int choose_seed(struct failure *failure, const struct failure_options *as
     text_init(&path);
     choice->label = NULL;
     const bool is_found = asked->set_count == 0 && find_results_of(plan, asked->out, &path);
-    if (is_found) {
-        model_sqlite_single.prepare(); /* configures SQLite before its first use */
-    }
     const bool is_chosen = is_found && choose_run(text_of(&path), asked, choice, &err);
     if (is_chosen && !asked->keeps_settings && (choice->is_failing || !is_named) &&
         has_other_settings(plan, choice)) {
@@ -536,6 +533,7 @@ static int check_run(struct failure *failure, const struct failure_options *aske
                      bool has_own_seed)
 {
     struct stored_question run = failure_question(failure, asked);
+    run_doubts_warn_stored(&failure->opened.plan, &run, results_name(asked));
     run.digest = bundle_expected_digest(asked->expected, has_own_seed && asked->set_count == 0);
     int status = given_recording_load(&failure->opened.plan, &run, results_name(asked));
     if (status == EXIT_HELD) {
@@ -571,6 +569,7 @@ int failure_open(struct failure *failure, const struct failure_options *asked)
     struct choice choice = {
         .seed = asked->seed, .label = asked->label, .refuses_bundles = asked->refuses_bundles};
     *failure = (struct failure){0};
+    model_sqlite_single.prepare(); /* configures SQLite before its first use */
     arena_init(&choice.arena);
     int status = EXIT_HELD;
     bool has_seed = true;
@@ -662,7 +661,6 @@ static bool find_stored_failure(const struct failure *failure, const struct fail
     bool is_found = false;
     text_init(&path);
     if (find_results_of(&failure->opened.plan, results_name(asked), &path)) {
-        model_sqlite_single.prepare(); /* configures SQLite before its first use */
         struct results *results = results_open(text_of(&path), RESULTS_READ, NULL);
         is_found = results != NULL && stored_digest_find(results, &run, stored, NULL) &&
                    stored->has_failed && stored->hex[0] != '\0';

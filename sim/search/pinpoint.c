@@ -89,6 +89,9 @@ static bool run_once(struct pinpoint *pinpoint)
     trace_sink_add(&runner.world->trace, listener.sink);
     seed_run(&request, (struct seed_options){.on_judged = stop_listening, .context = &listener},
              &result);
+    if (options->on_original != NULL) {
+        options->on_original(request.spec, &result);
+    }
     const struct result_violation *violation =
         trials_violation(options->check != NULL ? options->check : "", &result);
     if (violation != NULL) {

@@ -11,8 +11,9 @@
 struct pinpoint_options {
     const struct cell *cell;
     uint64_t seed;
-    const char *check;      /* NULL: the first that the run violates */
-    uint32_t continuations; /* per instant */
+    const char *check;               /* NULL: the first that the run violates */
+    uint32_t continuations;          /* per instant */
+    trials_on_original *on_original; /* may be NULL */
     uint32_t jobs;
     int64_t deadline_ns; /* in real_wall_ns; INT64_MAX: none */
 };

@@ -648,6 +648,7 @@ bool shrink_run(const struct shrink_options *options, struct shrink_found *found
 {
     struct shrink shrink = {
         .trials = {.file = options->cell->spec.file,
+                   .on_original = options->on_original,
                    .jobs = options->jobs,
                    .runs_max = options->runs_max,
                    .deadline_ns = options->deadline_ns},

@@ -26,6 +26,7 @@ struct shrink_options {
     const char *check; /* or a threshold. NULL: the first that the run violates, or else crosses */
     const char *threshold; /* without `check`, this one is preferred to others; may be NULL */
     const char *output;    /* the file to which the paths are adjusted; NULL: they stay */
+    trials_on_original *on_original; /* may be NULL */
     uint32_t jobs;
     uint64_t runs_max;
     int64_t deadline_ns; /* in real_wall_ns; INT64_MAX: none */

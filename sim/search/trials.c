@@ -169,6 +169,9 @@ static void on_delivery(void *context, const struct delivery *delivery)
         result_copy_text(trials->lacking, sizeof(trials->lacking), limit_note_lacking(result));
     }
     const struct run_spec *spec = &batch->cells[delivery->order.cell].spec;
+    if (trials->on_original != NULL && !trials->has_original && trials->on_original(spec, result)) {
+        trials->on_original = NULL;
+    }
     struct result_violation crossing;
     const struct result_violation *violation = trials->wants_crossing
                                                    ? find_crossing(spec, result, &crossing)

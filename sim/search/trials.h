@@ -8,6 +8,10 @@
 #include "analysis/run/result.h"
 #include "sim/input/plan.h"
 
+/* Hears of the result of the original run, which a search may make several times. Returns true if
+ * it needs no further call. */
+typedef bool trials_on_original(const struct run_spec *spec, const struct run_result *result);
+
 struct trials {
     const char *file; /* the scenario file; plugins are searched in its directory */
     char
@@ -20,6 +24,7 @@ struct trials {
     bool has_original;
     uint64_t failures[RESULT_VIOLATIONS_MAX];
     uint32_t failure_count;
+    trials_on_original *on_original; /* may be NULL */
     uint32_t jobs;
     uint64_t runs;       /* runs used so far */
     uint64_t runs_max;   /* the run budget */

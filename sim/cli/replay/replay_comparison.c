@@ -12,6 +12,7 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/replay/replay_bundle.h"
 #include "sim/cli/replay/replay_recording.h"
+#include "sim/cli/run_doubts.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -316,7 +317,10 @@ int replay_compare(const struct replay_arguments *arguments, struct plan *plan,
         take_bundle(&comparison, replay_bundle_original());
     } else if (replayed->is_whole && arguments->order == 0 &&
                (arguments->out != NULL || !host_view_is_rooted())) {
+        char episode[EPISODE_LABEL_SIZE];
+        const struct stored_question question = replay_stored_question(arguments, plan, episode);
         find_stored(&comparison, plan);
+        run_doubts_warn_stored(plan, &question, arguments->out);
     } else if (!comparison.meets_expected && arguments->order == 0) {
         char episode[EPISODE_LABEL_SIZE];
         struct stored_question question = replay_stored_question(arguments, plan, episode);

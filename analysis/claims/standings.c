@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Gives each result its standing (analysis/outcome/standing.h). A doubt withdraws one claim: a
+ * check or threshold in one cell (a configuration of the sweep). The other standings follow from
+ * the claims:
+ *
+ *   * A failed run has the standing of its check in its cell.
+ *   * A cell is in doubt if one of its claims or its estimate is withdrawn. It is also in doubt
+ *     if it is UNKNOWN because squall made a server fail, or discarded a run.
+ *   * A check over all cells holds if it holds in one of them.
+ *
+ * For example, a check fails with cpus=4, and also without `cpus`, where unknown-cpus withdraws it.
+ * The check holds, so the verdict is FAIL. Only the second cell and its runs are marked. */
+#include "analysis/claims/judging.h"
+#include "analysis/metastability/metastability.h"
+#include "sim/base/base.h"
+#include "sim/spec/interference.h"
+
+#include <string.h>
+
+static void withdraw_crossing(struct judging *judging, const struct outcome_claim *claim,
+                              struct standing standing)
+{
+    for (uint32_t i = 0; i < judging->thresholds.count; i++) {
+        struct results_threshold *row = vec_at(&judging->thresholds, i);
+        if (row->cell_id == judging->asked->cells[claim->cell].id &&
+            strcmp(row->expression, claim->name) == 0) {
+            row->judgement = RESULTS_UNSETTLED;
+        }
+    }
+    for (uint32_t i = 0; i < judging->measurements.count; i++) {
+        struct measurement *measured = vec_at(&judging->measurements, i);
+        if (measured->cell == claim->cell && measured->threshold == claim->threshold) {
+            measured->standing = standing;
+        }
+    }
+}
+
+static bool is_of_recovery_test(const struct outcome_claim *claim)
+{
+    return claim->kind == OUTCOME_EXPECTATION ? strcmp(claim->topic, "violation") != 0
+                                              : metastability_description(claim->name) != NULL;
+}
+
+void judging_withdraw(struct judging *judging, struct outcome_claim *claim,
+                      struct standing standing, const char *message)
+{
+    ASSERT(standing_is_withdrawn(standing) && claim->cell != OUTCOME_WHOLE);
+    struct arena *arena = &judging->outcome->arena;
+    struct outcome_cell *cell = &judging->outcome->cells[claim->cell];
+    claim->status = claim->is_expected ? EXIT_HELD : EXIT_UNKNOWN;
+    claim->is_open = true;
+    claim->withdrawn_by = standing.doubt;
+    claim->message = message != NULL ? message : claim->message;
+    cell->standing = standing_is_withdrawn(cell->standing) ? cell->standing : standing;
+    if (claim->kind == OUTCOME_THRESHOLD) {
+        /* Its `observed` stays a bare value. */
+        claim->message = standing_marked(arena, claim->message, standing);
+        withdraw_crossing(judging, claim, standing);
+        return;
+    }
+    claim->observed = standing_marked(arena, claim->observed, standing);
+    if (is_of_recovery_test(claim)) {
+        cell->arms.standing = standing;
+    }
+}
+
+struct standing judging_standing(const struct judging *judging, uint32_t cell, const char *check,
+                                 bool is_expected)
+{
+    const char *doubt = outcome_withdrawn_by(judging->outcome, cell, check);
+    return doubt != NULL
+               ? standing_withdrawn_by(doubt)
+               : (struct standing){.kind = is_expected ? STANDING_EXPECTED : STANDING_HOLDS};
+}
+
+/* With these doubts, the run itself has already dropped the failures that they may explain. */
+static bool spoils_runs(const struct outcome_claim *claim)
+{
+    if (claim->kind != OUTCOME_INTERFERENCE || claim->status != EXIT_UNKNOWN) {
+        return false;
+    }
+    const enum interference_reach reach = interference_reach_of(claim->topic);
+    return reach == REACH_SERVICE || reach == REACH_VOID || reach == REACH_LOST;
+}
+
+static void mark_cells(struct outcome *outcome)
+{
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        struct outcome_cell *cell = &outcome->cells[i];
+        cell->standing = standing_is_withdrawn(cell->estimate) ? cell->estimate : cell->standing;
+    }
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        struct outcome_cell *cell = spoils_runs(claim) ? &outcome->cells[claim->cell] : NULL;
+        if (cell != NULL && cell->status == EXIT_UNKNOWN &&
+            !standing_is_withdrawn(cell->standing)) {
+            cell->standing = standing_withdrawn_by(claim->topic);
+        }
+    }
+}
+
+static void sum_check(const struct judging *judging, struct outcome_check *check)
+{
+    const struct outcome *outcome = judging->outcome;
+    /* The failures of "verdict" are compared with a share, so none of them is expected. */
+    bool holds = strcmp(check->name, "verdict") == 0;
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind != OUTCOME_CHECK || strcmp(claim->name, check->name) != 0) {
+            continue;
+        }
+        const char *doubt = outcome_withdrawn_by(outcome, claim->cell, claim->name);
+        const struct check_row *row = figures_check(judging->figures, claim->cell, claim->name);
+        holds |= claim->status == EXIT_CHECK_FAILED;
+        if (doubt != NULL && row != NULL) {
+            check->withdrawn += row->violated;
+            check->withdrawn_by = doubt;
+        }
+    }
+    check->standing = check->withdrawn == check->violated
+                          ? standing_withdrawn_by(check->withdrawn_by)
+                          : (struct standing){.kind = holds ? STANDING_HOLDS : STANDING_EXPECTED};
+}
+
+void judge_standings(struct judging *judging)
+{
+    struct outcome *outcome = judging->outcome;
+    mark_cells(outcome);
+    for (uint32_t i = 0; i < outcome->check_count; i++) {
+        if (outcome->checks[i].violated > 0) {
+            sum_check(judging, &outcome->checks[i]);
+        }
+    }
+}
