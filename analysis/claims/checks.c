@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Evaluates checks from the per-cell counts in the results file. An expected violation is not a
- * failure. A four-arm verdict is evaluated against the cell's expectation (expect.c), not as a
- * check. A `sometimes` applies to the campaign: one hit in any cell is enough.
+ * Makes one claim for each check in each cell (a configuration of the sweep):
  *
- * A check that made no comparison was not tested. That can happen at random in single seeds. If it
- * happens in all seeds of a cell, the scenario checks something that never occurs, and the result
- * is unknown.
+ *   FAIL      a run violated it, and the scenario does not expect that
+ *   UNKNOWN   it compared nothing in any run. Or a run left it undecided, in a cell that expects
+ *             neither a failure nor a verdict.
+ *   PASS      otherwise
  *
- * Where a violation is expected, violations after a process died count as consequences of that
- * death. An unexpected death fails the cell by itself. */
+ * For example, `linearizable` compares nothing in 2 of 20 runs, and holds in the others. It passes.
+ * With no comparison in all 20, the scenario checks something that never occurs, which is UNKNOWN.
+ *
+ * Where a failure is expected, violations that follow a process's death count as its consequences,
+ * and are expected too. A `sometimes` check has one claim for the campaign, and one hit is
+ * enough. */
 #include "analysis/claims/judging.h"
 #include "analysis/figures/replay_commands.h"
 #include "sim/spec/judging.h"

@@ -1,7 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A cell is expected to pass, to violate a certain check and no other, or to have a certain verdict
- * of the four arms in enough of its runs. */
+ * Compares each cell (a configuration of the sweep) with the scenario's `expect`:
+ *
+ *   * An expected violation must occur in at least one run, and no other check may fail.
+ *   * An expected verdict of the recovery test must occur in the required share of the runs.
+ *   * Unless a violation is expected, a run that died fails the cell, and an undecided run makes it
+ *     UNKNOWN.
+ *
+ * For example, with `expect: {violated: linearizable}`, one such violation in 20 runs is a PASS. No
+ * violation is a FAIL, or UNKNOWN if a limit ended a run before it could show one. */
 #include "analysis/claims/judging.h"
 #include "analysis/figures/replay_commands.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Claims for doubts (sim/spec/doubt.def), as a part of outcome_judge. Finders report doubts, and
+ * Claims for doubts (sim/spec/doubt.def), as a part of doubts_apply. Finders report doubts, and
  * judge_doubts decides them. If one could have changed a verdict, its claim is unknown. Otherwise
  * it is a warning. A claim that the scenario accepts is neither. */
 #ifndef SQUALL_ANALYSIS_INTERFERENCE_H
@@ -80,7 +80,7 @@ bool interference_is_reachable(const struct run_spec *spec, const struct spec_gr
 /* timing_claims.c: applies the next four functions to the cells without a safety violation. */
 void judge_timing(struct judging *judging);
 /* interference_speed.c: withdraws the verdicts that depend on the CPU's speed. It needs the claims
- * of checks, thresholds, expectations and findings. */
+ * of checks, thresholds and expectations. */
 void judge_speed(struct judging *judging, uint32_t cell);
 /* interference_preempted.c: the same for the verdicts that change if threads are preempted. */
 void judge_preemption(struct judging *judging, uint32_t cell);

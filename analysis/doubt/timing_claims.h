@@ -1,7 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Finds the claims on timing verdicts (speed_question.h), and turns failed ones into unknown ones.
- * Only an assumption about CPUs can put a failure in doubt. */
+ * A timing verdict is one that faster CPUs could change: a recovery, or a threshold such as
+ * latency. If it failed, a doubt about squall's simulation of CPUs can withdraw it. Nothing is
+ * withdrawn in a cell in which a safety check failed or a run died, because that is a bug at any
+ * speed.
+ *
+ * For example, a service stays overloaded on the one CPU that squall assumed, and the failure is
+ * withdrawn. If the same cell also loses a write, both failures hold. */
 #ifndef SQUALL_ANALYSIS_TIMING_CLAIMS_H
 #define SQUALL_ANALYSIS_TIMING_CLAIMS_H
 

@@ -2,7 +2,7 @@
  *
  * Counts, for each check and cell, the runs that violated it or left it undecided.
  *
- * A check needs evidence before it can pass. A single run may lack that at random, so some evidence
+ * A check needs evidence before it can pass. A single run may happen to lack it, so some evidence
  * is required only once per cell. If no run of the cell has it, all its runs count as undecided for
  * that check. A check that compared nothing at all is idle.
  *

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the runs of an outage test have measured, by case and load. Each figure is that of the worst
- * run. */
+ * What the runs of an outage test have measured. A case is one outage, such as the kill of db. For
+ * each case and load, this keeps the worst impact and the slowest recovery, which may come from
+ * different runs.
+ *
+ * For example, seed 1 fails all requests and recovers in 1 s, while seed 2 fails half of them and
+ * recovers in 9 s. The case then has 100% failed requests and a recovery of 9 s. */
 #ifndef SQUALL_ANALYSIS_OUTAGE_CASES_H
 #define SQUALL_ANALYSIS_OUTAGE_CASES_H
 

@@ -7,7 +7,7 @@
  *   expected    the scenario's `expect` demands this failure, so it fails nothing
  *   withdrawn   squall itself may have caused it, and a doubt (sim/spec/doubt.def) says how
  *
- * A table, chart or sentence must either leave out a withdrawn result, or name the doubt beside it.
+ * A table, chart or sentence must either leave out a withdrawn result, or name its doubt.
  *
  * For example, a container stays overloaded after a partition, but squall had to guess that it has
  * one CPU. The failure is withdrawn by unknown-cpus. The verdict is UNKNOWN, and the check reads

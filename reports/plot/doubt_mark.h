@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Names the doubt in a chart of a configuration whose results are withdrawn. The picture itself has
+ * Names the doubt in a chart of a configuration whose results are withdrawn. The image itself has
  * the mark, because people copy charts out of the report. */
 #ifndef SQUALL_REPORTS_DOUBT_MARK_H
 #define SQUALL_REPORTS_DOUBT_MARK_H

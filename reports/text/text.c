@@ -262,7 +262,7 @@ static void add_cell(struct layout *layout, const struct outcome_cell *cell, str
         layout_value(layout, "-");
         layout_value(layout, "-");
     } else {
-        /* An estimate replaces the rate of runs that had no failures (outcome/downtime.c). */
+        /* An estimate replaces the rate of runs that had no failures (figures/error_budget.c). */
         const bool is_estimated = cell->ok == cell->offered && !cell->success.is_bound;
         layout_value(layout, "%s",
                      is_estimated && cell->success.value < 1
