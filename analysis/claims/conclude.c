@@ -27,7 +27,7 @@ static void discount_passes(struct judging *judging)
         }
         const struct check_row *row = figures_check(judging->figures, claim->cell, claim->name);
         if (row == NULL || row->is_idle || row->unknown == outcome->cells[claim->cell].runs) {
-            struct outcome_cell *cell = &outcome->cells[claim->cell];
+            struct outcome_cell *cell = &judging->outcome_cells[claim->cell];
             cell->unknown += cell->pass;
             cell->pass = 0;
         }
@@ -45,7 +45,7 @@ static void publish_claims(struct judging *judging)
         const struct outcome_claim *claim = &outcome->claims[i];
         outcome->status = exit_worse(outcome->status, claim->status);
         if (claim->cell != OUTCOME_WHOLE) {
-            int *status = &outcome->cells[claim->cell].status;
+            int *status = &judging->outcome_cells[claim->cell].status;
             *status = exit_worse(*status, claim->status);
         }
     }

@@ -64,11 +64,15 @@ void judging_ask_cell(struct judging *judging, const char *sql, uint32_t cell,
     }
 }
 
-void judging_init(struct judging *judging, struct outcome *outcome, const struct figures *figures,
+void judging_init(struct judging *judging, struct outcome *outcome,
+                  struct outcome_cell *outcome_cells, const struct figures *figures,
                   struct query *query)
 {
-    *judging = (struct judging){
-        .query = query, .asked = query->asked, .figures = figures, .outcome = outcome};
+    *judging = (struct judging){.query = query,
+                                .asked = query->asked,
+                                .figures = figures,
+                                .outcome = outcome,
+                                .outcome_cells = outcome_cells};
     judging->unfinished =
         arena_alloc_array(&outcome->arena, outcome->cell_count, sizeof(*judging->unfinished));
     map_init(&judging->effective);

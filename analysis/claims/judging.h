@@ -17,16 +17,18 @@ struct judging {
     const struct asked *asked;
     const struct figures *figures;
     struct outcome *outcome;
-    struct vec claims;                /* struct outcome_claim */
-    struct vec doubts;                /* struct judging_doubt, during doubts_apply */
-    struct vec thresholds;            /* struct results_threshold */
-    struct vec measurements;          /* struct measurement */
+    struct outcome_cell *outcome_cells; /* outcome->cells, which later phases cannot change */
+    struct vec claims;                  /* struct outcome_claim */
+    struct vec doubts;                  /* struct judging_doubt, during doubts_apply */
+    struct vec thresholds;              /* struct results_threshold */
+    struct vec measurements;            /* struct measurement */
     struct map effective;             /* faults, loads and groups that had an effect in some cell */
     struct outcome_claim *unfinished; /* per cell: the shortest run without a verdict */
     bool has_points;                  /* the cells are the points of an experiment */
 };
 
-void judging_init(struct judging *judging, struct outcome *outcome, const struct figures *figures,
+void judging_init(struct judging *judging, struct outcome *outcome,
+                  struct outcome_cell *outcome_cells, const struct figures *figures,
                   struct query *query);
 void judging_release(struct judging *judging);
 /* Makes a claim for each requirement of the scenario. */

@@ -47,7 +47,7 @@ void judging_withdraw(struct judging *judging, struct outcome_claim *claim,
 {
     ASSERT(standing_is_withdrawn(standing) && claim->cell != OUTCOME_WHOLE);
     struct arena *arena = &judging->outcome->arena;
-    struct outcome_cell *cell = &judging->outcome->cells[claim->cell];
+    struct outcome_cell *cell = &judging->outcome_cells[claim->cell];
     claim->status = claim->is_expected ? EXIT_HELD : EXIT_UNKNOWN;
     claim->is_open = true;
     claim->withdrawn_by = standing.doubt;
@@ -84,15 +84,17 @@ static bool spoils_runs(const struct outcome_claim *claim)
     return reach == REACH_SERVICE || reach == REACH_VOID || reach == REACH_LOST;
 }
 
-static void mark_cells(struct outcome *outcome)
+static void mark_cells(struct judging *judging)
 {
+    const struct outcome *outcome = judging->outcome;
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        struct outcome_cell *cell = &outcome->cells[i];
+        struct outcome_cell *cell = &judging->outcome_cells[i];
         cell->standing = standing_is_withdrawn(cell->estimate) ? cell->estimate : cell->standing;
     }
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
         const struct outcome_claim *claim = &outcome->claims[i];
-        struct outcome_cell *cell = spoils_runs(claim) ? &outcome->cells[claim->cell] : NULL;
+        struct outcome_cell *cell =
+            spoils_runs(claim) ? &judging->outcome_cells[claim->cell] : NULL;
         if (cell != NULL && cell->status == EXIT_UNKNOWN &&
             !standing_is_withdrawn(cell->standing)) {
             cell->standing = standing_withdrawn_by(claim->topic);
@@ -126,7 +128,7 @@ static void sum_check(const struct judging *judging, struct outcome_check *check
 void judge_standings(struct judging *judging)
 {
     struct outcome *outcome = judging->outcome;
-    mark_cells(outcome);
+    mark_cells(judging);
     for (uint32_t i = 0; i < outcome->check_count; i++) {
         if (outcome->checks[i].violated > 0) {
             sum_check(judging, &outcome->checks[i]);

@@ -31,7 +31,6 @@ static struct query begin(struct outcome *outcome, struct results *results,
     outcome->description = asked->description;
     outcome->seeds = asked->seeds_text;
     outcome->cell_count = asked->cell_count;
-    outcome->cells = arena_alloc_array(&outcome->arena, asked->cell_count, sizeof(*outcome->cells));
     outcome->is_estimate = true;
     for (uint32_t i = 0; i < asked->cell_count; i++) {
         outcome->is_estimate &= asked_is_estimate(asked->cells[i].spec);
@@ -42,11 +41,14 @@ static struct query begin(struct outcome *outcome, struct results *results,
 static bool evaluate(struct outcome *outcome, struct query query, bool has_points,
                      const struct point_ramp *ramps)
 {
+    struct outcome_cell *cells =
+        arena_alloc_array(query.arena, outcome->cell_count, sizeof(*cells));
+    outcome->cells = cells;
     struct figures figures;
-    figures_init(&figures, &query, outcome, ramps);
+    figures_init(&figures, &query, outcome, cells, ramps);
 
     struct judging judging;
-    judging_init(&judging, outcome, &figures, &query);
+    judging_init(&judging, outcome, cells, &figures, &query);
     judging.has_points = has_points;
     judging_make_claims(&judging);
     doubts_apply(&judging);

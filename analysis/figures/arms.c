@@ -27,7 +27,7 @@ static enum metastability_match match(uint32_t expected, uint32_t verdict, const
 
 static void take_verdict(struct loading *loading, uint32_t cell, const struct results_row *row)
 {
-    struct outcome_arms *arms = &loading->outcome->cells[cell].arms;
+    struct outcome_arms *arms = &loading->outcome_cells[cell].arms;
     struct verdict_counts *expectation = &loading->cells[cell].verdicts;
     const struct results_value *values = row->values;
     struct tally tally = {0};
@@ -53,7 +53,7 @@ static void take_verdict(struct loading *loading, uint32_t cell, const struct re
 /* cell, the time at which the mitigation ended, runs; the longest probe comes last */
 static void take_probes(struct loading *loading, uint32_t cell, const struct results_row *row)
 {
-    struct outcome_arms *arms = &loading->outcome->cells[cell].arms;
+    struct outcome_arms *arms = &loading->outcome_cells[cell].arms;
     const struct run_spec *spec = loading->asked->cells[cell].spec;
     const int64_t probe_ns = row->values[1].integer - spec->limit_ns;
     arms->probe_ns = probe_ns > 0 ? probe_ns : 0;
@@ -88,7 +88,7 @@ static const char *describe(struct loading *loading, const struct gate_outcome *
 static void judge_gate(struct loading *loading, uint32_t index)
 {
     const struct asked_cell *cell = &loading->asked->cells[index];
-    struct outcome_arms *arms = &loading->outcome->cells[index].arms;
+    struct outcome_arms *arms = &loading->outcome_cells[index].arms;
     struct gate_outcome *gate = &loading->cells[index].gate;
     if (!cell->spec->metastability.is_asked || !loading->query->is_fine) {
         return;
@@ -103,7 +103,7 @@ static void judge_gate(struct loading *loading, uint32_t index)
 static void take_ramps(struct loading *loading)
 {
     for (uint32_t i = 0; i < loading->asked->cell_count; i++) {
-        struct outcome_arms *arms = &loading->outcome->cells[i].arms;
+        struct outcome_arms *arms = &loading->outcome_cells[i].arms;
         arms->verdicts[OUTCOME_STABLE] = loading->ramps[i].measured;
         arms->stuck = loading->ramps[i].collapsed;
     }
@@ -143,7 +143,7 @@ void load_arms(struct loading *loading)
     const struct asked *asked = loading->asked;
     bool is_asked = false;
     for (uint32_t i = 0; i < asked->cell_count; i++) {
-        loading->outcome->cells[i].arms =
+        loading->outcome_cells[i].arms =
             (struct outcome_arms){.goodput = NAN,
                                   .attempts = NAN,
                                   .useless = NAN,
@@ -175,7 +175,7 @@ void load_arms(struct loading *loading)
         "LEFT JOIN metric u ON u.run_id=r.run_id AND u.name='metastability.useless_share' "
         "GROUP BY r.cell_id");
     while (query_next(&row)) {
-        struct outcome_arms *arms = &loading->outcome->cells[row.cell].arms;
+        struct outcome_arms *arms = &loading->outcome_cells[row.cell].arms;
         const struct results_value *values = row.values;
         arms->goodput = values[1].real;
         arms->attempts = values[2].real;
@@ -189,7 +189,7 @@ void load_arms(struct loading *loading)
                 take_probes);
     load_details(loading);
     for (uint32_t i = 0; i < asked->cell_count; i++) {
-        judge_share(&loading->outcome->cells[i]);
+        judge_share(&loading->outcome_cells[i]);
         judge_gate(loading, i);
     }
 }

@@ -58,7 +58,7 @@ void load_boots(struct loading *loading)
     long long failed = 0;
     bool could_share = false;
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        struct outcome_cell *cell = &outcome->cells[i];
+        struct outcome_cell *cell = &loading->outcome_cells[i];
         cell->boots = cell->runs;
         cell->boots_failed = cell->fail;
         loading->cells[i].boots_ended = loading->cells[i].digests.count;

@@ -13,7 +13,7 @@
  * recovery unknown */
 static void take_run(struct loading *loading, uint32_t index, const struct results_row *row)
 {
-    struct outcome_cell *cell = &loading->outcome->cells[index];
+    struct outcome_cell *cell = &loading->outcome_cells[index];
     struct cell_figures *sums = &loading->cells[index];
     const struct results_value *values = row->values;
     const char *verdict = values[1].text;
@@ -62,7 +62,7 @@ static void load_unanswered(struct loading *loading)
     while (query_next(&row)) {
         for (uint32_t i = 0; i < STATUS_FAILURE_COUNT; i++) {
             if (strcmp(row.values[1].text, status_failure_name(i)) == 0) {
-                loading->outcome->cells[row.cell].unanswered[i] = row.values[2].integer;
+                loading->outcome_cells[row.cell].unanswered[i] = row.values[2].integer;
             }
         }
     }
@@ -74,10 +74,10 @@ static void load_unanswered(struct loading *loading)
         "sum(m.value*(m.name='gone')) FROM run r JOIN metric m ON m.run_id=r.run_id AND "
         "m.name BETWEEN 'conflicts' AND 'gone' GROUP BY r.cell_id");
     while (query_next(&row)) {
-        loading->outcome->cells[row.cell].cut_off = row.values[1].integer;
-        loading->outcome->cells[row.cell].dropped = row.values[2].integer;
-        loading->outcome->cells[row.cell].conflicts = row.values[3].integer;
-        loading->outcome->cells[row.cell].gone = row.values[4].integer;
+        loading->outcome_cells[row.cell].cut_off = row.values[1].integer;
+        loading->outcome_cells[row.cell].dropped = row.values[2].integer;
+        loading->outcome_cells[row.cell].conflicts = row.values[3].integer;
+        loading->outcome_cells[row.cell].gone = row.values[4].integer;
     }
 }
 
@@ -87,7 +87,7 @@ static void count_seeds(struct loading *loading)
     const struct asked *asked = loading->asked;
     struct outcome *outcome = loading->outcome;
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        struct outcome_cell *cell = &outcome->cells[i];
+        struct outcome_cell *cell = &loading->outcome_cells[i];
         const uint64_t there = (uint64_t)cell->runs + cell->spared;
         const bool is_enough = asked->runs_min > 0 && (uint64_t)cell->runs >= asked->runs_min;
         cell->missing = there < cell->asked ? cell->asked - there : 0;
@@ -125,7 +125,7 @@ void load_cells(struct loading *loading)
 {
     const struct asked *asked = loading->asked;
     for (uint32_t i = 0; i < asked->cell_count; i++) {
-        loading->outcome->cells[i] = (struct outcome_cell){
+        loading->outcome_cells[i] = (struct outcome_cell){
             .id = asked->cells[i].id,
             .label = asked->cells[i].label,
             .because = asked->cells[i].because == NULL ? "" : asked->cells[i].because,
@@ -143,7 +143,7 @@ void load_cells(struct loading *loading)
                 take_run);
     load_boots(loading);
     for (uint32_t i = 0; i < asked->cell_count; i++) {
-        struct outcome_cell *cell = &loading->outcome->cells[i];
+        struct outcome_cell *cell = &loading->outcome_cells[i];
         struct cell_figures *sums = &loading->cells[i];
         vec_sort(&sums->digests, compare_u64);
         if (sums->recoveries > 0) {

@@ -183,7 +183,7 @@ static void name_cell(struct naming *naming, uint32_t index, bool has_words)
 {
     struct arena *arena = &naming->loading->outcome->arena;
     const struct asked_cell *asked = &naming->loading->asked->cells[index];
-    struct outcome_cell *cell = &naming->loading->outcome->cells[index];
+    struct outcome_cell *cell = &naming->loading->outcome_cells[index];
     struct text words;
     text_init(&words);
     cell->name = cell->plain_name = "";
@@ -226,7 +226,7 @@ static void name_cell(struct naming *naming, uint32_t index, bool has_words)
 void load_cell_names(struct loading *loading)
 {
     const struct asked *asked = loading->asked;
-    struct outcome_cell *cells = loading->outcome->cells;
+    struct outcome_cell *cells = loading->outcome_cells;
     struct naming naming = {.loading = loading};
     struct map names;
     map_init(&naming.counts);

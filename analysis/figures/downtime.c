@@ -429,7 +429,7 @@ static void add_row(struct loading *loading, struct vec *rows, struct outcome_do
     if (sums->method == ESTIMATE_DECOMPOSE) {
         /* The cell's own run has no machine failures, so it says nothing about availability. */
         const double year_s = downtime_s_per_year(1);
-        struct outcome_cell *cell = &loading->outcome->cells[row.cell];
+        struct outcome_cell *cell = &loading->outcome_cells[row.cell];
         cell->availability = (struct outcome_range){1 - row.seconds.value / year_s,
                                                     fmax(0, 1 - row.seconds.high / year_s),
                                                     1 - row.seconds.low / year_s, false};
@@ -529,7 +529,7 @@ void load_downtime(struct loading *loading)
              asked->cell_count * FLEET_SERVICES * ESTIMATE_METHOD_COUNT);
     for (uint32_t i = 0; i < asked->cell_count && loading->query->is_fine; i++) {
         if (standing_is_withdrawn(outcome->cells[i].estimate)) {
-            clear_rates(&outcome->cells[i]);
+            clear_rates(&loading->outcome_cells[i]);
         } else if (asked->cells[i].spec->fleet.is_asked) {
             add_cell(loading, &rows, i, is_variant, sums);
         }

@@ -87,7 +87,7 @@ static const char *explain(struct arena *arena, const struct run_spec *spec,
 static void add_failed(struct loading *loading, const struct decompose_report *report,
                        struct outcome_downtime *row)
 {
-    struct outcome_cell *cell = &loading->outcome->cells[row->cell];
+    struct outcome_cell *cell = &loading->outcome_cells[row->cell];
     const double year_s = downtime_s_per_year(1);
     row->failed = row->seconds;
     if (report == NULL) {

@@ -120,7 +120,7 @@ static bool is_accepted(const struct loading *loading, const struct estimate_fla
 static void add_flaw(struct loading *loading, struct estimate_flaw flaw)
 {
     vec_append(&loading->figures->flaws, &flaw);
-    struct standing *estimate = &loading->outcome->cells[flaw.cell].estimate;
+    struct standing *estimate = &loading->outcome_cells[flaw.cell].estimate;
     if (!standing_is_withdrawn(*estimate) && !is_accepted(loading, &flaw)) {
         *estimate = standing_withdrawn_by(interference_row_of(flaw.kind)->word);
     }

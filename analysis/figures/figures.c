@@ -19,7 +19,7 @@ void loading_ask(struct loading *loading, const char *sql, loading_on_row *on_ro
 }
 
 void figures_init(struct figures *figures, struct query *query, struct outcome *outcome,
-                  const struct point_ramp *ramps)
+                  struct outcome_cell *outcome_cells, const struct point_ramp *ramps)
 {
     const uint32_t count = query->asked->cell_count;
     struct cell_figures *cells = arena_alloc_array(query->arena, count, sizeof(*cells));
@@ -33,7 +33,7 @@ void figures_init(struct figures *figures, struct query *query, struct outcome *
         cells[i] = (struct cell_figures){.median_s = NAN, .p99_s = NAN, .stuck_s = NAN};
         vec_init(&cells[i].digests, sizeof(uint64_t), UINT32_MAX);
     }
-    struct loading loading = {query, query->asked, outcome, figures, cells, ramps};
+    struct loading loading = {query, query->asked, outcome, outcome_cells, figures, cells, ramps};
     load_cells(&loading);
     load_outage_cases(&loading);
     load_check_rows(&loading);

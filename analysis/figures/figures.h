@@ -115,7 +115,7 @@ struct figures {
 
 /* Also sets the figures of `outcome`. `ramps` has one entry per cell, or is NULL. */
 void figures_init(struct figures *figures, struct query *query, struct outcome *outcome,
-                  const struct point_ramp *ramps);
+                  struct outcome_cell *outcome_cells, const struct point_ramp *ramps);
 void figures_release(struct figures *figures);
 
 /* The counts of a check in a cell; NULL: no run has it. */

@@ -10,6 +10,7 @@ struct loading {
     struct query *query;
     const struct asked *asked;
     struct outcome *outcome;
+    struct outcome_cell *outcome_cells; /* outcome->cells, which later phases cannot change */
     struct figures *figures;
     struct cell_figures *cells; /* figures->cells */
     const struct point_ramp *ramps;

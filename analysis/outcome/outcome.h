@@ -306,8 +306,8 @@ struct outcome {
     uint32_t error_line;       /* of an invalid scenario: the line of its first error; 0: none */
     bool is_estimate;          /* every run estimates a fleet, so checks had no code to test */
     bool has_expected_failure; /* a failure occurred that the scenario's `expect` demands */
-    const char *baseline_obstacles; /* to the comparison with a baseline; NULL: none */
-    struct outcome_cell *cells;     /* in the order of the sweep */
+    const char *baseline_obstacles;   /* to the comparison with a baseline; NULL: none */
+    const struct outcome_cell *cells; /* in the order of the sweep */
     uint32_t cell_count;
     struct outcome_table *tables; /* in the order of tables.def */
     uint32_t table_count;
