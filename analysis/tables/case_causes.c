@@ -40,6 +40,7 @@ enum field {
     KIND,
     TEXT,
     OUTPUT,
+    CHECK,
     SIGNATURE,
     FORM,
     PEER,
@@ -74,7 +75,7 @@ static const char failures_sql[] =
     "coalesce(nullif(c.text, ''), v.message), "
     "ifnull((SELECT group_concat(subject||': \"'||text||'\".', ' ') FROM (SELECT * FROM note o "
     "WHERE o.run_id=r.run_id AND o.kind='" NOTE_OUTPUT_WORD "' ORDER BY o.ord)), ''), "
-    "iif(c.text<>'', NULL, json_extract(v.detail, '$.signature')), " FIELDS_SQL
+    "v.invariant, iif(c.text<>'', NULL, json_extract(v.detail, '$.signature')), " FIELDS_SQL
     "FROM (SELECT cell_id, run_id, min(seed) FROM run WHERE verdict='fail' GROUP BY 1) r "
     "CROSS JOIN violation v ON v.run_id=r.run_id AND v.ord=(SELECT min(ord) FROM violation w "
     "WHERE w.run_id=r.run_id AND NOT w.known) "
@@ -83,7 +84,7 @@ static const char failures_sql[] =
     "AND (c.subject<>'" NOTE_CAUSE_LOSS "' OR v.invariant='no-lost-acked-write') ORDER BY 1";
 
 static const char storms_sql[] =
-    "SELECT c.cell_id, c.node, c.kind, c.text, '', NULL, " FIELDS_SQL
+    "SELECT c.cell_id, c.node, c.kind, c.text, '', '', NULL, " FIELDS_SQL
     "FROM (SELECT r.cell_id, n.*, min(r.seed) FROM note n "
     "CROSS JOIN run r USING(run_id) WHERE n.kind='" NOTE_STORM_WORD "' "
     "GROUP BY r.cell_id, n.node, n.subject) c ORDER BY c.n DESC, 1, 2, c.subject";
@@ -134,6 +135,9 @@ static void read_causes(struct tabling *tabling, const char *sql, struct vec *ca
     struct query_rows row = query_select(tabling->query, OUTCOME_WHOLE, "%s", sql);
     while (query_next(&row)) {
         const struct results_value *in = row.values;
+        if (outcome_withdrawn_by(tabling->outcome, row.cell, in[CHECK].text) != NULL) {
+            continue; /* squall may be the cause */
+        }
         /* Without a table of outages, the list of failures comes first and says as much. */
         if (*in[SERVICE].text == '\0' && tabling->asked->cells[row.cell].spec->outage == NULL) {
             continue;

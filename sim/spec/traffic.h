@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * What is measured on a hop: the TCP traffic from one load or group to one port of a group of real
- * programs. docs/reference/recovery.md defines each figure. */
+ * programs. docs/reference/traffic.md defines each figure. */
 #ifndef SQUALL_SPEC_TRAFFIC_H
 #define SQUALL_SPEC_TRAFFIC_H
 
