@@ -16,6 +16,7 @@
 #include "sim/spec/outage_test.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 struct verdict_on_load {
     const char *name;
@@ -130,6 +131,22 @@ static void explain_hidden(const struct judge_hidden_check *check,
     explain_failure(check->terms->spec, &hidden, message);
 }
 
+/* A new failure already fails the run, and a failed program explains why its calls are missing.
+ * Other known bugs, such as an accepted loss of writes, must not hide a dead worker. */
+static bool needs_hidden_check(const struct judge *judge)
+{
+    for (uint32_t i = 0; i < judge->violations.count; i++) {
+        const struct result_violation *violation = vec_at(&judge->violations, i);
+        const char *check = violation->check;
+        const bool is_of_program = strcmp(check, "process.runs") == 0 ||
+                                   text_glob("crash:*", check) || text_glob("exit:*", check);
+        if (!violation->is_known || is_of_program) {
+            return false;
+        }
+    }
+    return true;
+}
+
 bool judge_outage(struct judge *judge, const struct judge_end *end, struct run_result *result)
 {
     struct result_check *row = result_check_row(result, SPEC_OUTAGE_CHECK);
@@ -172,7 +189,7 @@ bool judge_outage(struct judge *judge, const struct judge_end *end, struct run_r
             explain_doubt(spec, &load, &why);
         }
     }
-    if (!is_violated && why.length == 0 && !end->has_lost_program && judge->violations.count == 0) {
+    if (!is_violated && why.length == 0 && !end->has_lost_program && needs_hidden_check(judge)) {
         const struct judge_hidden_check check = {SPEC_OUTAGE_CHECK, &terms,
                                                  place_of(&times),  .names_subject = true,
                                                  explain_hidden,    &times};

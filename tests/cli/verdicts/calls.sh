@@ -79,6 +79,11 @@ expect_outcome 1 "$(new "$stem $jobs")" -- loops jobs "$stem $commands" "${brief
 expect_outcome 1 "$(new "$stem $jobs")" '.causes[0].text | test("GET /jobs")' -- loops commands+jobs "$stem $commands" "${brief[@]}"
 expect_outcome 0 '.unmatched_signatures == []' -- loops commands+jobs "$stem" "${brief[@]}"
 
+# An accepted failure of another check hides no dead worker.
+logged=("${brief[@]}" --set 'system.groups.worker.options.forbiddenLog={quiet: complaint}' --set 'knownDefects=[{signature: "quiet*", reason: planted}]')
+expect_outcome 1 "$(new "$stem $jobs")" -- calls "${logged[@]}" --set "$worker.FAILED=echo complaint; HOSTS="
+expect_outcome 0 '.findings[0].accepted' -- calls "${logged[@]}" --set "$worker.FAILED=echo complaint"
+
 # A callee's accepted errors do not cover the calls that are missing.
 expect_outcome 1 "$(new "requests-recover east $jobs")" -- calls "${brief[@]}" --set "$worker.FAILED=REQUEST='PUT /jobs HTTP/1.0'" \
     --set 'knownDefects=[{signature: "requests-recover east failed-calls worker/east:80", reason: planted}]'
