@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * no-lost-acked-write also fails when a read is merely stale. If that explains every failed run,
- * the answer speaks of missed writes. Otherwise it calls them lost.
+ * Chooses whether the summary calls writes "lost" or only "missed". The check no-lost-acked-write
+ * also fails when a write still exists, but a read returns an older value. The summary says
+ * "missed" only if such stale reads explain every run that failed this check.
  *
  * Example: in all 3 failed runs, a lagging replica served an old value. The answer says "reads
  * missed acknowledged writes". If a fourth run had lost a write in a crash, it would say "lost". */

@@ -1,18 +1,19 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Makes one claim for each check in each cell (a configuration of the sweep):
+ * Decides the result of each check in each cell (one configuration of a sweep), from all the runs
+ * of that cell. Such a result is called a claim.
  *
- *   FAIL      a run violated it, and the scenario does not expect that
- *   UNKNOWN   it compared nothing in any run. Or a run left it undecided, in a cell that expects
- *             neither a failure nor a verdict.
- *   PASS      otherwise
+ * - FAIL: a run violated the check, and the scenario's `expect` does not ask for that.
+ * - UNKNOWN: no run gave the check anything to compare, or a run left it undecided. Undecided runs
+ *   are ignored here if `expect` asks for a violation or a recovery verdict.
+ * - PASS: otherwise.
  *
- * For example, `linearizable` compares nothing in 2 of 20 runs, and holds in the others. It passes.
- * With no comparison in all 20, the scenario checks something that never occurs, which is UNKNOWN.
+ * Example: `linearizable` has nothing to compare in 2 of 20 runs, and holds in the other 18. It
+ * passes. With nothing to compare in all 20 runs, it is UNKNOWN.
  *
- * Where a failure is expected, violations that follow a process's death count as its consequences,
- * and are expected too. A `sometimes` check has one claim for the campaign, and one hit is
- * enough. */
+ * There are two special cases. If a failure is expected, so is a violation that occurs only after a
+ * process has died. A `sometimes` check passes if its event occurs in any run of any cell, and is
+ * UNKNOWN otherwise. */
 #include "analysis/claims/judging.h"
 #include "analysis/figures/replay_commands.h"
 #include "sim/spec/judging.h"

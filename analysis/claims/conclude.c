@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Turns the claims into the verdict. The status of a cell is the worst of its claims, and that of
- * the campaign is the worst of all claims. For example, one failed check and one doubt give FAIL,
- * because a failure outranks UNKNOWN (analysis/outcome/status.h). */
+ * Decides the overall verdict from the claims. A claim is one partial result, such as that of a
+ * check in one configuration of a sweep. Each configuration gets the worst status among its own
+ * claims, and the verdict is the worst status among all claims.
+ *
+ * Example: one check passes, one is UNKNOWN and one fails. The verdict is FAIL, because FAIL is
+ * worse than UNKNOWN (analysis/outcome/status.h has the order). */
 #include "analysis/claims/judging.h"
 
 /* Claims of the whole come first, then those of each cell, by kind. */

@@ -1,13 +1,18 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Groups the stored violations into findings. Two violations belong to one finding if they have the
- * same signature and standing, and `knownDefects` accepts both or neither. A finding's example is
- * the shortest run in which it was the first failure, because a later failure may be a consequence.
+ * Groups the failures of all runs, so that the report lists each distinct failure (a finding) once.
+ * Two failures are one finding if they agree in both of these:
  *
- * For example, 8 runs crash in one function and then lose a write, and 1 run only loses a write.
- * That gives two findings, and the example of the lost write is the run without a crash.
+ * - Their signature, a short text that identifies a failure across seeds.
+ * - How they count: as a real failure, as expected by the scenario, as possibly caused by squall
+ *   itself, or as a bug that `knownDefects` accepts.
  *
- * The claims of the checks decide the exit status. Those of findings only agree with them. */
+ * Each finding names one run to replay. Runs in which it was the first failure are preferred,
+ * because a later failure may be a mere consequence. Among those, the outage of a single service is
+ * preferred, and then the shortest run.
+ *
+ * Example: 8 runs crash in one function and then lose a write, and 1 run only loses a write. That
+ * gives two findings. The run to replay for the lost write is the one without a crash. */
 #include "analysis/check/signature.h"
 #include "analysis/claims/judging.h"
 #include "analysis/figures/replay_commands.h"

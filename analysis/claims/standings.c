@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Gives each result its standing (analysis/outcome/standing.h). A doubt withdraws one claim: a
- * check or threshold in one cell (a configuration of the sweep). The other standings follow from
- * the claims:
+ * Decides which results are marked "in doubt". If squall itself may have caused the failure of a
+ * check or threshold, other code withdraws that failure in one cell (a configuration of the sweep).
+ * This file passes the mark on to the related results:
  *
- *   * A failed run has the standing of its check in its cell.
- *   * A cell is in doubt if one of its claims or its estimate is withdrawn. It is also in doubt
- *     if it is UNKNOWN because squall made a server fail, or discarded a run.
- *   * A check over all cells holds if it holds in one of them.
+ * - A failed run is marked if the failure of its check was withdrawn in its cell.
+ * - A cell is marked if one of its failures or its downtime estimate was withdrawn. It is also
+ *   marked if it is UNKNOWN because squall made a server fail, or discarded a run.
+ * - A check's total over all cells is marked only if all its failures were withdrawn.
  *
- * For example, a check fails with cpus=4, and also without `cpus`, where unknown-cpus withdraws it.
- * The check holds, so the verdict is FAIL. Only the second cell and its runs are marked. */
+ * Example: a check fails in two cells. The first sets cpus=4. In the second, squall had to guess
+ * the number of CPUs, so that failure is withdrawn. Only the second cell and its failed runs are
+ * marked. The first failure still counts, so the verdict is FAIL. */
 #include "analysis/claims/judging.h"
 #include "analysis/metastability/metastability.h"
 #include "sim/base/base.h"

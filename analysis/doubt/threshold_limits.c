@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Withdraws a crossed threshold that one of squall's own limits may explain. There are two cases:
+ * Decides whether a failed threshold may be the fault of squall, and not of the tested system. Such
+ * a threshold becomes UNKNOWN. There are two cases:
  *
- *   1. A limit ended every run early. The rest of the runs might have made up for a rate or a
- *      percentile. A minimum or maximum that was crossed stays crossed.
- *   2. squall made a server fail, or itself rejected all the requests that failed. Lost writes
- *      have another cause, so a threshold on them stays crossed.
+ * 1. squall's limit on CPU time or events ended every run early. Complete runs might have had a
+ *    better rate or percentile. This does not excuse a threshold on a minimum or maximum, which
+ *    more time could not repair.
+ * 2. squall made a server fail, could not log in, or itself rejected the requests that failed. This
+ *    does not excuse a threshold on lost writes.
  *
- * For example, 30 of 100 requests fail, all because squall's connections were busy. The threshold
- * "success: rate > 99%" is then UNKNOWN with the doubt busy-connections. */
+ * Example: 30 of 100 requests fail, all because squall's client had no free connection. The
+ * threshold "success: rate > 99%" is UNKNOWN, with the reason busy-connections. */
 #include "analysis/doubt/interference.h"
 #include "analysis/run/own_limits.h"
 #include "sim/spec/threshold.h"

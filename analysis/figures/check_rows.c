@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Counts, for each check and cell, the runs that violated it or left it undecided.
+ * Counts how many runs violated each check or left it undecided, in each cell (one configuration of
+ * a sweep).
  *
- * A check needs evidence before it can pass. A single run may happen to lack it, so some evidence
- * is required only once per cell. If no run of the cell has it, all its runs count as undecided for
- * that check. A check that compared nothing at all is idle.
+ * Some checks prove nothing unless a certain situation occurs. One run may happen to miss that
+ * situation, so it is enough that any run of the cell has it. If none does, all the cell's runs
+ * count as undecided for that check.
  *
- * For example, no-lost-acked-write needs a read of data from before a crash. If 1 of 20 seeds has
- * such a read, the check passes. If the load overwrites each key first in all 20, it is
- * undecided. */
+ * Example: after a crash, no-lost-acked-write needs a read of data that was written before the
+ * crash. If 1 of 20 runs has such a read, the check can pass. If all 20 overwrite each key before
+ * they read it, the check is undecided. */
 #include "analysis/check/evidence.h"
 #include "analysis/check/missed_writes.h"
 #include "analysis/check/names.h"

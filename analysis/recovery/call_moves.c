@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Calls that are missing in one place are not lost if they have moved to another.
+ * Decides whether calls that a service stopped making after a fault have only moved elsewhere, as
+ * in a failover. Calls that have moved are no failure.
  *
  * 1. Count the missing calls, compared with the run without faults.
  * 2. Count the additional calls of that kind from other callers and to other callees. Add those

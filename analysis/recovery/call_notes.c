@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Notes three things about the calls between programs that are no failure to recover:
+ * Records what a user should know about the calls from one service to another, when those calls did
+ * not fail the recovery check:
  *
  * - A slow recovery: the calls resumed only long after the faults. The delay becomes a metric.
  * - Untested calls: squall cannot parse them, or they are too rare to have been seen again.
  * - Lost redundancy: a node answered a share of the calls before the faults. It answers none
  *   although it has been back for 75 s, and no new node has taken its place.
  *
- * Example: a proxy spread its requests over web-1 and web-2. After a restart of web-2, it sends
- * all of them to web-1. Every request succeeds, but the run gets the note `lost-redundancy`. */
+ * Example: a proxy spread its requests over web-1 and web-2. After a restart of web-2, it sends all
+ * of them to web-1. Every request succeeds, but squall reports `lost-redundancy`. */
 #include "analysis/recovery/call_notes.h"
 
 #include "analysis/recovery/call_review.h"

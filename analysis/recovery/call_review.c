@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Checks that one service has resumed all its calls to another one after the faults.
+ * Decides whether one service has resumed its calls to another one after the faults. Each kind of
+ * call is examined separately, for the whole calling service and for each of its nodes. Calls are
+ * counted in two ways: those that return data, and all that do not fail.
  *
- * 1. Ask one question for each caller (the whole group, then each node), each kind of call, and
- *    each measure (replies with a content, then any reply that is no error).
- * 2. Compare those calls with the time before the faults. If none seem to be missing, stop. Most
- *    outage tests skip this step, because they have a run without faults anyway.
- * 3. Compare them with the same seed's run without faults (call_rule.c).
- * 4. While calls are missing, repeat both runs for longer, until the calls resume or their loss
- *    is proven. If no longer run is possible, the answer is undecided.
+ * 1. Compare the calls with the time before the faults, and stop if none seem to be missing. This
+ *    only saves the extra run of step 2, so tests that have that run anyway start there.
+ * 2. Compare the calls with a run of the same seed without faults (call_rule.c).
+ * 3. While calls are missing, repeat both runs for longer, until the calls resume or their loss is
+ *    proven. If no longer run is possible, the answer is undecided.
  *
  * Example: worker-2 sent "BRPOP jobs" every second, and sends none in the 20 s after the faults.
  * Without faults it continues. A longer run still shows none after 300 s, so it has not

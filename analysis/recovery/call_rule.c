@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Decides whether one kind of call between two programs has recovered. It compares the run with
- * the same seed's run without faults. Only a deficit that lasts to the end of the run counts.
+ * Decides whether one kind of call between two programs has resumed after the faults. The reference
+ * is a run of the same seed without faults. The calls are suspect (CALLS_LACKING) if the run ends
+ * in one of these states:
  *
- * 1. Silence: the calls are lacking if the time since the last success is at least 8 s, and at
- *    least 3 times their longest pause without faults.
- * 2. Rate: they are also lacking if their rate stays below three quarters of the lowest rate
- *    without faults.
- * 3. Lacking calls are lost if the deficit is too large for chance.
- * 4. They are fine after all if they have only moved to another node or name (call_moves.c).
+ * - Silence: no call has succeeded for at least 8 s, and for at least 3 times the longest pause in
+ *   the reference. Keep-alives, such as a pool's pings, need not resume.
+ * - Low rate: in the second half of the time after the faults, the rate is clearly below three
+ *   quarters of the reference's lowest rate. This applies only if the loads have fixed rates.
+ *
+ * Suspect calls count as lost if too many are missing to be chance. A low rate must also have been
+ * measured over at least 75 s. Calls that have only moved to another node or name are fine
+ * (call_moves.c).
  *
  * Example: without faults, a worker polls every 5 s. After the faults, it is silent for the last
  * 60 s. That exceeds 3 pauses, and 12 missed polls are no accident, so the calls are lost. */

@@ -4,11 +4,11 @@
  * the traffic from one service to a port of another.
  *
  * 1. Start at the service whose requests fail.
- * 2. Compare each of its outgoing hops, late in the failure, with the time before the faults.
- *    Take the hop that has changed for the worst (enum hop_state).
- * 3. If the calls on that hop fail, move to its callee, and repeat step 2.
+ * 2. Compare its outgoing hops with the time before the faults, and take the worst. From worst to
+ *    best, a hop has failed connections, errors, no replies, no calls, or good replies.
+ * 3. If the calls on that hop fail, move to the called service, and repeat step 2.
  * 4. If the trail ends at a service that has stopped, that is the cause. Otherwise the cause is
- *    the state of the last hop.
+ *    what happens on the last hop.
  *
  * Example: clients get errors from proxy, and proxy gets HTTP 500 from api. api called db every
  * second before the faults, and has not called it since. The cause is that api no longer calls

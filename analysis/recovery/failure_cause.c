@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Words a cause, and stores the sentence and the fields as notes of the run. Each form has one
- * sentence pattern, which the fields fill in.
+ * Turns the diagnosed cause of a failure into a sentence for the user. A cause has a type (its
+ * form) and fields such as the service and the port. The form selects a sentence pattern, which the
+ * fields fill in. The run's result stores both the sentence and the identifying fields, so that
+ * later code can compare causes without parsing text.
  *
- * Example: FORM_REFUSES with the service "db", the port 5432 and the peer "api" gives the note
- * "db:5432 does not accept the connections of api". One further note holds each field. */
+ * Example: FORM_REFUSES with the service "db", the port 5432 and the peer "api" gives "db:5432 does
+ * not accept the connections of api". */
 #include "analysis/recovery/failure_cause.h"
 
 #include "sim/base/secrets.h"

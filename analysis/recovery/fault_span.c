@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Finds the span of a run's faults, from the start of the first to the end of the last. Recovery
- * is measured from its end. The options select the faults that count, and say whether a fault
- * that the scenario never ends keeps the span open. The span also keeps its last pause of over 8
- * s, in which recovery can be checked if the last fault leaves no time.
+ * Finds when a run's faults began and when they were over, so that recovery can be measured from
+ * then on. This span reaches from the start of the first fault to the end of the last one. The
+ * caller chooses which faults count, and whether a fault without an end lasts forever or is over as
+ * soon as it has begun.
  *
- * Example: a kill lasts from 10 s to 15 s, and a partition from 40 s to 45 s. The span is 10 s
- * to 45 s, and its pause is 15 s to 40 s. */
+ * A run may end too soon after its last fault to show a recovery. For that case, this file also
+ * records the latest gap of over 8 s between two faults, where recovery can be checked instead.
+ *
+ * Example: a kill lasts from 10 s to 15 s, and a partition from 40 s to 45 s. The span is 10 s to
+ * 45 s, and the recorded gap (`pause`) is 15 s to 40 s. */
 #include "analysis/recovery/fault_span.h"
 
 #include "sim/base/base.h"

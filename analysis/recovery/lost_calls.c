@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Chooses the names under which lost calls are reported. Kinds of call are nested: "GET flags"
- * lies below "GET", which lies below the whole hop. So one dead loop can make all three look
- * lost.
+ * Chooses which names to report when a service has stopped making some calls to another one. The
+ * names form a tree: "GET flags" is a child of "GET", which is a child of "all calls". One dead
+ * loop can make all three look lost, but should be reported once.
  *
- * 1. A lost kind is listed if no lost kind lies below it.
- * 2. A wider kind is listed too if most of its remaining calls are also missing.
- * 3. If a kind has stopped altogether and has over 8 kinds directly below it, only it is listed.
- *    Their last words are probably data, which would differ between seeds.
+ * 1. A lost name is listed if no name below it is lost.
+ * 2. A parent such as "GET" is listed too if most of its other calls are also missing, and there
+ *    are enough of them to tell.
+ * 3. If such a parent has stopped altogether and has over 8 children, it is listed instead of them.
+ *    Their names probably contain data, which would differ between seeds.
  *
  * Example: a worker stops sending "GET flags", but still sends "GET jobs". The rate of "GET" has
  * halved, but its remaining calls are all there. Only "GET flags" is listed. */

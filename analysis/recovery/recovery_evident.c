@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A run may end early if its recovery is evident. All of these must hold:
+ * Decides whether the system has so clearly recovered that a run may end early. All of these must
+ * hold:
  *
- * - In the last 20 s, no request has failed, or taken 250 ms longer than any before the faults.
- * - In that time, each load has sent at least 10 requests, and one of each of its kinds.
- * - Each kind of call between programs is back at about its earlier rate.
+ * - In the last 20 s, no request has failed, or taken over 250 ms longer than the slowest one
+ *   shortly before the faults.
+ * - In those 20 s, each load (a stream of test requests) has sent at least 10 requests, including
+ *   every kind that it has sent before. A load that never sent any is ignored.
+ * - The programs have resumed their regular calls to each other (call_review.c).
  *
  * Example: db returns at 75 s, and all requests succeed from 77 s on. The recovery is evident at
  * 97 s, unless a worker has yet to poll db again. */

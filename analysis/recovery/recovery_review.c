@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Finds what has not recovered in a run, by applying recovery_rule.c to each part of its
- * traffic.
+ * Finds which part of a run's traffic has not recovered after the faults. It applies the test of
+ * recovery_rule.c to each part separately, because a total can hide a small broken part.
  *
- * 1. Check the failures of each load, in total and for each kind of request. Then check its
- *    latency.
- * 2. If the loads have recovered, check the requests to each node, and the calls between
- *    programs (call_review.c). Retries can hide these failures from clients.
- * 3. Each check compares with the time before the faults. If the result is not clear, it
- *    compares with the same seed's run without faults. If the run ends too soon, a longer one
- *    decides.
+ * 1. For each load (a stream of test requests), check the success rate, in total and for each kind
+ *    of request. Then check the latency.
+ * 2. If the loads have recovered, check the requests to each node, and the calls between programs
+ *    (call_review.c). Retries can hide these failures from clients.
  *
- * Example: 1% of a load's requests are writes, and after a failover all of those fail. The load
- * as a whole stays within the margin of 2%, but the check of its writes finds the failure. */
+ * The reference is the time before the faults. If that gives no clear result, it is a run of the
+ * same seed without faults. A run that ends too soon to tell is repeated for longer, if possible.
+ *
+ * Example: 1% of a load's requests are writes, and after a failover all of those fail. The total
+ * stays within the tolerated drop of 2%, but the check of the writes finds the failure. */
 #include "analysis/recovery/recovery_review.h"
 
 #include "analysis/recovery/call_review.h"

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A run must not pass if it leaves something broken that none of its checks asks about. This
- * file notes such a load, request or service as untested, which makes the verdict UNKNOWN.
+ * Looks for lasting damage that none of the scenario's checks asks about. It reports the broken
+ * requests or service as "untested". That turns a PASS into UNKNOWN, unless the scenario covers the
+ * damage in another way, such as by accepting it.
  *
- * 1. For each load, look for requests that have stopped succeeding altogether while no fault was
- *    active. That needs no reference, so it also works between faults and without any.
- * 2. Otherwise apply the rule for recovery (recovery_review.c) to the time after the last fault.
- *    If that is too short, use the last pause between faults.
- * 3. If no load is broken, apply that rule to the nodes and to the calls between programs.
+ * 1. In each load (a stream of test requests), look for requests that have stopped succeeding
+ *    altogether, even while no fault was active.
+ * 2. If there are none, check that the load recovered after the last fault (recovery_review.c). If
+ *    the run ends too soon for that, use the last long gap between two faults.
+ * 3. If no load is broken, check the nodes and the calls between programs in the same way.
  *
  * Example: a scenario checks only `linearizable`. After a kill, every write fails for the rest
  * of the run. The history is linearizable, but the writes are noted as untested. */

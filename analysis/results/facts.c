@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The version that made a run decides where its facts come from. From 0.8.0 on, they are metrics,
- * and the run's messages are never searched. Older runs have only messages (facts_stored.c).
+ * Reads a fact about a stored run. A fact is a detail that reports depend on, such as "this check
+ * lacked the data to decide" (analysis/run/fact.h). squall 0.8.0 and later store facts as numbers,
+ * and only those are read. For a run of an older release, the fact is inferred from the wording of
+ * its messages (facts_stored.c).
  *
- * Example: a plugin's message happens to begin with "not evaluated: ". A run of 0.8.0 has no metric
- * for that, so its check does not count as lacking evidence. */
+ * Example: a check's message begins with "not evaluated: ". In a run of 0.7.0, this means that the
+ * check lacked data. In a run of 0.8.0, the wording is ignored, so a plugin that happens to use the
+ * same words is not misread. */
 #include "analysis/results/facts.h"
 
 #include "sim/spec/cause_note.h"

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall 0.7.0 and earlier stored no facts, so this file finds them in those releases' messages.
- * Newer runs never come here. The phrases must therefore stay when a message is reworded.
+ * Infers details of a run that squall 0.7.0 or earlier stored, by searching its messages for fixed
+ * phrases. Newer releases store these details as numbers, called facts (analysis/run/fact.h). The
+ * phrases here are those of the old releases, so they must not change when a message is reworded.
  *
- * Example: an old run's first violation ends with "replay it with --episode leader-lost:3-2#0".
- * If that is the run's third episode, FACT_FAILED_EPISODE is 3. */
+ * Example: an old run's message for a check begins with "not evaluated: ". That gives
+ * FACT_MISSING_EVIDENCE, which says that the check lacked the data to decide. */
 #include "analysis/results/facts.h"
 
 #include "sim/base/base.h"

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Reports the failures to recover that no client sees, such as a worker that takes no more jobs.
- * Accepting one of them in `knownDefects` must not accept another.
+ * They are reported separately, so that accepting one as a known bug (`knownDefects`) does not hide
+ * another.
  *
- * 1. Each kind of call that one service no longer makes to another is a violation with its own
- *    signature.
- * 2. If the called node keeps failing, that explains the missing calls. Only that failure is
- *    reported then, unless it is a known bug.
- * 3. A loss that is suspected but not proven makes the check undecided. A known bug with another
- *    signature does not change that.
+ * 1. Each kind of call that a service no longer makes is a separate violation. At most 3 are
+ *    reported for one caller and destination port, not counting known bugs.
+ * 2. If the called node keeps failing, that explains the missing calls, and only its failure is
+ *    reported. If that failure is a known bug, rule 1 still applies.
+ * 3. If calls seem to be missing but that is not proven, the check is undecided, even if the run
+ *    also has a different, known bug.
  *
  * Example: after a restart of db, worker sends neither "SUBSCRIBE commands" nor "BRPOP jobs".
  * These are two violations. If `knownDefects` lists only the first, the run still fails. */

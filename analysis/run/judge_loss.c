@@ -2,11 +2,13 @@
  *
  * Names the service that lost acknowledged writes.
  *
- * 1. Take the latest lost write. It was lost before the next write that survived, and before the
- *    read that missed it.
- * 2. If exactly one service stopped in that time, it is at fault. If several did, none is named.
- * 3. If none stopped, the write was never stored. If the calls on exactly one hop were failing
- *    then, their caller is at fault, because it acknowledged the write anyway.
+ * 1. Find the period in which the latest lost write vanished. It begins with that write, and ends
+ *    at the read that missed it. If the test inserts records and reads them all back, it already
+ *    ends at the next write that survived.
+ * 2. If exactly one service stopped in that period, blame it. If several did, name none. For writes
+ *    sent directly to a database, only that database is considered.
+ * 3. If none stopped, look for failing calls between services at the time of the write. If they all
+ *    have one caller and destination, blame the caller: it acknowledged an unstored write.
  *
  * Example: the writes from 13 s to 15 s are missing, and one at 21 s has survived. Only db
  * stopped between 15 s and 21 s, in a power loss. So db lost the writes of its last 2 s. */

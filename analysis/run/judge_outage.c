@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The check of an outage test: each load must succeed before the faults, and again in time after
- * them. A load that recovers late or never is a violation. One that failed even before the
- * faults, or sent too few requests, leaves the check undecided. If all loads have recovered,
- * judge_hidden.c checks the nodes and the calls between programs.
+ * Decides whether the system recovered in an outage test, which takes a service away and brings it
+ * back. Each load (a stream of test requests) must succeed again within `outages.within` after the
+ * last fault.
+ *
+ * - If a load recovers late or never, the check fails.
+ * - If the run was no fair test, the check is undecided. For instance, the load failed even before
+ *   the faults or sent too few requests, or a known crash kept a node down.
+ * - If all loads have recovered, judge_hidden.c looks for failures that clients do not see.
  *
  * Example: db returns at 75 s, and `outages.within` is 30 s. The load "pages" fails until 120 s.
- * That is 15 s too late, so the run fails with the signature "requests-recover pages". */
+ * That is 15 s too late, so the run fails with "requests-recover pages". */
 #include "analysis/measure/outage_view.h"
 #include "analysis/recovery/call_notes.h"
 #include "analysis/run/judge_hidden.h"

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A liveness check cannot fail while a crash that is listed in `knownDefects` keeps a node down. It
- * is undecided instead. A node counts as down from its first known crash until its start after the
- * last one, so a crash loop is one outage.
+ * Tracks when a node is down because of a crash that the scenario accepts in `knownDefects`. A
+ * check that demands progress is undecided, and does not fail, if it finds none during that time.
+ * The time lasts from the node's first such crash until its restart after the last one, so a crash
+ * loop is one outage.
  *
  * Example: a server exits at 12 s with the known "torn record", and stays down. No update succeeds
  * until the load ends at 30 s, and `stays-writable` is undecided. If the server had started again

@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Lists the cause of each failed case, and lets the cases with the same cause share one
- * sentence. Two causes are the same if all their fields but the time are equal
- * (failure_cause.h). A failure that only its violation describes must also have the same
- * signature.
+ * Builds the table that says why each test case, such as the kill of one service, failed. It uses
+ * the first failure of the case's first failed run, unless squall itself may have caused that
+ * failure. Connection storms are listed too.
+ *
+ * Cases with the same cause share one sentence. Two causes are the same if they agree in type,
+ * service, peer, port, call and error, and in whether all writes were lost. Times, durations and
+ * counts are ignored. Where the table can only quote a check's message, the failures must also have
+ * the same signature (the short text that identifies a failure across seeds).
  *
  * Example: api stops calling db1 at 14 s in kill-db1, and at 19 s in partition-db1. That gives
  * one sentence, "Cause in kill-db1 (likewise in partition-db1): ...". In kill-db2, api stops

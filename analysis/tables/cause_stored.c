@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall 0.7.0 stored a cause only as a sentence. Two such sentences have the same cause if they
- * differ only in times and counts. Those are the words that begin with a digit, except for error
- * codes. Current results never come here, so rewording a cause does not affect this file.
+ * Decides whether two failures in results of squall 0.7.0 have the same cause. That release stored
+ * a cause only as a sentence, so the sentences are compared without their times and counts. Each
+ * word that begins with a digit is dropped, unless it is an error code, as in "HTTP 500".
  *
- * Example: "api has not called db1 since 14s" has the key "api has not called db1 since ". So
- * has the same sentence with "9s", but not the one with "db2". */
+ * Example: "api has not called db1 since 14s" matches "api has not called db1 since 9s", but not
+ * "api has not called db2 since 14s". */
 #include "analysis/tables/cause_stored.h"
 
 #include "sim/base/text.h"

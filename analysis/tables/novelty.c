@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Says what the runs reached, and estimates whether one more run would show something new.
+ * Estimates whether more seeds are worth running: how likely is one more run to show a new kind of
+ * failure, or to reach a new instrumented point in the code?
  *
- * A run that alone shows some probe or failure would have been new after all the others. So the
- * fraction of such runs estimates the probability that the next run is new (Good, "The population
- * frequencies of species", Biometrika 40, 1953). For example, if 2 of 100 runs each hit a probe
- * that no other run hit, the estimate is 2 in 100.
+ * Count the runs that showed something that no other run did, and divide by the number of runs
+ * (Good, "The population frequencies of species", Biometrika 40, 1953).
  *
- * Runs that share a boot are not independent, so they count as one. */
+ * Example: of 100 runs, one had a crash that no other run had, and another was the only one to
+ * install a snapshot. The estimate is 2 in 100.
+ *
+ * To save time, several runs may continue from one start-up of the system (a boot). They are not
+ * independent, so the estimate then counts boots instead of runs. This file also words how many
+ * runs had events such as a leader change. */
 #include "analysis/outcome/findings.h"
 #include "analysis/outcome/reach.h"
 #include "analysis/tables/tabling.h"

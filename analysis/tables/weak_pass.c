@@ -1,8 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Warns of a PASS in whose runs too little happened: few requests succeeded, few runs had a fault
- * or a leader change, or an accepted bug ended most runs. Only the first such weakness is named,
- * and the verdict stays PASS.
+ * Warns when a PASS says little, because the runs hardly tested the system. The verdict stays PASS,
+ * and only the first weakness found is named. The weaknesses are:
+ *
+ * - Under 5% of the requests succeeded.
+ * - Every power loss came too long after the last write to test fsync.
+ * - With random faults, under 10% of the runs had a fault, or under 10% had a leader change.
+ * - A test command never ran, or the random faults left out thread races.
+ * - A run ended with several leaders, so a loss of writes may have been yet to come.
+ * - A bug that `knownDefects` accepts occurred in over half of the runs, and may hide others.
  *
  * For example, random faults change the leader in 1 of 50 runs. All checks pass, and the warning
  * says that failover was hardly tested. */

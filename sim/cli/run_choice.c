@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * If a known bug spoils a seed's first run, `squall run` checks a repetition instead
- * (sim/worker/run/repetition.c). The debugging commands work on that same repetition. They take
- * the first run only if its digest is the expected one: that of --expect-hash, a bundle or the
- * stored run. Releases before 0.8.0 always stored the first run's digest.
+ * Chooses which run a debugging command, such as `squall trace`, shows when a seed has several. If
+ * a known bug keeps a seed's first run from testing anything, `squall run` repeats the seed with
+ * other random choices (sim/worker/run/repetition.c).
+ *
+ * By default, the command shows the repetition that decided the verdict. It shows the first run if
+ * that run's digest (the hash that identifies it) is asked for: by --expect-hash, or else by a
+ * replay bundle or the stored results. Releases before 0.8.0 always stored that digest.
  *
  * Example: seed 1 meets a known crash, and its repetition loses a write. `trace --seed 1` shows the
- * lost write. The replay command of the known bug expects the first digest, and shows the crash. */
+ * lost write. With --expect-hash and the first run's digest, it shows the crash. */
 #include "sim/cli/run_choice.h"
 
 #include "models/models.h"

@@ -1,8 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A test belongs to the areas of its directory. `tests/run area/NAME` runs the tests of one area.
+"""Decides which tests `tests/run area/NAME` runs. An area is a named group of tests for one part of squall.
+
+A test belongs to each area that lists its directory in DIRECTORIES. If no area does, the nearest listed parent
+directory counts.
 
 For example, tests/cli/kernel/tcp.sh is in `kernel`. scenarios/servers/etcd.yaml is in `verdicts` and `kernel`, because
-both list its directory. If a directory is not listed, the nearest listed one above it counts."""
+both list its directory."""
 from pathlib import PurePath
 
 # CONTRIBUTING.md names the source directories that each area tests.

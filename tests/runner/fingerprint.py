@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A recorded pass lasts until the contents of the test's programs or inputs change.
+"""Decides whether `tests/run --resume` may skip a test that has passed before.
 
-The record holds a hash of those contents, the fingerprint. `tests/run --resume` runs a test again if it differs.
-For example, cli/run runs again after an edit of its snapshot, or after a build that changes squall's code. It keeps its
-pass after `touch`, after an edit of the README, and after a build that changes only the embedded commit.
+Each pass is recorded with a fingerprint: a hash of the test's command, the files that it may read (inputs.py), the
+programs that it may run (programs.py), and the host's settings. The test is skipped while that hash stays the same.
 
-inputs.py finds the inputs, and programs.py the programs."""
+For example, the test cli/run runs again after an edit of its expected output, or after a build that changes squall's
+code. It is still skipped after `touch`, or after a build that changes only the embedded commit ID."""
 import functools
 import hashlib
 import json

@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the files of the source tree that a test may read. A file too many costs only a rerun, so doubtful ones count.
+"""Finds the source files that a test may read (its inputs), so that it runs again when one of them changes.
 
-The inputs of a test are the files in its command. Each input adds the paths that it names, and the fixtures in its
-directory. A fixture is any file that is not a test of its own. A script that lists or builds the tree reads all of it.
+The search starts with the files in the test's command, and follows the paths that they mention. A script or scenario
+also brings in the files in its directory that are not tests themselves. A script that lists or builds the whole tree
+depends on all of it. Uncertain files are included, because one too many costs only a rerun.
 
-For example, cli/tcp runs tests/cli/kernel/tcp.sh, which names ../lib.sh. That library and the fixtures beside it are
-inputs. Its neighbor udp.sh is another test, and is no input. Neither is sim/run.c, which counts through the binary."""
+For example, tests/cli/kernel/tcp.sh mentions ../lib.sh, so that library is an input. The neighboring udp.sh is not,
+because it is another test. Nor are squall's own sources, because programs.py covers the built binary."""
 import collections
 import functools
 import os

@@ -1,11 +1,15 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every test must be in a tier and in an area, because nobody runs a test that is in neither.
+"""Checks that no test is forgotten by the test runner.
 
-The last tier, `release`, contains the others. One of its items must therefore run each script that reports cases, each
-file of unit tests and each shipped scenario. An item may stay outside only if it repeats one of them with more seeds.
+1. The full suite, `tests/run release`, must run every test file, except those in RUN_BY_HAND. Test files are scripts
+   that call `finish`, C files with unit tests, and scenarios (see KINDS).
+2. Every entry in the runner's list of tests (suites.py) must be in that suite, unless it only repeats one of the
+   suite's entries with more seeds.
+3. Every entry must be in an area, which is a group of tests for one part of squall (areas.py).
 
-For example, a new tests/cli/probe.sh fails this check, because no item runs it. In tests/cli/kernel/, it passes."""
+For example, a new script tests/cli/foo.sh that ends with `finish` fails this check, because the runner does not look
+for scripts there. In tests/cli/kernel/, the runner finds it, and the check passes."""
 import re
 import sys
 from collections.abc import Iterator

@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the programs that a test may run: those of its make targets, the servers, and the installed packages.
+"""Finds the programs that a test may run, so that a test that has passed runs again when one of them changes.
 
-A Debian package counts if it is essential, if it is a library, if the build files name it, or if such a package depends
-on it. For example, an upgrade of libsqlite3-0 or jq discards the recorded passes, and an upgrade of an editor does not.
-"""
+They are the binaries that make builds for the test, the servers in build/servers, and some installed Debian packages. A
+package counts if it is essential, if it is a library, if the build files name it, or if such a package depends on it.
+
+For example, after an upgrade of libsqlite3-0 or jq, `tests/run --resume` runs all tests again. After an upgrade of only
+an editor, it still skips those that have passed."""
 import os
 import re
 import subprocess

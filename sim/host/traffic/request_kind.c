@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Names a step by its request's verb and object, without the values that vary. call_name.c reads
- * the verb, the HTTP path and the SQL table. This file only shortens the object:
+ * Gives an HTTP, Redis or SQL request a short name that leaves out varying values, such as IDs.
+ * Scenarios use these names to aim a fault at a request, so the names must never change.
  *
- * - In a path, each segment that is not a plain word becomes {}.
- * - A Redis command keeps the first word of its first argument, unless that word has a digit.
+ * - HTTP: the method and the path. A path segment that is not a plain word becomes {}.
+ * - Redis: the command and the first word of its first argument. That word is left out if it has a
+ *   digit, and after AUTH or EVAL.
+ * - SQL: the verb and the table, as call_name.c reads them.
  *
  * Example: "POST /orders/17/pay?user=ann" becomes "POST /orders/{}/pay", and "set lock:17 x"
- * becomes "SET lock". Scenarios select steps by these names, so they must never change. */
+ * becomes "SET lock". */
 #include "sim/host/traffic/request_kind.h"
 
 #include "sim/base/base.h"

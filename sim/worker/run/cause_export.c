@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Gives a failed run of programs at most one cause. The first of these that applies decides:
+ * Decides which service to blame when a run of real programs fails, and stores that cause in the
+ * run's result. A run gets at most one cause, from the first case that applies:
  *
  * 1. Requests did not recover. call_trail.c finds the service, whose last output is quoted.
  * 2. A program failed in an outage test. That program is at fault.
  * 3. Writes were lost. judge_loss.c finds the service.
  *
- * Example: api logs "pool exhausted", and never calls db again. The run gets a note with that
- * cause, and another one with the log line. Connection storms are noted even if the run passes. */
+ * Example: api logs "pool exhausted", and never calls db again. The result says that api has
+ * stopped calling db, and quotes the log line.
+ *
+ * Floods of failed connection attempts (storm.c) are stored separately, even if the run passes. */
 #include "sim/worker/run/cause_export.h"
 
 #include "analysis/recovery/storm.h"

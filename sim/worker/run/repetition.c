@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A run is spoiled if all its failures are known bugs, and one of them kept it from testing the
- * system: the bug of an image, or a program's crash that left a check undecided. The seed is then
- * repeated with other random choices, up to 3 times. The first repetition that is not spoiled is
- * checked like any run, and becomes the seed's result. Of the first run, only the known bugs and
- * probes are kept. If every repetition is spoiled too, the first run stays, and cannot pass.
+ * Runs a seed again if a known bug (`knownDefects`) kept its run from testing the system. Such a
+ * run is called spoiled. All its failures are known bugs, and one of them is either a bug in a
+ * container image, or a crash that left a check undecided.
  *
- * Example: a power loss at 5 s reverts pg_hba.conf, so PostgreSQL refuses every login. In
- * repetition 1, the power fails at 40 s. PostgreSQL recovers, but an acknowledged write is gone.
- * The seed fails, with the digest and the figures of repetition 1. */
+ * The seed is repeated with other random choices, up to 3 times. The first repetition that is not
+ * spoiled becomes the seed's result. That result also lists the original run's known bugs and the
+ * code points that it reached. If all 3 are spoiled, the original run stays, and cannot pass.
+ * Metastability tests and downtime estimates are never repeated.
+ *
+ * Example: a power loss at 5 s reverts pg_hba.conf, a known bug of the image, so PostgreSQL refuses
+ * every login. In repetition 1, the power fails at 40 s. PostgreSQL recovers, but an acknowledged
+ * write is gone. The seed fails, and the report shows repetition 1. */
 #include "sim/worker/run/repetition.h"
 
 #include "analysis/check/signature.h"
