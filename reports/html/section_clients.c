@@ -58,6 +58,13 @@ static bool draw_small(struct page *page, const struct plot_figure *figure, stru
     return true;
 }
 
+static bool shows_failure(const struct plot_figure *figure)
+{
+    const struct outcome_cell *cell = figure->cell != NULL ? figure->cell->judged : NULL;
+    return strcmp(figure->run->verdict, "fail") == 0 &&
+           (cell == NULL || !standing_is_withdrawn(cell->standing));
+}
+
 bool section_clients(struct page *page, struct err *err)
 {
     const struct plot_figure *figure = find_telling(page);
@@ -71,9 +78,9 @@ bool section_clients(struct page *page, struct err *err)
         return true;
     }
     text_printf(&page->text, "<h2 id=\"clients\">%s</h2>\n<div class=\"%s\">\n",
-                figure->run == NULL                         ? "Success rate by region"
-                : strcmp(figure->run->verdict, "fail") == 0 ? "Timeline of a failed run"
-                                                            : "Timeline of one run",
+                figure->run == NULL     ? "Success rate by region"
+                : shows_failure(figure) ? "Timeline of a failed run"
+                                        : "Timeline of one run",
                 figure->is_drawn ? "narrow" : "");
     if (!draw_small(page, figure, err)) {
         return false;

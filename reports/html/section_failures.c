@@ -85,6 +85,7 @@ static void add_story(struct page *page, const struct outcome_failure *failure)
     }
     story_init(&story);
     moments_read(failure->moments, &story);
+    story.withdrawn_by = failure->standing.doubt;
     text_add(text, "<figure><figcaption><b>Events before the failure of ");
     html_escape(text, standing_marked(page->arena, failure->reason, failure->standing));
     text_add(text, "</b>, ");

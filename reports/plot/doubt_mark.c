@@ -28,3 +28,10 @@ void doubt_mark_add(const struct plot_context *context, struct figure *figure,
     text_add(&figure->script, text_of(&script) + first);
     text_release(&script);
 }
+
+const char *doubt_mark_verdict(struct report_data *data, const struct report_cell *cell,
+                               const char *verdict)
+{
+    return cell->judged != NULL ? standing_marked(&data->arena, verdict, cell->judged->standing)
+                                : verdict;
+}

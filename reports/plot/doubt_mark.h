@@ -11,4 +11,8 @@
 void doubt_mark_add(const struct plot_context *context, struct figure *figure,
                     struct plot_figure *about);
 
+/* The verdict of one of the cell's runs, for a title. */
+const char *doubt_mark_verdict(struct report_data *data, const struct report_cell *cell,
+                               const char *verdict);
+
 #endif

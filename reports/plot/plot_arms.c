@@ -13,6 +13,7 @@
 #include "analysis/metastability/mitigation_text.h"
 #include "analysis/outcome/outcome.h"
 #include "reports/level.h"
+#include "reports/plot/doubt_mark.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 
@@ -82,7 +83,8 @@ static bool on_arm(void *context, const struct results_row *row)
         .good = values[5].real,
         .sends = values[6].real,
     };
-    of->verdict = arena_strdup(arena, values[7].text);
+    of->verdict =
+        doubt_mark_verdict(of->context->data, of->cell, arena_strdup(arena, values[7].text));
     return true;
 }
 

@@ -11,6 +11,7 @@
  * them, or goodput would be a flat line. */
 #include "reports/plot/plot.h"
 
+#include "reports/plot/doubt_mark.h"
 #include "reports/plot/hop_lines.h"
 #include "sim/base/base.h"
 
@@ -73,8 +74,9 @@ static long failed_requests(const struct report_series *series)
 static const char *verdict_text(struct report_data *data, const struct timeline *timeline)
 {
     const long failed = failed_requests(&timeline->series);
-    return !is_pass(timeline->run) ? timeline->run->verdict
-           : failed == 0           ? "no check failed"
+    return !is_pass(timeline->run)
+               ? doubt_mark_verdict(data, timeline->cell, timeline->run->verdict)
+           : failed == 0 ? "no check failed"
                          : arena_printf(&data->arena, "%ld request%s failed, counting the warm-up",
                                         failed, failed == 1 ? "" : "s");
 }

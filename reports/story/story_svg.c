@@ -208,7 +208,8 @@ static uint32_t write_event(const struct layout *layout, uint32_t index, struct 
     if (event->kind == STORY_MESSAGE) {
         text_printf(&what, "to %s: ", story_lane_name(layout->story, event->whom));
     } else if (event->kind == STORY_FINDING) {
-        text_add(&what, event->is_crossing ? "CROSSED " : "FAIL ");
+        story_add_verdict(layout->story, event, &what);
+        text_add(&what, " ");
     } else if (event->kind == STORY_FAULT && event->is_lost) {
         text_add(&what, "GUILTY ");
     } else if (event->who != STORY_NOBODY && event->kind != STORY_OPERATION) {

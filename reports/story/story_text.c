@@ -62,12 +62,26 @@ void story_add_end(const struct story_event *event, struct text *out)
     }
 }
 
+void story_add_verdict(const struct story *story, const struct story_event *finding,
+                       struct text *out)
+{
+    if (story->withdrawn_by != NULL) {
+        text_printf(out, "IN DOUBT (%s)", story->withdrawn_by);
+    } else {
+        text_add(out, finding->is_crossing ? "CROSSED" : "FAIL");
+    }
+}
+
 static void print_who(const struct story *story, const struct story_event *event, struct text *who)
 {
     text_clear(who);
-    add_plain(who, event->kind == STORY_FAULT     ? (event->is_lost ? "GUILTY fault" : "fault")
-                   : event->kind == STORY_FINDING ? (event->is_crossing ? "CROSSED" : "FAIL")
-                                                  : story_lane_name(story, event->who));
+    if (event->kind == STORY_FINDING) {
+        story_add_verdict(story, event, who);
+        return;
+    }
+    add_plain(who, event->kind == STORY_FAULT ? (event->is_lost ? "GUILTY fault" : "fault")
+
+                                              : story_lane_name(story, event->who));
     if (event->kind == STORY_MESSAGE) {
         text_add(who, " > ");
         add_plain(who, story_lane_name(story, event->whom));
@@ -156,7 +170,8 @@ static void add_note(const struct story *story, const struct story_event *event,
         text_printf(out, "    Note over p0,p%u: ", story->lanes.count - 1);
     }
     if (event->kind == STORY_FINDING) {
-        add_mermaid(out, event->is_crossing ? "CROSSED " : "FAIL ");
+        story_add_verdict(story, event, out);
+        text_add(out, " ");
     } else if (event->kind == STORY_FAULT && event->is_lost) {
         add_mermaid(out, "GUILTY ");
     }

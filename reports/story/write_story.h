@@ -29,6 +29,10 @@ void story_write_perfetto(const struct story *story, struct text *out);
  * of events. */
 uint32_t story_write_shiviz(const struct story *story, struct text *out);
 
+/* "FAIL", "CROSSED" or "IN DOUBT (unknown-cpus)" */
+void story_add_verdict(const struct story *story, const struct story_event *finding,
+                       struct text *out);
+
 /* Appends how the event ended, to follow its text: ", until 7s", ": in flight". An event that is
  * open when the story stops may still end before the run does. */
 void story_add_end(const struct story_event *event, struct text *out);

@@ -137,7 +137,6 @@ static bool tell(const struct seed_request *telling, const struct arguments *arg
     struct run_result result;
     result_init(&result);
     seed_run(telling, (struct seed_options){.extent = SEED_FINAL}, &result);
-    run_doubts_warn(telling->spec, &result);
     const struct result_violation *first = result_find_violation(&result, arguments->failure.check);
     const char *check = arguments->failure.check;
     const struct spec_threshold *crossed =
@@ -153,6 +152,9 @@ static bool tell(const struct seed_request *telling, const struct arguments *arg
                            story);
     } else if (crossed != NULL) {
         request_story_of_threshold(telling, &result, crossed, story);
+    }
+    if (run_doubts_warn(telling->spec, &result)) {
+        story->withdrawn_by = run_doubts_find(telling->spec, &result);
     }
     result_release(&result);
     return first != NULL || crossed != NULL;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/cli/run_doubts.h"
 
+#include "analysis/doubt/interference.h"
 #include "analysis/evaluate/single_run.h"
 #include "analysis/outcome/asked.h"
 #include "analysis/results/cursor.h"
@@ -12,18 +13,17 @@
 
 static void warn(const char *subject, const char *word)
 {
-    const enum interference_kind kind = interference_find(word);
-    if (kind == INTERFERENCE_KIND_COUNT) {
-        diagnostics_warn(MISTAKE_DOUBTED_RUN, "%s is UNKNOWN (%s)", subject, word);
-    } else {
-        diagnostics_warn(MISTAKE_DOUBTED_RUN,
-                         "%s is UNKNOWN (%s): %s. `squall explain %s` says what to do", subject,
-                         word, interference_row_of(kind)->description, word);
-    }
+    diagnostics_warn(MISTAKE_DOUBTED_RUN,
+                     "%s is UNKNOWN (%s): %s. `squall explain %s` says what to do", subject, word,
+                     interference_row_of(interference_find(word))->description, word);
 }
 
-bool run_doubts_warn(const struct run_spec *spec, const struct run_result *result)
+const char *run_doubts_find(const struct run_spec *spec, const struct run_result *result)
 {
+    /* Only a doubt about CPUs can withdraw a violation that the run has kept. */
+    if (result->verdict == VERDICT_FAIL && !interference_has_cpu_costs(spec)) {
+        return NULL;
+    }
     struct single_run judged;
     struct text lines;
     struct err err = {0};
@@ -35,12 +35,18 @@ bool run_doubts_warn(const struct run_spec *spec, const struct run_result *resul
     text_release(&lines);
     /* As in `run`, a crossed threshold that holds outranks a doubt. */
     const bool is_outranked = result->verdict == VERDICT_PASS && judged.has_crossing;
-    const char *word = result->verdict == VERDICT_UNKNOWN ? result->reason : judged.doubt;
-    if (is_outranked || word[0] == '\0') {
-        return false;
+    const enum interference_kind kind =
+        interference_find(result->verdict == VERDICT_UNKNOWN ? result->reason : judged.doubt);
+    return is_outranked || kind == INTERFERENCE_KIND_COUNT ? NULL : interference_row_of(kind)->word;
+}
+
+bool run_doubts_warn(const struct run_spec *spec, const struct run_result *result)
+{
+    const char *word = run_doubts_find(spec, result);
+    if (word != NULL) {
+        warn("the result of this run", word);
     }
-    warn("the result of this run", word);
-    return true;
+    return word != NULL;
 }
 
 /* A doubt's claim is named like its entry of `accept`: the word, or "WORD: SUBJECT". */

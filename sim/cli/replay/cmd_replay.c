@@ -3,6 +3,7 @@
  * squall replay: one seed again, exactly. Its digest is compared with the one that results.sqlite
  * remembers; it can be stopped at an instant or just before the failure, and traced. */
 #include "analysis/run/run_verdict.h"
+#include "analysis/outcome/standing.h"
 #include "sim/base/outfile.h"
 #include "sim/base/diagnostics.h"
 #include "sim/cli/private_file.h"
@@ -30,6 +31,7 @@
 #include "sim/base/units.h"
 #include "sim/campaign/campaign.h"
 #include "sim/cli/run_choice.h"
+#include "sim/cli/run_doubts.h"
 #include "sim/debug/breakpoint.h"
 #include "sim/debug/disk_history.h"
 #include "sim/debug/log_lines.h"
@@ -123,6 +125,14 @@ static bool find_doubts(const struct replay_arguments *arguments, const struct r
            single_run_warn(spec, result, &doubts->lines, &doubts->warnings, err);
 }
 
+static void print_failures(const struct run_result *result, const char *doubt)
+{
+    if (result->verdict == VERDICT_FAIL && doubt[0] != '\0') {
+        printf("  squall withdrew these failures, because of the doubt %s:\n", doubt);
+    }
+    print_violations(&result->violations);
+}
+
 /* The caller sets the result and the extent of `replayed`. */
 static int tell(const struct replay_arguments *arguments, struct opened *opened,
                 struct replayed replayed, struct mismatch_rerun rerun)
@@ -174,7 +184,7 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
         printf("  This verdict covers only the checks. For the verdict on recovery, omit %s.\n",
                is_arm ? "--arm" : "--trace and --record");
     }
-    print_violations(&result->violations);
+    print_failures(result, judged.doubt);
     fputs(text_of(&arguments->crossed), stdout);
     print_and_release(&doubts.lines);
     if (limit_note_lacking(result) != NULL) {
@@ -273,7 +283,13 @@ static void judge_arms(const struct seed_request *run, struct run_result *result
     if (probe_ns > 0) {
         printf("  probe length %s\n", units_format_duration(probe_ns, length, sizeof(length)));
     }
-    printf("  verdict %s\n", metastability_name(result->metastability));
+    const char *doubt =
+        result->verdict == VERDICT_FAIL ? run_doubts_find(&cell->spec, result) : NULL;
+    printf("  verdict %s", metastability_name(result->metastability));
+    if (doubt != NULL) {
+        printf(STANDING_MARK, doubt);
+    }
+    putchar('\n');
 }
 
 static void open_runner(struct runner *runner, const struct replay_arguments *arguments)

@@ -4,6 +4,7 @@
 #include "reports/story/write_story.h"
 #include "sim/base/units.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/run_doubts.h"
 #include "sim/worker/run/rerun.h"
 
 #include <string.h>
@@ -14,11 +15,12 @@ uint32_t replay_stories_parse_reruns(struct argp_state *state, const char *text)
 }
 
 static void add_story(const struct seed_request *telling, const struct result_violation *violation,
-                      struct cause_search search, struct text *out)
+                      struct cause_search search, const char *doubt, struct text *out)
 {
     struct story story;
     story_init(&story);
     failure_trace_make(telling, violation, search, &story);
+    story.withdrawn_by = doubt;
     text_printf(out, "  events %s the failure of %s:\n",
                 failure_trace_is_command(telling->spec, violation->check) ? "before"
                                                                           : "that led to",
@@ -47,6 +49,7 @@ void replay_stories_write(const struct seed_request *telling, const struct run_r
 {
     const struct result_violation *first = result_first_violation(result);
     const struct result_violation *seen = NULL;
+    const char *doubt = first != NULL ? run_doubts_find(&telling->cell->spec, result) : NULL;
     struct cause_search search = {.reruns_max = arguments->reruns, .json = &arguments->disk_cause};
     struct story of_fault;
     struct text later;
@@ -56,7 +59,7 @@ void replay_stories_write(const struct seed_request *telling, const struct run_r
         seen = violation->operation_count > 0 && !violation->is_known ? violation : NULL;
     }
     if (seen != NULL && seen != first) {
-        add_story(telling, seen, search, &later);
+        add_story(telling, seen, search, doubt, &later);
     }
     if (first != NULL) {
         if (later.length > 0 && failure_trace_is_command(telling->spec, first->check)) {
@@ -67,7 +70,8 @@ void replay_stories_write(const struct seed_request *telling, const struct run_r
         search.fault_reruns_max = arguments->reruns;
         search.fault_json = &arguments->guilty_fault;
         search.fault_story = &of_fault;
-        add_story(telling, first, search, out);
+        add_story(telling, first, search, doubt, out);
+        of_fault.withdrawn_by = doubt;
         text_add(out, of_fault.events.count > 0 ? "  events around the guilty fault:\n" : "");
         story_write_text(&of_fault, out);
         story_release(&of_fault);

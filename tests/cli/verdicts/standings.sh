@@ -53,6 +53,10 @@ faults: [{name: stall, kind: NodeChaos, action: pause, at: 10s, duration: 4s}]
 END
 eventually=--set='checks=[eventually: {predicate: "goodput >= 0.8 * baseline", within: 10s, name: recovers}]'
 withdraws unknown-cpus pause.yaml "$eventually"
+for form in text mermaid svg; do
+    squall trace pause.yaml --allow-processes --seed 1 "$eventually" --to $form >story 2>"$log"
+    expect 0 unknown-cpus '!FAIL' -- cat story
+done
 for command in trace 'pinpoint -j1 --continuations 1' 'shrink -j1 --max-runs 3'; do
     # shellcheck disable=SC2086 # the command has options
     debug=(squall $command pause.yaml --allow-processes --seed 1 "$eventually")
