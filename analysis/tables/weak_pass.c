@@ -112,11 +112,15 @@ static const char *find_accepted(struct tabling *tabling, struct outcome_reach *
     const struct run_spec *spec = tabling->asked->cells[0].spec;
     for (uint32_t i = 0; i < outcome->findings->count; i++) {
         const struct outcome_finding *finding = &outcome->findings->items[i];
+        /* A repetition has made up for a spoiled run, and one lost call hides no other. */
+        const int64_t hiding = finding->runs - finding->spoiled_runs;
         const bool is_frequent =
-            finding->is_accepted && !finding->is_of_image && finding->runs * 2 > outcome->runs;
+            finding->is_accepted && !finding->is_of_image && hiding * 2 > outcome->runs;
         for (uint32_t k = 0; is_frequent && k < spec->known_count; k++) {
             const char *pattern = spec->known[k].signature;
-            if (pattern != NULL && signature_matches(pattern, finding->signature)) {
+            const bool names_call =
+                pattern != NULL && pattern[signature_stem_length(pattern)] != '\0';
+            if (pattern != NULL && !names_call && signature_matches(pattern, finding->signature)) {
                 reach->weakness = "frequent-known-bug";
                 return arena_printf(tabling->arena,
                                     "%lld of %lld runs had the accepted failure '%s', which can "

@@ -109,16 +109,21 @@ static void print_accepted(const struct outcome_findings *findings, const char *
     }
 }
 
-void text_spoiled(const struct outcome *outcome, FILE *out)
+void text_known_bugs(const struct outcome *outcome, FILE *out)
 {
     for (uint32_t i = 0; outcome->findings != NULL && i < outcome->findings->count; i++) {
         const struct outcome_finding *finding = &outcome->findings->items[i];
         if (finding->spoiled_runs > 0 && !finding->is_of_image) {
             print_text("  note: the known bug '", finding->signature, out);
             fprintf(out,
-                    "' spoiled %lld of %lld runs, so squall checked repetitions with other fault "
-                    "times.\n",
+                    "' spoiled %lld of %lld runs, so squall checked repetitions with other random "
+                    "choices.\n",
                     (long long)finding->spoiled_runs, (long long)outcome->runs);
+        } else if (finding->is_accepted && !finding->is_of_image && outcome->status != EXIT_HELD) {
+            /* The answer names it only in a PASS, but it may be why a check is undecided. */
+            print_text("  note: the known bug '", finding->signature, out);
+            fprintf(out, "' occurred in %lld of %lld runs.\n", (long long)finding->runs,
+                    (long long)outcome->runs);
         }
     }
 }
@@ -223,7 +228,7 @@ void text_findings(const struct asked *asked, const struct outcome *outcome, boo
     if (findings != NULL) {
         print_accepted(findings, gap, out);
         fputs(findings->unmatched_count > 0 ? gap : "", out);
-        text_spoiled(outcome, out);
+        text_known_bugs(outcome, out);
         text_unmatched(outcome, out);
     }
 }

@@ -13,8 +13,8 @@ void text_findings(const struct asked *asked, const struct outcome *outcome, boo
                    FILE *out);
 /* For the default summary: one run for each kind of failure, the unexpected ones first. */
 void text_failures(const struct asked *asked, const struct outcome *outcome, FILE *out);
-/* The notes about known bugs whose runs were repeated. An outage test names those of images. */
-void text_spoiled(const struct outcome *outcome, FILE *out);
+/* Names the known bugs that spoiled runs, and all others if the campaign did not pass. */
+void text_known_bugs(const struct outcome *outcome, FILE *out);
 /* The warnings about known bugs that no run showed. */
 void text_unmatched(const struct outcome *outcome, FILE *out);
 

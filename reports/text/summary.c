@@ -103,7 +103,7 @@ static bool add_warnings(struct screen *screen, struct results *results, const s
                                                            .rank = RANK_WARNING,
                                                            .entries_wanted = LIST_MAX,
                                                            .entries_max = ROWS_MAX});
-    text_spoiled(outcome, out);
+    text_known_bugs(outcome, out);
     text_warnings(outcome, out);
     text_reach_warning(outcome, out);
     text_software(outcome, true, out);

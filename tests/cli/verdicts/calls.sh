@@ -74,7 +74,7 @@ brief=(--set 'outages={case: kill-east, minDuration: 6s, maxDuration: 6s, within
 commands='missing-calls worker/east:80 GET /commands' jobs='missing-calls worker/east:80 GET /jobs' stem='requests-recover worker'
 new() { echo "[.findings[] | select(.accepted | not) | .signature] == [\"$1\"]"; }
 expect_outcome 1 "$(new "$stem $commands")" '.findings[0].runs == 2' -- loops commands '' "${brief[@]}" --seeds 1..2
-expect_outcome 0 '.findings[0].accepted' -- loops commands "$stem $commands" "${brief[@]}"
+expect_outcome 0 '.findings[0].accepted' '.coverage.weakness == null' -- loops commands "$stem $commands" "${brief[@]}"
 expect_outcome 1 "$(new "$stem $jobs")" -- loops jobs "$stem $commands" "${brief[@]}"
 expect_outcome 1 "$(new "$stem $jobs")" '.causes[0].text | test("GET /jobs")' -- loops commands+jobs "$stem $commands" "${brief[@]}"
 expect_outcome 0 '.unmatched_signatures == []' -- loops commands+jobs "$stem" "${brief[@]}"

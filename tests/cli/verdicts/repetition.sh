@@ -142,6 +142,7 @@ expect_outcome 3 'all(.findings[]; .accepted)' -- campaign synced.yaml --set 'kn
     --set 'system.groups.store.options.command=[busybox, sh, -c, "mkdir lock && sync && exec $0 store", ./notes]'
 expect 0 'process.runs exited' -- command squall run locked.yaml --allow-processes -j1 --restart
 seed=$(rows out/locked/results.sqlite "SELECT seed FROM run JOIN note USING(run_id) WHERE kind='spoiled-run'")
+expect 3 'process.runs exited' -- command squall run locked.yaml --allow-processes -j1 "$early" --seed 1 --out always
 
 # A fork of a shared boot is repeated too.
 lossy=(locked.yaml --set system.options.environment.UNSYNCED=1 --set 'checks=[always: no-lost-acked-write]' --seed "$seed")
