@@ -117,8 +117,10 @@ static void on_check_violation(void *context, const struct check *check,
                                            ? signature_of_foreign(check->name, message)
                                            : signature_of_check(check->name, place->anomaly);
     const struct judge_finding finding = {check->name, place, message, signature};
-    /* Operations with wrong results violate safety, whichever node is down. */
-    const bool is_liveness = check->ops->needs_time && place->operation_count == 0;
+    /* Operations with wrong results violate safety, whichever node is down. The crash of a plugin
+     * has no `ops`. */
+    const bool is_liveness =
+        check->ops != NULL && check->ops->needs_time && place->operation_count == 0;
     struct text why;
     text_init(&why);
     if (is_liveness && judge_is_prevented(context, &finding, &why)) {
