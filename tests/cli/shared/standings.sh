@@ -24,7 +24,7 @@ withdraws()
     for format in $formats; do
         holds "the format $format does not name $word" grep -q "$word" "run.$format"
     done
-    check_json "the results of $word" outcome run.json ".cells[0].withdrawn_by == \"$word\"" '.causes == []' '.downtime == []' \
+    check_json "$word" outcome run.json ".cells[0].withdrawn_by == \"$word\"" '.causes == []' '.downtime == []' \
         'all(.outages[], .outage_loads[]; .recovery != "never" and .recovery != "late")' \
         "all((.failures[] | select(.verdict == \"fail\")), .findings[], (.checks[] | select(.fail > 0)); .withdrawn_by == \"$word\")"
     holds "the Markdown table does not mark $word" grep -q "^| [^|]*${word}[^|]* | UNKNOWN | 1 |" run.markdown
