@@ -4,8 +4,8 @@
  *
  *   * An expected violation must occur in at least one run, and no other check may fail.
  *   * An expected verdict of the recovery test must occur in the required share of the runs.
- *   * Unless a violation is expected, a run that died fails the cell, and an undecided run makes it
- *     UNKNOWN.
+ *   * A run that died fails the cell, unless its death is the expected violation.
+ *   * An undecided run makes the cell UNKNOWN, unless a violation is expected.
  *
  * For example, with `expect: {violated: linearizable}`, one such violation in 20 runs is a PASS. No
  * violation is a FAIL, or UNKNOWN if a limit ended a run before it could show one. */

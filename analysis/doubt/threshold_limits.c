@@ -4,8 +4,7 @@
  * a threshold becomes UNKNOWN. There are two cases:
  *
  * 1. squall's limit on CPU time or events ended every run early. Complete runs might have had a
- *    better rate or percentile. This does not excuse a threshold on a minimum or maximum, which
- *    more time could not repair.
+ *    better rate or percentile. This does not excuse a threshold on a minimum or maximum.
  * 2. squall made a server fail, could not log in, or itself rejected the requests that failed. This
  *    does not excuse a threshold on lost writes.
  *

@@ -10,8 +10,10 @@
  * install a snapshot. The estimate is 2 in 100.
  *
  * To save time, several runs may continue from one start-up of the system (a boot). They are not
- * independent, so the estimate then counts boots instead of runs. This file also words how many
- * runs had events such as a leader change. */
+ * independent, so the estimate then counts boots instead of runs. Something counts as unique if
+ * its runs could all belong to one boot, which errs toward running more seeds.
+ *
+ * This file also words how many runs had events such as a leader change. */
 #include "analysis/outcome/findings.h"
 #include "analysis/outcome/reach.h"
 #include "analysis/tables/tabling.h"

@@ -5,8 +5,9 @@
  * other random choices (sim/worker/run/repetition.c).
  *
  * By default, the command shows the repetition that decided the verdict. It shows the first run if
- * that run's digest (the hash that identifies it) is asked for: by --expect-hash, or else by a
- * replay bundle or the stored results. Releases before 0.8.0 always stored that digest.
+ * the expected digest (the hash that identifies a run) is the first run's. That digest comes from
+ * the first of these that has one: --expect-hash, a replay bundle, the stored results. So results
+ * of releases before 0.8.0, which have only first runs, still replay as they were stored.
  *
  * Example: seed 1 meets a known crash, and its repetition loses a write. `trace --seed 1` shows the
  * lost write. With --expect-hash and the first run's digest, it shows the crash. */

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Finds the programs that a test may run, so that a test that has passed runs again when one of them changes.
 
-They are the binaries that make builds for the test, the servers in build/servers, and some installed Debian packages. A
-package counts if it is essential, if it is a library, if the build files name it, or if such a package depends on it.
+They are the binaries that make builds for the test, the servers in build/servers, the commands in PATH that the test
+names, and some installed Debian packages. A package counts if it is essential, if it is named like a library, if the
+build files name it, or if such a package depends on it.
 
 For example, after an upgrade of libsqlite3-0 or jq, `tests/run --resume` runs all tests again. After an upgrade of only
 an editor, it still skips those that have passed."""
