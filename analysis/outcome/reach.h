@@ -4,6 +4,9 @@
 #ifndef SQUALL_ANALYSIS_REACH_H
 #define SQUALL_ANALYSIS_REACH_H
 
+#include <stdbool.h>
+#include <stdint.h>
+
 struct reach_probe {
     const char *name;
     const char *description; /* "": none */

@@ -7,7 +7,6 @@
 #include "analysis/outcome/status.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/units.h"
-#include "sim/cli/cli.h"
 #include "sim/cli/replay/bisect.h"
 #include "sim/cli/replay/replay_arguments.h"
 #include "sim/debug/copy_files.h"

@@ -58,7 +58,7 @@ for form in text mermaid svg; do
     expect 0 unknown-cpus '!FAIL' -- cat story
 done
 for command in trace 'pinpoint -j1 --continuations 1' 'shrink -j1 --max-runs 3'; do
-    # shellcheck disable=SC2086 # the command has options
+    # shellcheck disable=SC2206 # the command has options
     debug=(squall $command pause.yaml --allow-processes --seed 1 "$eventually")
     expect 0 @doubted-run -- "${debug[@]}"
     expect 0 '!@doubted-run' -- "${debug[@]}" --set system.groups.app.options.cpus=1
