@@ -300,7 +300,8 @@ CREATE TABLE IF NOT EXISTS hop_window(
   in_flight INTEGER, in_flight_max INTEGER, mean_ns INTEGER, p50_ns INTEGER, p99_ns INTEGER,
   PRIMARY KEY(run_id,ord,t_ns)) STRICT, WITHOUT ROWID;
 -- what led to the first violation of some failing runs, as a diagram shows it: who did what, or sent it to whom, and
--- until when; marked: it was lost. First a row of the kind 'lane' for each column; never hashed
+-- until when; marked: it was lost. First a row of the kind 'lane' for each column; never hashed.
+-- A marked 'explanation' is shown above the events.
 CREATE TABLE IF NOT EXISTS story(
   run_id INTEGER NOT NULL REFERENCES run ON DELETE CASCADE, ord INTEGER NOT NULL, kind TEXT NOT NULL,
   start_ns INTEGER NOT NULL, end_ns INTEGER, who TEXT NOT NULL, whom TEXT NOT NULL,

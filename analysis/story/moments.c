@@ -34,14 +34,16 @@ static void push_event(const struct story *story, const struct story_event *even
     }
 }
 
-static void push_explanation(const struct story *story, struct vec *moments)
+/* The lines of the preface are stored as marked lines of the explanation. */
+static void push_explanation(const struct text *lines, bool is_preface, struct vec *moments)
 {
     struct text line;
     text_init(&line);
-    for (const char *rest = text_of(&story->explanation); text_next_line(&rest, &line);) {
+    for (const char *rest = text_of(lines); text_next_line(&rest, &line);) {
         struct result_moment *moment = push(moments, explanation_kind);
         if (moment != NULL) {
             result_copy_text(moment->text, sizeof(moment->text), text_of(&line));
+            moment->is_marked = is_preface;
         }
     }
     text_release(&line);
@@ -64,7 +66,8 @@ void moments_of(const struct story *story, struct vec *moments)
             moment->start_ns = story->left_out[i];
         }
     }
-    push_explanation(story, moments);
+    push_explanation(&story->preface, true, moments);
+    push_explanation(&story->explanation, false, moments);
     for (uint32_t i = 0; i < story->events.count; i++) {
         push_event(story, story_at(story, i), moments);
     }
@@ -122,7 +125,8 @@ void moments_read(const struct vec *moments, struct story *story)
                 story->left_out[kind] = (uint32_t)moment->start_ns;
             }
         } else if (strcmp(moment->kind, explanation_kind) == 0) {
-            text_printf(&story->explanation, "%s\n", moment->text);
+            text_printf(moment->is_marked ? &story->preface : &story->explanation, "%s\n",
+                        moment->text);
         } else if (story_kind_find(moment->kind, &kind)) {
             read_event(moment, kind, story);
         }

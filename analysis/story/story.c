@@ -23,6 +23,7 @@ void story_init(struct story *story)
     vec_init(&story->lanes, sizeof(struct story_lane), LANES_MAX);
     vec_init(&story->events, sizeof(struct story_event), STORY_EVENTS_MAX);
     text_init(&story->texts);
+    text_init(&story->preface);
     text_init(&story->explanation);
     text_add_bytes(&story->texts, "", 1); /* text 0 is that of an event without any */
 }
@@ -32,6 +33,7 @@ void story_release(struct story *story)
     vec_release(&story->lanes);
     vec_release(&story->events);
     text_release(&story->texts);
+    text_release(&story->preface);
     text_release(&story->explanation);
 }
 
@@ -40,6 +42,7 @@ void story_clear(struct story *story)
     vec_clear(&story->lanes);
     vec_clear(&story->events);
     text_clear(&story->texts);
+    text_clear(&story->preface);
     text_clear(&story->explanation);
     text_add_bytes(&story->texts, "", 1);
     memset(story->left_out, 0, sizeof(story->left_out));
@@ -288,6 +291,7 @@ void story_choose(const struct story *whole, uint32_t most, struct story *chosen
         is_chosen[i] = is_chosen[i] || story_at(whole, i)->is_pinned;
     }
     copy(whole, is_chosen, chosen);
+    text_add(&chosen->preface, text_of(&whole->preface));
     text_add(&chosen->explanation, text_of(&whole->explanation));
     join_operations(chosen);
     free(is_chosen);

@@ -78,6 +78,7 @@ struct story {
     struct vec events;
     struct text texts;                   /* one after another, each with its NUL */
     uint32_t left_out[STORY_KIND_COUNT]; /* omitted events, by kind */
+    struct text preface; /* lines that readers need before the events, such as which run it is */
     struct text explanation;  /* of the violation: lines of text. A heading ends with a colon */
     const char *withdrawn_by; /* the doubt about its finding, which the caller sets; NULL: none */
 };

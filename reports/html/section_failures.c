@@ -59,19 +59,19 @@ static void add_failure(struct page *page, const char *label, const struct outco
 }
 
 /* The lines that follow a heading keep their breaks. */
-static void add_explanation(struct text *text, const struct story *story)
+static void add_explanation(struct text *text, const struct text *lines)
 {
     struct text line;
     bool has_heading = false;
     const char *before = "<p class=\"cause\">";
     text_init(&line);
-    for (const char *rest = text_of(&story->explanation); text_next_line(&rest, &line);) {
+    for (const char *rest = text_of(lines); text_next_line(&rest, &line);) {
         text_add(text, before);
         html_escape(text, text_of(&line));
         has_heading = has_heading || (line.length > 0 && line.data[line.length - 1] == ':');
         before = has_heading ? "<br>" : " ";
     }
-    text_add(text, story->explanation.length > 0 ? "</p>\n" : "");
+    text_add(text, lines->length > 0 ? "</p>\n" : "");
     text_release(&line);
 }
 
@@ -96,7 +96,8 @@ static void add_story(struct page *page, const struct outcome_failure *failure)
     text_printf(text, "seed 0x%" PRIx64 ": ", failure->seed);
     html_escape(text, failure->message);
     text_add(text, "</figcaption>");
-    add_explanation(text, &story);
+    add_explanation(text, &story.preface);
+    add_explanation(text, &story.explanation);
     text_add(text, "<div class=\"wide\">");
     story_write_svg(&story, STORY_WIDE, text);
     text_add(text, "</div><div class=\"narrow\">");

@@ -3,7 +3,6 @@
  * A story as terminal lines or as a Mermaid diagram. Both list the events in order. */
 #include "reports/story/write_story.h"
 
-#include "analysis/story/rerun.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 
@@ -89,15 +88,12 @@ static void print_who(const struct story *story, const struct story_event *event
 }
 
 /* Adds the lines that belong above the table, or those below it. */
-static void add_explanation(const struct story *story, bool is_above, struct text *out)
+static void add_explanation(const struct text *lines, bool is_above, struct text *out)
 {
     struct text line;
     bool has_heading = false;
     text_init(&line);
-    for (const char *rest = text_of(&story->explanation); text_next_line(&rest, &line);) {
-        if (text_glob(STORY_RERUN_PREFIX "*", text_of(&line)) != is_above) {
-            continue;
-        }
+    for (const char *rest = text_of(lines); text_next_line(&rest, &line);) {
         const bool is_heading = line.length > 0 && line.data[line.length - 1] == ':';
         text_add(out, is_above || (has_heading && !is_heading) ? "    " : "  ");
         add_plain(out, text_of(&line));
@@ -117,7 +113,7 @@ void story_write_text(const struct story *story, struct text *out)
         width = who.length > width ? who.length : width;
     }
     width = width < WHO_WIDTH_MAX ? width : WHO_WIDTH_MAX;
-    add_explanation(story, true, out);
+    add_explanation(&story->preface, true, out);
     if (story->events.count > 0) {
         text_printf(out, "    %-15s %-*s event (A > B is a message from A to B)\n", "time",
                     (int)width, "node/client");
@@ -138,7 +134,7 @@ void story_write_text(const struct story *story, struct text *out)
     if (who.length > 0) {
         text_printf(out, "    %s\n", text_of(&who));
     }
-    add_explanation(story, false, out);
+    add_explanation(&story->explanation, false, out);
     text_release(&who);
 }
 
@@ -160,6 +156,20 @@ static void add_mermaid(struct text *out, const char *string)
         }
     }
     text_release(&plain);
+}
+
+/* Adds each line as a note that spans all lanes. */
+static void add_wide_notes(const struct story *story, const struct text *lines, struct text *out)
+{
+    struct text line;
+    text_init(&line);
+    for (const char *rest = text_of(lines);
+         story->lanes.count > 0 && text_next_line(&rest, &line);) {
+        text_printf(out, "    Note over p0,p%u: ", story->lanes.count - 1);
+        add_mermaid(out, text_of(&line));
+        text_add(out, "\n");
+    }
+    text_release(&line);
 }
 
 static void add_note(const struct story *story, const struct story_event *event, struct text *out)
@@ -203,15 +213,10 @@ void story_write_mermaid(const struct story *story, struct text *out)
         text_printf(out, " (%s)\n", units_format_instant(event->start_ns, when, sizeof(when)));
         text_release(&end);
     }
+    add_wide_notes(story, &story->preface, out);
+    add_wide_notes(story, &story->explanation, out);
     struct text left;
     text_init(&left);
-    for (const char *rest = text_of(&story->explanation);
-         story->lanes.count > 0 && text_next_line(&rest, &left);) {
-        text_printf(out, "    Note over p0,p%u: ", story->lanes.count - 1);
-        add_mermaid(out, text_of(&left));
-        text_add(out, "\n");
-    }
-    text_clear(&left);
     story_add_left_out(story, &left);
     if (left.length > 0) {
         text_printf(out, "    %%%% %s\n", text_of(&left));

@@ -4,7 +4,6 @@
  * output of its check names only the data that the guilty fault has damaged. */
 #include "sim/worker/story/fault_story.h"
 
-#include "analysis/story/rerun.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/order.h"
@@ -172,18 +171,19 @@ static void write_finding(const struct guilt *guilt, struct story *story)
     story_set_text(story, event, text);
 }
 
-static void explain_reruns(const struct guilt *guilt, const struct scene *scene, struct text *out)
+static void explain_reruns(const struct guilt *guilt, const struct scene *scene,
+                           struct story *story)
 {
     char when[UNITS_BYTES];
     if (guilt->failing < guilt->suspects.count) {
-        text_printf(out,
-                    STORY_RERUN_PREFIX " in which no fault starts from %s on. Its values can "
-                                       "differ from the original failure.\n",
+        text_printf(&story->preface,
+                    "The events are those of a rerun in which no fault starts from %s on. Its "
+                    "values can differ from the original failure.\n",
                     units_format_instant(guilt_at(guilt, guilt->failing)->fault->start_ns, when,
                                          sizeof(when)));
     }
     if (guilt->verdict == GUILT_CONFIRMED) {
-        scene_explain_instead(scene, &guilt->instead, out);
+        scene_explain_instead(scene, &guilt->instead, &story->explanation);
     }
 }
 
@@ -209,7 +209,7 @@ void fault_story_make(struct guilt *guilt, struct story *story)
     scene_write(&scene, &whole);
     write_finding(guilt, &whole);
     guilt_explain(guilt, recording.step, &whole.explanation);
-    explain_reruns(guilt, &scene, &whole.explanation);
+    explain_reruns(guilt, &scene, &whole);
     story_choose(&whole, 0, story);
     story_release(&whole);
     story_release(&recording.output);
