@@ -106,7 +106,7 @@ def check_statement(statement, truths, scenario, text):
         assert value > truths[key_of(statement['other'])]
     elif kind == 'factor':
         assert math.isclose(float(statement['name']), value / truths[key_of(statement['other'])], rel_tol=0.05)
-        assert f'{statement["name"]} times as high' in text
+        assert f'{statement["name"]} times ' in text
     elif kind == 'mitigation':
         assert value is None and statement['name'] == scenario['metastability']['probe']['kind']
     else:

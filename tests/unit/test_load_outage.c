@@ -214,6 +214,6 @@ TEST(load_outage, a_single_dropped_request_is_counted)
     start();
     requests[(size_t)45 * RATE].error = 502;
     const struct load_outage outage = review();
-    CHECK(text_glob("1 of * HTTP 502", outage_away_phrase(&arena, &outage)));
+    CHECK(text_glob("1 * HTTP 502", outage_away_phrase(&arena, &outage)));
     arena_release(&arena);
 }

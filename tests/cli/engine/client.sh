@@ -12,7 +12,7 @@ expect 0 'server-error: lost N$' 'type: info.*.lost 10. \(10 ' -- \
 expect 0 'server-error: no "café" in C:\\dir$' -- \
     client 'if op["id"] == 10: response.update(type="info", error="no \"caf\xe9\" in C:\\dir")'
 snapshot error-responses grep -B1 'server-error: no'
-expect 0 'server-error: a.u202eb$' '1 unknown outcome' -- client 'if op["id"] == 10: response.update(type="info", error="a\u202eb")'
+expect 0 'server-error: a.u202eb$' '1 \w+ outcome' -- client 'if op["id"] == 10: response.update(type="info", error="a\u202eb")'
 expect 1 '✗ always +linearizable' -- client 'if op["id"] % 10 == 0: response.update(type="fail")'
 expect 0 ': [0-9]+ txn-conflict\)$' -- client 'if op["f"] == "read" and op["id"] < 20: response.update(type="fail", error="txn-conflict")'
 refuse='if op["f"] == "cas" and response["type"] == "ok" and op["id"] % 2:

@@ -74,7 +74,7 @@ given "{$leave, selector: {node: n1}, command: tell-cluster, runOn: {node: n1}, 
 sed -i 's/tell-cluster: /&: >removed; /; s/tell-cluster: \(.*\)/tell-cluster: |\n        \1/' cluster.yaml
 expect_outcome 0 'claim("healthy").status == 0' -- run
 given "{name: full, kind: StressChaos, action: memory, headroom: 64KiB, mode: all, at: 500ms, duration: 3s}, {$join, at: 1s}"
-expect 0 'n4 .*has joined' -- replay --until 3s
+expect 0 'n4 .* joined' -- replay --until 3s
 
 # A name for the group lists its members. A node that is still joining can leave.
 given "{$leave, selector: {node: n1}, at: 1s}, {$join, at: 2s}" '' \

@@ -85,7 +85,7 @@ place=$(grep -Eo 'pauses\+0x[0-9a-f]+' shrunk.yaml)
 holds 'shrink keeps one place' [ "$(wc -w <<<"$place")" -eq 1 ]
 line=$(grep -n '/\* the race \*/' "$source" | cut -d: -f1)
 replay=(squall replay shrunk.yaml --allow-processes)
-expect 1 "deposit at pauses.c:$line, at pauses\\+${place#*+}" 'work at pauses.c' -- "${replay[@]}"
+expect 1 "deposit at pauses.c:$line, .*pauses\\+${place#*+}" 'work at pauses.c' -- "${replay[@]}"
 number=$(sed -n 's/.*--pause \([0-9]*\).*/\1/p' "$log")
 expect 2 @missing-prerequisite -- "${replay[@]}" --pause 1
 expect 2 @conflicting-options -- "${replay[@]}" --gdb --pause 1 --until 1ms

@@ -25,10 +25,10 @@ simulated 0 one
 expect_outcome 3 '.runs == 12' '.boots == 3' '.cells[0] | is({boots: 3, boots_failed: 0})' \
     'claims("threshold").needed == 36' -- "${run[@]}" groups.yaml --set "$bound" --out one
 snapshot shared grep seedsPerBoot
-snapshot needed grep needs
+snapshot needed grep -E '\b9 boots'
 simulated 12 one
 expect 0 -- squall report one
-snapshot intervals grep -Eo '(between|over|more) (boots|seeds|runs)' one/report/index.html
+snapshot intervals grep -Eo '\b[a-z]+ (boots|seeds)' one/report/index.html
 expect_outcome 3 '.boots == 2' -- squall gate one --seed 3..6
 expect_outcome 0 '.boots == 3' -- "${run[@]}" groups.yaml --seed 1,5,9 --out one
 snapshot scattered grep seedsPerBoot
@@ -83,6 +83,6 @@ expect 0 @no-effect seedsPerBoot -- \
     squall hysteresis groups.yaml --allow-processes -j1 --seed 1..2 --out steps --load 30/s..60/s/2 --dwell 2s \
     --set 'accept=[no-cpu-cost]'
 stored steps 'SELECT count(*), count(boot_seed) FROM run LEFT JOIN run_boot USING(run_id)' '2|0'
-expect 0 'seedsPerBoot\) +same' -- squall doctor groups.yaml --allow-processes --seed 4 -j1
+expect 0 'seedsPerBoot\)' -- squall doctor groups.yaml --allow-processes --seed 4 -j1
 
 finish

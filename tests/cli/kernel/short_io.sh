@@ -27,7 +27,7 @@ for case in read-once:read:write read-until-empty:read:write write-once:write:re
 done
 expect 0 -- try read-once '' --set 'faults=[]'
 for method in read write; do
-    expect 1 "short-io cut a $method to [0-9]+ of [0-9]+ bytes" -- squall replay s.yaml --allow-processes --seed 1 \
+    expect 1 "short-io cut a $method [a-z]+ [0-9]+ [a-z]+ [0-9]+ bytes" -- squall replay s.yaml --allow-processes --seed 1 \
         --set "system.options.command=[./short, $method-once]" \
         --set "faults=[{name: f, kind: StressChaos, action: short-io, at: 0s, duration: forever, methods: [$method]}]"
 done

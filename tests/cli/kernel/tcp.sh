@@ -154,7 +154,7 @@ between 2 3 resent 1000 "$(cut 'duration: 9s')"
 # A window update that a dead host does not acknowledge neither delays keepalive nor ends the connection.
 probes=$(setting client 'net.ipv4.tcp_keepalive_time: 3, net.ipv4.tcp_keepalive_intvl: 1, net.ipv4.tcp_keepalive_probes: 2, net.ipv4.tcp_retries2: 6')
 between 5000 5100 keepalive 80000 "$probes" "$(stop power-loss 1s forever)"
-expect 3 'ended at 600[.s]' '!result: ' -- client silent 80000 "$probes" "$(stop power-loss 1s forever)"
+expect 3 'ended \w+ 600[.s]' '!result: ' -- client silent 80000 "$probes" "$(stop power-loss 1s forever)"
 # A host that has rebooted resets a FIN.
 between 2000 2100 half 1000 "$(stop power-loss 1s 500ms)"
 

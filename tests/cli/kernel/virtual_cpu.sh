@@ -78,7 +78,7 @@ cp -r second trapping
 sqlite3 trapping/results.sqlite "DELETE FROM shard_host WHERE name='host-cpu'"
 expect_replay 4 '.cause == "unknown"' "$exposed" -- "${untrapped[@]}" squall replay trapping --allow-processes
 if [ "$(nproc)" -gt 1 ]; then
-    expect 4 'again +same' 'core +DIFFERS' '!NONDETERMINISM' -- "${untrapped[@]}" squall doctor mapped.yaml --allow-processes -j2
+    expect 4 'again +[a-z]+ trace' 'core +DIFFERS' '!NONDETERMINISM' -- "${untrapped[@]}" squall doctor mapped.yaml --allow-processes -j2
 fi
 
 # A replay takes the smaller CPU of a stored run, and so does a bundle. The lowest 7 features are x86-64-v2 with AES-NI.

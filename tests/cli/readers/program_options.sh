@@ -47,7 +47,7 @@ given "healthcheck: {test: 'true'}" 'sweep: {system.options.healthcheck.intervl:
 expect 2 @unknown-key=interval -- check
 given "healthcheck: {test: 'true'}" 'faultMix: {}'
 expect 2 @unknown-key=interval -- check --set 'system.faultModel={options: {healthcheck.intervl: [1s]}}'
-expect 3 'ready after 7\.' -- squall replay s.yaml --allow-processes --seed 1 --program-log \
+expect 3 'ready \w+ 7\.' -- squall replay s.yaml --allow-processes --seed 1 --program-log \
     --set 'system.faultModel={options: {healthcheck.interval: [7s]}}'
 
 # digest OPTIONS: the digest of one run.
@@ -68,7 +68,7 @@ given "healthcheck: {test: 'true', interval: 1234ms}"
 expect 0 -- run --out old --set 'accept=[nothing-checked]'
 sqlite3 old/results.sqlite "UPDATE scenario SET yaml = replace(yaml, '[1234ms]', '[9s, 1234ms]')"
 stored old "SELECT count(*) FROM scenario WHERE yaml LIKE '%[9s, 1234ms]%'"
-expect 0 'ready after 1\.2' -- squall replay old --allow-processes --seed 1 --program-log
+expect 0 'ready \w+ 1\.2' -- squall replay old --allow-processes --seed 1 --program-log
 
 # ---------------------------------------------------------------------------------------------- readiness
 crash='faults: [{name: crash, kind: NodeChaos, action: kill, at: 1s, duration: 500ms}]'

@@ -34,10 +34,10 @@ second="SELECT group_concat(label) FROM (SELECT label FROM run JOIN cell USING (
 expect_outcome 0 '.runs == 6 and .missing == 0' -- site --out all
 stored all "$second" outage=random
 expect_outcome 0 '.runs == 6' -- squall gate all
-expect 0 ' 6 runs' -- squall plan site.yaml --allow-processes
-expect 0 ' 15 runs' -- squall plan site.yaml --allow-processes --seed 1..3
-expect 0 ' 8 runs' -- squall plan site.yaml --allow-processes --set system.groups.idle.nodes=2
-expect 0 ' 6 runs' -- squall plan site.yaml --allow-processes --set system.groups.site.nodes=2
+expect 0 '= 6 ' -- squall plan site.yaml --allow-processes
+expect 0 '= 15 ' -- squall plan site.yaml --allow-processes --seed 1..3
+expect 0 '= 8 ' -- squall plan site.yaml --allow-processes --set system.groups.idle.nodes=2
+expect 0 '= 6 ' -- squall plan site.yaml --allow-processes --set system.groups.site.nodes=2
 for shard in 1 2; do
     expect 0 -- site --shard $shard/2 --record-only --out parts
 done

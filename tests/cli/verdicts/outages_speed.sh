@@ -75,7 +75,7 @@ expect_outcome 1 -- site --out one --seed 7 --recheck 100% \
 holds 'the story serves as recheck' test "$(spent repetitions)" = 1
 expect_json 0 'length > 0' -- query one 'SELECT 1 FROM story JOIN recheck USING (run_id)'
 expect_outcome 0 -- site --out both --seed 7 --set "$environment={ALWAYS: 1, LOST: 96, BACK: 104}" --set outages.kill=idle
-holds 'two suspicious cases share their run without faults' test "$(spent 'runs without')" = 1
+holds 'two suspicious cases share their run without faults' test "$(spent '[a-z ]* faults,')" = 1
 # A relapse within the 20 s keeps every seed running, and a slow recovery delays the end.
 expect_outcome 1 -- site --out early --seed 8 --set $environment.LOST=18 --set outages.case=kill-site
 expect_outcome 0 -- site --out slow --seed 8 --set $environment.LOST=0.1 --set $environment.BACK=30 --set outages.case=kill-site
@@ -92,7 +92,7 @@ expect_outcome 3 '.runs == 1' -- site --out futile --set load=null --set client=
 env -u CI TERM=xterm python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' \
     squall run site.yaml --allow-processes -j1 --seed 8 --out shown </dev/null >terminal.txt
 holds 'each row appears early, and again in the summary' \
-    test "$(grep -aoE '  (site|idle)  +[0-9a-z].* of 1' terminal.txt | awk '{ printf "%s ", $1 }')" = 'site idle site idle '
+    test "$(grep -aoE '  (site|idle)  +[0-9a-z].* [a-z]+ 1' terminal.txt | awk '{ printf "%s ", $1 }')" = 'site idle site idle '
 expect_json 0 ". == $(runs alone)" -- runs shown
 
 finish
