@@ -117,6 +117,8 @@ PHRASES(recovers, "goodput recovered in time", "goodput did not recover in time"
         "without timely recovery");
 /* Invariants of built-in models. */
 PHRASES(runs, "every program kept running", "a program stopped running", "with a stopped program");
+PHRASES(values, "every value was read back intact", "a read returned a corrupt value",
+        "with corrupt values");
 PHRASES(stays_available, "libraft kept running", "libraft stopped permanently on a node",
         "in which libraft stopped");
 PHRASES(watch_told, "watchers learned of every change", "a watcher missed a change",
@@ -139,6 +141,7 @@ const struct check_phrases *check_phrases_find(const char *name)
         {SPEC_OUTAGE_CHECK, &phrases_outages},
         {"recovers", &phrases_recovers},
         {"process.runs", &phrases_runs},
+        {"process.values", &phrases_values},
         {"raft.stays-available", &phrases_stays_available},
         {"tree.watch-told", &phrases_watch_told},
         {"living.view-is-fold", &phrases_view_is_fold},

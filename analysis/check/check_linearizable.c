@@ -209,7 +209,7 @@ static void judge_by_search(struct check *check, uint32_t object,
     op_history_init(&op_history);
     for (uint32_t i = 0; i < count; i++) {
         const struct zones_operation *from = &operations[i];
-        const int64_t value = (int64_t)from->value;
+        const int64_t value = from->value == 0 ? OP_HISTORY_NIL : (int64_t)from->value;
         struct op_history_operation *operation = op_history_add(
             &op_history, kv_history_at(&check->run->history, from->id)->process, from->start);
         operation->id = from->id;

@@ -108,6 +108,16 @@ static void count_operation(struct evidence *evidence, const struct sq_operation
         }
     }
     const bool is_ok = operation->outcome == SQ_OUTCOME_OK;
+    const bool writes_nothing =
+        operation->kind == SQ_KV_UPDATE
+            ? operation->argument == 0
+            : updates == 1U << SQ_STEP_WRITE && operation->steps[0].value == 0;
+    if (writes_nothing && load->delete_share > 0) {
+        count(&evidence->steps[SQ_STEP_DELETE], is_ok, status_failure_of(operation));
+        if (load->delete_share < RNG_ALWAYS) {
+            return; /* it must not stand in for writes that all fail */
+        }
+    }
     if (is_read) {
         count(&evidence->reads, is_ok, status_failure_of(operation));
         evidence->malformed += is_ok && !record_is_whole(operation) ? 1 : 0;

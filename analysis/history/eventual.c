@@ -232,7 +232,7 @@ static void see_value(struct settled *settled, uint32_t operation,
     const bool is_nothing = value == OP_HISTORY_NIL;
     uint64_t hash;
     settled->finding->compared++;
-    if (is_nothing ? place->adder == NOBODY : find(settled, step->key, value, &hash) != NULL) {
+    if ((is_nothing && place->adder == NOBODY) || find(settled, step->key, value, &hash) != NULL) {
         return;
     }
     struct text *text = finding_violate(settled->finding, is_nothing ? "lost" : "unexpected",

@@ -47,6 +47,12 @@ static int64_t key_of(struct op_history *op_history, const struct run_spec *spec
     return value;
 }
 
+/* A delete writes nil. */
+static int64_t value_of(const struct run_spec *spec, bool is_write, uint64_t value)
+{
+    return is_write && value == 0 && spec_has_deletes(spec) ? OP_HISTORY_NIL : (int64_t)value;
+}
+
 void record_on_invoke(struct op_history *op_history, const struct run_spec *spec,
                       const struct sq_operation *operation)
 {
@@ -62,13 +68,13 @@ void record_on_invoke(struct op_history *op_history, const struct run_spec *spec
         const bool is_read = operation->kind == SQ_KV_READ;
         op_history_add_step(op_history, is_read ? SQ_STEP_READ : SQ_STEP_WRITE,
                             key_of(op_history, spec, operation->load, operation->key),
-                            (int64_t)operation->argument, 0);
+                            value_of(spec, !is_read, operation->argument), 0);
     }
     for (uint32_t i = 0; i < operation->step_count; i++) {
         const struct sq_step *step = &operation->steps[i];
-        op_history_add_step(op_history, step->kind,
-                            key_of(op_history, spec, operation->load, step->key),
-                            (int64_t)step->value, (int64_t)step->other);
+        op_history_add_step(
+            op_history, step->kind, key_of(op_history, spec, operation->load, step->key),
+            value_of(spec, step->kind == SQ_STEP_WRITE, step->value), (int64_t)step->other);
     }
 }
 

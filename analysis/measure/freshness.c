@@ -20,6 +20,8 @@ void freshness_init(struct freshness *freshness)
     vec_init(&freshness->operations, sizeof(struct freshness_past), OBJECTS_MAX);
     map_init(&freshness->writer_of);
     map_init(&freshness->audited);
+    map_init(&freshness->deleting);
+    map_init(&freshness->deleted);
 }
 
 void freshness_release(struct freshness *freshness)
@@ -28,6 +30,8 @@ void freshness_release(struct freshness *freshness)
     vec_release(&freshness->operations);
     map_release(&freshness->writer_of);
     map_release(&freshness->audited);
+    map_release(&freshness->deleting);
+    map_release(&freshness->deleted);
 }
 
 void freshness_begin(struct freshness *freshness)
@@ -36,11 +40,32 @@ void freshness_begin(struct freshness *freshness)
     vec_clear(&freshness->operations);
     map_clear(&freshness->writer_of);
     map_clear(&freshness->audited);
+    map_clear(&freshness->deleting);
+    map_clear(&freshness->deleted);
 }
 
 static uint64_t name_of(uint32_t object, uint64_t value)
 {
     return hash_mix(object + UINT64_C(1), value);
+}
+
+static bool is_delete(const struct kv_operation *operation)
+{
+    return operation->kind == SQ_KV_UPDATE && operation->value == 0;
+}
+
+static uint64_t find_or_zero(const struct map *map, uint32_t object)
+{
+    const uint64_t *found = map_find(map, object);
+    return found != NULL ? *found : 0;
+}
+
+/* The latest moment at which the object may have lost its value; 0: it was never deleted. */
+static uint64_t deleted_at(const struct freshness *freshness, uint32_t object)
+{
+    return find_or_zero(&freshness->deleting, object) > 0
+               ? KV_PENDING
+               : find_or_zero(&freshness->deleted, object);
 }
 
 void freshness_on_invoke(struct freshness *freshness, const struct kv_history *history, uint64_t id)
@@ -52,7 +77,10 @@ void freshness_on_invoke(struct freshness *freshness, const struct kv_history *h
         vec_append(&freshness->objects, &nobody);
     }
     vec_append(&freshness->operations, vec_at(&freshness->objects, mine->object));
-    if (mine->kind == SQ_KV_UPDATE) {
+    if (is_delete(mine)) {
+        map_put(&freshness->deleting, mine->object,
+                find_or_zero(&freshness->deleting, mine->object) + 1);
+    } else if (mine->kind == SQ_KV_UPDATE) {
         uint64_t name = name_of(mine->object, mine->value);
         bool is_again = map_find(&freshness->writer_of, name) != NULL;
         map_put(&freshness->writer_of, name, is_again ? NOBODY : id);
@@ -77,7 +105,7 @@ bool freshness_is_overwritten(const struct freshness *freshness, const struct kv
 {
     const uint64_t *writer = map_find(&freshness->writer_of, name_of(object, value));
     if (value == 0) {
-        return writer == NULL;
+        return deleted_at(freshness, object) <= kv_history_at(history, update)->start;
     }
     if (writer == NULL || *writer == NOBODY) {
         return false; /* never written, or not by one: for `linearizable` to judge */
@@ -92,8 +120,14 @@ struct freshness_verdict freshness_on_complete(struct freshness *freshness,
 {
     const struct kv_operation *mine = kv_history_at(history, id);
     struct freshness_verdict verdict = {.update = NOBODY};
+    if (is_delete(mine) && mine->outcome != SQ_OUTCOME_INFO) {
+        --*map_find(&freshness->deleting, mine->object);
+    }
     if (mine->outcome != SQ_OUTCOME_OK) {
         return verdict;
+    }
+    if (is_delete(mine)) {
+        map_put(&freshness->deleted, mine->object, mine->finish);
     }
     if (mine->kind == SQ_KV_UPDATE) {
         struct freshness_past *past = vec_at(&freshness->objects, mine->object);
@@ -114,13 +148,13 @@ struct freshness_verdict freshness_on_complete(struct freshness *freshness,
     return verdict;
 }
 
-/* When the write that a read returned had ended; 0: it returned nothing. */
+/* When the write that a read returned had ended; 0: it returned the initial state. */
 static uint64_t written_at(const struct freshness *freshness, const struct kv_history *history,
                            const struct kv_operation *read)
 {
     const uint64_t *writer = map_find(&freshness->writer_of, name_of(read->object, read->value));
-    if (read->value == 0 && writer == NULL) {
-        return 0;
+    if (read->value == 0) {
+        return deleted_at(freshness, read->object);
     }
     return writer == NULL || *writer == NOBODY ? KV_PENDING
                                                : kv_history_at(history, *writer)->finish;

@@ -4,7 +4,8 @@
  * newer? For a read R let S be the latest invocation among the acknowledged updates of its object
  * that completed before R was invoked. R is stale when it saw nothing, or a value whose every write
  * finished before S. A value written twice, or by an operation that never completed, is no
- * evidence.
+ * evidence. A delete is an update with the value 0. R may see nothing if a delete that has not
+ * failed did not finish before S.
  *
  * This is the freshness of a regular register (Lamport 1986), and what t-visibility counts (Bailis
  * et al., VLDB 2012). */
@@ -40,6 +41,8 @@ struct freshness {
     struct vec operations;
     struct map writer_of; /* (object, value) -> operation id */
     struct map audited;   /* objects of which the audit has read what is left */
+    struct map deleting;  /* object -> its deletes that are open, or whose outcome is unknown */
+    struct map deleted;   /* object -> finish of its last acknowledged delete */
 };
 
 struct freshness_verdict {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Operation generation. Every written value is unique in the run: it combines the load with the
- * ordinal of the operation or step.
+ * ordinal of the operation or step. A delete is a write of 0, which is what a read of a missing key
+ * returns.
  *
  * Pairs (update-then-read). A user alternates between updating a key and reading the same key, one
  * think time apart. It consumes the same random numbers as otherwise, and ignores those for the
@@ -20,8 +21,7 @@
 
 #include <stdlib.h>
 
-#define ORDINAL_BITS 40
-#define AMOUNT_MAX   5 /* largest transfer, as in Jepsen's bank */
+#define AMOUNT_MAX 5 /* largest transfer, as in Jepsen's bank */
 
 void workload_init(struct workload *workload, const struct spec_load *spec, uint32_t load,
                    struct zipf_cache *cache)
@@ -40,14 +40,15 @@ void workload_init(struct workload *workload, const struct spec_load *spec, uint
 void workload_release(struct workload *workload)
 {
     session_free(workload->session);
+    values_release(&workload->stored);
     free(workload->keys);
     workload->keys = NULL;
 }
 
 static uint64_t value_of(const struct workload *workload, uint64_t ordinal)
 {
-    ASSERT(ordinal >> ORDINAL_BITS == 0);
-    return (uint64_t)workload->load << ORDINAL_BITS | ordinal;
+    ASSERT(ordinal >> WORKLOAD_ORDINAL_BITS == 0);
+    return (uint64_t)workload->load << WORKLOAD_ORDINAL_BITS | ordinal;
 }
 
 uint64_t workload_new_value(struct workload *workload)
@@ -126,6 +127,13 @@ static enum asked draw_kind(const struct workload *workload, struct rng *kinds)
     return ASKED_READ;
 }
 
+/* A load without deletes draws nothing. */
+static bool draw_delete(const struct workload *workload, struct workload_source *source)
+{
+    const uint64_t share = workload->spec->delete_share;
+    return share > 0 && rng_chance(&source->amounts, share);
+}
+
 /* Overrides the random choices with the fields of the logged request. */
 static void follow_log(struct workload *workload, uint32_t index, struct sq_operation *operation)
 {
@@ -162,6 +170,10 @@ static void draw_request(struct workload *workload, struct workload_source *sour
         operation->kind = SQ_KV_UPDATE;
         operation->key = asked == ASKED_INSERT ? workload->key_count++ : key;
         operation->argument = value;
+        if (asked == ASKED_UPDATE && draw_delete(workload, source)) {
+            operation->argument = 0;
+            workload->value_bytes = 0;
+        }
         break;
     case ASKED_SCAN:
         operation->kind = SQ_KV_STEPS;
@@ -282,6 +294,9 @@ static struct sq_step draw_step(struct workload *workload, struct workload_sourc
         step.value = 1 + rng_below(&source->amounts, AMOUNT_MAX);
     } else if (step.kind == SQ_STEP_TAKE) {
         step.value = is_update ? pick_value(key, source) : 0;
+    } else if (step.kind == SQ_STEP_WRITE && draw_delete(workload, source)) {
+        key->last_but_one = key->last;
+        key->last = 0;
     } else if (is_update && step.kind != SQ_STEP_ID) {
         step.value = write_value(workload, key);
     } else if (spec->workload == SPEC_WORKLOAD_LOG) {

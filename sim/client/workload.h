@@ -11,6 +11,7 @@
 
 #include "sim/base/rng.h"
 #include "sim/client/keys.h"
+#include "sim/client/values.h"
 #include "squall_check.h"
 
 /* Generator state of one source. */
@@ -47,9 +48,11 @@ struct workload {
     uint64_t next_value;
     struct spec_http_wire http; /* the HTTP request of the last generated operation */
     struct session *session;    /* of an HTTP load (session.h); NULL: it has none */
+    struct values stored; /* in the first load: those that any load has sent to a real program */
 };
 
-#define WORKLOAD_NO_ACTOR UINT32_MAX
+#define WORKLOAD_NO_ACTOR     UINT32_MAX
+#define WORKLOAD_ORDINAL_BITS 40 /* of a value. The index of its load is above them. */
 
 /* An operation of the workloads `watch` and `lock`. */
 struct workload_call {

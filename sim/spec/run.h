@@ -200,6 +200,13 @@ struct spec_access {
 
 #define SPEC_READ_BACK_USUAL UINT32_MAX /* it depends on the checks: sim/client/read_back.c */
 
+/* The key `valueFormat`. */
+enum spec_value_format {
+    SPEC_VALUES_AUTO, /* text for Redis, PostgreSQL and etcd, and otherwise numbers */
+    SPEC_VALUES_NUMBER,
+    SPEC_VALUES_TEXT,
+};
+
 struct spec_load {
     const char *name;
     enum spec_executor executor;
@@ -241,6 +248,8 @@ struct spec_load {
     uint32_t value_bytes;     /* padding of an update */
     bool is_trigger;          /* of the four arms: the control arm does without it */
     uint32_t region;          /* where its clients stand: index + 1; 0 = nowhere */
+    enum spec_value_format value_format;
+    uint64_t delete_share; /* of the writes. A delete is a write of the value 0. */
     struct spec_client client;
     struct spec_watch watch;
     struct spec_lock lock;
@@ -527,5 +536,14 @@ struct catalog {
      */
     const struct sq_name *shown;
 };
+
+static inline bool spec_has_deletes(const struct run_spec *spec)
+{
+    bool has_deletes = false;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        has_deletes |= spec->loads[i].delete_share > 0;
+    }
+    return has_deletes;
+}
 
 #endif

@@ -32,6 +32,8 @@ def perform(f, key, value):
     elif f in ("append", "send") or (f == "insert" and value not in items):
         items.append(value)
         return len(items) - 1
+    elif f == "delete":
+        values.pop(key, None)
     elif f == "dequeue" and items:
         return items.pop(0)
     elif f in ("list", "fetch"):

@@ -64,6 +64,32 @@ TEST(freshness, what_is_under_way_or_of_unknown_outcome_may_be_seen_or_not)
     fixture_release(&f);
 }
 
+TEST(freshness, a_key_may_be_missing_only_if_a_delete_can_be_its_last_update)
+{
+    static const struct {
+        enum sq_outcome outcome; /* of the delete */
+        bool is_written_again;
+        uint64_t seen;
+        double stale;
+    } cases[] = {{SQ_OUTCOME_OK, false, 0, 0},  {SQ_OUTCOME_OK, false, 10, 1},
+                 {SQ_OUTCOME_OK, true, 0, 1},   {SQ_OUTCOME_FAIL, false, 0, 1},
+                 {SQ_OUTCOME_INFO, true, 0, 0}, {SQ_OUTCOME_INFO, false, 10, 0}};
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct spec_threshold stale = threshold_of("gauge", "client.stale", "stale", "max < 1");
+        struct fixture f;
+        begin_with(&f, &stale, 1);
+        fixture_write(&f, 1, 10, SQ_OUTCOME_OK);
+        fixture_write(&f, 1, 0, cases[i].outcome);
+        if (cases[i].is_written_again) {
+            fixture_write(&f, 1, 11, SQ_OUTCOME_OK);
+        }
+        fixture_read(&f, 1, cases[i].seen);
+        fixture_finish(&f);
+        CHECK(metric_of(&f.result, "stale max") == cases[i].stale);
+        fixture_release(&f);
+    }
+}
+
 TEST(freshness, what_the_audit_misses_is_lost_once)
 {
     static struct spec_load load = {.name = "load"};

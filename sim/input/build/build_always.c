@@ -4,6 +4,7 @@
  * does not use SQLite, so sim/campaign/open.c validates the statements. */
 #include "sim/input/build/build.h"
 
+#include "sim/input/build/build_values.h"
 #include "sim/input/language.h"
 #include "sim/spec/http_session.h"
 #include "sim/input/option.h"
@@ -47,7 +48,8 @@ static const struct schema_key always_keys[] = {
      .description =
          "For 'no-lost-acked-write', and a store that syncs periodically: a crash may lose "
          "the writes of this last period before it, and no older one. Time with a pause, "
-         "or with a fault of a disk, CPU or clock, does not count",
+         "or with a fault of a disk, CPU or clock, does not count. An orderly stop must lose "
+         "nothing",
      .example = "2s"},
     {.name = "sql",
      .type = SCHEMA_TEXT,
@@ -414,6 +416,7 @@ void build_always(struct build *build, struct view view, struct spec_check *chec
     } else {
         const char *invariant = view_text(view, "invariant");
         check->name = invariant != NULL ? invariant : view_text(view, "consistency");
+        build_values_check_always(build, view, check->name);
     }
     check->except_last_ns = view_number(view, "exceptLast", 0);
     if (check->except_last_ns != 0 && strcmp(check->name, "no-lost-acked-write") != 0) {

@@ -397,6 +397,7 @@ static struct spec_http_request read_request(struct build *build, struct view vi
 /* The requests replace the workload's mix and values. Only its keys remain. */
 static void check_workload(struct build *build, struct view workload, const struct spec_load *load)
 {
+    const bool has_size = load->value_bytes != 100 && load->value_format != SPEC_VALUES_TEXT;
     const char *updates = view_text(workload, "updateProportion");
     const char *key = load->workload != SPEC_WORKLOAD_REGISTER         ? "type"
                       : load->insert_proportion > 0                    ? "insertProportion"
@@ -404,7 +405,7 @@ static void check_workload(struct build *build, struct view workload, const stru
                       : load->modify_proportion > 0                    ? "readModifyWriteProportion"
                       : updates != NULL && strcmp(updates, "50%") != 0 ? "updateProportion"
                       : load->is_paired                                ? "order"
-                      : load->value_bytes != 100                       ? "valueSize"
+                      : has_size                                       ? "valueSize"
                                                                        : NULL;
     if (key != NULL) {
         build_complain(build, workload, key, MISTAKE_INAPPLICABLE_KEY,
@@ -424,6 +425,9 @@ static struct spec_http_request *read_list(struct build *build, struct view view
     for (uint32_t i = 0; i < count; i++) {
         const struct view item = view_item(view, "requests", i);
         requests[i] = read_request(build, item);
+        if (requests[i].operation == SPEC_HTTP_WRITE && load->value_format == SPEC_VALUES_TEXT) {
+            requests[i].bytes += load->value_bytes;
+        }
         total += (uint64_t)view_number(item, "weight", 1);
         requests[i].weight_end = total;
         operations |= 1U << requests[i].operation;

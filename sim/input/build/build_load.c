@@ -9,6 +9,7 @@
 #include "sim/input/table/access_log.h"
 #include "sim/input/build/build_coordination.h"
 #include "sim/input/build/build_http.h"
+#include "sim/input/build/build_values.h"
 #include "sim/input/language.h"
 #include "sim/input/lint/no_effect.h"
 #include "sim/spec/client_group.h"
@@ -298,6 +299,8 @@ static void read_workload(struct build *build, struct view view, struct spec_loa
                        "'latest' requires the type register");
     }
     load->value_bytes = (uint32_t)view_number(view, "valueSize", 0);
+    load->value_format = (enum spec_value_format)view_number(view, "valueFormat", SPEC_VALUES_AUTO);
+    load->delete_share = (uint64_t)view_number(view, "deletes", 0);
     read_read_back(build, view, load);
     load->is_paired = view_number(view, "order", 0) == 1;
     if (load->is_paired && !spec_load_is_closed(load)) {
@@ -459,6 +462,7 @@ static void build_load(struct build *build, struct view view, const char *name,
     }
     read_target(build, view, load);
     build_http_requests(build, view, load);
+    build_values_check_load(build, view_at(view, "workload"), load);
     check_steps(build, view_at(view, "workload"), load);
     build_coordination(build, view_at(view, "workload"), load);
     load->region = build_find_region(build, view, "region") + 1;

@@ -156,6 +156,21 @@ static const struct schema_key workload_keys[] = {
      .max = 1048576,
      .description = "Size of a value",
      .example = "1KiB"},
+    {.name = "valueFormat",
+     .type = SCHEMA_CHOICE,
+     .choices = "auto|number|text",
+     .description =
+         "Form of the values that a real program stores. A text has 'valueSize' bytes, which "
+         "follow from its key, number and size. Any other bytes fail the check 'process.values'. "
+         "The default, auto, means text for the protocols redis, postgres and etcd, and number for "
+         "client and http. The first three pad a number with one repeated letter",
+     .example = "text"},
+    {.name = "deletes",
+     .type = SCHEMA_PERCENT,
+     .description = "Percentage of the unconditional updates that delete their key, in the "
+                    "workloads 'register' and 'compare-and-set'. The target needs the protocol "
+                    "redis, postgres, etcd or client. Default: 0%",
+     .example = "20%"},
     {.name = "readBack",
      .type = SCHEMA_COUNT,
      .max = 65536,

@@ -155,10 +155,10 @@ static void make_printable(char *text)
 static void reject_line(struct process *process, const struct copy *copy, const char *reason)
 {
     SHM_ASSERT(copy->line != NULL);
-    char request[CLIENT_REQUEST_SIZE] = "none";
+    const char *request = "none";
     char text[640];
     if (copy->job != NULL) {
-        client_request_write(&copy->job->request, copy->job->id, request);
+        request = client_request_write(process->env, &copy->job->request, copy->job->id);
     }
     (void)snprintf(text, sizeof(text), "the client on %s wrote `%.*s%s`: %s. Request: %.*s%s",
                    process->env->name, SHOWN, copy->line, copy->line_size > SHOWN ? "..." : "",
@@ -429,11 +429,12 @@ static void start_job(struct process *process, struct copy *copy, struct job *jo
     SHM_ASSERT(copy->state == COPY_FREE && copy->job == NULL);
     struct client *client = client_of(process);
     const sq_time now = now_of(process);
-    char line[CLIENT_REQUEST_SIZE];
-    const size_t size = client_request_write(&job->request, job->id, line);
+    char *line = client_request_write(process->env, &job->request, job->id);
+    const size_t size = strlen(line);
     process->env->trace->log(process->env, "copy %u receives %.200s", copy->number, line);
     line[size] = '\n';
     launch_write(process, copy->pid, line, size + 1);
+    process->env->mem->free(process->env, line);
     copy->state = COPY_BUSY;
     copy->is_pinned |= pin_of(client, &job->request) != 0;
     copy->job = job;

@@ -6,14 +6,16 @@
 
 #include "sim/base/json.h"
 #include "sim/host/program/program_load.h"
+#include "sim/host/program/program_values.h"
+#include "sim/process/protocol/http.h"
 #include "sim/process/shm/shm_base.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
 struct line {
-    char *text;
-    size_t length;
+    struct sq_env *env;
+    struct http_buffer text;
 };
 
 struct client_operation {
@@ -33,13 +35,13 @@ struct client_operation {
 
 __attribute__((format(printf, 2, 3))) static void put(struct line *line, const char *format, ...)
 {
-    SHM_ASSERT(line->length < CLIENT_REQUEST_SIZE);
-    const size_t room = CLIENT_REQUEST_SIZE - line->length;
+    char text[128];
     va_list arguments;
     va_start(arguments, format);
-    const int length = vsnprintf(line->text + line->length, room, format, arguments);
+    const int length = vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    line->length += length > 0 && (size_t)length < room ? (size_t)length : 0;
+    SHM_ASSERT(length > 0 && (size_t)length < sizeof(text));
+    http_buffer_add(line->env, &line->text, text, (size_t)length);
 }
 
 /* Steps use 0 for "none". */
@@ -49,6 +51,19 @@ static void put_optional(struct line *line, uint64_t value)
         put(line, "null");
     } else {
         put(line, "%" PRIu64, value);
+    }
+}
+
+/* The value or element of a step, in the format of its load. */
+static void put_stored(struct line *line, const struct sq_step *step)
+{
+    struct value value;
+    if (program_value_as_text(line->env, step, &value)) {
+        put(line, "\"");
+        value_write(&value, http_buffer_extend(line->env, &line->text, value.size));
+        put(line, "\"");
+    } else {
+        put(line, "%" PRId64, (int64_t)step->value);
     }
 }
 
@@ -68,6 +83,13 @@ static void write_value(struct line *line, const struct client_request *request)
     put(line, ",\"value\":%" PRId64, (int64_t)request->steps[0].value);
 }
 
+static void write_stored(struct line *line, const struct client_request *request)
+{
+    write_key(line, request);
+    put(line, ",\"value\":");
+    put_stored(line, &request->steps[0]);
+}
+
 static void write_pair(struct line *line, const struct client_request *request)
 {
     write_key(line, request);
@@ -80,8 +102,15 @@ static void write_cas(struct line *line, const struct client_request *request)
 {
     write_key(line, request);
     put(line, ",\"value\":[");
-    put_optional(line, request->steps[0].other);
-    put(line, ",%" PRIu64 "]", request->steps[0].value);
+    const struct sq_step *step = &request->steps[0];
+    if (step->other == 0) {
+        put(line, "null");
+    } else {
+        put_stored(line, &(struct sq_step){.key = step->key, .value = step->other});
+    }
+    put(line, ",");
+    put_stored(line, step);
+    put(line, "]");
 }
 
 static void write_transfer(struct line *line, const struct client_request *request)
@@ -107,7 +136,11 @@ static void write_transaction(struct line *line, const struct client_request *re
     for (uint32_t i = 0; i < request->step_count; i++) {
         const struct sq_step *step = &request->steps[i];
         put(line, "%s[\"%s\",%" PRIu64 ",", i > 0 ? "," : "", step_name(step), step->key);
-        put_optional(line, is_read(step) ? 0 : step->value);
+        if (is_read(step)) {
+            put(line, "null");
+        } else {
+            put_stored(line, step);
+        }
         put(line, "]");
     }
     put(line, "]");
@@ -132,6 +165,14 @@ static bool add_integer(struct client_results *results, const char *value)
     const bool is_integer = json_integer(value, &integer);
     add(results, integer);
     return is_integer;
+}
+
+static bool add_stored(struct client_results *results, uint64_t key, const char *value)
+{
+    uint64_t number = 0;
+    const bool is_value = program_value_read_json(results->env, key, value, &number);
+    add(results, number);
+    return is_value;
 }
 
 static bool is_null(const char *value)
@@ -166,13 +207,18 @@ static const char *read_conditional(struct client_results *results,
     return read_nothing(results, request, value);
 }
 
+static bool add_optional(struct client_results *results, uint64_t key, const char *value)
+{
+    add(results, is_null(value) ? 0 : 1);
+    return is_null(value) || add_stored(results, key, value);
+}
+
 static const char *read_optional(struct client_results *results,
                                  const struct client_request *request, const char *value)
 {
-    (void)request;
-    add(results, is_null(value) ? 0 : 1);
-    return is_null(value) || add_integer(results, value)
-               ? NULL
+    return add_optional(results, request->steps[0].key, value) ? NULL
+           : program_values_have_text(results->env)
+               ? "\"value\" must be the stored string, or null if there is none"
                : "\"value\" must be an integer, or null if there is none";
 }
 
@@ -195,18 +241,24 @@ static const char *read_id(struct client_results *results, const struct client_r
     return value != NULL && !is_null(value) ? NULL : "\"value\" must be the generated ID";
 }
 
-static const char *read_list(struct client_results *results, const struct client_request *request,
-                             const char *value)
+static bool add_list(struct client_results *results, uint64_t key, const char *value)
 {
     const size_t head = results->count;
     bool is_valid = is_array(value);
-    (void)request;
     add(results, 0);
     for (const char *item = json_first(value); item != NULL && is_valid; item = json_next(item)) {
-        is_valid = add_integer(results, item);
+        is_valid = add_stored(results, key, item);
     }
     results->words[head] = results->count - head - 1;
-    return is_valid ? NULL : "\"value\" must be an array of integers";
+    return is_valid;
+}
+
+static const char *read_list(struct client_results *results, const struct client_request *request,
+                             const char *value)
+{
+    return add_list(results, request->steps[0].key, value)
+               ? NULL
+               : "\"value\" must be an array of the stored elements";
 }
 
 static const char *read_records(struct client_results *results,
@@ -229,17 +281,24 @@ static const char *read_pairs(struct client_results *results, const struct clien
     add(results, 0);
     for (const char *pair = json_first(value); pair != NULL && is_valid; pair = json_next(pair)) {
         const char *key = json_first(pair);
-        is_valid = add_integer(results, key) && add_integer(results, json_next(key)) &&
+        is_valid = add_integer(results, key) &&
+                   add_stored(results, json_number(key), json_next(key)) &&
                    json_next(json_next(key)) == NULL;
     }
     results->words[head] = results->count - head - 1;
-    return is_valid ? NULL : "\"value\" must be an array of [key,value] pairs of integers";
+    return is_valid ? NULL : "\"value\" must be an array of [key,value] pairs";
 }
 
 static bool equals(const char *value, uint64_t expected)
 {
     uint64_t integer = 0;
     return json_integer(value, &integer) && integer == expected;
+}
+
+static bool repeats_write(struct sq_env *env, const struct sq_step *step, const char *value)
+{
+    uint64_t number = 0;
+    return program_value_read_json(env, step->key, value, &number) && number == step->value;
 }
 
 static const char *read_transaction(struct client_results *results,
@@ -253,15 +312,15 @@ static const char *read_transaction(struct client_results *results,
         const char *name = json_first(item);
         const char *key = json_is(name, step_name(step)) ? json_next(name) : NULL;
         const char *result = equals(key, step->key) ? json_next(key) : NULL;
-        if (result == NULL || (!is_read(step) && !equals(result, step->value))) {
+        if (result == NULL || (!is_read(step) && !repeats_write(results->env, step, result))) {
             return altered;
         }
         if (!is_read(step)) {
             add(results, 0);
-        } else if (step->kind == SQ_STEP_LIST && read_list(results, request, result) != NULL) {
-            return "the result of an \"r\" step must be an array of integers";
-        } else if (step->kind == SQ_STEP_READ && read_optional(results, request, result) != NULL) {
-            return "the result of an \"r\" step must be an integer or null";
+        } else if (step->kind == SQ_STEP_LIST && !add_list(results, step->key, result)) {
+            return "the result of an \"r\" step must be an array of the stored elements";
+        } else if (step->kind == SQ_STEP_READ && !add_optional(results, step->key, result)) {
+            return "the result of an \"r\" step must be the stored value or null";
         }
     }
     return item == NULL ? NULL : altered;
@@ -438,15 +497,15 @@ static const struct client_operation operations[] = {
     {"txn", "rw-register", 0, write_transaction, read_transaction, NULL},
     {"txn", "bank", SQ_STEP_READ, write_transaction, read_transaction, NULL},
     {"transfer", "bank", SQ_STEP_ADD, write_transfer, read_conditional, NULL},
-    {"send", "log", SQ_STEP_APPEND, write_value, read_offset, NULL},
+    {"send", "log", SQ_STEP_APPEND, write_stored, read_offset, NULL},
     {"fetch", "log", SQ_STEP_LIST, write_pair, read_records, NULL},
     {"read", NULL, SQ_STEP_READ, write_key, read_optional, NULL},
-    {"write", NULL, SQ_STEP_WRITE, write_value, read_nothing, NULL},
+    {"write", NULL, SQ_STEP_WRITE, write_stored, read_nothing, NULL},
     {"cas", NULL, SQ_STEP_COMPARE, write_cas, read_conditional, NULL},
     {"add", NULL, SQ_STEP_ADD, write_value, read_nothing, NULL},
-    {"append", NULL, SQ_STEP_APPEND, write_value, read_nothing, NULL},
+    {"append", NULL, SQ_STEP_APPEND, write_stored, read_nothing, NULL},
     {"list", NULL, SQ_STEP_LIST, write_key, read_list, NULL},
-    {"insert", NULL, SQ_STEP_INCLUDE, write_value, read_nothing, NULL},
+    {"insert", NULL, SQ_STEP_INCLUDE, write_stored, read_nothing, NULL},
     {"dequeue", NULL, SQ_STEP_TAKE, write_key, read_optional, NULL},
     {"scan", NULL, SQ_STEP_SCAN, write_value, read_pairs, NULL},
     {"generate", NULL, SQ_STEP_ID, write_nothing, read_id, NULL},
@@ -463,6 +522,9 @@ static const struct client_operation operations[] = {
     {"lock", NULL, SQ_STEP_LOCK, write_lease, read_number, pin_lease},
     {"swap", NULL, SQ_STEP_SWAP, write_lease, read_old_value, pin_lease},
 };
+
+static const struct client_operation deletion = {"delete",  NULL,         SQ_STEP_WRITE,
+                                                 write_key, read_nothing, NULL};
 
 static const struct client_operation *find_operation(const char *workload, uint32_t kind)
 {
@@ -495,22 +557,23 @@ bool client_request_decode(struct sq_env *env, const struct sq_request *from,
                              .value = head.value};
     }
     const struct client_operation *operation =
-        find_operation(program_workload(env, from, head.key), request->steps[0].kind);
+        program_value_is_delete(env, &request->steps[0])
+            ? &deletion
+            : find_operation(program_workload(env, from, head.key), request->steps[0].kind);
     request->operation = operation;
     request->session = head.session;
     request->pin = operation != NULL && operation->pin != NULL ? operation->pin(request) : 0;
     return operation != NULL;
 }
 
-size_t client_request_write(const struct client_request *request, uint64_t id,
-                            char line[CLIENT_REQUEST_SIZE])
+char *client_request_write(struct sq_env *env, const struct client_request *request, uint64_t id)
 {
     SHM_ASSERT(request->operation != NULL && request->step_count > 0);
-    struct line out = {line, 0};
+    struct line out = {.env = env};
     put(&out, "{\"id\":%" PRIu64 ",\"f\":\"%s\"", id, request->operation->name);
     request->operation->write(&out, request);
     put(&out, "}");
-    return out.length;
+    return out.text.data;
 }
 
 const char *client_response_read(const struct client_request *request, const char *response,

@@ -7,8 +7,6 @@
 
 #include "squall.h"
 
-#define CLIENT_REQUEST_SIZE 8192 /* fits a transaction of SQ_STEPS_MAX steps */
-
 struct client_request {
     const struct client_operation *operation;
     uint64_t session;
@@ -29,9 +27,8 @@ struct client_results {
 /* False: the protocol has no such operation. */
 bool client_request_decode(struct sq_env *env, const struct sq_request *from,
                            struct client_request *request);
-/* Writes the request without a newline, and returns its length. */
-size_t client_request_write(const struct client_request *request, uint64_t id,
-                            char line[CLIENT_REQUEST_SIZE]);
+/* Returns the request without a newline. The caller frees it with env->mem. */
+char *client_request_write(struct sq_env *env, const struct client_request *request, uint64_t id);
 /* Replaces the results with those of an `ok` response, which must be valid JSON. Returns NULL, or
  * what is wrong with the response. */
 const char *client_response_read(const struct client_request *request, const char *response,

@@ -5,7 +5,7 @@
  * In etcd's JSON, keys and values are base64, 64-bit integers are strings, and members that are 0,
  * false or empty are absent. A key is its space, a slash and 16 hexadecimal digits, so keys sort by
  * number. A value is a comma-separated list of decimal numbers, then optionally a space and
- * padding. */
+ * padding (sim/client/values.h). */
 #ifndef SQUALL_PROCESS_PROTOCOL_ETCD_H
 #define SQUALL_PROCESS_PROTOCOL_ETCD_H
 
@@ -94,8 +94,9 @@ void etcd_write(struct etcd *etcd, const char *format, ...) __attribute__((forma
 void etcd_write_key(struct etcd *etcd, struct etcd_key key);
 /* Extends a range from its key to the end of the key's space. */
 void etcd_write_rest_of_space(struct etcd *etcd, struct etcd_key key);
-/* `size` is the length to which the value is padded. */
-void etcd_write_value(struct etcd *etcd, const uint64_t *numbers, size_t count, size_t size);
+void etcd_write_value(struct etcd *etcd, const uint64_t *numbers, size_t count);
+/* The value of a write or a put, padded to `size` bytes. */
+void etcd_write_padded(struct etcd *etcd, const struct sq_step *step, uint64_t size);
 /* Makes a range serializable if the option `reads` is `any`. */
 void etcd_write_consistency(struct etcd *etcd);
 /* Begin and end an operation: the whole request, or an element of a transaction's branch. */
@@ -113,8 +114,8 @@ uint64_t etcd_read_number(struct etcd *etcd, const char *object, const char *nam
 uint64_t etcd_read_revision(struct etcd *etcd, const char *result);
 /* The number in the key of a key-value pair. */
 uint64_t etcd_read_key(struct etcd *etcd, const char *pair, enum etcd_space space);
-/* The one number in the value of a pair; 0 if `pair` is NULL. */
-uint64_t etcd_read_value(struct etcd *etcd, const char *pair);
+/* The one number in the value of a pair; 0 if `pair` is NULL. It checks process.values. */
+uint64_t etcd_read_value(struct etcd *etcd, const char *pair, uint64_t key);
 /* Appends the numbers in the value of a pair to `words`. */
 void etcd_read_list(struct etcd *etcd, const char *pair, struct http_buffer *words);
 /* The pair in the response to a range of one key, or NULL if the key is missing. */

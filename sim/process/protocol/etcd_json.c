@@ -4,12 +4,14 @@
 #include "sim/process/protocol/etcd.h"
 
 #include "sim/host/program/program_load.h"
+#include "sim/host/program/program_values.h"
 
 #include <resolv.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #define DIGITS      "0123456789"
+#define LETTERS     "abcdefghijklmnopqrstuvwxyz"
 #define KEY_LENGTH  18
 #define PADDING_MAX (4U << 20) /* above the size of the largest request that etcd accepts */
 
@@ -63,7 +65,7 @@ void etcd_write_rest_of_space(struct etcd *etcd, struct etcd_key key)
     write_bytes(etcd, "range_end", (const char[]){(char)key.space, '/' + 1}, 2);
 }
 
-void etcd_write_value(struct etcd *etcd, const uint64_t *numbers, size_t count, size_t size)
+void etcd_write_value(struct etcd *etcd, const uint64_t *numbers, size_t count)
 {
     SHM_ASSERT(numbers != NULL || count == 0);
     struct http_buffer *plain = &etcd->plain;
@@ -73,16 +75,20 @@ void etcd_write_value(struct etcd *etcd, const uint64_t *numbers, size_t count, 
         const int length = snprintf(text, sizeof(text), "%s%" PRIu64, i > 0 ? "," : "", numbers[i]);
         http_buffer_add(etcd->env, plain, text, (size_t)length);
     }
-    if (size > plain->size) {
-        const size_t missing = size - plain->size < PADDING_MAX ? size - plain->size : PADDING_MAX;
-        char *padding = memset(http_buffer_extend(etcd->env, plain, missing), 'x', missing);
-        padding[0] = ' ';
-        if (plain->size < size) {
-            program_interfere(etcd->env, INTERFERENCE_LARGE_VALUE,
-                              "squall cut values to 4 MiB for the group");
-        }
-    }
     write_bytes(etcd, "value", plain->data, plain->size);
+}
+
+void etcd_write_padded(struct etcd *etcd, const struct sq_step *step, uint64_t size)
+{
+    if (size > PADDING_MAX) {
+        program_interfere(etcd->env, INTERFERENCE_LARGE_VALUE,
+                          "squall cut values to 4 MiB for the group");
+        size = PADDING_MAX;
+    }
+    const struct value value = program_value_padded(etcd->env, step, (uint32_t)size);
+    etcd->plain.size = 0;
+    value_write(&value, http_buffer_extend(etcd->env, &etcd->plain, value.size));
+    write_bytes(etcd, "value", etcd->plain.data, etcd->plain.size);
 }
 
 void etcd_write_consistency(struct etcd *etcd)
@@ -194,17 +200,20 @@ static bool read_item(struct etcd *etcd, const char **at, uint64_t *number)
         *at += length + ((*at)[length] == ',' ? 1 : 0);
         return true;
     }
-    const size_t padding = **at == ' ' ? 1 + strspn(*at + 1, "x") : 0;
+    const size_t padding = **at == ' ' ? 1 + strspn(*at + 1, LETTERS) : 0;
     etcd_expect(etcd, etcd->plain.size == 0 || *at + padding == etcd->plain.data + etcd->plain.size,
                 "no client has written the value");
     return false;
 }
 
-uint64_t etcd_read_value(struct etcd *etcd, const char *pair)
+uint64_t etcd_read_value(struct etcd *etcd, const char *pair, uint64_t key)
 {
     const char *at = read_bytes(etcd, pair, "value");
     uint64_t number = 0;
     uint64_t second = 0;
+    if (pair != NULL && etcd->problem == NULL) {
+        (void)program_value_read(etcd->env, key, (struct sq_buffer){at, etcd->plain.size}, &number);
+    }
     etcd_expect(etcd,
                 pair == NULL || (read_item(etcd, &at, &number) && !read_item(etcd, &at, &second)),
                 "no client has written the value");

@@ -6,6 +6,8 @@
  * the new values, and the client tries again. */
 #include "sim/process/protocol/etcd.h"
 
+#include "sim/host/program/program_values.h"
+
 #define POSTS_MAX 8 /* of one request; it then fails with SQ_E_CONFLICT */
 #define WORD      sizeof(uint64_t)
 
@@ -147,7 +149,7 @@ static void read_copy(struct etcd *etcd, struct copy *copy, const char *range)
     if (copy->key.space == ETCD_LISTS) {
         etcd_read_list(etcd, pair, &copy->items);
     } else if (pair != NULL) {
-        const uint64_t value = etcd_read_value(etcd, pair);
+        const uint64_t value = etcd_read_value(etcd, pair, copy->key.number);
         http_buffer_add(etcd->env, &copy->items, &value, WORD);
     }
 }
@@ -200,7 +202,7 @@ static enum sq_status write_copies(struct etcd_call *call, const struct copies *
         const struct copy *copy = &copies->copy[i];
         if (copy->is_changed) {
             etcd_begin(call, ETCD_PUT, copy->key);
-            etcd_write_value(etcd, items_of(copy), copy->items.size / WORD, 0);
+            etcd_write_value(etcd, items_of(copy), copy->items.size / WORD);
             etcd_end(call);
         }
     }
@@ -238,6 +240,13 @@ static enum sq_status on_copies(struct etcd_call *call, const char *result)
 
 /* ------------------------------------------------------------------------------ steps on etcd */
 
+static enum etcd_operation operation_of(const struct etcd *etcd, const struct sq_step *step)
+{
+    return is_read(step)                              ? ETCD_RANGE
+           : program_value_is_delete(etcd->env, step) ? ETCD_DELETE
+                                                      : ETCD_PUT;
+}
+
 static void read_scan(struct etcd *etcd, const struct sq_step *step, const char *range)
 {
     struct http_buffer words = {0};
@@ -245,7 +254,7 @@ static void read_scan(struct etcd *etcd, const struct sq_step *step, const char 
     for (const char *pair = json_first(json_find(range, "kvs")); pair != NULL;
          pair = json_next(pair)) {
         const uint64_t key = etcd_read_key(etcd, pair, ETCD_REGISTERS);
-        const uint64_t both[] = {key, etcd_read_value(etcd, pair)};
+        const uint64_t both[] = {key, etcd_read_value(etcd, pair, key)};
         etcd_expect(etcd, key >= lowest, "the keys are not in ascending order");
         lowest = key + 1;
         http_buffer_add(etcd->env, &words, both, sizeof(both));
@@ -276,8 +285,7 @@ static enum sq_status on_direct(struct etcd_call *call, const char *result)
     struct etcd_responses responses = etcd_responses_of(call, result, call->step_count);
     for (uint32_t i = 0; i < call->step_count; i++) {
         const struct sq_step *step = &call->steps[i];
-        const char *response =
-            etcd_next_response(&responses, is_read(step) ? ETCD_RANGE : ETCD_PUT);
+        const char *response = etcd_next_response(&responses, operation_of(etcd, step));
         if (step->kind == SQ_STEP_SCAN) {
             read_scan(etcd, step, response);
         } else if (is_read(step)) {
@@ -302,7 +310,7 @@ static void write_comparison(struct etcd *etcd, const struct sq_step *step)
     }
     etcd_write(etcd, "{\"target\":\"VALUE\"");
     etcd_write_key(etcd, key_of(step));
-    etcd_write_value(etcd, &step->other, 1, 0);
+    etcd_write_value(etcd, &step->other, 1);
     etcd_write(etcd, "}");
 }
 
@@ -310,9 +318,9 @@ static void write_operation(struct etcd_call *call, const struct sq_step *step, 
 {
     SHM_ASSERT(is_read(step) || !only_reads);
     struct etcd *etcd = call->etcd;
-    etcd_begin(call, is_read(step) ? ETCD_RANGE : ETCD_PUT, key_of(step));
-    if (!is_read(step)) {
-        etcd_write_value(etcd, &step->value, 1, call->padding);
+    etcd_begin(call, operation_of(etcd, step), key_of(step));
+    if (operation_of(etcd, step) == ETCD_PUT) {
+        etcd_write_padded(etcd, step, call->padding);
     } else if (step->kind == SQ_STEP_SCAN) {
         etcd_write_rest_of_space(etcd, key_of(step));
         etcd_write(etcd, "\"limit\":\"%" PRIu64 "\"", step->value);

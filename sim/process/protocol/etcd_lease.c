@@ -78,7 +78,7 @@ static enum sq_status on_swapped(struct etcd_call *call, const char *result)
     etcd_expect(etcd,
                 pair == NULL || etcd_read_key(etcd, pair, ETCD_RESOURCES) == call->steps[0].key,
                 "prev_kv has another key");
-    const uint64_t previous = etcd_read_value(etcd, pair);
+    const uint64_t previous = etcd_read_value(etcd, pair, call->steps[0].key);
     etcd_add_results(etcd, &previous, 1);
     return SQ_OK;
 }
@@ -92,7 +92,7 @@ static enum sq_status post_swap(struct etcd_call *call, const struct sq_step *st
         etcd_write(etcd, "],\"success\":[");
     }
     etcd_begin(call, ETCD_PUT, (struct etcd_key){ETCD_RESOURCES, step->key});
-    etcd_write_value(etcd, &step->value, 1, 0);
+    etcd_write_value(etcd, &step->value, 1);
     etcd_write(etcd, "\"prev_kv\":true");
     etcd_end(call);
     if (call->is_transaction) {

@@ -28,7 +28,7 @@ static enum sq_status on_steps(struct etcd_call *call, const char *result)
         } else {
             const char *pair =
                 etcd_read_pair(etcd, response, (struct etcd_key){ETCD_REVISIONED, step->key});
-            words[1] = etcd_read_value(etcd, pair);
+            words[1] = etcd_read_value(etcd, pair, step->key);
             words[2] = etcd_read_number(etcd, pair, "mod_revision");
             etcd_add_results(etcd, words, 3);
         }
@@ -57,7 +57,7 @@ enum sq_status etcd_revision_start(struct etcd_call *call)
         const struct sq_step *step = &call->steps[i];
         etcd_begin(call, operation_of(step), (struct etcd_key){ETCD_REVISIONED, step->key});
         if (step->kind == SQ_STEP_PUT) {
-            etcd_write_value(etcd, &step->value, 1, step->other);
+            etcd_write_padded(etcd, step, step->other);
         } else if (step->kind == SQ_STEP_GET && step->value != 0) {
             etcd_write(etcd, "\"revision\":\"%" PRIu64 "\"", step->value);
         }

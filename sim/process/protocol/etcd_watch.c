@@ -63,7 +63,7 @@ static void read_change(struct etcd_watch *watch, const char *change)
     event.revision = etcd_read_number(etcd, pair, "mod_revision");
     etcd_expect(etcd, event.revision > 0, "an event has no mod_revision");
     event.key = etcd_read_key(etcd, pair, ETCD_REVISIONED);
-    event.value = is_delete ? 0 : etcd_read_value(etcd, pair);
+    event.value = is_delete ? 0 : etcd_read_value(etcd, pair, event.key);
     add_event(watch, event);
 }
 

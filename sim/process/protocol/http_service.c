@@ -9,6 +9,7 @@
 #include "sim/base/json.h"
 #include "sim/client/session.h"
 #include "sim/host/program/program_load.h"
+#include "sim/host/program/program_values.h"
 #include "sim/host/traffic/reached.h"
 #include "sim/process/protocol/http.h"
 #include "sim/process/protocol/http_content.h"
@@ -154,6 +155,30 @@ static bool read_value(const struct spec_http_request *request, const char *body
     return json != NULL && (*json == 'n' || json_integer(json, value));
 }
 
+/* With `valueFormat: text`, the body may also be the bare text. Whitespace around it is ignored. */
+static bool read_text(const struct slot *slot, const char *body, uint64_t *value)
+{
+    struct sq_env *env = slot->process->env;
+    const char *field = slot->turn.asked->value_field;
+    const char *start = body + strspn(body, " \t\r\n");
+    const char *end =
+        body + (slot->content.size < READ_BYTES_MAX ? slot->content.size : READ_BYTES_MAX);
+    while (end > start && end[-1] != '\0' && strchr(" \t\r\n", end[-1]) != NULL) {
+        end--;
+    }
+    const struct sq_buffer bytes = {start, (size_t)(end - start)};
+    if (bytes.size == 0) {
+        return true;
+    }
+    if (!json_is_valid(start)) {
+        return field == NULL && !slot->call.is_encoded &&
+               program_value_read(env, slot->turn.wire.key, bytes, value);
+    }
+    const char *json = field != NULL ? capture_json_at(start, field) : start;
+    return json != NULL && (*json == 'n' || json_is(json, "") ||
+                            program_value_read_json(env, slot->turn.wire.key, json, value));
+}
+
 static void return_value(struct slot *slot, uint64_t value)
 {
     const struct sq_kv_reply reply = {.value = value};
@@ -165,12 +190,13 @@ static void succeed(struct slot *slot, const char *body)
     const struct spec_http_request *request = slot->turn.asked;
     uint64_t value = 0;
     const uint32_t code = slot->call.status;
+    const bool has_text = program_values_have_text(slot->process->env);
     if (request->operation == SPEC_HTTP_READ && !slot->turn.is_find && code != 404 && code != 410 &&
-        !read_value(request, body, &value)) {
+        !(has_text ? read_text(slot, body, &value) : read_value(request, body, &value))) {
         char problem[256];
         (void)snprintf(problem, sizeof(problem),
-                       "the read %.16s %.80s did not return a number (see 'valueField')",
-                       request->method, request->path);
+                       "the read %.16s %.80s did not return a %s (see 'valueField')",
+                       request->method, request->path, has_text ? "value" : "number");
         http_report(slot->process, problem, body, strlen(body));
         finish(slot, (struct sq_reply_options){.status = SQ_E_MALFORMED});
         return;
@@ -348,6 +374,20 @@ static void add_text(struct sq_env *env, struct http_buffer *buffer, const char 
     http_buffer_add(env, buffer, text, strlen(text));
 }
 
+/* Appends the value of a write with `valueFormat: text`. False: {value} is a number. */
+static bool add_text_value(const struct slot *slot, struct http_buffer *buffer)
+{
+    struct sq_env *env = slot->process->env;
+    const struct sq_step step = {.key = slot->turn.wire.key, .value = slot->turn.wire.value};
+    struct value value;
+    if (slot->request.operation != SPEC_HTTP_WRITE || step.key >= SPEC_RECORD_KEYS ||
+        !program_value_as_text(env, &step, &value)) {
+        return false;
+    }
+    value_write(&value, http_buffer_extend(env, buffer, value.size));
+    return true;
+}
+
 /* Appends the text with its placeholders replaced. */
 static void add_filled(const struct slot *slot, struct http_buffer *buffer, const char *text)
 {
@@ -360,7 +400,9 @@ static void add_filled(const struct slot *slot, struct http_buffer *buffer, cons
             (void)snprintf(number, sizeof(number), "%" PRIu64,
                            is_key ? slot->turn.wire.key : slot->turn.wire.value);
             http_buffer_add(env, buffer, text, (size_t)(at - text));
-            add_text(env, buffer, number);
+            if (is_key || !add_text_value(slot, buffer)) {
+                add_text(env, buffer, number);
+            }
             text = strchr(at, '}') + 1;
         }
     }

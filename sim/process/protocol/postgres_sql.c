@@ -4,6 +4,8 @@
  * show anomalies. Keys and values are stored as signed numbers with the same bits. */
 #include "sim/process/protocol/postgres_sql.h"
 
+#include "sim/host/program/program_values.h"
+
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -11,6 +13,7 @@
 #define ID_KEY    INT64_C(-1) /* of the row that counts unique IDs */
 #define INDEX_MAX (INT32_MAX / 2)
 #define NUMBER    "%" PRId64
+#define UNPADDED  ", padding = left(t.padding, 0)" /* it belonged to the old number */
 #define UPSERT(column, value)                                                                      \
     "INSERT INTO squall.kv AS t (key, " column ") VALUES (" NUMBER ", " value ") "                 \
     "ON CONFLICT (key) DO UPDATE SET " column " = "
@@ -50,18 +53,30 @@ void postgres_sql_add_begin(struct sq_env *env, struct http_buffer *query)
         levels[program_options(env)->isolation]);
 }
 
-/* The padding is pseudorandom, because PostgreSQL would compress a repeated letter. */
+/* The row is written first, because a transaction that changes nothing does not wait for the
+ * standbys. It stays if it has the list of another load. */
+static void add_delete(struct sq_env *env, struct http_buffer *query, int64_t key)
+{
+    add(env, query, UPSERT("value", "NULL") "NULL, padding = NULL; ", key);
+    add(env, query, "DELETE FROM squall.kv WHERE key = " NUMBER " AND list IS NULL", key);
+}
+
+/* The column `padding` has the bytes of a value after its number. */
 static void add_write(struct sq_env *env, struct http_buffer *query, const struct sq_step *step,
                       uint32_t padding)
 {
+    if (program_value_is_delete(env, step)) {
+        add_delete(env, query, (int64_t)step->key);
+        return;
+    }
     add(env, query, "INSERT INTO squall.kv (key, value, padding) VALUES (" NUMBER ", " NUMBER ", '",
         (int64_t)step->key, (int64_t)step->value);
-    char *letters = http_buffer_extend(env, query, padding);
-    uint64_t state = step->value;
-    for (uint32_t i = 0; i < padding; i++) {
-        state = state * UINT64_C(6364136223846793005) + 1;
-        letters[i] = (char)('a' + (state >> 32) % 26);
-    }
+    const uint32_t digit_count = value_digit_count(step->value);
+    const struct value value = program_value_padded(env, step, digit_count + padding);
+    char *bytes = env->mem->alloc(env, value.size);
+    value_write(&value, bytes);
+    http_buffer_add(env, query, bytes + digit_count, padding);
+    env->mem->free(env, bytes);
     add(env, query,
         "') ON CONFLICT (key) DO UPDATE SET value = excluded.value, padding = excluded.padding");
 }
@@ -72,12 +87,13 @@ static void add_compare(struct sq_env *env, struct http_buffer *query, const str
     const int64_t value = (int64_t)step->value;
     if (step->other == 0) {
         add(env, query,
-            UPSERT("value", NUMBER) "excluded.value WHERE coalesce(t.value, 0) = 0 RETURNING 1",
+            UPSERT("value", NUMBER) "excluded.value" UNPADDED
+                                    " WHERE coalesce(t.value, 0) = 0 RETURNING 1",
             key, value);
     } else {
         add(env, query,
-            "UPDATE squall.kv SET value = " NUMBER " WHERE key = " NUMBER " AND value = " NUMBER
-            " RETURNING 1",
+            "UPDATE squall.kv AS t SET value = " NUMBER UNPADDED " WHERE key = " NUMBER
+            " AND value = " NUMBER " RETURNING 1",
             value, key, (int64_t)step->other);
     }
 }
@@ -102,7 +118,8 @@ void postgres_sql_add_step(struct sq_env *env, struct http_buffer *query,
     const int64_t value = step->kind == SQ_STEP_ID ? 1 : (int64_t)step->value;
     switch (step->kind) {
     case SQ_STEP_READ:
-        add(env, query, "SELECT value FROM squall.kv WHERE key = " NUMBER, key);
+        add(env, query, "SELECT value || coalesce(padding, '') FROM squall.kv WHERE key = " NUMBER,
+            key);
         break;
     case SQ_STEP_WRITE:
         add_write(env, query, step, padding);
@@ -113,8 +130,9 @@ void postgres_sql_add_step(struct sq_env *env, struct http_buffer *query,
     case SQ_STEP_ADD:
     case SQ_STEP_ID:
         add(env, query,
-            UPSERT("value", NUMBER) "coalesce(t.value, 0) + excluded.value RETURNING value", key,
-            value);
+            UPSERT("value", NUMBER) "coalesce(t.value, 0) + excluded.value" UNPADDED
+                                    " RETURNING value",
+            key, value);
         break;
     case SQ_STEP_LIST:
         add_list(env, query, step);

@@ -2,7 +2,8 @@
  *
  * The SQL of the protocol postgres. Each key is a row of the table squall.kv. Each step is one
  * statement, which returns at most one row. Its only column has the step's results, separated by
- * commas. Statements contain no text of the user, and leave no state in the session. */
+ * commas. A read returns the bytes of its value. Statements contain no text of the user, and leave
+ * no state in the session. */
 #ifndef SQUALL_PROCESS_PROTOCOL_POSTGRES_SQL_H
 #define SQUALL_PROCESS_PROTOCOL_POSTGRES_SQL_H
 

@@ -9,6 +9,7 @@
 #include "sim/process/protocol/postgres.h"
 
 #include "sim/host/program/program_load.h"
+#include "sim/host/program/program_values.h"
 #include "sim/process/deploy/roles.h"
 #include "sim/process/protocol/postgres_sql.h"
 
@@ -316,6 +317,13 @@ static const char *read_row(struct postgres_link *link, const struct postgres_me
     struct sq_buffer column;
     if (link->phase != POSTGRES_STEP || !postgres_read_column(message, &column)) {
         return "the statement cannot return this row";
+    }
+    const struct sq_step *step = &transaction->steps[transaction->step];
+    uint64_t value = 0;
+    if (transaction->has_role && step->kind == SQ_STEP_READ && column.size > 0 &&
+        program_value_read(link->process->env, step->key, column, &value)) {
+        add_word(link, value);
+        return NULL;
     }
     while (column.size > 0) {
         uint64_t number = 0;

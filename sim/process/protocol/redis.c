@@ -4,6 +4,7 @@
 #include "sim/process/protocol/redis.h"
 
 #include "sim/host/program/program_load.h"
+#include "sim/host/program/program_values.h"
 #include "sim/host/server_reply.h"
 #include "sim/process/deploy/roles.h"
 #include "sim/process/host/net/tcp.h"
@@ -22,6 +23,8 @@ static const struct {
     [EXPECT_VALUE] = {"GET", '$', "a number in a bulk string, or nil"},
     [EXPECT_DONE] = {"SET", '+', "+OK"},
     [EXPECT_STEP_DONE] = {"SET", '+', "+OK"},
+    [EXPECT_DELETED] = {"DEL", ':', "an integer from 0"},
+    [EXPECT_STEP_DELETED] = {"DEL", ':', "an integer from 0"},
     [EXPECT_ROLE] = {"ROLE", '*', "an array that starts with the role"},
     [EXPECT_COPIES] = {"WAIT", ':', "an integer from 0"},
     [EXPECT_STEPS] = {"EVAL", '*', "an array with the results of each step"},
@@ -79,6 +82,8 @@ static bool fits(const struct awaited *awaited, const struct resp_value *answer,
         return resp_is_text(answer, "OK");
     case EXPECT_ROLE:
         return resp_first_of(answer).kind == '$';
+    case EXPECT_DELETED:
+    case EXPECT_STEP_DELETED:
     case EXPECT_COPIES:
         return answer->number >= 0;
     case EXPECT_PLACE:
@@ -248,7 +253,8 @@ static struct connection_state *connection_state_of(struct sq_env *env,
     return connection->state;
 }
 
-/* Checks the invariant process.replies, and returns the status that the response alone implies. */
+/* Checks process.replies and process.values, and returns the status that the response alone
+ * implies. */
 static enum sq_status check_answer(struct process *process, const struct awaited *awaited,
                                    const struct resp_value *answered, const uint64_t *words)
 {
@@ -271,6 +277,11 @@ static enum sq_status check_answer(struct process *process, const struct awaited
                          "set `reads: any` to omit ROLE");
         return SQ_OK;
     }
+    if (awaited->is_get && answered->kind == '$' && answered->number >= 0) {
+        uint64_t number = 0;
+        (void)program_value_read(env, awaited->key,
+                                 (struct sq_buffer){answered->text, answered->size}, &number);
+    }
     if (!fits(awaited, answered, words)) {
         report_mismatch(env, awaited, answered);
         return SQ_E_CRASH; /* outcome unknown */
@@ -281,6 +292,11 @@ static enum sq_status check_answer(struct process *process, const struct awaited
         const bool is_primary = resp_is_text(&role, "master");
         redis_role_cache_of(process)->primary_epoch = is_primary ? awaited->epoch : 0;
         return is_primary ? SQ_OK : SQ_E_NOT_LEADER;
+    }
+    /* Redis does not replicate the DEL of a missing key, so WAIT cannot confirm it. */
+    if ((awaited->expected == EXPECT_DELETED || awaited->expected == EXPECT_STEP_DELETED) &&
+        awaited->is_followed && answered->number == 0) {
+        return SQ_E_KEY_NOT_FOUND;
     }
     if (answered->kind == '*' && answered->number > RESP_ITEMS_MAX) {
         program_interfere(env, INTERFERENCE_LONG_REPLY,
@@ -325,7 +341,7 @@ static void on_answer(struct process *process, struct connection_state *last,
         result.size = 0;
     } else if (awaited->expected == EXPECT_VALUE) {
         out[0] = answered->number < 0 ? 0 : strtoull(answered->text, NULL, 10);
-    } else if (awaited->expected == EXPECT_DONE) {
+    } else if (awaited->expected == EXPECT_DONE || awaited->expected == EXPECT_DELETED) {
         out[0] = 0;
     } else {
         result.size = write_results(awaited, answered, words, out);

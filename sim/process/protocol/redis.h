@@ -21,6 +21,8 @@ enum expected {
     EXPECT_VALUE, /* a bulk string or nil */
     EXPECT_DONE,
     EXPECT_STEP_DONE,
+    EXPECT_DELETED, /* the count from DEL */
+    EXPECT_STEP_DELETED,
     EXPECT_ROLE,
     EXPECT_COPIES, /* the replica count from WAIT */
     EXPECT_STEPS,  /* the script's results, in the format of squall.h */
@@ -43,9 +45,10 @@ struct awaited {
     uint32_t steps;      /* EXPECT_STEPS */
     const char *command; /* EXPECT_WORDS: the command from the option `tell` */
     uint64_t epoch;      /* in which a ROLE, or a GET without ROLE, was sent; otherwise 0 */
-    uint64_t key;        /* EXPECT_VALUE */
-    bool is_asking;      /* EXPECT_VALUE */
-    sq_node target;      /* EXPECT_SLOTS: the node that MOVED named */
+    bool is_get;
+    uint64_t key;   /* of a GET */
+    bool is_asking; /* EXPECT_VALUE */
+    sq_node target; /* EXPECT_SLOTS: the node that MOVED named */
 };
 
 /* Data commands do not change the role of a node. Anything else that happens on the node may, and

@@ -3,6 +3,7 @@
  * Turns the requests of simulated clients into Redis commands, and keeps the epochs of the role
  * cache. */
 #include "sim/host/program/program_load.h"
+#include "sim/host/program/program_values.h"
 #include "sim/process/host/net/tcp.h"
 #include "sim/process/protocol/redis.h"
 
@@ -156,18 +157,16 @@ static char *append_number(char *at, uint64_t number)
     return at + count;
 }
 
-/* Writes a bulk string: the head, and `padding` bytes that start with a space. */
-static char *append_bulk(char *at, const char *head, size_t length, uint32_t padding)
+/* Writes the line that precedes a bulk string. */
+static char *append_length(char *at, size_t length)
 {
-    SHM_ASSERT(padding <= VALUE_MAX);
     *at++ = '$';
-    at = stpcpy(append_number(at, length + padding), "\r\n");
-    at = mempcpy(at, head, length);
-    if (padding > 0) {
-        *at = ' ';
-        memset(at + 1, 'x', padding - 1);
-    }
-    return stpcpy(at + padding, "\r\n");
+    return stpcpy(append_number(at, length), "\r\n");
+}
+
+static char *append_bulk(char *at, const char *text, size_t length)
+{
+    return stpcpy(mempcpy(append_length(at, length), text, length), "\r\n");
 }
 
 /* Sends a command of the login, without waiting for the response. */
@@ -181,7 +180,7 @@ static void put_login(const struct writing *writing, const char *const *words, u
     char *text = env->mem->alloc(env, size);
     char *end = stpcpy(append_number(stpcpy(text, "*"), count), "\r\n");
     for (uint32_t i = 0; i < count; i++) {
-        end = append_bulk(end, words[i], strlen(words[i]), 0);
+        end = append_bulk(end, words[i], strlen(words[i]));
     }
     if (size <= connection_room(writing->process, writing->connection)) {
         put_prelude(writing, text, EXPECT_LOGIN);
@@ -274,7 +273,7 @@ static int write_script(const struct writing *writing, const void *data, uint32_
         const struct sq_step step = sq_steps_at(data, i);
         char key[REDIS_KEY_SIZE];
         const size_t length = name_key(writing, &step, key);
-        at = (int)(append_bulk(text + at, key, length, 0) - text);
+        at = (int)(append_bulk(text + at, key, length) - text);
     }
     for (uint32_t i = 0; i < count; i++) {
         const struct sq_step step = sq_steps_at(data, i);
@@ -313,9 +312,18 @@ static bool send_steps(const struct writing *writing, const struct sq_request *r
     char key[REDIS_KEY_SIZE];
     name_key(writing, &first, key);
     int length = count == 1 ? write_step(&first, key, text, &expected) : 0;
-    if (length == 0) {
+    if (count == 1 && program_value_is_delete(writing->process->env, &first)) {
+        expected = EXPECT_STEP_DELETED;
+        length = snprintf(text, TEXT_SIZE, "DEL %s\r\n", key);
+    } else if (length == 0) {
         expected = EXPECT_STEPS;
         length = write_script(writing, request->data, count, text, sizeof(text));
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        const struct sq_step step = sq_steps_at(request->data, i);
+        if ((step.kind == SQ_STEP_WRITE || step.kind == SQ_STEP_COMPARE) && step.value != 0) {
+            (void)program_value_padded(writing->process->env, &step, 0); /* a bare number */
+        }
     }
     const bool has_write = changes(request->data, SQ_KV_STEPS, count);
     if (has_write ? !put_command(writing, text, (size_t)length)
@@ -324,6 +332,8 @@ static bool send_steps(const struct writing *writing, const struct sq_request *r
     }
     struct awaited *awaited = expect(writing, expected, waits);
     awaited->steps = count;
+    awaited->is_get = count == 1 && first.kind == SQ_STEP_READ;
+    awaited->key = first.key;
     awaited->is_write = has_write;
     return true;
 }
@@ -342,6 +352,7 @@ bool redis_send_get(const struct writing *writing, uint64_t key)
     }
     struct awaited *awaited = expect(writing, EXPECT_VALUE, false);
     awaited->epoch = is_primary ? epoch : 0;
+    awaited->is_get = true;
     awaited->key = key;
     awaited->is_asking = writing->is_asking;
     return true;
@@ -353,16 +364,25 @@ static bool send_plain(const struct writing *writing, const struct sq_kv_request
     if (asked->kind == SQ_KV_READ) {
         return redis_send_get(writing, asked->key);
     }
-    const struct sq_step step = {.kind = SQ_STEP_WRITE, .key = asked->key};
-    char word[REDIS_KEY_SIZE];
-    size_t length = name_key(writing, &step, word);
-    char *end = append_bulk(stpcpy(text, "*3\r\n$3\r\nSET\r\n"), word, length, 0);
-    length = (size_t)(append_number(word, asked->value) - word);
-    end = append_bulk(end, word, length, asked->padding < VALUE_MAX ? asked->padding : VALUE_MAX);
+    struct sq_env *env = writing->process->env;
+    const struct sq_step step = {.kind = SQ_STEP_WRITE, .key = asked->key, .value = asked->value};
+    const bool is_delete = program_value_is_delete(env, &step);
+    char key[REDIS_KEY_SIZE];
+    const size_t length = name_key(writing, &step, key);
+    char *end = stpcpy(text, is_delete ? "*2\r\n$3\r\nDEL\r\n" : "*3\r\n$3\r\nSET\r\n");
+    end = append_bulk(end, key, length);
+    if (!is_delete) {
+        const uint32_t padding = asked->padding < VALUE_MAX ? asked->padding : VALUE_MAX;
+        const struct value value =
+            program_value_padded(env, &step, value_digit_count(step.value) + padding);
+        end = append_length(end, value.size);
+        value_write(&value, end);
+        end = stpcpy(end + value.size, "\r\n");
+    }
     if (!put_command(writing, text, (size_t)(end - text))) {
         return false;
     }
-    expect(writing, EXPECT_DONE, waits)->is_write = true;
+    expect(writing, is_delete ? EXPECT_DELETED : EXPECT_DONE, waits)->is_write = true;
     return true;
 }
 
