@@ -64,7 +64,9 @@ static const struct sq_operation *find_source(const struct disk_survey *survey,
     for (uint32_t i = operation_count(survey); i > 0; i--) {
         const struct sq_operation *write = operation_at(survey, i - 1);
         if (write->kind == SQ_KV_UPDATE && write->key == read->key &&
-            write->argument == read->result) {
+            write->argument == read->result &&
+            (read->result != 0 ||
+             (write->outcome != SQ_OUTCOME_FAIL && write->invoked <= read->completed))) {
             return write;
         }
     }
@@ -235,7 +237,9 @@ static const struct sq_operation *find_write(const struct disk_survey *rerun,
 {
     for (uint32_t i = 0; i < operation_count(rerun); i++) {
         const struct sq_operation *write = operation_at(rerun, i);
-        if (write->load == original->load && write->key == original->key &&
+        /* Only their times tell the deletes of a key apart. */
+        const bool is_other_delete = original->argument == 0 && write->invoked != original->invoked;
+        if (!is_other_delete && write->load == original->load && write->key == original->key &&
             write->argument == original->argument && survey_is_acknowledged_write(write)) {
             return write;
         }
