@@ -85,12 +85,20 @@ struct check_ops {
     void (*on_life)(struct check *check, const struct sq_life_event *life);
     void (*on_role)(struct check *check, sq_node node, sq_time time, enum sq_role role);
     void (*on_held)(struct check *check, const char *invariant); /* a model evaluated it */
+    void (*on_probe)(struct check *check, sq_node node, const char *name);
     void (*on_fault)(struct check *check); /* one begins or ends before the end of the load */
     void (*on_invoke)(struct check *check, const struct sq_operation *operation);
     void (*on_complete)(struct check *check, const struct sq_operation *operation);
     /* At an instant that a check has asked for, and when all is over but for what finish does. */
     void (*on_look)(struct check *check, const struct sq_look *look);
     void (*finish)(struct check *check); /* at the end of the run */
+};
+
+/* What a run shows about `exceptLast` (loss_window.h). */
+enum check_windows {
+    CHECK_WINDOWS_NONE,
+    CHECK_WINDOWS_TOO_LONG, /* each crash could lose all writes before it */
+    CHECK_WINDOWS_TESTED,
 };
 
 struct check {
@@ -104,6 +112,7 @@ struct check {
     uint64_t comparisons;
     uint64_t missed_writes; /* no-lost-acked-write: acknowledged writes that a later read missed */
     uint32_t unobserved;    /* EVIDENCE_HANDOVER and EVIDENCE_EXPIRY, if the run lacks them */
+    enum check_windows loss_windows;
     bool is_violated;
     bool is_unknown;               /* it could not decide */
     bool lacks_evidence;           /* that is because the run lacks evidence (evidence.h) */

@@ -26,6 +26,7 @@
 #include "sim/spec/http_session.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 
 struct lost_write {
     struct freshness freshness;
@@ -73,6 +74,7 @@ static void begin(struct check *check)
     losses_begin(&state->losses, check->run->spec);
     missed_writes_begin(&state->missed);
     check->missed_writes = 0;
+    check->loss_windows = CHECK_WINDOWS_NONE;
 }
 
 const struct losses *losses_of(const struct check *check)
@@ -90,6 +92,11 @@ static void on_life(struct check *check, const struct sq_life_event *life)
     struct lost_write *state = check->state;
     losses_on_life(&state->losses, life);
     loss_windows_on_life(&state->windows, check->run, life);
+}
+
+static void on_probe(struct check *check, sq_node node, const char *name)
+{
+    loss_windows_on_probe(&((struct lost_write *)check->state)->windows, node, name);
 }
 
 static void on_fault(struct check *check)
@@ -151,6 +158,16 @@ static struct freshness_verdict judge_read(struct lost_write *state,
     return verdict;
 }
 
+static const char *name_update(const struct kv_operation *update, uint64_t id, char name[64])
+{
+    if (update->value == 0) {
+        (void)snprintf(name, 64, "delete #%" PRIu64, id);
+    } else {
+        (void)snprintf(name, 64, "update #%" PRIu64 " (value %" PRIu64 ")", id, update->value);
+    }
+    return name;
+}
+
 static void on_complete(struct check *check, const struct sq_operation *operation)
 {
     struct lost_write *state = check->state;
@@ -204,12 +221,13 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
     const char *remark = !verdict.is_stale  ? ", which no client wrote to that key"
                          : mine->value == 0 ? " (no such key)"
                                             : "";
+    char name[64];
     check_violate(check, &place,
-                  "key %" PRIu64 ": update #%" PRIu64 " (value %" PRIu64
-                  ") was acknowledged at %s, but read #%" PRIu64
+                  "key %" PRIu64 ": %s was acknowledged at %s, but read #%" PRIu64
                   ", invoked at %s, returned %s%" PRIu64 "%s",
-                  operation->key, verdict.update, update->value, acknowledged, operation->id,
-                  invoked, verdict.is_stale ? "the older value " : "", mine->value, remark);
+                  operation->key, name_update(update, verdict.update, name), acknowledged,
+                  operation->id, invoked, verdict.is_stale ? "the older value " : "", mine->value,
+                  remark);
 }
 
 /* A check that finds the lost updates of the workload. The workload's own check may not. */
@@ -256,10 +274,9 @@ static void finish(struct check *check)
 {
     const struct lost_write *state = check->state;
     const struct run_spec *spec = check->run->spec;
-    if (state->windows.windows.count > 0 && !state->windows.has_older_write) {
-        check_lacks_evidence(check,
-                             "'exceptLast' allowed every crash to lose all writes before it; "
-                             "shorten it, or inject the faults later");
+    if (state->windows.windows.count > 0) {
+        check->loss_windows =
+            state->windows.has_older_write ? CHECK_WINDOWS_TESTED : CHECK_WINDOWS_TOO_LONG;
     }
     for (uint32_t i = 0; i < spec->load_count && check->comparisons > 0; i++) {
         const struct spec_load *load = &spec->loads[i];
@@ -277,6 +294,7 @@ const struct check_ops check_no_lost_acked_write = {
     .release = release,
     .begin = begin,
     .on_life = on_life,
+    .on_probe = on_probe,
     .on_fault = on_fault,
     .on_invoke = on_invoke,
     .on_complete = on_complete,

@@ -74,6 +74,8 @@ enum {
 /* Likewise for EVIDENCE_HANDOVER and EVIDENCE_EXPIRY. */
 #define EVIDENCE_METRIC_NO_HANDOVER "evidence.no_handover"
 #define EVIDENCE_METRIC_NO_EXPIRY   "evidence.no_expiry"
+/* In a run with `exceptLast` and a crash: 1 if some crash had to keep a write, and otherwise 0. */
+#define EVIDENCE_METRIC_OLD_WRITE "evidence.old_write_at_crash"
 /* The number of keys that the final reads returned. */
 #define EVIDENCE_METRIC_READ_BACK "evidence.keys_read_back"
 

@@ -58,12 +58,21 @@ void loss_windows_on_fault(struct loss_windows *windows, const struct check_run 
     }
 }
 
+void loss_windows_on_probe(struct loss_windows *windows, sq_node node, const char *name)
+{
+    if (windows->length_ns > 0 && node < NODE_SET_MAX && strcmp(name, "process.stopped") == 0) {
+        node_set_add(&windows->stopped, node);
+    }
+}
+
 void loss_windows_on_life(struct loss_windows *windows, const struct check_run *run,
                           const struct sq_life_event *life)
 {
-    const bool is_stop = life->what == SQ_LIFE_CRASH || life->what == SQ_LIFE_POWER ||
-                         life->what == SQ_LIFE_WIPE || life->what == SQ_LIFE_EXIT;
-    if (windows->length_ns == 0 || !is_stop ||
+    const bool is_crash =
+        life->what == SQ_LIFE_CRASH || life->what == SQ_LIFE_POWER || life->what == SQ_LIFE_WIPE ||
+        (life->what == SQ_LIFE_EXIT && !node_set_has(&windows->stopped, life->node));
+    node_set_remove(&windows->stopped, life->node);
+    if (windows->length_ns == 0 || !is_crash ||
         spec_is_client_group(&run->spec->groups[run->nodes[life->node].group])) {
         return;
     }

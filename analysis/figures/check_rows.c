@@ -158,6 +158,25 @@ static void doubt_without_evidence(struct loading *loading)
     }
 }
 
+/* With `exceptLast`, one crash of a cell must come after a write that it may not lose. */
+static void doubt_without_old_write(struct loading *loading)
+{
+    struct query_rows row = query_select(
+        loading->query, OUTCOME_WHOLE,
+        "SELECT r.cell_id FROM run r JOIN metric m ON m.run_id=r.run_id AND m.name='%s' "
+        "GROUP BY r.cell_id HAVING max(m.value) = 0",
+        EVIDENCE_METRIC_OLD_WRITE);
+    while (query_next(&row)) {
+        struct check_row *check = row_of(loading->figures, row.cell, "no-lost-acked-write");
+        if (check != NULL && check->violated + check->known + check->unknown == 0) {
+            check->unknown = check->runs;
+            check->missing = "'exceptLast' allowed every crash to lose all writes before it; "
+                             "shorten it, or inject the faults later";
+            check->gap = "no-old-write";
+        }
+    }
+}
+
 /* A cell in which no run read data from before a crash: cell, whether any run had such data. */
 static void take_unread_crash(struct loading *loading, uint32_t cell, const struct results_row *row)
 {
@@ -382,6 +401,7 @@ void load_check_rows(struct loading *loading)
                 "HAVING max(m.value) = 0",
                 take_unread_fault);
     doubt_without_evidence(loading);
+    doubt_without_old_write(loading);
     load_lost(loading);
     const struct stale_reads runs = count_stale_reads(loading);
     loading->figures->stale_reads = runs;

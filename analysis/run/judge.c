@@ -481,6 +481,10 @@ static void add_row(struct judge *judge, const struct check *check, struct run_r
             result_add_metric(result, MISSED_WRITES_STALE_METRIC, (double)missed->behind_count);
         }
     }
+    if (check->loss_windows != CHECK_WINDOWS_NONE) {
+        result_add_metric(result, EVIDENCE_METRIC_OLD_WRITE,
+                          check->loss_windows == CHECK_WINDOWS_TESTED ? 1 : 0);
+    }
     if ((check->unobserved & EVIDENCE_HANDOVER) != 0) {
         result_add_metric(result, EVIDENCE_METRIC_NO_HANDOVER, 1);
     }

@@ -320,6 +320,11 @@ static void on_sometimes(void *context, sq_node node, sq_time time, const char *
         (struct plugin_event){.kind = PLUGIN_SOMETIMES, .time = time, .node = node, .name = name});
     probes_hit(&judge->probes, name, time);
     measures_on_probe(&judge->measures, node, name);
+    for (uint32_t i = 0; i < judge->active_count; i++) {
+        if (judge->active[i]->ops->on_probe != NULL) {
+            judge->active[i]->ops->on_probe(judge->active[i], node, name);
+        }
+    }
 }
 
 static void on_declared(void *context, const char *name)

@@ -306,6 +306,9 @@ void operate_exit(struct process *process)
         } else {
             program_violate(env, text, sign_exit(process));
         }
+        if (is_orderly && signal != SIGKILL && !operator_has_disk_error(env)) {
+            env->trace->sometimes(env, "process.stopped");
+        }
         env->fiber->exit(env);
     } else if (is_completed) {
         lifecycle_complete(env);
