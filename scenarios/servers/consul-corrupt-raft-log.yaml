@@ -17,6 +17,8 @@ system:
       options:
         command: [sh, -c, '$BEFORE_START; exec consul agent -config-file=consul.hcl']
         environment: {BEFORE_START: "true"}
+load:
+  clients: {workload: {valueFormat: number}}
 faults:
   - {name: crash, kind: NodeChaos, action: kill, duration: 10ms, between: [0s, 1s],
      when: {io: '*raft.db', calls: write, count: 4, furtherIo: 3, again: true}}

@@ -11,6 +11,8 @@ time: {limit: 3s}
 system:
   groups:
     consul: {options: {ready: {command: null}}}
+load:
+  clients: {workload: {valueFormat: number}}
 faults:
   - {name: outage, kind: NodeChaos, action: power-loss, mode: all, at: 2s, duration: 200ms}
 sweep:

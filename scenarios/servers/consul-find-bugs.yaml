@@ -11,7 +11,7 @@ time: {limit: 30s}
 faultMix: true
 faults: []
 load:
-  clients: {arrivals: poisson}
+  clients: {arrivals: poisson, workload: {deletes: 15%}}
 checks:
   - always: {consistency: linearizable}
   - always: {invariant: process.replies}

@@ -9,7 +9,7 @@ description: >
 labels: {class: consistency, tier: server}
 time: {limit: 4s}
 load:
-  clients: {rate: 15/s, workload: {type: register, recordCount: 1}}
+  clients: {rate: 15/s, workload: {type: register, recordCount: 1, valueFormat: number}}
 faults:
   - {name: isolate, kind: NetworkChaos, action: partition, selector: {role: follower}, at: 500ms, duration: 3s}
 sweep:

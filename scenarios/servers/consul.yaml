@@ -66,7 +66,7 @@ system:
 network: {default: {latency: 500us, jitter: 200us}}
 
 load:
-  clients: {rate: 10/s, target: app, workload: {type: compare-and-set, recordCount: 3}}
+  clients: {rate: 10/s, target: app, workload: {type: compare-and-set, recordCount: 3, valueFormat: text}}
 
 faults:
   - {name: crash, kind: NodeChaos, action: kill, selector: {role: leader}, at: 1s, duration: 2s}

@@ -35,7 +35,7 @@ def request(server: str, method: str, path: str, body: str | None = None) -> Any
     return json.loads(text)
 
 
-def read(server: str, key: int, mode: str) -> tuple[int | None, int]:
+def read(server: str, key: int, mode: str) -> tuple[str | None, int]:
     """Returns the value and its ModifyIndex, which is 0 for a missing key."""
     try:
         entries = request(server, "GET", str(key) if mode == "default" else f"{key}?{mode}")
@@ -43,7 +43,7 @@ def read(server: str, key: int, mode: str) -> tuple[int | None, int]:
         raise OSError(str(error)) from error
     if entries is None:
         return None, 0
-    return int(base64.b64decode(entries[0]["Value"])), entries[0]["ModifyIndex"]
+    return base64.b64decode(entries[0]["Value"] or "").decode(errors="replace"), entries[0]["ModifyIndex"]
 
 
 def perform(server: str, f: str, key: int, value: Any) -> dict[str, Any]:
@@ -51,9 +51,11 @@ def perform(server: str, f: str, key: int, value: Any) -> dict[str, Any]:
         return {"type": "ok", "value": read(server, key, READS)[0]}
     if f == "write":
         is_written = request(server, "PUT", str(key), str(value))
+    elif f == "delete":
+        is_written = request(server, "DELETE", str(key))
     elif f == "cas":
         old, index = read(server, key, "consistent")
-        if old != value[0]:
+        if old != (value[0] and str(value[0])):
             return {"type": "fail", "error": "precondition-failed"}
         is_written = request(server, "PUT", f"{key}?cas={index}", str(value[1]))
     else:

@@ -18,7 +18,7 @@ system:
           CHECKPOINT_THRESHOLD: 16MB
           BACKGROUND: BEGIN; INSERT INTO bulk VALUES (0); SELECT sleep_ms(301); INSERT INTO bulk FROM range($ROWS); COMMIT
 load:
-  writes: {rate: 2/s, arrivals: uniform}  # no other commit may write to the second WAL
+  writes: {rate: 2/s, arrivals: uniform, workload: {deletes: 0%}}  # no other commit may write to the second WAL
 faultMix: false
 knownDefects: []
 faults:

@@ -31,7 +31,7 @@ system:
 disk:
   varyFilesystem: [ext4, xfs, btrfs]  # DuckDB syncs no directory, as posix requires
 load:
-  writes: {rate: 30/s, arrivals: poisson, target: app, workload: {recordCount: 10, updateProportion: 85%}}
+  writes: {rate: 30/s, arrivals: poisson, target: app, workload: {recordCount: 10, updateProportion: 85%, deletes: 15%}}
 faultMix: {quiet: 1s}
 checks:
   - always: {invariant: no-lost-acked-write}

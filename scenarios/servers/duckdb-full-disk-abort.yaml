@@ -10,6 +10,8 @@ time: {limit: 2s}
 system:
   groups:
     db: {options: {environment: {CHECKPOINT_PAUSE: "0", CHECKPOINT_THRESHOLD: 16MB}}}
+load:
+  writes: {workload: {deletes: 0%}}
 faultMix: false
 knownDefects: []
 faults:

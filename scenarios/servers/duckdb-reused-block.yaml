@@ -16,6 +16,8 @@ system:
           CHECKPOINT_PAUSE: "0.3"
           CHECKPOINT_THRESHOLD: 16MB
           BACKGROUND: BEGIN; INSERT INTO bulk VALUES (0); SELECT sleep_ms(700); INSERT INTO bulk SELECT hash(range) FROM range($ROWS)
+load:
+  writes: {workload: {deletes: 0%}}
 faultMix: false
 knownDefects: []
 faults:

@@ -11,6 +11,8 @@ time: {limit: 1200ms}
 system:
   groups:
     db: {host: {restart: {limit: 6}}, options: {environment: {BLOCK_SIZE: "262144"}}}  # the default size
+load:
+  writes: {workload: {deletes: 0%}}
 faultMix: false
 knownDefects: []
 faults:

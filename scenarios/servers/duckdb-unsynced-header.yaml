@@ -11,6 +11,8 @@ time: {limit: 2s}
 system:
   groups:
     db: {host: {restart: {limit: 4}}, options: {environment: {CHECKPOINT_PAUSE: "1", CHECKPOINT_THRESHOLD: 16MB}}}
+load:
+  writes: {workload: {deletes: 0%}}
 faultMix: false
 knownDefects: []
 faults:

@@ -1,4 +1,4 @@
-"""Serves storage_client.py's `SET KEY VALUE` and `GET KEY` from DuckDB, with one thread for each request."""
+"""Serves storage_client.py's `SET`, `GET` and `DEL` from DuckDB, with one thread for each request."""
 import ctypes
 import os
 import re
@@ -14,6 +14,7 @@ SCHEMA = f"""CREATE TABLE IF NOT EXISTS kv (key INT {os.environ['CONSTRAINT']}, 
     CREATE TABLE IF NOT EXISTS twin AS FROM kv; CREATE TABLE IF NOT EXISTS bulk (value UBIGINT)"""
 WRITE = """BEGIN; DELETE FROM kv WHERE key = {0}; INSERT INTO kv VALUES ({0}, {1});
     DELETE FROM twin WHERE key = {0}; INSERT INTO twin VALUES ({0}, {1}); COMMIT"""
+DELETE = "BEGIN; DELETE FROM kv WHERE key = {0}; DELETE FROM twin WHERE key = {0}; COMMIT"
 # The index must agree with its table, which `key + 0` scans, and the tables with each other.
 READ = """SELECT CASE WHEN a IS NOT DISTINCT FROM b AND a IS NOT DISTINCT FROM c THEN coalesce(a, 'nil')
     ELSE concat('ERR inconsistent: index ', a, ', table ', b, ', twin ', c) END
@@ -47,7 +48,8 @@ def serve(client: socket.socket) -> None:
         try:
             words = client.makefile().readline().split()
             if words:
-                client.sendall(query((WRITE if words[0] == "SET" else READ).format(*words[1:])).encode() + b"\n")
+                sql = {"SET": WRITE, "DEL": DELETE}.get(words[0], READ)
+                client.sendall(query(sql.format(*words[1:])).encode() + b"\n")
         except OSError:
             pass
 

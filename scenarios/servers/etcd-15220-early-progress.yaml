@@ -19,6 +19,7 @@ load:
     rate: 40/s
     workload:
       type: watch
+      valueFormat: number
       recordCount: 3
       watch: {watchers: 2, duration: 400ms, pollProportion: 60%, fromPast: 100%, fromFuture: 0%, compactProportion: 0%}
 faults: []

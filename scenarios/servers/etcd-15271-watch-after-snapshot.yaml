@@ -17,6 +17,7 @@ load:
     rate: 20/s
     workload:
       type: watch
+      valueFormat: number
       recordCount: 3
       readProportion: 0%
       watch: {watchers: 1, node: 3, duration: 1m, allKeys: 100%, fromPast: 0%, fromFuture: 0%, progress: 0%, compactProportion: 0%}

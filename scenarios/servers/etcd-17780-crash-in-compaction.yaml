@@ -19,6 +19,7 @@ load:
     rate: 12/s
     workload:
       type: watch
+      valueFormat: number
       recordCount: 1
       readProportion: 10%
       watch: {watchers: 1, pollProportion: 0%, compactProportion: 30%, compactAtDelete: 100%, deleteProportion: 60%,

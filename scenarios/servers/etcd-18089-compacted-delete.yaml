@@ -15,6 +15,7 @@ load:
     rate: 60/s
     workload:
       type: watch
+      valueFormat: number
       recordCount: 3
       readProportion: 10%
       watch: {watchers: 4, duration: 200ms, pollProportion: 50%, allKeys: 100%, fromPast: 100%, fromFuture: 0%, progress: 0%,

@@ -15,6 +15,7 @@ load:
     rate: 40/s
     workload:
       type: watch
+      valueFormat: number
       recordCount: 3
       readProportion: 40%
       watch: {watchers: 1, pollProportion: 5%, compactProportion: 15%, maxDistance: 5, pastReads: 20%, deleteProportion: 0%,

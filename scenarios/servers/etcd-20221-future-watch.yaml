@@ -18,6 +18,7 @@ load:
     rate: 40/s
     workload:
       type: watch
+      valueFormat: number
       recordCount: 3
       watch: {watchers: 2, duration: 600ms, pollProportion: 50%, fromPast: 0%, maxDistance: 8, progress: 0%, compactProportion: 0%}
 faults: []

@@ -15,7 +15,7 @@ system:
     requires: {etcd-3.4.16: etcd 3.4.16 from conda-forge (make servers)}
 disk: {default: {fsync: 5ms}}
 load:
-  clients: {rate: 20/s, workload: {type: register, recordCount: 1000, requestDistribution: uniform, updateProportion: 100%}}
+  clients: {rate: 20/s, workload: {type: register, valueFormat: number, recordCount: 1000, requestDistribution: uniform, updateProportion: 100%}}
 client: {timeout: 100ms, deadline: 100ms}
 faults:
   - {name: blackout, kind: NodeChaos, action: power-loss, when: {fsync: "*.wal", count: 10, after: 2ms, again: true}, duration: 50ms}

@@ -11,7 +11,7 @@ time: {limit: 12s}
 faultMix: true
 faults: []
 load:
-  clients: {rate: 15/s, arrivals: poisson, workload: {type: register, recordCount: 3}}
+  clients: {rate: 15/s, arrivals: poisson, workload: {type: register, recordCount: 3, deletes: 15%}}
   watches:
     rate: 20/s
     arrivals: poisson

@@ -13,7 +13,7 @@ time: {limit: 7s, window: 500ms}
 system:
   options: {cpuPerRequest: 36ms, connections: 500}
 load:
-  clients: {rate: 30/s, workload: {type: register, recordCount: 100, updateProportion: 20%}}
+  clients: {rate: 30/s, workload: {type: register, valueFormat: number, recordCount: 100, updateProportion: 20%}}
 # squall retries only the reads, because a write that timed out may have been applied.
 client: {route: round-robin, timeout: 500ms, deadline: 3s, retry: {maxAttempts: 6, retryOn: [timeout]}}
 accept: [untested-policy]

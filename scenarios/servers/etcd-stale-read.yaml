@@ -10,7 +10,7 @@ description: >
 labels: {class: defect, tier: server}
 time: {limit: 13s}
 load:
-  clients: {workload: {type: register, recordCount: 2, updateProportion: 40%}}
+  clients: {workload: {type: register, valueFormat: number, recordCount: 2, updateProportion: 40%}}
 client: {timeout: 3s, deadline: 3s}
 sweep:
   trigger=faults:

@@ -8,7 +8,9 @@ description: >
   this in 2026. With the default of 1, each node flushes its log at every commit.
 labels: {class: durability, tier: server}
 time: {limit: 10s}
-system: {groups: {app: {options: {initialCopies: 0}}}}
+system: {groups: {db: {options: {environment: {VALUE_TYPE: BIGINT}}}, app: {options: {initialCopies: 0}}}}
+load:
+  app: {workload: {valueFormat: number}}
 faults:
   - {name: crash, kind: NodeChaos, action: kill, mode: all, at: 1500ms, duration: 200ms}
 sweep:

@@ -11,10 +11,10 @@ labels: {class: defect, tier: server}
 time: {limit: 6s}
 system:
   groups:
-    db: {nodes: 1, options: {forbiddenLog: {galera.bad-tc-log: Can't init tc log}}}
+    db: {nodes: 1, options: {environment: {VALUE_TYPE: BIGINT}, forbiddenLog: {galera.bad-tc-log: Can't init tc log}}}
     app: {options: {initialCopies: 0}}
 load:
-  app: {rate: 3/s}
+  app: {rate: 3/s, workload: {valueFormat: number}}
 faults:
   - {name: restart, kind: NodeChaos, action: restart, gracePeriod: 3s, at: 500ms}
   - {name: crash, kind: NodeChaos, action: kill, when: {io: '*/tc.log', calls: create}, between: [500ms, 5s], duration: 100ms}

@@ -24,7 +24,7 @@ system:
 faultMix: true
 faults: []
 load:
-  app: {rate: 8/s, workload: {recordCount: 10}}
+  app: {rate: 8/s, workload: {recordCount: 10, deletes: 15%}}
 checks:
   - always: {consistency: linearizable}
   - always: {invariant: no-lost-acked-write}

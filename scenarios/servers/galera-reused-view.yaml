@@ -13,11 +13,11 @@ system:
   groups:
     db:
       options:
-        environment: {wsrep_provider_options: gcache.size=4M;evs.suspect_timeout=PT10S;evs.install_timeout=PT3S}
+        environment: {VALUE_TYPE: BIGINT, wsrep_provider_options: gcache.size=4M;evs.suspect_timeout=PT10S;evs.install_timeout=PT3S}
         forbiddenLog: {galera.no-singleton-view: failed to form singleton view}
     app: {options: {initialCopies: 0}}
 load:
-  app: {rate: 1/s}
+  app: {rate: 1/s, workload: {valueFormat: number}}
 faults:
   # Nodes that rejoin after a shutdown get new UUIDs, so db-1 has the lowest.
   - {name: rejoin, kind: NodeChaos, action: restart, gracePeriod: 3s, selector: {node: [db-2, db-3]}, mode: all, at: 100ms}

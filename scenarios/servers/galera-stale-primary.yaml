@@ -9,9 +9,9 @@ description: >
   "Reversing history". In the control, the partition lasts until they have restored their own.
 labels: {class: defect, tier: server}
 time: {limit: 12s}
-system: {groups: {app: {options: {initialCopies: 0}}}}
+system: {groups: {db: {options: {environment: {VALUE_TYPE: BIGINT}}}, app: {options: {initialCopies: 0}}}}
 load:
-  app: {rate: 4/s}
+  app: {rate: 4/s, workload: {valueFormat: number}}
 faults:
   - {name: isolate, kind: NetworkChaos, action: partition, selector: {node: db-3}, at: 100ms, duration: 5s}
   - {name: crash, kind: NodeChaos, action: kill, selector: {node: [db-1, db-2]}, mode: all, at: 5s, duration: 1s}

@@ -13,8 +13,10 @@ system:
   groups:
     db:
       options:
-        environment: {wsrep_sst_donor: db-1}  # a donor runs `sync`, so db-2 must not become one
+        environment: {VALUE_TYPE: BIGINT, wsrep_sst_donor: db-1}  # a donor runs `sync`, so db-2 must not become one
     app: {options: {initialCopies: 0}}
+load:
+  app: {workload: {valueFormat: number}}
 faults:
   - {name: blackout, kind: NodeChaos, action: power-loss, unsynced: lost, selector: {node: db-2}, at: 200ms, duration: 200ms}
 sweep:

@@ -10,10 +10,10 @@ labels: {class: defect, tier: server}
 time: {limit: 9s}
 system:
   groups:
-    db: {options: {forbiddenLog: {galera.view-ahead-of-position: SST script passed bogus GTID}}}
+    db: {options: {environment: {VALUE_TYPE: BIGINT}, forbiddenLog: {galera.view-ahead-of-position: SST script passed bogus GTID}}}
     app: {options: {initialCopies: 0}}
 load:
-  app: {rate: 20/s, duration: 500ms}  # ends first, so that only the view is synced
+  app: {rate: 20/s, duration: 500ms, workload: {valueFormat: number}}  # ends first, so that only the view is synced
 faults:
   - {name: leave, kind: NodeChaos, action: kill, gracePeriod: 3s, selector: {node: db-3}, at: 1s, duration: 1s}
   - {name: crash, kind: NodeChaos, action: kill, when: {fsync: '*/ib_logfile0', count: 1, selector: {node: db-2}},

@@ -32,6 +32,7 @@ system:
           innodb_log_file_size: 4M
           datadir: /squall-node/data
           socket: /tmp/mysql.sock
+          VALUE_TYPE: MEDIUMTEXT  # of the column that holds the values
         files:
           configure.sh: |
             base=$(dirname "$(realpath "$(command -v mariadbd)")")/..
@@ -51,7 +52,7 @@ system:
             mariadbd --defaults-file=/tmp/my.cnf --bootstrap <<END
             FLUSH PRIVILEGES;
             CREATE DATABASE app;
-            CREATE TABLE app.kv (k BIGINT PRIMARY KEY, value BIGINT, list TEXT);
+            CREATE TABLE app.kv (k BIGINT PRIMARY KEY, value $VALUE_TYPE, list TEXT);
             CREATE USER app;
             GRANT ALL ON *.* TO app;
             END
@@ -99,7 +100,7 @@ system:
 
 load:
   # The client also supports the workloads compare-and-set, list-append and rw-register.
-  app: {rate: 20/s, target: app, workload: {recordCount: 100, updateProportion: 60%}}
+  app: {rate: 20/s, target: app, workload: {recordCount: 100, updateProportion: 60%, valueFormat: text}}
 
 client: {timeout: 2s}  # longer than the driver's timeouts
 

@@ -19,6 +19,7 @@ INSERT = "INSERT INTO kv VALUES (%(key)s, "
 SQL = {
     "r": "SELECT value, list FROM kv WHERE k = %(key)s",
     "w": INSERT + "%(new)s, NULL) ON DUPLICATE KEY UPDATE value = %(new)s",
+    "d": "DELETE FROM kv WHERE k = %(key)s",
     "append": INSERT + "NULL, %(new)s) ON DUPLICATE KEY UPDATE list = CONCAT(list, ',', %(new)s)",
     "create": "INSERT IGNORE INTO kv VALUES (%(key)s, %(new)s, NULL)",
     "cas": "UPDATE kv SET value = %(new)s WHERE k = %(key)s AND value = %(old)s",
@@ -29,14 +30,16 @@ def step(cursor: Any, f: str, key: int, value: Any) -> Any:
     cursor.execute(SQL[f], {"key": key, "new": value})
     if f != "r":
         return value
-    number, elements = cursor.fetchone() or (None, None)
-    return json.loads(f"[{elements}]") if elements else number
+    stored, elements = cursor.fetchone() or (None, None)
+    return elements.split(",") if elements else stored
 
 
 def perform(cursor: Any, op: dict[str, Any]) -> dict[str, Any]:
     if op["f"] == "txn":
         return {"type": "ok", "value": [[f, key, step(cursor, f, key, value)] for f, key, value in op["value"]]}
-    if op["f"] in ("read", "write"):
+    if op["f"] == "delete":  # a transaction that changes no row would commit without the replicas
+        cursor.execute(SQL["create"], {"key": op["key"], "new": None})
+    if op["f"] in ("read", "write", "delete"):
         return {"type": "ok", "value": step(cursor, op["f"][0], op["key"], op.get("value"))}
     if op["f"] == "cas":
         old, new = op["value"]

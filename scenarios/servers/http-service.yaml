@@ -33,7 +33,7 @@ system:
           URL: http://web-1:8080  # with TLS: https://web-1:8443
 
 load:
-  writes: {rate: 20/s, target: app, workload: {recordCount: 20, updateProportion: 80%}}
+  writes: {rate: 20/s, target: app, workload: {recordCount: 20, updateProportion: 80%, valueFormat: text}}
 
 faults:
   - {name: blackout, kind: NodeChaos, action: power-loss, at: 2s, duration: 500ms}

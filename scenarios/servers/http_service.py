@@ -1,4 +1,4 @@
-"""An example service: GET and PUT of /KEY, stored in SQLite. It serves HTTP on 8080 and HTTPS on 8443."""
+"""An example service: GET, PUT and DELETE of /KEY, stored in SQLite. It serves HTTP on 8080 and HTTPS on 8443."""
 import http.server
 import os
 import sqlite3
@@ -28,6 +28,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
         value = self.rfile.read(int(self.headers["Content-Length"]))
         with lock:
             database.execute("REPLACE INTO kv VALUES (?, ?)", [self.path, value])
+        self.respond(200)
+
+    def do_DELETE(self) -> None:
+        with lock:
+            database.execute("DELETE FROM kv WHERE key = ?", [self.path])
         self.respond(200)
 
 

@@ -8,6 +8,8 @@ description: >
   and no password. In the control, the disk fills up after the command.
 labels: {class: durability, tier: server}
 time: {limit: 1500ms}
+load:
+  writes: {workload: {valueFormat: number, deletes: 0%}}
 faultMix: false
 accept: []
 knownDefects: []

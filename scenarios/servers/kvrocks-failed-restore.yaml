@@ -8,6 +8,8 @@ description: >
   fills up after the synchronization.
 labels: {class: durability, tier: server}
 time: {limit: 2s}
+load:
+  writes: {workload: {valueFormat: number, deletes: 0%}}
 faultMix: false
 accept: []
 knownDefects: []

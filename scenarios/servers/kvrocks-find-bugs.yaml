@@ -57,7 +57,7 @@ system:
 disk: {varyFilesystem: [ext4, xfs, btrfs, posix]}
 
 load:
-  writes: {rate: 30/s, target: primary, workload: {recordCount: 100, updateProportion: 85%}}
+  writes: {rate: 30/s, target: primary, workload: {recordCount: 100, updateProportion: 85%, deletes: 15%}}
 
 faultMix: {quiet: 1s}
 faults:

@@ -9,7 +9,7 @@ description: >
 labels: {class: replication, tier: server}
 time: {limit: 43s}
 disk: {varyFilesystem: [ext4]}
-load: {writes: {rate: 2/s}}
+load: {writes: {rate: 2/s, workload: {valueFormat: number, deletes: 0%}}}
 faultMix: false
 accept: []
 knownDefects: []

@@ -11,6 +11,8 @@ time: {limit: 3s}
 system:
   groups:
     primary: {options: {commandTimeout: 1s}}
+load:
+  writes: {workload: {valueFormat: number, deletes: 0%}}
 faultMix: false
 accept: [failed-command: flush]
 knownDefects: []

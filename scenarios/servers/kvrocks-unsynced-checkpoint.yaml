@@ -8,6 +8,8 @@ description: >
   In the control, the replica is killed instead.
 labels: {class: durability, tier: server}
 time: {limit: 2s}
+load:
+  writes: {workload: {valueFormat: number, deletes: 0%}}
 faultMix: false
 accept: []
 knownDefects: []

@@ -18,7 +18,7 @@ system:
 faultMix: true
 faults: []
 load:
-  writes: {rate: 5/s, workload: {recordCount: 10}}
+  writes: {rate: 5/s, workload: {recordCount: 10, deletes: 15%}}
 checks:
   - always: {consistency: linearizable}
   - always: {invariant: no-lost-acked-write}

@@ -7,6 +7,8 @@ description: >
   down. The other members elect a new primary, and the old one rolls those writes back when it
   returns. With w=majority, it acknowledges none of them.
 labels: {class: replication, tier: server}
+load:
+  writes: {workload: {valueFormat: number}}
 checks:
   - always: {invariant: no-lost-acked-write}
   - sometimes: {probe: mongodb.rollback}

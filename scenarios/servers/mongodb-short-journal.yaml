@@ -13,7 +13,7 @@ system:
   groups:
     db: {nodes: 1}
 load:
-  writes: {rate: 2/s}
+  writes: {rate: 2/s, workload: {valueFormat: number}}
 faults:
   - {name: crash, kind: NodeChaos, action: kill, at: 1s, duration: 100ms}
   # A start writes the file's header, allocates its space, renames it, and writes its first record.

@@ -58,7 +58,7 @@ system:
 
 load:
   # The client also supports the workload compare-and-set.
-  writes: {rate: 10/s, target: app, workload: {recordCount: 100, updateProportion: 60%}}
+  writes: {rate: 10/s, target: app, workload: {recordCount: 100, updateProportion: 60%, valueFormat: text}}
 
 client: {timeout: 2s}  # longer than the driver's timeouts
 

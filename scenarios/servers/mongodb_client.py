@@ -19,7 +19,7 @@ def read(key: int) -> Any:
     return document and document["value"]
 
 
-def compare_and_set(key: int, old: int | None, new: int) -> bool:
+def compare_and_set(key: int, old: str | None, new: str) -> bool:
     if old is not None:
         return bool(kv.update_one({"_id": key, "value": old}, {"$set": {"value": new}}).matched_count)
     try:
@@ -35,6 +35,11 @@ def perform(op: dict[str, Any]) -> dict[str, Any]:
     if op["f"] == "write":
         kv.replace_one({"_id": op["key"]}, {"value": op["value"]}, upsert=True)
         return {"type": "ok"}
+    if op["f"] == "delete":
+        # A deposed primary may find nothing to delete, so only a read proves that the key is missing.
+        if kv.delete_one({"_id": op["key"]}).deleted_count or read(op["key"]) is None:
+            return {"type": "ok"}
+        return {"type": "fail", "error": "txn-conflict"}
     if op["f"] == "cas":
         if compare_and_set(op["key"], *op["value"]):
             return {"type": "ok"}

@@ -7,5 +7,5 @@ description: >
   log at each commit, but syncs it once per second. A power loss takes the latest commits.
 labels: {class: durability, tier: server}
 system: {groups: {db: {options: {arguments: {db-1: [--innodb-flush-log-at-trx-commit=2]}}}}}
-load: {app: {duration: 1500ms}}  # no later write hides the loss
+load: {app: {duration: 1500ms, workload: {valueFormat: number}}}  # no later write hides the loss
 expect: {violated: [no-lost-acked-write]}

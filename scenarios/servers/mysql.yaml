@@ -28,7 +28,7 @@ system:
             innodb_redo_log_capacity = 8M
           init.sql: |
             CREATE DATABASE app;
-            CREATE TABLE app.kv (k BIGINT PRIMARY KEY, value BIGINT, list TEXT);
+            CREATE TABLE app.kv (k BIGINT PRIMARY KEY, value MEDIUMTEXT, list TEXT);
             CREATE USER app;
             GRANT ALL ON app.* TO app;
         setup: [mysqld, --defaults-file=my.cnf, --initialize-insecure, --init-file=/squall-node/init.sql]
@@ -48,7 +48,7 @@ system:
 
 load:
   # The client also supports the workloads compare-and-set, list-append and rw-register.
-  app: {rate: 20/s, target: app, workload: {recordCount: 100, updateProportion: 80%}}
+  app: {rate: 20/s, target: app, workload: {recordCount: 100, updateProportion: 80%, valueFormat: text}}
 
 client: {timeout: 2s}  # longer than the driver's timeouts
 

@@ -14,7 +14,7 @@ description: >
 labels: {class: defect, tier: server}
 time: {limit: 28s}
 load:
-  writes: {rate: 2/s, workload: {recordCount: 1000, updateProportion: 100%}}
+  writes: {rate: 2/s, workload: {recordCount: 1000, updateProportion: 100%, valueFormat: number}}
 faults:
   - {name: isolate, kind: NetworkChaos, action: clog, direction: both, selector: {role: leader}, at: 1s, duration: 10s}
   - {name: lag, kind: NodeChaos, action: kill, gracePeriod: 1s, selector: {role: follower}, at: 10900ms, duration: 4s}

@@ -11,7 +11,7 @@ time: {limit: 60s}
 faultMix: true
 faults: []
 load:
-  writes: {rate: 2/s, workload: {recordCount: 100}}
+  writes: {rate: 2/s, workload: {recordCount: 100, deletes: 15%}}
 # These bugs can also leave the stream unavailable. Such a run is UNKNOWN.
 # A rare run fails because a deposed leader serves a read: see nats-stale-read.
 knownDefects:

@@ -11,7 +11,7 @@ description: >
 labels: {class: durability, tier: server}
 time: {limit: 16s}
 load:
-  writes: {rate: 2/s, workload: {recordCount: 100, updateProportion: 100%}}
+  writes: {rate: 2/s, workload: {recordCount: 100, updateProportion: 100%, valueFormat: number}}
 faults:
   - {name: outage, kind: NodeChaos, action: power-loss, mode: all, at: 2s, duration: 1s}
 sweep:

@@ -11,7 +11,7 @@ description: >
 labels: {class: durability, tier: server}
 time: {limit: 42s}
 load:
-  writes: {rate: 1/s, workload: {recordCount: 100, updateProportion: 100%}}
+  writes: {rate: 1/s, workload: {recordCount: 100, updateProportion: 100%, valueFormat: number}}
 faults:
   - {name: lag, kind: NodeChaos, action: kill, selector: {role: follower}, at: 16s, duration: 7s}
   - {name: leader-down, kind: NodeChaos, action: kill, selector: {role: leader}, at: 22s, duration: forever}

@@ -12,7 +12,7 @@ description: >
 labels: {class: defect, tier: server}
 time: {limit: 40s}
 load:
-  writes: {rate: 4/s, duration: 4s, workload: {recordCount: 1000, updateProportion: 100%}}
+  writes: {rate: 4/s, duration: 4s, workload: {recordCount: 1000, updateProportion: 100%, valueFormat: number}}
   later: {rate: 1/s, startTime: 15s, duration: 11s, target: app, workload: {recordCount: 1000, updateProportion: 100%}}
 faults:
   - {name: isolate, kind: NetworkChaos, action: clog, direction: both, selector: {role: leader}, at: 1100ms, duration: 10s}

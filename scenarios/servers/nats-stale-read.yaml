@@ -9,7 +9,7 @@ description: >
 labels: {class: consistency, tier: server}
 time: {limit: 56s}
 load:
-  writes: {rate: 7/s, workload: {recordCount: 1, updateProportion: 50%}}
+  writes: {rate: 7/s, workload: {recordCount: 1, updateProportion: 50%, valueFormat: number}}
 checks:
   - always: {consistency: linearizable}
 sweep:

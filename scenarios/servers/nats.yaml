@@ -64,7 +64,7 @@ system:
 network: {default: {latency: 500us, jitter: 200us}}
 
 load:
-  writes: {rate: 5/s, target: app, workload: {recordCount: 20, updateProportion: 80%}}
+  writes: {rate: 5/s, target: app, workload: {recordCount: 20, updateProportion: 80%, valueFormat: text}}
 
 faults:
   # Try `action: power-loss`, or `kind: NetworkChaos, action: partition`.

@@ -8,7 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define STREAM "KV"
+#define STREAM  "KV"
+#define DELETED "deleted" /* as in the key-value store of NATS, a delete is a message */
 
 enum { TIMEOUT_MS = 400, RECONNECT_MS = 100, TEXT_SIZE = 256, SERVERS_MAX = 64 };
 
@@ -71,6 +72,22 @@ static void print_error(const char *type, natsStatus status)
     printf("\"type\":\"%s\",\"error\":\"%s\"", type, natsStatus_GetText(status));
 }
 
+/* A corrupt value may have any byte. */
+static void print_value(const char *data, int size)
+{
+    printf("\"type\":\"ok\",\"value\":");
+    if (size == (int)strlen(DELETED) && memcmp(data, DELETED, strlen(DELETED)) == 0) {
+        printf("null");
+        return;
+    }
+    putchar('"');
+    for (int i = 0; i < size; i++) {
+        const unsigned char byte = (unsigned char)data[i];
+        printf(byte < ' ' || byte > '~' || byte == '"' || byte == '\\' ? "\\u%04x" : "%c", byte);
+    }
+    putchar('"');
+}
+
 /* The stream's leader serves the read. If the stream is gone, so are its keys. */
 static void read_key(jsCtx *js, const char *subject)
 {
@@ -78,8 +95,7 @@ static void read_key(jsCtx *js, const char *subject)
     jsErrCode code = 0;
     const natsStatus status = js_GetLastMsg(&message, js, STREAM, subject, NULL, &code);
     if (status == NATS_OK) {
-        printf("\"type\":\"ok\",\"value\":%.*s", natsMsg_GetDataLength(message),
-               natsMsg_GetData(message));
+        print_value(natsMsg_GetData(message), natsMsg_GetDataLength(message));
     } else if (code == JSNoMessageFoundErr || code == JSStreamNotFoundErr) {
         printf("\"type\":\"ok\",\"value\":null");
     } else {
@@ -88,10 +104,8 @@ static void read_key(jsCtx *js, const char *subject)
     natsMsg_Destroy(message);
 }
 
-static void write_key(jsCtx *js, const char *subject, long long value)
+static void publish(jsCtx *js, const char *subject, const char *data, int size)
 {
-    char data[TEXT_SIZE];
-    const int size = snprintf(data, sizeof(data), "%lld", value);
     const natsStatus status = js_Publish(NULL, js, subject, data, size, NULL, NULL);
     if (status == NATS_OK) {
         printf("\"type\":\"ok\"");
@@ -110,14 +124,19 @@ static long long number_after(const char *line, const char *prefix)
 static void perform(natsConnection *connection, jsCtx *js, const char *line)
 {
     char subject[TEXT_SIZE];
+    const char *value = strstr(line, "\"value\":");
     snprintf(subject, sizeof(subject), "key.%lld", number_after(line, "\"key\":"));
     printf("{\"id\":%lld,", number_after(line, "\"id\":"));
     if (natsConnection_Status(connection) != NATS_CONN_STATUS_CONNECTED) {
         print_error("fail", NATS_CONNECTION_DISCONNECTED);
     } else if (strstr(line, "\"f\":\"read\"") != NULL) {
         read_key(js, subject);
-    } else if (strstr(line, "\"f\":\"write\"") != NULL) {
-        write_key(js, subject, number_after(line, "\"value\":"));
+    } else if (strstr(line, "\"f\":\"write\"") != NULL && value != NULL) {
+        value += strlen("\"value\":");
+        value += strspn(value, "\"");
+        publish(js, subject, value, (int)strcspn(value, "\",}"));
+    } else if (strstr(line, "\"f\":\"delete\"") != NULL) {
+        publish(js, subject, DELETED, (int)strlen(DELETED));
     } else {
         printf("\"type\":\"fail\",\"error\":\"not-supported\"");
     }
@@ -129,7 +148,8 @@ int main(int argc, char **argv)
 {
     natsConnection *connection = NULL;
     jsCtx *js = NULL;
-    char line[TEXT_SIZE];
+    char *line = NULL;
+    size_t room = 0;
     natsStatus status = open_connection(&connection);
     if (status == NATS_OK) {
         status = natsConnection_JetStream(&js, connection, &(jsOptions){.Wait = TIMEOUT_MS});
@@ -137,12 +157,13 @@ int main(int argc, char **argv)
     if (status == NATS_OK && argc > 1 && strcmp(argv[1], "create") == 0) {
         status = create_stream(js);
     } else if (status == NATS_OK) {
-        while (fgets(line, sizeof(line), stdin) != NULL) {
+        while (getline(&line, &room, stdin) > 0) {
             perform(connection, js, line);
         }
     }
     if (status != NATS_OK) {
         fprintf(stderr, "%s\n", nats_GetLastError(NULL));
     }
+    free(line);
     return status == NATS_OK ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -46,6 +46,9 @@ system:
         ready: {port: 8080}
     app: {options: {environment: {URL: "http://lb-1:8080"}}}
 
+load:
+  writes: {workload: {valueFormat: number}}
+
 faults:
   - {name: reschedule, kind: NodeChaos, action: restart, selector: {node: web-1}, newAddress: true, at: 2s}
 

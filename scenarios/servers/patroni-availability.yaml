@@ -8,6 +8,8 @@ description: >
   average, and its repair takes 4 hours. etcd never fails.
 labels: {class: availability, tier: server}
 time: {warmup: 3s, limit: 5s}
+load:
+  app: {workload: {valueFormat: number}}
 faults: []
 availability:
   mttf: 90d

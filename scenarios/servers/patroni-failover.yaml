@@ -10,6 +10,8 @@ description: >
   5 runs lost a commit, but the outage lasted 26 to 31 s.
 labels: {class: replication, tier: server}
 time: {limit: 52s}
+load:
+  app: {workload: {valueFormat: number}}
 faults:
   # The random start time covers one cycle of Patroni's 10 s loop.
   - {name: isolate, kind: NetworkChaos, action: partition, selector: {role: leader}, every: {min: 3s, max: 13s}, duration: forever}

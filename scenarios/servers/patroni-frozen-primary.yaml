@@ -22,6 +22,8 @@ system:
             PATH=$(dirname "$(realpath "$(command -v postgres)")"):$PATH
             exec patroni /tmp/patroni.yml
         commands: {freeze: kill -STOP $MAINPID}
+load:
+  app: {workload: {valueFormat: number}}
 faults:
   - {name: freeze, kind: AppChaos, signal: freeze, selector: {group: db, role: leader}, at: 5s}
 checks:

@@ -54,7 +54,7 @@ system:
             initdb --username=postgres --auth=trust --no-locale --encoding=UTF8 --wal-segsize=1 --no-sync
             printf 'host %s all all trust\n' all replication >>data/pg_hba.conf
             pg_ctl start -o '-k /tmp --listen_addresses='
-            psql -c 'CREATE TABLE kv (key bigint PRIMARY KEY, value bigint, list bigint[])'
+            psql -c 'CREATE TABLE kv (key bigint PRIMARY KEY, value text, list text[])'
             pg_ctl stop
             mv data/postgresql.conf data/postgresql.base.conf
             touch data/standby.signal
@@ -111,7 +111,7 @@ load:
     executor: constant-arrival-rate
     rate: 2/s
     target: app
-    workload: {recordCount: 1000, requestDistribution: uniform, updateProportion: 100%}
+    workload: {recordCount: 1000, requestDistribution: uniform, updateProportion: 100%, valueFormat: text}
 
 client: {timeout: 1s, deadline: 1s}
 

@@ -13,7 +13,7 @@ system:
   groups:
     db: {nodes: 3}
 load:
-  app: {rate: 15/s, workload: {recordCount: 1000, requestDistribution: uniform}}
+  app: {rate: 15/s, workload: {recordCount: 1000, requestDistribution: uniform, valueFormat: number}}
 faults:
   - {name: lag, kind: NetworkChaos, action: partition, selector: {node: db-2}, at: 1s, duration: 600ms}
   - {name: blackout, kind: NodeChaos, action: power-loss, selector: {role: leader}, at: 1500ms, duration: forever}

@@ -19,7 +19,7 @@ system:
 faultMix: true
 faults: []
 load:
-  app: {workload: {recordCount: 100, requestDistribution: zipfian}}
+  app: {workload: {recordCount: 100, requestDistribution: zipfian, deletes: 15%}}
 knownDefects:
   - {signature: 'process.runs * lock file "postmaster.pid" is empty', library: postgres ..17, reason: see postgres-empty-lock-file}
 thresholds:

@@ -16,7 +16,7 @@ system:
 load:
   app:
     rate: 25/s
-    workload: {type: list-append, recordCount: 4, requestDistribution: uniform, maxSteps: 1, updateProportion: 100%}
+    workload: {type: list-append, recordCount: 4, requestDistribution: uniform, maxSteps: 1, updateProportion: 100%, valueFormat: number}
   reads:
     rate: 75/s
     target: app

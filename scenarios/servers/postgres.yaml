@@ -42,7 +42,7 @@ system:
             initdb --username=postgres --auth=trust --no-locale --encoding=UTF8 --wal-segsize=1 --no-sync
             printf 'host %s all all trust\n' all replication >>data/pg_hba.conf
             pg_ctl start -o '-k /tmp --listen_addresses='
-            psql -c 'CREATE TABLE kv (key bigint PRIMARY KEY, value bigint, list bigint[])'
+            psql -c 'CREATE TABLE kv (key bigint PRIMARY KEY, value text, list text[])'
             pg_ctl stop
             echo "include '/tmp/settings.conf'" >>data/postgresql.conf
             touch data/standby.signal
@@ -101,7 +101,7 @@ system:
 load:
   # The client also supports the workloads compare-and-set, list-append and rw-register.
   # With many keys, later writes do not overwrite a lost one before it is read back.
-  app: {rate: 40/s, target: app, workload: {recordCount: 100000, requestDistribution: uniform, updateProportion: 80%}}
+  app: {rate: 40/s, target: app, workload: {recordCount: 100000, requestDistribution: uniform, updateProportion: 80%, valueFormat: text}}
 
 faults:
   # For a failover, set `duration: forever` and `time.limit: 7s`, remove `copies`, and add these two

@@ -13,6 +13,7 @@ INSERT = "INSERT INTO kv VALUES (%(key)s, %(new)s) ON CONFLICT (key) DO "
 SQL = {
     "r": "SELECT value, list FROM kv WHERE key = %(key)s",
     "w": INSERT + "UPDATE SET value = %(new)s",
+    "d": "DELETE FROM kv WHERE key = %(key)s",
     "create": INSERT + "NOTHING",
     "cas": "UPDATE kv SET value = %(new)s WHERE key = %(key)s AND value = %(old)s",
     "append": "INSERT INTO kv VALUES (%(key)s, NULL, ARRAY[%(new)s]) "
@@ -22,21 +23,23 @@ connections: dict[str, Any] = {}
 
 
 def step(cursor: Any, f: str, key: int, value: Any) -> Any:
-    cursor.execute(SQL[f], {"key": key, "new": value})
+    cursor.execute(SQL[f], {"key": key, "new": str(value)})
     if f != "r":
         return value
-    number, elements = cursor.fetchone() or (None, None)
-    return elements or number
+    stored, elements = cursor.fetchone() or (None, None)
+    return elements or stored
 
 
 def perform(cursor: Any, op: dict[str, Any]) -> dict[str, Any]:
     if op["f"] == "txn":
         return {"type": "ok", "value": [[f, key, step(cursor, f, key, value)] for f, key, value in op["value"]]}
-    if op["f"] in ("read", "write"):
+    if op["f"] == "delete":  # a transaction that changes no row would commit without the replicas
+        cursor.execute(SQL["create"], {"key": op["key"], "new": None})
+    if op["f"] in ("read", "write", "delete"):
         return {"type": "ok", "value": step(cursor, op["f"][0], op["key"], op.get("value"))}
     if op["f"] == "cas":
         old, new = op["value"]
-        cursor.execute(SQL["create" if old is None else "cas"], {"key": op["key"], "old": old, "new": new})
+        cursor.execute(SQL["create" if old is None else "cas"], {"key": op["key"], "old": str(old), "new": str(new)})
         return {"type": "ok"} if cursor.rowcount else {"type": "fail", "error": "precondition-failed"}
     return {"type": "fail", "error": "not-supported"}
 

@@ -11,6 +11,8 @@ time: {limit: 4s}
 system:
   groups:
     mq: {nodes: 1, options: {ready: {command: null}}}
+load:
+  messages: {workload: {valueFormat: number}}
 sweep:
   fault=faults:
     - [{name: blackout, kind: NodeChaos, action: power-loss, unsynced: lost, at: 2s, duration: 500ms}]

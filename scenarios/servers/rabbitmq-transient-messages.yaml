@@ -11,6 +11,8 @@ time: {limit: 8s}
 system:
   groups:
     app: {options: {environment: {PERSISTENT: "false"}}}
+load:
+  messages: {workload: {valueFormat: number}}
 faults:
   # mq-1 has the classic queue, or the leader of the quorum queue.
   - {name: crash, kind: NodeChaos, action: kill, selector: {node: mq-1}, at: 4s, duration: 500ms}

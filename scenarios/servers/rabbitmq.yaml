@@ -67,7 +67,7 @@ network: {default: {latency: 500us, jitter: 200us}}
 client: {timeout: 3s}
 
 load:
-  messages: {rate: 5/s, target: app, workload: {type: queue, recordCount: 1, updateProportion: 75%}}
+  messages: {rate: 5/s, target: app, workload: {type: queue, recordCount: 1, updateProportion: 75%, valueFormat: text}}
 
 faults:
   - {name: crash, kind: NodeChaos, action: kill, selector: {role: leader}, at: 3s, duration: 1s}

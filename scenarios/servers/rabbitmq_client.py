@@ -3,6 +3,7 @@
 RabbitMQ delivers a message again if its acknowledgement is lost. Like any consumer that needs each
 message once, this client records the messages that it has processed.
 """
+import hashlib
 import json
 import os
 import random
@@ -44,20 +45,21 @@ class Client:
         self.connection = None
         self.declared.clear()
 
-    def publish(self, queue: str, value: int) -> None:
+    def publish(self, queue: str, value: str) -> None:
         """Waits for the confirm. `mandatory` makes a missing queue an error."""
         message = amqp.Message(str(value), delivery_mode=2 if PERSISTENT else 1)
         self.channel.basic_publish(message, routing_key=queue, mandatory=True)
 
-    def consume(self, queue: str) -> int | None:
+    def consume(self, queue: str) -> str | None:
         while (message := self.channel.basic_get(queue)) is not None:
             self.channel.basic_ack(message.delivery_tag)
+            body = message.body.encode() if isinstance(message.body, str) else bytes(message.body)
             try:
-                (PROCESSED / f"{queue}-{int(message.body)}").touch(exist_ok=False)
+                (PROCESSED / f"{queue}-{hashlib.sha256(body).hexdigest()}").touch(exist_ok=False)
             except FileExistsError:
                 if message.delivery_info["redelivered"]:  # squall reports any other duplicate
                     continue
-            return int(message.body)
+            return body.decode(errors="replace")
         return None
 
     def perform(self, f: str, queue: str, value: Any) -> dict[str, Any]:

@@ -11,7 +11,7 @@ time: {limit: 24s}
 faultMix: {skip: [migrate]}  # a failover can break it: see redis-cluster-interrupted-migration
 faults: []
 load:
-  writes: {rate: 20/s, workload: {recordCount: 100}}
+  writes: {rate: 20/s, workload: {recordCount: 100, deletes: 15%}}
 # The safest settings. With the recipe's, failovers and restarts lose writes: see redis-cluster-partition.
 system:
   groups:

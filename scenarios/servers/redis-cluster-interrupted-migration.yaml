@@ -9,6 +9,8 @@ description: >
   after the migration is harmless.
 labels: {class: replication, tier: server}
 time: {limit: 8s}
+load:
+  writes: {workload: {valueFormat: number}}
 faults:
   - {name: migrate, kind: AppChaos, signal: migrate, selector: {node: n1}, at: 1s}
   - {name: crash, kind: NodeChaos, action: kill, selector: {node: n1}, at: 1100ms, duration: 3500ms}

@@ -25,6 +25,8 @@ system:
               (sleep 0.1; redis-cli --cluster create ${{nodes "{address}:6379" " "}} --cluster-replicas 1 --cluster-yes) &
             fi
             exec redis-server redis.conf --appendonly $APPENDONLY
+load:
+  writes: {workload: {valueFormat: number}}
 faults:
   - {name: reschedule, kind: NodeChaos, action: kill, mode: all, newAddress: true, at: 1s, duration: 500ms}
 checks:

@@ -9,7 +9,7 @@ description: >
 labels: {class: replication, tier: server}
 time: {limit: 8s}
 load:
-  writes: {rate: 30/s, workload: {recordCount: 200, requestDistribution: uniform}}
+  writes: {rate: 30/s, workload: {recordCount: 200, requestDistribution: uniform, valueFormat: number}}
 faults:
   - {name: isolate, kind: NetworkChaos, action: partition, selector: {role: leader}, at: 1s, duration: 4s}
 sweep:

@@ -8,6 +8,8 @@ description: >
   with "corrupted cluster config file" (Redis issue 13353). After a kill at the same moment, it starts.
 labels: {class: durability, tier: server}
 time: {limit: 2500ms}
+load:
+  writes: {workload: {valueFormat: number}}
 faults:
   # The failover makes every node rewrite nodes.conf.
   - {name: failover, kind: AppChaos, signal: failover, selector: {role: follower}, at: 1s}

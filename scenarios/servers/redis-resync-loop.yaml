@@ -67,7 +67,7 @@ load:
     rate: 25/s
     arrivals: uniform
     target: primary
-    workload: {recordCount: 10, updateProportion: 100%, valueSize: 16KB}
+    workload: {recordCount: 10, updateProportion: 100%, valueSize: 16KB, valueFormat: number}
   reads:
     rate: 50/s
     arrivals: uniform

@@ -8,6 +8,8 @@ description: >
   If it stays down for 4 s, a replica is promoted first, and the data survives.
 labels: {class: replication, tier: server}
 time: {limit: 10s}
+load:
+  writes: {workload: {valueFormat: number}}
 faults:
   - {name: crash, kind: NodeChaos, action: kill, selector: {role: leader}, at: 2020ms, duration: 200ms}
 sweep:

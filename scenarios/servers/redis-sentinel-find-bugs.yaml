@@ -11,7 +11,7 @@ time: {limit: 24s}
 faultMix: true
 faults: []
 load:
-  writes: {rate: 10/s, workload: {recordCount: 100}}
+  writes: {rate: 10/s, workload: {recordCount: 100, deletes: 15%}}
 # The safest settings. With the recipe's, most runs lose writes: see redis-sentinel-partition and redis-sentinel-empty-primary.
 system:
   groups:

@@ -9,6 +9,8 @@ description: >
   With WAIT 1, writes fail until the client finds the new primary, and no acknowledged write is lost.
 labels: {class: replication, tier: server}
 time: {limit: 18s}
+load:
+  writes: {workload: {valueFormat: number}}
 faults:
   - {name: isolate, kind: NetworkChaos, action: partition, selector: {role: leader}, at: 2s, duration: 4s}
 sweep:

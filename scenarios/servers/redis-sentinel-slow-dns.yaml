@@ -38,7 +38,7 @@ system:
     app: {options: {copies: 6}}
 
 load:
-  writes: {rate: 5/s}
+  writes: {rate: 5/s, workload: {valueFormat: number}}
 
 faults:
   - {name: crash, kind: NodeChaos, action: power-loss, selector: {node: redis-1}, at: 2s, duration: forever}

@@ -72,7 +72,7 @@ system:
 
 load:
   # The client also supports the workloads compare-and-set, counter and append.
-  writes: {rate: 20/s, target: app, workload: {recordCount: 20, updateProportion: 80%}}
+  writes: {rate: 20/s, target: app, workload: {recordCount: 20, updateProportion: 80%, valueFormat: text}}
 
 faults:
   # For a failover, raise time.limit to 20s, because the old primary steps down late. Then use:

@@ -14,6 +14,8 @@ system:
   groups:
     redis: {options: {environment: {APPENDONLY: "yes"}}}
     app: {options: {environment: {WAIT: 2}}}  # so that a failover loses no acknowledged write
+load:
+  writes: {workload: {valueFormat: number}}
 faults:
   - {name: outage, kind: NodeChaos, action: power-loss, when: {fsync: "*.incr.aof", again: true, selector: {node: redis-1}},
      selector: {as: event}, between: [500ms, 2s], duration: 1ms}

@@ -7,10 +7,10 @@ import redis
 
 CAS = "return (redis.call('GET', KEYS[1]) or 'None') == ARGV[1] and redis.call('SET', KEYS[1], ARGV[2])"
 COMMANDS = {"read": "GET {key}", "write": "SET {key} {value}", "add": "INCRBY {key} {value}",
-            "append": "RPUSH {key} {value}", "list": "LRANGE {key} 0 -1"}
+            "append": "RPUSH {key} {value}", "list": "LRANGE {key} 0 -1", "delete": "DEL {key}"}
 replicas = int(os.environ["WAIT"])
 sentinels = redis.Sentinel([(host, 26379) for host in os.environ["SENTINELS"].split(",")], socket_timeout=0.2)
-primary = sentinels.master_for("main", socket_timeout=0.4)
+primary = sentinels.master_for("main", socket_timeout=0.4, decode_responses=True, encoding_errors="replace")
 
 for line in sys.stdin:
     op = json.loads(line)
@@ -23,8 +23,10 @@ for line in sys.stdin:
             op.update(type="info", error="WAIT timed out")
         elif op["f"] == "cas" and value is None:
             op.update(type="fail", error="precondition-failed")
+        elif op["f"] == "delete" and value == 0:  # Redis replicates nothing, so WAIT has confirmed nothing
+            op.update(type="fail", error="key-does-not-exist")
         elif op["f"] in ("read", "list"):
-            op.update(type="ok", value=[*map(int, value)] if op["f"] == "list" else value and int(value))
+            op.update(type="ok", value=value)
         else:
             op.update(type="ok")
     except redis.RedisError as error:  # unless no primary was found, the command may have run

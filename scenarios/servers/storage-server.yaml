@@ -42,7 +42,8 @@ disk:
   varyFilesystem: [ext4, xfs, btrfs, posix]  # the seeds take turns with these
 
 load:
-  writes: {rate: 40/s, target: app, workload: {recordCount: 30, updateProportion: 85%}}
+  # Each value is a word of 100 bytes (`valueSize`). Remove `deletes` if your server has none.
+  writes: {rate: 40/s, target: app, workload: {recordCount: 30, updateProportion: 85%, valueFormat: text, deletes: 15%}}
 
 faultMix: {quiet: 2s}  # the time without faults at the end, in which the server must recover
 

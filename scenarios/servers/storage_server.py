@@ -1,4 +1,4 @@
-"""An example server: `SET KEY VALUE` and `GET KEY` on port 7000, stored in a log with checksums.
+"""An example server: `SET KEY VALUE`, `GET KEY` and `DEL KEY` on port 7000, stored in a log with checksums.
 
 A failed disk call ends the server, because the state of the file is then unknown."""
 import os
@@ -6,6 +6,7 @@ import socket
 import zlib
 
 COMPACT_AFTER = 30  # writes
+MISSING = "nil"  # the response for a missing key, and the value of a delete in the log
 
 
 def encode(key: str, value: str) -> bytes:
@@ -33,9 +34,9 @@ def recover() -> dict[str, str]:
 
 
 def compact(data: dict[str, str]) -> int:
-    """Replaces the log with one record per key, and returns the new log."""
+    """Replaces the log with one record per existing key, and returns the new log."""
     log = os.open("log.new", os.O_WRONLY | os.O_CREAT | os.O_TRUNC)
-    append(log, b"".join(encode(key, value) for key, value in data.items()))
+    append(log, b"".join(encode(key, value) for key, value in data.items() if value != MISSING))
     os.rename("log.new", "log")
     directory = os.open(".", os.O_RDONLY)
     os.fsync(directory)
@@ -56,7 +57,9 @@ def serve() -> None:
                 words = connection.makefile().readline().split()
             except OSError:
                 continue
-            response = data.get(words[1], "nil") if len(words) == 2 else "ERR unknown request"
+            if words[:1] == ["DEL"]:
+                words.append(MISSING)
+            response = data.get(words[1], MISSING) if len(words) == 2 else "ERR unknown request"
             if len(words) == 3:
                 append(log, encode(words[1], words[2]))
                 data[words[1]] = words[2]

@@ -10,6 +10,8 @@ description: >
   file. In the control, the crash comes one disk operation later, and the server starts.
 labels: {class: defect, tier: server}
 time: {limit: 1500ms}
+load:
+  writes: {workload: {valueFormat: number}}
 faults:
   - {name: restart, kind: NodeChaos, action: kill, selector: {node: zk-1}, at: 200ms, duration: 100ms}
   - {name: crash, kind: NodeChaos, action: kill, when: {io: "*/log.*", count: 1, selector: {node: zk-1}},

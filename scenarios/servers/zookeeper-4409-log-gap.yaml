@@ -12,7 +12,7 @@ description: >
 labels: {class: defect, tier: server}
 time: {limit: 4s}
 load:
-  writes: {workload: {recordCount: 10000, updateProportion: 100%}}
+  writes: {workload: {recordCount: 10000, updateProportion: 100%, valueFormat: number}}
 faults:
   - {name: slow-fsync, kind: IOChaos, action: latency, selector: {node: zk-1}, methods: [fsync], delay: 1500ms,
      at: 200ms, duration: 100ms}

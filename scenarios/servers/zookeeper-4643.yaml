@@ -10,7 +10,7 @@ description: >
 labels: {class: durability, tier: server}
 time: {limit: 8s}
 load:
-  writes: {workload: {recordCount: 200, updateProportion: 100%}}
+  writes: {workload: {recordCount: 200, updateProportion: 100%, valueFormat: number}}
 faults:
   - {name: lag, kind: NodeChaos, action: kill, selector: {node: zk-1}, at: 1s, duration: 2s}
   - {name: second-down, kind: NodeChaos, action: kill, selector: {node: zk-2}, at: 2500ms, duration: 2s}

@@ -11,7 +11,7 @@ time: {limit: 18s}
 faultMix: true
 faults: []
 load:
-  writes: {rate: 10/s, workload: {recordCount: 100}}
+  writes: {rate: 10/s, workload: {recordCount: 100, deletes: 15%}}
 knownDefects:
   - {signature: "process.runs * java.io.EOFException in org.apache.jute.BinaryInputArchive.readInt", library: zookeeper.jar ..3.9.2, reason: see zookeeper-2332-empty-log}
   - {signature: no-lost-acked-write, after: zookeeper.log-thread-died, library: zookeeper.jar ..3.9.2, reason: see zookeeper-4409-log-gap}

@@ -76,7 +76,7 @@ system:
 
 load:
   # The client also supports the workload compare-and-set.
-  writes: {rate: 20/s, target: app, workload: {recordCount: 20, updateProportion: 80%}}
+  writes: {rate: 20/s, target: app, workload: {recordCount: 20, updateProportion: 80%, valueFormat: text}}
 
 faults:
   # Try `action: power-loss`, or `kind: NetworkChaos, action: partition`.

@@ -13,17 +13,17 @@ zk = KazooClient(os.environ["HOSTS"], timeout=2, connection_retry={"max_tries": 
 zk.start_async().wait(TIMEOUT)
 
 
-def read(path: str) -> tuple[int | None, int | None]:
+def read(path: str) -> tuple[str | None, int | None]:
     """Returns the value and its version. Without the sync, a follower may return a stale value."""
     zk.sync_async(path).get(timeout=TIMEOUT)
     try:
         data, stat = zk.get_async(path).get(timeout=TIMEOUT)
     except NoNodeError:
         return None, None
-    return int(data), stat.version
+    return (data or b"").decode(errors="replace"), stat.version
 
 
-def write(path: str, value: int, version: int | None) -> None:
+def write(path: str, value: str, version: int | None) -> None:
     """The version -1 matches any version, and None requires a missing znode."""
     data = str(value).encode()
     (zk.create_async(path, data) if version is None else zk.set_async(path, data, version)).get(timeout=TIMEOUT)
@@ -37,9 +37,14 @@ def perform(f: str, path: str, value: Any) -> dict[str, Any]:
             write(path, value, -1)
         except NoNodeError:
             write(path, value, None)
+    elif f == "delete":
+        try:
+            zk.delete_async(path).get(timeout=TIMEOUT)
+        except NoNodeError:
+            pass
     elif f == "cas":
         old, version = read(path)
-        if old != value[0]:
+        if old != (value[0] and str(value[0])):
             return {"type": "fail", "error": "precondition-failed"}
         write(path, value[1], version)
     else:
@@ -53,7 +58,7 @@ for line in sys.stdin:
     try:
         if zk.connected:
             result = perform(op["f"], f"/{op.get('key')}", op.get("value"))
-    except (BadVersionError, NodeExistsError):  # another client wrote first
+    except (BadVersionError, NodeExistsError, NoNodeError):  # another client wrote first
         result = {"type": "fail", "error": "txn-conflict"}
     except (KazooException, KazooTimeoutError) as error:
         result = {"type": "info", "error": type(error).__name__}

@@ -68,7 +68,7 @@ def prepared(builds: dict[str, str], work: Path, mib: int) -> bool:
     setup = f"""initdb --username=postgres --auth=trust --no-locale --encoding=UTF8 --wal-segsize=1 --no-sync
         printf 'host %s all all trust\\n' all replication >>data/pg_hba.conf
         pg_ctl start -o '-k /tmp --listen_addresses='
-        psql -c 'CREATE TABLE kv (key bigint PRIMARY KEY, value bigint, list bigint[])'
+        psql -c 'CREATE TABLE kv (key bigint PRIMARY KEY, value text, list text[])'
         psql -c 'CREATE TABLE big AS SELECT repeat(md5(i::text), 62) FROM generate_series(1, {mib * ROWS_PER_MIB}) i'
         test "$(psql -Atc "SELECT pg_relation_size('big') >> 20")" -ge {mib}
         pg_ctl stop

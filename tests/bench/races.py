@@ -41,6 +41,7 @@ def run(squall: str, command: str, seeds: str, *options: str) -> dict:
     with tempfile.TemporaryDirectory() as out:
         done = subprocess.run(
             [squall, 'run', 'storage-server.yaml', '--allow-processes', '--format=json', '--recheck=0%', '--jobs=1',
+             '--set=load.writes.workload.valueFormat=number', '--set=load.writes.workload.deletes=0%',
              f'--set=system.groups.db.options.command=[./{command}]', f'--out={out}', f'--seed={seeds}', *options],
             capture_output=True, text=True)
     if done.returncode not in (0, 1, 3):

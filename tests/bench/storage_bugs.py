@@ -42,6 +42,7 @@ HELD_OUT = 'segments'  # its bugs were written after the fault mix and the templ
 
 def settings(engine, bug):
     return ['storage-server.yaml', '--allow-processes', '--format=json',
+            '--set=load.writes.workload.valueFormat=number', '--set=load.writes.workload.deletes=0%',
             f'--set=system.groups.db.options.command=[./{engine}, {bug}]',
             *(['--set=system.groups.db.nodes=2'] if engine == 'mirror' else [])]
 

@@ -30,6 +30,7 @@ if ! has_programs; then
 fi
 ${CC:-cc} -O1 -iquote "$root" -o kv-log "$root"/tests/bench/storage/{server,log}.c || exit 2
 squall new storage-server >/dev/null
+sed -i 's/, valueFormat: text, deletes: 15%//' storage-server.yaml # these servers only store numbers
 
 # given 'ENGINE, BUG' FAULTS [KEYS OF db] [OPTIONS OF db]
 given()

@@ -69,6 +69,7 @@ holds 'the other seeds do not depend on race seeds' [ "$(digest 4 || echo none)"
 
 # ---------------------------------------------------------------------------------------------- the template
 squall new storage-server >/dev/null
+sed -i 's/, valueFormat: text, deletes: 15%//' storage-server.yaml # these servers only store numbers
 ${CC:-cc} -O2 -pthread -iquote "$root" -o server "$root"/tests/bench/races/{server,late_reference}.c || exit 2
 template()
 {

@@ -7,6 +7,7 @@ for engine in log pages mirror; do
     ${CC:-cc} -O1 -iquote "$root" -o "kv-$engine" "$root"/tests/bench/storage/{server,"$engine"}.c || exit 2
 done
 squall new storage-server >/dev/null
+sed -i 's/, valueFormat: text, deletes: 15%//' storage-server.yaml # these servers only store numbers
 
 # given 'ENGINE, BUG' FAULTS [SETTINGS]: the template with explicit faults, in short runs.
 given()
