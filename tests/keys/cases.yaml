@@ -219,6 +219,16 @@ contexts:
   - keys: "load.*.workload.{type,scanProportion,maxScanLength,*Steps,writesPerKey}"
     with: {system: {model: sqlite-single, nodes: 1}}
   - {keys: "load.*.workload.*Proportion", values: [20%]}
+  - keys: "load.*.workload.{valueFormat,deletes}"
+    with: # the client acknowledges only texts and deletes
+      system:
+        model: process
+        nodes: 1
+        options:
+          protocol: client
+          command: [sed, -uE, 's/,"f":("delete".*|.*")}$/,"type":"ok"}/; s/,"f".*/,"type":"fail"}/']
+  - {keys: load.*.workload.valueFormat, values: [text]}
+  - {keys: load.*.workload.deletes, values: [50%]}
   - {keys: load.*.workload.maxScanLength, switch: {load.*.workload.scanProportion: 50%}}
   - {keys: "load.*.workload.{*Steps,writesPerKey}", switch: {load.*.workload.type: list-append}}
   - keys: "load.*.workload.watch.*"

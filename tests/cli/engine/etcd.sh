@@ -27,7 +27,7 @@ expect 0 'server-error' '"etcdserver: corrupt cluster"' -- mock error
 expect 0 '[1-9][0-9]* \w+ outcome' -- mock unknown 3 # an update with an unknown outcome is not retried
 for defect in revision key value base64 count http twice missing; do
     expect 1 '✗ always +process.replies ' -- mock $defect
-    snapshot $defect about '^ +process.replies: '
+    snapshot $defect about '^ +process.(replies|values): '
 done
 
 finish

@@ -30,7 +30,18 @@ fails --set system.options.environment.LOG=no
 expect 0 -- run --set 'faults=[{name: stall, kind: NodeChaos, action: pause, at: 2.7s, duration: 3.1s},
                                 {name: crash, kind: NodeChaos, action: power-loss, unsynced: lost, at: 5.7s, duration: 100ms}]'
 # A period that covers every write tests nothing.
-expect 3 -- run --set system.options.environment.LOG=no --set 'checks[0].always.exceptLast=1m'
+expect_outcome 3 'claim("no-lost-acked-write").gap == "no-old-write"' -- \
+    run --set system.options.environment.LOG=no --set 'checks[0].always.exceptLast=1m'
+# One seed with an old write is enough for its configuration.
+early=(--set faults.crash.at=null --set 'faults.crash.every={mean: 1s, distribution: exponential}'
+    --set 'faults.crash.between=[1s, 2.5s]' --set time.limit=3s)
+expect 3 -- run "${early[@]}" --seed 1
+expect 0 -- run "${early[@]}" --seed 1..8
+# An orderly stop may lose nothing, but a kill at the same time may.
+stop='name: stop, kind: NodeChaos, action: restart, at: 1s'
+fails --set "faults=[{$stop, gracePeriod: 5s}]" --set system.options.environment.LOG=no
+expect 0 -- run --set "faults=[{$stop, gracePeriod: 5s}]"
+expect 3 -- run --set "faults=[{$stop}]" --set system.options.environment.LOG=no
 expect 2 @missing-prerequisite -- run --set 'checks=[{always: {consistency: linearizable, exceptLast: 1s}}]'
 
 finish
