@@ -141,7 +141,8 @@ def check_names(texts):
     """What models show is what they say that they show (sq_model.names)."""
     literal = r'"([a-z-]+\.[a-z-]+|harvest)"'
     showing = re.compile(r'(?:sometimes\(|always\(|SQ_SEE_GAUGE,|SQ_SEE_COUNTER,|\b(?:[a-z]+_)?(?:show|count)\()[^;{]*;')
-    sources = ('models/', 'sim/process/', 'sim/host/program/operator_compare.c', 'sim/fault/membership.c')
+    sources = ('models/', 'sim/process/', 'sim/host/program/operator_compare.c', 'sim/fault/membership.c',
+               'sim/host/program/program_values.c')
     said, shown = set(), set()
     said |= set(re.findall(r'SQ_NAME_\w+,\s*' + literal, open(PROTOCOLS, encoding='utf-8').read()))
     for name, text in texts.items():

@@ -468,6 +468,13 @@ bool operator_has_disk_error(struct sq_env *env)
     return node_of(env)->has_disk_error;
 }
 
+void operator_on_orderly_exit(struct sq_env *env)
+{
+    if (!operator_has_disk_error(env)) {
+        env->trace->sometimes(env, "process.stopped");
+    }
+}
+
 void operator_expected_exit(struct sq_env *env)
 {
     struct node *node = node_of(env);

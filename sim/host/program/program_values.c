@@ -9,8 +9,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define CHECK_NAME "process.values"
-#define SHOWN_MAX  24 /* bytes of a value in a message */
+#define SHOWN_MAX 24 /* bytes of a value in a message */
 
 /* Loads can share keys, so the first one has the record of all. NULL: the run has no load. */
 static struct values *values_of(struct sq_env *env)
@@ -104,7 +103,7 @@ static void report(struct sq_env *env, uint64_t key, struct sq_buffer bytes,
                        " bytes) differs at offset %zu, where it has `%s%s`",
                        reading->number, reading->size_sent, reading->offset, shown, more);
     }
-    env->trace->always(env, false, CHECK_NAME, text);
+    env->trace->always(env, false, "process.values", text);
 }
 
 bool program_value_read(struct sq_env *env, uint64_t key, struct sq_buffer bytes, uint64_t *number)
@@ -114,7 +113,7 @@ bool program_value_read(struct sq_env *env, uint64_t key, struct sq_buffer bytes
     const struct value_reading reading =
         values_compare(values != NULL ? values : &none, key, bytes);
     if (reading.state == VALUE_INTACT) {
-        env->trace->always(env, true, CHECK_NAME, NULL);
+        env->trace->always(env, true, "process.values", NULL);
     } else if (reading.state != VALUE_FOREIGN) {
         report(env, key, bytes, &reading);
     }

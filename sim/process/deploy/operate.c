@@ -306,8 +306,8 @@ void operate_exit(struct process *process)
         } else {
             program_violate(env, text, sign_exit(process));
         }
-        if (is_orderly && signal != SIGKILL && !operator_has_disk_error(env)) {
-            env->trace->sometimes(env, "process.stopped");
+        if (is_orderly && signal != SIGKILL) {
+            operator_on_orderly_exit(env);
         }
         env->fiber->exit(env);
     } else if (is_completed) {
