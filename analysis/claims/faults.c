@@ -363,7 +363,7 @@ static void share_range(const struct spec_fault *fault, double *least, double *m
 
 static bool is_row(const struct outcome_fault *row, const char *name, const char *action)
 {
-    const char *pattern = strcmp(row->name, OUTCOME_MIX_ROW) == 0 ? SPEC_MIX_PREFIX "*" : row->name;
+    const char *pattern = row->is_of_mix ? SPEC_MIX_PREFIX "*" : row->name;
     return text_glob(pattern, name) && strcmp(row->action, action) == 0;
 }
 
@@ -378,7 +378,8 @@ static struct outcome_fault *find_row(struct outcome *outcome, const struct spec
     }
     if (i == outcome->fault_count) {
         outcome->faults[outcome->fault_count++] = (struct outcome_fault){
-            .name = fault->mixed != NULL ? OUTCOME_MIX_ROW : fault->name,
+            .name = fault->mixed != NULL ? "(random mix)" : fault->name,
+            .is_of_mix = fault->mixed != NULL,
             .action = actions[fault->action],
             .line = fault->place.line,
             .asked = NAN,

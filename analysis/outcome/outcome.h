@@ -198,12 +198,10 @@ struct power_total {
     int64_t discarded;
 };
 
-/* The name of an outcome_fault that sums up faults of the mix. */
-#define OUTCOME_MIX_ROW "(random mix)"
-
 /* The effect of one fault of the scenario, over all cells. */
 struct outcome_fault {
     const char *name;
+    bool is_of_mix;     /* the row sums up the faults of the mix that have this action */
     const char *action; /* "loss" */
     uint32_t line;
     int64_t strikes;

@@ -517,7 +517,7 @@ static void print_effect(const struct outcome_fault *fault, FILE *out)
     const bool stops_nodes =
         strcmp(fault->action, "kill") == 0 || strcmp(fault->action, "power-loss") == 0;
     fprintf(out, "    - %s, ", noun != NULL ? noun : fault->action);
-    if (strcmp(fault->name, OUTCOME_MIX_ROW) == 0) {
+    if (fault->is_of_mix) {
         fputs("chosen at random by the scenario's `faultMix`", out);
     } else {
         fprintf(out, "named '%s' in the scenario", fault->name);

@@ -38,15 +38,8 @@ static uint64_t key_of(uint32_t kind, sq_node node, const char *subject)
     return hash_mix(hash_text(subject), (uint64_t)kind << 32 | node);
 }
 
-static bool is_of_setup(const char *text)
-{
-    const size_t length = strlen(text);
-    return length >= strlen(NOTES_IN_SETUP) &&
-           strcmp(text + length - strlen(NOTES_IN_SETUP), NOTES_IN_SETUP) == 0;
-}
-
-void notes_add(struct notes *notes, uint32_t kind, sq_node node, const char *subject,
-               const char *text)
+struct notes_item *notes_add(struct notes *notes, uint32_t kind, sq_node node, const char *subject,
+                             const char *text)
 {
     static_assert(NOTE_RESULT_KIND_COUNT <= NOTES_KINDS_MAX, "one count for each kind");
     ASSERT(kind < NOTE_RESULT_KIND_COUNT);
@@ -58,10 +51,11 @@ void notes_add(struct notes *notes, uint32_t kind, sq_node node, const char *sub
     if (index != NULL) {
         struct notes_item *known = vec_at(&notes->items, (uint32_t)*index);
         known->count++;
-        if (is_of_setup(known->text) && !is_of_setup(text)) {
+        if (known->is_of_setup) {
+            known->is_of_setup = false;
             (void)snprintf(known->text, sizeof(known->text), "%s", secrets_mask(text));
         }
-        return;
+        return known;
     }
     map_put(&notes->known, key_of(kind, node, subject), notes->items.count);
     notes->counts[kind]++;
@@ -69,6 +63,14 @@ void notes_add(struct notes *notes, uint32_t kind, sq_node node, const char *sub
     *note = (struct notes_item){.kind = kind, .node = node, .count = 1};
     (void)snprintf(note->subject, sizeof(note->subject), "%s", secrets_mask(subject));
     (void)snprintf(note->text, sizeof(note->text), "%s", secrets_mask(text));
+    return note;
+}
+
+void notes_add_of_setup(struct notes *notes, const struct notes_item *note)
+{
+    char text[NOTES_TEXT_SIZE + 16];
+    (void)snprintf(text, sizeof(text), "%s, in setup", note->text);
+    notes_add(notes, note->kind, note->node, note->subject, text)->is_of_setup = true;
 }
 
 bool notes_has(const struct notes *notes, uint32_t kind, sq_node node, const char *subject)

@@ -12,7 +12,6 @@
 #define NOTES_PER_KIND     256 /* subjects per run; further ones are counted under NOTES_OTHERS */
 #define NOTES_KINDS_MAX    96
 #define NOTES_OTHERS       "(others)"
-#define NOTES_IN_SETUP     ", in setup" /* ends the text of a note that the run has not repeated */
 #define NOTES_SUBJECT_SIZE 256
 #define NOTES_TEXT_SIZE    384
 
@@ -20,6 +19,8 @@ struct notes_item {
     uint32_t kind; /* enum sq_note, or interference_note() */
     sq_node node;
     uint64_t count;
+    bool is_of_setup;   /* the run itself has not repeated it */
+    bool names_failure; /* the note of a limit, whose text is about the first failure after it */
     char subject[NOTES_SUBJECT_SIZE];
     char text[NOTES_TEXT_SIZE]; /* text of the first occurrence */
 };
@@ -35,9 +36,12 @@ struct notes {
 void notes_init(struct notes *notes);
 void notes_release(struct notes *notes);
 void notes_clear(struct notes *notes);
-/* `node` may be SQ_NODE_NONE. Texts are copied, and cut to fit. */
-void notes_add(struct notes *notes, uint32_t kind, sq_node node, const char *subject,
-               const char *text);
+/* `node` may be SQ_NODE_NONE. Texts are copied, and cut to fit. The result is valid until the next
+ * call. */
+struct notes_item *notes_add(struct notes *notes, uint32_t kind, sq_node node, const char *subject,
+                             const char *text);
+/* Adds a note of a setup run. The first such note of the run itself replaces its text. */
+void notes_add_of_setup(struct notes *notes, const struct notes_item *note);
 bool notes_has(const struct notes *notes, uint32_t kind, sq_node node, const char *subject);
 void notes_add_input(struct notes *notes, enum sq_input kind, const char *path);
 

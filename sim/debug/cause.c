@@ -41,18 +41,16 @@ static void forget(struct cause *cause, uint32_t index)
 static void on_begin(struct cause *cause, const struct world *world,
                      const struct trace_record *record, const struct item *item)
 {
-    static const char request[] = "request: ";
-    struct text words;
-    text_init(&words);
-    trace_add_words(&words, world, record, item);
-    const bool is_request = strncmp(text_of(&words), request, strlen(request)) == 0;
-    text_clear(&cause->item);
-    text_add(&cause->item, text_of(&words) + (is_request ? strlen(request) : 0));
-    text_release(&words);
     const struct packet *packet = item->kind == ITEM_REQUEST ? item->packet : NULL;
     struct sq_kv_request asks;
-    if (packet == NULL ||
-        (sq_kv_decode(packet->data, packet->size, &asks) && asks.kind == SQ_KV_READ) ||
+    const bool is_plain = packet != NULL && sq_kv_decode(packet->data, packet->size, &asks);
+    text_clear(&cause->item);
+    if (is_plain) {
+        trace_add_request(&cause->item, &asks);
+    } else {
+        trace_add_words(&cause->item, world, record, item);
+    }
+    if (packet == NULL || (is_plain && asks.kind == SQ_KV_READ) ||
         cause->asked.count == ASKED_MAX) {
         return;
     }

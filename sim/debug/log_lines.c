@@ -7,7 +7,7 @@
 #include "sim/base/mistakes.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
-#include "sim/host/program/program.h"
+#include "sim/host/program/log_topic.h"
 #include "sim/worker/trace_format.h"
 
 #include <inttypes.h>
@@ -34,13 +34,13 @@ static bool is_named(const char *names, const char *name)
 }
 
 /* Matches the lines that sim/process writes for a system call, whether made or refused. */
-static bool is_syscall(uint64_t source, const char *line)
+static bool is_syscall(const struct trace_record *record, const char *line)
 {
-    if (source == TRACE_SAID) {
-        return text_glob(PROGRAM_REFUSED "*", line);
+    if (record->extra == LOG_REFUSAL) {
+        return true;
     }
     const size_t name = strspn(line, "abcdefghijklmnopqrstuvwxyz0123456789_?");
-    return source == TRACE_DETAIL && name > 0 && text_glob("(*, 0x*, *) = *", line + name);
+    return record->word == TRACE_DETAIL && name > 0 && text_glob("(*, 0x*, *) = *", line + name);
 }
 
 static void print_time(int64_t time_ns)
@@ -80,7 +80,7 @@ static void on_record(struct trace_sink *sink, uint64_t number, const struct tra
     if (record->kind != TRACE_LOG || lines->is_silent) {
         return;
     }
-    if (lines->hides_syscalls && is_syscall(record->word, subject)) {
+    if (lines->hides_syscalls && is_syscall(record, subject)) {
         return;
     }
     const char *name = trace_who(lines->world, record->node);
@@ -95,7 +95,7 @@ static void on_record(struct trace_sink *sink, uint64_t number, const struct tra
     }
     print_time(record->time_ns);
     printf("%-8s %s\n", name, (const char *)subject);
-    if (!is_syscall(record->word, subject)) { /* the replay may hang and be killed */
+    if (!is_syscall(record, subject)) { /* the replay may hang and be killed */
         (void)fflush(stdout);
     }
 }

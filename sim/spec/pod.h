@@ -11,9 +11,6 @@
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
 
-/* Starts the lines that the kubelet adds to a container's log. */
-#define POD_LOG_PREFIX "[kubelet] "
-
 /* These two enums have the order of their option's choices. */
 enum spec_container { SPEC_CONTAINER_APP, SPEC_CONTAINER_INIT, SPEC_CONTAINER_SIDECAR };
 enum spec_restart_policy { SPEC_RESTART_ALWAYS, SPEC_RESTART_ON_FAILURE, SPEC_RESTART_NEVER };

@@ -69,7 +69,7 @@ static void add_steps(struct text *out, const struct world *world,
     op_history_release(&op_history);
 }
 
-static void add_request(struct text *out, const struct sq_kv_request *request)
+void trace_add_request(struct text *out, const struct sq_kv_request *request)
 {
     if (request->kind == SQ_KV_READ) {
         text_printf(out, "read key %" PRIu64, request->key);
@@ -115,9 +115,9 @@ void trace_add_operation(struct text *out, const struct world *world,
     } else if (operation->kind == SQ_KV_STEPS) {
         add_steps(out, world, operation);
     } else {
-        add_request(out, &(struct sq_kv_request){.kind = operation->kind,
-                                                 .key = operation->key,
-                                                 .value = operation->argument});
+        trace_add_request(out, &(struct sq_kv_request){.kind = operation->kind,
+                                                       .key = operation->key,
+                                                       .value = operation->argument});
     }
     if (operation->outcome == SQ_OUTCOME_OPEN) {
         return;
@@ -162,7 +162,7 @@ void trace_add_packet(struct text *out, const struct world *world, const struct 
             text_add(out, "connection");
         } else if (sq_kv_decode(packet->data, packet->size, &request)) {
             text_add(out, "request: ");
-            add_request(out, &request);
+            trace_add_request(out, &request);
         } else {
             text_add(out, "request");
         }

@@ -15,6 +15,8 @@ const char *trace_who(const struct world *world, uint32_t who);
 /* "update key 7 := 596 -> ok"; without an end: "update key 7 := 596". */
 void trace_add_operation(struct text *out, const struct world *world,
                          const struct sq_operation *operation);
+/* "read key 7" */
+void trace_add_request(struct text *out, const struct sq_kv_request *request);
 /* "AppendEntries, term 2, entry 17, commit 16", "request: read key 7", "response: ok". */
 void trace_add_packet(struct text *out, const struct world *world, const struct packet *packet);
 /* A response without that word: "ok", "not-leader, ask n2". */

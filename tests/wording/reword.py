@@ -38,7 +38,6 @@ EXCEPTIONS = (
      "the names of errors and requests"),
     (r"sim/import/deployment/connection_cases\.c", r"^\0?local sizes|^sum\(\)", "Lua and shell scripts"),
     (r"sim/process/deploy/session\.c", r"^if \[", "a shell script"),
-    (r"sim/process/shm/shm_container\.h", "", "shared with the preloaded library, which stays"),
     (r"sim/process/protocol/postgres_transaction\.c", r"^no encryption$", "matches PostgreSQL"),
     (r"analysis/results/software_rows\.h", "cpuid", "the stored description of a host's CPU"),
     (r"sim/input/redaction\.c|sim/base/host_view\.h", r"# (Secrets|The files)", "marks of stored scenarios"),

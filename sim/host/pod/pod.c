@@ -331,7 +331,7 @@ static void finish(struct pod *pod, enum pod_phase outcome)
 {
     pod->has_sandbox = false;
     pod->phase = outcome;
-    container_log(container_of_node(pod->main), "the pod has %s",
+    container_log(container_of_node(pod->main), LOG_KUBELET, "the pod has %s",
                   outcome == POD_SUCCEEDED ? "succeeded" : "failed");
     if (outcome == POD_SUCCEEDED) {
         lifecycle_on_pod_success(pod->main);
@@ -392,7 +392,7 @@ static void sync_containers(struct pod *pod)
     if (is_active(pod)) {
         sync_active(pod);
     } else if (pod->phase == POD_TERMINATING && !is_any_alive(pod)) {
-        container_log(container_of_node(pod->main), "the pod has terminated");
+        container_log(container_of_node(pod->main), LOG_KUBELET, "the pod has terminated");
         end_pod(pod);
     }
     update_readiness(pod);
@@ -453,7 +453,7 @@ void pod_terminate(struct node *node, int64_t grace_ns)
     if (pod->phase == POD_TERMINATING) {
         pod->grace_end_ns = min_i64(pod->grace_end_ns, end_ns);
     } else if (pod->phase != POD_ABSENT) {
-        container_log(container_of_node(pod->main), "the pod is terminating");
+        container_log(container_of_node(pod->main), LOG_KUBELET, "the pod is terminating");
         pod->phase = POD_TERMINATING;
         pod->grace_end_ns = end_ns;
     }

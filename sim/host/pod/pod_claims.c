@@ -59,8 +59,9 @@ bool pod_claims_attach(struct pod *pod)
         return true;
     }
     if (!pod->awaits_claim) {
-        container_log(container_of_node(pod->main), "waiting until %s has released the claim '%s'",
-                      holder->main->env.name, claim);
+        container_log(container_of_node(pod->main), LOG_KUBELET,
+                      "waiting until %s has released the claim '%s'", holder->main->env.name,
+                      claim);
     }
     pod->awaits_claim = true;
     if (is_up) { /* its grace period limits the wait */

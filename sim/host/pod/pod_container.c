@@ -8,7 +8,6 @@
 #include "sim/base/units.h"
 #include "sim/fault/process.h"
 #include "sim/host/pod/pod_events.h"
-#include "sim/host/pod/pod_log.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
@@ -20,15 +19,15 @@
 #define GRACE_NS_MIN  (2 * NS_PER_S)    /* from the stop signal to SIGKILL */
 #define HOOK_DELAY_NS (100 * NS_PER_MS) /* the entrypoint runs while `postStart` is starting */
 
-void container_log(const struct container *container, const char *format, ...)
+void container_log(const struct container *container, enum log_topic topic, const char *format, ...)
 {
-    char line[2 * POD_TEXT_SIZE] = POD_LOG_PREFIX;
+    char line[2 * POD_TEXT_SIZE] = "[kubelet] ";
     va_list arguments;
     if (container->node->world->trace.sinks != NULL) {
         va_start(arguments, format);
         (void)vsnprintf(line + strlen(line), sizeof(line) - strlen(line), format, arguments);
         va_end(arguments);
-        program_print(&container->node->env, line);
+        log_topic_print(&container->node->env, topic, line);
     }
 }
 
@@ -43,7 +42,7 @@ static void begin_hook(struct container *container, const char *name, struct spe
 {
     pod_action_cancel(&container->hook);
     if (option.count > 0) {
-        container_log(container, "running the %s hook", name);
+        container_log(container, LOG_KUBELET, "running the %s hook", name);
         pod_action_begin(&container->hook, container->node,
                          &(struct pod_action_options){
                              .handler = spec_hook_of(option, &container->node->world->arena),
@@ -57,7 +56,7 @@ static enum pod_result poll_hook(struct container *container)
     struct pod_action *hook = &container->hook;
     const enum pod_result result = hook->is_active ? pod_action_poll(hook) : POD_SUCCESS;
     if (result != POD_PENDING && result != POD_SUCCESS && container->node->state != NODE_DOWN) {
-        container_log(container, "the %s hook failed: it %s", hook->hook, hook->text);
+        container_log(container, LOG_KUBELET, "the %s hook failed: it %s", hook->hook, hook->text);
         if (hook->excuse != NULL) {
             program_violate(&container->node->env, hook->text,
                             program_sign_refusal("failed in a hook", hook->excuse));
@@ -153,7 +152,7 @@ void container_kill(struct container *container, const char *cause, const struct
         program_violate(&node->env, text, program_sign_refusal(cause, refusal));
     }
     program_blame_thread_limit(&node->env, "the kubelet killed a container");
-    container_log(container, POD_LOG_KILL "%s", cause);
+    container_log(container, LOG_KUBELET_KILL, "stopping the container, because it %s", cause);
     container->is_probe_kill = action->hook == NULL;
     pod_watch_on_failure(container, &failure, cause);
     container_stop(container, time_add(now_ns, grace_ns));
@@ -191,7 +190,7 @@ static void sync_stop(struct container *container)
     if (container->step == CONTAINER_SIGNALED && node->state != NODE_DOWN &&
         pod_has_reached(pod,
                         max_i64(container->grace_end_ns, container->signal_ns + GRACE_NS_MIN))) {
-        container_log(container, "the grace period has ended: sending SIGKILL");
+        container_log(container, LOG_KUBELET, "the grace period has ended: sending SIGKILL");
         world_probe(node->world, node->index, "process.stop-timed-out");
         node_crash(node, SQ_LIFE_CRASH);
     }
@@ -265,7 +264,7 @@ static void handle_exit(struct container *container)
     container->start_ns = time_add(container->end_ns, delay_ns);
     container->previous_end_ns = container->end_ns;
     if (delay_ns > 0) {
-        container_log(container, "backing off for %s before the restart",
+        container_log(container, LOG_KUBELET, "backing off for %s before the restart",
                       units_format_duration(delay_ns, text, sizeof(text)));
     }
 }

@@ -6,7 +6,6 @@
 
 #include "sim/base/order.h"
 #include "sim/base/time.h"
-#include "sim/host/pod/pod_log.h"
 #include "sim/host/program/backlog.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
@@ -32,7 +31,7 @@ static void set_ready(struct container *container, bool is_ready)
         return;
     }
     container->is_ready = is_ready;
-    container_log(container, "the container is %s", is_ready ? "ready" : "not ready");
+    container_log(container, LOG_KUBELET, "the container is %s", is_ready ? "ready" : "not ready");
     env->trace->sometimes(env, is_ready ? "process.healthy" : "process.unhealthy");
     if (is_ready) {
         container->ops->on_ready(env);
@@ -84,7 +83,7 @@ static void take_effect(struct container *container, enum spec_probe_kind kind)
         container_kill(container, kinds[kind].cause, &probe->action);
     } else if (kind == SPEC_PROBE_STARTUP) {
         probe->streak = 0;
-        container_log(container, "the startup probe has succeeded");
+        container_log(container, LOG_KUBELET, "the startup probe has succeeded");
         set_started(container);
     }
 }
@@ -94,7 +93,8 @@ static void report_error(const struct container *container, enum spec_probe_kind
 {
     struct world *world = container->node->world;
     const char *text = container->probes[kind].text;
-    container_log(container, "the %s probe does not count, because it %s", kinds[kind].name, text);
+    container_log(container, LOG_KUBELET, "the %s probe does not count, because it %s",
+                  kinds[kind].name, text);
     if (kind == SPEC_PROBE_LIVENESS && !container->probes[kind].action.awaits_body) {
         notes_add(&world->notes, SQ_NOTE_FAILED_COMMAND, container->node->index, "livenessProbe",
                   arena_printf(&world->arena, "the liveness probe could not run: it %s", text));
@@ -142,7 +142,8 @@ static void count_result(struct container *container, enum spec_probe_kind kind)
     probe->streak = probe->result == result ? probe->streak + 1 : 1;
     probe->result = result;
     if (result == POD_FAILURE && (probe->streak <= threshold || is_news)) {
-        container_log(container, "the %s" POD_LOG_FAILURE "(%u of %u): it %s", kinds[kind].name,
+        container_log(container, kind == SPEC_PROBE_READINESS ? LOG_KUBELET : LOG_FAILED_PROBE,
+                      "the %s probe failed (%u of %u): it %s", kinds[kind].name,
                       min_u32(probe->streak, threshold), threshold, probe->text);
     }
     if (probe->streak >= threshold) {

@@ -7,6 +7,7 @@
 #include "sim/host/node.h"
 #include "sim/host/pod/pod.h"
 #include "sim/host/pod/pod_action.h"
+#include "sim/host/program/log_topic.h"
 
 struct pod_probe {
     struct pod_action action;
@@ -143,8 +144,8 @@ bool pod_claims_attach(struct pod *pod);
 /* ------------------------------------------------------------------------------ pod_container.c */
 
 /* Adds a line to the container's log. */
-__attribute__((format(printf, 2, 3))) void container_log(const struct container *container,
-                                                         const char *format, ...);
+__attribute__((format(printf, 3, 4))) void
+container_log(const struct container *container, enum log_topic topic, const char *format, ...);
 /* False: it is in its backoff, or a fault holds it down. */
 bool container_try_start(struct container *container);
 /* Begins the stop of a container that is alive, or shortens it. */

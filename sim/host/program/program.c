@@ -5,6 +5,7 @@
 #include "sim/host/disk/disk_state.h"
 #include "sim/host/node.h"
 #include "sim/host/pod/pod.h"
+#include "sim/host/program/log_topic.h"
 #include "sim/host/usage.h"
 
 #include <string.h>
@@ -139,12 +140,7 @@ void program_escape(const char *data, size_t size, char *out)
 
 void program_print(struct sq_env *env, const char *line)
 {
-    struct world *world = node_of(env)->world;
-    if (world->trace.sinks != NULL) {
-        trace_about(&world->trace, line);
-        trace_tell(&world->trace,
-                   &(struct trace_record){world_now(world), TRACE_LOG, env->self, TRACE_OUTPUT, 0});
-    }
+    log_topic_print(env, LOG_OTHER, line);
 }
 
 size_t program_peek_file(struct sq_env *env, const char *path, void *data, size_t size)

@@ -9,8 +9,8 @@
 
 struct spec_program;
 
-/* Starts the line of the trace for a call that squall refused. */
-#define PROGRAM_REFUSED "refused "
+/* Starts each line of a program's output that the message of a violation quotes. */
+#define PROGRAM_QUOTE_MARK "\n      | "
 
 /* Counts real CPU time of a node's processes toward time.cpuLimit. False: the limit is exceeded,
  * and the run ends after the current event. */

@@ -142,12 +142,19 @@ uint64_t program_operation_count(struct sq_env *env)
     return node_of(env)->world->history.count;
 }
 
-void program_interfere(struct sq_env *env, enum interference_kind kind, const char *what)
+static struct notes_item *add_interference(struct sq_env *env, enum interference_kind kind,
+                                           const char *what)
 {
     const struct node *node = node_of(env);
     char text[NOTES_TEXT_SIZE];
     (void)snprintf(text, sizeof(text), "%s '%s'", what, node->group->name);
-    notes_add(&node->world->notes, interference_note(kind), node->index, node->group->name, text);
+    return notes_add(&node->world->notes, interference_note(kind), node->index, node->group->name,
+                     text);
+}
+
+void program_interfere(struct sq_env *env, enum interference_kind kind, const char *what)
+{
+    add_interference(env, kind, what);
 }
 
 void program_reach_thread_limit(struct sq_env *env)
@@ -164,7 +171,8 @@ bool program_blame_thread_limit(struct sq_env *env, const char *event)
     }
     char text[288];
     (void)snprintf(text, sizeof(text), "%.160s" AFTER_LIMIT THREADS ", in the group", event);
-    program_interfere(env, INTERFERENCE_THREAD_LIMIT, text);
+    struct notes_item *note = add_interference(env, INTERFERENCE_THREAD_LIMIT, text);
+    note->names_failure |= note->count == 1;
     return true;
 }
 
@@ -263,7 +271,8 @@ static bool blame_limit(struct sq_env *env, enum interference_kind kind, const c
         if (note->kind != interference_note(kind) || note->node != env->self) {
             continue;
         }
-        if (strstr(note->text, AFTER_LIMIT) == NULL) {
+        if (!note->names_failure) {
+            note->names_failure = true;
             (void)snprintf(note->text, sizeof(note->text),
                            "%.160s" AFTER_LIMIT "%s, in the group '%s'", failure,
                            kind == INTERFERENCE_FILE_LIMIT ? FILES : THREADS, node->group->name);

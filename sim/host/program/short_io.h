@@ -7,9 +7,6 @@
 
 #include <stdint.h>
 
-/* The start of the log line about a short call. */
-#define SHORT_IO_LOG "short-io cut a "
-
 struct node;
 struct sq_env;
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/host/pod/pod_action.h"
+#include "sim/host/program/log_topic.h"
 #include "sim/process/deploy/operate.h"
 #include "sim/host/program/program_load.h"
 #include "sim/process/deploy/hooks.h"
@@ -247,8 +248,9 @@ _Noreturn static void exit_container(struct process *process)
                                 memory_explains_exit(process, status) ||
                                 (!healing_is_crash(status) && blame_exit(process) == NULL &&
                                  log_fatal_report(process) == NULL));
-    (void)snprintf(text, sizeof(text), "the program %s%s", process->end, memory_cause(process));
-    print_event(process, "squall", text);
+    (void)snprintf(text, sizeof(text), "[squall] the program %s%s", process->end,
+                   memory_cause(process));
+    log_topic_print(env, LOG_EXIT, text);
     describe_exit(process, memory_cause(process), text, sizeof(text));
     if (!is_correct) {
         (void)inspect_blame_crash(process);
@@ -285,11 +287,11 @@ void operate_exit(struct process *process)
                             (status == 0 && operator_is_leaving(env)) ||
                             (process->has_status && memory_explains_exit(process, status));
     const char *cause = memory_cause(process);
-    (void)snprintf(text, sizeof(text), "the program %s%s%s", process->end, cause,
+    (void)snprintf(text, sizeof(text), "[squall] the program %s%s%s", process->end, cause,
                    is_completed                ? ", and has completed"
                    : is_correct && !is_orderly ? ", as expected"
                                                : "");
-    print_event(process, "squall", text);
+    log_topic_print(env, LOG_EXIT, text);
     describe_exit(process, cause, text, sizeof(text));
     const bool is_healed = signal == 0 && process->has_status && healing_covers(env, status);
     if (is_completed || (is_healed && status == 0 && !is_correct)) {

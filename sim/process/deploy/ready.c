@@ -88,7 +88,7 @@ static bool add_output(struct process *process, const char *what, char text[TEXT
     /* The marks set the program's lines apart from squall's own in the summary. */
     for (const char *line = lines; *line != '\0'; line += strcspn(line, "\n")) {
         line += strlen(INDENT);
-        length += (size_t)snprintf(text + length, TEXT_SIZE - length, INDENT "  | %.*s",
+        length += (size_t)snprintf(text + length, TEXT_SIZE - length, PROGRAM_QUOTE_MARK "%.*s",
                                    (int)strcspn(line, "\n"), line);
     }
     return lines[0] != '\0';

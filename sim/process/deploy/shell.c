@@ -17,7 +17,6 @@
 #include <sys/wait.h>
 
 #define TAIL_SIZE      380 /* a violation's message has room for it */
-#define TAIL_MARK      "\n      | "
 #define CANNOT_EXECUTE 126 /* statuses of a POSIX shell */
 #define NOT_FOUND      127
 
@@ -30,6 +29,7 @@ struct shell {
     sq_time deadline;
     bool has_timed_out;
     bool has_overflowed;
+    bool is_missing;
     struct log_splitter out;
     struct log_splitter errors;
     struct fatal_line fatal;
@@ -49,12 +49,13 @@ static void keep_line(struct shell *shell, const char *line)
     }
     (void)snprintf(shell->last_line, sizeof(shell->last_line), "%.*s", (int)length, line);
     const char *kept = shell->tail;
-    while (strlen(kept) + sizeof(TAIL_MARK) + length > TAIL_SIZE) {
+    while (strlen(kept) + sizeof(PROGRAM_QUOTE_MARK) + length > TAIL_SIZE) {
         kept = strchrnul(kept + 1, '\n');
     }
     const size_t size = strlen(kept);
     memmove(shell->tail, kept, size);
-    (void)snprintf(shell->tail + size, TAIL_SIZE - size, TAIL_MARK "%.*s", (int)length, line);
+    (void)snprintf(shell->tail + size, TAIL_SIZE - size, PROGRAM_QUOTE_MARK "%.*s", (int)length,
+                   line);
 }
 
 static void print_line(struct process *process, const struct shell *shell, const char *line)
@@ -109,13 +110,10 @@ static void on_stderr(struct process *process, void *context, const char *data, 
     log_split(process, &shell->errors, data, size);
 }
 
-/* A shell exits with the same statuses as preload/core/enter.c, but has other messages. */
-static bool is_missing(const struct shell *shell, int status)
+static void on_missing(void *context)
 {
-    const char *line = shell->last_line;
-    return (status == W_EXITCODE(CANNOT_EXECUTE, 0) || status == W_EXITCODE(NOT_FOUND, 0)) &&
-           (strncmp(line, CONTAINER_LACKS, strlen(CONTAINER_LACKS)) == 0 ||
-            strncmp(line, CONTAINER_CANNOT_EXECUTE, strlen(CONTAINER_CANNOT_EXECUTE)) == 0);
+    struct shell *shell = context;
+    shell->is_missing = true;
 }
 
 static void on_exit_status(struct process *process, void *context, int status)
@@ -160,7 +158,7 @@ static void on_exit_status(struct process *process, void *context, int status)
                                         .has_timed_out = shell->has_timed_out,
                                         .is_unstarted = status == W_EXITCODE(CANNOT_EXECUTE, 0) ||
                                                         status == W_EXITCODE(NOT_FOUND, 0),
-                                        .is_missing = is_missing(shell, status),
+                                        .is_missing = shell->is_missing,
                                         .ending = how,
                                         .tail = shell->tail,
                                         .error = error,
@@ -207,6 +205,7 @@ int32_t shell_start(struct process *process, const struct shell_options *options
                                          .variables = variables,
                                          .on_stdout = on_stdout,
                                          .on_stderr = on_stderr,
+                                         .on_missing = on_missing,
                                          .on_exit = on_exit_status,
                                          .context = shell});
     env->mem->free(env, command);

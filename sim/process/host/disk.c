@@ -3,6 +3,7 @@
  * Serves a program's calls of the file system (sim/host/fs/). A call that may wait for the disk
  * runs on its own fiber, so one thread can block while the others run. */
 #include "sim/host/fs/fs.h"
+#include "sim/host/program/log_topic.h"
 #include "sim/host/program/program.h"
 #include "sim/process/host/blame.h"
 #include "sim/process/host/coverage/counter_files.h"
@@ -66,7 +67,7 @@ static void note_outside(struct sq_env *env, const char *point)
 {
     char text[SHM_NAME + 80];
     (void)snprintf(text, sizeof(text), "the mount `%.200s` belongs to the host", point);
-    env->trace->log(env, PROGRAM_REFUSED "to use the mount %s", point);
+    log_topic_say(env, LOG_REFUSAL, "refused to use the mount %s", point);
     env->trace->see(env, SQ_SEE_COUNTER, 1, 0, 0, "process.refused");
     env->trace->note(env, SQ_NOTE_REFUSED_CONNECTION, point, text);
     struct process *process = process_of(env);

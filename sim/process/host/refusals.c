@@ -5,6 +5,7 @@
 #include "sim/base/bug.h"
 #include "sim/base/secrets.h"
 #include "sim/host/env_notes.h"
+#include "sim/host/program/log_topic.h"
 #include "sim/process/arch/arch.h"
 #include "sim/process/host/blame.h"
 #include "sim/process/host/net/tcp_ignored.h"
@@ -99,7 +100,7 @@ static void note_unreachable(struct sq_env *env, bool is_lookup, const char *tar
 void note_refused_lookup(struct process *process, const char *name)
 {
     struct sq_env *env = process->env;
-    env->trace->log(env, PROGRAM_REFUSED "to look up %s", name);
+    log_topic_say(env, LOG_REFUSAL, "refused to look up %s", name);
     env->trace->see(env, SQ_SEE_COUNTER, 1, 0, 0, "process.refused");
     note_unreachable(env, true, name);
 }
@@ -222,7 +223,8 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
     }
     if (reason == REFUSAL_THREAD_LIMIT) {
         _Static_assert(SHM_THREADS == 256 && SHM_PROCESSES == 128, "messages state the limits");
-        env->trace->log(env, PROGRAM_REFUSED "the call %s (too many threads or processes)", call);
+        log_topic_say(env, LOG_REFUSAL, "refused the call %s (too many threads or processes)",
+                      call);
         program_reach_thread_limit(env);
         return;
     }
@@ -244,11 +246,11 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
         const bool has_detail = argument[0] != '\0';
         (void)snprintf(subject, sizeof(subject), "%s%s%s%s", call, has_detail ? " (" : "", argument,
                        has_detail ? ")" : "");
-        env->trace->log(env, PROGRAM_REFUSED "%s %s", refusals[reason].action, subject);
+        log_topic_say(env, LOG_REFUSAL, "refused %s %s", refusals[reason].action, subject);
         env->trace->note(env, SQ_NOTE_REFUSED_CALL, subject, refusals[reason].reason);
         return;
     }
-    env->trace->log(env, PROGRAM_REFUSED "%s %s", refusals[reason].action, argument);
+    log_topic_say(env, LOG_REFUSAL, "refused %s %s", refusals[reason].action, argument);
     if (refusals[reason].is_counted) {
         env->trace->see(env, SQ_SEE_COUNTER, 1, 0, 0, "process.refused");
     }

@@ -5,6 +5,7 @@
 #include "sim/base/host_view.h"
 #include "sim/host/env_notes.h"
 #include "sim/host/fs/fs.h"
+#include "sim/host/program/log_topic.h"
 #include "sim/process/host/blame.h"
 #include "sim/process/host/process.h"
 #include "sim/process/host/children.h"
@@ -345,8 +346,8 @@ static void read_watchdog(struct process *process, bool is_ping, const void *dat
 
 static void log_short_io(struct sq_env *env, const struct shm_record_short_io *call)
 {
-    env->trace->log(env, SHORT_IO_LOG "%s to %u of %u bytes", call->is_write ? "write" : "read",
-                    call->size, call->whole_size);
+    log_topic_say(env, LOG_SHORT_IO, "short-io cut a %s to %u of %u bytes",
+                  call->is_write ? "write" : "read", call->size, call->whole_size);
 }
 
 static void read_output(struct process *process, const struct shm_record *record, const void *data)

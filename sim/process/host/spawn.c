@@ -196,6 +196,9 @@ void spawn_record_exit(struct process *process, const struct shm_record *record)
     const struct spawn_options options = spawned->options;
     *link = spawned->next;
     process->env->mem->free(process->env, spawned);
+    if (record->ended.lacks_program != 0 && options.on_missing != NULL) {
+        options.on_missing(options.context);
+    }
     if (options.on_exit != NULL) {
         options.on_exit(process, options.context, record->ended.status);
     }

@@ -24,6 +24,8 @@ struct spawn_options {
     spawn_output *on_stderr;
     /* Not NULL: all streams are shm->terminal, and this gets each struct shm_terminal_modes. */
     spawn_output *on_modes;
+    /* Precedes `on_exit` if the image has no such program that can run. May be NULL. */
+    void (*on_missing)(void *context);
     /* The last callback, with a status of wait(2). Later output of descendants goes to the node's
      * log. May be NULL. */
     void (*on_exit)(struct process *process, void *context, int status);

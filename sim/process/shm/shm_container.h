@@ -21,10 +21,6 @@
  * NET_BIND_SERVICE, NET_RAW, SYS_CHROOT, MKNOD, AUDIT_WRITE and SETFCAP. */
 #define CONTAINER_CAPABILITIES 0xa80425fbU
 
-/* The message of a process whose program cannot start begins with one of these. */
-#define CONTAINER_LACKS          "the image has no "
-#define CONTAINER_CANNOT_EXECUTE "cannot execute '"
-
 struct shm_container {
     char user[CONTAINER_NAME_SIZE]; /* USER or USER:GROUP; "": root */
     char groups[4096];              /* `extraGroups`, each with a NUL; "" ends the list */

@@ -133,8 +133,10 @@ struct shm_record_short_io {
 struct shm_record_ended {
     int32_t pid;
     int32_t real_pid;
-    int32_t status; /* as in wait(2) */
-    uint32_t calls; /* the low bits of shm.calls */
+    uint16_t status; /* as in wait(2) */
+    uint16_t
+        lacks_program; /* its image could not execute it; a shell exits with the same statuses */
+    uint32_t calls;    /* the low bits of shm.calls */
 };
 
 /* Every record of enum shm_net_record begins with its socket. */

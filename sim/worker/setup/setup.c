@@ -92,10 +92,8 @@ static void add_notes(struct notes *notes, const struct setup_result *result)
     }
     for (uint64_t i = 0; i < result->note_count; i++) {
         struct notes_item note;
-        char text[NOTES_TEXT_SIZE + 16];
         memcpy(&note, result->notes + (i * sizeof(note)), sizeof(note));
-        (void)snprintf(text, sizeof(text), "%s" NOTES_IN_SETUP, note.text);
-        notes_add(notes, note.kind, note.node, note.subject, text);
+        notes_add_of_setup(notes, &note);
     }
 }
 

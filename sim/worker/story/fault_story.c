@@ -9,6 +9,7 @@
 #include "sim/base/order.h"
 #include "sim/base/signature.h"
 #include "sim/base/units.h"
+#include "sim/host/program/program.h"
 #include "sim/worker/run/rerun.h"
 #include "sim/worker/story/scene.h"
 #include "sim/worker/story/surroundings.h"
@@ -149,11 +150,10 @@ static void write_faults(const struct recording *recording, struct scene *scene,
 static const char *complaint_of(const struct guilt *guilt)
 {
     const char *message = guilt->violation.message;
-    const char *output = strstr(message, PHRASE_OUTPUT);
+    const char *output = strstr(message, PROGRAM_QUOTE_MARK);
     if (output == NULL) {
         return guilt->is_command ? "" : message;
     }
-    output += strlen(PHRASE_OUTPUT);
     return output + strspn(output, "\n |");
 }
 

@@ -124,8 +124,13 @@ bool focus_is_carried(const struct focus *focus, const struct packet *packet)
     return false;
 }
 
-bool focus_is_named(const struct focus *focus, const char *words)
+bool focus_is_named(const struct focus *focus, const struct packet *packet, const char *words)
 {
+    struct sq_kv_request request;
+    if (packet->kind == PACKET_REQUEST) {
+        return sq_kv_decode(packet->data, packet->size, &request) && has_key(focus, request.key);
+    }
+    /* Only the model knows the format of its messages, and `words` is its description. */
     for (uint32_t i = 0; i < focus->key_count; i++) {
         char name[32];
         const int length = snprintf(name, sizeof(name), "key %" PRIu64, focus->keys[i].key);

@@ -36,6 +36,6 @@ enum story_weight focus_weight(const struct focus *focus, const struct sq_operat
 /* Does the message have a key and its new value? */
 bool focus_is_carried(const struct focus *focus, const struct packet *packet);
 /* Do the words name one of the keys? */
-bool focus_is_named(const struct focus *focus, const char *words);
+bool focus_is_named(const struct focus *focus, const struct packet *packet, const char *words);
 
 #endif

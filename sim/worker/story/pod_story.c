@@ -4,15 +4,16 @@
 #include "sim/base/base.h"
 #include "sim/host/node.h"
 #include "sim/host/pod/pod.h"
-#include "sim/host/pod/pod_log.h"
+#include "sim/host/program/log_topic.h"
 
 #define FAILURES_SHOWN 3
 #define LATEST_SHOWN   4
-#define EXIT_LINE      "[squall] the program "
+#define IN_STARTUP     0x100 /* in the value of an event, beside its topic */
 
-static bool starts_with(const char *line, const char *start)
+static bool is_of_pod(uint64_t topic)
 {
-    return strncmp(line, start, strlen(start)) == 0;
+    return topic == LOG_EXIT || topic == LOG_FAILED_PROBE || topic == LOG_KUBELET_KILL ||
+           topic == LOG_KUBELET;
 }
 
 static void on_record(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
@@ -21,13 +22,12 @@ static void on_record(struct trace_sink *sink, uint64_t number, const struct tra
     struct pod_story *pods = CONTAINER_OF(sink, struct pod_story, sink);
     (void)number;
     if (record->kind != TRACE_LOG || subject == NULL || record->node >= pods->world->node_count ||
-        !pod_has(&pods->world->nodes[record->node]) ||
-        !(starts_with(subject, POD_LOG_PREFIX) || starts_with(subject, EXIT_LINE))) {
+        !pod_has(&pods->world->nodes[record->node]) || !is_of_pod(record->extra)) {
         return;
     }
     struct story_event *event = story_add(&pods->lines, STORY_NOTE, record->node, record->time_ns);
     if (event != NULL) {
-        event->value = pods->world->startup != NULL;
+        event->value = (int64_t)record->extra | (pods->world->startup != NULL ? IN_STARTUP : 0);
         story_set_text(&pods->lines, event, subject);
     }
 }
@@ -52,9 +52,9 @@ void pod_story_release(struct pod_story *pods)
     story_release(&pods->lines);
 }
 
-static bool says(const struct pod_story *pods, uint32_t index, const char *part)
+static enum log_topic topic_at(const struct pod_story *pods, uint32_t index)
 {
-    return strstr(story_text(&pods->lines, story_at(&pods->lines, index)), part) != NULL;
+    return (enum log_topic)(story_at(&pods->lines, index)->value & ~IN_STARTUP);
 }
 
 /* The lines of the startup phase explain only a failure of that phase. */
@@ -67,7 +67,8 @@ static bool is_relevant(const struct pod_story *pods, uint32_t index, const stru
     for (uint32_t i = 0; i < pod_container_count(node); i++) {
         is_member |= node_set_has(nodes, pod_container(node, i)->index);
     }
-    return is_member && event->start_ns <= until_ns && (event->value == 0 || until_ns == 0);
+    return is_member && event->start_ns <= until_ns &&
+           ((event->value & IN_STARTUP) == 0 || until_ns == 0);
 }
 
 void pod_story_write(const struct pod_story *pods, const struct node_set *nodes, int64_t until_ns,
@@ -78,7 +79,7 @@ void pod_story_write(const struct pod_story *pods, const struct node_set *nodes,
     uint32_t failures = 0;
     uint32_t killed = STORY_NOBODY;
     for (uint32_t i = pods->lines.events.count; i-- > 0 && failures < FAILURES_SHOWN;) {
-        const bool is_kill = says(pods, i, POD_LOG_KILL);
+        const bool is_kill = topic_at(pods, i) == LOG_KUBELET_KILL;
         const bool is_killed = story_at(&pods->lines, i)->who == killed;
         if (!is_relevant(pods, i, nodes, until_ns)) {
             continue;
@@ -89,7 +90,7 @@ void pod_story_write(const struct pod_story *pods, const struct node_set *nodes,
         if (killed == STORY_NOBODY && (is_kill || count < LATEST_SHOWN)) {
             killed = is_kill ? story_at(&pods->lines, i)->who : killed;
             chosen[count++] = i;
-        } else if (is_killed && says(pods, i, POD_LOG_FAILURE) && !says(pods, i, "the readiness")) {
+        } else if (is_killed && topic_at(pods, i) == LOG_FAILED_PROBE) {
             chosen[count++] = i;
             failures++;
         }

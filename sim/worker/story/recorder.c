@@ -11,7 +11,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
-#include "sim/host/program/short_io.h"
+#include "sim/host/program/log_topic.h"
 #include "sim/spec/program.h"
 #include "sim/worker/story/surroundings.h"
 #include "sim/worker/trace_format.h"
@@ -187,8 +187,9 @@ static enum story_weight weigh(const struct recorder *recorder, const struct pac
                             (operation == STORY_NOBODY && packet->kind == PACKET_REQUEST);
     const bool is_theirs =
         shows(recorder, operation) ||
-        (is_between && (focus_is_carried(focus, packet) ||
-                        (recorder->shown > 0 && focus_is_named(focus, text_of(&recorder->words)))));
+        (is_between &&
+         (focus_is_carried(focus, packet) ||
+          (recorder->shown > 0 && focus_is_named(focus, packet, text_of(&recorder->words)))));
     return is_theirs ? STORY_CARRIES : STORY_ASIDE;
 }
 
@@ -626,8 +627,8 @@ static void on_seen(struct recorder *recorder, const struct trace_record *record
 
 static void on_log(struct recorder *recorder, const struct trace_record *record, const char *line)
 {
-    const bool is_near = strncmp(line, SHORT_IO_LOG, strlen(SHORT_IO_LOG)) == 0 &&
-                         weight_of_node(recorder, record->node) != STORY_ASIDE;
+    const bool is_near =
+        record->extra == LOG_SHORT_IO && weight_of_node(recorder, record->node) != STORY_ASIDE;
     struct story_event *event = add(recorder, STORY_NOTE, is_near ? STORY_NEAR : STORY_ASIDE,
                                     record->node, record->time_ns);
     if (event != NULL) {

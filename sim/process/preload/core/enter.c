@@ -48,6 +48,7 @@ _Noreturn static void fail(int status, const char *const *parts)
 }
 
 bool exec_is_foreign;
+bool container_lacks_program;
 
 static const char *describe(long error)
 {
@@ -303,7 +304,8 @@ static const char *search(const char *name, const char *directories, char path[P
             }
         }
         if (at[length] == '\0') {
-            FAIL(NOT_FOUND, CONTAINER_LACKS, "executable '", name, "' in its PATH (", directories,
+            container_lacks_program = true;
+            FAIL(NOT_FOUND, "the image has no executable '", name, "' in its PATH (", directories,
                  ")");
         }
     }
@@ -316,20 +318,21 @@ _Noreturn static void execute(char **words, char **variables)
     const char *path =
         strchr(words[0], '/') != NULL ? words[0] : search(words[0], directories, buffer);
     const long error = CALL(SYS_execve, ARG(path), ARG(words), ARG(variables));
+    container_lacks_program = true;
     if (error == -EPERM && shm->container.adopts_all) { /* the kubelet restarts a pod's container */
         is_required = false;
     }
     if (error != -ENOENT) {
-        FAIL(CANNOT_EXECUTE, CONTAINER_CANNOT_EXECUTE, path, "': ",
+        FAIL(CANNOT_EXECUTE, "cannot execute '", path, "': ",
              exec_is_foreign
                  ? "it is built for another architecture than this machine's " ARCH_TITLE
                  : describe(error));
     }
     if (is_executable(path)) {
-        FAIL(NOT_FOUND, CONTAINER_CANNOT_EXECUTE, path,
+        FAIL(NOT_FOUND, "cannot execute '", path,
              "': the image lacks its dynamic linker, or the interpreter in its #! line");
     }
-    FAIL(NOT_FOUND, CONTAINER_LACKS, "file '", path, "'",
+    FAIL(NOT_FOUND, "the image has no file '", path, "'",
          strcmp(path, CONTAINER_SHELL) == 0
              ? ", so squall cannot run a shell command in it. Use an image with a shell"
              : "");

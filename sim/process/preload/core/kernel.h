@@ -263,6 +263,8 @@ bool credentials_may_exec(uint32_t capabilities);
 _Noreturn void container_enter(void);
 /* The last execve(2) has failed because the file is for another architecture. */
 extern bool exec_is_foreign;
+/* This process exits because the image has no such program that can run. */
+extern bool container_lacks_program;
 /* The result of getppid(2). */
 int32_t task_parent_pid(const struct shm_process *process);
 /* True if the process is `ancestor` or one of its descendants. */

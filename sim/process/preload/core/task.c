@@ -456,7 +456,9 @@ void task_end(int event, int status)
     process->event_status = status;
     const struct shm_record_ended ended = {.pid = process->pid,
                                            .real_pid = process->real_pid,
-                                           .status = status << (event == CLD_EXITED ? 8 : 0),
+                                           .status =
+                                               (uint16_t)(status << (event == CLD_EXITED ? 8 : 0)),
+                                           .lacks_program = container_lacks_program,
                                            .calls = (uint32_t)shm->calls};
     outbox_add(&(struct shm_record){.kind = is_first ? RECORD_EXIT : RECORD_ENDED, .ended = ended},
                NULL);
