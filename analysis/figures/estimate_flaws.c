@@ -4,6 +4,7 @@
 #include "analysis/figures/loading.h"
 #include "analysis/fleet/episode.h"
 #include "analysis/fleet/fleet_quorum.h"
+#include "sim/base/order.h"
 #include "sim/spec/pod.h"
 
 #include <stdlib.h>
@@ -102,15 +103,6 @@ static bool is_reached(struct loading *loading, uint32_t cell, const struct spec
                             group->group + 1)) > 0;
 }
 
-static int64_t highest(struct loading *loading, uint32_t cell, const char *metric)
-{
-    return query_sum(
-        query_select(loading->query, cell,
-                     "SELECT CAST(coalesce(max(m.value), 0) AS INTEGER) FROM run r CROSS JOIN "
-                     "metric m USING(run_id) WHERE r.cell_id=?1 AND m.name='%s'",
-                     metric));
-}
-
 static bool is_accepted(const struct loading *loading, const struct estimate_flaw *flaw)
 {
     return spec_accepts(loading->asked->cells[flaw->cell].spec,
@@ -136,12 +128,14 @@ static void review_episodes(struct loading *loading, uint32_t cell)
                                                      .subject = group->name});
         }
     }
-    const int64_t unsteady_ns = highest(loading, cell, EPISODE_METRIC_UNSTEADY);
+    const int64_t unsteady_ns =
+        max_i64(query_highest(loading->query, cell, EPISODE_METRIC_UNSTEADY), 0);
     if (unsteady_ns > 0) {
         add_flaw(loading, (struct estimate_flaw){cell, INTERFERENCE_NO_STEADY_STATE, "",
                                                  .unsteady_ns = unsteady_ns});
     }
-    loading->cells[cell].warmup_ns = highest(loading, cell, EPISODE_METRIC_WARMUP);
+    loading->cells[cell].warmup_ns =
+        max_i64(query_highest(loading->query, cell, EPISODE_METRIC_WARMUP), 0);
 }
 
 /* cell, a load without a success. A longer warm-up shows that it succeeded in the episodes. */

@@ -97,3 +97,12 @@ int64_t query_sum(struct query_rows rows)
     }
     return sum;
 }
+
+int64_t query_highest(struct query *query, uint32_t cell, const char *metric)
+{
+    return query_sum(query_select(
+        query, cell,
+        "SELECT CAST(coalesce(max(m.value), -1) AS INTEGER) FROM run r CROSS JOIN metric m "
+        "USING(run_id) WHERE r.cell_id=?1 AND m.name=%s",
+        query_literal(query, metric)));
+}

@@ -54,4 +54,7 @@ const char *query_literal(struct query *query, const char *text);
 /* A copy that lasts as long as the outcome. */
 const char *query_text(struct query *query, const char *text);
 
+/* The largest value of a metric in the cell's runs, or -1. */
+int64_t query_highest(struct query *query, uint32_t cell, const char *metric);
+
 #endif

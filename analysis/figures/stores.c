@@ -51,21 +51,12 @@ const struct spec_load *stores_dependent(const struct run_spec *spec, uint32_t g
     return NULL;
 }
 
-static int64_t highest(struct query *query, uint32_t cell, const char *metric)
-{
-    return query_sum(query_select(
-        query, cell,
-        "SELECT CAST(coalesce(max(m.value), -1) AS INTEGER) FROM run r CROSS JOIN metric m "
-        "USING(run_id) WHERE r.cell_id=?1 AND m.name=%s",
-        query_literal(query, metric)));
-}
-
 int64_t stores_observation(struct query *query, uint32_t cell, const char *group,
                            const char *suffix)
 {
     char metric[PART_METRIC_SIZE];
     part_metric(PART_UNTESTED_GROUP, arena_printf(query->arena, "%s%s", group, suffix), metric);
-    return highest(query, cell, metric);
+    return query_highest(query, cell, metric);
 }
 
 /* This also shows calls that squall does not count, such as those on a Unix socket. */
@@ -78,7 +69,7 @@ static bool hurts_requests(struct query *query, uint32_t cell, const char *group
     for (uint32_t i = 0; is_away && i < spec->load_count; i++) {
         const char *metric =
             arena_printf(query->arena, OUTAGE_METRIC_PREFIX "impact:%s", spec->loads[i].name);
-        if (spec->loads[i].requests != NULL && highest(query, cell, metric) > IMPACT_NONE) {
+        if (spec->loads[i].requests != NULL && query_highest(query, cell, metric) > IMPACT_NONE) {
             return true;
         }
     }

@@ -153,9 +153,7 @@ static bool tell(const struct seed_request *telling, const struct arguments *arg
     } else if (crossed != NULL) {
         request_story_of_threshold(telling, &result, crossed, story);
     }
-    if (run_doubts_warn(telling->spec, &result)) {
-        story->withdrawn_by = run_doubts_find(telling->spec, &result);
-    }
+    story->withdrawn_by = run_doubts_report(telling->spec, &result);
     result_release(&result);
     return first != NULL || crossed != NULL;
 }

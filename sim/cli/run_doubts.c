@@ -40,13 +40,18 @@ const char *run_doubts_find(const struct run_spec *spec, const struct run_result
     return is_outranked || kind == INTERFERENCE_KIND_COUNT ? NULL : interference_row_of(kind)->word;
 }
 
-bool run_doubts_warn(const struct run_spec *spec, const struct run_result *result)
+const char *run_doubts_report(const struct run_spec *spec, const struct run_result *result)
 {
     const char *word = run_doubts_find(spec, result);
     if (word != NULL) {
         warn("the result of this run", word);
     }
-    return word != NULL;
+    return word;
+}
+
+bool run_doubts_warn(const struct run_spec *spec, const struct run_result *result)
+{
+    return run_doubts_report(spec, result) != NULL;
 }
 
 /* A doubt's claim is named like its entry of `accept`: the word, or "WORD: SUBJECT". */

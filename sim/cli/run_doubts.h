@@ -16,7 +16,9 @@
 
 /* The word of the doubt that makes the run itself UNKNOWN; NULL: there is none. */
 const char *run_doubts_find(const struct run_spec *spec, const struct run_result *result);
-/* Warns of that doubt. Returns false if there is none. */
+/* Also warns of that doubt. */
+const char *run_doubts_report(const struct run_spec *spec, const struct run_result *result);
+/* The same. Returns false if there is none. */
 bool run_doubts_warn(const struct run_spec *spec, const struct run_result *result);
 /* Names the doubts of the stored campaign. `out` is as for find_results_of. */
 void run_doubts_warn_stored(const struct plan *plan, const struct stored_question *run,

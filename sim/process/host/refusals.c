@@ -20,6 +20,7 @@
 #include <stdlib.h>
 #include <sys/resource.h>
 
+/* The names of the instructions are identifiers in stored notes, which differences.c reads. */
 #ifdef __aarch64__
 #define BREAKPOINT_SIGNAL "SIGILL"
 #define QUERY_NAME        "mrs of an identification register"

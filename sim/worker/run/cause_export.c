@@ -19,8 +19,8 @@
 #include "sim/host/node.h"
 #include "sim/host/program/last_output.h"
 #include "sim/spec/cause_note.h"
+#include "sim/worker/story/message_text.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -72,17 +72,6 @@ static void add_output(const struct node *node, int64_t since_ns, struct run_res
     }
 }
 
-static bool has_word(const char *line, const char *word)
-{
-    for (const char *at = line; *at != '\0' && (at = strstr(at, word)) != NULL; at++) {
-        if ((at == line || !isalnum((unsigned char)at[-1])) &&
-            !isalnum((unsigned char)at[strlen(word)])) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* The other service that the program's last line or last error names, or NULL. The signature of an
  * exit has no digits, so it does not tell "cannot reach db1" from "cannot reach db2". */
 static const char *find_mentioned_peer(const struct node *node)
@@ -94,7 +83,7 @@ static const char *find_mentioned_peer(const struct node *node)
     for (uint32_t line = 0; line < ARRAY_COUNT(lines) && longest == NULL; line++) {
         for (uint32_t i = 0; i < spec->group_count; i++) {
             const char *name = spec->groups[i].name;
-            if (i != node->group_index && has_word(lines[line], name) &&
+            if (i != node->group_index && message_text_has_word(lines[line], name) &&
                 (longest == NULL || strlen(name) > strlen(longest))) {
                 longest = name;
             }

@@ -309,12 +309,15 @@ static void choose(struct teller *teller)
          i++) {
         const struct outcome_failure *failure = &teller->outcome->failures[i];
         struct order order = {.seed = failure->seed, .is_told = true};
-        const char *label = episode_label_in(failure->replay);
+        struct episode_choice choice = {0};
+        const int64_t run_id = results_run_id(
+            teller->results, teller->outcome->cells[failure->cell].id, failure->seed);
+        teller->is_failed |= !episode_choose(teller->results, run_id, NULL, &choice, teller->err);
         order.episode = (struct episode_id){EPISODE_MAIN, .seed = failure->seed};
-        order.part =
-            label != NULL && episodes_parse(label, &order.episode.class_, &order.episode.number)
-                ? ORDER_EPISODE
-                : ORDER_WITHOUT_EPISODES;
+        order.part = choice.label[0] != '\0' && episodes_parse(choice.label, &order.episode.class_,
+                                                               &order.episode.number)
+                         ? ORDER_EPISODE
+                         : ORDER_WITHOUT_EPISODES;
         const bool is_wanted = strcmp(failure->verdict, "fail") == 0 &&
                                is_worth(teller, failure->events) && is_new(teller, i);
         if (is_wanted && find_cell(teller, failure->cell, &order.cell) &&

@@ -8,6 +8,7 @@
 #include "sim/base/order.h"
 #include "sim/base/secrets.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <string.h>
 
@@ -458,4 +459,15 @@ void message_text_release(struct message_text *text)
     map_release(&text->statements);
     text_release(&text->sql);
     text_release(&text->line);
+}
+
+bool message_text_has_word(const char *line, const char *word)
+{
+    for (const char *at = line; *at != '\0' && (at = strstr(at, word)) != NULL; at++) {
+        if ((at == line || !isalnum((unsigned char)at[-1])) &&
+            !isalnum((unsigned char)at[strlen(word)])) {
+            return true;
+        }
+    }
+    return false;
 }

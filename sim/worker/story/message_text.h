@@ -36,4 +36,7 @@ bool message_text_starts_http(struct message_bytes bytes);
 /* Copies printable ASCII. Each run of other bytes becomes one space. */
 void message_text_excerpt(char *out, size_t room, const char *text);
 
+/* True if the line has the word, without a letter or digit next to it. */
+bool message_text_has_word(const char *line, const char *word);
+
 #endif

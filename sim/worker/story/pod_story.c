@@ -8,7 +8,7 @@
 
 #define FAILURES_SHOWN 3
 #define LATEST_SHOWN   4
-#define IN_STARTUP     0x100 /* in the value of an event, beside its topic */
+#define IN_STARTUP     0x100 /* in the value of an event, with its topic */
 
 static bool is_of_pod(uint64_t topic)
 {

@@ -10,6 +10,7 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
+#include "sim/worker/story/message_text.h"
 #include "sim/worker/story/request_path.h"
 #include "sim/worker/trace_format.h"
 
@@ -90,26 +91,16 @@ static bool is_identifier(const char *word, size_t length)
     return strcspn(word, "0123456789") < length;
 }
 
-static bool has_word(const char *text, const char *word)
-{
-    for (const char *found = text; (found = strstr(found, word)) != NULL; found++) {
-        if ((found == text || !isalnum((unsigned char)found[-1])) &&
-            !isalnum((unsigned char)found[strlen(word)])) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool mentions(const struct exchange *exchange, const char *word)
 {
-    return has_word(exchange->request, word) || has_word(exchange->response, word);
+    return message_text_has_word(exchange->request, word) ||
+           message_text_has_word(exchange->response, word);
 }
 
 static bool is_about_scene(const struct scene *scene, const char *text)
 {
     uint32_t i = 0;
-    while (i < scene->word_count && !has_word(text, scene->words[i])) {
+    while (i < scene->word_count && !message_text_has_word(text, scene->words[i])) {
         i++;
     }
     return i < scene->word_count;
