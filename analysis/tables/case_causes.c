@@ -133,6 +133,13 @@ static const char *first_line(struct arena *arena, const char *message)
     return color_codes_remove(arena_strdup(arena, text));
 }
 
+static int compare_cells(const void *one, const void *other)
+{
+    const uint32_t first = ((const struct cause *)one)->cell;
+    const uint32_t second = ((const struct cause *)other)->cell;
+    return (first > second) - (first < second);
+}
+
 static void read_causes(struct tabling *tabling, const char *sql, struct vec *causes)
 {
     struct arena *arena = tabling->arena;
@@ -204,6 +211,7 @@ static void load(struct tabling *tabling)
     struct vec causes;
     vec_init(&causes, sizeof(struct cause), UINT32_MAX);
     read_causes(tabling, failures_sql, &causes);
+    vec_sort(&causes, compare_cells); /* the stored ids are hashes */
     read_causes(tabling, storms_sql, &causes);
     for (uint32_t i = 0; i < causes.count; i++) {
         struct cause *cause = vec_at(&causes, i);
