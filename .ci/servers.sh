@@ -106,6 +106,7 @@ if [ "${2:-}" = all ]; then
     from_conda conda-mysql 'mysql-server>=8.4' bin/mysqld
     from_conda conda-minio minio-server=2025.01.20.14.49.07 bin/minio
     from_conda conda-valkey valkey-server=9.1.0 bin/valkey-server
+    from_conda conda-valkey valkey-server=9.1.0 bin/valkey-cli
     from_conda conda-kvrocks kvrocks=2.14.0 bin/kvrocks
     from_conda conda-chroma chromadb=1.5.5 bin/chroma
     from_conda conda-seaweedfs seaweedfs=4.18 bin/weed

@@ -1,0 +1,5 @@
+squall: 2
+extends: base.yml
+name: redis-healthy
+summary: The replica copies the data again after a crash
+labels: {form: healthy}

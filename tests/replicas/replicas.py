@@ -1,0 +1,133 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tests squall's verdicts on real replicated stores, in healthy and broken forms.
+
+Each STORE/FORM.yaml is a scenario with one seed, and the .yml files are their bases. With the label `form: healthy`, it
+must pass. With `form: broken`, it must fail a check of the replicas or the failover, or the one in its label `check`.
+For example, postgres/recycled-wal has a standby that never catches up, so it must fail replicas-agree."""
+import argparse
+import fnmatch
+import glob
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+import yaml
+
+HERE = Path(__file__).resolve().parent
+sys.path.append(str(HERE.parent))
+import report  # noqa: E402
+
+PASS, FAIL, UNKNOWN = 0, 1, 3
+STATUSES = {'healthy': PASS, 'broken': FAIL}
+CHECKS = {'replicas-agree', 'fails-over', 'process.agrees'}
+# These forms must not pass just because squall has tested nothing.
+PROVEN = {'healthy': 'replicas-agree', 'fails-over': 'fails-over'}
+BUILD = Path(report.ROOT) / 'build'
+RAFT_SERVER = BUILD / 'replicas/raft-store'
+GOPATH = '/usr/share/gocode'
+REDIS = ('redis-server', 'redis-cli')
+REQUIREMENTS = {
+    'consul': ('consul',),
+    'etcd': ('etcd', 'etcdctl'),
+    'postgres': ('postgres',),
+    'postgres-logical': ('postgres', '/usr/lib/python3/dist-packages/psycopg2'),
+    'pysyncobj': ('/usr/lib/python3/dist-packages/pysyncobj',),
+    'raft': ('go', f'{GOPATH}/src/github.com/hashicorp/raft', f'{GOPATH}/src/github.com/hashicorp/raft-boltdb'),
+    'redis': REDIS,
+    'redis-cluster': REDIS,
+    'redis-sentinel': REDIS,
+    'valkey': ('valkey-server', 'valkey-cli'),
+}
+PATH = os.pathsep.join([str(RAFT_SERVER.parent), *os.get_exec_path(), str(BUILD / 'servers/bin')])
+
+
+def parse_arguments():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument('squall', type=os.path.abspath, metavar='SQUALL')
+    parser.add_argument('patterns', nargs='*', metavar='PATTERN',
+                        help="a store or a form, such as etcd or '*/fails-over'. The default is all forms")
+    parser.add_argument('--keep', type=Path, metavar='DIR', help='keep the outputs of each form in DIR/STORE/FORM')
+    options = parser.parse_intermixed_args()
+    forms = [f'{path.parent.name}/{path.stem}' for path in HERE.glob('*/*.yaml')]
+    selected = set()
+    for pattern in options.patterns or ['*']:
+        matches = fnmatch.filter(forms, pattern) + fnmatch.filter(forms, f'{pattern}/*')
+        if not matches:
+            parser.error(f'no form matches {pattern}. Choose from: {" ".join(sorted(forms))}')
+        selected.update(matches)
+    return options, sorted(selected)
+
+
+def is_installed(name):
+    if os.path.isabs(name):
+        return os.path.exists(name)
+    return bool(shutil.which(name, path=PATH) or glob.glob(f'/usr/lib/postgresql/*/bin/{name}'))
+
+
+def build_raft_server():
+    """Returns whether the server was built. Go leaves a program alone that is up to date."""
+    result = subprocess.run(['go', 'build', '-trimpath', '-o', RAFT_SERVER, HERE / 'raft/store.go'],
+                            env=os.environ | {'GO111MODULE': 'off', 'GOPATH': GOPATH, 'CGO_ENABLED': '0'},
+                            capture_output=True, text=True)
+    if result.returncode != 0:
+        report.check(False, f'raft: go build exited with {result.returncode}\n{result.stderr}')
+    return result.returncode == 0
+
+
+def available_forms(forms):
+    for store in sorted({os.path.dirname(form) for form in forms}):
+        if missing := [name for name in REQUIREMENTS[store] if not is_installed(name)]:
+            report.skip(f'{store} was not run', f'{missing[0]} is not installed')
+        elif store != 'raft' or build_raft_server():
+            yield from fnmatch.filter(forms, f'{store}/*')
+
+
+def simulate(squall, scenario, out):
+    """Returns the completed process and its CPU seconds."""
+    out.mkdir(parents=True, exist_ok=True)
+    before = os.times()
+    result = subprocess.run([squall, 'run', scenario, '--allow-processes', '--restart', '--jobs=1', '--recheck=0%',
+                             f'--out={out}', f'--format=json={out}/outcome.json'],
+                            env=os.environ | {'PATH': PATH}, capture_output=True, text=True)
+    after = os.times()
+    (out / 'summary.txt').write_text(result.stdout + result.stderr)
+    return result, after.children_user + after.children_system - before.children_user - before.children_system
+
+
+def check_form(squall, form, out):
+    scenario = HERE / f'{form}.yaml'
+    labels = yaml.safe_load(scenario.read_text())['labels']
+    result, cpu_s = simulate(squall, scenario, out)
+    if result.returncode not in (PASS, FAIL, UNKNOWN):
+        report.check(False, f'{form}: squall exited with {result.returncode}\n{result.stderr}')
+        return
+    document = json.loads((out / 'outcome.json').read_text())
+    outcome, = document['outcomes']
+    failed = {finding['check'] for finding in outcome['findings'] if not finding['accepted']}
+    print(form, labels['form'], document['result'], ','.join(sorted(failed)) or '-', f'{cpu_s:.1f}', sep='\t',
+          flush=True)
+    is_right = result.returncode == document['status'] == STATUSES[labels['form']]
+    if labels['form'] == 'broken':
+        is_right = is_right and not failed.isdisjoint({*CHECKS, labels.get('check')})
+    elif os.path.basename(form) in PROVEN:
+        passed = {claim['name'] for claim in outcome['claims'] if claim['kind'] == 'check'}
+        is_right = is_right and PROVEN[os.path.basename(form)] in passed
+    report.check(is_right, f'{form} is {labels["form"]}, and got {document["result"]}: {outcome["answer"]["text"]}')
+
+
+def main():
+    options, forms = parse_arguments()
+    print('form', 'truth', 'verdict', 'failed_checks', 'cpu_s', sep='\t')
+    with tempfile.TemporaryDirectory(dir=report.MEMORY) as scratch:
+        for form in available_forms(forms):
+            check_form(options.squall, form, Path(options.keep or scratch).resolve() / form)
+    return report.finish()
+
+
+if __name__ == '__main__':
+    sys.exit(main())
