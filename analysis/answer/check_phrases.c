@@ -6,6 +6,7 @@
 
 #include "sim/base/base.h"
 #include "sim/spec/outage_test.h"
+#include "sim/spec/replicas.h"
 #include "sim/spec/templates.h"
 
 #include <string.h>
@@ -115,6 +116,10 @@ PHRASES(outages, "the requests of each load succeeded again in time",
         "a load or the calls between programs did not recover in time", "with a lasting outage");
 PHRASES(recovers, "goodput recovered in time", "goodput did not recover in time",
         "without timely recovery");
+PHRASES(replicas, "the compared replicas had the final data", "a replica lacked the final data",
+        "with a broken replica");
+PHRASES(failover, "another member took over from a dead leader", "the store did not fail over",
+        "without a failover");
 /* Invariants of built-in models. */
 PHRASES(runs, "every program kept running", "a program stopped running", "with a stopped program");
 PHRASES(values, "every value was read back intact", "a read returned a corrupt value",
@@ -139,6 +144,8 @@ const struct check_phrases *check_phrases_find(const char *name)
 #undef CHECK
         {SPEC_TEMPLATES_CHECK, &phrases_commands},
         {SPEC_OUTAGE_CHECK, &phrases_outages},
+        {SPEC_REPLICAS_CHECK, &phrases_replicas},
+        {SPEC_FAILOVER_CHECK, &phrases_failover},
         {"recovers", &phrases_recovers},
         {"process.runs", &phrases_runs},
         {"process.values", &phrases_values},

@@ -11,6 +11,7 @@ void activity_begin(struct activity *activity, const struct check_run *run, stru
     activity->probes = probes;
     activity->run = run;
     activity->leading = (struct node_set){0};
+    activity->following = (struct node_set){0};
     activity->first_leading = (struct node_set){0};
     for (uint32_t i = 0; i < run->spec->group_count; i++) {
         activity->leaders[i] = SQ_NODE_NONE;
@@ -20,12 +21,36 @@ void activity_begin(struct activity *activity, const struct check_run *run, stru
     }
 }
 
+static uint32_t count_in_group(const struct node_set *nodes, const struct spec_group *group)
+{
+    struct node_set members = node_set_range(group->first, group->count);
+    node_set_keep(&members, nodes);
+    return node_set_count(&members);
+}
+
+/* Programs start in any role, and a group with shards has several leaders. There, only a promotion
+ * changes the leader of a shard. A replica of Redis Cluster also starts as a primary for a moment.
+ */
+static bool is_leader_change(const struct activity *activity, sq_node node, sq_time time)
+{
+    const uint32_t index = activity->run->nodes[node].group;
+    const struct spec_group *group = &activity->run->spec->groups[index];
+    if (spec_runs_programs(group) &&
+        (time <= 0 || count_in_group(&activity->first_leading, group) > 1)) {
+        return time > 0 && node_set_has(&activity->following, node);
+    }
+    return activity->leaders[index] != node;
+}
+
 void activity_on_role(struct activity *activity, sq_node node, sq_time time, enum sq_role role)
 {
     const struct sq_node_info *info = &activity->run->nodes[node];
     sq_node *leader = &activity->leaders[info->group];
-    if (time <= 0) {
+    if (time <= 0 || activity->run->faults.span.count == 0) {
         (role == SQ_ROLE_LEADER ? node_set_add : node_set_remove)(&activity->first_leading, node);
+    }
+    if (role == SQ_ROLE_FOLLOWER) {
+        node_set_add(&activity->following, node);
     }
     if (role != SQ_ROLE_LEADER || info->group_size < 2) {
         node_set_remove(&activity->leading, node);
@@ -34,9 +59,10 @@ void activity_on_role(struct activity *activity, sq_node node, sq_time time, enu
     node_set_add(&activity->leading, node);
     if (*leader == SQ_NODE_NONE) {
         probes_declare(activity->probes, "leader.changed");
-    } else if (*leader != node) {
+    } else if (is_leader_change(activity, node, time)) {
         probes_hit(activity->probes, "leader.changed", time);
     }
+    node_set_remove(&activity->following, node);
     *leader = node;
 }
 
@@ -49,14 +75,8 @@ void activity_on_life(struct activity *activity, const struct sq_life_event *lif
     }
     if (life->what == SQ_LIFE_CRASH || life->what == SQ_LIFE_POWER || life->what == SQ_LIFE_EXIT) {
         node_set_remove(&activity->leading, life->node);
+        node_set_remove(&activity->following, life->node);
     }
-}
-
-static uint32_t count_in_group(const struct node_set *nodes, const struct spec_group *group)
-{
-    struct node_set members = node_set_range(group->first, group->count);
-    node_set_keep(&members, nodes);
-    return node_set_count(&members);
 }
 
 /* A Redis Cluster has one leader for each shard. */

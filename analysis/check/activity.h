@@ -14,7 +14,8 @@ struct activity {
     const struct check_run *run;
     sq_node leaders[NODE_SET_MAX]; /* by group: the latest one, or SQ_NODE_NONE */
     struct node_set leading;       /* running nodes whose latest role is leader */
-    struct node_set first_leading; /* the same at time 0 */
+    struct node_set first_leading; /* the same before the first fault */
+    struct node_set following;     /* running nodes that have not led since they were followers */
 };
 
 void activity_begin(struct activity *activity, const struct check_run *run, struct probes *probes);

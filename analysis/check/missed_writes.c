@@ -37,7 +37,9 @@ void missed_writes_on_read(struct missed_writes *missed, const struct kv_history
         missed->behind_count += was_behind ? 0 : 1;
         map_put(&missed->behind, read->object, verdict.update + 1);
     } else if (was_behind && verdict.update >= update) {
-        missed->reappeared += read->value == kv_history_at(history, update)->value ? 1 : 0;
+        const bool is_later_delete = read->value == 0 && verdict.update != update;
+        missed->reappeared +=
+            read->value == kv_history_at(history, update)->value && !is_later_delete;
         missed->behind_count--;
         map_put(&missed->behind, read->object, 0);
     }

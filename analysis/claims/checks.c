@@ -17,6 +17,7 @@
 #include "analysis/claims/judging.h"
 #include "analysis/figures/replay_commands.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/replicas.h"
 #include "sim/spec/templates.h"
 
 #include <string.h>
@@ -35,7 +36,9 @@ static const char *describe(struct judging *judging, const struct check_row *row
 {
     struct arena *arena = &judging->outcome->arena;
     /* A model's own invariant has rows only for the runs that violate it. */
-    const long long runs = check != NULL ? row->runs : judging->outcome->cells[row->cell].runs;
+    const long long runs = check != NULL || strcmp(row->name, SPEC_FAILOVER_CHECK) == 0
+                               ? row->runs
+                               : judging->outcome->cells[row->cell].runs;
     if (row->violated > 0) {
         return arena_printf(arena, "failed in %lld of %lld runs", (long long)row->violated, runs);
     }
@@ -111,11 +114,14 @@ static void claim_cell(struct judging *judging, uint32_t cell)
 }
 
 /* True for a check that the outcome shows even if the scenario does not list it: one that did not
- * hold or lacked its evidence, or one that an image or a program's options have brought. */
+ * hold or lacked its evidence, or one that an image, a program's options or its replicas have
+ * brought. */
 static bool is_shown(const struct check_row *row)
 {
     return row->violated > 0 || row->missing != NULL || row->is_implied ||
-           spec_implied_index(row->name) < SPEC_IMPLIED_COUNT;
+           spec_implied_index(row->name) < SPEC_IMPLIED_COUNT ||
+           strcmp(row->name, SPEC_REPLICAS_CHECK) == 0 ||
+           strcmp(row->name, SPEC_FAILOVER_CHECK) == 0;
 }
 
 /* An invariant of the model itself, or an obligation of every scenario. */

@@ -476,6 +476,7 @@ void testing_describe(struct testing *testing)
     describe_requests(testing);
     describe_mix(testing);
     describe_faults(testing);
+    testing_describe_replicas(testing);
     describe_steps(testing);
     describe_recovery(testing);
     describe_checks(testing);

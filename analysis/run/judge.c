@@ -28,6 +28,7 @@
 #include "analysis/run/fact.h"
 #include "analysis/run/fault_effects.h"
 #include "analysis/run/judge_hidden.h"
+#include "analysis/run/judge_replicas.h"
 #include "analysis/run/judge_state.h"
 #include "analysis/run/run_verdict.h"
 #include "sim/base/base.h"
@@ -588,6 +589,7 @@ static void judge_rest(struct judge *judge, const struct judge_end *end, struct 
     result->recovery_ns = goodput_recovery_recovery_ns(&recovery);
     finish_checks(judge, end, result);
     add_implied_rows(judge, result);
+    judge_replicas(judge, end, result);
     for (uint32_t i = 0; i < judge->violations.count; i++) {
         vec_append(&result->violations, vec_at(&judge->violations, i));
     }

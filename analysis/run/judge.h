@@ -24,10 +24,11 @@
 struct flows;
 struct judge;
 struct ordering_again;
+struct replica_report;
 
 /* Rises when other rows are made of the same run. Stored runs of another number are made anew
  * (sim/campaign/identity.c). */
-#define JUDGE_NUMBER 35
+#define JUDGE_NUMBER 36
 
 enum judge_windows {
     JUDGE_WINDOWS_NONE,
@@ -89,6 +90,7 @@ struct judge_end {
     const struct flows *flows;          /* NULL: nobody has recorded them */
     int64_t start_ns;                   /* that the services took to become ready before time 0 */
     bool has_lost_program; /* squall has caused the failure of one, so recovery is not judged */
+    const struct replica_report *replicas; /* NULL: they were not examined */
 };
 /* After world_finish: runs what can be judged only at the end, and fills an initialised `result`.
  */

@@ -84,7 +84,13 @@ static void add_reasons(struct screen *screen, const struct asked *asked,
                                                            .entries_wanted = ROWS_WANTED,
                                                            .entries_max = ROWS_MAX}));
     for (enum interference_family family = 0; family < FAMILY_COUNT; family++) {
-        FILE *out = add_list(screen, text_family_heading(family, arena), RANK_REASON);
+        /* A pass must name the replicas and the failover that it has not tested. */
+        const bool qualifies_pass = family == FAMILY_UNTESTED && outcome->status == EXIT_HELD;
+        FILE *out = screen_add(
+            screen, (struct screen_section){.heading = text_family_heading(family, arena),
+                                            .rank = RANK_REASON,
+                                            .entries_wanted = qualifies_pass ? ROWS_WANTED : 1,
+                                            .entries_max = LIST_MAX});
         text_family(outcome, family, TEXT_DOUBTS_DECISIVE, out);
         if (family == FAMILY_UNTESTED) {
             text_claims(asked, outcome, TEXT_IDLE, out);

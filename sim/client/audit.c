@@ -248,7 +248,7 @@ static void read_key(struct audit_load *load, uint64_t key, enum audit_turn turn
 {
     struct sq_step steps[SQ_STEPS_MAX];
     load->running++;
-    send_operation(load, reader_read_of(&load->reader, key, steps),
+    send_operation(load, reader_read_of(&load->audit->world->spec->loads[load->index], key, steps),
                    (struct stub_call_options){.on_done = on_done, .word = (uint64_t)turn << 32});
 }
 

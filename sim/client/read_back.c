@@ -201,7 +201,7 @@ static void start_read(struct load_reader *load, uint64_t key, const struct node
 {
     struct world *world = node->world;
     struct sq_step steps[SQ_STEPS_MAX];
-    struct sq_operation read = reader_read_of(&load->reader, key, steps);
+    struct sq_operation read = reader_read_of(&world->spec->loads[load->reader.load], key, steps);
     read.process = load_new_process(world->loads[load->reader.load]);
     if (load->reader.counts == NULL) { /* its own, so that the load's stay unchanged */
         load->reader.counts =

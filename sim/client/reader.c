@@ -65,9 +65,9 @@ struct stub *reader_stub(struct reader *reader, uint32_t group)
     return reader->stubs[copy];
 }
 
-struct sq_operation reader_read_of(const struct reader *reader, uint64_t key, struct sq_step *steps)
+struct sq_operation reader_read_of(const struct spec_load *spec, uint64_t key,
+                                   struct sq_step *steps)
 {
-    const struct spec_load *spec = &reader->world->spec->loads[reader->load];
     const uint32_t kind = spec_workload_row_of(spec->workload, key)->read;
     const uint32_t count = spec->workload == SPEC_WORKLOAD_BANK ? spec->record_count : 1;
     if (spec->workload == SPEC_WORKLOAD_REGISTER) {

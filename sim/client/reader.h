@@ -24,7 +24,7 @@ void reader_init(struct reader *reader, struct world *world, uint32_t load, enum
 void reader_release(struct reader *reader);
 struct stub *reader_stub(struct reader *reader, uint32_t group);
 /* The workload's read of a key. `steps` has room for SQ_STEPS_MAX. */
-struct sq_operation reader_read_of(const struct reader *reader, uint64_t key,
+struct sq_operation reader_read_of(const struct spec_load *spec, uint64_t key,
                                    struct sq_step *steps);
 /* `operation.process` must be new in the run. `options.context` is the reader, and the low half of
  * `options.word` becomes the operation's place in the history. */

@@ -10,7 +10,7 @@
 #include "squall.h"
 
 #define NOTES_PER_KIND     256 /* subjects per run; further ones are counted under NOTES_OTHERS */
-#define NOTES_KINDS_MAX    96
+#define NOTES_KINDS_MAX    104
 #define NOTES_OTHERS       "(others)"
 #define NOTES_SUBJECT_SIZE 256
 #define NOTES_TEXT_SIZE    384

@@ -119,3 +119,29 @@ bool fault_end_permanent(struct fault_set *set, bool is_needed)
     end_kind(set, true, fault_end_instance);
     return has_any;
 }
+
+struct node_set fault_lost_nodes(const struct fault_set *set)
+{
+    const struct run_spec *spec = set->world->spec;
+    struct node_set lost = {{0}};
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        const struct spec_fault *fault = &spec->faults[i];
+        const enum fault_life life = fault_traits[fault->action].life;
+        const bool only_slows =
+            fault->action == SPEC_ACTION_IO_LATENCY || fault->action == SPEC_ACTION_SHORT_WRITE;
+        const bool disables = life == FAULT_LIFE_KILL || life == FAULT_LIFE_FREEZE ||
+                              fault_is_power(fault) || fault->action == SPEC_ACTION_PARTITION ||
+                              fault_traits[fault->action].strains != FAULT_STRAINS_NOTHING;
+        if (fault->has_no_end && disables && !only_slows) {
+            node_set_join(&lost, &set->last[i]);
+        }
+    }
+    return lost;
+}
+
+void fault_leave_down(struct fault_set *set, uint32_t node)
+{
+    ASSERT(set->is_healed);
+    node_set_add(&set->away, node);
+    node_crash(&set->world->nodes[node], SQ_LIFE_CRASH);
+}

@@ -4,7 +4,7 @@
 #ifndef SQUALL_SIM_FAULT_PERMANENT_H
 #define SQUALL_SIM_FAULT_PERMANENT_H
 
-#include <stdbool.h>
+#include "sim/base/node_set.h"
 
 struct fault_set;
 
@@ -13,5 +13,11 @@ void fault_heal_temporary(struct fault_set *set);
 /* Ends the faults that fault_heal_temporary has left. False: there are none. If the final reads
  * need their nodes, a pass would rest on disks that were to be lost, so it is put in doubt. */
 bool fault_end_permanent(struct fault_set *set, bool is_needed);
+
+/* The nodes that a fault without an end has stopped or cut off, or whose disk or memory it has
+ * broken. They owe no recovery, although the end of the run heals them. */
+struct node_set fault_lost_nodes(const struct fault_set *set);
+/* Kills the node's program for the rest of the run, after the faults have healed. */
+void fault_leave_down(struct fault_set *set, uint32_t node);
 
 #endif

@@ -44,6 +44,7 @@
 #include "sim/host/traffic/traffic.h"
 #include "sim/host/program/program_options.h"
 #include "sim/host/program/startup.h"
+#include "sim/spec/replicas.h"
 #include "sim/spec/templates.h"
 
 #include <string.h>
@@ -58,6 +59,11 @@ static const struct sq_name names[] = {
     {SQ_NAME_INVARIANT, "process.agrees",
      "at the end of the run, the command in the option 'compare' prints the same output on all "
      "nodes of its group"},
+    {SQ_NAME_INVARIANT, SPEC_REPLICAS_CHECK,
+     "at the end of the run, each member of a replicated store holds the final data of its shard"},
+    {SQ_NAME_INVARIANT, SPEC_FAILOVER_CHECK,
+     "when the leader stays down at the end of the run, another member takes over. If 'checks' "
+     "lists it, every seed tests that"},
     {SQ_NAME_INVARIANT, SPEC_TEMPLATES_CHECK,
      "every command of an Antithesis test template exits with status 0"},
     {SQ_NAME_PROBE, "process.expected-exit",

@@ -10,7 +10,9 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/search/tree_edit.h"
+#include "sim/spec/judging.h"
 #include "sim/spec/mix.h"
+#include "sim/spec/replicas.h"
 
 #include <string.h>
 
@@ -163,8 +165,22 @@ const struct yaml_node *pin_faults(const struct pin *pin, struct arena *arena)
     return tree_edit_list(arena, items, count);
 }
 
+/* Without the mix, only the listed check leaves a leader down. It needs the fault models. */
+static const struct yaml_node *with_failover(const struct yaml_node *tree, struct arena *arena)
+{
+    const struct yaml_node *checks = tree_edit_at(tree, "checks");
+    const uint32_t count = checks != NULL ? checks->count : 0;
+    const struct yaml_node **items = (const struct yaml_node **)arena_alloc_array(
+        arena, count + 1, sizeof(const struct yaml_node *));
+    for (uint32_t i = 0; i < count; i++) {
+        items[i] = checks->items[i];
+    }
+    items[count] = yaml_parse_own("{always: {invariant: " SPEC_FAILOVER_CHECK "}}", arena);
+    return tree_edit_put_node(arena, tree, "checks", tree_edit_list(arena, items, count + 1));
+}
+
 const struct yaml_node *pin_mix(const struct yaml_node *tree, const struct run_spec *spec,
-                                uint64_t seed, struct arena *arena)
+                                uint64_t seed, const char *check, struct arena *arena)
 {
     const struct yaml_node *faults = tree_edit_at(tree, "faults");
     const struct yaml_node *groups = tree_edit_at(tree, "system.groups");
@@ -192,6 +208,10 @@ const struct yaml_node *pin_mix(const struct yaml_node *tree, const struct run_s
         const char *value = arena_strdup(arena, drawn->text);
         tree = tree_edit_put_node(arena, tree, arena_strdup(arena, varied->path),
                                   yaml_scalar_new(arena, (struct spec_place){0}, value));
+    }
+    if (tree != NULL && strcmp(check, SPEC_FAILOVER_CHECK) == 0) {
+        return tree_edit_drop(
+            arena, spec_has_check(spec, check) ? tree : with_failover(tree, arena), "faultMix");
     }
     for (uint32_t i = 0; tree != NULL && groups != NULL && i < groups->count; i++) {
         tree = tree_edit_drop(arena, tree, arena_printf(arena, "system.groups[%u].faultModel", i));

@@ -22,6 +22,6 @@ const struct yaml_node *pin_faults(const struct pin *pin, struct arena *arena);
 /* The scenario without its fault mix: the faults and options that the seed draws are written out.
  * The run of that seed stays the same. */
 const struct yaml_node *pin_mix(const struct yaml_node *tree, const struct run_spec *spec,
-                                uint64_t seed, struct arena *arena);
+                                uint64_t seed, const char *check, struct arena *arena);
 
 #endif

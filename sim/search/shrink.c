@@ -436,7 +436,8 @@ static void unmix(struct shrink *shrink)
     const struct run_spec *spec = &opened.plan.cells[0].spec;
     const uint64_t seed = spec->has_one_history ? 1 : shrink->run.seed;
     const struct yaml_node *tree =
-        spec->mix == NULL ? NULL : pin_mix(shrink->tree, spec, seed, &shrink->arena);
+        spec->mix == NULL ? NULL
+                          : pin_mix(shrink->tree, spec, seed, shrink->trials.check, &shrink->arena);
     if (tree != NULL) {
         shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = 1});
     }

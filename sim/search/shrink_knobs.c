@@ -9,6 +9,7 @@
 #include "sim/base/units.h"
 #include "sim/host/plugin/plugin.h"
 #include "sim/search/tree_edit.h"
+#include "sim/spec/replicas.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -142,6 +143,10 @@ static uint32_t fewest_nodes(struct shrink *shrink, const struct run_spec *spec,
     const uint32_t lost = count_lost_nodes(
         &shrink->run.faults,
         spec->group_count > 1 ? arena_printf(&shrink->arena, "%s-", group->name) : "");
+    /* A smaller store may lack the quorum for any failover. */
+    if (strcmp(shrink->trials.check, SPEC_FAILOVER_CHECK) == 0) {
+        return (uint32_t)nodes;
+    }
     if (!plugin_has_model(group->model) || lost >= nodes) {
         return 1;
     }

@@ -129,6 +129,7 @@ struct spec_health {
     ROW(PROBE, struct spec_entries, SQ_OPTION_MAP)                                                 \
     ROW(ROLES, struct spec_entries, SQ_OPTION_MAP)                                                 \
     ROW(CONTROLLER, struct spec_entries, SQ_OPTION_MAP)                                            \
+    ROW(REPLICAS, struct spec_entries, SQ_OPTION_MAP)                                              \
     ROW(EXITS, struct spec_entries, SQ_OPTION_MAP)
 
 #define SPEC_TYPE_NAME(name, member, plugin)   SPEC_OPTION_##name,

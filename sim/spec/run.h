@@ -346,6 +346,8 @@ struct run_spec {
     const struct spec_mix *mix;       /* NULL: the scenario has no fault mix */
     bool is_quorum_spared;            /* by faults with a coin: a majority of each group */
     bool has_one_history; /* that of seed 1, up to where a fault with is_every_state strikes */
+    /* By group (replicas.h); NULL: the scenario has no real programs. */
+    const struct spec_failover *failovers;
     /* 0 or 1: each seed boots by itself. It is above 1 only if spec_can_share_boots (boot.h). */
     uint32_t seeds_per_boot;
     struct spec_check *checks;
@@ -448,7 +450,12 @@ static inline const char *spec_varied_filesystem(const struct run_spec *spec, ui
 }
 
 /* The kinds of squall's own reads (sim/client/reader.h). */
-enum spec_reader { SPEC_READER_FINAL, SPEC_READER_RESTART };
+enum spec_reader {
+    SPEC_READER_FINAL,
+    SPEC_READER_RESTART,
+    SPEC_READER_REPLICA,
+    SPEC_READER_FAILOVER
+};
 
 /* The `load` of such a read in the history. Modulo load_count, it is the load whose keys it reads.
  */

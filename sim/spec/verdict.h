@@ -83,6 +83,10 @@
 #define VERDICT_RETRY_NS (60 * NS_PER_S)
 /* A case may end once all has worked for this long. It covers two usual health checks. */
 #define VERDICT_HOLD_NS (2 * VERDICT_STABLE_NS)
+/* After a split vote, a Sentinel with the default settings tries again 6 minutes later. */
+#define VERDICT_SENTINEL_NS (360 * NS_PER_S)
+/* A failover may take this many times as long as the detection of a failure. */
+#define VERDICT_FAILOVER_TIMEOUTS 25
 /* The most that squall adds to a run. It covers a chain of three of the kubelet's longest backoffs,
  * with their starts. */
 #define VERDICT_PATIENCE_NS (1200 * NS_PER_S)

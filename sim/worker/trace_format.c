@@ -73,6 +73,8 @@ void trace_add_request(struct text *out, const struct sq_kv_request *request)
 {
     if (request->kind == SQ_KV_READ) {
         text_printf(out, "read key %" PRIu64, request->key);
+    } else if (request->kind == SQ_KV_UPDATE && request->value == 0) {
+        text_printf(out, "delete key %" PRIu64, request->key);
     } else {
         text_printf(out, "update key %" PRIu64 " := %" PRIu64, request->key, request->value);
     }

@@ -133,6 +133,21 @@ static void test_network(void)
     }
 }
 
+/* A client whose store has no keys. Each reply starts with the first member of its request. */
+static void test_client(void)
+{
+    static const char rest[] = ",\"type\":\"ok\",\"value\":null}\n";
+    for (long size = 0; (size = CALL(SYS_read, 0, ARG(buffer), sizeof(buffer))) > 0;) {
+        long comma = 0;
+        while (comma < size && buffer[comma] != ',') {
+            comma++;
+        }
+        keep(buffer, size);
+        CALL(SYS_write, 1, ARG(buffer), comma);
+        CALL(SYS_write, 1, ARG(rest), sizeof(rest) - 1);
+    }
+}
+
 static void test_machine(void)
 {
     const uint64_t cycles = __builtin_ia32_rdtsc();
@@ -157,6 +172,7 @@ void begin(const long *stack)
     (test == 'f'   ? test_files
      : test == 't' ? test_threads
      : test == 'n' ? test_network
+     : test == 'c' ? test_client
                    : test_machine)();
     CALL(SYS_pause, 0);
 }

@@ -39,6 +39,7 @@ LAYERS = {
              'sim/spec/cpu_quota.h', 'sim/spec/pod.h', 'sim/spec/controller.h', 'sim/spec/program_pod.h',
              'sim/spec/client_group.h', 'sim/spec/coordination.h', 'sim/spec/dns.h', 'sim/spec/service.h',
              'sim/spec/mix.h', 'sim/spec/templates.h', 'sim/spec/interference.', 'sim/image/pack.h',
+             'sim/spec/replicas.h', 'sim/spec/replica_report.h',
              'sim/spec/cause_note.h', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/include/'],
     'sim/run.': ['sim/spec/outage_test.h',
                  'sim/spec/cluster.h',
@@ -118,6 +119,7 @@ PARTS = {
 }
 ENGINE = ['sim/base/', 'sim/spec/step.h', 'sim/spec/program', 'sim/spec/protocols.def', 'sim/spec/readiness.h',
           'sim/spec/interference.', 'sim/spec/templates.h', 'sim/spec/ulimit.h', 'sim/spec/sysctl.',
+          'sim/spec/replicas.h',
           'sim/host/', 'models/models.h', 'sim/spec/http.h', 'sim/image/pack.h', 'sim/include/squall.h']
 SHARED = ['sim/spec/step.h', 'sim/spec/program_cost.', 'sim/spec/cpu_quota.h', 'sim/spec/sysctl.',
           'sim/host/fs/fs_call.h', 'sim/host/fs/credentials.h',  # with programs

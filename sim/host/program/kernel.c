@@ -13,6 +13,7 @@
 #include "sim/host/node.h"
 #include "sim/host/program/neighbors.h"
 #include "sim/host/program/networks.h"
+#include "sim/host/program/peer.h"
 
 #include <string.h>
 
@@ -296,6 +297,7 @@ bool kernel_receive(struct node *node, const struct packet *packet)
     struct node *before = enter(node);
     answer(node, packet);
     neighbors_hear(node, packet->from);
+    peer_on_packet(node, packet->from);
     const bool has_work =
         node->kernel.ops->on_message(&node->env, packet->from, packet->data, packet->size);
     node_step_back(before);

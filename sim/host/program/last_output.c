@@ -3,6 +3,7 @@
 
 #include "sim/core/world.h"
 #include "sim/host/node.h"
+#include "sim/host/program/recurring.h"
 
 #include <string.h>
 
@@ -20,7 +21,11 @@ void last_output_add(struct sq_env *env, struct output_news news)
     const struct node *node = node_of(env);
     const struct world *world = node->world;
     const int64_t now_ns = world_now(world);
-    if (world->services == NULL || world->startup != NULL || now_ns >= world->limit_ns) {
+    if (world->services == NULL || world->startup != NULL) {
+        return;
+    }
+    if (now_ns >= world->limit_ns) {
+        recurring_add(node, news.line);
         return;
     }
     struct last_output *output = services_last_output(node);

@@ -20,6 +20,7 @@ struct last_output {
     struct output_line last;
     struct output_line previous; /* a watcher such as nodemon has the last word */
     struct output_line error;    /* the latest panic or uncaught exception */
+    struct recurring *recurring; /* its errors after the time limit; NULL: none */
 };
 
 struct output_news {

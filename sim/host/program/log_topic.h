@@ -11,6 +11,8 @@ enum log_topic {
     LOG_OTHER,
     LOG_REFUSAL,      /* squall has refused a call */
     LOG_SHORT_IO,     /* the fault `short-io` has cut a call */
+    LOG_ROLE,         /* the result of `roleCommand` */
+    LOG_FAILOVER,     /* squall leaves the leader down */
     LOG_EXIT,         /* the main program has ended */
     LOG_FAILED_PROBE, /* a startup or liveness probe has failed */
     LOG_KUBELET_KILL, /* the kubelet stops a container that has failed */

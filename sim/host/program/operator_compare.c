@@ -7,6 +7,7 @@
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/program/program.h"
+#include "sim/host/program/recurring.h"
 #include "sim/spec/program.h"
 
 #define POLL_NS          (10 * NS_PER_MS) /* interval for polling a round's commands */
@@ -84,11 +85,14 @@ static void report_difference(const struct operator_job *one, const struct opera
     struct sq_env *env = &other->node->env;
     const char *left = quote(one, line, at);
     const char *right = quote(other, line, at);
-    env->trace->always(env, false, "process.agrees",
-                       arena_printf(&one->node->world->arena,
-                                    "the outputs of `compare` differ in line %zu: %s has %s, "
-                                    "%s has %s",
-                                    number, one->node->env.name, left, env->name, right));
+    env->trace->always(
+        env, false, "process.agrees",
+        arena_printf(
+            &one->node->world->arena,
+            "the outputs of `compare` differ in line %zu: %s has %s, "
+            "%s has %s%s",
+            number, one->node->env.name, left, env->name, right,
+            recurring_quote(other->node->role == SQ_ROLE_LEADER ? one->node : other->node)));
 }
 
 /* A pipeline has the status of its last command, so `dump | md5sum` succeeds if `dump` fails. */

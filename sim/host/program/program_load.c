@@ -125,11 +125,16 @@ bool program_needs_sessions(struct sq_env *env)
     return false;
 }
 
+bool program_is_from_reader(struct sq_env *env, struct sq_reply_to reply_to)
+{
+    const bool is_from_load =
+        (reply_to.caller & 0xffff) >= node_of(env)->world->node_count; /* net.c */
+    return is_from_load && (reply_to.caller >> 16 & 1) != 0;
+}
+
 bool program_is_own_request(struct sq_env *env, struct sq_reply_to reply_to)
 {
-    const struct world *world = node_of(env)->world;
-    const bool is_from_load = (reply_to.caller & 0xffff) >= world->node_count; /* net.c */
-    return world->is_auditing || (is_from_load && (reply_to.caller >> 16 & 1) != 0);
+    return node_of(env)->world->is_auditing || program_is_from_reader(env, reply_to);
 }
 
 bool program_is_recovery_test(struct sq_env *env)

@@ -30,6 +30,9 @@ bool program_note_response(struct sq_env *env, const struct spec_http_wire *wire
                            const char *status, const char *text);
 /* True if a check of the run depends on the order of each client's own operations. */
 bool program_needs_sessions(struct sq_env *env);
+/* True for a request of sim/client/reader.h. */
+bool program_is_from_reader(struct sq_env *env, struct sq_reply_to reply_to);
+
 /* True for a request of squall's own, such as a final read, which is repeated until it succeeds. */
 bool program_is_own_request(struct sq_env *env, struct sq_reply_to reply_to);
 /* True if the scenario has a recovery test. */

@@ -78,7 +78,7 @@ bool program_value_is_delete(struct sq_env *env, const struct sq_step *step)
            spec_has_deletes(node_of(env)->world->spec);
 }
 
-static void report(struct sq_env *env, uint64_t key, struct sq_buffer bytes,
+static void report(struct sq_env *env, const char *server, uint64_t key, struct sq_buffer bytes,
                    const struct value_reading *reading)
 {
     char shown[4 * SHOWN_MAX + 1] = "";
@@ -88,8 +88,9 @@ static void report(struct sq_env *env, uint64_t key, struct sq_buffer bytes,
         at += (size_t)snprintf(shown + at, 5, byte < ' ' || byte > '~' ? "\\x%02x" : "%c", byte);
     }
     const char *more = reading->offset + SHOWN_MAX < bytes.size ? "..." : "";
-    const size_t at = (size_t)snprintf(
-        text, sizeof(text), "%.64s returned a corrupt value for key %" PRIu64 ": ", env->name, key);
+    const size_t at =
+        (size_t)snprintf(text, sizeof(text), "%.64s returned a corrupt value for key %" PRIu64 ": ",
+                         server != NULL ? server : env->name, key);
     if (reading->state == VALUE_UNWRITTEN) {
         (void)snprintf(text + at, sizeof(text) - at, "no client wrote `%s%s` to that key", shown,
                        more);
@@ -106,7 +107,8 @@ static void report(struct sq_env *env, uint64_t key, struct sq_buffer bytes,
     env->trace->always(env, false, "process.values", text);
 }
 
-bool program_value_read(struct sq_env *env, uint64_t key, struct sq_buffer bytes, uint64_t *number)
+static bool read_from(struct sq_env *env, const char *server, uint64_t key, struct sq_buffer bytes,
+                      uint64_t *number)
 {
     static const struct values none;
     const struct values *values = values_of(env);
@@ -115,13 +117,19 @@ bool program_value_read(struct sq_env *env, uint64_t key, struct sq_buffer bytes
     if (reading.state == VALUE_INTACT) {
         env->trace->always(env, true, "process.values", NULL);
     } else if (reading.state != VALUE_FOREIGN) {
-        report(env, key, bytes, &reading);
+        report(env, server, key, bytes, &reading);
     }
     *number = reading.has_number ? reading.number : PROGRAM_VALUE_UNREADABLE;
     return reading.has_number || reading.state != VALUE_FOREIGN;
 }
 
-bool program_value_read_json(struct sq_env *env, uint64_t key, const char *json, uint64_t *number)
+bool program_value_read(struct sq_env *env, uint64_t key, struct sq_buffer bytes, uint64_t *number)
+{
+    return read_from(env, NULL, key, bytes, number);
+}
+
+bool program_value_read_json(struct sq_env *env, const char *server, uint64_t key, const char *json,
+                             uint64_t *number)
 {
     if (json == NULL || (*json != '"' && !json_integer(json, number))) {
         return false;
@@ -137,7 +145,7 @@ bool program_value_read_json(struct sq_env *env, uint64_t key, const char *json,
         (void)snprintf(text, room, "%" PRId64, (int64_t)*number);
     }
     const bool is_value =
-        program_value_read(env, key, (struct sq_buffer){text, strlen(text)}, number);
+        read_from(env, server, key, (struct sq_buffer){text, strlen(text)}, number);
     env->mem->free(env, text);
     return is_value;
 }

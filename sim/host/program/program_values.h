@@ -21,7 +21,9 @@ bool program_value_is_delete(struct sq_env *env, const struct sq_step *step);
 /* Checks the bytes that a read of the key has returned, and sets the number for the history.
  * False: they are foreign data without a number. */
 bool program_value_read(struct sq_env *env, uint64_t key, struct sq_buffer bytes, uint64_t *number);
-/* The same for a valid JSON value, which must be a string or an integer. */
-bool program_value_read_json(struct sq_env *env, uint64_t key, const char *json, uint64_t *number);
+/* The same for a valid JSON value, which must be a string or an integer. `server` is the node from
+ * which an own client has read it, or NULL. */
+bool program_value_read_json(struct sq_env *env, const char *server, uint64_t key, const char *json,
+                             uint64_t *number);
 
 #endif

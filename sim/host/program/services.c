@@ -15,6 +15,7 @@
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/program/operator_ready.h"
+#include "sim/host/program/peer.h"
 #include "sim/host/program/program.h"
 #include "sim/spec/dns.h"
 #include "sim/spec/lifecycle.h"
@@ -40,6 +41,7 @@ struct service {
     struct node_set callees; /* the nodes that it has tried to connect to */
     struct healing healing;
     struct last_output output;
+    struct peer peer;
     struct final_restart final_restart;
     enum part_service state;
 };
@@ -81,6 +83,11 @@ struct healing *services_healing(const struct node *node)
 struct last_output *services_last_output(const struct node *node)
 {
     return &service_of(node)->output;
+}
+
+struct peer *services_peer(const struct node *node)
+{
+    return &service_of(node)->peer;
 }
 
 struct final_restart *services_final_restart(const struct node *node)
@@ -501,6 +508,14 @@ static const char *find_defect(struct node *node)
 bool services_is_sound(struct node *node)
 {
     return node->state == NODE_UP && !has_failed(node) && find_defect(node) == NULL;
+}
+
+bool services_is_out_of_order(const struct node *node)
+{
+    const char *word = interference_row_of(INTERFERENCE_UNTESTED_SERVICE)->word;
+    const bool is_accepted = service_of(node)->state == SERVICE_BROKEN &&
+                             spec_accepts(node->world->spec, word, group_of(node)->name);
+    return node->state != NODE_UP || has_failed(node) || is_accepted;
 }
 
 bool services_has_sound_dependencies(struct node *node)

@@ -75,4 +75,7 @@ void services_on_limit_failure(const struct world *world);
 /* The event of the first such failure; UINT64_MAX: there was none. */
 uint64_t services_limit_failure_event(const struct world *world);
 
+/* After services_record: true if the node is down, or its failure is reported or accepted. */
+bool services_is_out_of_order(const struct node *node);
+
 #endif

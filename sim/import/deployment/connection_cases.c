@@ -60,7 +60,9 @@ static uint16_t port_of(const struct store *store)
     return store->port != 0 ? store->port : store->default_port;
 }
 
-/* The command repeats the comparison, because writes may still be in flight. */
+/* The command repeats the comparison, because writes may still be in flight. If the primary rejects
+ * the script, the status 126 says that the check could not run. squall's own reads cover the
+ * replicas with a password. */
 void connection_cases_put_checks(const struct deployment *deployment, struct outline *scenario)
 {
     struct arena *arena = deployment->arena;
@@ -80,6 +82,7 @@ void connection_cases_put_checks(const struct deployment *deployment, struct out
             "sum() { %s \"$@\" EVAL \"%s\" 0; }; for i in 1 2 3 4 5 6 7 8 9 10 11 12; do "
             "own=$(sum -p %u); other=$(sum -h '%s' -p %u); "
             "case $own in *[!0-9a-f]* | '') ;; \"$other\") exit 0 ;; esac; sleep 1; done; "
+            "case $other in ERR* | NOAUTH* | NOPERM*) echo \"$other\"; exit 126 ;; esac; "
             "echo \"the checksum of its keys is $own, but $other on its primary\"; exit 1",
             client_of(deployment, replica), REDIS_DIGEST, port_of(store), primary->name,
             port_of(&primary->store));

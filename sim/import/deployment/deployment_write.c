@@ -95,6 +95,13 @@ static bool has_unequal_members(const struct deployment *deployment, const struc
     return is_found && service->store.protocol != NULL && service->no_load == NULL;
 }
 
+/* squall reads it at the end of a run, which needs its protocol and its login. */
+static bool is_unloaded_replica(const struct service *service)
+{
+    return service->store.primary != NULL && service->store.protocol != NULL &&
+           service->no_load != NULL && service->cluster == NULL;
+}
+
 static void put_readiness(const struct deployment *deployment, const struct service *service,
                           struct outline *scenario)
 {
@@ -148,7 +155,7 @@ static void put_system(const struct deployment *deployment, struct outline *scen
             put_text(deployment, entry, "name", service->stands_for);
             put_text(deployment, outline_at(entry, "selector"), "group", service->name);
         }
-        if (has_unequal_members(deployment, service)) {
+        if (has_unequal_members(deployment, service) || is_unloaded_replica(service)) {
             struct service member = *service; /* a cluster's first member may share its name */
             member.store.port =
                 member.store.port != 0 ? member.store.port : member.store.default_port;

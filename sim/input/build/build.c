@@ -7,6 +7,7 @@
 #include "sim/input/build/build_dns.h"
 #include "sim/input/build/build_outages.h"
 #include "sim/input/build/build_paths.h"
+#include "sim/input/build/build_replicas.h"
 #include "sim/input/build/build_services.h"
 #include "sim/input/build/build_templates.h"
 #include "sim/input/language.h"
@@ -458,6 +459,7 @@ void build_finish(struct build build)
     no_effect_check_hosts(&build);
     no_effect_check_lost_fsync(&build);
     build_checks(&build);
+    build_replicas(&build);
     no_effect_check_consistency(&build);
     build_judging(&build);
     build_outages_check_question(&build);

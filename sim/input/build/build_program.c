@@ -7,6 +7,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
+#include "sim/input/build/build_replicas.h"
 #include "sim/spec/cpu_quota.h"
 #include "sim/base/vec.h"
 #include "sim/input/build/build_pod.h"
@@ -323,6 +324,7 @@ static const struct map_type {
     [SPEC_OPTION_PROBE] = {.object = &build_probe_object, .read = build_probe_entry},
     [SPEC_OPTION_ROLES] = {.object = &role_object, .read = read_pattern},
     [SPEC_OPTION_CONTROLLER] = {.object = &build_controller_object, .read = build_controller_entry},
+    [SPEC_OPTION_REPLICAS] = {.object = &build_replicas_object, .read = build_replicas_entry},
     [SPEC_OPTION_EXITS] = {.object = &exit_object, .read = read_exit},
 };
 

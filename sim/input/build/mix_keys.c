@@ -84,6 +84,26 @@ static const struct schema_key fault_model_keys[] = {
                     "as just after a rename or an acknowledgement, and during recovery. Turn this "
                     "off to spend more runs on the protocol, as the Raft models do. Default: true",
      .example = "false"},
+    {.name = "failover",
+     .type = SCHEMA_BOOLEAN,
+     .description = "Whether another member takes over by itself when the leader of these real "
+                    "programs stays down. Some seeds of 'faultMix' then test that. Default: true "
+                    "for etcd, Redis Cluster and Redis with Sentinel, and otherwise false",
+     .example = "true"},
+    {.name = "writeCopies",
+     .type = SCHEMA_COUNT,
+     .min = 1,
+     .max = NODE_SET_MAX,
+     .description =
+         "Number of members, including the leader, that must be up to acknowledge a write. With "
+         "fewer, a failover owes a new leader but no writes. Default: the option 'wait' plus 1",
+     .example = "3"},
+    {.name = "neverLeads",
+     .form = SCHEMA_LIST,
+     .type = SCHEMA_TEXT,
+     .description = "Names of the nodes that cannot take over in a failover, such as a learner or "
+                    "a replica with priority 0",
+     .example = "[n3]"},
     {.name = "actions",
      .form = SCHEMA_LIST,
      .object = &action_object,

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/deploy/roles.h"
+#include "sim/host/program/log_topic.h"
+#include "sim/host/program/peer.h"
 #include "sim/process/deploy/log.h"
 #include "sim/process/deploy/pattern.h"
 #include "sim/process/deploy/shell.h"
@@ -49,15 +51,18 @@ static bool has_probe(const struct process *process)
 void roles_suggest(struct process *process, enum sq_role role)
 {
     if (!has_probe(process) && program_options(process->env)->roles.count == 0) {
-        process->env->trace->role(process->env, role);
+        peer_set_role(process->env, role);
     }
 }
 
 void roles_read_line(struct process *process, const char *line)
 {
     enum sq_role role = SQ_ROLE_NONE;
+    if (strstr(line, "# +monitor master ") != NULL) { /* whatever the node's protocol is */
+        peer_on_sentinel(process->env);
+    }
     if (!has_probe(process) && match_patterns(program_options(process->env)->roles, line, &role)) {
-        process->env->trace->role(process->env, role);
+        peer_set_role(process->env, role);
     } else if (process->read_roles != NULL) {
         process->read_roles(process, line);
     }
@@ -108,9 +113,9 @@ static void on_probe_done(struct process *process, void *context, const struct s
                                            : "printed no role");
     if (strcmp(text, process->probe_result) != 0) {
         memcpy(process->probe_result, text, sizeof(text));
-        program_print(env, text);
+        log_topic_print(env, LOG_ROLE, text);
     }
-    env->trace->role(env, answer.role);
+    peer_set_role(env, answer.role);
     roles_begin(process);
 }
 

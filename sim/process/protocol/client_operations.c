@@ -5,6 +5,7 @@
 #include "sim/process/protocol/client_operations.h"
 
 #include "sim/base/json.h"
+#include "sim/host/program/peer.h"
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/program_values.h"
 #include "sim/process/protocol/http.h"
@@ -170,7 +171,7 @@ static bool add_integer(struct client_results *results, const char *value)
 static bool add_stored(struct client_results *results, uint64_t key, const char *value)
 {
     uint64_t number = 0;
-    const bool is_value = program_value_read_json(results->env, key, value, &number);
+    const bool is_value = program_value_read_json(results->env, results->node, key, value, &number);
     add(results, number);
     return is_value;
 }
@@ -298,7 +299,7 @@ static bool equals(const char *value, uint64_t expected)
 static bool repeats_write(struct sq_env *env, const struct sq_step *step, const char *value)
 {
     uint64_t number = 0;
-    return program_value_read_json(env, step->key, value, &number) && number == step->value;
+    return program_value_read_json(env, NULL, step->key, value, &number) && number == step->value;
 }
 
 static const char *read_transaction(struct client_results *results,
@@ -562,6 +563,7 @@ bool client_request_decode(struct sq_env *env, const struct sq_request *from,
             : find_operation(program_workload(env, from, head.key), request->steps[0].kind);
     request->operation = operation;
     request->session = head.session;
+    request->node = peer_to_read(env, from);
     request->pin = operation != NULL && operation->pin != NULL ? operation->pin(request) : 0;
     return operation != NULL;
 }
@@ -572,6 +574,9 @@ char *client_request_write(struct sq_env *env, const struct client_request *requ
     struct line out = {.env = env};
     put(&out, "{\"id\":%" PRIu64 ",\"f\":\"%s\"", id, request->operation->name);
     request->operation->write(&out, request);
+    if (request->node != NULL) {
+        put(&out, ",\"node\":\"%s\"", request->node);
+    }
     put(&out, "}");
     return out.text.data;
 }
@@ -579,6 +584,7 @@ char *client_request_write(struct sq_env *env, const struct client_request *requ
 const char *client_response_read(const struct client_request *request, const char *response,
                                  struct client_results *results)
 {
+    results->node = request->node;
     results->count = 0;
     add(results, 0);
     const char *wrong = request->operation->read(results, request, json_find(response, "value"));

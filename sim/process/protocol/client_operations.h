@@ -10,8 +10,9 @@
 struct client_request {
     const struct client_operation *operation;
     uint64_t session;
-    uint64_t pin;  /* requests with the same pin go to the same copy; 0: any copy will do */
-    bool is_plain; /* a read or an update, not a list of steps */
+    uint64_t pin;     /* requests with the same pin go to the same copy; 0: any copy will do */
+    bool is_plain;    /* a read or an update, not a list of steps */
+    const char *node; /* the member whose own copy it reads; NULL: the client chooses */
     uint32_t step_count;
     struct sq_step steps[SQ_STEPS_MAX];
 };
@@ -22,6 +23,7 @@ struct client_results {
     uint64_t *words;
     size_t count;
     size_t capacity;
+    const char *node; /* that of the request */
 };
 
 /* False: the protocol has no such operation. */

@@ -113,7 +113,11 @@ void connection_note_busy(struct process *process, struct sq_reply_to reply_to)
 const char *connection_credential(const struct process *process, const char *key,
                                   const char *fallback)
 {
-    const char *text = spec_find_entry(program_options(process->env)->credentials, key);
+    /* A replica without credentials of its own gets those of the load. */
+    const struct spec_entries own = program_options(process->env)->credentials;
+    const struct spec_program *target = peer_read_as(process->env);
+    const char *text =
+        spec_find_entry(own.count == 0 && target != NULL ? target->credentials : own, key);
     return text != NULL && text[0] != '\0' ? text : fallback;
 }
 
@@ -124,6 +128,11 @@ void connection_note_rejection(struct process *process, const char *cause)
     size_t length = 0;
     for (; cause[length] != '\0' && length + 1 < sizeof(plain); length++) {
         plain[length] = (char)(cause[length] >= ' ' && cause[length] <= '~' ? cause[length] : '?');
+    }
+    if (peer_read_as(process->env) != NULL) { /* the replica is unreadable, which spoils no load */
+        plain[length] = '\0';
+        process->env->trace->note(process->env, SQ_NOTE_SERVER_ERROR, "login", plain);
+        return;
     }
     (void)snprintf(text, sizeof(text), "squall's client has no access (%.*s), in the group",
                    (int)length, plain);

@@ -98,7 +98,7 @@ void etcd_write_value(struct etcd *etcd, const uint64_t *numbers, size_t count);
 /* The value of a write or a put, padded to `size` bytes. */
 void etcd_write_padded(struct etcd *etcd, const struct sq_step *step, uint64_t size);
 /* Makes a range serializable if the option `reads` is `any`. */
-void etcd_write_consistency(struct etcd *etcd);
+void etcd_write_consistency(const struct etcd_call *call);
 /* Begin and end an operation: the whole request, or an element of a transaction's branch. */
 void etcd_begin(struct etcd_call *call, enum etcd_operation operation, struct etcd_key key);
 void etcd_end(struct etcd_call *call);

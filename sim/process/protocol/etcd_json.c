@@ -91,10 +91,10 @@ void etcd_write_padded(struct etcd *etcd, const struct sq_step *step, uint64_t s
     write_bytes(etcd, "value", etcd->plain.data, etcd->plain.size);
 }
 
-void etcd_write_consistency(struct etcd *etcd)
+void etcd_write_consistency(const struct etcd_call *call)
 {
-    if (program_options(etcd->env)->reads == SPEC_READS_ANY) {
-        etcd_write(etcd, "\"serializable\":true");
+    if (protocol_reads_any(call->etcd->env, call->reply_to)) {
+        etcd_write(call->etcd, "\"serializable\":true");
     }
 }
 

@@ -326,7 +326,7 @@ static void write_operation(struct etcd_call *call, const struct sq_step *step, 
         etcd_write(etcd, "\"limit\":\"%" PRIu64 "\"", step->value);
     }
     if (only_reads) {
-        etcd_write_consistency(etcd);
+        etcd_write_consistency(call);
     }
     etcd_end(call);
 }

@@ -62,7 +62,7 @@ enum sq_status etcd_revision_start(struct etcd_call *call)
             etcd_write(etcd, "\"revision\":\"%" PRIu64 "\"", step->value);
         }
         if (only_reads) {
-            etcd_write_consistency(etcd);
+            etcd_write_consistency(call);
         }
         etcd_end(call);
     }

@@ -176,7 +176,7 @@ static bool read_text(const struct slot *slot, const char *body, uint64_t *value
     }
     const char *json = field != NULL ? capture_json_at(start, field) : start;
     return json != NULL && (*json == 'n' || json_is(json, "") ||
-                            program_value_read_json(env, slot->turn.wire.key, json, value));
+                            program_value_read_json(env, NULL, slot->turn.wire.key, json, value));
 }
 
 static void return_value(struct slot *slot, uint64_t value)
@@ -306,6 +306,9 @@ static enum session_result tell_session(struct slot *slot, bool is_expected, con
 static bool has_listed_status(const struct slot *slot)
 {
     const uint32_t status = slot->call.status;
+    if (status / 100 == 3 && peer_is_replica_read(slot->process->env, slot->reply_to)) {
+        return false; /* the member leaves reads to its leader */
+    }
     return slot->turn.login_step > 0 ? spec_http_has(&slot->request.success, status)
            : slot->turn.redirect != NULL
                ? status < 500

@@ -41,7 +41,7 @@ bool postgres_sql_supports(uint32_t kind)
     return kind >= SQ_STEP_READ && kind <= SQ_STEP_ID && kind != SQ_STEP_SCAN;
 }
 
-void postgres_sql_add_begin(struct sq_env *env, struct http_buffer *query)
+void postgres_sql_add_begin(struct sq_env *env, struct http_buffer *query, uint32_t isolation)
 {
     static const char *const levels[] = {
         [SPEC_ISOLATION_AUTO] = "",
@@ -49,8 +49,7 @@ void postgres_sql_add_begin(struct sq_env *env, struct http_buffer *query)
         [SPEC_ISOLATION_REPEATABLE_READ] = " ISOLATION LEVEL REPEATABLE READ",
         [SPEC_ISOLATION_SERIALIZABLE] = " ISOLATION LEVEL SERIALIZABLE",
     };
-    add(env, query, "BEGIN%s; SELECT pg_is_in_recovery()::int; ",
-        levels[program_options(env)->isolation]);
+    add(env, query, "BEGIN%s; SELECT pg_is_in_recovery()::int; ", levels[isolation]);
 }
 
 /* The row is written first, because a transaction that changes nothing does not wait for the

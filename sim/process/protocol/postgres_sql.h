@@ -15,7 +15,7 @@ extern const char postgres_sql_create[];
 bool postgres_sql_supports(uint32_t kind);
 /* These append to `query`. The beginning of a transaction returns one row: 1 on a standby, else 0.
  */
-void postgres_sql_add_begin(struct sq_env *env, struct http_buffer *query);
+void postgres_sql_add_begin(struct sq_env *env, struct http_buffer *query, uint32_t isolation);
 /* A write also stores `padding` bytes. A compare step returns a row if it has matched, and an add
  * step returns the sum. */
 void postgres_sql_add_step(struct sq_env *env, struct http_buffer *query,

@@ -136,7 +136,11 @@ static void send_step(struct postgres_link *link)
     struct http_buffer *query = begin_query(link);
     SHM_ASSERT(transaction->step < transaction->step_count);
     if (transaction->step == 0) {
-        postgres_sql_add_begin(env, query);
+        /* A standby rejects serializable transactions. */
+        postgres_sql_add_begin(env, query,
+                               peer_is_replica_read(env, transaction->reply_to)
+                                   ? SPEC_ISOLATION_READ_COMMITTED
+                                   : program_options(env)->isolation);
     }
     postgres_sql_add_step(env, query, &transaction->steps[transaction->step], transaction->padding);
     transaction->step_start = transaction->results.size / WORD;
@@ -250,8 +254,8 @@ static bool is_handled(struct postgres_link *link, const struct postgres_error *
                has_code(error, "42710");
     }
     if (has_code(error, "0A000") && !transaction->has_role) { /* a standby is not serializable */
-        const bool needs_primary =
-            transaction->has_write || program_options(link->process->env)->reads != SPEC_READS_ANY;
+        const bool needs_primary = transaction->has_write ||
+                                   !protocol_reads_any(link->process->env, transaction->reply_to);
         set_failure(transaction, needs_primary ? SQ_E_NOT_LEADER : SQ_OK);
         return needs_primary;
     }
@@ -305,8 +309,8 @@ static void set_role(struct postgres_link *link, bool is_standby)
     transaction->has_role = true;
     transaction->is_on_standby = is_standby;
     roles_suggest(link->process, is_standby ? SQ_ROLE_FOLLOWER : SQ_ROLE_LEADER);
-    if (is_standby &&
-        (transaction->has_write || program_options(link->process->env)->reads != SPEC_READS_ANY)) {
+    if (is_standby && (transaction->has_write ||
+                       !protocol_reads_any(link->process->env, transaction->reply_to))) {
         set_failure(transaction, SQ_E_NOT_LEADER);
     }
 }

@@ -38,3 +38,8 @@ void protocol_console_received(struct process *process, const void *data, size_t
         SHM_ASSERT(used == size);
     }
 }
+
+bool protocol_reads_any(struct sq_env *env, struct sq_reply_to reply_to)
+{
+    return program_options(env)->reads == SPEC_READS_ANY || peer_is_replica_read(env, reply_to);
+}

@@ -9,6 +9,7 @@
 #ifndef SQUALL_PROCESS_PROTOCOL_PROTOCOL_H
 #define SQUALL_PROCESS_PROTOCOL_PROTOCOL_H
 
+#include "sim/host/program/peer.h"
 #include "sim/process/host/process.h"
 
 enum protocol_transport {
@@ -58,6 +59,9 @@ struct protocol_ops {
 const struct protocol_ops *protocol_of(const struct sq_env *env);
 /* The reason why a protocol cannot use these options, or NULL. */
 const char *protocol_refuse(const struct spec_program *options);
+/* True if a replica may answer this read from its own copy. */
+bool protocol_reads_any(struct sq_env *env, struct sq_reply_to reply_to);
+
 void protocol_signal(struct process *process, int64_t value);
 /* The program wrote to standard output. The transport must be TRANSPORT_STDIO. */
 void protocol_console_received(struct process *process, const void *data, size_t size);

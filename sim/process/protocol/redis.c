@@ -329,6 +329,10 @@ static void on_answer(struct process *process, struct connection_state *last,
     }
     if (awaited->expected == EXPECT_ROLE) {
         last->role = status == SQ_E_ABORT ? SQ_OK : status; /* a server without ROLE still reads */
+        if (status == SQ_E_NOT_LEADER && peer_is_replica_read(env, awaited->pending.reply_to)) {
+            set_role(process, awaited, status);
+            last->role = SQ_OK;
+        }
         return;
     }
     status = last->role != SQ_OK && !resp_is_error(answered, "CLUSTERDOWN") ? last->role : status;

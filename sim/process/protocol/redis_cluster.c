@@ -83,8 +83,12 @@ void redis_redirect(struct process *process, struct sq_reply_to reply_to,
     struct sq_env *env = process->env;
     const struct redis_redirection redirection = {.is_ask = resp_is_error(error, "ASK")};
     const sq_node target = find_target(process, error);
+    const bool knew_cluster = redis_state_of(process)->is_cluster;
     redis_state_of(process)->is_cluster = true;
-    if (target == SQ_NODE_NONE) {
+    if (peer_is_replica_read(env, reply_to)) { /* the first read had no READONLY, and is repeated */
+        env->call->reply(env, reply_to, knew_cluster ? SQ_E_NOT_LEADER : SQ_E_UNAVAILABLE,
+                         SQ_NODE_NONE, &redirection, sizeof(redirection));
+    } else if (target == SQ_NODE_NONE) {
         note_unknown_target(env, error, redirection.is_ask);
         env->call->reply(env, reply_to, SQ_E_UNAVAILABLE, SQ_NODE_NONE, NULL, 0);
     } else if (redirection.is_ask || !redis_send_slots_query(process, reply_to, target)) {

@@ -296,7 +296,9 @@ static bool put_read(const struct writing *writing, const char *data, size_t siz
     if (!redis_reads_any(process)) {
         put_prelude(writing, "*1\r\n$4\r\nROLE\r\n", EXPECT_ROLE)->epoch =
             redis_current_epoch(process);
-    } else if (redis_state_of(process)->is_cluster) {
+    }
+    if (redis_state_of(process)->is_cluster &&
+        protocol_reads_any(process->env, writing->reply_to)) {
         put_prelude(writing, "READONLY\r\n", EXPECT_NOTHING);
     }
     return put_command(writing, data, size);

@@ -26,6 +26,7 @@
 #include "sim/worker/crash/crash.h"
 #include "sim/worker/run/cause_export.h"
 #include "sim/worker/run/control/reference_run.h"
+#include "sim/worker/run/control/replica_reference.h"
 #include "sim/worker/stall_pace.h"
 #include "sim/worker/function_coverage.h"
 #include "sim/worker/run/limit_note.h"
@@ -389,6 +390,7 @@ void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *res
     world_finish(world);
     limit_note_blame_threads(world);
     struct reference_run *reference = reference_run_new(runner);
+    const struct replica_report replicas = replica_reference_report(runner);
     struct judge_end end = {
         .digest = runner_digest(runner),
         .events = world->sched.stats.fired,
@@ -401,6 +403,7 @@ void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *res
         .stalled_until_ns = stalled_until(world),
         .again = &again,
         .flows = &world->flows,
+        .replicas = &replicas,
         .start_ns = startup_duration_ns(world),
         .has_lost_program = limit_note_has_lost_program(world),
     };

@@ -629,6 +629,17 @@ static void on_log(struct recorder *recorder, const struct trace_record *record,
 {
     const bool is_near =
         record->extra == LOG_SHORT_IO && weight_of_node(recorder, record->node) != STORY_ASIDE;
+    if (record->extra == LOG_FAILOVER && recorder->focus != NULL) { /* it has no fault's event */
+        story_pin(recorder->story,
+                  &(struct story_event){.kind = STORY_NOTE,
+                                        .who = record->node,
+                                        .start_ns = record->time_ns,
+                                        .end_ns = record->time_ns,
+                                        .start_order = recorder->order,
+                                        .end_order = recorder->order},
+                  line);
+        return;
+    }
     struct story_event *event = add(recorder, STORY_NOTE, is_near ? STORY_NEAR : STORY_ASIDE,
                                     record->node, record->time_ns);
     if (event != NULL) {

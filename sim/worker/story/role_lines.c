@@ -10,6 +10,7 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
+#include "sim/host/program/log_topic.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -109,9 +110,9 @@ static void on_record(struct trace_sink *sink, uint64_t number, const struct tra
     if (is_new && node->role != SQ_ROLE_NONE) {
         on_change(node, record->time_ns);
     }
-    /* The line of `roleCommand` is squall's own, and only repeats the role. */
+    /* squall's own lines about roles explain no change. */
     if (record->kind == TRACE_LOG && subject != NULL && record->word != TRACE_DETAIL &&
-        strncmp(subject, "[roleCommand]", strlen("[roleCommand]")) != 0) {
+        record->extra != LOG_ROLE && record->extra != LOG_FAILOVER) {
         on_line(node, record->time_ns, subject);
     }
 }

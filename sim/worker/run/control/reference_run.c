@@ -11,6 +11,7 @@
 #include "sim/fault/fault.h"
 #include "sim/host/node.h"
 #include "sim/host/program/final_restart.h"
+#include "sim/host/program/peer.h"
 #include "sim/spec/outage_test.h"
 #include "sim/spec/program.h"
 #include "sim/spec/verdict.h"
@@ -157,7 +158,9 @@ static void find_up_times(const struct world *world, int64_t *up_since_ns)
     for (uint32_t i = 0; i < world->node_count; i++) {
         const struct node *node = &world->nodes[i];
         const int64_t started_ns = final_restart_earlier_start_ns(node);
-        const bool was_up = node->membership == NODE_MEMBER && node->state == NODE_UP &&
+        const bool is_left_down = world->replicas != NULL && services_peer(node)->is_left_down;
+        const bool was_up = node->membership == NODE_MEMBER &&
+                            (node->state == NODE_UP || is_left_down) &&
                             started_ns < world->limit_ns;
         up_since_ns[i] = was_up ? started_ns : FLOW_NEVER;
     }

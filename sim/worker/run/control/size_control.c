@@ -13,6 +13,7 @@
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
 #include "sim/input/outages.h"
+#include "sim/spec/replicas.h"
 #include "sim/spec/verdict.h"
 #include "sim/worker/run/control/control_run.h"
 
@@ -29,10 +30,12 @@ static int64_t error_kib_of(struct node *node)
 
 /* A violation in the clients' history is a bug whatever the programs have read. Another timing may
  * hide it, so its absence from the control says nothing. */
+/* A control cannot make the run without faults that a finding about a replica may need. */
 static bool has_failed_node(const struct run_result *result)
 {
     const struct result_violation *failure = result_first_violation(result);
-    return failure != NULL && failure->node != SQ_NODE_NONE;
+    return failure != NULL && failure->node != SQ_NODE_NONE &&
+           !spec_is_replica_check(failure->check);
 }
 
 /* True for the errors with which a program may shed load. An overload causes timeouts instead, and

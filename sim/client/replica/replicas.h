@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The last steps of a run with real programs. squall reads each member of each replicated store,
+ * and in some seeds it then leaves a leader down. These requests do not enter the history, and all
+ * earlier events are the same with and without them.
+ *
+ * replica_stores.c finds the stores, and replica_keys.c their keys. replica_reads.c reads until
+ * replica_rule.c is content. failover.c tests the failover. */
+#ifndef SQUALL_SIM_REPLICAS_H
+#define SQUALL_SIM_REPLICAS_H
+
+#include "sim/core/world.h"
+#include "sim/spec/replica_report.h"
+
+/* Closing steps of sim/run.c. The first two return false if they have nothing to do. */
+bool replicas_begin_reading(struct world *world);
+bool replicas_begin_failover(struct world *world);
+bool replicas_are_idle(const struct world *world);
+
+/* The stub that awaits this response. */
+struct stub *replicas_stub(struct world *world, const struct packet *response);
+void replicas_release(struct world *world);
+
+/* True if only the run without faults can decide whether a member should have a copy. */
+bool replicas_have_suspect(const struct world *world);
+/* As replica_rule_find_twins, for all stores. */
+void replicas_find_twins(const struct world *world, uint32_t *twins);
+/* It lives in the world's arena. `twins` may be NULL. */
+struct replica_report replicas_report(struct world *world, const uint32_t *twins);
+
+#endif

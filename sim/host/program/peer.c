@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/host/program/peer.h"
+
+#include "sim/fault/fault.h"
+#include "sim/host/node.h"
+#include "sim/host/program/program_load.h"
+
+void peer_on_packet(const struct node *node, sq_node from)
+{
+    if (node->world->services != NULL && from != node->index && from < node->world->node_count) {
+        services_peer(node)->packet_count++;
+        node_set_add(&services_peer(node)->contacts, from);
+        node_set_add(&services_peer(&node->world->nodes[from])->contacts, node->index);
+    }
+}
+
+void peer_set_role(struct sq_env *env, enum sq_role role)
+{
+    const struct node *node = node_of(env);
+    struct peer *peer = services_peer(node);
+    if (node->role != role && node->world->startup == NULL) {
+        peer->role_ns = world_now(node->world);
+    }
+    if (fault_injections(node->world->faults) == 0 && node->world->replicas == NULL) {
+        peer->led_before_faults = role == SQ_ROLE_LEADER;
+    }
+    peer->has_followed |= role == SQ_ROLE_FOLLOWER;
+    env->trace->role(env, role);
+}
+
+void peer_on_sentinel(struct sq_env *env)
+{
+    services_peer(node_of(env))->is_sentinel = true;
+}
+
+const struct spec_program *peer_read_as(struct sq_env *env)
+{
+    return services_peer(node_of(env))->read_as;
+}
+
+bool peer_is_replica_read(struct sq_env *env, struct sq_reply_to reply_to)
+{
+    const struct world *world = node_of(env)->world;
+    return world->replicas != NULL && program_is_from_reader(env, reply_to) &&
+           packet_client(&(struct packet){.reply_to = reply_to}) == SPEC_READER_REPLICA;
+}
+
+/* replicas_call puts the member into the sequence number. */
+const char *peer_to_read(struct sq_env *env, const struct sq_request *request)
+{
+    const struct world *world = node_of(env)->world;
+    struct sq_kv_request head;
+    if (!peer_is_replica_read(env, request->reply_to)) {
+        return NULL;
+    }
+    memcpy(&head, request->data, sizeof(head));
+    ASSERT(head.sequence < world->node_count);
+    return world->nodes[head.sequence].env.name;
+}
