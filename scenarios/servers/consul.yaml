@@ -44,6 +44,7 @@ system:
         commands:
           snapshot: consul snapshot save /tmp/backup.snap
       faultModel:  # what `faultMix: true` may do
+        failover: true
         timeout: 1s
         options:  # frequent snapshots, and followers that catch up from snapshots
           environment.CONSUL_HCL:
@@ -57,6 +58,7 @@ system:
       nodes: 1
       options:
         protocol: client
+        readsReplicasOf: consul  # at the end, the client reads each member
         command: [/usr/bin/python3, ./consul_client.py]
         copies: 4
         environment:

@@ -66,7 +66,11 @@ def perform(server: str, f: str, key: int, value: Any) -> dict[str, Any]:
 for line in sys.stdin:
     op = json.loads(line)
     try:
-        result = perform(random.choice(SERVERS), op["f"], op.get("key"), op.get("value"))
+        if "node" in op:  # a server answers a stale read from its own copy
+            member = next(server for server in SERVERS if server.startswith(op["node"] + ":"))
+            result = {"type": "ok", "value": read(member, op["key"], "stale")[0]}
+        else:
+            result = perform(random.choice(SERVERS), op["f"], op.get("key"), op.get("value"))
     except Unknown as error:
         result = {"type": "info", "error": str(error)}
     except OSError as error:

@@ -31,6 +31,7 @@ system:
     commands:
       defragment: etcdctl defrag
   faultModel:  # what `faultMix: true` may do
+    failover: true
     timeout: 400ms
     options:
       environment.ETCD_HEARTBEAT_INTERVAL: 40

@@ -92,6 +92,7 @@ system:
       nodes: 1
       options:
         protocol: client
+        readsReplicasOf: db  # at the end, the client reads each member
         requires: {/usr/lib/python3/dist-packages/pymysql: python3-pymysql}
         command: [/usr/bin/python3, ./galera_client.py]
         initialCopies: 12  # enough for the rate and the driver's timeout; seeds share their start

@@ -49,7 +49,8 @@ def perform(cursor: Any, op: dict[str, Any]) -> dict[str, Any]:
 
 
 class Client:
-    def __init__(self) -> None:
+    def __init__(self, hosts: list[str]) -> None:
+        self.hosts = hosts
         self.host = int(os.environ["SQUALL_COPY"])
         self.connection: Any = None
 
@@ -57,7 +58,7 @@ class Client:
         may_have_committed = False
         try:
             self.connection = self.connection or pymysql.connect(
-                host=HOSTS[self.host % len(HOSTS)], user="app", database="app",
+                host=self.hosts[self.host % len(self.hosts)], user="app", database="app",
                 client_flag=pymysql.constants.CLIENT.FOUND_ROWS, connect_timeout=TIMEOUT_S, read_timeout=TIMEOUT_S)
             self.connection.begin()  # wsrep_sync_wait=1 waits here
             response = perform(self.connection.cursor(), op)
@@ -74,7 +75,9 @@ class Client:
             return {"type": "info" if may_have_committed else "fail", "error": str(error.args[-1])}
 
 
-client = Client()
+clients: dict[str | None, Client] = {None: Client(HOSTS)}
 for line in sys.stdin:
     request = json.loads(line)
+    node = request.get("node")  # squall names a node to read its copy
+    client = clients.setdefault(node, Client([node]))
     print(json.dumps({"id": request["id"], **client.transact(request)}), flush=True)

@@ -30,7 +30,8 @@ system:
             if mkdir data 2>/dev/null && [ ${{index}} = 1 ]; then /usr/bin/python3 ./mongodb_admin.py initiate ${{nodes}} & fi
             exec mongod --dbpath data --replSet rs --bind_ip_all --wiredTigerCacheSizeGB 0.25 $OPTIONS
         ready: {log: '"newState":"SECONDARY"', command: /usr/bin/python3 ./mongodb_admin.py await-primary}
-        roles: {leader: '"newState":"PRIMARY"', follower: '"newState":"(SECONDARY|ROLLBACK|RECOVERING)"'}
+        # A line without "oldState" is about another member.
+        roles: {leader: '"newState":"PRIMARY","oldState"', follower: '"newState":"(SECONDARY|ROLLBACK|RECOVERING)","oldState"'}
         probes:
           mongodb.rollback: '"newState":"ROLLBACK"'
           mongodb.crash-recovery: Detected unclean shutdown
@@ -39,6 +40,7 @@ system:
           step-down: /usr/bin/python3 ./mongodb_admin.py step-down
           checkpoint: /usr/bin/python3 ./mongodb_admin.py checkpoint
       faultModel:  # what `faultMix: true` may do
+        failover: true
         timeout: 2s
         options: {environment.OPTIONS: [--syncdelay=60, --syncdelay=1]}  # seconds between checkpoints
         actions: [{signal: step-down, role: leader, every: 4}, {signal: checkpoint, every: 4}]
@@ -48,6 +50,7 @@ system:
       nodes: 1
       options:
         protocol: client
+        readsReplicasOf: db  # at the end, the client reads each member
         requires: {/usr/lib/python3/dist-packages/pymongo: python3-pymongo}
         command: [/usr/bin/python3, ./mongodb_client.py]
         copies: 12  # mongod has a thread for each connection, and a node at most 256 threads

@@ -12,10 +12,19 @@ kv = pymongo.MongoClient(
     f"mongodb://{os.environ['HOSTS']}/?replicaSet=rs&w={os.environ['WRITE_CONCERN']}",
     readConcernLevel=os.environ["READ_CONCERN"], heartbeatFrequencyMS=500,
     connectTimeoutMS=TIMEOUT_MS, socketTimeoutMS=TIMEOUT_MS, serverSelectionTimeoutMS=TIMEOUT_MS).test.kv
+members: dict[str, Any] = {}
 
 
-def read(key: int) -> Any:
-    document = kv.find_one({"_id": key}, max_time_ms=TIMEOUT_MS)
+def member(node: str) -> Any:
+    """Returns the collection as one node has it."""
+    if node not in members:
+        members[node] = pymongo.MongoClient(node, directConnection=True, readPreference="nearest",
+                                            socketTimeoutMS=TIMEOUT_MS, serverSelectionTimeoutMS=TIMEOUT_MS).test.kv
+    return members[node]
+
+
+def read(key: int, collection: Any = kv) -> Any:
+    document = collection.find_one({"_id": key}, max_time_ms=TIMEOUT_MS)
     return document and document["value"]
 
 
@@ -31,7 +40,7 @@ def compare_and_set(key: int, old: str | None, new: str) -> bool:
 
 def perform(op: dict[str, Any]) -> dict[str, Any]:
     if op["f"] == "read":
-        return {"type": "ok", "value": read(op["key"])}
+        return {"type": "ok", "value": read(op["key"], member(op["node"]) if "node" in op else kv)}
     if op["f"] == "write":
         kv.replace_one({"_id": op["key"]}, {"value": op["value"]}, upsert=True)
         return {"type": "ok"}

@@ -12,6 +12,7 @@ description: >
   Deleting the conflicting entry reduces the failures to 2 of 8.
   nats-server pull request 5957 fixes a similar case.
 labels: {class: defect, tier: server}
+system: {groups: {nats: {options: {compare: null}}}}
 time: {limit: 28s}
 load:
   writes: {rate: 2/s, workload: {recordCount: 1000, updateProportion: 100%, valueFormat: number}}

@@ -16,8 +16,11 @@ load:
 # A rare run fails because a deposed leader serves a read: see nats-stale-read.
 knownDefects:
   - {signature: no-lost-acked-write, after: node.lost-power, library: nats-server ..2.15, reason: see nats-power-loss and nats-lost-stream}
+  - {signature: process.agrees, after: node.lost-power, library: nats-server ..2.15, reason: see nats-power-loss and nats-lost-stream}
   - {signature: no-lost-acked-write, after: nats.log-conflict, library: nats-server ..2.10.22, reason: see nats-diverging-replica}
+  - {signature: process.agrees, after: nats.log-conflict, library: nats-server ..2.10.22, reason: see nats-diverging-replica}
   - {signature: no-lost-acked-write, after: nats.raft-reset, library: nats-server ..2.10.11, reason: see nats-raft-reset}
+  - {signature: process.agrees, after: nats.raft-reset, library: nats-server ..2.10.11, reason: see nats-raft-reset}
 accept: [untested-request: writes/update]  # after a crash, the stream may serve reads but reject writes until the end
 thresholds:
   success: ["rate > 5%"]

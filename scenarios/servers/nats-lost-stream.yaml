@@ -9,6 +9,7 @@ description: >
   Once a majority has lost these files, the stream is gone or has no quorum. After a kill, the page
   cache keeps the files.
 labels: {class: durability, tier: server}
+system: {groups: {nats: {options: {compare: null}}}}
 time: {limit: 16s}
 load:
   writes: {rate: 2/s, workload: {recordCount: 100, updateProportion: 100%, valueFormat: number}}

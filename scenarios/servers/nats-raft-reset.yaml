@@ -10,6 +10,7 @@ description: >
   wins an election with its old log, and the writes since are lost. In the control, the isolated
   leader receives no writes.
 labels: {class: defect, tier: server}
+system: {groups: {nats: {options: {compare: null}}}}
 time: {limit: 40s}
 load:
   writes: {rate: 4/s, duration: 4s, workload: {recordCount: 1000, updateProportion: 100%, valueFormat: number}}

@@ -7,6 +7,7 @@ description: >
   copy for several seconds after the other nodes have elected a new leader. A killed leader cannot.
   Reads are stale in most runs, and in no control run.
 labels: {class: consistency, tier: server}
+system: {groups: {nats: {options: {compare: null}}}}
 time: {limit: 56s}
 load:
   writes: {rate: 7/s, workload: {recordCount: 1, updateProportion: 50%, valueFormat: number}}

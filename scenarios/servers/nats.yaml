@@ -42,8 +42,10 @@ system:
           leader: [' - S-.*Switching to leader', ^single server]
           candidate: ' - S-.*Switching to candidate'
           follower: [' - S-.*Switching to follower', Listening for route connections]
+        # Lists the stored messages. It needs `valueFormat: text`, and 2 to 5 servers, so that each holds the stream.
+        compare: echo KV; grep -aohE 'key\.[0-9]+(-xq|deleted)' $(ls -v data/jetstream/*/streams/KV/msgs/*.blk) || true
         stopSignal: SIGINT  # after SIGTERM, nats-server exits with status 1
-      faultModel: {timeout: 3s}  # for `faultMix: true`; elections start after 4 to 9 s
+      faultModel: {timeout: 3s, failover: true}  # for `faultMix: true`; elections start after 4 to 9 s
 
     - name: app
       model: process

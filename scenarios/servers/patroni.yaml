@@ -75,6 +75,7 @@ system:
             psql -At -c 'SELECT status FROM pg_stat_wal_receiver' -c 'SELECT sync_state FROM pg_stat_replication' |
               grep -x -e streaming -e "$REPLICATION"
         roles: {leader: ready to accept connections, follower: ready to accept read-only}
+      faultModel: {failover: true}  # for `faultMix: true`
 
     - name: etcd
       model: process
@@ -98,6 +99,7 @@ system:
       nodes: 1
       options:
         protocol: client
+        readsReplicasOf: db  # at the end, the client reads each member
         requires: {/usr/lib/python3/dist-packages/psycopg2: python3-psycopg2}
         command: [/usr/bin/python3, ./postgres_client.py]
         copies: 1

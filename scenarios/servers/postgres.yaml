@@ -91,6 +91,7 @@ system:
       nodes: 1
       options:
         protocol: client
+        readsReplicasOf: db  # at the end, the client reads each member
         requires: {/usr/lib/python3/dist-packages/psycopg2: python3-psycopg2}
         command: [/usr/bin/python3, ./postgres_client.py]
         copies: 2

@@ -66,6 +66,18 @@ def transact(op: dict[str, Any]) -> dict[str, Any]:
         return {"type": "info" if may_have_committed else "fail", "error": reason}
 
 
+def read_member(op: dict[str, Any]) -> dict[str, Any]:
+    """Reads the copy of one node. A standby rejects serializable transactions."""
+    node = op["node"]
+    try:
+        if node not in connections or connections[node].closed:
+            connections[node] = psycopg2.connect(OPTIONS, host=node)
+            connections[node].set_session(isolation_level="read committed", autocommit=True)
+        return perform(connections[node].cursor(), op)
+    except psycopg2.Error as error:
+        return {"type": "fail", "error": str(error).partition("\n")[0]}
+
+
 for line in sys.stdin:
     request = json.loads(line)
-    print(json.dumps({"id": request["id"], **transact(request)}), flush=True)
+    print(json.dumps({"id": request["id"], **(read_member if "node" in request else transact)(request)}), flush=True)

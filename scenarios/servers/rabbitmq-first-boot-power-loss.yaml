@@ -10,7 +10,7 @@ labels: {class: durability, tier: server}
 time: {limit: 4s}
 system:
   groups:
-    mq: {nodes: 1, options: {ready: {command: null}}}
+    mq: {nodes: 1, options: {ready: {command: null}, compare: null}}
 load:
   messages: {workload: {valueFormat: number}}
 sweep:

@@ -10,6 +10,7 @@ labels: {class: durability, tier: server}
 time: {limit: 8s}
 system:
   groups:
+    mq: {options: {compare: null}}
     app: {options: {environment: {PERSISTENT: "false"}}}
 load:
   messages: {workload: {valueFormat: number}}

@@ -46,7 +46,11 @@ system:
         roles:  # in the Raft group of the first queue
           leader: "queue 'q0'.* -> leader in term"
           follower: "queue 'q0'.*(detected a new leader|leader -> follower)"
-      faultModel: {timeout: 3s}  # for `faultMix: true`
+        # Prints the log position and the length of this node's copy of q0. It needs a quorum queue on each of several nodes.
+        compare: |
+          PATH=/usr/lib/rabbitmq/bin:$PATH
+          rabbitmqctl eval "{ok, Copy, _} = ra:local_query({'%2F_q0', node()}, fun rabbit_fifo:query_messages_total/1), Copy."
+      faultModel: {timeout: 3s, failover: true}  # for `faultMix: true`
 
     - name: app
       model: process

@@ -49,6 +49,7 @@ system:
           failover: redis-cli -e cluster failover
           migrate: sh ./redis_migrate_slot.sh 0.3
       faultModel:  # for `faultMix: true`
+        failover: true
         timeout: 1s  # cluster-node-timeout
         actions: [{signal: failover, role: follower}, {signal: migrate, role: leader}]
 

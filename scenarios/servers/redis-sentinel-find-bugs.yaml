@@ -15,7 +15,7 @@ load:
 # The safest settings. With the recipe's, most runs lose writes: see redis-sentinel-partition and redis-sentinel-empty-primary.
 system:
   groups:
-    redis: {options: {environment: {APPENDONLY: "yes"}}}
+    redis: {options: {environment: {APPENDONLY: "yes"}}, faultModel: {writeCopies: 3}}
     app: {options: {environment: {WAIT: 2}}}
 knownDefects:
   - {signature: "process.runs * Bad file format reading the append only file *", after: node.lost-power, library: redis-server ..8.0, reason: see redis-torn-log}

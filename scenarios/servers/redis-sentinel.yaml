@@ -34,7 +34,7 @@ system:
         ready: {port: 6379}
         probes: {snapshot.installed: 'REPLICA sync: Finished with success'}
         roles: {leader: [':M .* Ready to accept', MASTER MODE enabled], follower: '^[0-9]+:S '}
-      faultModel: {timeout: 1s}  # for `faultMix: true`; down-after-milliseconds
+      faultModel: {timeout: 1s, failover: true}  # for `faultMix: true`; the timeout is down-after-milliseconds
 
     - name: sentinel
       model: process
@@ -63,12 +63,13 @@ system:
       nodes: 1
       options:
         protocol: client
+        readsReplicasOf: redis  # at the end, the client reads each member
         requires: {/usr/lib/python3/dist-packages/redis: python3-redis}
         command: [/usr/bin/python3, ./redis_client.py]
         copies: 2
         environment:
           SENTINELS: ${{nodes sentinel}}
-          WAIT: 0  # replicas that must acknowledge each operation
+          WAIT: 0  # replicas that must acknowledge each operation; set faultModel.writeCopies to one more
 
 load:
   # The client also supports the workloads compare-and-set, counter and append.

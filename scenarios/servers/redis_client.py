@@ -2,6 +2,7 @@
 import json
 import os
 import sys
+from typing import Any
 
 import redis
 
@@ -11,13 +12,24 @@ COMMANDS = {"read": "GET {key}", "write": "SET {key} {value}", "add": "INCRBY {k
 replicas = int(os.environ["WAIT"])
 sentinels = redis.Sentinel([(host, 26379) for host in os.environ["SENTINELS"].split(",")], socket_timeout=0.2)
 primary = sentinels.master_for("main", socket_timeout=0.4, decode_responses=True, encoding_errors="replace")
+members: dict[str, redis.Redis] = {}
+
+
+def execute(command: list[Any], node: str | None) -> Any:
+    """Returns the reply, and the number of replicas that have acknowledged it. `node` reads its own copy."""
+    if node is None:  # the pipeline keeps WAIT on the command's connection
+        return primary.pipeline(transaction=False).execute_command(*command).wait(replicas, 50).execute()
+    if node not in members:
+        members[node] = redis.Redis(node, socket_timeout=0.4, decode_responses=True, encoding_errors="replace")
+    return members[node].execute_command(*command), replicas
+
 
 for line in sys.stdin:
     op = json.loads(line)
     command = (["EVAL", CAS, 1, op["key"], *map(str, op["value"])] if op["f"] == "cas"
                else COMMANDS[op["f"]].format(**op).split())
-    try:  # the pipeline keeps WAIT on the command's connection
-        value, acks = primary.pipeline(transaction=False).execute_command(*command).wait(replicas, 50).execute()
+    try:
+        value, acks = execute(command, op.get("node"))
         if acks < replicas:
             primary.connection_pool.disconnect()  # the next operation asks the Sentinels again
             op.update(type="info", error="WAIT timed out")

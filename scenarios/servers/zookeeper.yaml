@@ -56,6 +56,7 @@ system:
           follower: 'state changed: following - broadcast'
           candidate: 'state changed: looking'
       faultModel:  # what `faultMix: true` may do
+        failover: true
         timeout: 1s  # syncLimit ticks
         options:  # snapshots every few writes, and followers that catch up from snapshots
           environment.JAVA_TOOL_OPTIONS:
@@ -68,6 +69,7 @@ system:
       nodes: 1
       options:
         protocol: client
+        readsReplicasOf: zk  # at the end, the client reads each member
         requires: {/usr/lib/python3/dist-packages/kazoo: python3-kazoo}
         command: [/usr/bin/python3, ./zookeeper_client.py]
         copies: 2

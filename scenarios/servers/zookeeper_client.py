@@ -11,6 +11,7 @@ from kazoo.handlers.threading import KazooTimeoutError
 TIMEOUT = 0.4
 zk = KazooClient(os.environ["HOSTS"], timeout=2, connection_retry={"max_tries": -1, "max_delay": 0.2})
 zk.start_async().wait(TIMEOUT)
+members: dict[str, KazooClient] = {}
 
 
 def read(path: str) -> tuple[str | None, int | None]:
@@ -21,6 +22,17 @@ def read(path: str) -> tuple[str | None, int | None]:
     except NoNodeError:
         return None, None
     return (data or b"").decode(errors="replace"), stat.version
+
+
+def read_member(node: str, path: str) -> str | None:
+    """A server answers a read without a sync from its own copy."""
+    if node not in members:
+        members[node] = KazooClient(node, timeout=10, connection_retry={"max_tries": -1, "max_delay": 2})
+        members[node].start_async().wait(TIMEOUT)
+    try:
+        return str(members[node].get_async(path).get(timeout=TIMEOUT)[0] or b"", errors="replace")
+    except NoNodeError:
+        return None
 
 
 def write(path: str, value: str, version: int | None) -> None:
@@ -54,9 +66,11 @@ def perform(f: str, path: str, value: Any) -> dict[str, Any]:
 
 for line in sys.stdin:
     op = json.loads(line)
-    result = {"type": "fail", "error": "not connected"}
+    result: dict[str, Any] = {"type": "fail", "error": "not connected"}
     try:
-        if zk.connected:
+        if "node" in op:
+            result = {"type": "ok", "value": read_member(op["node"], f"/{op['key']}")}
+        elif zk.connected:
             result = perform(op["f"], f"/{op.get('key')}", op.get("value"))
     except (BadVersionError, NodeExistsError, NoNodeError):  # another client wrote first
         result = {"type": "fail", "error": "txn-conflict"}
