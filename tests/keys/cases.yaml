@@ -961,6 +961,8 @@ exceptions:
   - keys: load.*.replay.http
     kinds: anywhere
     reason: It needs an HTTP server, which tests/cli/engine/replay_http.sh has.
+  - keys: "model.process.{replicas*,readsReplicasOf} *.faultModel.{failover,writeCopies,neverLeads}"
+    reason: They need a replicated server, which tests/cli/verdicts/replicas.sh and failovers.sh have.
   - keys: model.process.after
     kinds: anywhere
     reason: It needs several groups of programs, which tests/cli/verdicts/services.sh has.

@@ -9,7 +9,7 @@ EXPECTED = (
     r'the host cannot ',  # a kernel feature or a privilege is missing
     r'the kernel is unavailable',  # the mirror lacks the Debian release of a guest
     r'it cannot run (under an emulator|with sanitizers)',
-    r'(etcd-3\.4\.16|consul|chroma|Kubernetes) is not installed',  # Debian has none of them
+    r'(etcd-3\.4\.16|consul|valkey-server|chroma|Kubernetes) is not installed',  # Debian has none of them
     r'its packages are unavailable \((npm|micromamba) is not installed',  # no make target installs them
 )
 

@@ -42,6 +42,8 @@ FORKED = {name: f'scenarios/servers/{name}.yaml' for name in (
 BROKEN_IN_CI = {'redis-fork-fails', 'workload'}
 LONG_SCENARIO_S = 2  # a scenario with this time in times.txt is in the tier `extra`; cli/check validates it
 SAMPLED_KEYS = ('time.*', 'outages.*', 'metastability.*')
+SAMPLED_REPLICAS = ('redis', 'postgres/healthy', 'postgres/paused-replay', 'redis-sentinel/fails-over',
+                    'redis-cluster/healthy', 'etcd/fails-over', 'consul/healthy')
 SAMPLED_LIBRARIES = ('redis-py-idle', 'requests-token')
 REWORDED_PARTS = 8  # an interruption loses only the parts that are running
 # How the name of a soak item begins, and that of the same test with fewer seeds.
@@ -186,6 +188,8 @@ def extra_items(build, squall, extra):
     yield script('verdicts/objectives', 'tests/theory/objectives.py', squall)
     yield script('verdicts/estimates', 'tests/verdicts/estimates.py', squall, 'balanced-3', 'overloaded-3', 'raft-5')
     yield script('verdicts/all-estimates', 'tests/verdicts/estimates.py', squall, source='')
+    yield script('replicas/sample', 'tests/replicas/replicas.py', squall, *SAMPLED_REPLICAS)
+    yield script('replicas/all', 'tests/replicas/replicas.py', squall, source='')
     yield script('libraries/sample', 'tests/libraries/libraries.py', '--squall', squall, *SAMPLED_LIBRARIES)
     yield script('machines', 'tests/platform/machines.sh', squall)
     yield script('guests', 'tests/platform/guests.sh', squall, f'{build}/mine.so')

@@ -32,6 +32,7 @@ while read -r word family scope reach key <&3; do
     [[ $word != late-interrupt && $word != early-result ]] || continue # measured_order.sh tests them
     [[ $word != estimated-memory && $word != cpu-ulimit ]] || continue # programs_usage.sh tests them
     [[ $word != untested-calls && $word != lost-redundancy ]] || continue # calls.sh tests them
+    [[ $word != untested-replicas && $word != untested-failover ]] || continue # replicas.sh and failovers.sh test them
     [ "$word" != exclusive-claim ] || continue # pod_files.sh tests it
     [[ $word != cut-restart-loop && $word != unready-pod && $word != exceeded-memory ]] || continue # pods.sh tests them
     [ "$word" != unknown-cpus ] || continue # cpu_limits.sh tests it

@@ -16,4 +16,11 @@ expect_outcome 0 'claim("copy-agrees").status == 0' -- resets
 expect_outcome 1 '[.findings[].check] == ["copy-agrees"]' -- resets \
     --set "system.groups.copy.options.healthcheck={test: [CMD, redis-cli, set, stray, x], interval: 20s}"
 
+# The command cannot run without KEYS. With a password, the reads of squall take its place.
+sed -i 's/--protected-mode no/& --rename-command KEYS OTHER/' compose.yaml
+expect_outcome 3 '.findings == []' -- resets
+sed -i 's/--rename-command KEYS OTHER/--requirepass word --masterauth wrong/' compose.yaml
+squall import compose.yaml --image-path images >s.yaml
+expect_outcome 1 '[.findings[].signature] == ["replicas-agree empty"]' -- resets
+
 finish

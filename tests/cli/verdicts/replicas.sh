@@ -1,0 +1,103 @@
+#!/bin/bash
+# The reads of each replica at the end of a run: their settings, their findings, and what they leave out.
+# tests/replicas/ has the verdicts on other stores.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/../lib.sh"
+
+has_programs || finish
+cp "$root/tests/replicas/redis/base.yml" s.yaml
+options=--set=system.options
+locked_out="$options.arguments={n2: [--masterauth, wrong]}"
+fails()
+{
+    echo "[.findings[] | select(.accepted | not) | .signature] == [\"$1\"]"
+}
+gaps='[claims("untested") | .topic | select(. == "untested-replicas")]'
+compared="claim(\"replicas-agree\").status == 0 and $gaps == []"
+uncompared="$gaps == [\"untested-replicas\"]"
+
+# ---------------------------------------------------------------------------------------------- findings
+expect_outcome 0 "$compared" -- run
+expect_outcome 1 "$(fails 'replicas-agree empty')" '.findings[0].message | test("n2") and test("Unable to AUTH")' -- run "$locked_out"
+expect_replay 1 '.reason == "replicas-agree"' -- squall replay s.yaml --allow-processes "$locked_out"
+expect_outcome 1 "$(fails 'replicas-agree empty')" -- run "$locked_out" --set 'checks=[]'
+# after COMMAND [OPTION...]: the replica gets this command once the load has ended.
+after()
+{
+    run "$options.arguments={n2: [--replica-read-only, 'no', --replica-serve-stale-data, 'no']}" "$options.tell=['$1']" \
+        --set client.route=first --set 'accept=[untested-fault]' --set load.writes.duration=2s --set load.writes.workload.recordCount=3 \
+        --set 'faults=[{name: change, kind: AppChaos, signal: tell, value: 1, selector: {node: n2}, at: 3s}]' "${@:2}"
+}
+expect_outcome 1 "$(fails 'replicas-agree behind')" -- after 'DEL k1'
+expect_outcome 1 "$(fails 'replicas-agree different')" -- after 'SET k1 999'
+expect_outcome 1 "$(fails 'replicas-agree unreadable')" -- after 'REPLICAOF n1 1'
+expect_outcome 1 "$(fails process.values)" -- after 'APPEND k1 x'
+for workload in compare-and-set counter append set bank list-append; do
+    expect_outcome 0 "$compared" -- after PING --set 'checks=[]' --set "load.writes.workload.type=$workload"
+    expect_outcome 1 "$(fails 'replicas-agree empty')" -- after FLUSHALL --set 'checks=[]' --set "load.writes.workload.type=$workload"
+done
+for check in members-caught-up convergence state-machine-agreement; do
+    expect_outcome 0 -- run --set "checks=[always: {invariant: $check}]"
+    expect_outcome 1 "$(fails "$check empty")" -- run --set "checks=[always: {invariant: $check}]" "$locked_out"
+done
+by_command=("$locked_out" "$options.compare=redis-cli dbsize" "$options.commandTimeout=3s")
+expect_outcome 1 "$(fails process.agrees)" '.findings[0].message | test("Unable to AUTH")' -- run "${by_command[@]}"
+
+# ---------------------------------------------------------------------------------------------- exemptions
+expect_outcome 0 -- run "${by_command[@]}" --set 'knownDefects=[{signature: process.agrees, reason: known}]'
+expect_outcome 0 -- run "$locked_out" --set 'knownDefects=[{signature: replicas-agree empty, reason: known}]'
+expect_outcome 0 "$uncompared" -- run "$locked_out" "$options.forbiddenLog={login: Unable to AUTH}" \
+    --set 'knownDefects=[{signature: login, reason: known}]'
+for setting in 'hold: none' 'hold: quorum' 'except: n2'; do
+    expect_outcome 0 "$gaps == []" -- run "$locked_out" "$options.replicas={$setting}"
+done
+expect_outcome 3 -- run "$options.replicas.hold=none" --set 'checks=[always: {invariant: replicas-agree}]'
+expect_outcome 0 -- run "$locked_out" --set faults.crash.duration=forever
+expect_outcome 0 "$uncompared" -- run "$locked_out" --set faults.crash.duration=forever --set faults.crash.selector.node=n1 \
+    --set 'checks=[]' --set 'thresholds={success: [rate > 1%]}' --set 'accept=[untested-request]'
+expect_outcome 1 "$(fails 'replicas-agree empty')" -- run "$locked_out" \
+    --set 'faults=[{name: slow, kind: IOChaos, action: latency, delay: 1ms, mode: all, at: 0s, duration: forever}]'
+expect_outcome 1 "$(fails 'replicas-agree unreadable')" -- run "$options.arguments={n2: [--masterauth, wrong, --replica-serve-stale-data, 'no']}"
+late="$options.arguments={n1: [--repl-diskless-sync-delay, 100]}"
+expect_outcome 1 -- run "$late"
+expect_outcome 0 "$compared" -- run "$late" "$options.replicas.delay=1m"
+independent=("$options.command=[redis-server, redis.conf]" --set client.route=first --set 'faults=[]')
+expect_outcome 0 "$uncompared" -- run "${independent[@]}"
+expect_outcome 1 "$(fails 'replicas-agree empty')" -- run "${independent[@]}" "$options.replicas.hold=all"
+for setting in 'hold: some' 'delay: long' 'except: n3' 'copies: 2'; do
+    expect 2 -- run "$options.replicas={$setting}"
+done
+
+# ---------------------------------------------------------------------------------------------- several groups
+cat >s.yaml <<'END'
+squall: 2
+name: s
+time: {warmup: 0s, limit: 2s}
+system:
+  groups:
+    - name: main
+      model: process
+      nodes: 1
+      options: {protocol: redis, credentials: {password: word}, command: [redis-server, --requirepass, word]}
+    - name: copy
+      model: process
+      nodes: 1
+      options: {protocol: redis, command: [redis-server, --requirepass, word, --replicaof, main-1, 6379, --masterauth, wrong]}
+load: {writes: {target: main, rate: 10/s}}
+seeds: 1
+END
+expect_outcome 1 "$(fails 'replicas-agree empty')" -- run
+expect_outcome 0 "$compared" -- run --set 'system.groups.copy.options.arguments={copy-1: [--masterauth, word]}'
+expect_outcome 1 "$(fails 'replicas-agree empty')" -- run --set system.groups.copy.options.replicas.hold=all \
+    --set 'system.groups.copy.options.command=[redis-server, --requirepass, word]'
+
+# ---------------------------------------------------------------------------------------------- own clients
+cp "$root"/scenarios/servers/redis_client.py .
+cp "$root"/scenarios/servers/redis-sentinel.yaml s.yaml
+reader=--set=system.groups.app.options.readsReplicasOf
+expect_outcome 0 "$compared" -- run --seed 1
+expect_outcome 0 "$uncompared" -- run --seed 1 "$reader=null"
+expect 2 @invalid-option -- run "$reader=app"
+expect 2 @invalid-option -- run "$reader=absent"
+
+finish
