@@ -135,7 +135,8 @@ test_postgres()
     # The primary is found by its role, and only it may answer that a key has no value.
     set -- --set system.nodes=2 --set client.route=random --set 'thresholds={}' \
         --set 'faults=[{name: pause, kind: NodeChaos, action: pause, selector: {role: leader}, at: 100ms, duration: 20ms}]'
-    expect_outcome 0 -- run postgres "$@"
+    expect_outcome 1 '[.findings[].signature] == ["replicas-agree empty"]' -- run postgres "$@"
+    expect_outcome 0 -- run postgres "$@" --set system.options.replicas.except=n2
     expect_outcome 1 'check("linearizable").fail == 1' -- run postgres "$@" --set system.options.reads=any
 
     expect_outcome 0 -- workload mixed sound-by-type --set 'thresholds={}'
