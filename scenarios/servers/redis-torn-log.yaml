@@ -7,7 +7,7 @@ description: >
   before an fsync ends, the file can have its new size but zeros in place of the last command.
   `aof-load-truncated` covers only a file that ends early. Redis therefore exits with "Bad file
   format reading the append only file" until an operator runs `redis-check-aof --fix`. After a kill
-  at the same moment, Redis starts.
+  at the same moment, Redis starts. The zeros are typical of ext4. XFS logs the size after the data.
 labels: {class: durability, tier: server}
 time: {limit: 3s}
 system:

@@ -118,6 +118,29 @@ enum spec_directory {
     SPEC_DIRECTORY_ORDERED, /* journalled: syncing a file makes all earlier directory changes
                                durable too */
     SPEC_DIRECTORY_OWN,     /* syncing a file makes its own names durable, and what these rest on */
+    SPEC_DIRECTORY_JOURNAL, /* as ORDERED, but only if the sync needs the journal */
+};
+
+/* When the new size of an appended file can reach the disk. */
+enum spec_growth {
+    SPEC_GROWTH_ANY_TIME,        /* so the file can end with zeros */
+    SPEC_GROWTH_AFTER_ITS_DATA,  /* after the page in which the file then ends */
+    SPEC_GROWTH_AFTER_SOME_DATA, /* after any unsynced page of the file */
+};
+
+/* Which files the kernel starts to write when they are renamed over another. */
+enum spec_replacement {
+    SPEC_REPLACEMENT_NONE,
+    SPEC_REPLACEMENT_UNALLOCATED, /* those with data that have no blocks yet */
+    SPEC_REPLACEMENT_ALL,
+};
+
+/* The traits of a journal (sim/host/disk/disk_journal.c). All are zero without one. */
+struct spec_journal {
+    bool exists;
+    bool syncs_name_with_data; /* fdatasync also saves a rename of its file */
+    enum spec_growth growth;
+    enum spec_replacement replacement;
 };
 
 /* What becomes of data whose sync has failed. */
@@ -137,8 +160,8 @@ struct spec_disk {
     int64_t capacity_bytes;  /* INT64_MAX = none */
     enum spec_directory directory;
     enum spec_failed_sync failed_sync;
-    bool is_replaced_whole; /* a rename over a file is durable only with the data of the new one */
-    bool writes_in_place;   /* an overwrite needs no free space */
+    struct spec_journal journal;
+    bool writes_in_place;   /* an overwrite needs no free space, and can be torn */
     int64_t data_age_ns;    /* older data are written back; 0 = never */
     int64_t name_age_ns;    /* older directory changes are durable; 0 = never */
     uint32_t sector_bytes;  /* 512 or 4096: unit of tearing */

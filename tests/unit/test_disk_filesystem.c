@@ -219,9 +219,18 @@ static void prepare_replacement(struct fixture *fixture)
     CHECK_EQUAL(renamed(fixture, "a.new", "a"), SQ_OK);
 }
 
-TEST(disk_filesystem, a_rename_over_a_file_takes_the_data_along_on_ext4_and_btrfs)
+static void prepare_older_replacement(struct fixture *fixture)
 {
-    check_outcomes(prepare_replacement, "a", (const char *const[]){"0no", "no", "0no", "no"});
+    prepare_replacement(fixture);
+    fixture->now_ns += NS_PER_S;
+    synced_dir(fixture);
+}
+
+/* An outcome with zeros is not listed, so tests/disk covers those of ext4. */
+TEST(disk_filesystem, a_rename_over_a_file_starts_its_write_on_ext4_and_btrfs)
+{
+    check_outcomes(prepare_replacement, "a", (const char *const[]){"0no", "no", "0no", "0no"});
+    check_outcomes(prepare_older_replacement, "a", (const char *const[]){"0n", "n", "0n", "n"});
 }
 
 static void prepare_own_name(struct fixture *fixture)
@@ -248,7 +257,7 @@ static void prepare_name_in_the_way(struct fixture *fixture)
 TEST(disk_filesystem, a_sync_takes_the_name_of_the_file_along_and_what_it_depends_on)
 {
     check_outcomes(prepare_own_name, "a", (const char *const[]){"-a", "a", "a", "a"});
-    check_outcomes(prepare_other_name, "b", (const char *const[]){"-0", "0", "-0", "-0"});
+    check_outcomes(prepare_other_name, "b", (const char *const[]){"-0", "0", "0", "-0"});
     check_outcomes(prepare_name_in_the_way, "b", (const char *const[]){"-o", "o", "o", "o"});
     check_outcomes(prepare_name_in_the_way, "a", (const char *const[]){"-ao", "a", "a", "a"});
 }
@@ -273,7 +282,11 @@ TEST(disk_filesystem, names_and_data_are_written_back_when_they_are_old_enough)
     check_outcomes(prepare_old_file, "a", (const char *const[]){"-0a", "0a", "-0a", "-0a"});
     age_ns = 30 * NS_PER_S; /* old enough, but nobody looks before 35 s */
     check_outcomes(prepare_old_file, "a", (const char *const[]){"-0a", "0a", "0a", "0a"});
-    age_ns = 32 * NS_PER_S;
+    age_ns = 32 * NS_PER_S; /* written, but not committed */
+    check_outcomes(prepare_old_file, "a", (const char *const[]){"-0a", "0a", "0a", "0a"});
+    age_ns = 37 * NS_PER_S;
+    check_outcomes(prepare_old_file, "a", (const char *const[]){"-0a", "a", "0a", "0a"});
+    age_ns = 62 * NS_PER_S;
     check_outcomes(prepare_old_file, "a", (const char *const[]){"-0a", "a", "a", "a"});
 }
 
@@ -290,4 +303,18 @@ TEST(disk_filesystem, a_sync_moves_only_what_has_not_been_written_back)
     CHECK_EQUAL(synced(&fixture, file), SQ_OK);
     CHECK_EQUAL(fixture.now_ns, 42 * NS_PER_S);
     disk_free(fixture.disk);
+}
+
+TEST(disk_filesystem, a_rewritten_header_does_not_become_the_size_of_a_new_file)
+{
+    for (uint32_t seed = 0; seed < 3 * SEEDS; seed++) {
+        struct fixture fixture = fixture_on(EXT4 + seed % 3);
+        fixture_reset(&fixture, seed);
+        const sq_file file = settled(&fixture, "a", 'o', 0);
+        filled(&fixture, file, 'a', 1000, 0);
+        filled(&fixture, file, 'h', 16, 0);
+        disk_power_loss_of(fixture.disk, fixture.now_ns, SPEC_SURVIVAL_SUBSET, 0);
+        CHECK_EQUAL(disk_file_size(fixture.disk, "a") % 1000, 0);
+        disk_free(fixture.disk);
+    }
 }

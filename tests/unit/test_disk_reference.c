@@ -18,7 +18,9 @@
 #include "tests/unit/harness.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/host/disk/disk.h"
+#include "sim/input/filesystem.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -132,11 +134,24 @@ static bool is_sector_legal(const struct reference *reference, const struct refe
                             uint32_t start, uint32_t at, const uint8_t *data, uint32_t size)
 {
     uint32_t end = at + reference->spec.sector_bytes;
-    bool is_any = start > 0 && inode->versions[start].cut >= end;
-    for (uint32_t i = is_any ? 0 : start; i < inode->version_count; i++) {
+    for (uint32_t i = 0; i < inode->version_count; i++) {
         const struct version *version = &inode->versions[i];
         bool is_touched = version->write_start < end && version->write_end > at;
-        if ((is_any || i == start || is_touched) && memcmp(data, version->data + at, size) == 0) {
+        /* A lost truncation may still have zeroed the rest of its page. */
+        is_touched |=
+            version->cut < end && version->cut % 4096 != 0 && version->cut / 4096 == at / 4096;
+        /* Each truncation up to `start` may have cut this version's sector. */
+        for (uint32_t k = i + 1; k <= start; k++) {
+            const uint32_t cut = min_u32(inode->versions[k].cut, inode->versions[start].cut);
+            const uint32_t kept = min_u32(size, cut > at ? cut - at : 0);
+            static const uint8_t zeros[4096];
+            if (memcmp(data, version->data + at, kept) == 0 &&
+                memcmp(data + kept, zeros, size - kept) == 0) {
+                return true;
+            }
+        }
+        if ((i == start || (i > start && is_touched)) &&
+            memcmp(data, version->data + at, size) == 0) {
             return true;
         }
     }
@@ -751,4 +766,20 @@ TEST(disk_reference, short_histories)
 {
     struct spec_disk spec = plain(SPEC_DIRECTORY_ORDERED, 512);
     CHECK_EQUAL(failures_of(&spec, 4000000, 3000, 6), 0);
+}
+
+/* The reference knows no journal, so this shows that `posix` allows each content of the others. */
+TEST(disk_reference, linux_file_systems_leave_only_legal_states)
+{
+    struct reference *reference = reference_new();
+    for (uint32_t seed = 0; seed < 900; seed++) {
+        struct spec_disk traits = {0};
+        struct spec_disk spec = plain(SPEC_DIRECTORY_ORDERED, 512);
+        filesystem_apply(1 + seed % 3, &traits);
+        spec.journal = traits.journal;
+        spec.writes_in_place = traits.writes_in_place;
+        spec.name_age_ns = traits.name_age_ns;
+        CHECK(run_history(reference, &spec, seed, 30));
+    }
+    reference_free(reference);
 }

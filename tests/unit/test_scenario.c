@@ -262,7 +262,7 @@ TEST(scenario, disks_of_some_hosts_differ_from_the_default)
         const struct spec_disk *disk = spec_disk_of(&spec, node, 1);
         CHECK_EQUAL(disk->sync.a, sync_ms[node] * NS_PER_MS);
         CHECK_EQUAL(disk->capacity_bytes, capacity[node]);
-        CHECK_EQUAL(disk->is_replaced_whole, node == 2);
+        CHECK_EQUAL(disk->journal.replacement == SPEC_REPLACEMENT_ALL, node == 2);
         CHECK_EQUAL(disk->failed_sync, node == 2 ? SPEC_FAILED_DIRTY : SPEC_FAILED_CLEAN);
     }
     release();

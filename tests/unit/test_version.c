@@ -374,7 +374,7 @@ TEST(version, chaos_mesh_means_what_it_means_there_in_version_2)
 
 TEST(version, names_need_a_sync_of_the_directory_in_version_1)
 {
-    static const enum spec_directory wanted[] = {SPEC_DIRECTORY_STRICT, SPEC_DIRECTORY_ORDERED};
+    static const enum spec_directory wanted[] = {SPEC_DIRECTORY_STRICT, SPEC_DIRECTORY_JOURNAL};
     init();
     for (uint32_t version = 1; version <= 2; version++) {
         struct scenario *scenario = load(arena_printf(&arena, "squall: %u", version));

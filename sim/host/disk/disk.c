@@ -18,11 +18,7 @@
  * written becomes dirty bytes and is transferred by the next sync of that file; a truncation
  * transfers nothing. Fractions of a nanosecond are rounded up.
  *
- * Write-back. Every 5 s Linux looks for what has been dirty for 30 s and writes it (Documentation/
- * admin-guide/sysctl/vm.rst: dirty_writeback_centisecs, dirty_expire_centisecs). Here that needs no
- * event: a sync and a power loss first settle what must have been written by then. What file
- * systems do with names stands in sim/input/filesystem.c; here they are ages and rules of struct
- * spec_disk.
+ * disk_journal.c decides which names a sync saves, and what becomes durable without a sync.
  *
  * Faults. A call that a filter fails takes as long as if it had not failed and draws the same,
  * so a fault does not move the draws of later calls. A failed sync loses the data: Linux marks
@@ -41,6 +37,7 @@
 #include "sim/host/disk/disk.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/host/disk/disk_async.h"
 #include "sim/host/disk/disk_state.h"
 
@@ -66,7 +63,9 @@ struct flight {
     struct disk_inode *inode; /* referenced; NULL for all directories */
     uint64_t frontier;
     uint64_t directory_frontier;
+    uint64_t entries;     /* of the journal */
     uint64_t dirty_bytes; /* that it took over */
+    bool commits;
     bool is_used;
     uint32_t next_free;
 };
@@ -171,8 +170,7 @@ void disk_reset(struct disk *disk, const struct spec_disk *spec, struct rng rng)
 void disk_use_spec(struct disk *disk, const struct spec_disk *spec)
 {
     disk->spec = spec;
-    disk->directory.is_replaced_whole =
-        spec->is_replaced_whole && spec->directory != SPEC_DIRECTORY_STRICT;
+    disk->inodes.spec = spec;
     disk->operation_ns_min = spec->iops == 0 ? 0 : (NS_PER_S + spec->iops - 1) / spec->iops;
 }
 
@@ -281,11 +279,13 @@ static void close_handle(struct disk *disk, struct handle *handle)
     handle->generation = (handle->generation + 1) & GENERATION_MASK;
     handle->next_free = disk->handle_free;
     disk->handle_free = (uint32_t)(handle - (struct handle *)disk->handles.items);
+    disk_journal_on_close(&disk->inodes, inode);
     disk_inode_unuse(&disk->inodes, inode);
 }
 
-/* A new entry; the ticket names it. */
-static struct flight *take_flight(struct disk *disk, uint64_t *ticket)
+/* A new entry; the ticket of the call names it. */
+static struct flight *take_flight(struct disk *disk, struct disk_call *call,
+                                  struct disk_inode *inode)
 {
     uint32_t index = disk->flight_free;
     struct flight *flight = NULL;
@@ -297,8 +297,16 @@ static struct flight *take_flight(struct disk *disk, uint64_t *ticket)
         disk->flight_free = flight->next_free;
     }
     ASSERT(!flight->is_used);
-    *flight = (struct flight){.is_used = true};
-    *ticket = (uint64_t)disk->life << 32 | index;
+    const bool commits = disk_journal_begin_sync(&disk->inodes, inode, call);
+    *flight = (struct flight){.inode = inode,
+                              .directory_frontier = disk->directory.sequence,
+                              .entries = disk->inodes.journal.entries,
+                              .commits = commits,
+                              .is_used = true};
+    if (inode != NULL) {
+        disk_inode_reference(inode);
+    }
+    call->ticket = (uint64_t)disk->life << 32 | index;
     return flight;
 }
 
@@ -464,6 +472,10 @@ static void begin_write(struct disk *disk, struct disk_call *call)
         disk_inode_write(&disk->inodes, inode, call->source, size, call->offset);
         leave_trail(disk, inode, call->offset + size);
     }
+    if (size > 0 && call->is_direct) {
+        disk_inode_last(inode)->is_direct = true;
+        disk_journal_on_written(&disk->inodes, inode, disk_undo_span(disk_inode_last(inode)));
+    }
 }
 
 static void begin_truncate(struct disk *disk, struct disk_call *call)
@@ -519,11 +531,8 @@ static void begin_sync(struct disk *disk, struct disk_call *call)
         fail_sync(disk, inode);
         return;
     }
-    struct flight *flight = take_flight(disk, &call->ticket);
-    flight->inode = inode;
-    disk_inode_reference(inode);
+    struct flight *flight = take_flight(disk, call, inode);
     flight->frontier = inode->sequence - call->uncovered;
-    flight->directory_frontier = disk->directory.sequence;
     flight->dirty_bytes = bytes;
     inode->dirty_bytes -= bytes;
 }
@@ -533,14 +542,8 @@ static void begin_sync_dir(struct disk *disk, struct disk_call *call)
     const bool has_path = call->inode != NULL && call->inode != disk->directory.root;
     ask_filters(disk, call, has_path ? call->inode->label : NULL, SPEC_IO_DIRECTORY);
     call->done_ns = occupy(disk, call->done_ns, false, 0);
-    if (call->status != SQ_OK) {
-        return;
-    }
-    struct flight *flight = take_flight(disk, &call->ticket);
-    flight->directory_frontier = disk->directory.sequence;
-    flight->inode = call->inode;
-    if (call->inode != NULL) {
-        disk_inode_reference(call->inode);
+    if (call->status == SQ_OK) {
+        take_flight(disk, call, call->inode);
     }
 }
 
@@ -667,7 +670,12 @@ static void end_sync(struct disk *disk, struct disk_call *call)
         } else if (flight->inode != NULL) {
             disk_inode_settle(&disk->inodes, flight->inode, flight->frontier);
         }
-        if (flight->inode == NULL || disk->spec->directory == SPEC_DIRECTORY_ORDERED) {
+        if (flight->commits) {
+            struct disk_journal *journal = &disk->inodes.journal;
+            disk_journal_commit(journal, flight->entries);
+            /* The clock is rewound at time 0, so `began_ns` may lie ahead. */
+            journal->committed_ns =
+                max_i64(journal->committed_ns, min_i64(call->began_ns, disk->inodes.now_ns));
             disk_directory_settle(&disk->directory, flight->directory_frontier);
         } else if (disk->spec->directory == SPEC_DIRECTORY_OWN || call->method == DISK_SYNC_DIR) {
             disk_directory_settle_own(&disk->directory, flight->inode, flight->directory_frontier,
@@ -750,19 +758,6 @@ void disk_crash(struct disk *disk)
     disk->life++;
 }
 
-void disk_write_back(struct disk *disk, int64_t now_ns)
-{
-    int64_t until_ns = disk_written_until(disk, now_ns);
-    for (uint32_t i = 0; i < disk->inodes.slot_count; i++) {
-        struct disk_inode *inode = *(struct disk_inode **)vec_at(&disk->inodes.slots, i);
-        if (inode->is_live) {
-            disk_inode_write_back(&disk->inodes, inode, until_ns);
-        }
-    }
-    if (disk->spec->name_age_ns > 0) {
-        disk_directory_write_back(&disk->directory, now_ns - disk->spec->name_age_ns);
-    }
-}
 
 void disk_power_loss(struct disk *disk, int64_t now_ns)
 {

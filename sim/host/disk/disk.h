@@ -52,6 +52,8 @@ struct disk_call {
     size_t size;        /* SYNC: of the range; 0: the whole file */
     uint64_t offset; /* READ, WRITE, SYNC; TRUNCATE: new size */
     uint64_t uncovered; /* SYNC: it leaves out this many of the file's latest operations */
+    bool saves_status;  /* SYNC: it is an fsync, and not only an fdatasync */
+    bool is_direct;     /* WRITE: the device has completed it (O_DIRECT) */
     /* out, valid after disk_end */
     enum sq_status status;
     size_t got;         /* READ; WRITE: a beginning of the data, all where status is SQ_OK and no

@@ -350,13 +350,18 @@ static void push_change(struct disk_directory *directory, struct disk_change cha
         directory->change_head = 0;
     }
     change.number = directory->sequence;
-    change.made_ns = directory->inodes->now_ns;
+    const struct disk_entry entry = disk_journal_add(directory->inodes);
+    change.entry = entry.number;
+    change.made_ns = entry.made_ns;
+    change.name->parent->journaled.status = entry;
     change.name->changes++;
     if (change.to != NULL) {
         change.to->changes++;
+        change.to->parent->journaled.status = entry;
     }
     if (change.inode != NULL) {
         disk_inode_reference(change.inode);
+        disk_journal_on_name(directory->inodes, change.inode);
     }
     vec_append(&directory->changes, &change);
     directory->sequence++;
@@ -535,7 +540,9 @@ void disk_directory_rename(struct disk_directory *directory, struct disk_name *n
     if (to == name) {
         return;
     }
-    bool is_whole = to->cached != NULL && directory->is_replaced_whole;
+    if (to->cached != NULL) {
+        disk_journal_on_replace(directory->inodes, inode);
+    }
     struct disk_inode *former = keep_if_directory(to);
     directory->born++;
     uint64_t born = directory->born;
@@ -545,8 +552,7 @@ void disk_directory_rename(struct disk_directory *directory, struct disk_name *n
                                                 .to = to,
                                                 .inode = inode,
                                                 .former = former,
-                                                .born = born,
-                                                .contents = is_whole ? inode->sequence : 0});
+                                                .born = born});
     directory_set_cached(directory, name, NULL, 0);
     if (inode->children != NULL) {
         disk_directory_label_all(directory);

@@ -54,8 +54,7 @@ struct disk_change {
      * and for a directory, and is NULL otherwise. */
     struct disk_inode *former;
     uint64_t born;
-    uint64_t
-        contents; /* operations of the inode before this number are durable before the change */
+    uint64_t entry; /* its number in the journal */
     uint64_t number;
     int64_t made_ns;
     bool is_marked; /* by who goes through the changes */
@@ -73,7 +72,6 @@ struct disk_directory {
     uint32_t change_head;
     uint64_t sequence; /* changes so far: the number of the next one */
     uint64_t born;
-    bool is_replaced_whole; /* as in struct spec_disk; kept by the owner */
     bool has_tree;          /* a directory has been created */
     bool has_flat_paths;    /* a name with a slash has been created since disk_directory_adopt */
     struct disk_inode *root; /* not in the table of inodes */

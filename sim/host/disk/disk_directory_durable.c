@@ -24,9 +24,7 @@ void disk_directory_apply(struct disk_directory *directory, const struct disk_ch
         directory_set_durable(directory, change->name, NULL, 0);
         break;
     case DISK_CHANGE_RENAME:
-        if (change->contents > 0) {
-            disk_inode_settle(directory->inodes, change->inode, change->contents);
-        }
+
         directory_set_durable(directory, change->to, change->inode, change->born);
         directory_set_durable(directory, change->name, NULL, 0);
         break;
@@ -53,6 +51,7 @@ void disk_directory_settle(struct disk_directory *directory, uint64_t frontier)
         if (change->number >= frontier) {
             return;
         }
+        disk_journal_commit(&directory->inodes->journal, change->entry);
         disk_directory_apply(directory, change);
         directory_release_change(directory, change);
         directory->change_head++;

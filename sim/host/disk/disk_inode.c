@@ -95,6 +95,7 @@ void disk_inode_table_reset(struct disk_inode_table *table)
     table->free = NULL;
     table->slot_count = 0;
     table->serial = DISK_ROOT_SERIAL;
+    table->journal = (struct disk_journal){0};
     table->epoch = FIRST_EPOCH;
 }
 
@@ -121,6 +122,7 @@ struct disk_inode *disk_inode_new(struct disk_inode_table *table, const char *la
     inode->undo = undo;
     inode->is_live = true;
     inode->serial = ++table->serial;
+    inode->journaled.layout = disk_journal_add(table);
     inode->attributes.mode = S_IFREG | 0644;
     disk_inode_relabel(inode, label);
     return inode;
@@ -292,6 +294,7 @@ void disk_inode_write(struct disk_inode_table *table, struct disk_inode *inode, 
     struct disk_undo *undo = inode_push_undo(table, inode, DISK_UNDO_WRITE, saved_left, 0);
     undo->offset = offset;
     undo->length = (uint32_t)size;
+    disk_journal_on_write(table, inode);
     inode_reserve_pages(table, inode, pages_up_to(end));
     const uint8_t *from = source;
     uint8_t *saved = undo->payload;
@@ -336,6 +339,9 @@ void disk_inode_truncate(struct disk_inode_table *table, struct disk_inode *inod
     struct disk_undo *undo = inode_push_undo(table, inode, DISK_UNDO_TRUNCATE, saved, page_count);
     undo->offset = size;
     undo->length = 0;
+    inode->journaled.layout = disk_journal_add(table);
+    inode->journaled.was_emptied |= size == 0;
+    disk_journal_on_layout(inode);
     if (partial != NULL) {
         uint8_t *tail = partial->data + size % DISK_PAGE_BYTES;
         memcpy(undo->payload, tail, saved);

@@ -8,6 +8,7 @@
 #define SQUALL_SIM_DISK_INODE_H
 
 #include "sim/base/vec.h"
+#include "sim/host/disk/disk_journal.h"
 #include "sim/host/disk/disk_pool.h"
 
 #include <stdbool.h>
@@ -28,7 +29,7 @@ enum disk_undo_kind {
     DISK_UNDO_SYNCED, /* changes nothing: these pages reached the medium, as they were then */
 };
 
-/* What a power loss makes of an operation; private to disk_power. */
+/* What a power loss makes of an operation; private to disk_fate. */
 enum disk_fate {
     DISK_FATE_LOST,
     DISK_FATE_WHOLE,
@@ -51,8 +52,14 @@ struct disk_undo {
     uint32_t page_count;
     uint32_t size_bytes;     /* of this record; a multiple of 8 */
     uint32_t previous_bytes; /* size of the record before it, if there still is one */
-    uint16_t kind;           /* enum disk_undo_kind */
-    uint16_t fate;           /* enum disk_fate */
+    uint32_t in_old_pages;   /* of a write: its bytes up to the last page that had data before */
+    uint64_t follows;        /* the journal's latest entry when it was made */
+    uint64_t saved_by;       /* the entry whose commit makes it durable; 0: there is none */
+    uint32_t eligible;       /* in a power loss: how many of a write's first bytes can survive */
+    uint8_t kind;            /* enum disk_undo_kind */
+    uint8_t fate;            /* enum disk_fate */
+    bool is_entry;  /* it is itself the entry `saved_by`: a truncation, or a page of a hole */
+    bool is_direct; /* O_DIRECT */
     uint8_t payload[];
 };
 
@@ -111,6 +118,7 @@ struct disk_inode {
     bool is_live;
     uint64_t sequence;    /* operations so far; the last undo_count of them are unsynced */
     uint64_t dirty_bytes; /* written since a sync last began */
+    struct disk_journaled journaled;
     struct disk_inode *next_free;
     uint64_t serial; /* the inode number that programs see; never reused in a run */
     struct disk_attributes attributes;
@@ -137,6 +145,8 @@ struct disk_inode_table {
     uint64_t epoch; /* pages with this epoch are in the page cache */
     int64_t now_ns; /* kept by the owner */
     uint64_t serial; /* of the newest inode */
+    const struct spec_disk *spec; /* kept by the owner */
+    struct disk_journal journal;
 };
 
 void disk_inode_table_init(struct disk_inode_table *table, struct disk_pool *pool);
@@ -261,6 +271,24 @@ static inline struct disk_undo *disk_inode_first(const struct disk_inode *inode)
 static inline struct disk_undo *disk_undo_next(struct disk_undo *undo)
 {
     return (struct disk_undo *)(void *)((uint8_t *)undo + undo->size_bytes);
+}
+
+static inline struct disk_span disk_undo_span(const struct disk_undo *undo)
+{
+    return (struct disk_span){undo->offset, undo->offset + undo->length};
+}
+
+/* The whole pages that hold a range. */
+static inline struct disk_span disk_pages_around(uint64_t offset, uint64_t size)
+{
+    const uint64_t beyond = offset + size + DISK_PAGE_BYTES - 1;
+    return (struct disk_span){offset - offset % DISK_PAGE_BYTES, beyond - beyond % DISK_PAGE_BYTES};
+}
+
+/* The inode of a slot, which may be free. */
+static inline struct disk_inode *disk_inode_at(const struct disk_inode_table *table, uint32_t slot)
+{
+    return *(struct disk_inode **)vec_at(&table->slots, slot);
 }
 
 #endif

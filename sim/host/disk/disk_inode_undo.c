@@ -90,13 +90,14 @@ struct disk_undo *inode_push_undo(struct disk_inode_table *table, struct disk_in
     }
     struct disk_undo *undo =
         (struct disk_undo *)(void *)((uint8_t *)inode->undo.data + inode->undo_tail);
-    undo->old_size = inode->size;
-    undo->saved = (uint32_t)saved;
-    undo->page_count = (uint32_t)page_count;
-    undo->size_bytes = (uint32_t)size;
-    undo->previous_bytes = inode->undo_last;
-    undo->kind = (uint16_t)kind;
-    undo->made_ns = table->now_ns;
+    *undo = (struct disk_undo){.old_size = inode->size,
+                               .made_ns = table->now_ns,
+                               .saved = (uint32_t)saved,
+                               .page_count = (uint32_t)page_count,
+                               .size_bytes = (uint32_t)size,
+                               .previous_bytes = inode->undo_last,
+                               .follows = table->journal.entries,
+                               .kind = (uint8_t)kind};
     inode->undo_tail += size;
     inode->undo_last = (uint32_t)size;
     inode->undo_count++;
@@ -158,7 +159,7 @@ static void undo_write(struct disk_inode_table *table, struct disk_inode *inode,
                        const struct disk_undo *undo)
 {
     uint64_t offset = undo->offset;
-    size_t left = undo->length;
+    size_t left = undo->in_old_pages;
     size_t saved_left = undo->saved;
     const uint8_t *saved = undo->payload;
     while (left > 0) {
@@ -172,7 +173,11 @@ static void undo_write(struct disk_inode_table *table, struct disk_inode *inode,
         left -= part.size;
         offset += part.size;
     }
-    ASSERT(saved_left == 0);
+    if (undo->in_old_pages < undo->length) { /* these pages count as never written again */
+        const struct disk_span pages = disk_pages_around(offset, undo->length - undo->in_old_pages);
+        disk_inode_deallocate(table, inode, pages.start, pages.end - pages.start);
+        disk_inode_allocate(table, inode, pages.start, pages.end - pages.start);
+    }
 }
 
 void inode_reserve_pages(struct disk_inode_table *table, struct disk_inode *inode, uint64_t limit)

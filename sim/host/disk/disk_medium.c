@@ -12,7 +12,7 @@
 static bool has_reached(const struct disk *disk, int64_t now_ns, const struct disk_inode *inode,
                         uint64_t count)
 {
-    const int64_t until_ns = disk_written_until(disk, now_ns);
+    const int64_t until_ns = disk_journal_safe_until(disk, now_ns);
     uint64_t reached = inode->sequence - inode->undo_count;
     struct disk_undo *undo = disk_inode_first(inode);
     while (reached < count && reached < inode->sequence && undo->made_ns <= until_ns) {

@@ -5,10 +5,9 @@
  * that depend on one write overtaking another (Pillai et al., "All File Systems Are Not Created
  * Equal", OSDI 2014; Zheng et al., "Torturing Databases for Fun and Profit", OSDI 2014).
  *
- * Contents, subset. Every operation is lost (one half), whole, or torn (one quarter each). A
- * torn write keeps each of its sectors by a coin of its own; whether the new size of the file
- * arrived with them is one more coin. A sector is the unit in which the medium changes, and what
- * reaches it is the page cache at that moment: a sector that one write put there holds all
+ * Contents, subset. Every operation is lost (one half), whole, or torn (one quarter each), as far
+ * as the file system allows (disk_fate.c). A sector is the unit in which the medium changes, and
+ * what reaches it is the page cache at that moment: a sector that one write put there holds all
  * earlier writes to the same sector too, also those that are otherwise lost. So a sector always
  * holds a state that the page cache had, never a mixture that no device could make. To know
  * those states the operations are undone one by one from the last: before one is undone, its
@@ -18,14 +17,12 @@
  * A truncation that survives decides everything behind the new end: whatever older operations
  * put there is gone. That is one number, the lowest such end seen so far.
  *
- * The order of operations is otherwise not kept, not even between a truncation and a write:
- * POSIX promises none before a sync. Sizes are folded forward over the survivors. The part of a
- * file that lies behind its end is zero afterwards.
+ * Sizes are folded forward over the survivors. The part of a file that lies behind its end is zero
+ * afterwards.
  *
- * Directory, subset. With a journal a prefix of the changes survives, and with a rename over an old
- * file, where the file system sees to it, the data of the new one. Without, any subset in which a
- * change is lost when an earlier one of the same name is; a rename has two names and survives for
- * both or for neither. Else contents and names are independent of each other.
+ * Directory, subset. With a journal a prefix of the changes and truncations survives. Without, any
+ * subset in which a change is lost when an earlier one of the same name is; a rename has two names
+ * and survives for both or for neither.
  *
  * Every state. A subset of n operations can be any of 2^n, and more with torn ones. Those that are
  * numbered have at most one operation that fares other than the rest: nothing survives, everything
@@ -42,6 +39,8 @@
 #include "sim/host/disk/disk_power.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
+#include "sim/host/disk/disk_fate.h"
 
 #include <string.h>
 
@@ -61,6 +60,7 @@ struct disk_choice {
     enum disk_fate odd;
     uint64_t operation; /* that is odd, in order of inodes and age */
     uint32_t names;     /* the first change that is lost; the number of them: none */
+    uint64_t first_lost; /* entry of the journal; UINT64_MAX: none */
 };
 
 /* The power loss of one inode. */
@@ -71,6 +71,7 @@ struct loss {
     uint32_t sector_bytes;
     uint64_t cut; /* from here on everything is decided */
     bool keeps_only_synced;
+    uint64_t size; /* of the file afterwards */
 };
 
 static_assert(DISK_PAGE_BYTES / 512 <= 32, "one bit for every sector of a page");
@@ -79,6 +80,7 @@ void disk_power_init(struct disk_power *power)
 {
     ASSERT(power != NULL);
     map_init(&power->by_page);
+    vec_init(&power->entries, sizeof(uint64_t), UINT32_MAX);
     vec_init(&power->patches, sizeof(struct disk_patch), PATCHES_MAX);
 }
 
@@ -86,45 +88,14 @@ void disk_power_release(struct disk_power *power)
 {
     ASSERT(power != NULL);
     map_release(&power->by_page);
+    vec_release(&power->entries);
     vec_release(&power->patches);
 }
 
 /* ------------------------------------------------------------------------------------------------
  * fates */
 
-/* Did the sector number `ordinal` of the operation reach the medium? */
-static bool is_kept(const struct disk_undo *undo, uint64_t ordinal)
-{
-    switch ((enum disk_fate)undo->fate) {
-    case DISK_FATE_LOST:
-        return false;
-    case DISK_FATE_WHOLE:
-        return true;
-    case DISK_FATE_TORN:
-        return ((rng_at(undo->draw, ordinal / 64) >> (ordinal % 64)) & 1) != 0;
-    }
-    UNREACHABLE();
-}
 
-/* How far the file reaches after the write, if it reached less before; 0 for nothing. */
-static uint64_t reach_of(const struct disk_undo *undo, uint32_t sector_bytes)
-{
-    uint64_t end = undo->offset + undo->length;
-    bool is_size_kept = ((undo->draw >> 2) & 1) != 0;
-    if (undo->fate == DISK_FATE_LOST) {
-        return 0;
-    }
-    if (undo->fate == DISK_FATE_WHOLE || is_size_kept) {
-        return end;
-    }
-    uint64_t first = undo->offset / sector_bytes;
-    for (uint64_t sector = (end - 1) / sector_bytes + 1; sector > first; sector--) {
-        if (is_kept(undo, sector - 1 - first)) {
-            return sector * sector_bytes < end ? sector * sector_bytes : end;
-        }
-    }
-    return 0;
-}
 
 static enum disk_fate fate_of(struct disk_power *power, uint64_t draw)
 {
@@ -172,28 +143,44 @@ static void discard_last(const struct loss *loss, bool is_torn)
     }
 }
 
+/* XFS writes appended data before it logs a truncation (xfs_setattr_size). Returns how many
+ * operations precede the last such truncation that survives. */
+static uint32_t count_flushed(const struct loss *loss)
+{
+    const bool flushes = loss->inodes->spec->journal.growth == SPEC_GROWTH_AFTER_ITS_DATA;
+    struct disk_undo *undo = disk_inode_first(loss->inode);
+    uint32_t count = 0;
+    for (uint32_t i = 0; flushes && i < loss->inode->undo_count; i++, undo = disk_undo_next(undo)) {
+        if (undo->kind == DISK_UNDO_TRUNCATE && undo->saved_by <= loss->inodes->journal.durable) {
+            count = i;
+        }
+    }
+    return count;
+}
+
 /* Draws the fates, one draw an operation, oldest first; the result is the size of the file
  * afterwards. */
 static uint64_t draw_fates(const struct loss *loss, struct rng *rng)
 {
     struct disk_undo *undo = disk_inode_first(loss->inode);
-    uint64_t size = undo->old_size;
+    struct disk_fates fates = {.table = loss->inodes,
+                               .inode = loss->inode,
+                               .first_lost = loss->power->first_lost,
+                               .size = undo->old_size};
+    fates.is_random = !loss->keeps_only_synced && loss->power->choice == NULL;
+    const uint32_t flushed = count_flushed(loss);
     for (uint32_t left = loss->inode->undo_count; left > 0; left--) {
         undo->draw = rng_u64(rng);
         const enum disk_fate fate = fate_of(loss->power, undo->draw);
-        const bool is_whole = undo->kind == DISK_UNDO_SYNCED || is_spared(loss, undo, left);
-        undo->fate = (uint16_t)(is_whole                  ? DISK_FATE_WHOLE
-                                : loss->keeps_only_synced ? DISK_FATE_LOST
-                                                          : fate);
-        if (undo->kind == DISK_UNDO_TRUNCATE) {
-            size = undo->fate == DISK_FATE_LOST ? size : undo->offset;
+        const bool is_flushed = fates.count < flushed && disk_undo_span(undo).end > undo->old_size;
+        if (undo->kind == DISK_UNDO_SYNCED || is_flushed || is_spared(loss, undo, left)) {
+            disk_fate_spare(&fates, undo);
         } else {
-            uint64_t reach = reach_of(undo, loss->sector_bytes);
-            size = reach > size ? reach : size;
+            disk_fate_decide(&fates, undo, loss->keeps_only_synced ? DISK_FATE_LOST : fate);
         }
         undo = disk_undo_next(undo);
     }
-    return size;
+    return fates.size;
 }
 
 /* ------------------------------------------------------------------------------------------------
@@ -228,32 +215,33 @@ static void decide_sector(const struct loss *loss, uint64_t sector)
     }
     patch->decided |= bit;
     const struct disk_page *page = disk_inode_page(loss->inode, patch->index);
-    disk_inode_page_bytes(page, patch->page->data + at, at, loss->sector_bytes);
+    memset(patch->page->data + at, 0, loss->sector_bytes);
+    disk_inode_page_bytes(page, patch->page->data + at, at,
+                          min_u64(loss->sector_bytes, loss->cut - offset));
 }
 
-/* Copies aside what the last operation, which is about to be undone, put on the medium. */
-static void decide(struct loss *loss, const struct disk_undo *undo)
+/* Copies aside what the last operation, which is about to be undone, put on the medium. Returns
+ * true if that is any data. */
+static bool decide(struct loss *loss, const struct disk_undo *undo)
 {
-    if (undo->fate == DISK_FATE_LOST) {
-        return;
-    }
-    uint64_t first = undo->offset / loss->sector_bytes;
-    if (undo->kind == DISK_UNDO_TRUNCATE) {
-        if (undo->offset < loss->cut) {
-            bool is_inside = undo->offset % loss->sector_bytes != 0;
-            if (is_inside) {
-                decide_sector(loss, first);
+
+    const struct disk_span pages = disk_pages_around(undo->offset, undo->eligible);
+    bool has_data = false;
+    for (uint64_t at = pages.start; at < pages.end; at += DISK_PAGE_BYTES) {
+        const uint64_t index = at / DISK_PAGE_BYTES;
+        const uint32_t sectors = disk_fate_sectors(loss->inodes->spec, undo, index,
+                                                   map_find(&loss->power->by_page, index) != NULL);
+        for (uint32_t i = 0; i < DISK_PAGE_BYTES / loss->sector_bytes; i++) {
+            if ((sectors >> i & 1) != 0) {
+                decide_sector(loss, at / loss->sector_bytes + i);
             }
-            loss->cut = (first + (is_inside ? 1 : 0)) * loss->sector_bytes;
         }
-        return;
+        has_data |= sectors != 0;
     }
-    uint64_t last = (undo->offset + undo->length - 1) / loss->sector_bytes;
-    for (uint64_t sector = first; sector <= last; sector++) {
-        if (is_kept(undo, sector - first)) {
-            decide_sector(loss, sector);
-        }
+    if (undo->kind == DISK_UNDO_TRUNCATE && undo->fate == DISK_FATE_WHOLE) {
+        loss->cut = min_u64(loss->cut, undo->offset);
     }
+    return has_data;
 }
 
 /* After `decide`: is a part of the operation missing from the medium? A later write to the same
@@ -261,7 +249,13 @@ static void decide(struct loss *loss, const struct disk_undo *undo)
 static bool is_discarded(const struct loss *loss, const struct disk_undo *undo)
 {
     if (undo->kind == DISK_UNDO_TRUNCATE) {
-        return undo->fate == DISK_FATE_LOST;
+        return undo->fate != DISK_FATE_WHOLE;
+    }
+    if (undo->offset >= loss->cut) {
+        return false;
+    }
+    if (loss->cut == UINT64_MAX && disk_undo_span(undo).end > loss->size) {
+        return true;
     }
     for (uint64_t offset = undo->offset - undo->offset % loss->sector_bytes;
          offset < undo->offset + undo->length && offset < loss->cut; offset += loss->sector_bytes) {
@@ -296,13 +290,15 @@ static void lay_patches(const struct loss *loss)
 static void lose_some(struct loss *loss, struct rng *rng)
 {
     struct disk_inode *inode = loss->inode;
-    uint64_t size = draw_fates(loss, rng);
-    ASSERT(size <= DISK_FILE_BYTES_MAX);
+    loss->size = draw_fates(loss, rng);
+    ASSERT(loss->size <= DISK_FILE_BYTES_MAX);
     for (struct disk_undo *undo; (undo = disk_inode_last(inode)) != NULL;) {
-        decide(loss, undo);
+        const bool has_data = decide(loss, undo);
         if (is_discarded(loss, undo)) {
-            discard_last(loss,
-                         undo->kind == DISK_UNDO_WRITE && reach_of(undo, loss->sector_bytes) > 0);
+            const bool has_grown =
+                undo->kind == DISK_UNDO_WRITE && undo->offset >= undo->old_size &&
+                (undo->fate == DISK_FATE_TORN || disk_undo_span(undo).end >= loss->size);
+            discard_last(loss, (has_data || has_grown) && undo->offset < loss->size);
         }
         disk_inode_undo_last(loss->inodes, inode);
     }
@@ -311,7 +307,7 @@ static void lose_some(struct loss *loss, struct rng *rng)
         disk_inode_cut(loss->inodes, inode, loss->cut);
     }
     lay_patches(loss);
-    inode->size = size;
+    inode->size = loss->size;
 }
 
 static bool is_exposed(const struct disk_inode *inode)
@@ -329,16 +325,16 @@ static void lose_contents(struct disk_power *power, struct disk_inode_table *ino
             continue;
         }
         inode->dirty_bytes = 0;
-        struct loss loss = {power,      inodes,
-                            inode,      spec->sector_bytes,
-                            UINT64_MAX, survival == SPEC_SURVIVAL_NOTHING};
+        struct loss loss = {
+            power, inodes, inode, spec->sector_bytes, UINT64_MAX, survival == SPEC_SURVIVAL_NOTHING,
+            0};
         if (survival == SPEC_SURVIVAL_EVERYTHING) {
             disk_inode_settle(inodes, inode, inode->sequence);
         } else if ((survival == SPEC_SURVIVAL_SUBSET && inode->undo_count > 0) ||
                    disk_inode_last_synced(inode) > 0) {
             lose_some(&loss, rng);
-        } else if (has_spared(&loss)) {
-            struct rng unused = *rng; /* without the watch, nothing would be drawn */
+        } else if ((spec->journal.exists && inode->undo_count > 0) || has_spared(&loss)) {
+            struct rng unused = *rng; /* nothing is left to chance */
             lose_some(&loss, &unused);
         }
         while (inode->undo_count > 0) {
@@ -347,6 +343,7 @@ static void lose_contents(struct disk_power *power, struct disk_inode_table *ino
         }
         disk_inode_lay_stale(inodes, inode);
         disk_inode_cut(inodes, inode, inode->size);
+        inode->journaled = (struct disk_journaled){0};
     }
     inodes->epoch++;
 }
@@ -391,15 +388,49 @@ static void lose_some_changes(struct disk_power *power, struct disk_directory *d
     }
 }
 
-/* A prefix of all changes. */
-static void lose_last_changes(const struct disk_power *power, struct disk_directory *directory,
+/* Lists the journal's pending names, truncations, holes and written blocks in `power->entries`. */
+static void list_entries(struct disk_power *power, const struct disk_directory *directory)
+{
+    const struct disk_inode_table *inodes = directory->inodes;
+    vec_clear(&power->entries);
+    for (uint32_t i = 0; i < disk_directory_pending(directory); i++) {
+        vec_append(&power->entries, &disk_directory_change(directory, i)->entry);
+    }
+    for (uint32_t i = 0; inodes->spec->journal.exists && i < inodes->slot_count; i++) {
+        const struct disk_inode *inode = disk_inode_at(inodes, i);
+        uint64_t latest = inodes->journal.durable;
+        struct disk_undo *undo = NULL;
+        for (uint32_t k = 0; is_exposed(inode) && k < inode->undo_count; k++) {
+            undo = k == 0 ? disk_inode_first(inode) : disk_undo_next(undo);
+            const bool maps_blocks =
+                undo->in_old_pages < undo->length || !inodes->spec->writes_in_place;
+            if ((undo->is_entry || maps_blocks) && undo->saved_by > latest) {
+                latest = undo->saved_by;
+                vec_append(&power->entries, &latest);
+            }
+        }
+    }
+}
+
+/* Commits a prefix of the journal. */
+static void lose_last_entries(struct disk_power *power, struct disk_directory *directory,
                               struct rng *rng)
 {
-    uint32_t pending = disk_directory_pending(directory);
-    uint32_t left = (uint32_t)rng_below(rng, (uint64_t)pending + 1);
-    left = power->choice != NULL ? power->choice->names : left;
-    disk_directory_settle(directory, left < pending ? disk_directory_change(directory, left)->number
-                                                    : directory->sequence);
+    list_entries(power, directory);
+    const uint64_t *entries = power->entries.items;
+    const uint64_t drawn = rng_below(rng, (uint64_t)power->entries.count + 1);
+    power->first_lost = power->choice != NULL          ? power->choice->first_lost
+                        : drawn < power->entries.count ? entries[drawn]
+                                                       : UINT64_MAX;
+    for (uint32_t i = 0; i < power->entries.count; i++) {
+        if (entries[i] < power->first_lost) {
+            disk_journal_commit(&directory->inodes->journal, entries[i]);
+        }
+    }
+    while (disk_directory_pending(directory) > 0 &&
+           disk_directory_change(directory, 0)->entry < power->first_lost) {
+        disk_directory_settle(directory, disk_directory_change(directory, 0)->number + 1);
+    }
 }
 
 /* Shows the lost changes to the watch, and applies those that it spares. No later change of the
@@ -414,7 +445,6 @@ static void watch_changes(struct disk_watch *watch, struct disk_directory *direc
             continue;
         }
         if (watch->spares(watch, &operation)) {
-            change->contents = 0; /* they have been decided */
             disk_directory_apply(directory, change);
         } else {
             watch->on_lost(watch, &operation);
@@ -456,20 +486,24 @@ static bool may_tear(const struct disk_undo *undo, uint32_t sector_bytes)
 }
 
 static void number_inode(struct numbering *numbering, struct disk_inode *inode,
-                         struct disk_choice choice, bool is_only, uint32_t sector_bytes)
+                         struct disk_choice choice, bool is_only,
+                         const struct disk_inode_table *inodes)
 {
+    const uint64_t durable = inodes->spec->journal.exists ? inodes->journal.durable : UINT64_MAX;
     struct disk_undo *undo = inode->undo_count > 0 ? disk_inode_first(inode) : NULL;
     for (uint32_t left = inode->undo_count; left > 0; left--, choice.operation++) {
         choice.rest = DISK_FATE_WHOLE;
         choice.odd = DISK_FATE_LOST;
+        choice.first_lost = undo->saved_by > durable ? undo->saved_by : UINT64_MAX;
         if (!is_only || choice.names > 0) {
             number(numbering, choice);
         }
-        if (may_tear(undo, sector_bytes)) {
+        if (may_tear(undo, inodes->spec->sector_bytes)) {
             choice.odd = DISK_FATE_TORN;
             number(numbering, choice);
         }
         if (!is_only) {
+            choice.first_lost = UINT64_MAX;
             choice.rest = DISK_FATE_LOST;
             choice.odd = DISK_FATE_WHOLE;
             number(numbering, choice);
@@ -487,7 +521,7 @@ static void number_all(struct numbering *numbering, const struct disk_inode_tabl
     for (uint32_t i = 0; i < inodes->slot_count; i++) {
         struct disk_inode *inode = *(struct disk_inode **)vec_at(&inodes->slots, i);
         if (is_exposed(inode)) {
-            number_inode(numbering, inode, choice, operations == 1, spec->sector_bytes);
+            number_inode(numbering, inode, choice, operations == 1, inodes);
             choice.operation += inode->undo_count;
         }
     }
@@ -496,7 +530,10 @@ static void number_all(struct numbering *numbering, const struct disk_inode_tabl
     const bool is_nothing = operations == 0 && (is_journalled || names == 1);
     for (uint32_t i = is_nothing ? 1 : 0; i < names; i++) {
         number(numbering,
-               (struct disk_choice){.rest = DISK_FATE_WHOLE, .operation = UINT64_MAX, .names = i});
+               (struct disk_choice){.rest = DISK_FATE_WHOLE,
+                                    .operation = UINT64_MAX,
+                                    .names = i,
+                                    .first_lost = disk_directory_change(directory, i)->entry});
     }
 }
 
@@ -524,6 +561,7 @@ void disk_power_lose(struct disk_power *power, struct disk_inode_table *inodes,
     struct numbering numbering = {.wanted = power->state - 2};
     power->choice = NULL;
     power->operation = 0;
+    power->first_lost = inodes->journal.durable + 1;
     power->had_unsynced = count_operations(inodes) > 0 || disk_directory_pending(directory) > 0;
     power->has_discarded = false;
     if (survival == SPEC_SURVIVAL_CHOSEN && power->state < 2) {
@@ -539,8 +577,7 @@ void disk_power_lose(struct disk_power *power, struct disk_inode_table *inodes,
     if (survival == SPEC_SURVIVAL_EVERYTHING) {
         disk_directory_settle(directory, directory->sequence);
     } else if (survival == SPEC_SURVIVAL_SUBSET && is_journalled) {
-        lose_last_changes(power, directory,
-                          rng); /* before contents, which may become durable with it */
+        lose_last_entries(power, directory, rng);
     }
     lose_contents(power, inodes, spec, survival, rng);
     if (survival == SPEC_SURVIVAL_SUBSET && !is_journalled) {
@@ -552,6 +589,7 @@ void disk_power_lose(struct disk_power *power, struct disk_inode_table *inodes,
         watch_changes(power->watch, directory, survival == SPEC_SURVIVAL_SUBSET && !is_journalled);
     }
     disk_directory_revert(directory);
+    directory->root->journaled = (struct disk_journaled){0};
     power->choice = NULL;
     ASSERT(disk_directory_pending(directory) == 0);
 }

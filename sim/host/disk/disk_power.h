@@ -13,9 +13,11 @@ struct disk_choice;
 struct disk_power {
     struct map by_page;               /* index of a page -> index in patches */
     struct vec patches;               /* struct disk_patch */
+    struct vec entries;               /* uint64_t: those of the journal that can be lost */
     uint64_t state;                   /* SPEC_SURVIVAL_CHOSEN: below disk_power_states */
     const struct disk_choice *choice; /* what that means; NULL: chance decides */
     uint64_t operation;               /* the next to be decided */
+    uint64_t first_lost;              /* entry of the journal; UINT64_MAX: none */
     bool had_unsynced;                /* at the last power loss */
     bool has_discarded;               /* some of that */
     struct disk_watch *watch;         /* NULL: none */

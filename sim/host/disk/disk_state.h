@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The state of a simulated disk. It is private to disk.c and disk_medium.c. */
+ * The state of a simulated disk. It is private to the files of the disk. */
 #ifndef SQUALL_SIM_DISK_STATE_H
 #define SQUALL_SIM_DISK_STATE_H
 
@@ -46,6 +46,12 @@ static inline int64_t disk_written_until(const struct disk *disk, int64_t now_ns
 {
     int64_t age_ns = disk->spec->data_age_ns;
     return age_ns == 0 || now_ns < age_ns ? -1 : now_ns - now_ns % DISK_WRITE_BACK_NS - age_ns;
+}
+
+/* How long data that have been written back can wait for a commit. */
+static inline int64_t disk_commit_delay_ns(const struct disk *disk)
+{
+    return disk->spec->journal.exists ? disk->spec->name_age_ns : 0;
 }
 
 #endif

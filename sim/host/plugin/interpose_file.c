@@ -163,7 +163,7 @@ int call_fcntl(int descriptor, int command, ...)
 
 static uint32_t write_flags(int flags)
 {
-    return ((flags & (RWF_DSYNC | RWF_SYNC)) != 0 ? O_DSYNC : 0) |
+    return ((flags & RWF_DSYNC) != 0 ? O_DSYNC : 0) | ((flags & RWF_SYNC) != 0 ? O_SYNC : 0) |
            ((flags & RWF_APPEND) != 0 ? O_APPEND : 0);
 }
 
@@ -298,7 +298,7 @@ int call_fdatasync(int descriptor)
     if (env == NULL) {
         return (int)syscall(SYS_fdatasync, descriptor);
     }
-    const struct fs_call call = {.op = FS_SYNC};
+    const struct fs_call call = {.op = FS_SYNC, .flags = O_DSYNC};
     return (int)posix_files_result(posix_files_call(env, descriptor, call));
 }
 

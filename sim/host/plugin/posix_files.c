@@ -130,7 +130,7 @@ int64_t posix_files_call_both(struct sq_env *env, const int at[2], struct fs_cal
     if (call.op == FS_OPEN || (call.op == FS_MAKE && !S_ISLNK(call.mode))) {
         call.mode &= ~files_of(env)->umask;
     } else if (call.op == FS_COPY) {
-        call.flags = (uint32_t)find(env, at[1])->flags & (O_APPEND | O_DSYNC);
+        call.flags = (uint32_t)find(env, at[1])->flags & (O_APPEND | O_SYNC);
     }
     return fs_call(env, &call);
 }
@@ -314,7 +314,7 @@ static ssize_t transfer(struct sq_env *env, struct open_file *file, struct fs_ca
 {
     if (file->kind == KIND_DISK) {
         call->file = file->file;
-        call->flags |= (uint32_t)file->flags & (O_APPEND | O_DSYNC | O_DIRECT);
+        call->flags |= (uint32_t)file->flags & (O_APPEND | O_SYNC | O_DIRECT);
         return fs_call(env, call);
     }
     if ((file->flags & O_ACCMODE) == (call->op == FS_READ ? O_WRONLY : O_RDONLY)) {

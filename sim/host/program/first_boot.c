@@ -108,11 +108,12 @@ bool first_boot_is_at_risk(const struct node *node)
 void first_boot_on_power_loss(struct node *node, const struct spec_fault *fault)
 {
     const struct spec_disk *disk = node->disk->spec;
-    const int64_t now_ns = world_now(node->world);
+    const int64_t committed_ns =
+        max_i64(world_now(node->world) - disk_commit_delay_ns(node->disk), 0);
     const int64_t settle_ns = spec_program_of(node->group)->settle_ns;
     /* What is still unsynced at time 0 ages from then on (startup.c). */
     if (disk->data_age_ns > 0 && disk->name_age_ns > 0 &&
-        is_young(node, max_i64(now_ns, settle_ns)) && !first_boot_is_cached(node) &&
+        is_young(node, max_i64(committed_ns, settle_ns)) && !first_boot_is_cached(node) &&
         disk_has_discarded(node->disk)) {
         lifecycle_on_early_loss(node);
     }
@@ -121,7 +122,7 @@ void first_boot_on_power_loss(struct node *node, const struct spec_fault *fault)
     }
     const enum startup_unsynced unsynced = node->world->images[node->index]->unsynced;
     const bool is_random = fault->mixed != NULL || fault->is_swarm;
-    if (is_young(node, now_ns + settle_ns) &&
+    if (is_young(node, committed_ns + settle_ns) &&
         (unsynced == STARTUP_UNSYNCED_VITAL || (unsynced == STARTUP_UNSYNCED_SOME && !is_random))) {
         program_interfere(&node->env, INTERFERENCE_CACHED_FIRST_BOOT,
                           "an early power loss could not discard the unsynced data of a cached "

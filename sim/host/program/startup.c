@@ -456,25 +456,15 @@ static struct sq_observer relay_for(struct startup *startup)
 /* -------------------------------------------------------------------------------- rewinding */
 
 /* Unsynced changes count as made at time 0, which only postpones their writeback. After
- * `system.settle`, those that are old enough are written back first. */
+ * `system.settle`, those that are old enough are written back and committed first. */
 static void rewind_disk(const struct world *world, struct disk *disk, int64_t ns)
 {
     if (world->startup->is_settling) {
+        disk->inodes.journal.committed_ns = ns;
         disk_write_back(disk, ns);
     }
     rewind_instant(&disk->free_at_ns, ns);
-    disk->inodes.now_ns = 0;
-    for (uint32_t i = 0; i < disk->inodes.slot_count; i++) {
-        const struct disk_inode *inode = *(struct disk_inode **)vec_at(&disk->inodes.slots, i);
-        struct disk_undo *undo = NULL;
-        for (uint32_t k = 0; inode->is_live && k < inode->undo_count; k++) {
-            undo = k == 0 ? disk_inode_first(inode) : disk_undo_next(undo);
-            undo->made_ns = 0;
-        }
-    }
-    for (uint32_t i = 0; i < disk_directory_pending(&disk->directory); i++) {
-        disk_directory_change(&disk->directory, i)->made_ns = 0;
-    }
+    disk_journal_rewind(disk, ns);
 }
 
 static void rewind_node(struct node *node, int64_t ns)

@@ -80,7 +80,7 @@
          .description =                                                                            \
              "Simulated file system, which determines the data that survives a power loss. The "   \
              "file systems differ in how they treat a failed fsync, a rename, a new file, and "    \
-             "data left unsynced for 30s. See 'squall explain filesystem'",                        \
+             "data that stays unsynced. See 'squall explain filesystem'",                          \
          .example = "xfs"},                                                                        \
         {.name = "directory",                                                                      \
          .type = SCHEMA_CHOICE,                                                                    \
@@ -91,7 +91,7 @@
              "becomes durable by the rules of the disk's file system, such as ext4.\n      With "  \
              "'strict', a file name is durable after an fsync of its directory, as POSIX "         \
              "specifies.\n      With 'ordered', a file name is durable after the next fsync of "   \
-             "any file, as in a journaling file system",                                           \
+             "any file, which is more than ext4 promises",                                         \
          .example = "strict"},                                                                     \
         {.name = "failedSync",                                                                     \
          .type = SCHEMA_CHOICE,                                                                    \
@@ -141,7 +141,7 @@ static const struct schema_key disk_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = FILESYSTEMS,
      .description = "File systems to test. Consecutive seeds take turns with them, and each run "
-                    "uses one file system on all disks. The summary gives the failures for each",
+                    "uses one file system on all disks. --details gives the failures for each",
      .example = "[ext4, xfs, btrfs, posix]"},
 };
 const struct schema_object disk_object = OBJECT("disk", disk_keys);
@@ -155,7 +155,7 @@ static void build_filesystem(struct view view, int64_t index, struct spec_disk *
     filesystem_apply((uint32_t)index, disk);
     if (directory == 1) { /* no journal: directory entries are written back like data */
         disk->directory = SPEC_DIRECTORY_STRICT;
-        disk->is_replaced_whole = false;
+        disk->journal = (struct spec_journal){0};
         disk->name_age_ns = disk->data_age_ns;
     } else if (directory == 2) {
         disk->directory = SPEC_DIRECTORY_ORDERED;

@@ -31,7 +31,7 @@ expect 0 ' hello-raft .*/start/hello-raft.yaml' 'squall run hello-raft$' -- squa
 expect 2 @unknown-model -- squall explain model.nothing
 expect 0 '^preset.aws-adaptive$' '^preset.resilience4j$' -- squall explain preset
 expect 0 'source: .*circuit_breaker.proto' '^    client.limits.maxRequests: 1024$' -- squall explain preset.envoy
-expect 0 '^filesystem.posix' '^filesystem.ext4' ' 30 s: .*dirty_expire_centisecs' -- squall explain filesystem
+expect 0 '^filesystem.posix' '^filesystem.ext4' ' writeback: .*dirty_expire_centisecs' -- squall explain filesystem
 expect 0 'fsync: .*ATC 2020' '!^filesystem.ext4' -- squall explain filesystem.btrfs
 expect 2 @unknown-value "'fat'" -- squall explain filesystem.fat
 expect 2 @unknown-value=naive -- squall explain preset.naiv

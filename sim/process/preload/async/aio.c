@@ -57,7 +57,8 @@ static long run(struct async_request *request)
         return events != 0 ? events : async_watch(request, wanted);
     }
     if (control->aio_lio_opcode == IOCB_CMD_FSYNC || control->aio_lio_opcode == IOCB_CMD_FDSYNC) {
-        return ASYNC_CALL(request, SYS_fsync, request->descriptor);
+        const long call = control->aio_lio_opcode == IOCB_CMD_FSYNC ? SYS_fsync : SYS_fdatasync;
+        return ASYNC_CALL(request, call, request->descriptor);
     }
     return async_transfer(request, is_write(control), control->aio_offset,
                           (uint32_t)control->aio_rw_flags);

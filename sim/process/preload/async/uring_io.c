@@ -365,7 +365,8 @@ static long sync_file(const struct async_request *request)
     const struct io_uring_sqe *entry = &request->uring.entry;
     const bool is_whole = (entry->off == 0 && entry->len == 0) ||
                           (request->file != NULL && (request->file->flags & O_DIRECT) != 0);
-    return ASYNC_CALL(request, SYS_fsync, request->descriptor,
+    const long call = (entry->fsync_flags & IORING_FSYNC_DATASYNC) != 0 ? SYS_fdatasync : SYS_fsync;
+    return ASYNC_CALL(request, call, request->descriptor,
                       entry->off < INT64_MAX ? (long)entry->off : INT64_MAX,
                       is_whole ? 0 : (long)entry->len + 1);
 }

@@ -194,10 +194,10 @@ static void send_data(const struct fd_io *io, size_t skip, uint32_t size)
 
 static long write_file(struct shm_description *description, const struct fd_io *io)
 {
-    const uint32_t flags = (description->flags & (O_APPEND | O_DSYNC | O_DIRECT)) |
-                           (thread_self()->is_worker ? O_ASYNC : 0) |
-                           ((io->flags & RWF_APPEND) != 0 ? O_APPEND : 0) |
-                           ((io->flags & (RWF_DSYNC | RWF_SYNC)) != 0 ? O_DSYNC : 0);
+    const uint32_t flags =
+        (description->flags & (O_APPEND | O_SYNC | O_DIRECT)) |
+        (thread_self()->is_worker ? O_ASYNC : 0) | ((io->flags & RWF_APPEND) != 0 ? O_APPEND : 0) |
+        ((io->flags & RWF_DSYNC) != 0 ? O_DSYNC : 0) | ((io->flags & RWF_SYNC) != 0 ? O_SYNC : 0);
     const struct fs_call whole = {.op = FS_WRITE,
                                   .file = description->object,
                                   .flags = flags,
@@ -262,7 +262,7 @@ long sys_copy_file_range(const long *arg)
     struct fs_call call = {.op = FS_COPY,
                            .file = file_number(from),
                            .other_file = file_number(to),
-                           .flags = to->flags & (O_APPEND | O_DSYNC),
+                           .flags = to->flags & (O_APPEND | O_SYNC),
                            .offset = from_offset != NULL ? *from_offset : FS_AT_POSITION,
                            .other_offset = to_offset != NULL ? *to_offset : FS_AT_POSITION,
                            .size = arg[4] < 0 ? INT64_MAX : arg[4]};
@@ -412,18 +412,28 @@ long sys_creat(const long *arg)
 /* ------------------------------------------------------------------------------ syncs and sizes */
 
 /* The worker of an asynchronous request also passes an offset and a size, which may be 0. */
-long sys_fsync(const long *arg)
+static long sync_file(const long *arg, uint32_t flags)
 {
     const struct shm_description *description = fd_get(arg[0]);
     if (description == NULL || description->kind == FD_LOG) {
         return fd_is_open(arg[0]) ? 0 : -EBADF;
     }
-    struct fs_call call = {.op = FS_SYNC, .file = description->object};
+    struct fs_call call = {.op = FS_SYNC, .file = description->object, .flags = flags};
     if (thread_self()->is_worker) {
         call.offset = arg[1];
         call.size = arg[2];
     }
     return description->kind == FD_DISK ? file_call(&call) : -EINVAL;
+}
+
+long sys_fsync(const long *arg)
+{
+    return sync_file(arg, O_SYNC);
+}
+
+long sys_fdatasync(const long *arg)
+{
+    return sync_file(arg, O_DSYNC);
 }
 
 long sys_sync(const long *arg)
@@ -486,6 +496,11 @@ long sys_sync_file_range(const long *arg)
     if (((uint32_t)arg[3] & ~flags) != 0 || arg[1] < 0 || arg[2] < 0 ||
         arg[2] > INT64_MAX - arg[1]) {
         return -EINVAL;
+    }
+    const struct shm_description *description = fd_get(arg[0]);
+    if (description != NULL && description->kind == FD_DISK && (uint32_t)arg[3] == flags) {
+        return file_call(&(struct fs_call){
+            .op = FS_WRITE_OUT, .file = description->object, .offset = arg[1], .size = arg[2]});
     }
     return type == S_IFREG || type == S_IFDIR ? 0 : -ESPIPE;
 }
