@@ -2,7 +2,7 @@
 # Builds and runs the tests. The Makefile includes this file.
 .PHONY: builds smoke quick check check-sample check-extra check-all release-check check-fresh check-arm64 check-arm64-programs \
   check-guests check-reworded snapshots build-debug build-clang build-plain matrix-programs unit tidy golden bugs planted matrix \
-  calibrate record-docker record-controllers replay fuzz soak
+  calibrate record-disk record-docker record-controllers replay fuzz soak
 
 UNIT_SOURCES := $(sort $(wildcard tests/unit/*.c))
 UNIT_SOURCES := $(if $(HAVE_RAFT),$(UNIT_SOURCES),$(filter-out tests/unit/test_raft%,$(UNIT_SOURCES)))
@@ -184,6 +184,10 @@ calibrate: ## measure the recovery time of real nodes after partitions; needs ro
 record-docker: ## record what tests/docker/projects do on a private Docker engine (P=PROJECT...); needs root and micromamba
 	$(Q).ci/deps.sh gcc libc6-dev python3-yaml busybox-static iproute2 debian-archive-keyring
 	$(Q)python3 tests/docker/engine.py $(BUILD)/docker python3 tests/docker/record.py $(P)
+
+record-disk: ## add the states of power losses on a real kernel to tests/disk, under QEMU (P=PROGRAM or FILESYSTEM...)
+	$(Q).ci/deps.sh gcc libc6-dev python3-yaml qemu-system-x86 e2fsprogs xfsprogs btrfs-progs
+	$(Q)python3 tests/disk/record.py $(P)
 
 record-controllers: ## record tests/controllers/cases.yaml on Kubernetes' controllers (P=CASE...); needs root and micromamba
 	$(Q).ci/deps.sh python3-yaml iproute2 openssl

@@ -2,13 +2,14 @@
 # Runs a shell script on another kernel and CPU: a Debian cloud kernel under QEMU's software emulation. It needs no root, KVM or
 # initramfs, and the guest has no network. ARCHITECTURE is amd64 or arm64.
 #   guest.sh kernel ARCHITECTURE VERSION     Prints the path of Linux 5.10, 6.1 or 6.12. The first call fetches it with apt.
+#   guest.sh modules ARCHITECTURE VERSION ROOT   Adds that kernel's modules for file systems and virtio disks to the directory ROOT.
 #   guest.sh copy ROOT FILE...               Copies the host's files into ROOT at the same paths, with the libraries that they load.
 #   guest.sh image ARCHITECTURE ROOT IMAGE   Adds BusyBox and /init to the directory ROOT, and makes a disk image of it.
 #   guest.sh run IMAGE KERNEL CPU [OUT]      Boots, runs the script on standard input as root, and exits with its status. The guest's
 #                                            directory /out is then copied to OUT. The image stays unchanged.
 # The exit status is 77 if the kernel or QEMU is unavailable, and 125 if the guest did not finish the script.
-# Variables: GUEST_CACHE (build/guests), GUEST_MEMORY (2G), GUEST_SECONDS (1800), GUEST_APPEND (more kernel parameters) and
-# MIRROR (Debian's).
+# Variables: GUEST_CACHE (build/guests), GUEST_MEMORY (2G), GUEST_SECONDS (1800), GUEST_APPEND (more kernel parameters),
+# GUEST_OPTIONS (more options of QEMU) and MIRROR (Debian's).
 set -euo pipefail
 cache=${GUEST_CACHE:-$(dirname "$0")/../../build/guests}
 mirror=${MIRROR:-http://deb.debian.org/debian}
@@ -45,12 +46,12 @@ read_indexes()
     private_apt apt-get update >&2 || true
 }
 
-# extract PACKAGE PATTERN FILE: FILE appears only when it is complete.
+# extract PACKAGE PATTERN FILE: FILE appears only when it is complete. The package stays in FILE.deb.
 extract()
 {
     (cd "$work" && private_apt apt-get download "$1" >&2) &&
         dpkg-deb --fsys-tarfile "$work/$1"_*.deb | tar -xO --wildcards "$2" >"$3.$$" &&
-        mv "$3.$$" "$3"
+        mv "$work/$1"_*.deb "$3.deb" && mv "$3.$$" "$3"
 }
 
 kernel()
@@ -62,13 +63,22 @@ kernel()
     6.12) release=bookworm meta=linux-image-6.12-cloud-$1 ;;
     *) usage ;;
     esac
-    if [ ! -s "$file" ]; then
+    if [ ! -s "$file" ] || [ ! -s "$file.deb" ]; then
         command -v apt-get >/dev/null || unavailable apt
         read_indexes "$release" "$release-security"
         package=$(private_apt apt-cache depends "$meta" | sed -n 's/.*Depends: \(linux-image-.*\)/\1/p') || true
         { [ -n "$package" ] && extract "$package" './boot/vmlinuz-*' "$file"; } || unavailable "Linux $2 for $1"
     fi
     realpath "$file"
+}
+
+modules()
+{
+    local file
+    file=$(kernel "$1" "$2")
+    mkdir -p "$3"
+    dpkg-deb --fsys-tarfile "$file.deb" |
+        tar -x -C "$3" --wildcards '*/modules.builtin' '*/kernel/'{fs/xfs,fs/btrfs,lib,crypto,drivers/block,drivers/virtio}
 }
 
 copy()
@@ -128,13 +138,14 @@ run()
     [[ $2 != *arm64 ]] || emulator=qemu-system-aarch64 machine=virt console=ttyAMA0
     command -v $emulator >/dev/null || unavailable $emulator
     cat >"$work/exchange"
-    local job_bytes
+    local job_bytes options
+    read -ra options <<<"${GUEST_OPTIONS:-}"
     job_bytes=$(wc -c <"$work/exchange")
     truncate -s 1G "$work/exchange"
     timeout --foreground "${GUEST_SECONDS:-1800}" $emulator -machine $machine -accel tcg -cpu "$3" -m "${GUEST_MEMORY:-2G}" \
         -nodefaults -nic none -display none -serial stdio -no-reboot -kernel "$2" -device nvme,serial=guest \
         -drive "file=$1,format=raw,if=none,id=root,snapshot=on" -device nvme-ns,drive=root \
-        -drive "file=$work/exchange,format=raw,if=none,id=exchange,cache=unsafe" -device nvme-ns,drive=exchange \
+        -drive "file=$work/exchange,format=raw,if=none,id=exchange,cache=unsafe" -device nvme-ns,drive=exchange "${options[@]}" \
         -append "console=$console root=PARTUUID=00000001-01 rootwait rw init=/init loglevel=1 panic=-1 mitigations=off \
                  cryptomgr.notests no_timer_check job_bytes=$job_bytes ${GUEST_APPEND:-}" </dev/null 2>&1 | sed -u "s/\r//; /TCG doesn't support/d" || true
     tar -xf "$work/exchange" -C "$work" --no-same-owner status out 2>/dev/null || true
@@ -155,6 +166,7 @@ usage()
 mkdir -p "$cache"
 case ${1:-}:$# in
 kernel:3) kernel "$2" "$3" ;;
+modules:4) modules "${@:2}" ;;
 copy:[12]) usage ;;
 copy:*) copy "${@:2}" ;;
 image:4) image "${@:2}" ;;

@@ -15,7 +15,7 @@ DIRECTORIES = {
                  'tests/theory', 'tests/bench', 'tests/released', 'tests/scenarios', 'tests/process', 'scenarios',
                  'scenarios/servers', 'scenarios/kubernetes'),
     'engine': ('tests/cli/engine', 'tests/unit', 'tests/golden', 'tests/forks', 'tests/theory', 'tests/calibration',
-               'tests/released', 'tests/scenarios', 'tests/process', 'scenarios'),
+               'tests/disk', 'tests/released', 'tests/scenarios', 'tests/process', 'scenarios'),
     'kernel': ('tests/cli/kernel', 'tests/process', 'tests/forks', 'tests/docker', 'tests/platform',
                'tests/calibration', 'scenarios/servers', 'scenarios/kubernetes'),
     'readers': ('tests/cli/readers', 'tests/keys', 'tests/fuzz', 'tests/image', 'tests/import', 'tests/compose',

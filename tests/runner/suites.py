@@ -175,6 +175,7 @@ def extra_items(build, squall, extra):
     for name, path in (('compose', 'compose/site/compose.yml'), ('pods', 'kubernetes/etcd-replicas/manifests.yml')):
         yield script(f'forks/outages-{name}', 'tests/forks/forks.sh', squall, '1', f'scenarios/{path}')
     yield script('docker', 'tests/docker/differential.py', squall)
+    yield script('disk', 'tests/disk/compare.py', squall)
     yield script('controllers', 'tests/controllers/differential.py', squall)
     yield script('keys', 'tests/keys/keys.py', squall)
     yield script('matrix', 'tests/matrix/matrix.py', squall, targets=('all', 'matrix-programs'))
