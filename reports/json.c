@@ -230,6 +230,7 @@ static void add_failure(struct text *out, const struct outcome_failure *failure)
     json_add_string(out, "message", failure->message);
     json_add_string(out, "replay", failure->replay);
     json_add_string(out, "struck", failure->struck);
+    json_add_string(out, "filesystem", failure->filesystem);
     add_number(out, "at_s", failure->at_s);
     json_add_integer(out, "events", failure->events);
     json_add_bool(out, "expected", standing_is_expected(failure->standing));
@@ -259,6 +260,7 @@ static void add_finding(struct text *out, const struct outcome_finding *finding)
     json_add_string(out, "stack", finding->stack);
     json_add_string(out, "replay", example->replay);
     json_add_string(out, "struck", example->struck);
+    json_add_string(out, "filesystem", example->filesystem);
     text_add(out, "}");
 }
 

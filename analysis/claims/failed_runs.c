@@ -6,7 +6,10 @@
 #include "sim/spec/lookup.h"
 #include "sim/spec/mix.h"
 
+#include <limits.h>
+#include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 /* The faults that the seed drew, or else those that were `injected` if the seed chose them. */
 static const char *drawn_text(struct judging *judging, const struct run_spec *spec, uint64_t seed,
@@ -57,6 +60,43 @@ const char *judging_with_reset(struct judging *judging, const struct outcome_fai
     return failure->struck;
 }
 
+/* Names the file systems of the seed's disks, such as "ext4 and xfs". */
+static const char *filesystems_of(struct arena *arena, const struct run_spec *spec, uint64_t seed)
+{
+    const char *names = spec_disk_of(spec, 0, seed)->filesystem;
+    for (sq_node node = 1; spec->disk_rule_count > 0 && node < spec->node_count; node++) {
+        const char *name = spec_disk_of(spec, node, seed)->filesystem;
+        names = strstr(names, name) != NULL ? names : arena_printf(arena, "%s and %s", names, name);
+    }
+    return names;
+}
+
+void judging_name_filesystem(struct judging *judging, struct outcome_failure *failure)
+{
+    const struct asked_cell *asked = &judging->asked->cells[failure->cell];
+    struct arena *arena = &judging->outcome->arena;
+    const bool follows_power_loss =
+        strcmp(failure->verdict, "unknown") != 0 &&
+        query_sum(query_select(
+            judging->query, failure->cell,
+            "SELECT count(*) FROM fault WHERE run_id=%lld AND action IN ('power-loss', "
+            "'node-loss') AND start_ns<=%lld",
+            (long long)results_run_id(judging->query->results, asked->id, failure->seed),
+            isnan(failure->at_s) ? LLONG_MAX : llround(failure->at_s * 1e9))) > 0;
+    if (!follows_power_loss && asked->spec->filesystem_count == 0) {
+        return;
+    }
+    failure->filesystem = filesystems_of(arena, asked->spec, failure->seed);
+    const bool is_weak = follows_power_loss && asked_has_weak_disk(asked, failure->seed);
+    failure->filesystem_text = arena_printf(
+        arena, "%s the file system %s%s%s",
+        follows_power_loss ? "The power loss was on" : "This seed uses", failure->filesystem,
+        is_weak && strstr(failure->filesystem, "posix") == NULL ? ", with `directory: strict`" : "",
+        is_weak ? ". That is the weakest that POSIX allows, and common Linux file systems may not "
+                  "show this failure."
+                : ".");
+}
+
 static void take_failure(struct judging *judging, uint32_t cell, const struct results_value *values,
                          bool wants_withdrawn)
 {
@@ -86,6 +126,7 @@ static void take_failure(struct judging *judging, uint32_t cell, const struct re
         .standing = standing,
     };
     failure->struck = judging_with_reset(judging, failure);
+    judging_name_filesystem(judging, failure);
 }
 
 /* The shortest come first. An outage test begins with its first seed, which has full length. */

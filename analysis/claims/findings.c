@@ -92,8 +92,14 @@ static struct outcome_finding *finding_for(struct judging *judging, struct group
     return finding;
 }
 
-static bool is_shorter(const struct outcome_failure *a, const struct outcome_failure *b)
+/* Prefers a run on a Linux file system, and then the shorter one. */
+static bool is_clearer(const struct asked *asked, const struct outcome_failure *a,
+                       const struct outcome_failure *b)
 {
+    const bool is_b_weak = asked_has_weak_disk(&asked->cells[b->cell], b->seed);
+    if (asked_has_weak_disk(&asked->cells[a->cell], a->seed) != is_b_weak) {
+        return is_b_weak;
+    }
     return a->events != b->events ? a->events < b->events
            : a->seed != b->seed   ? a->seed < b->seed
                                   : a->cell < b->cell;
@@ -126,10 +132,11 @@ static void take_violation(struct judging *judging, struct grouping *grouping,
                                   .standing = standing};
     const struct spec_outage *outage = judging->asked->cells[row->cell].spec->outage;
     const bool has_one_outage = is_first && outage != NULL && outage->service != NULL;
-    const bool is_better = finding->runs == 0 || (is_first != (finding->first_in > 0) ? is_first
-                                                  : has_one_outage != finding->has_one_outage
-                                                      ? has_one_outage
-                                                      : is_shorter(&run, &finding->example));
+    const bool is_better =
+        finding->runs == 0 || (is_first != (finding->first_in > 0) ? is_first
+                               : has_one_outage != finding->has_one_outage
+                                   ? has_one_outage
+                                   : is_clearer(judging->asked, &run, &finding->example));
     /* Several episodes of one run can have the same failure. */
     const uint64_t pair = hash_mix(
         hash_mix((uint64_t)(finding - (struct outcome_finding *)grouping->items.items), row->cell),
@@ -385,6 +392,7 @@ void judge_findings(struct judging *judging)
         finding->example.struck =
             judging_drawn(judging, finding->example.cell, finding->example.seed);
         finding->example.struck = judging_with_reset(judging, &finding->example);
+        judging_name_filesystem(judging, &finding->example);
         claim_finding(judging, finding);
         causes += finding->first_in > 0;
         findings->is_informative |= causes > 1 || finding->is_accepted ||

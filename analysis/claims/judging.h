@@ -68,6 +68,7 @@ bool judging_has_effect(const struct judging *judging, const char *topic, const 
 const char *judging_drawn(struct judging *judging, uint32_t cell, uint64_t seed);
 /* `failure->struck`, and the fault mix's final reset if the failure closely follows that. */
 const char *judging_with_reset(struct judging *judging, const struct outcome_failure *failure);
+void judging_name_filesystem(struct judging *judging, struct outcome_failure *failure);
 
 /* findings.c: failures grouped by signature. It needs the standings. */
 void judge_findings(struct judging *judging);

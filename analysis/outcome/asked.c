@@ -64,3 +64,13 @@ bool asked_has_episodes(const struct run_spec *spec)
 {
     return spec->fleet.is_asked && spec->fleet.estimator == SPEC_ESTIMATOR_DECOMPOSE;
 }
+
+bool asked_has_weak_disk(const struct asked_cell *cell, uint64_t seed)
+{
+    const struct run_spec *spec = cell->spec;
+    bool is_weak = false;
+    for (sq_node node = 0; node < (spec->disk_rule_count > 0 ? spec->node_count : 1); node++) {
+        is_weak |= !spec_disk_of(spec, node, seed)->journal.exists;
+    }
+    return is_weak;
+}

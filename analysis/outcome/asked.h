@@ -89,4 +89,8 @@ bool asked_is_meant(const struct asked_cell *cell, const char *check);
 /* Does a violation of this check prove that the expected one happened? */
 bool asked_is_confirmed_by(const struct run_spec *spec, const char *check);
 
+/* True if a disk of this seed has no journal, and so only the guarantees of POSIX. A run without
+ * such a disk is the better example of a failure. */
+bool asked_has_weak_disk(const struct asked_cell *cell, uint64_t seed);
+
 #endif

@@ -253,12 +253,14 @@ struct measurement {
 struct outcome_failure {
     uint32_t cell;
     uint64_t seed;
-    const char *verdict; /* "fail", "unknown", "error" */
-    const char *reason;  /* "linearizable", "time-limit", "crash:SIGSEGV, after linearizable" */
-    const char *message; /* "" where there is none */
-    const char *replay;  /* the command that repeats it */
-    const char *struck;  /* if seeds choose faults: the injected ones, "kill, loss"; else "" */
-    double at_s;         /* time of the first violation; NaN: none */
+    const char *verdict;    /* "fail", "unknown", "error" */
+    const char *reason;     /* "linearizable", "time-limit", "crash:SIGSEGV, after linearizable" */
+    const char *message;    /* "" where there is none */
+    const char *replay;     /* the command that repeats it */
+    const char *struck;     /* if seeds choose faults: the injected ones, "kill, loss"; else "" */
+    const char *filesystem; /* if it followed a power loss, or the seed chooses one; else NULL */
+    const char *filesystem_text; /* the sentence that names it */
+    double at_s;                 /* time of the first violation; NaN: none */
     int64_t events;
     struct standing standing;
     const struct vec *moments; /* struct result_moment: its story; NULL: not recorded (yet) */

@@ -54,7 +54,11 @@ static void add_failure(struct page *page, const char *label, const struct outco
         table_field(page, "", page_label(label));
     }
     table_field(page, "n", number_seconds(page->arena, failure->at_s));
-    add_command(page, failure->message, failure->replay);
+    add_command(page,
+                failure->filesystem == NULL ? failure->message
+                                            : arena_printf(page->arena, "%s (%s)", failure->message,
+                                                           failure->filesystem_text),
+                failure->replay);
     table_row_end(page);
 }
 

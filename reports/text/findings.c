@@ -19,10 +19,8 @@ static void print_replay(const struct asked *asked, const struct outcome_failure
                                                               : "injected: ",
                 failure->struck);
     }
-    const char *filesystem =
-        spec_varied_filesystem(asked->cells[failure->cell].spec, failure->seed);
-    if (filesystem != NULL) {
-        fprintf(out, "      This seed uses the file system %s\n", filesystem);
+    if (failure->filesystem != NULL) {
+        fprintf(out, "      %s\n", failure->filesystem_text);
     }
 }
 
@@ -161,11 +159,16 @@ static bool are_grouped(const struct outcome_findings *findings)
            !findings->items[0].is_accepted;
 }
 
-/* True if no shorter run ended in the same way. */
-static bool is_first_of_kind(const struct outcome *outcome, const struct outcome_failure *failure)
+/* True for the shortest run that ended in this way, on a Linux file system if there is one. */
+static bool is_example(const struct asked *asked, const struct outcome *outcome,
+                       const struct outcome_failure *failure)
 {
-    for (const struct outcome_failure *other = outcome->failures; other < failure; other++) {
-        if (strcmp(other->reason, failure->reason) == 0 &&
+    const bool is_weak = asked_has_weak_disk(&asked->cells[failure->cell], failure->seed);
+    for (uint32_t i = 0; i < outcome->failure_count; i++) {
+        const struct outcome_failure *other = &outcome->failures[i];
+        const bool is_other_weak = asked_has_weak_disk(&asked->cells[other->cell], other->seed);
+        const bool is_better = is_other_weak != is_weak ? is_weak : other < failure;
+        if (is_better && strcmp(other->reason, failure->reason) == 0 &&
             other->standing.kind == failure->standing.kind) {
             return false;
         }
@@ -188,7 +191,7 @@ static void print_kinds(const struct asked *asked, const struct outcome *outcome
     for (uint32_t i = 0; i < outcome->failure_count; i++) {
         const struct outcome_failure *failure = &outcome->failures[i];
         if ((!is_grouped || strcmp(failure->verdict, "unknown") == 0) &&
-            failure->standing.kind == standing && is_first_of_kind(outcome, failure)) {
+            failure->standing.kind == standing && is_example(asked, outcome, failure)) {
             print_reason(failure, out);
             print_replay(asked, failure, out);
         }

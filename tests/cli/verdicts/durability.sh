@@ -51,10 +51,11 @@ stored out/store 'SELECT events < 20000 FROM run'
 
 # ------------------------------------------------------------------------------------------------- triggers
 given 'log, acknowledges-before-fsync' "{$power, unsynced: lost, when: {event: acknowledged, count: 9}}" 'disk: {default: {fsync: 5ms}}'
-expect_outcome 1 "$lost == 3" '.filesystems == [{name: "ext4", runs: 3, failed: 3, needed: false}]' -- run
+expect_outcome 1 "$lost == 3" '.filesystems == [{name: "ext4", runs: 3, failed: 3, needed: false}]' \
+    'all(.failures[], .findings[]; .filesystem == "ext4")' -- run
 expect_outcome 0 'fault("power").strikes == 3' -- run --set faults.power.unsynced=kept
 given 'log, unlink-before-rename' "{$kill, when: {io: '*', calls: remove}}"
-expect_outcome 1 "$lost == 3" -- run
+expect_outcome 1 "$lost == 3" 'all(.failures[]; .filesystem == null)' -- run
 expect_outcome 0 -- run --set faults.crash.when.calls=rename
 # The recovery creates, writes and syncs a new log, and then removes the old one.
 given 'log, unlink-before-rename' "{name: first, kind: NodeChaos, action: restart, at: 300ms},
@@ -86,9 +87,13 @@ expect_outcome 0 -- run --seed 1
 given 'log, no-directory-fsync' "{$power, unsynced: lost, at: 900ms}" 'disk: {varyFilesystem: [ext4, xfs, btrfs, posix]}'
 expect_outcome 1 '[.filesystems[] | [.name, .runs, .failed, .needed]] ==
     [["ext4", 4, 0, false], ["xfs", 4, 0, false], ["btrfs", 4, 0, false], ["posix", 4, 4, true]]' \
-    '.answer.text | contains("posix")' -- run --seed 1..16 --set time.limit=1200ms
+    '.answer.text | contains("posix")' 'all(.failures[]; .filesystem == "posix")' -- run --seed 1..16 --set time.limit=1200ms
 expect_outcome 1 'none(.filesystems[] | select(.needed))' -- run --seed 1..4 --set time.limit=1200ms
 expect 1 ' posix' -- squall replay store.yaml --allow-processes --seed 4 --out none
+for order in 'posix, xfs' 'xfs, posix'; do
+    expect_outcome 1 '.failing == 2 and all(.findings[]; .filesystem == "xfs")' -- run --seed 1..2 --set time.limit=1200ms \
+        --set "disk.varyFilesystem=[$order]" --set 'system.groups.db.options.command=[./kv-log, no-fsync]'
+done
 expect 2 @conflicting-keys -- run --set disk.default.filesystem=xfs
 expect 2 @conflicting-keys -- run --set "faults=[{$power, crashAt: every-state}]"
 
