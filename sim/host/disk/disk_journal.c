@@ -81,7 +81,7 @@ static void allocate(struct disk_inode_table *table, struct disk_inode *inode,
                      struct disk_span span)
 {
     const struct disk_span delayed = inode->journaled.delayed;
-    if (inode->undo_count > 0 && disk_span_meets(delayed, span)) {
+    if (inode->undo_count > 0 && disk_span_meets(span, delayed)) {
         inode->journaled.layout = disk_journal_add(table);
     }
     if (span.start <= delayed.start && span.end >= delayed.end) {
