@@ -758,7 +758,6 @@ void disk_crash(struct disk *disk)
     disk->life++;
 }
 
-
 void disk_power_loss(struct disk *disk, int64_t now_ns)
 {
     disk_power_loss_of(disk, now_ns, SPEC_SURVIVAL_DRAWN, 0);

@@ -24,7 +24,6 @@ void disk_directory_apply(struct disk_directory *directory, const struct disk_ch
         directory_set_durable(directory, change->name, NULL, 0);
         break;
     case DISK_CHANGE_RENAME:
-
         directory_set_durable(directory, change->to, change->inode, change->born);
         directory_set_durable(directory, change->name, NULL, 0);
         break;

@@ -105,7 +105,7 @@ uint64_t disk_image_write(struct sq_env *env, FILE *stream)
     }
     const struct disk_inode_table *table = &node_of(env)->disk->inodes;
     for (uint32_t i = 0; i < table->slot_count; i++) {
-        const struct disk_inode *inode = *(struct disk_inode **)vec_at(&table->slots, i);
+        const struct disk_inode *inode = disk_inode_at(table, i);
         if (inode->is_live && inode->origin.is_pinned && inode->origin.unseen_links > 0 &&
             map_find(&written, inode->serial) == NULL) {
             write_entry(inode, NULL, true, &out);

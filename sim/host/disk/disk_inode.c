@@ -86,7 +86,7 @@ void disk_inode_table_reset(struct disk_inode_table *table)
 {
     ASSERT(table != NULL);
     for (uint32_t i = 0; i < table->slot_count; i++) {
-        struct disk_inode *inode = *(struct disk_inode **)vec_at(&table->slots, i);
+        struct disk_inode *inode = disk_inode_at(table, i);
         if (inode->is_live) {
             free_inode(table, inode);
         }
@@ -106,7 +106,7 @@ struct disk_inode *disk_inode_new(struct disk_inode_table *table, const char *la
     if (inode != NULL) {
         table->free = inode->next_free;
     } else if (table->slot_count < table->slots.count) {
-        inode = *(struct disk_inode **)vec_at(&table->slots, table->slot_count);
+        inode = disk_inode_at(table, table->slot_count);
         table->slot_count++;
     } else {
         inode = arena_alloc(&table->pool->arena, sizeof(*inode));

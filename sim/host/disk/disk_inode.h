@@ -52,7 +52,9 @@ struct disk_undo {
     uint32_t page_count;
     uint32_t size_bytes;     /* of this record; a multiple of 8 */
     uint32_t previous_bytes; /* size of the record before it, if there still is one */
-    uint32_t in_old_pages;   /* of a write: its bytes up to the last page that had data before */
+    /* Of a write: its bytes up to the last page that had data before. Of a truncation or a hole:
+     * the bytes that it zeroes in a page that has a block. */
+    uint32_t in_old_pages;
     uint64_t follows;        /* the journal's latest entry when it was made */
     uint64_t saved_by;       /* the entry whose commit makes it durable; 0: there is none */
     uint32_t eligible;       /* in a power loss: how many of a write's first bytes can survive */

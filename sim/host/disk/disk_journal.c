@@ -192,7 +192,6 @@ static void end_flush(struct disk *disk, struct disk_inode *inode, int64_t commi
 
 static void write_back_inode(struct disk *disk, struct disk_inode *inode, int64_t now_ns)
 {
-
     struct disk_undo *undo = NULL;
     for (uint32_t i = 0; disk->spec->journal.exists && i < inode->undo_count; i++) {
         undo = i == 0 ? disk_inode_first(inode) : disk_undo_next(undo);

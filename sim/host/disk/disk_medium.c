@@ -55,8 +55,7 @@ bool disk_is_safe(const struct disk *disk, int64_t now_ns, uint64_t mark)
     if (mark == 0 || slot >= disk->inodes.slot_count) {
         return mark == 0;
     }
-    const struct disk_inode *inode =
-        *(struct disk_inode **)vec_at(&disk->inodes.slots, (uint32_t)slot);
+    const struct disk_inode *inode = disk_inode_at(&disk->inodes, (uint32_t)slot);
     return inode->is_live && has_reached(disk, now_ns, inode, mark & MARK_MASK) &&
            has_safe_name(disk, now_ns, inode);
 }

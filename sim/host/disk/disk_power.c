@@ -95,8 +95,6 @@ void disk_power_release(struct disk_power *power)
 /* ------------------------------------------------------------------------------------------------
  * fates */
 
-
-
 static enum disk_fate fate_of(struct disk_power *power, uint64_t draw)
 {
     static const enum disk_fate fates[4] = {DISK_FATE_LOST, DISK_FATE_LOST, DISK_FATE_WHOLE,
@@ -224,7 +222,6 @@ static void decide_sector(const struct loss *loss, uint64_t sector)
  * true if that is any data. */
 static bool decide(struct loss *loss, const struct disk_undo *undo)
 {
-
     const struct disk_span pages = disk_pages_around(undo->offset, undo->eligible);
     bool has_data = false;
     for (uint64_t at = pages.start; at < pages.end; at += DISK_PAGE_BYTES) {
@@ -320,7 +317,7 @@ static void lose_contents(struct disk_power *power, struct disk_inode_table *ino
                           struct rng *rng)
 {
     for (uint32_t i = 0; i < inodes->slot_count; i++) {
-        struct disk_inode *inode = *(struct disk_inode **)vec_at(&inodes->slots, i);
+        struct disk_inode *inode = disk_inode_at(inodes, i);
         if (!is_exposed(inode)) {
             continue;
         }
@@ -473,7 +470,7 @@ static uint64_t count_operations(const struct disk_inode_table *inodes)
 {
     uint64_t count = 0;
     for (uint32_t i = 0; i < inodes->slot_count; i++) {
-        const struct disk_inode *inode = *(struct disk_inode **)vec_at(&inodes->slots, i);
+        const struct disk_inode *inode = disk_inode_at(inodes, i);
         count += is_exposed(inode) ? inode->undo_count : 0;
     }
     return count;
@@ -519,7 +516,7 @@ static void number_all(struct numbering *numbering, const struct disk_inode_tabl
     const uint32_t names = disk_directory_pending(directory);
     struct disk_choice choice = {.names = names};
     for (uint32_t i = 0; i < inodes->slot_count; i++) {
-        struct disk_inode *inode = *(struct disk_inode **)vec_at(&inodes->slots, i);
+        struct disk_inode *inode = disk_inode_at(inodes, i);
         if (is_exposed(inode)) {
             number_inode(numbering, inode, choice, operations == 1, inodes);
             choice.operation += inode->undo_count;

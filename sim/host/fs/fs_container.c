@@ -47,7 +47,7 @@ static bool is_system(const struct fs_point *point)
 
 static struct disk_inode *slot_at(const struct fs *fs, uint32_t index)
 {
-    return *(struct disk_inode **)vec_at(&fs->tree->inodes->slots, index);
+    return disk_inode_at(fs->tree->inodes, index);
 }
 
 static struct disk_name *listed_at(const struct fs *fs, uint32_t index)

@@ -234,7 +234,7 @@ int64_t fs_map_name(struct fs *fs, const struct fs_request *request)
         return name_window(fs, call, strtoull(call->path + strlen(window), NULL, 10));
     }
     for (uint32_t i = 0; i < table->slot_count; i++) {
-        const struct disk_inode *inode = *(struct disk_inode **)vec_at(&table->slots, i);
+        const struct disk_inode *inode = disk_inode_at(table, i);
         if (!inode->is_live || inode->origin.inode == PACK_NONE ||
             !S_ISREG(inode->attributes.mode)) {
             continue;

@@ -106,9 +106,8 @@ void fs_volume_own(struct fs_volume *volume, struct credentials user)
     volume->needs_owner = false;
     volume->owner = user;
     for (uint32_t i = 0; i <= table->slot_count; i++) {
-        struct disk_inode *inode = i < table->slot_count
-                                       ? *(struct disk_inode **)vec_at(&table->slots, i)
-                                       : volume->disk->directory.root;
+        struct disk_inode *inode =
+            i < table->slot_count ? disk_inode_at(table, i) : volume->disk->directory.root;
         if (inode->authors.creator == 0 && inode->attributes.user == 0) {
             inode->attributes.user = user.user;
             inode->attributes.group = user.group;

@@ -11,7 +11,7 @@
 
 static struct disk_inode *slot_at(const struct fs_volume *volume, uint32_t index)
 {
-    return *(struct disk_inode **)vec_at(&volume->disk->inodes.slots, index);
+    return disk_inode_at(&volume->disk->inodes, index);
 }
 
 static bool is_among(uint32_t author, const struct node_set *nodes)

@@ -46,7 +46,7 @@ static struct disk_directory *tree_of(const struct survey_disk *disk)
 
 static struct disk_inode *inode_at(const struct disk_directory *tree, uint32_t slot)
 {
-    return *(struct disk_inode **)vec_at(&tree->inodes->slots, slot);
+    return disk_inode_at(tree->inodes, slot);
 }
 
 static const char *keep_path(struct disk_survey *survey, const char *path)
