@@ -91,7 +91,7 @@ expect_outcome 1 '[.filesystems[] | [.name, .runs, .failed, .needed]] ==
 expect_outcome 1 'none(.filesystems[] | select(.needed))' -- run --seed 1..4 --set time.limit=1200ms
 expect 1 ' posix' -- squall replay store.yaml --allow-processes --seed 4 --out none
 for order in 'posix, xfs' 'xfs, posix'; do
-    expect_outcome 1 'all(.filesystems[]; .failed > 0)' '.findings[0].filesystem == "xfs"' -- run --seed 1..6 --set time.limit=1200ms \
+    expect_outcome 1 'all(.filesystems[]; .failed > 0)' '.findings[0].filesystem == "xfs"' -- run --seed 1..14 --set time.limit=1200ms \
         --set "disk.varyFilesystem=[$order]" --set 'system.groups.db.options.command=[./kv-log, no-fsync]'
 done
 expect 2 @conflicting-keys -- run --set disk.default.filesystem=xfs
