@@ -162,8 +162,8 @@ const struct spec_program *spec_program_of(const struct spec_group *group)
 int64_t spec_cost_ns(const struct spec_program *program, int cost)
 {
     const int64_t ns = program->cost_ns[cost];
-    return program->measures_cpu ? (int64_t)((__int128)ns * SPEC_SPEED_ONE / program->cpu_speed)
-                                 : ns;
+    return program->cpu_speed > 0 ? (int64_t)((__int128)ns * SPEC_SPEED_ONE / program->cpu_speed)
+                                  : ns;
 }
 
 bool spec_measures_cpu(const struct run_spec *spec)

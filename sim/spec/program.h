@@ -158,7 +158,7 @@ struct spec_program {
     bool tolerates_healed_exits;
     /* The keys `cpuTime`, `cpuSpeed` and `cpuReference` of `system`. Clients are never measured. */
     bool measures_cpu;
-    uint64_t cpu_speed;       /* out of SPEC_SPEED_ONE; it applies only with `measures_cpu` */
+    uint64_t cpu_speed;       /* out of SPEC_SPEED_ONE; 0: the costs are not scaled */
     int64_t cpu_reference_ns; /* 0: production machines are as fast as the host */
 };
 

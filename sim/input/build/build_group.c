@@ -648,11 +648,22 @@ static void check_healed_exits(struct build *build, struct view system)
     }
 }
 
-static void check_needs_measuring(struct build *build, struct view system, const char *key)
+static void check_cpu_keys(struct build *build, struct view system)
 {
-    if (view_has(system, key) && view_number(system, "cpuTime", 0) == 0) {
-        build_complain(build, system, key, MISTAKE_MISSING_PREREQUISITE,
-                       "'%s' needs 'cpuTime: measured'", key);
+    const bool is_measured = view_number(system, "cpuTime", 0) != 0;
+    bool has_costs = is_measured;
+    for (struct spec_parts at = {.spec = build->spec}; spec_next_part(&at);) {
+        const struct spec_program *program = spec_program_of(at.part);
+        has_costs |= program->cpu_speed > 0 && spec_has_cpu_costs(program);
+    }
+    if (view_has(system, "cpuSpeed") && !has_costs) {
+        build_complain(
+            build, system, "cpuSpeed", MISTAKE_MISSING_PREREQUISITE,
+            "'cpuSpeed' needs a CPU cost such as 'cpuPerRequest', or 'cpuTime: measured'");
+    }
+    if (view_has(system, "cpuReference") && !is_measured) {
+        build_complain(build, system, "cpuReference", MISTAKE_MISSING_PREREQUISITE,
+                       "'cpuReference' needs 'cpuTime: measured'");
     }
 }
 
@@ -670,8 +681,7 @@ void build_groups(struct build *build, struct view system)
     check_program_key(build, system, "healedExits");
     check_program_key(build, system, "cpuTime");
     check_healed_exits(build, system);
-    check_needs_measuring(build, system, "cpuSpeed");
-    check_needs_measuring(build, system, "cpuReference");
+    check_cpu_keys(build, system);
     for (uint32_t i = 0; i < build->entry_count; i++) { /* its copies have the same options */
         const struct spec_group *group = &build->spec->groups[build->entries[i].first];
         for (uint32_t part = 0; part < spec_part_count(group); part++) {

@@ -517,11 +517,14 @@ const int64_t build_program_kernel_ns[COST_COUNT] = {
 
 static void read_cpu_time(struct view system, struct spec_program *program)
 {
-    if (view_number(system, "cpuTime", 0) == 0 || program->protocol == SPEC_PROTOCOL_CLIENT) {
+    if (program->protocol == SPEC_PROTOCOL_CLIENT) {
+        return;
+    }
+    program->cpu_speed = (uint64_t)view_number(system, "cpuSpeed", SPEC_SPEED_ONE);
+    if (view_number(system, "cpuTime", 0) == 0) {
         return;
     }
     program->measures_cpu = true;
-    program->cpu_speed = (uint64_t)view_number(system, "cpuSpeed", SPEC_SPEED_ONE);
     program->cpu_reference_ns = view_number(system, "cpuReference", 0);
     for (int cost = 0; cost < COST_COUNT; cost++) {
         program->cost_ns[cost] =

@@ -440,8 +440,9 @@ static const struct schema_key system_keys[] = {
      .type = SCHEMA_RATIO,
      .min = SPEC_SPEED_ONE / 100,
      .max = INT64_C(100) * SPEC_SPEED_ONE,
-     .description = "With 'cpuTime: measured', the speed of a production CPU relative to the "
-                    "host's. At 50%, all computation takes twice as long. The default is 100%",
+     .description =
+         "The speed of the programs' CPUs. It scales fixed costs such as 'cpuPerRequest', and "
+         "measured CPU time. At 50%, all computation takes twice as long. The default is 100%",
      .example = "150%"},
     {.name = "cpuReference",
      .type = SCHEMA_DURATION,

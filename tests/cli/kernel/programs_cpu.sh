@@ -27,6 +27,7 @@ probe 'calls=100 cputime=100 threads=20[0-9] ' $set.cpuPerSystemCall=100us $set.
 probe 'calls=100 cputime=100 threads=10[0-9] ' $set.cpuPerSystemCall=100us $set.cpus=8
 probe 'calls=100 cputime=100 threads=40[0-9] ' $set.cpuPerSystemCall=100us --set system.host.cores=4
 probe 'calls=3 cputime=3 threads=12 ' $set.cpuPerSystemCall=3us
+probe 'calls=100 cputime=100 ' $set.cpuPerSystemCall=4us --set system.cpuSpeed=4%
 probe 'calls=0 cputime=0 threads=0 bytes=100 sockets=0 sleeps=100 forks=1 ' $set.cpuPerKiB=1ms
 probe 'bytes=0 sockets=200 sleeps=100 forks=1 ' $set.cpuPerSend=1ms
 probe 'bytes=0 sockets=100 sleeps=100 forks=1 ' $set.cpuPerConnection=1ms
