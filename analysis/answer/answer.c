@@ -264,6 +264,7 @@ static void say_results(struct answering *answering, const struct outcome_claim 
     const bool is_sweep = outcome->cell_count > 1 && !is_outage_test;
     const bool names_metrics = answering->outcome->measurement_count > 0 && !is_outage_test;
     if (decisive != NULL) {
+        answer_unrecovered(answering, decisive);
         if (!answering->is_status_explained) {
             answer_claim(answering, decisive);
         }

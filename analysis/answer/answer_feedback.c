@@ -161,10 +161,13 @@ void answer_feedback(struct answering *answering, uint32_t cell)
     }
     const char *with = answer_with(answering, cell);
     const union table_value *multiplier = say_multipliers(answering, &hops, with);
-    if (multiplier == NULL) {
+    const bool has_other_loop = multiplier == NULL && answering->figures->cells[cell].has_loop;
+    if (multiplier == NULL && !has_other_loop) {
         say_no_multiplier(answering, &hops, with);
     }
-    say_uncounted(answering, &hops);
+    if (!has_other_loop) {
+        say_uncounted(answering, &hops);
+    }
     say_saturated(answering, &hops);
     say_abandoned(answering, &hops, multiplier);
 }

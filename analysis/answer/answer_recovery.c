@@ -86,7 +86,7 @@ static const char *trigger_of(struct answering *answering)
             noun = spec->loads[i].is_trigger ? merge(noun, "load spike") : noun;
         }
     }
-    return noun == NULL ? "trigger" : noun;
+    return noun != NULL ? noun : asked->cells[0].spec->mix != NULL ? "faults" : "trigger";
 }
 
 /* Cites the verdict claim of a member, preferably one that failed. */
@@ -120,6 +120,23 @@ static bool say_kind(struct answering *answering, const struct subset *subset)
                    answer_total(answering, subset->runs), kind);
     }
     return kind != NULL;
+}
+
+/* False: the first cell has nothing of that sort. */
+static bool say_hidden(struct answering *answering, const struct subset *subset, bool is_harm)
+{
+    const enum result_hidden hidden = answering->figures->cells[subset->first].hidden;
+    if (hidden == RESULT_HIDDEN_NONE || (hidden != RESULT_HIDDEN_HARMLESS) != is_harm) {
+        return false;
+    }
+    answer_say(answering, "%s%s", answer_with(answering, subset->first),
+               hidden == RESULT_HIDDEN_REPLICA
+                   ? "a replica stayed behind, even while the clients were served"
+               : is_harm
+                   ? "the programs kept repeating extra work, even while the clients were served"
+                   : "the programs kept doing extra work, which less load did not end and which "
+                     "harmed no request");
+    return true;
 }
 
 static void say_not_recovered(struct answering *answering, const struct subset *subset)
@@ -292,8 +309,8 @@ bool answer_recovery(struct answering *answering)
     if (stuck.matching > 0) {
         say_not_recovered(answering, &stuck);
     }
-    if (stuck.matching > 0 && unstable.matching + recovered.matching == 0 &&
-        !say_kind(answering, &stuck)) {
+    if (stuck.matching > 0 && !say_hidden(answering, &stuck, true) &&
+        unstable.matching + recovered.matching == 0 && !say_kind(answering, &stuck)) {
         say_retries(answering, &stuck);
     }
     if (stuck.matching > 0) {
@@ -310,9 +327,44 @@ bool answer_recovery(struct answering *answering)
     if (recovered.matching > 0) {
         say_recovered(answering, &recovered, stuck.matching + unstable.matching == 0);
         say_full_queue(answering, &recovered);
+        say_hidden(answering, &recovered, false);
     }
     if (stuck.matching > 0) {
         answer_feedback(answering, stuck.first);
     }
     return stuck.matching + unstable.matching + recovered.matching > 0;
+}
+
+void answer_unrecovered(struct answering *answering, const struct outcome_claim *claim)
+{
+    if (claim->kind != OUTCOME_THRESHOLD || claim->status != EXIT_THRESHOLD ||
+        claim->cell == OUTCOME_WHOLE) {
+        return;
+    }
+    const struct outcome *outcome = answering->outcome;
+    bool *is_member = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool));
+    struct outcome_cell sum = {0};
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        const struct outcome_cell *cell = &outcome->cells[i];
+        const int64_t unrecovered = answering->figures->cells[i].unrecovered;
+        is_member[i] = unrecovered > 0 && !standing_is_withdrawn(cell->standing);
+        if (is_member[i]) {
+            sum.fail += unrecovered;
+            sum.runs += cell->runs;
+            sum.offered += cell->offered;
+            sum.attempts += cell->attempts;
+        }
+    }
+    if (sum.fail == 0) {
+        return;
+    }
+    const char *faults = answer_faults(answering);
+    answering->has_collapse = is_member[claim->cell];
+    answer_say(answering, "%sthe system did not recover from the %s in %lld of %s",
+               answer_with_all(answering, is_member), *faults != '\0' ? faults : "faults",
+               (long long)sum.fail, answer_total(answering, sum.runs));
+    if (4 * sum.attempts > 5 * sum.offered) {
+        answer_say(answering, "clients made %.1f attempts per request",
+                   (double)sum.attempts / (double)sum.offered);
+    }
 }

@@ -89,7 +89,7 @@ static void say_error(struct answering *answering, const struct run_spec *spec)
     const struct outcome_claim *claim = answering->answer.claim;
     const struct outcome_cell *cell = &answering->outcome->cells[answering->answer.cell];
     if (claim != NULL && claim->kind == OUTCOME_CHECK && cell->ok < cell->offered &&
-        spec->outage == NULL && !spec->metastability.is_asked) {
+        spec->outage == NULL && !spec->metastability.is_asked && cell->arms.stuck == 0) {
         answer_say(answering, "the most frequent error was %s", outcome_commonest_error(cell, 1));
     }
 }
@@ -107,7 +107,7 @@ void answer_saturation(struct answering *answering)
         return;
     }
     const struct run_spec *spec = answering->asked->cells[answering->answer.cell].spec;
-    if (!spec_has_programs(spec) || has_other_cause(answering)) {
+    if (!(spec_has_programs(spec) || answering->has_collapse) || has_other_cause(answering)) {
         return;
     }
     const union table_value *row = find_busiest(answering, answering->answer.cell);

@@ -21,6 +21,7 @@ struct answering {
     struct text text;
     bool has_subject;         /* `answer` has its question, cell and claim */
     bool is_status_explained; /* a sentence gives the reason for the exit status */
+    bool has_collapse;        /* a sentence says that the system did not recover */
     bool has_saturation;      /* a sentence names a saturated resource */
     size_t change_end;        /* of the last sentence that compares the two positions of the axis */
     const bool *named;        /* the cells that answer_with_all named last; NULL: none */
@@ -86,6 +87,9 @@ bool answer_known_bug(struct answering *answering);
 bool answer_passed_checks(struct answering *answering);
 /* answer_availability.c: says so if an estimate has not run the scenario's programs. */
 void answer_unrun_programs(struct answering *answering);
+/* answer_recovery.c: says so if the cell of a crossed threshold has not recovered from its faults.
+ */
+void answer_unrecovered(struct answering *answering, const struct outcome_claim *claim);
 /* answer_feedback.c: why real programs did not recover in this cell, if they have hops. */
 void answer_feedback(struct answering *answering, uint32_t cell);
 /* answer_saturation.c: names the busiest resource if the answer so far is a timing failure. */

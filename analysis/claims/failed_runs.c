@@ -49,11 +49,11 @@ const char *judging_with_reset(struct judging *judging, const struct outcome_fai
         const struct spec_fault *fault = &spec->faults[i];
         const double after_s = failure->at_s - (double)fault->at_ns / 1e9;
         if (spec_mix_is_repair(fault) && fault->mixed->set[0] == '\0' && after_s > -1e-6 &&
-            after_s < 2) {
+            after_s < 2 && spec_mix_variant(spec, fault, failure->seed) >= 0) {
             return arena_printf(
                 &judging->outcome->arena,
                 "%s. Just before the failure, the mix reset all connections, as it does in "
-                "every seed. `faultMix: {skip: [reconnect]}` omits that reset",
+                "most seeds. `faultMix: {skip: [reconnect]}` omits that reset",
                 failure->struck);
         }
     }

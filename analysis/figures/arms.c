@@ -8,6 +8,8 @@
 #include "analysis/metastability/metastability.h"
 #include "analysis/metastability/tally.h"
 #include "analysis/outcome/outcome.h"
+#include "analysis/run/fact.h"
+#include "sim/spec/cause_note.h"
 
 #include <math.h>
 #include <string.h>
@@ -138,6 +140,40 @@ static void load_details(struct loading *loading)
     }
 }
 
+static void load_loops(struct loading *loading)
+{
+    struct query_rows row = query_select(
+        loading->query, OUTCOME_WHOLE,
+        "SELECT r.cell_id, CAST(max(h.value) AS INTEGER), count(s.value), max(EXISTS (SELECT 1 "
+        "FROM note n WHERE n.run_id=r.run_id AND n.kind='" NOTE_CAUSE_WORD
+        "' AND n.subject='" NOTE_CAUSE_LOOP
+        "')) FROM metastability m CROSS JOIN run r USING(run_id) "
+        "LEFT JOIN metric h ON h.run_id=r.run_id AND h.name='" METASTABILITY_METRIC_HIDDEN "' "
+        "LEFT JOIN metric s ON s.run_id=r.run_id AND s.name='" METASTABILITY_METRIC_SHED
+        "' GROUP BY 1");
+    while (query_next(&row)) {
+        struct outcome_arms *arms = &loading->outcome_cells[row.cell].arms;
+        const int64_t shed = row.values[2].integer;
+        loading->cells[row.cell].hidden = (enum result_hidden)row.values[1].integer;
+        loading->cells[row.cell].has_loop = row.values[3].integer != 0;
+        arms->probe = shed == 0             ? arms->probe
+                      : shed >= arms->stuck ? SPEC_PROBE_SHED
+                                            : SPEC_PROBE_NONE;
+    }
+}
+
+static void load_unrecovered(struct loading *loading)
+{
+    struct query_rows row =
+        query_select(loading->query, OUTCOME_WHOLE,
+                     "SELECT r.cell_id, count(*) FROM run r CROSS JOIN metric m USING(run_id) "
+                     "WHERE m.name='%s' GROUP BY 1",
+                     fact_name(FACT_UNRECOVERED, "", (char[RESULT_METRIC_SIZE]){0}));
+    while (query_next(&row)) {
+        loading->cells[row.cell].unrecovered = row.values[1].integer;
+    }
+}
+
 void load_arms(struct loading *loading)
 {
     const struct asked *asked = loading->asked;
@@ -151,7 +187,11 @@ void load_arms(struct loading *loading)
                                   .censored_s = NAN,
                                   .probe = asked->cells[i].spec->metastability.probe,
                                   .gate = "-"};
-        is_asked |= asked->cells[i].spec->metastability.is_asked;
+        is_asked |=
+            asked->cells[i].spec->metastability.is_asked || asked->cells[i].spec->mix != NULL;
+    }
+    if (asked->cells[0].spec->threshold_count > 0) {
+        load_unrecovered(loading);
     }
     if (loading->ramps != NULL) {
         take_ramps(loading);
@@ -188,8 +228,11 @@ void load_arms(struct loading *loading)
                 "p.arm='probe' GROUP BY 1, 2 ORDER BY 1, 2",
                 take_probes);
     load_details(loading);
+    load_loops(loading);
     for (uint32_t i = 0; i < asked->cell_count; i++) {
-        judge_share(&loading->outcome_cells[i]);
+        if (asked->cells[i].spec->metastability.is_asked) { /* the fault mix stores only failures */
+            judge_share(&loading->outcome_cells[i]);
+        }
         judge_gate(loading, i);
     }
 }

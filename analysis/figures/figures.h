@@ -61,11 +61,14 @@ struct cell_figures {
     struct host_speed host;
     const struct charged_group *charged;
     uint32_t charged_count;
+    int64_t unrecovered; /* runs whose requests kept failing after the faults, without a check */
     /* In a recovery test: */
     struct verdict_counts verdicts;
     struct gate_outcome gate;
-    double stuck_s;      /* the shortest observation of a run that did not recover; NaN: none */
-    bool has_full_queue; /* a host dropped requests */
+    double stuck_s; /* the shortest observation of a run that did not recover; NaN: none */
+    enum result_hidden hidden; /* the worst of any run */
+    bool has_loop;             /* the cause of a run names it */
+    bool has_full_queue;       /* a host dropped requests */
     /* In an outage test: */
     bool is_of_job; /* the case found its service completed in every run, and tests nothing */
     /* In an estimate: */

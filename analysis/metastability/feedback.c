@@ -4,6 +4,7 @@
  * directly. */
 #include "analysis/metastability/feedback.h"
 
+#include "analysis/metastability/metastability.h"
 #include "analysis/metastability/trigger.h"
 #include "analysis/run/usage_names.h"
 #include "sim/spec/verdict.h"
@@ -148,7 +149,26 @@ static void add_limit(struct run_result *result, uint32_t index, const char *sub
     }
 }
 
-static void add_hop(const struct run_spec *spec, struct run_result *result, uint32_t index,
+/* Retries of requests from the time of the trigger belong to no new request of a load. So its
+ * figure after the trigger comes from the attempts of each request, as in the verdict. */
+static double load_ratio_after(const struct run_result *result, struct period before,
+                               double ratio_before)
+{
+    double offered = 0;
+    double attempts = 0;
+    for (uint32_t i = 0; i < result->windows.count; i++) {
+        const struct result_window *window = vec_at(&result->windows, i);
+        if (contains(before, window->t_ns, window->duration_ns)) {
+            offered += window->offered;
+            attempts += window->attempts;
+        }
+    }
+    const double per_attempt = ratio_before > 0 ? ratio_before * offered / attempts : 1;
+    return per_attempt * metastability_amplification(metastability_outcome(result));
+}
+
+/* Returns true if the hop has multiplied the load. */
+static bool add_hop(const struct run_spec *spec, struct run_result *result, uint32_t index,
                     const struct period periods[2])
 {
     static const char *const names[2][3] = {
@@ -158,6 +178,7 @@ static void add_hop(const struct run_spec *spec, struct run_result *result, uint
     const struct result_hop *hop = vec_at(&result->hops, index);
     const struct sums sums[2] = {sums_of(result, index, periods[0]),
                                  sums_of(result, index, periods[1])};
+    double ratios[2] = {NAN, NAN};
     char subject[RESULT_METRIC_SIZE];
     (void)snprintf(subject, sizeof(subject), "%s -> %s:%u", hop->caller, hop->callee, hop->port);
     for (uint32_t i = 0; i < 2; i++) {
@@ -165,7 +186,11 @@ static void add_hop(const struct run_spec *spec, struct run_result *result, uint
             const double rate = sums[i].requests / sums[i].seconds;
             add(result, names[i][0], subject, sums[i].connections / sums[i].seconds);
             add(result, names[i][1], subject, rate);
-            add(result, names[i][2], subject, rate / rate_in(spec, result, hop, periods[i]));
+            ratios[i] = rate / rate_in(spec, result, hop, periods[i]);
+            if (i == 1 && hop->is_load && ratios[i] > 0) {
+                ratios[i] = load_ratio_after(result, periods[0], ratios[0]);
+            }
+            add(result, names[i][2], subject, ratios[i]);
         }
     }
     if (sums[1].ended >= VERDICT_REQUESTS_MIN) {
@@ -173,6 +198,7 @@ static void add_hop(const struct run_spec *spec, struct run_result *result, uint
         add(result, FEEDBACK_ABANDONED, subject, sums[1].abandoned / sums[1].ended);
     }
     add_limit(result, index, subject, periods[1]);
+    return ratios[1] >= FEEDBACK_MULTIPLIER_MIN * ratios[0];
 }
 
 static void add_utilization(struct run_result *result, uint32_t index, struct period after)
@@ -195,13 +221,14 @@ static void add_utilization(struct run_result *result, uint32_t index, struct pe
     }
 }
 
-void feedback_measure(const struct run_spec *spec, struct run_result *result)
+bool feedback_measure(const struct run_spec *spec, struct run_result *result)
 {
     const struct result_arm *arm = result_arm_find(result, ARM_DOUBLED);
     if (result->hops.count == 0 || arm == NULL ||
         (arm->outcome != ARM_STUCK && arm->outcome != ARM_DEGRADED)) {
-        return;
+        return false;
     }
+    bool is_multiplied = false;
     /* A paused node receives its waiting requests in the window in which the trigger ends. */
     const struct period periods[2] = {{spec->warmup_ns, trigger_of(spec, result).start_ns},
                                       {arm->since_ns + 1, spec->limit_ns}};
@@ -209,10 +236,11 @@ void feedback_measure(const struct run_spec *spec, struct run_result *result)
         const struct result_hop *hop = vec_at(&result->hops, i);
         /* Traffic within a group, such as replication, has no requests that it could multiply. */
         if (hop->is_load || strcmp(hop->caller, hop->callee) != 0) {
-            add_hop(spec, result, i, periods);
+            is_multiplied |= add_hop(spec, result, i, periods);
         }
     }
     for (uint32_t i = 0; i < result->gauges.count; i++) {
         add_utilization(result, i, periods[1]);
     }
+    return is_multiplied;
 }

@@ -28,7 +28,11 @@
 /* The prefix, then "GROUP RESOURCE": the mean utilization of the busiest node after the trigger. */
 #define FEEDBACK_UTILIZATION "feedback.utilization "
 
-/* `result` has its arms and time series. It gets no metrics if it recovered or has no hops. */
-void feedback_measure(const struct run_spec *spec, struct run_result *result);
+/* From this growth of its amplification on, a hop multiplies the load. */
+#define FEEDBACK_MULTIPLIER_MIN 1.25
+
+/* `result` has its arms and time series. It gets no metrics if it recovered or has no hops. Returns
+ * true if a hop has multiplied the load. */
+bool feedback_measure(const struct run_spec *spec, struct run_result *result);
 
 #endif

@@ -16,6 +16,8 @@
 #include "analysis/metastability/metastability.h"
 
 #include "analysis/measure/metrics.h"
+#include "analysis/metastability/loop_cause.h"
+#include "analysis/metastability/loop_rule.h"
 #include "analysis/recovery/recovery_rule.h"
 #include "analysis/metastability/mitigation_text.h"
 #include "analysis/metastability/trigger.h"
@@ -34,7 +36,6 @@
 #include <string.h>
 
 #define MILLION      INT64_C(1000000)
-#define PROBE_FACTOR 4 /* each extension multiplies the length of the probe by this */
 
 typedef unsigned __int128 wide;
 
@@ -91,6 +92,15 @@ static int64_t probe_end(const struct run_spec *spec)
     return spec->limit_ns + (is_moment ? 0 : asked->probe_ns);
 }
 
+static int64_t limit_of(const struct run_spec *spec, enum run_arm arm)
+{
+    const struct spec_metastability *asked = &spec->metastability;
+    return arm == ARM_TRIGGER ? spec->limit_ns
+           : arm == ARM_PROBE
+               ? probe_end(spec) + asked->within_ns + 2 * asked->hold_ns
+               : max_i64(2 * spec->limit_ns, arm == ARM_DOUBLED ? asked->doubled_ns : 0);
+}
+
 void metastability_derive(const struct run_spec *spec, enum run_arm arm, struct arena *arena,
                           struct run_spec *derived)
 {
@@ -103,10 +113,9 @@ void metastability_derive(const struct run_spec *spec, enum run_arm arm, struct 
     if (arm == ARM_CONTROL) {
         trigger_leave_out(spec, arena, derived);
     }
-    derived->check_count = 0;
-    derived->limit_ns = 2 * spec->limit_ns;
+    derived->check_count = asked->is_implied ? spec->check_count : 0;
+    derived->limit_ns = limit_of(spec, arm);
     if (arm == ARM_PROBE) {
-        derived->limit_ns = probe_end(spec) + asked->within_ns + 2 * asked->hold_ns;
         derived->relief = (struct spec_relief){
             .from_ns = spec->limit_ns,
             .until_ns = probe_end(spec),
@@ -284,7 +293,9 @@ static bool is_steady(const struct run_spec *spec, uint64_t seed, const struct s
 static void judge_control(const struct run_spec *spec, uint64_t seed, const struct series *series,
                           struct result_arm *arm)
 {
-    arm->since_ns = spec->warmup_ns;
+    /* A scenario with the fault mix need not leave time for a first election. */
+    arm->since_ns =
+        max_i64(spec->warmup_ns, spec->metastability.is_implied ? spec->limit_ns / 2 : 0);
     struct window_sum sum = sum_of(series, windows_of(series, arm->since_ns), series->count);
     bool is_held = sum.judged > 0 && is_good(&spec->metastability, &sum) &&
                    (is_well_at_end(&spec->metastability, series, arm->since_ns) ||
@@ -362,11 +373,43 @@ static void judge_recovery(const struct run_spec *spec, const struct run_result 
     if (is_well && run->lag.state == RECOVERY_IN_TIME) {
         arm->outcome = ARM_RECOVERED;
         arm->after_ns = at_ns - arm->since_ns;
+        arm->well_ns = is_probe && arm->after_ns < series->window_ns
+                           ? find_recovery(spec, series, control, spec->limit_ns)
+                           : at_ns;
         return;
     }
     arm->outcome = is_stuck(asked, series, control, arm->since_ns) ? ARM_STUCK : ARM_DEGRADED;
     if (is_probe) {
         judge_failed_probe(spec, series, arm);
+    }
+}
+
+bool metastability_is_served(const struct run_spec *spec, const struct run_result *run)
+{
+    const struct series series = series_of(&run->windows);
+    return run->lag.state == RECOVERY_IN_TIME &&
+           is_well_at_end(&spec->metastability, &series, spec->limit_ns);
+}
+
+/* The clients of this arm have recovered, but a replica may not have. */
+static void judge_replicas(struct result_arm *arm, struct run_result *result)
+{
+    const bool must_catch_up = arm->arm == ARM_PROBE && result->lag.hidden == RESULT_HIDDEN_REPLICA;
+    if (must_catch_up ? loop_rule_has_lag(&result->work, arm->arm)
+                      : loop_rule_stuck_replica(&result->work, arm->arm) != NULL) {
+        arm->outcome = ARM_DEGRADED;
+        arm->after_ns = RESULT_RECOVERY_NEVER;
+        result->lag.hidden = arm->arm == ARM_DOUBLED ? RESULT_HIDDEN_REPLICA : result->lag.hidden;
+    }
+}
+
+void metastability_add_work(enum run_arm arm, const struct run_result *run,
+                            struct run_result *result)
+{
+    for (uint32_t i = 0; i < run->work.count && run != result; i++) {
+        struct result_work *row = vec_push(&result->work);
+        *row = *(const struct result_work *)vec_at(&run->work, i);
+        row->arm = arm;
     }
 }
 
@@ -380,6 +423,8 @@ void metastability_add_arm(const struct run_spec *spec, enum run_arm arm,
     made->digest = run->digest;
     made->events = run->events;
     made->sim_ns = run->sim_ns;
+    made->limit_ns = limit_of(spec, arm);
+    made->is_shed = arm == ARM_PROBE && spec->metastability.probe == SPEC_PROBE_SHED;
     made->after_ns = RESULT_RECOVERY_NEVER;
     made->since_ns = arm == ARM_PROBE ? probe_end(spec) : 0; /* also of an arm that was cut */
     for (uint32_t i = 0; i < run->windows.count; i++) {
@@ -396,6 +441,11 @@ void metastability_add_arm(const struct run_spec *spec, enum run_arm arm,
     } else {
         judge_recovery(spec, run, &series, &control, made);
     }
+    result->lag = arm == ARM_DOUBLED ? run->lag : result->lag;
+    metastability_add_work(arm, run, result);
+    if (made->outcome == ARM_RECOVERED && arm != ARM_TRIGGER) {
+        judge_replicas(made, result);
+    }
     if (made->outcome != ARM_HELD && made->outcome != ARM_RECOVERED &&
         own_limits_explain(spec, run)) {
         made->outcome = ARM_CUT;
@@ -409,72 +459,10 @@ void metastability_add_arm(const struct run_spec *spec, enum run_arm arm,
                        is_stuck(&spec->metastability, &before, &control, trigger->since_ns);
         trigger->outcome = is_down ? ARM_STUCK : trigger->outcome;
     }
-    if (arm == ARM_DOUBLED) {
-        result->lag = run->lag;
     }
-}
 
 /* --------------------------------------------------------------------------------------- verdict
  */
-
-static enum arm_outcome outcome_of(const struct run_result *result, enum run_arm arm)
-{
-    const struct result_arm *one = result_arm_find(result, arm);
-    return one == NULL ? ARM_OUTCOME_COUNT : one->outcome;
-}
-
-bool metastability_next(const struct run_result *result, enum run_arm *arm)
-{
-    bool is_open = true;
-    if (result_arm_find(result, ARM_TRIGGER) == NULL) {
-        *arm = ARM_TRIGGER;
-    } else if (result_arm_find(result, ARM_CONTROL) == NULL) {
-        *arm = ARM_CONTROL;
-    } else if (outcome_of(result, ARM_CONTROL) != ARM_HELD || result->is_cut ||
-               outcome_of(result, ARM_TRIGGER) == ARM_RECOVERED) {
-        is_open = false;
-    } else if (result_arm_find(result, ARM_DOUBLED) == NULL) {
-        *arm = ARM_DOUBLED;
-    } else if (outcome_of(result, ARM_DOUBLED) == ARM_STUCK &&
-               result_arm_find(result, ARM_PROBE) == NULL) {
-        *arm = ARM_PROBE;
-    } else {
-        is_open = false;
-    }
-    return is_open;
-}
-
-bool metastability_has_probe(const struct run_spec *spec, const struct run_result *result)
-{
-    const struct result_arm *stuck = result_arm_find(result, ARM_DOUBLED);
-    const enum spec_probe probe = spec->metastability.probe;
-    ASSERT(stuck != NULL);
-    if (result->lag.state == RECOVERY_LATE) {
-        return false; /* a mitigation would get the credit for a backlog that drains by itself */
-    }
-    if (probe == SPEC_PROBE_RETRIES_OFF && spec_has_programs(spec)) {
-        return stuck->attempts > stuck->offered;
-    }
-    return probe != SPEC_PROBE_NONE;
-}
-
-void metastability_extend_probe(const struct run_spec *spec, struct run_spec *current,
-                                struct run_result *result)
-{
-    struct spec_metastability *asked = &current->metastability;
-    const enum arm_outcome probe = outcome_of(result, ARM_PROBE);
-    /* A backlog between programs, such as abandoned connections, produces no late responses. */
-    const bool is_inconclusive = probe == ARM_DRAINING || probe == ARM_DEGRADED ||
-                                 (probe == ARM_STUCK && spec_has_programs(spec));
-    if (!is_inconclusive || asked->probe == SPEC_PROBE_RESTART ||
-        asked->probe_ns >= spec->metastability.probe_ns * METASTABILITY_PROBE_FACTOR_MAX) {
-        return;
-    }
-    ASSERT(result_arm_find(result, ARM_PROBE) == vec_at(&result->arms, result->arms.count - 1));
-    result->arm_windows.count -= series_of_arm(result, ARM_PROBE).count;
-    result->arms.count--;
-    asked->probe_ns *= PROBE_FACTOR;
-}
 
 int64_t metastability_probe_ns(const struct run_spec *spec, const struct run_result *result)
 {
@@ -491,22 +479,53 @@ enum metastability_match metastability_match_unlabelled(uint32_t allowed)
     return (allowed & possible) == 0 ? METASTABILITY_DIFFERS : METASTABILITY_MAY_MATCH;
 }
 
+/* The arms that only a suspicion has asked for stay if they confirm it. The trigger arm has then
+ * not recovered either. */
+static void settle_suspicion(struct run_result *result)
+{
+    struct result_arm *arms = result->arms.items;
+    if (result_arm_outcome(result, ARM_DOUBLED) == ARM_RECOVERED &&
+        result->arms.count == ARM_COUNT) {
+        const bool is_loop =
+            arms[ARM_PROBE].outcome == ARM_RECOVERED && loop_rule_has_ended_work(&result->work);
+        result->lag.hidden = is_loop                                   ? RESULT_HIDDEN_WORK
+                             : loop_rule_has_large_work(&result->work) ? RESULT_HIDDEN_HARMLESS
+                                                                       : RESULT_HIDDEN_NONE;
+        if (is_loop || arms[ARM_PROBE].outcome == ARM_CUT) {
+            arms[ARM_DOUBLED].outcome = is_loop ? ARM_DEGRADED : ARM_CUT;
+            arms[ARM_DOUBLED].after_ns = RESULT_RECOVERY_NEVER;
+        } else {
+            result_remove_arm(result, ARM_PROBE);
+        }
+    }
+    if (result_arm_outcome(result, ARM_TRIGGER) != ARM_RECOVERED ||
+        result->arms.count <= ARM_DOUBLED) {
+        return;
+    }
+    if (arms[ARM_DOUBLED].outcome == ARM_RECOVERED) {
+        result_remove_arm(result, ARM_DOUBLED);
+    } else {
+        arms[ARM_TRIGGER].outcome = ARM_DEGRADED;
+        arms[ARM_TRIGGER].after_ns = RESULT_RECOVERY_NEVER;
+    }
+}
+
 static enum metastability verdict_of(const struct run_result *result)
 {
-    enum arm_outcome control = outcome_of(result, ARM_CONTROL);
-    enum arm_outcome doubled = outcome_of(result, ARM_DOUBLED);
-    enum arm_outcome probe = outcome_of(result, ARM_PROBE);
+    enum arm_outcome control = result_arm_outcome(result, ARM_CONTROL);
+    enum arm_outcome doubled = result_arm_outcome(result, ARM_DOUBLED);
+    enum arm_outcome probe = result_arm_outcome(result, ARM_PROBE);
     if (control == ARM_FAILED) {
         return METASTABILITY_UNSTABLE;
     }
     if (control != ARM_HELD) {
         return METASTABILITY_UNDECIDED;
     }
-    if (outcome_of(result, ARM_TRIGGER) == ARM_RECOVERED || doubled == ARM_RECOVERED) {
+    if (result_arm_outcome(result, ARM_TRIGGER) == ARM_RECOVERED || doubled == ARM_RECOVERED) {
         return METASTABILITY_STABLE;
     }
     if (doubled == ARM_DEGRADED) {
-        return METASTABILITY_DEGRADED;
+        return probe == ARM_RECOVERED ? METASTABILITY_METASTABLE : METASTABILITY_DEGRADED;
     }
     if (doubled != ARM_STUCK) {
         return METASTABILITY_UNDECIDED;
@@ -559,7 +578,7 @@ static enum spec_verdict verdict_bit(enum metastability verdict)
 static bool is_unlabelled(const struct run_result *result)
 {
     return result->metastability == METASTABILITY_UNDECIDED &&
-           outcome_of(result, ARM_DOUBLED) == ARM_STUCK;
+           result_arm_outcome(result, ARM_DOUBLED) == ARM_STUCK;
 }
 
 /* The run recovered by itself, but later than the scenario demands. */
@@ -612,14 +631,22 @@ static void explain(struct text *out, const struct run_spec *spec, const struct 
         }
         return;
     }
+    if (result->lag.hidden > RESULT_HIDDEN_HARMLESS) {
+        loop_cause_explain(out, spec, result);
+        text_printf(
+            out, ". This lasted for %s after the trigger, although the clients had recovered. ",
+            units_format_duration(arm->looked_ns / NS_PER_S * NS_PER_S, time, sizeof(time)));
+        mitigation_text_add(out, spec, result);
+        return;
+    }
     if (has_lagging_part(result) ||
-        (result->lag.state == RECOVERY_NEVER && result->metastability == METASTABILITY_DEGRADED)) {
+        (result->lag.state == RECOVERY_NEVER && arm->outcome == ARM_DEGRADED)) {
         text_printf(out, "%s. In total, ", result->lag.text);
     }
     text_printf(out,
                 "for %s after the trigger, goodput was %.1f%% of the goodput without the trigger. "
                 "Clients sent each request %.1f times on average%s",
-                units_format_duration(arm->looked_ns, time, sizeof(time)),
+                units_format_duration(arm->looked_ns / NS_PER_MS * NS_PER_MS, time, sizeof(time)),
                 100 * metastability_ratio(arm), metastability_amplification(arm),
                 uncounted(result));
     if (result->metastability != METASTABILITY_DEGRADED) {
@@ -632,16 +659,17 @@ static void explain(struct text *out, const struct run_spec *spec, const struct 
 static void add_doubt(struct text *out, const struct run_spec *spec,
                       const struct run_result *result)
 {
-    if (result->lag.state == RECOVERY_UNDECIDED && outcome_of(result, ARM_DOUBLED) == ARM_CUT) {
+    if (result->lag.state == RECOVERY_UNDECIDED &&
+        result_arm_outcome(result, ARM_DOUBLED) == ARM_CUT) {
         text_add(out, result->lag.text);
     } else if (is_unlabelled(result)) {
         text_add(out, "the system did not recover, but the expected verdict is not confirmed. ");
         mitigation_text_add(out, spec, result);
     } else if (result->is_cut) {
         text_add(out, "a CPU or event limit ended the run");
-    } else if (outcome_of(result, ARM_CONTROL) == ARM_CUT) {
+    } else if (result_arm_outcome(result, ARM_CONTROL) == ARM_CUT) {
         text_add(out, "the control run reached a limit of squall");
-    } else if (outcome_of(result, ARM_TRIGGER) == ARM_CUT) {
+    } else if (result_arm_outcome(result, ARM_TRIGGER) == ARM_CUT) {
         text_add(out, "the run reached a limit of squall");
     } else {
         text_add(out, "the trigger was not injected or was still active at the end, or the run of "
@@ -710,12 +738,20 @@ static enum metastability_match match(const struct run_spec *spec, const struct 
 void metastability_decide(const struct run_spec *spec, struct run_result *result)
 {
     ASSERT(result->metastability == METASTABILITY_NONE);
+    settle_suspicion(result);
     result->metastability = verdict_of(result);
     result->is_metastable = result->metastability == METASTABILITY_METASTABLE;
     if (has_lagging_part(result)) {
         char metric[RESULT_METRIC_SIZE];
         (void)snprintf(metric, sizeof(metric), METASTABILITY_METRIC_KIND "%s", result->lag.name);
         result_add_metric(result, metric, 1);
+    }
+    if (result->lag.hidden != RESULT_HIDDEN_NONE) {
+        result_add_metric(result, METASTABILITY_METRIC_HIDDEN, result->lag.hidden);
+    }
+    const struct result_arm *probe = result_arm_find(result, ARM_PROBE);
+    if (probe != NULL && probe->is_shed && spec->metastability.probe != SPEC_PROBE_SHED) {
+        result_add_metric(result, METASTABILITY_METRIC_SHED, 1);
     }
     const bool is_open = match(spec, result) == METASTABILITY_MAY_MATCH;
     const bool is_violated = match(spec, result) == METASTABILITY_DIFFERS;

@@ -9,7 +9,7 @@
  *             `unstable`, whatever a trigger does to it
  *   doubled   the trigger arm for twice as long, when it has not come back in `within`
  *   probe     the trigger arm relieved for a while at the instant at which it would have ended,
- *             when the doubled one is stuck: what comes back, and stays when the relief is over,
+ *             when the doubled one is not back: what comes back, and stays when the relief is over,
  *             was held down by nothing but itself
  *
  *   control failed                        unstable
@@ -17,6 +17,7 @@
  *   doubled stuck, probe recovered        metastable
  *   doubled stuck, probe stuck            permanent
  *   doubled stuck, probe inconclusive     undecided, and the run fails as "did-not-recover"
+ *   doubled degraded, probe recovered     metastable
  *   doubled degraded                      degraded
  *   all else                              undecided
  *
@@ -37,6 +38,9 @@
  * Otherwise it is DEGRADED. If that rule is undecided even in the doubled arm, the arm is CUT. A
  * stable run fails if it recovered later than the scenario's own `within`.
  *
+ * An arm is also DEGRADED if a replica stays behind, or if the probe ends its extra work
+ * (loop_rule.c). arm_plan.c extends the doubled arm until the comparison with the probe is fair.
+ *
  * Bronson et al., "Metastable Failures in Distributed Systems", HotOS 2021; Huang et al.,
  * "Metastable Failures in the Wild", OSDI 2022. Neither has a control arm. */
 #ifndef SQUALL_ANALYSIS_METASTABILITY_H
@@ -53,6 +57,11 @@
 /* Followed by result_lag.name: the metric of a run in which everything else has recovered. */
 #define METASTABILITY_METRIC_KIND "metastability.not_recovered."
 
+/* An enum result_hidden. */
+#define METASTABILITY_METRIC_HIDDEN "metastability.hidden"
+/* 1: squall has shed load in place of the scenario's mitigation. */
+#define METASTABILITY_METRIC_SHED "metastability.shed"
+
 /* Checks that a verdict violates, NULL-terminated: "metastable", "permanent", "degraded",
  * "unstable" or "did-not-recover" where no verdict is expected, "verdict" where another is. */
 extern const char *const metastability_checks[];
@@ -64,10 +73,6 @@ const char *metastability_description(const char *name);
 void metastability_derive(const struct run_spec *spec, enum run_arm arm, struct arena *arena,
                           struct run_spec *derived);
 
-/* Is there a mitigation for the stuck doubled arm of `result`? `retries-off` does not reach into
- * programs. If the loads made no retries, it would make any failure of a program look permanent. */
-bool metastability_has_probe(const struct run_spec *spec, const struct run_result *result);
-
 /* Is the run of such an arm, so far as the specs say, the same as that of `spec` until that one's
  * limit? Faults that are still there then may look further ahead (fault_awaits_end). */
 bool metastability_shares_past(const struct run_spec *spec, const struct run_spec *derived);
@@ -77,14 +82,11 @@ bool metastability_shares_past(const struct run_spec *spec, const struct run_spe
  * before doubled and probe. */
 void metastability_add_arm(const struct run_spec *spec, enum run_arm arm,
                            const struct run_result *run, struct run_result *result);
-/* Which arm must be run next; false: `result` has all that the verdict needs. A scenario whose
- * probe is none does without ARM_PROBE. */
-bool metastability_next(const struct run_result *result, enum run_arm *arm);
-/* If the probe arm of `result` is inconclusive and below the limit, removes it from `result` and
- * lengthens the probe of `current`. metastability_next then asks for the arm again. `current`
- * starts as a copy of `spec`, and is the spec that the probe arm is derived from and added with. */
-void metastability_extend_probe(const struct run_spec *spec, struct run_spec *current,
-                                struct run_result *result);
+/* Adds only the work of that arm. */
+void metastability_add_work(enum run_arm arm, const struct run_result *run,
+                            struct run_result *result);
+/* True if all requests and calls work at the end of this run of the doubled arm. */
+bool metastability_is_served(const struct run_spec *spec, const struct run_result *run);
 /* How long the mitigation of the probe arm lasted; 0: there is no such arm, or it is a restart. */
 int64_t metastability_probe_ns(const struct run_spec *spec, const struct run_result *result);
 

@@ -26,13 +26,13 @@ static void add_mitigation(struct text *out, const struct run_spec *spec,
     const struct spec_metastability *asked = &spec->metastability;
     const int64_t used_ns = metastability_probe_ns(spec, result);
     char length[32];
-    ASSERT(asked->probe != SPEC_PROBE_NONE);
-    if (asked->probe == SPEC_PROBE_RESTART) {
+    const bool is_shed = result_arm_find(result, ARM_PROBE)->is_shed;
+    if (!is_shed && asked->probe == SPEC_PROBE_RESTART) {
         text_add(out, "a restart of all nodes");
         return;
     }
     text_printf(out, "%s %s", units_format_duration(used_ns, length, sizeof(length)),
-                asked->probe == SPEC_PROBE_SHED ? "of load shedding" : "without retries");
+                is_shed ? "of load shedding" : "without retries");
     if (used_ns > asked->probe_ns) {
         text_printf(out, " (extended from %s)",
                     units_format_duration(asked->probe_ns, length, sizeof(length)));

@@ -51,6 +51,7 @@ static const struct {
     [FORM_KILL] = {NOTE_CAUSE_LOSS, "kill", "a kill drops what it has only in memory"},
     [FORM_NEVER_STORED] = {NOTE_CAUSE_LOSS, "never-stored", NULL},
     [FORM_STORM] = {NOTE_STORM_WORD, "storm", NULL},
+    [FORM_LOOP] = {NOTE_CAUSE_LOOP, "loop", NULL},
 };
 
 /* -------------------------------------------------------------------------------- the sentence */
@@ -155,6 +156,9 @@ static void say(const struct run_spec *spec, const struct failure_cause *cause, 
                     service, cause->attempts, cause->peer, cause->port,
                     cause->attempts * NS_PER_S / cause->duration_ns);
         break;
+    case FORM_LOOP:
+        text_add(text, cause->loop);
+        break;
     case FORM_COUNT:
         UNREACHABLE();
     }
@@ -239,4 +243,20 @@ void failure_cause_add(const struct run_spec *spec, const struct failure_cause *
     text_release(&sentence);
     result_add_note(result, &note);
     add_fields(spec, cause, &note, result);
+}
+
+void failure_cause_remove(struct run_result *result)
+{
+    struct result_note *notes = result->notes.items;
+    uint32_t kept = 0;
+    bool is_of_cause = false; /* fields follow their note */
+    for (uint32_t i = 0; i < result->notes.count; i++) {
+        is_of_cause = notes[i].kind == NOTE_FIELD
+                          ? is_of_cause
+                          : notes[i].kind == NOTE_CAUSE || notes[i].kind == NOTE_OUTPUT;
+        if (!is_of_cause) {
+            notes[kept++] = notes[i];
+        }
+    }
+    result->notes.count = kept;
 }

@@ -40,6 +40,8 @@ enum failure_cause_form {
     FORM_NEVER_STORED,
     /* The service reconnects without a pause. */
     FORM_STORM,
+    /* The service repeats the same work. */
+    FORM_LOOP,
     FORM_COUNT
 };
 
@@ -57,6 +59,7 @@ struct failure_cause {
     const struct call_kind *call;
     char error[RESULT_WORDS_SIZE];
     int64_t attempts; /* of a storm */
+    const char *loop; /* its description */
     enum failure_cause_loss loss;
     const struct recovery_finding *finding;
 };
@@ -64,5 +67,8 @@ struct failure_cause {
 /* Adds the notes of sim/spec/cause_note.h: the sentence and the fields, with secrets masked. */
 void failure_cause_add(const struct run_spec *spec, const struct failure_cause *cause,
                        struct run_result *result);
+
+/* Removes the cause, with its fields and quoted lines. Storms stay. */
+void failure_cause_remove(struct run_result *result);
 
 #endif

@@ -9,10 +9,9 @@
 const char *fact_name(enum fact fact, const char *subject, char name[RESULT_METRIC_SIZE])
 {
     static const char *const kinds[FACT_COUNT] = {
-        [FACT_PARTIAL_RECOVERY] = "partial-recovery",
-        [FACT_MISSING_EVIDENCE] = "missing-evidence",
-        [FACT_STOPPED_CALLS] = "stopped-calls",
-        [FACT_FAILED_EPISODE] = "failed-episode",
+        [FACT_PARTIAL_RECOVERY] = "partial-recovery", [FACT_MISSING_EVIDENCE] = "missing-evidence",
+        [FACT_STOPPED_CALLS] = "stopped-calls",       [FACT_FAILED_EPISODE] = "failed-episode",
+        [FACT_UNRECOVERED] = "unrecovered",
     };
     ASSERT(fact < FACT_COUNT);
     (void)snprintf(name, RESULT_METRIC_SIZE, "fact.%s%s%s", kinds[fact],

@@ -22,6 +22,8 @@ enum fact {
     FACT_STOPPED_CALLS,
     /* No subject: 1 + the index of the episode in which the run's first failure happened. */
     FACT_FAILED_EPISODE,
+    /* No subject: 1 if goodput stayed low after the faults, and no check asks about that. */
+    FACT_UNRECOVERED,
     FACT_COUNT
 };
 

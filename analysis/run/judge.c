@@ -55,6 +55,13 @@ bool judge_is_accepted(const struct judge *judge, const struct judge_finding *fi
                                                   &judge->violations, &judge->probes});
 }
 
+bool judge_knows(const struct judge *judge, const struct result_violation *violation)
+{
+    const struct check_place place = {.time = violation->time_ns, .node = violation->node};
+    return judge_is_accepted(
+        judge, &(struct judge_finding){violation->check, &place, "", violation->signature}, NULL);
+}
+
 bool judge_is_prevented(const struct judge *judge, const struct judge_finding *finding,
                         struct text *why)
 {

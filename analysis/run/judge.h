@@ -28,7 +28,7 @@ struct replica_report;
 
 /* Rises when other rows are made of the same run. Stored runs of another number are made anew
  * (sim/campaign/identity.c). */
-#define JUDGE_NUMBER 36
+#define JUDGE_NUMBER 37
 
 enum judge_windows {
     JUDGE_WINDOWS_NONE,
@@ -71,6 +71,9 @@ const struct vec *judge_violations(const struct judge *judge);
 /* The earliest found violation so far that is not a known defect, or NULL. Good until the next
  * judge_begin. */
 const struct result_violation *judge_first_violation(const struct judge *judge);
+
+/* True if `knownDefects` covers this violation, in the latest run. */
+bool judge_knows(const struct judge *judge, const struct result_violation *violation);
 
 /* How the world ended. */
 struct judge_end {

@@ -61,7 +61,7 @@ void replica_text_gap(const struct store_report *store, const struct sq_node_inf
         [REPLICA_GAP_NO_KEYS] = "the loads wrote no key that squall can read from a single member; "
                                 "use another workload, or the option 'compare'",
         [REPLICA_GAP_RECOVERY_TEST] =
-            "a recovery test reads them only if 'checks' lists " SPEC_REPLICAS_CHECK,
+            "a recovery test compares all keys only if 'checks' lists " SPEC_REPLICAS_CHECK,
         [REPLICA_GAP_ISOLATED] =
             "its nodes exchanged no message; 'replicas: {hold: all}' demands copies anyway",
         [REPLICA_GAP_DECLINED] = "serves no reads; use the option 'compare'",

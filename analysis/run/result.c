@@ -270,3 +270,28 @@ void result_copy_text(char *field, size_t size, const char *text)
     }
     memset(field + length, 0, size - length);
 }
+
+/* Each item begins with its arm. */
+static void remove_items(struct vec *items, enum run_arm arm)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < items->count; i++) {
+        if (*(const enum run_arm *)vec_at(items, i) != arm) {
+            memmove(vec_at(items, kept++), vec_at(items, i), items->item_size);
+        }
+    }
+    items->count = kept;
+}
+
+void result_remove_arm(struct run_result *result, enum run_arm arm)
+{
+    remove_items(&result->arms, arm);
+    remove_items(&result->arm_windows, arm);
+    remove_items(&result->work, arm);
+}
+
+enum arm_outcome result_arm_outcome(const struct run_result *result, enum run_arm arm)
+{
+    const struct result_arm *one = result_arm_find(result, arm);
+    return one == NULL ? ARM_OUTCOME_COUNT : one->outcome;
+}

@@ -12,6 +12,7 @@
 #include "sim/base/vec.h"
 #include "sim/spec/fault.h"
 #include "sim/spec/traffic.h"
+#include "sim/spec/work_log.h"
 #include "squall.h"
 #include "sim/spec/status.h"
 
@@ -179,6 +180,29 @@ struct result_arm {
         since_ns; /* recovery counts from here: end of the trigger, of the relief, of the warm-up */
     int64_t after_ns;  /* RECOVERED: after so long; else RESULT_RECOVERY_NEVER */
     int64_t looked_ns; /* how long it was looked for: `after_ns` is longer than this, when never */
+    /* The rest is not stored. */
+    int64_t limit_ns;
+    int64_t well_ns; /* probe: since when the clients have been served */
+    bool is_shed;    /* probe: the mitigation has shed load */
+};
+
+#define RESULT_WORK_QUARTERS 4
+#define RESULT_WORK_BINS     64
+
+/* A series of sim/spec/work_log.h in one arm, since the faults or the mitigation. It is not stored.
+ */
+struct result_work {
+    enum run_arm arm;
+    struct work_subject subject;
+    int64_t quarter_ns;
+    uint64_t quarters[RESULT_WORK_QUARTERS]; /* amounts */
+    /* Only for WORK_LAG: */
+    uint32_t lagging_percent; /* of the samples after the first quarter */
+    bool is_stuck;            /* nearly all of them lag, and the lag does not shrink */
+    uint64_t lag_ms;          /* the latest */
+    /* The whole arm, for a chart. A bin has the sum, or else the latest lag. */
+    int64_t bin_ns;
+    uint64_t bins[RESULT_WORK_BINS];
 };
 
 struct result_arm_window {
@@ -350,12 +374,22 @@ struct estimate_sums {
             sums_->unavailability, sums_->outages_per_h, sums_->mttf_h, sums_->worst_h             \
     }
 
+/* What has lasted although all requests and calls have recovered. Results files store these values.
+ */
+enum result_hidden {
+    RESULT_HIDDEN_NONE,
+    RESULT_HIDDEN_HARMLESS, /* extra work that the mitigation has not ended */
+    RESULT_HIDDEN_WORK,
+    RESULT_HIDDEN_REPLICA,
+};
+
 /* What the rule for recovery found in an arm of a recovery test. It is not stored. */
 struct result_lag {
     uint32_t state;   /* enum recovery_state, without a deadline */
     int64_t until_ns; /* the end of an outage that began with the trigger */
     char name[RESULT_TARGET_SIZE]; /* of what did not recover; "": all requests */
     char text[RESULT_MESSAGE_SIZE];
+    enum result_hidden hidden;
 };
 
 struct run_result {
@@ -392,6 +426,7 @@ struct run_result {
      * struck; -3 = not known (goodput_recovery.h) */
     int64_t recovery_ns;
     struct result_lag lag;
+    bool is_suspect;         /* a seed of the fault mix may not have recovered; it is not stored */
     int64_t cpu_ns;          /* real processor time of the run: not deterministic */
     int64_t programs_cpu_ns; /* the same of real programs, in addition */
     int64_t boot_cpu_ns;     /* the part of both before time 0 */
@@ -404,6 +439,7 @@ struct run_result {
     struct vec arms;    /* struct result_arm, in the order in which they were run */
     struct vec
         arm_windows;    /* struct result_arm_window, in order of arm and time; empty unless kept */
+    struct vec work;    /* struct result_work; empty once the arms are decided */
     struct vec metrics; /* struct result_metric, in order of the spec */
     struct vec gauges;  /* struct result_gauge; empty unless windows are kept */
     struct vec gauge_windows; /* struct result_gauge_window, in order of gauge and time; likewise */
@@ -435,6 +471,7 @@ struct run_result {
 #define RESULT_WINDOWS_MAX       (1u << 20)
 #define RESULT_ARM_WINDOWS_MAX   (1u << 22)
 #define RESULT_METRICS_MAX       (1u << 20)
+#define RESULT_WORK_MAX          (1u << 16)
 #define RESULT_ESTIMATES_MAX     64
 #define RESULT_EPISODES_MAX      65536
 #define RESULT_CALLS_MAX         (1u << 17)
@@ -466,6 +503,8 @@ bool result_next_input(const struct run_result *result, uint32_t *at, struct res
 const char *note_kind_name(uint32_t kind);
 /* Adds a note, or adds its count to the one with the same kind, node and subject. */
 void result_add_note(struct run_result *result, const struct result_note *note);
+/* Removes the arm, if it was run, with its windows and its work. */
+void result_remove_arm(struct run_result *result, enum run_arm arm);
 /* Marks the rows of the checks that `violations` are of; one that has none yet, such as a model's
  * own invariant, gets one. */
 void result_mark_violated(struct run_result *result);
@@ -480,6 +519,8 @@ const char *arm_outcome_name(enum arm_outcome outcome);
 const char *metastability_name(enum metastability verdict);
 /* NULL: it was not run. */
 const struct result_arm *result_arm_find(const struct run_result *result, enum run_arm arm);
+/* ARM_OUTCOME_COUNT: it was not run. */
+enum arm_outcome result_arm_outcome(const struct run_result *result, enum run_arm arm);
 /* First violation that is not a known defect; NULL when there is none. */
 const struct result_violation *result_first_violation(const struct run_result *result);
 /* First violation of this check, known or not; of NULL as result_first_violation. */

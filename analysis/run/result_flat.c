@@ -22,7 +22,7 @@
 #include <string.h>
 
 #define MAGIC         0x6c757173u /* "squl" */
-#define VERSION       17
+#define VERSION       18
 #define CHECKSUM_SIZE 8
 #define BYTES_MAX     (UINT32_C(1) << 30)
 
@@ -63,8 +63,8 @@ static const struct field scalar_fields[] = {
     FIELD(up_ns), FIELD(measured_ns), FIELD(is_cut), FIELD(fault_total),
     BELOW(metastability, METASTABILITY_COUNT), FIELD(is_metastable), FIELD(baseline_per_1000s),
     FIELD(recovery_ns), FIELD(cpu_ns), FIELD(programs_cpu_ns), FIELD(boot_cpu_ns),
-    FIELD(lag.state), FIELD(lag.until_ns), FIELD(lag.name), FIELD(lag.text),
-    FIELD(latency), FIELD(visibility), {0}};
+    FIELD(lag.state), FIELD(lag.until_ns), FIELD(lag.name), FIELD(lag.text), FIELD(is_suspect),
+    FIELD(lag.hidden), FIELD(latency), FIELD(visibility), {0}};
 #undef RECORD
 
 /* `other_order` is not sent. */
@@ -120,7 +120,17 @@ static const struct field arms_fields[] = {
     BELOW(arm, ARM_COUNT), BELOW(outcome, ARM_OUTCOME_COUNT), FIELD(digest), FIELD(events),
     FIELD(sim_ns), FIELD(offered), FIELD(good), FIELD(attempts), FIELD(ok), FIELD(timeouts),
     FIELD(unwanted), FIELD(control_offered), FIELD(control_good), FIELD(since_ns), FIELD(after_ns),
-    FIELD(looked_ns), {0}};
+    FIELD(looked_ns), FIELD(limit_ns), FIELD(well_ns), FIELD(is_shed), {0}};
+#undef RECORD
+
+#define RECORD struct result_work
+static const struct field work_fields[] = {
+    BELOW(arm, ARM_COUNT), BELOW(subject.kind, WORK_KIND_COUNT), FIELD(subject.node.index),
+    FIELD(subject.node.group), FIELD(subject.node.has_role), FIELD(subject.peer.index),
+    FIELD(subject.peer.group), FIELD(subject.peer.has_role), FIELD(subject.shape),
+    FIELD(subject.text), FIELD(subject.silence_ns), FIELD(subject.is_probed), FIELD(quarter_ns),
+    FIELD(quarters), FIELD(lagging_percent), FIELD(is_stuck), FIELD(lag_ms), FIELD(bin_ns),
+    FIELD(bins), {0}};
 #undef RECORD
 
 #define RECORD struct result_metric

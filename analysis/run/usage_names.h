@@ -29,6 +29,8 @@
 #define USAGE_GAUGE_ATTEMPTS    "squall.attempts-per-request"
 /* A gauge in nanoseconds, for programs with CPU costs. Its node is the group. */
 #define USAGE_GAUGE_CPU "squall.cpu-per-request"
+/* Followed by the quantity that a loop keeps high, in thousandths. Its node describes the arm. */
+#define USAGE_GAUGE_LOOP "squall.loop "
 
 #define USAGE_SATURATED 0.9 /* the utilization from which a resource counts as saturated */
 /* From this peak on, requests queue for it. A saturation within a time window also gives one. */

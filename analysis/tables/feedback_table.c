@@ -10,9 +10,8 @@
 #include <math.h>
 #include <string.h>
 
-#define TEXT_ROWS_MAX  24
-#define MULTIPLIER_MIN 1.25
-#define FAILED_MIN     0.1
+#define TEXT_ROWS_MAX 24
+#define FAILED_MIN    0.1
 
 /* In SQL: the metrics `m` of cell ?1 with this prefix, one group per subject. */
 #define FROM_METRICS(prefix)                                                                       \
@@ -55,9 +54,10 @@ double feedback_table_multiplier(const union table_value *values)
     const double multiplier =
         values[FEEDBACK_COLUMN_RATIO_AFTER].number / values[FEEDBACK_COLUMN_RATIO_BEFORE].number;
     const bool is_busier = values[FEEDBACK_COLUMN_RATE_AFTER].number >=
-                           MULTIPLIER_MIN * values[FEEDBACK_COLUMN_RATE_BEFORE].number;
+                           FEEDBACK_MULTIPLIER_MIN * values[FEEDBACK_COLUMN_RATE_BEFORE].number;
     const bool is_failing = values[FEEDBACK_COLUMN_FAILED].number >= FAILED_MIN;
-    return isfinite(multiplier) && multiplier >= MULTIPLIER_MIN && (is_busier || is_failing)
+    return isfinite(multiplier) && multiplier >= FEEDBACK_MULTIPLIER_MIN &&
+                   (is_busier || is_failing)
                ? multiplier
                : NAN;
 }
@@ -114,7 +114,7 @@ static void load(struct tabling *tabling, uint32_t cell)
     static const char resources[] = "SELECT " SUBJECT(FEEDBACK_UTILIZATION) ", avg(m.value)" //
         FROM_METRICS(FEEDBACK_UTILIZATION) " ORDER BY round(avg(m.value), 2) DESC, m.name";
     const uint32_t before = tabling->table->row_count;
-    if (tabling->asked->cells[cell].spec->metastability.is_asked) {
+    if (tabling->outcome->cells[cell].arms.stuck > 0) {
         tabling_ask_cell(tabling, hops, cell, take_hop);
     }
     if (tabling->table->row_count > before) {

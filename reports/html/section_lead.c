@@ -13,7 +13,8 @@
 #include <math.h>
 #include <string.h>
 
-#define BINS_MAX 60 /* points of a line on a phone */
+#define BINS_MAX        60  /* points of a line on a phone */
+#define HEALTHY_GOODPUT 0.8 /* of the control run. A chart of that hardly shows a failure. */
 
 /* The first figure whose name starts with `prefix`, preferring the answer's configuration. */
 static const struct plot_figure *find_figure(const struct page *page, const char *prefix)
@@ -161,6 +162,14 @@ bool section_lead(struct page *page, struct err *err)
         if (page->lead != NULL) {
             page_figure(page, page->lead);
         }
+        return true;
+    }
+    const bool looks_healthy = answer->cell != OUTCOME_WHOLE &&
+                               page->outcome->cells[answer->cell].arms.goodput > HEALTHY_GOODPUT;
+    if (page_asks_recovery(page) && looks_healthy && find_figure(page, "loop-") != NULL) {
+        text_add(&page->text, "<h2 id=\"lead\">The loop</h2>\n");
+        page->lead = find_figure(page, "loop-");
+        page_figure(page, page->lead);
         return true;
     }
     if (page_asks_recovery(page) && find_figure(page, "arms-") != NULL) {

@@ -232,7 +232,7 @@ static const char *about_arm(const struct arms_figure *of, const struct arm_row 
         return "the scenario as written";
     }
     if (strcmp(row->name, "doubled") == 0) {
-        return "with the trigger, observed twice as long";
+        return "with the trigger, observed for longer";
     }
     return row->since_s > of->relief_s
                ? arena_printf(arena, "with the trigger, %s %.4g\xe2\x80\x93%.4g s",
@@ -443,6 +443,11 @@ bool plot_arms(struct plot_context *context, struct err *err)
         if (of.run == NULL || !load_arms(&of, err)) {
             is_fine = of.run == NULL;
             continue;
+        }
+        /* Under the fault mix, only some seeds have arms. */
+        for (uint32_t k = 0; of.count == 0 && k < cell->kept_count && is_fine; k++) {
+            of.run = &cell->kept[k];
+            is_fine = load_arms(&of, err);
         }
         const struct outcome *outcome = context->outcome;
         const bool is_answer = outcome != NULL && outcome->answer.cell != OUTCOME_WHOLE &&

@@ -152,10 +152,11 @@ static bool write_lines(struct sheet *sheet, struct report_data *data, struct er
         "SELECT name, node, kind, 1.0*t_ns, 1.0*dur_ns, 1.0*n, 1.0*sum, 1.0*min, 1.0*max"
         " FROM gauge WHERE run_id = ?1 AND name NOT LIKE 'client.answered.%'"
         " AND name NOT IN ('" USAGE_GAUGE_UTILIZATION "', '" USAGE_GAUGE_ATTEMPTS
-        "', '" USAGE_GAUGE_CPU "')"
+        "', '" USAGE_GAUGE_CPU "') AND name NOT GLOB '" USAGE_GAUGE_LOOP "*'"
         /* The gauges that thresholds ask about come first. */
-" ORDER BY name NOT IN (SELECT g.name FROM (SELECT DISTINCT name FROM gauge WHERE run_id = ?1) g"
-" JOIN threshold t ON instr(t.expr, g.name) > 0), name, node, kind, t_ns";
+        " ORDER BY name NOT IN (SELECT g.name FROM (SELECT DISTINCT name FROM gauge WHERE run_id = "
+        "?1) g"
+        " JOIN threshold t ON instr(t.expr, g.name) > 0), name, node, kind, t_ns";
     text_init(&sheet->csv);
     sheet->is_fine = true;
     sheet->err = err;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Charts of one run per configuration: the utilization and the CPU time per request of each group,
- * and the attempts per request of each tier, over time. */
+ * the attempts per request of each tier, and the work of a loop, over time. */
 #include "reports/plot/plot.h"
 
 #include "analysis/run/usage_names.h"
@@ -29,6 +29,7 @@ struct chart_kind {
     double scale;      /* from the unit of the gauge to the unit of the axis */
     double top_min;    /* of the axis */
     bool marks_faults; /* also those without a duration, which have no shade */
+    bool is_of_answer; /* it can lead the page */
 };
 
 struct chart {
@@ -40,6 +41,7 @@ struct chart {
     uint32_t line_count;
     bool has_more;
     double high;
+    double end_s;
 };
 
 /* Columns: subject, middle of the window in seconds, value. Rows are ordered by the first two. */
@@ -59,6 +61,7 @@ static bool on_window(void *context, const struct results_row *row)
     const double value = row->values[2].real * chart->kind->scale;
     text_printf(&chart->lines[chart->line_count - 1], "%.9g,%.9g\n", row->values[1].real, value);
     chart->high = fmax(chart->high, value);
+    chart->end_s = fmax(chart->end_s, row->values[1].real);
     return true;
 }
 
@@ -122,9 +125,10 @@ static bool finish(struct plot_context *context, struct chart *chart,
                                            "SELECT min(start_ns)/1e9 FROM fault WHERE "
                                            "run_id=CAST(?1 AS INTEGER) GROUP BY name ORDER BY 1",
                                            run->run_id, on_fault, chart, err));
-    add_script(chart, series.end_s, has_shade);
+    add_script(chart, fmax(series.end_s, chart->end_s), has_shade);
     report_series_release(&series);
     const struct plot_figure about = {
+        .cell = chart->kind->is_of_answer ? cell : NULL,
         .title = arena_printf(&data->arena, "%s: %s", chart->kind->title, which),
         .caption =
             arena_printf(&data->arena, "%s Shading marks active faults.%s", chart->kind->caption,
@@ -156,13 +160,18 @@ static bool draw(struct plot_context *context, const struct chart_kind *kind,
     return is_fine;
 }
 
+/* The oldest results have no gauges. */
+static bool count_gauge_tables(const struct report_data *data, int64_t *count, struct err *err)
+{
+    return results_query_integer(
+        data->results, "SELECT count(*) FROM sqlite_master WHERE name = 'gauge'", 0, count, err);
+}
+
 static bool draw_all(struct plot_context *context, const struct chart_kind *kind, struct err *err)
 {
     struct report_data *data = context->data;
     int64_t tables = 0;
-    if (!results_query_integer(data->results,
-                               "SELECT count(*) FROM sqlite_master WHERE name = 'gauge'", 0,
-                               &tables, err)) {
+    if (!count_gauge_tables(data, &tables, err)) {
         return false;
     }
     const char *seed = plot_common_seed(data);
@@ -228,4 +237,60 @@ bool plot_tiers(struct plot_context *context, struct err *err)
         .top_min = 2,
     };
     return draw_all(context, &kind, err);
+}
+
+struct loop_chart {
+    struct arena *arena;
+    struct chart_kind kind;
+};
+
+/* Columns: the gauge, and the start and the end of the mitigation. */
+static bool on_loop(void *context, const struct results_row *row)
+{
+    struct loop_chart *chart = context;
+    const char *gauge = arena_strdup(chart->arena, row->values[0].text);
+    const char *quantity = gauge + strlen(USAGE_GAUGE_LOOP);
+    const char *colon = strstr(quantity, ": ");
+    const char *mitigation = row->values[2].type == RESULTS_NULL
+                                 ? ""
+                                 : arena_printf(chart->arena, " (mitigation from %.4g to %.4g s)",
+                                                row->values[1].real, row->values[2].real);
+    chart->kind =
+        (struct chart_kind){.name = "loop",
+                            .gauge = gauge,
+                            .title = arena_printf(chart->arena, "%s%s", quantity, mitigation),
+                            .axis = colon != NULL ? colon + 2 : quantity,
+                            .caption = "Each line shows one run of the same seed.",
+                            .scale = 0.001,
+                            .top_min = 1,
+                            .is_of_answer = true};
+    return false;
+}
+
+bool plot_loop(struct plot_context *context, struct err *err)
+{
+    static const char sql[] =
+        "SELECT name, (SELECT max(t_ns+dur_ns)/1e9 FROM arm_window w WHERE w.run_id=g.run_id AND "
+        "arm='trigger'), (SELECT since_ns/1e9 FROM arm a WHERE a.run_id=g.run_id AND arm='probe') "
+        "FROM gauge g WHERE run_id=CAST(?1 AS INTEGER) AND name GLOB '" USAGE_GAUGE_LOOP
+        "*' LIMIT 1";
+    struct report_data *data = context->data;
+    const uint32_t count_max = context->figures.count + FIGURES_MAX;
+    int64_t tables = 0;
+    if (data->has_arms && !count_gauge_tables(data, &tables, err)) {
+        return false;
+    }
+    for (uint32_t i = 0; tables > 0 && i < data->cell_count && context->figures.count < count_max;
+         i++) {
+        const struct report_cell *cell = &data->cells[i];
+        struct loop_chart chart = {.arena = &data->arena};
+        for (uint32_t k = 0; k < cell->kept_count && chart.kind.gauge == NULL; k++) {
+            if (!results_query_id(data->results, sql, cell->kept[k].run_id, on_loop, &chart, err) ||
+                (chart.kind.gauge != NULL &&
+                 !draw(context, &chart.kind, cell, &cell->kept[k], err))) {
+                return false;
+            }
+        }
+    }
+    return true;
 }

@@ -47,6 +47,7 @@
 #include "sim/spec/part.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/episode/episodes.h"
+#include "sim/worker/run/mix_recovery.h"
 #include "sim/worker/software/code_hash.h"
 #include "sim/worker/machine.h"
 
@@ -344,7 +345,8 @@ static int64_t analysis_version_of(const struct run_spec *spec)
  * accepted lookup or limit excuses no failure of a program (program_excuse_failure). */
 static uint64_t with_exemptions(const struct run_spec *spec, uint64_t hash)
 {
-    const bool is_checked = part_checks_recovery(spec) || episodes_are_asked(spec);
+    const bool is_checked =
+        part_checks_recovery(spec) || episodes_are_asked(spec) || mix_recovery_is_possible(spec);
     for (uint32_t i = 0; i < spec->accepted_count; i++) {
         const enum interference_kind kind = interference_find(spec->accepted[i].word);
         const bool is_exemption =

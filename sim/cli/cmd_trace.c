@@ -141,7 +141,7 @@ static bool tell(const struct seed_request *telling, const struct arguments *arg
     const char *check = arguments->failure.check;
     const struct spec_threshold *crossed =
         crossing_find(telling->spec, &result, check != NULL ? check : threshold);
-    if (result.arms.count > 0 && (first != NULL || crossed != NULL)) {
+    if ((result.arms.count > 0 || result.is_suspect) && (first != NULL || crossed != NULL)) {
         rerun(telling); /* the other arms have replaced the run */
     }
     if (first != NULL) {

@@ -48,7 +48,8 @@ static uint32_t writes_of(const struct run_spec *spec, const struct spec_load *l
     const bool is_checked = spec_has_check(spec, "no-lost-acked-write") ||
                             spec_has_check(spec, "linearizable") ||
                             spec_has_check(spec, "strict-serializable");
-    const bool is_timed = spec->metastability.is_asked || spec->fleet.is_asked;
+    const bool is_timed =
+        (spec->metastability.is_asked && !spec->metastability.is_implied) || spec->fleet.is_asked;
     return is_checked && !is_timed && !spec_has_check(spec, "confluence") ? WRITES_USUAL : 0;
 }
 

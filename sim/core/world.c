@@ -6,7 +6,9 @@
 #include "sim/core/world.h"
 
 #include "sim/core/net.h"
+#include "sim/host/node.h"
 #include "sim/host/program/dns_zone.h"
+#include "sim/host/program/work.h"
 
 void world_spin(struct world *world, const struct sq_env *node)
 {
@@ -30,6 +32,9 @@ void world_life(struct world *world, const struct sq_env *node, enum sq_life wha
 {
     world_trace(world, TRACE_LIFE, node->self, what, node->incarnation);
     dns_zone_update(world->dns, node->self);
+    if (what == SQ_LIFE_BOOT) {
+        work_add(&world->nodes[node->self], WORK_RESTARTS, &world->nodes[node->self], 1);
+    }
     if (world->observer->on_life != NULL) {
         const bool is_loss = what == SQ_LIFE_CRASH || what == SQ_LIFE_POWER || what == SQ_LIFE_WIPE;
         struct sq_life_event life = {.time = world_now(world),

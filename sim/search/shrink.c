@@ -11,6 +11,7 @@
 #include "sim/search/shrink.h"
 
 #include "analysis/check/check.h"
+#include "analysis/metastability/metastability.h"
 #include "sim/base/base.h"
 #include "sim/base/cpu_recording.h"
 #include "sim/base/units.h"
@@ -425,6 +426,13 @@ static void pin_all(struct shrink *shrink)
     trials_close(&opened);
 }
 
+/* Such a failure becomes a recovery test. */
+static bool is_loop_of_mix(const struct shrink *shrink)
+{
+    return !shrink->original->metastability.is_asked && shrink->original->mix != NULL &&
+           metastability_description(shrink->trials.check) != NULL;
+}
+
 /* Replaces the fault mix with the seed's faults, so that they can be removed one by one. */
 static void unmix(struct shrink *shrink)
 {
@@ -438,8 +446,16 @@ static void unmix(struct shrink *shrink)
     const struct yaml_node *tree =
         spec->mix == NULL ? NULL
                           : pin_mix(shrink->tree, spec, seed, shrink->trials.check, &shrink->arena);
+    if (tree != NULL && is_loop_of_mix(shrink)) {
+        char length[UNITS_BYTES];
+        units_format_duration(spec->metastability.probe_ns, length, sizeof(length));
+        tree = tree_edit_put(
+            &shrink->arena, tree, "metastability",
+            arena_printf(&shrink->arena, "{probe: {kind: shed, to: 10%%, for: %s}}", length));
+    }
     if (tree != NULL) {
-        shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = 1});
+        shrink_attempt(shrink, &tree, 1,
+                       &(struct shrink_effort){.seeds = is_loop_of_mix(shrink) ? SEEDS_FEW : 1});
     }
     trials_close(&opened);
 }
@@ -543,6 +559,15 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
     }
     shrink_pause_times(shrink);
     shrink_leave_room(shrink);
+}
+
+/* Each trial that fails needs all arms, so only the faults are reduced. `tip` and `map` then vary
+ * their length and the load. */
+static void shrink_triggers(struct shrink *shrink)
+{
+    leave_defaults_out(shrink);
+    pin_all(shrink);
+    drop_faults(shrink, 1);
 }
 
 /* Adds a comment of any number of lines. */
@@ -681,7 +706,11 @@ bool shrink_run(const struct shrink_options *options, struct shrink_found *found
         drop_other_checks(&shrink);
         found->before = size_of(&shrink);
         found->before.faults = shrink.run.faults.count;
-        shrink_all(&shrink, options);
+        if (is_loop_of_mix(&shrink)) {
+            shrink_triggers(&shrink);
+        } else {
+            shrink_all(&shrink, options);
+        }
         found->after = size_of(&shrink);
         found->is_whole = !shrink.trials.is_over;
         found->runs = shrink.trials.runs;

@@ -11,6 +11,7 @@
 #define NOTE_CAUSE      NOTE_KIND_COUNT
 #define NOTE_CAUSE_WORD "cause"
 #define NOTE_CAUSE_LOSS "lost-writes" /* a subject */
+#define NOTE_CAUSE_LOOP "loop"        /* another */
 /* A line that belongs to the cause. Its subject introduces it. */
 #define NOTE_OUTPUT      (NOTE_CAUSE + 1)
 #define NOTE_OUTPUT_WORD "cause-output"

@@ -54,3 +54,13 @@ bool spec_fault_is_tested(const struct run_spec *spec, const struct spec_fault *
     }
     return !has_disturbance;
 }
+
+void spec_mark_triggers(struct run_spec *spec)
+{
+    for (uint32_t index = 0; index < spec->fault_count; index++) {
+        spec->faults[index].is_trigger = spec_fault_is_tested(spec, &spec->faults[index]);
+    }
+    for (uint32_t index = 0; index < spec->load_count; index++) {
+        spec->loads[index].is_trigger = spec_load_is_temporary(spec, &spec->loads[index]);
+    }
+}

@@ -18,4 +18,7 @@ bool spec_fault_is_background(const struct run_spec *spec, const struct spec_fau
  * without any other fault or surge, where it can mean nothing else. */
 bool spec_fault_is_tested(const struct run_spec *spec, const struct spec_fault *fault);
 
+/* Makes all tested faults and temporary loads the triggers of a recovery test. */
+void spec_mark_triggers(struct run_spec *spec);
+
 #endif

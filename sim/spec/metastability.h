@@ -15,8 +15,16 @@ enum spec_probe {
     SPEC_PROBE_NONE,        /* no probe arm; runs that do not recover are undecided */
 };
 
+/* The load that remains if squall chooses the mitigation, out of 2^32. */
+#define SPEC_OWN_SHED_TO ((UINT64_C(1) << 32) / 10)
+
 struct spec_metastability {
-    bool is_asked; /* the scenario has the block; the rest is meaningless otherwise */
+    bool is_asked; /* the scenario has the block */
+    /* This is an arm of a seed of the fault mix (sim/worker/run/mix_recovery.h). It must repeat
+     * that seed's events, and ends at its time limit. */
+    bool is_implied;
+    int64_t doubled_ns; /* the length of an extended doubled arm; 0: twice the time limit */
+    int64_t watch_ns;   /* the scenario's time limit, after which the arms measure replica lag */
     enum spec_probe probe;
     uint64_t shed_to;         /* SHED: fraction of operations that are still started, out of 2^32 */
     int64_t probe_ns;         /* how long the probe lasts */

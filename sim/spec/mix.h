@@ -13,7 +13,10 @@
  * have their own seeds, because the other nodes must make progress during a pause.
  *
  * Every tenth seed of programs that call each other is a reset seed. It stops no process, because a
- * restart would erase what the resets have leaked. */
+ * restart would erase what the resets have leaked.
+ *
+ * 3 in 30 seeds of a long run of programs have one long fault, and no other. A metastable failure
+ * needs a large trigger, and time in which no reset or restart ends it. */
 #ifndef SQUALL_SPEC_MIX_H
 #define SQUALL_SPEC_MIX_H
 
@@ -30,6 +33,7 @@
 #define SPEC_MIX_RACE_PERIOD  5 /* seeds, unless the mix has no other faults */
 #define SPEC_MIX_RESET_PERIOD 10
 #define SPEC_MIX_RESET_SEED   3
+#define SPEC_MIX_LONG_PERIOD  30
 
 /* The seeds that leave this remainder. A period of 0 has none. */
 struct spec_mix_seeds {
@@ -69,6 +73,7 @@ struct spec_mix {
     bool omits_races;     /* they would apply, but the fault models do not list them */
     bool has_step_seeds;
     bool has_reset_seeds;
+    uint32_t long_seeds; /* a bit for each remainder of the seeds with one long fault */
 };
 
 static inline bool spec_mix_is_race_seed(const struct run_spec *spec, uint64_t seed)
@@ -107,6 +112,10 @@ static inline int spec_mix_variant(const struct run_spec *spec, const struct spe
                                    uint64_t seed)
 {
     const struct spec_mixed *mixed = fault->mixed;
+    if ((spec->mix->long_seeds >> seed % SPEC_MIX_LONG_PERIOD & 1) != 0 &&
+        mixed->seeds.period != SPEC_MIX_LONG_PERIOD) {
+        return -1;
+    }
     struct rng density = rng_stream(seed, "mix", 0, "density");
     struct rng coin = rng_stream(seed, mixed->set, 0, "mix set");
     const bool is_race = spec_mix_is_race_seed(spec, seed);

@@ -140,4 +140,19 @@
  * error of the answer's two digits, and a system without randomness has narrower intervals. */
 #define VERDICT_VALIDATION_RESOLUTION 200
 
+/* --------------------------------------------------------------------------------------- loops */
+
+/* Work is large from this multiple of its usual rate on, and has ended below half of that. One
+ * node of two that takes over the other's share stays below it. */
+#define VERDICT_WORK_FACTOR 3
+/* Heartbeats and their retries send or write less. */
+#define VERDICT_WORK_BYTES_PER_S 10000
+/* A replica lags if it lacks a write of this age. */
+#define VERDICT_LAG_NS NS_PER_S
+/* The resolution of a measured lag. */
+#define VERDICT_LAG_STEP_NS (250 * NS_PER_MS)
+/* The arm without a mitigation gets this percentage of the time that the other took to recover. A
+ * timer with the usual jitter of 20% ends within it. */
+#define VERDICT_FAIR_PERCENT 150
+
 #endif

@@ -4,6 +4,7 @@
  * randomness in each, and nothing but the relief in a probe), and the way of a verdict into the
  * results file. */
 #include "analysis/run/judge.h"
+#include "analysis/metastability/arm_plan.h"
 #include "analysis/metastability/metastability.h"
 #include "analysis/results/results.h"
 #include "sim/base/base.h"
@@ -96,7 +97,7 @@ static void judge(const struct step *const arms[ARM_COUNT], struct run_result *r
     make_run(result, arms[ARM_TRIGGER], seconds[ARM_TRIGGER]);
     metastability_add_arm(&spec, ARM_TRIGGER, result, result);
     enum run_arm arm;
-    while (metastability_next(result, &arm)) {
+    while (arm_plan_next(result, &arm)) {
         CHECK(arms[arm] != NULL);
         make_run(&run, arms[arm] != NULL ? arms[arm] : never_back, seconds[arm]);
         metastability_add_arm(&spec, arm, &run, result);
@@ -223,7 +224,7 @@ static uint32_t judge_backlog(int64_t backlog_s, uint32_t percent, struct run_re
     result_init(&run);
     make_run(result, never_back, LIMIT_S);
     metastability_add_arm(&spec, ARM_TRIGGER, result, result);
-    while (metastability_next(result, &arm)) {
+    while (arm_plan_next(result, &arm)) {
         if (arm == ARM_PROBE) {
             make_run(&run, probed, LIMIT_S + current.metastability.probe_ns / NS_PER_S + 30);
             probes++;
@@ -234,7 +235,7 @@ static uint32_t judge_backlog(int64_t backlog_s, uint32_t percent, struct run_re
             ((struct result_window *)vec_at(&run.windows, s))->unwanted = s < backlog_s ? 100 : 0;
         }
         metastability_add_arm(&current, arm, &run, result);
-        metastability_extend_probe(&spec, &current, result);
+        arm_plan_extend_probe(&spec, &current, result);
     }
     metastability_decide(&spec, result);
     CHECK_EQUAL(result->arms.count, ARM_COUNT);
@@ -519,7 +520,7 @@ static void judge_storm(const char *yaml, uint64_t seed, struct run_result *resu
     result_init(&run);
     run_arm(&lab, whole, result);
     metastability_add_arm(whole, ARM_TRIGGER, result, result);
-    while (metastability_next(result, &arm)) {
+    while (arm_plan_next(result, &arm)) {
         struct run_spec *derived = arena_alloc(&arena, sizeof(*derived));
         metastability_derive(whole, arm, &arena, derived);
         run_arm(&lab, derived, &run);

@@ -3,6 +3,7 @@
  * squall replay: one seed again, exactly. Its digest is compared with the one that results.sqlite
  * remembers; it can be stopped at an instant or just before the failure, and traced. */
 #include "analysis/run/run_verdict.h"
+#include "analysis/metastability/arm_plan.h"
 #include "analysis/outcome/standing.h"
 #include "sim/base/outfile.h"
 #include "sim/base/diagnostics.h"
@@ -42,6 +43,7 @@
 #include "sim/spec/mix.h"
 #include "sim/worker/crash/crash.h"
 #include "sim/worker/episode/episodes.h"
+#include "sim/worker/run/mix_recovery.h"
 #include "sim/worker/story/failure_trace.h"
 #include "sim/worker/run/limit_note.h"
 #include "sim/worker/run/rerun.h"
@@ -178,8 +180,9 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
     }
     putchar('\n');
     const int compared = replay_gdb_compare(&arguments->gdb, result);
-    const bool lacks_arms = opened->plan.cells[arguments->cell].spec.metastability.is_asked &&
-                            !has_stories(arguments) && !arguments->has_episode;
+    const bool lacks_arms =
+        (opened->plan.cells[arguments->cell].spec.metastability.is_asked || result->is_suspect) &&
+        !has_stories(arguments) && !arguments->has_episode;
     if ((is_arm || lacks_arms) && is_whole) {
         printf("  This verdict covers only the checks. For the verdict on recovery, omit %s.\n",
                is_arm ? "--arm" : "--trace and --record");
@@ -272,6 +275,9 @@ static void judge_arms(const struct seed_request *run, struct run_result *result
 {
     const struct cell *cell = run->cell;
     seed_run_add_arms(run, result);
+    if (result->metastability == METASTABILITY_NONE) {
+        return;
+    }
     for (uint32_t i = 0; i < result->arms.count; i++) {
         const struct result_arm *arm = vec_at(&result->arms, i);
         printf("  arm %-8s %-10s success rate %5.1f%%, %.2f attempts per request, digest %016llx\n",
@@ -300,8 +306,9 @@ static void open_runner(struct runner *runner, const struct replay_arguments *ar
     runner->world->heap_fill = arguments->heap_fill;
 }
 
-/* The probe length that a campaign uses for this seed. It depends on the arms, so they are run. */
-static int64_t find_probe_ns(const struct replay_arguments *arguments, const struct cell *cell)
+/* The lengths that a campaign uses for this seed depend on the arms, so they are run. */
+static void recall_arms(const struct replay_arguments *arguments, const struct cell *cell,
+                        struct run_spec *spec)
 {
     struct runner runner;
     struct run_result result;
@@ -309,20 +316,23 @@ static int64_t find_probe_ns(const struct replay_arguments *arguments, const str
     result_init(&result);
     const struct seed_request run = runner_request(&runner, cell, arguments->seed);
     seed_run(&run, (struct seed_options){.extent = SEED_FINAL}, &result);
-    const int64_t probe_ns = metastability_probe_ns(&cell->spec, &result);
+    arm_plan_recall(spec, &result);
     result_release(&result);
     runner_release(&runner);
-    return probe_ns > 0 ? probe_ns : cell->spec.metastability.probe_ns;
 }
 
 static void derive_arm(const struct replay_arguments *arguments, struct opened *opened,
                        struct run_spec *derived)
 {
     const struct cell *cell = &opened->plan.cells[arguments->cell];
-    struct run_spec spec = cell->spec;
+    struct run_spec spec = cell->spec.metastability.is_asked
+                               ? cell->spec
+                               : *mix_recovery_derive(&cell->spec, &opened->plan.arena);
     char length[32];
+    if (arguments->arm >= ARM_DOUBLED) {
+        recall_arms(arguments, cell, &spec);
+    }
     if (arguments->arm == ARM_PROBE && spec.metastability.probe != SPEC_PROBE_RESTART) {
-        spec.metastability.probe_ns = find_probe_ns(arguments, cell);
         fprintf(stderr, "squall: probe length %s\n",
                 units_format_duration(spec.metastability.probe_ns, length, sizeof(length)));
     }
@@ -444,7 +454,8 @@ static bool derive(const struct replay_arguments *arguments, struct opened *open
         *episode = episode_find(&opened->plan.cells[arguments->cell], &id);
         episode_derive(spec, episode, &opened->plan.arena, derived);
         *seed = episode->seed;
-    } else if (spec->metastability.is_asked) {
+    } else if (spec->metastability.is_asked ||
+               (arguments->arm != ARM_TRIGGER && mix_recovery_is_possible(spec))) {
         derive_arm(arguments, opened, derived);
     } else if (arguments->arm != ARM_TRIGGER) {
         diagnostics_error(MISTAKE_MISSING_RECOVERY_TEST,
@@ -578,7 +589,7 @@ static void explain_run(const struct seed_request *run, struct replay_arguments 
         announce_failure(run, result);
         replay_stories_write(run, result, arguments, story);
     }
-    if (has_arms) {
+    if (has_arms || (result->is_suspect && has_all_stages(arguments))) {
         judge_arms(run, result);
     }
     if (arguments->arm == ARM_TRIGGER) {

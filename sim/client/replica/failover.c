@@ -234,7 +234,7 @@ static struct failover *failover_new(struct world *world)
 bool replicas_begin_failover(struct world *world)
 {
     struct replicas *replicas = world->replicas;
-    if (replicas == NULL) {
+    if (replicas == NULL || !replicas->is_closing) {
         return false;
     }
     const bool is_first = replicas->failover == NULL;

@@ -113,7 +113,7 @@ struct sq_operation replica_keys_read(const struct replica_store *store, uint32_
     return read;
 }
 
-static uint64_t word_at(const struct stub_result *result, size_t index)
+uint64_t replica_keys_word(const struct stub_result *result, size_t index)
 {
     uint64_t word = 0;
     if (index < result->size / sizeof(word)) {
@@ -128,8 +128,8 @@ static struct replica_cell decode_elements(const struct stub_result *result, boo
 {
     struct replica_cell cell = {0};
     for (size_t i = 2; i < result->size / sizeof(uint64_t); i++) {
-        if (word_at(result, i) != 0) {
-            cell.value += hash_mix(word_at(result, i), is_ordered ? i : 1);
+        if (replica_keys_word(result, i) != 0) {
+            cell.value += hash_mix(replica_keys_word(result, i), is_ordered ? i : 1);
             cell.rank++;
         }
     }
@@ -149,9 +149,9 @@ struct replica_cell replica_keys_decode(const struct replica_store *store, uint3
     if (read == SQ_STEP_LIST || workload == SPEC_WORKLOAD_BANK) {
         cell = decode_elements(result, update != SQ_STEP_INCLUDE);
     } else { /* the result of a `get` starts with the store's revision */
-        cell.value = cell.rank = word_at(result, workload == SPEC_WORKLOAD_REGISTER ? 0
-                                                 : read == SQ_STEP_GET              ? 3
-                                                                                    : 2);
+        cell.value = cell.rank = replica_keys_word(result, workload == SPEC_WORKLOAD_REGISTER ? 0
+                                                           : read == SQ_STEP_GET              ? 3
+                                                                                              : 2);
         cell.is_invented = cell.value != 0 && update != SQ_STEP_ADD &&
                            map_find(&store->written, hash_mix(index, cell.value)) == NULL;
     }

@@ -14,6 +14,7 @@
 #include "sim/client/workload.h"
 #include "sim/host/program/peer.h"
 #include "sim/host/program/redis_wire.h"
+#include "sim/host/program/work.h"
 #include "sim/spec/verdict.h"
 
 #define PAUSE_NS_MIN (20 * NS_PER_MS)
@@ -147,6 +148,21 @@ static void finish(const struct rounds *rounds, bool lags)
     }
 }
 
+/* A member that needs this long without any load may never have caught up under it. */
+static void note_lags(const struct rounds *rounds)
+{
+    const struct replica_store *store = rounds->store;
+    const int64_t waited_ns = rounds->round_ns - store->world->limit_ns;
+    for (uint32_t i = 0; i < store->table.member_count && store->report.failover.kill_count == 0;
+         i++) {
+        const struct replica_member *member = &store->table.members[i];
+        if (replica_lags(member) &&
+            waited_ns >= VERDICT_LAG_STEP_NS + store->reads[i].settings.delay_ns) {
+            work_add_lag(&store->world->nodes[member->node], waited_ns);
+        }
+    }
+}
+
 static void end_round(struct rounds *rounds)
 {
     struct replica_store *store = rounds->store;
@@ -163,6 +179,7 @@ static void end_round(struct rounds *rounds)
         rounds->has_lagged |=
             replica_lags(member) && (member->differing > 0 || rounds->round_ns > rounds->began_ns);
     }
+    note_lags(rounds);
     if (differing < rounds->fewest_differing) { /* a deletion has no rank */
         rounds->fewest_differing = differing;
         rounds->advanced_ns = now_ns;

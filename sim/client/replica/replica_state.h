@@ -43,6 +43,8 @@ struct replicas {
     struct node_set lost;           /* fault_lost_nodes */
     struct failover *failover;      /* NULL: none has begun */
     struct replica_caller *callers; /* a list */
+    struct lag_watch *lag;          /* NULL: no lag has been measured */
+    bool is_closing;                /* the last steps of the run have begun */
 };
 
 /* One request of a load's kind. It gets a single attempt. */
@@ -83,6 +85,8 @@ void replica_keys_add_value(struct replica_store *store, uint32_t index, uint64_
 /* The read of a key. `steps` has room for SQ_STEPS_MAX. */
 struct sq_operation replica_keys_read(const struct replica_store *store, uint32_t index,
                                       struct sq_step *steps);
+/* Word number `index` of its response, or 0. */
+uint64_t replica_keys_word(const struct stub_result *result, size_t index);
 /* The meaning of its successful response. */
 struct replica_cell replica_keys_decode(const struct replica_store *store, uint32_t index,
                                         const struct stub_result *result);
@@ -91,5 +95,11 @@ struct replica_cell replica_keys_decode(const struct replica_store *store, uint3
 
 /* Counts in busy_count until the members agree or make no progress. */
 void replica_reads_begin(struct replica_store *store);
+
+/* ------------------------------------------------------------------------------- replica_lag.c */
+
+/* Adds a sample for each follower to the run's work. It counts in busy_count until then. */
+void replica_lag_measure(struct replica_store *store);
+void replica_lag_release(struct replicas *replicas);
 
 #endif

@@ -279,7 +279,8 @@ static enum replica_gap prepare_reads(struct replica_store *store, enum kind kin
         return has_client ? REPLICA_GAP_OWN_CLIENT : REPLICA_GAP_NO_LOAD;
     }
     /* An overloaded system would first have to drain its backlog, in each arm. */
-    if (spec->metastability.is_asked && !spec_lists_replica_check(spec)) {
+    if (spec->metastability.is_asked &&
+        !(spec_lists_replica_check(spec) && store->world->is_auditing)) {
         return REPLICA_GAP_RECOVERY_TEST;
     }
     replica_keys_collect(store);
@@ -293,6 +294,7 @@ void replica_stores_find(struct world *world)
     const struct run_spec *spec = world->spec;
     struct replicas *replicas = world->replicas;
     struct node_set taken = {{0}};
+    replicas->store_count = 0;
     replicas->stores =
         arena_alloc_array(&world->arena, spec->group_count, sizeof(*replicas->stores));
     for (enum kind kind = 0; kind < KIND_COUNT; kind++) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/client/replica/replicas.h"
 
+#include "sim/base/hash.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/client/reader.h"
@@ -16,6 +17,7 @@
 
 #define TIMEOUT_NS_MIN (2 * NS_PER_S)
 #define TIMEOUT_NS_MAX (10 * NS_PER_S)
+#define WATCH_NS       (2 * NS_PER_S) /* the mean time between measurements of the lag */
 
 struct replica_caller {
     struct reader reader;
@@ -104,19 +106,62 @@ static bool has_suspect(const struct replica_table *table)
     return has_any;
 }
 
+/* Roles and members change, so each measurement of the lag finds the stores again. */
+static void find_stores(struct world *world)
+{
+    if (world->replicas == NULL) {
+        world->replicas = arena_alloc(&world->arena, sizeof(struct replicas));
+    }
+    world->replicas->lost = fault_lost_nodes(world->faults);
+    replica_stores_find(world);
+    for (uint32_t i = 0; i < world->replicas->store_count; i++) {
+        if (world->replicas->stores[i].report.gap == REPLICA_GAP_RECOVERY_TEST) {
+            replica_lag_measure(&world->replicas->stores[i]);
+        }
+    }
+}
+
+static void schedule_watch(struct world *world, int64_t at_ns);
+
+/* Regular samples could always meet a loop in the same phase. */
+static void watch(void *context, struct sched_event *event)
+{
+    struct world *world = context;
+    if (!world->is_auditing) {
+        const uint64_t jitter_ns = hash_mix(world->seed, (uint64_t)event->time_ns) % WATCH_NS;
+        find_stores(world);
+        schedule_watch(world, world_now(world) + (WATCH_NS / 2) + (int64_t)jitter_ns);
+    }
+}
+
+static void schedule_watch(struct world *world, int64_t at_ns)
+{
+    struct sched_event *event = sched_push(&world->sched, at_ns, NULL);
+    event->fire = watch;
+    event->context = world;
+    event->kind = TRACE_LOAD;
+}
+
+/* The trigger arm has this event too, because its forks continue as the longer arms. */
+void replicas_start(struct world *world)
+{
+    if (world->spec->metastability.is_asked && spec_examines_replicas(world->spec)) {
+        schedule_watch(world, world->spec->metastability.watch_ns + 1);
+    }
+}
+
 /* After a failover, the remaining replicas must follow the successor. A suspect keeps its first
  * reads, because the failover may have repaired it. */
 bool replicas_begin_reading(struct world *world)
 {
-    const bool is_first = world->replicas == NULL;
+    const bool is_first = world->replicas == NULL || !world->replicas->is_closing;
     if (!spec_examines_replicas(world->spec) || world->setup_group != NULL ||
         (services_has_violation(world) && !spec_lists_replica_check(world->spec))) {
         return false;
     }
     if (is_first) {
-        world->replicas = arena_alloc(&world->arena, sizeof(struct replicas));
-        world->replicas->lost = fault_lost_nodes(world->faults);
-        replica_stores_find(world);
+        find_stores(world);
+        world->replicas->is_closing = true;
     }
     for (uint32_t i = 0; i < world->replicas->store_count; i++) {
         struct replica_store *store = &world->replicas->stores[i];
@@ -124,10 +169,13 @@ bool replicas_begin_reading(struct world *world)
                                          !has_suspect(&store->table));
         if (store->is_read && is_due) {
             replica_reads_begin(store);
-            world->closing_ns = INT64_MAX; /* the reads have their own limits */
         }
     }
-    return !replicas_are_idle(world);
+    if (replicas_are_idle(world)) {
+        return false;
+    }
+    world->closing_ns = INT64_MAX; /* the reads have their own limits */
+    return true;
 }
 
 bool replicas_are_idle(const struct world *world)
@@ -147,6 +195,7 @@ void replicas_release(struct world *world)
     for (uint32_t i = 0; i < replicas->store_count; i++) {
         map_release(&replicas->stores[i].written);
     }
+    replica_lag_release(replicas);
     world->replicas = NULL;
 }
 

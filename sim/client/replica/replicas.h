@@ -5,13 +5,16 @@
  * earlier events are the same with and without them.
  *
  * replica_stores.c finds the stores, and replica_keys.c their keys. replica_reads.c reads until
- * replica_rule.c is content. failover.c tests the failover. */
+ * replica_rule.c is content. failover.c tests the failover. In a recovery test, replica_lag.c
+ * measures how far each member is behind. */
 #ifndef SQUALL_SIM_REPLICAS_H
 #define SQUALL_SIM_REPLICAS_H
 
 #include "sim/core/world.h"
 #include "sim/spec/replica_report.h"
 
+/* At time 0. */
+void replicas_start(struct world *world);
 /* Closing steps of sim/run.c. The first two return false if they have nothing to do. */
 bool replicas_begin_reading(struct world *world);
 bool replicas_begin_failover(struct world *world);

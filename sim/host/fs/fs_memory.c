@@ -7,6 +7,7 @@
 
 #include "sim/base/order.h"
 #include "sim/host/disk/disk_state.h"
+#include "sim/host/program/work.h"
 
 _Static_assert(FS_MOUNTS_MAX - 1 == DISK_MEMORIES, "each in-memory mount has a disk");
 
@@ -172,6 +173,9 @@ uint64_t fs_disk_begin(struct fs *fs, struct disk_call *call)
         fs_layer_on_sync(fs, call->inode);
     }
     if (!fs_is_in_memory(fs)) {
+        if (call->method == DISK_WRITE) {
+            work_add(fs->node, WORK_DISK, fs->node, call->size);
+        }
         return env_disk_begin(fs->env, fs, fs->disk, call);
     }
     fs_map_before_call(fs, call);

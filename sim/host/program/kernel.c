@@ -297,7 +297,7 @@ bool kernel_receive(struct node *node, const struct packet *packet)
     struct node *before = enter(node);
     answer(node, packet);
     neighbors_hear(node, packet->from);
-    peer_on_packet(node, packet->from);
+    peer_on_packet(node, packet);
     const bool has_work =
         node->kernel.ops->on_message(&node->env, packet->from, packet->data, packet->size);
     node_step_back(before);

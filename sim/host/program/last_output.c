@@ -4,6 +4,7 @@
 #include "sim/core/world.h"
 #include "sim/host/node.h"
 #include "sim/host/program/recurring.h"
+#include "sim/host/program/work.h"
 
 #include <string.h>
 
@@ -28,6 +29,7 @@ void last_output_add(struct sq_env *env, struct output_news news)
         recurring_add(node, news.line);
         return;
     }
+    work_add_line(node, news);
     struct last_output *output = services_last_output(node);
     output->previous = output->last;
     keep(&output->last, news.line, now_ns);

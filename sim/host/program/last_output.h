@@ -24,7 +24,8 @@ struct last_output {
 };
 
 struct output_news {
-    const char *line;
+    const char *whole;
+    const char *line;  /* the same, shortened to LAST_OUTPUT_SIZE */
     const char *error; /* that this line or a recent one has reported, or NULL */
 };
 

@@ -4,11 +4,14 @@
 #include "sim/fault/fault.h"
 #include "sim/host/node.h"
 #include "sim/host/program/program_load.h"
+#include "sim/host/program/work.h"
 
-void peer_on_packet(const struct node *node, sq_node from)
+void peer_on_packet(const struct node *node, const struct packet *packet)
 {
+    const sq_node from = packet->from;
     if (node->world->services != NULL && from != node->index && from < node->world->node_count) {
         services_peer(node)->packet_count++;
+        work_add(node, WORK_BYTES, &node->world->nodes[from], packet->size);
         node_set_add(&services_peer(node)->contacts, from);
         node_set_add(&services_peer(&node->world->nodes[from])->contacts, node->index);
     }
@@ -20,6 +23,11 @@ void peer_set_role(struct sq_env *env, enum sq_role role)
     struct peer *peer = services_peer(node);
     if (node->role != role && node->world->startup == NULL) {
         peer->role_ns = world_now(node->world);
+    }
+    const bool begins_election =
+        role == SQ_ROLE_CANDIDATE || (role == SQ_ROLE_LEADER && node->role == SQ_ROLE_FOLLOWER);
+    if (begins_election && node->role != role) {
+        work_add(node, WORK_ELECTIONS, node, 1);
     }
     if (fault_injections(node->world->faults) == 0 && node->world->replicas == NULL) {
         peer->led_before_faults = role == SQ_ROLE_LEADER;

@@ -8,6 +8,7 @@
 #include "squall.h"
 
 struct node;
+struct packet;
 struct spec_program;
 
 struct peer {
@@ -24,7 +25,7 @@ struct peer {
 
 /* services.c keeps it for each node of a run with programs. */
 struct peer *services_peer(const struct node *node);
-void peer_on_packet(const struct node *node, sq_node from);
+void peer_on_packet(const struct node *node, const struct packet *packet);
 /* Replaces sq_trace_ops.role for programs. */
 void peer_set_role(struct sq_env *env, enum sq_role role);
 void peer_on_sentinel(struct sq_env *env);

@@ -18,7 +18,7 @@ struct recurring {
     } lines[KINDS_MAX];
 };
 
-static bool is_error(const char *line)
+bool recurring_is_error(const char *line)
 {
     static const char *const words[] = {"err",       "fail",    "fatal",     "panic",     "unable",
                                         "cannot",    "can't",   "could not", "refus",     "denied",
@@ -33,7 +33,7 @@ static bool is_error(const char *line)
 }
 
 /* Times, positions and IDs consist of hexadecimal digits. */
-static uint64_t shape_of(const char *line)
+uint64_t recurring_shape(const char *line)
 {
     uint64_t shape = 0;
     for (; *line != '\0'; line++) {
@@ -47,13 +47,13 @@ static uint64_t shape_of(const char *line)
 void recurring_add(const struct node *node, const char *line)
 {
     struct last_output *output = services_last_output(node);
-    if (!is_error(line)) {
+    if (!recurring_is_error(line)) {
         return;
     }
     if (output->recurring == NULL) {
         output->recurring = arena_alloc(&node->world->arena, sizeof(struct recurring));
     }
-    const uint64_t shape = shape_of(line);
+    const uint64_t shape = recurring_shape(line);
     struct recurring_line *lines = output->recurring->lines;
     struct recurring_line *slot = lines;
     for (uint32_t i = 1; i < KINDS_MAX && slot->shape != shape; i++) {

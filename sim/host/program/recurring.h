@@ -14,6 +14,9 @@
 struct node;
 struct recurring;
 
+bool recurring_is_error(const char *line);
+/* Equal for lines that differ only in their numbers. */
+uint64_t recurring_shape(const char *line);
 /* Counts a line of the node's log. */
 void recurring_add(const struct node *node, const char *line);
 /* The end of a message, such as "; n2 keeps logging:" with the line. "": it has logged nothing. */

@@ -11,6 +11,7 @@
 #include "sim/core/request_flows.h"
 #include "sim/fault/aim.h"
 #include "sim/host/program/operator.h"
+#include "sim/host/program/work.h"
 #include "sim/host/traffic/call_log.h"
 #include "sim/host/traffic/listener.h"
 #include "sim/host/traffic/reached.h"
@@ -487,6 +488,7 @@ struct traffic_end traffic_accept(struct sq_env *env, sq_node peer, uint64_t id)
         return (struct traffic_end){0};
     }
     unlist(tap);
+    work_add(&node_of(env)->world->nodes[peer], WORK_CONNECTIONS, node_of(env), 1);
     tap->callee = tap->calls.callee = env->self;
     tap->has_callee = true;
     return (struct traffic_end){tap, tap->serial, true};

@@ -8,10 +8,12 @@
  */
 #include "sim/input/build/build.h"
 
+#include "sim/base/order.h"
 #include "sim/input/language.h"
 #include "sim/input/predicate.h"
 #include "sim/spec/fault_background.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/verdict.h"
 #include "sim/spec/versions.h"
 #include "sim/spec/outage_test.h"
 
@@ -171,8 +173,9 @@ static bool is_checked(const struct run_spec *spec, const char *name)
             return true;
         }
     }
-    return spec->metastability.is_asked &&
-           has_name(verdict_names, ARRAY_COUNT(verdict_names), name);
+    return spec->metastability.is_asked ? has_name(verdict_names, ARRAY_COUNT(verdict_names), name)
+                                        : spec->mix != NULL && (strcmp(name, "metastable") == 0 ||
+                                                                strcmp(name, "degraded") == 0);
 }
 
 /* Complains about a name that is nearly, but not quite, that of a check; returns whether it is
@@ -408,16 +411,6 @@ static void read_known(struct build *build)
 
 /* ------------------------------------------------------------------------------- four arms */
 
-static void mark_all(struct run_spec *spec)
-{
-    for (uint32_t index = 0; index < spec->fault_count; index++) {
-        spec->faults[index].is_trigger = spec_fault_is_tested(spec, &spec->faults[index]);
-    }
-    for (uint32_t index = 0; index < spec->load_count; index++) {
-        spec->loads[index].is_trigger = spec_load_is_temporary(spec, &spec->loads[index]);
-    }
-}
-
 static void mark_named(struct build *build, const struct yaml_node *node)
 {
     struct run_spec *spec = build->spec;
@@ -504,17 +497,47 @@ static int64_t trigger_end(const struct run_spec *spec)
     return end_ns;
 }
 
+/* For a seed of the fault mix that has not recovered. Its backlog grows with the length of the run.
+ * The criteria are the defaults of `metastability`. */
+static struct spec_metastability test_of_mix(const struct run_spec *spec)
+{
+    return (struct spec_metastability){.watch_ns = spec->limit_ns,
+                                       .probe = SPEC_PROBE_SHED,
+                                       .shed_to = SPEC_OWN_SHED_TO,
+                                       .probe_ns = max_i64(spec->limit_ns, VERDICT_STABLE_NS),
+                                       .ratio_millionths = UNITS_RATIO_ONE / 100 * 95,
+                                       .timeouts_max = RNG_ALWAYS / 100,
+                                       .hold_ns = 5 * NS_PER_S,
+                                       .within_ns = max_i64(spec->limit_ns / 2, VERDICT_STABLE_NS)};
+}
+
+/* Goodput is a share of the requests that the control arm has too. */
+static void check_steady_load(struct build *build, struct view view)
+{
+    bool has_any =
+        build->spec->load_count == 0 && view_has(view_at(build->root, "availability"), "estimator");
+    for (uint32_t index = 0; index < build->spec->load_count; index++) {
+        has_any |= !build->spec->loads[index].is_trigger;
+    }
+    if (!has_any && build->diag->count == 0) {
+        build_complain(build, view, NULL, MISTAKE_MISSING_PREREQUISITE,
+                       "a recovery test measures requests: add a 'load' that is not its trigger");
+    }
+}
+
 static void read_metastability(struct build *build)
 {
     struct view view = view_at(build->root, "metastability");
     struct run_spec *spec = build->spec;
     struct spec_metastability *asked = &spec->metastability;
     if (view.node == NULL) {
+        *asked = spec->mix != NULL ? test_of_mix(spec) : *asked;
         return;
     }
     struct view probe = view_at(view, "probe");
     *asked = (struct spec_metastability){
         .is_asked = true,
+        .watch_ns = spec->limit_ns,
         .probe = (enum spec_probe)view_number(probe, "kind", 0),
         .shed_to = (uint64_t)view_number(probe, "to", PROBE_TO_USUAL),
         .probe_ns = view_number(probe, "for", PROBE_NS_USUAL),
@@ -533,7 +556,7 @@ static void read_metastability(struct build *build)
     }
     uint32_t count = view_count(view, "trigger");
     if (count == 0) {
-        mark_all(spec);
+        spec_mark_triggers(spec);
     }
     for (uint32_t index = 0; index < count; index++) {
         mark_named(build, view_node(view, "trigger")->items[index]);
@@ -553,6 +576,7 @@ static void read_metastability(struct build *build)
     if (view_has(view, "within") && asked->within_ns != WITHIN_NS_USUAL) {
         asked->within_place = view_node(view, "within")->place;
     }
+    check_steady_load(build, view);
     asked->left_ns = spec->limit_ns - trigger_end(spec);
 }
 

@@ -296,16 +296,6 @@ static bool lists(struct view view, const char *key, const char *word)
     return is_found;
 }
 
-/* A job, such as a migration or a test, is not expected to survive a crash. */
-static bool is_one_shot(const struct spec_group *group)
-{
-    bool is_all = true;
-    for (uint32_t i = 0; i < spec_part_count(group); i++) {
-        is_all &= spec_is_job(spec_program_of(spec_part(group, i)));
-    }
-    return is_all;
-}
-
 /* True for the groups that a selector leaves out unless it names them. */
 static bool is_left_out(const struct spec_group *group)
 {
@@ -318,7 +308,7 @@ static bool tolerates(const struct mixer *mixer, uint32_t entry, const struct ro
     if (view_has(model, "tolerates") && lists(model, "tolerates", kind->kind)) {
         return true;
     }
-    return !is_left_out(group_of(mixer, entry)) && !is_one_shot(group_of(mixer, entry)) &&
+    return !is_left_out(group_of(mixer, entry)) && !mix_is_one_shot(group_of(mixer, entry)) &&
            (lists(mixer->view, "add", kind->kind) ||
             (kind->is_default && !view_has(model, "tolerates")));
 }
@@ -593,6 +583,9 @@ static void add_planned(struct mixer *mixer, struct row row)
     } else {
         add_row(mixer, kind_of(row.like), &row);
     }
+    if (row.plan >= PLAN_LONG_STALL && mixer->faults.count > first) {
+        mixer->mix->long_seeds |= 1U << row.seeds.remainder;
+    }
     mixer->mix->has_reset_seeds |=
         row.plan == PLAN_RESETS && outage == NULL && mixer->faults.count > first;
 }
@@ -833,8 +826,12 @@ void build_mix(struct build *build)
     }
     add_races(&mixer);
     add_steps(&mixer);
-    for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
-        add_planned(&mixer, rows[i]);
+    for (enum plan_kind plan = PLAN_NONE + 1; plan <= PLAN_LONG_PARTITION; plan++) {
+        for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
+            if (rows[i].plan == plan) {
+                add_planned(&mixer, rows[i]);
+            }
+        }
     }
     spec->fault_count = mixer.faults.count;
     vec_push(&mixer.faults); /* the array is never empty */

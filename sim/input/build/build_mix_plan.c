@@ -8,7 +8,10 @@
 #include "sim/spec/outage.h"
 
 /* It exceeds two of the usual heartbeats of replication, which come every 10 s. */
-#define IDLE_NS_MAX     (25 * NS_PER_S)
+#define IDLE_NS_MAX (25 * NS_PER_S)
+/* A shorter run leaves too little time after a long fault to show a loop. */
+#define LONG_RUN_NS_MIN (20 * NS_PER_S)
+#define LONG_FIRST_SEED 6 /* each other kind of seed has come once before */
 #define PERCENT         100
 #define RACE_FACTOR_MAX 10 /* of the loads */
 #define RACE_USERS      8  /* of closed loads */
@@ -36,6 +39,15 @@ bool mix_has_leader(const struct spec_group *group)
     }
     const uint32_t roles = spec_roles(group->model);
     return roles == 0 || (roles & (1U << SQ_ROLE_LEADER)) != 0;
+}
+
+bool mix_is_one_shot(const struct spec_group *group)
+{
+    bool is_all = true;
+    for (uint32_t i = 0; i < spec_part_count(group); i++) {
+        is_all &= spec_is_job(spec_program_of(spec_part(group, i)));
+    }
+    return is_all;
 }
 
 bool mix_reports_installs(const struct sq_model *model)
@@ -142,6 +154,24 @@ static const char *schedule_idle(const struct mix_setting *setting, struct arena
                         text_of_time(arena, length_ns), between(arena, start));
 }
 
+/* It starts after 15% of the measured time, and takes 25%. A written `quiet` can shorten it. */
+static struct mix_plan plan_long(enum plan_kind kind, const struct mix_setting *setting,
+                                 struct arena *arena)
+{
+    const struct run_spec *spec = setting->spec;
+    const int64_t length_ns =
+        min_i64(spec->limit_ns - setting->from_ns, 2 * (setting->quiet_from_ns - setting->from_ns));
+    const int64_t wait_ns = length_ns * 15 / PERCENT;
+    const struct period start = {setting->from_ns, setting->from_ns + (wait_ns * 3 / 2)};
+    if (spec->outage != NULL || spec->load_count == 0 || length_ns < LONG_RUN_NS_MIN) {
+        return (struct mix_plan){0};
+    }
+    return (struct mix_plan){
+        {SPEC_MIX_LONG_PERIOD, LONG_FIRST_SEED + kind - PLAN_LONG_STALL},
+        arena_printf(arena, "every: %s, duration: %s, %s", text_of_time(arena, wait_ns),
+                     text_of_time(arena, length_ns / 4), between(arena, start))};
+}
+
 struct mix_plan mix_plan_of(enum plan_kind kind, const struct mix_setting *setting,
                             struct arena *arena)
 {
@@ -166,6 +196,10 @@ struct mix_plan mix_plan_of(enum plan_kind kind, const struct mix_setting *setti
         return has_replicas(spec) ? (struct mix_plan){is_outage ? even_seeds : reset_seeds,
                                                       schedule_idle(setting, arena)}
                                   : none;
+    case PLAN_LONG_STALL:
+    case PLAN_LONG_SPIKE:
+    case PLAN_LONG_PARTITION:
+        return plan_long(kind, setting, arena);
     }
     UNREACHABLE();
 }

@@ -14,6 +14,10 @@ enum plan_kind {
     PLAN_EXPIRY,
     PLAN_RESETS, /* where no restart follows */
     PLAN_IDLE,   /* so that some of those resets meet replicas that have only sent heartbeats */
+                 /* Each of these is the only fault of its seeds. */
+    PLAN_LONG_STALL,
+    PLAN_LONG_SPIKE,
+    PLAN_LONG_PARTITION,
 };
 
 /* What the plans depend on. */
@@ -35,6 +39,8 @@ struct mix_plan mix_plan_of(enum plan_kind kind, const struct mix_setting *setti
                             struct arena *arena);
 /* True if one of the group's nodes can be a leader. */
 bool mix_has_leader(const struct spec_group *group);
+/* A job, such as a migration or a test, is not expected to survive a crash. */
+bool mix_is_one_shot(const struct spec_group *group);
 bool mix_reports_installs(const struct sq_model *model);
 /* The factor, in percent, that raises the loads to this rate, and closed loads to a few users. It
  * is 100% if they are that high already, or have no constant rate. */

@@ -170,12 +170,12 @@ static void keep_line(struct log *log, const char *line)
     (void)snprintf(kept, KEPT_SIZE, "%.*s...%s", (int)head, line, line + tail);
 }
 
-static void keep_last_output(const struct process *process)
+static void keep_last_output(const struct process *process, const char *line)
 {
     const struct log *log = process->log;
     const char *uncaught = uncaught_line_of(&log->uncaught, &log->fatal, program_now(process->env));
     const char *error = uncaught != NULL ? uncaught : log_fatal_line(process);
-    last_output_add(process->env, (struct output_news){log_last_line(process), error});
+    last_output_add(process->env, (struct output_news){line, log_last_line(process), error});
 }
 
 static void on_line(struct process *process, void *context, const char *line)
@@ -190,7 +190,7 @@ static void on_line(struct process *process, void *context, const char *line)
         blame_on_line(process, restored);
         fatal_line_read(&process->log->fatal, shown, program_now(process->env));
         uncaught_line_read(&process->log->uncaught, shown, program_now(process->env));
-        keep_last_output(process);
+        keep_last_output(process, shown);
     }
     ready_see_line(process, line);
     roles_read_line(process, line);

@@ -9,7 +9,9 @@
  * so a shared arm has the rows and the digest that a run of its own would have. */
 #include "sim/worker/run/arms.h"
 
+#include "analysis/metastability/arm_plan.h"
 #include "analysis/metastability/feedback.h"
+#include "analysis/metastability/loop_cause.h"
 #include "analysis/metastability/metastability.h"
 #include "analysis/run/own_limits.h"
 #include "analysis/run/result_flat.h"
@@ -122,34 +124,59 @@ static void adopt_own_limits(const struct run_spec *spec, const struct run_resul
     }
 }
 
+static void adopt_notes(const struct run_spec *spec, const struct run_result *arm, bool is_cut,
+                        struct run_result *result)
+{
+    limit_note_adopt(arm, result);
+    adopt_memory_excess(arm, result);
+    if (is_cut) {
+        adopt_own_limits(spec, arm, result);
+    }
+    computation_adopt(arm, result);
+}
+
+void arms_complete(struct arms *arms, const struct run_spec *spec, struct run_result *result,
+                   arms_run_fn *run, void *context)
+{
+    arena_reset(&arms->arena);
+    metastability_add_arm(spec, ARM_TRIGGER, result, result);
+    struct run_spec current = *spec;
+    enum run_arm arm;
+    while (arm_plan_next(result, &arm) && (arm != ARM_PROBE || arm_plan_probe(&current, result))) {
+        const struct run_result *known = arm == ARM_CONTROL   ? arms->control
+                                         : arm == ARM_DOUBLED ? arms->doubled
+                                                              : NULL;
+        if (known == NULL) {
+            run_derived(arms, &current, arm, run, context);
+            known = &arms->result;
+        }
+        metastability_add_arm(&current, arm, known, result);
+        adopt_notes(spec, known, result_arm_outcome(result, arm) == ARM_CUT, result);
+        arm_plan_extend_probe(spec, &current, result);
+    }
+    if (arm_plan_extend_doubled(&current, result)) {
+        run_derived(arms, &current, ARM_DOUBLED, run, context);
+        arm_plan_replace_doubled(&current, &arms->result, result);
+        adopt_notes(spec, &arms->result, own_limits_explain(spec, &arms->result), result);
+    }
+    arms->control = NULL;
+    arms->doubled = NULL;
+    metastability_decide(spec, result);
+}
+
+void arms_explain(const struct run_spec *spec, struct run_result *result)
+{
+    loop_cause_add(spec, feedback_measure(spec, result), result);
+    vec_clear(&result->work);
+}
+
 void arms_run(struct arms *arms, const struct run_spec *spec, struct run_result *result,
               arms_run_fn *run, void *context)
 {
-    if (!spec->metastability.is_asked) {
-        return;
+    if (spec->metastability.is_asked) {
+        arms_complete(arms, spec, result, run, context);
+        arms_explain(spec, result);
     }
-    arena_reset(&arms->arena);
-    metastability_add_arm(spec, ARM_TRIGGER, result, result);
-    struct run_spec current = *spec; /* with the probe's current length */
-    enum run_arm arm;
-    while (metastability_next(result, &arm) &&
-           (arm != ARM_PROBE || metastability_has_probe(spec, result))) {
-        const bool is_known = arm == ARM_CONTROL && arms->control != NULL;
-        if (!is_known) {
-            run_derived(arms, &current, arm, run, context);
-        }
-        metastability_add_arm(&current, arm, is_known ? arms->control : &arms->result, result);
-        limit_note_adopt(is_known ? arms->control : &arms->result, result);
-        adopt_memory_excess(is_known ? arms->control : &arms->result, result);
-        if (result_arm_find(result, arm)->outcome == ARM_CUT) {
-            adopt_own_limits(spec, is_known ? arms->control : &arms->result, result);
-        }
-        computation_adopt(is_known ? arms->control : &arms->result, result);
-        metastability_extend_probe(spec, &current, result);
-    }
-    arms->control = NULL;
-    metastability_decide(spec, result);
-    feedback_measure(spec, result);
 }
 
 /* Those of the last span whose fate is known are looked at. When they are well, the run has

@@ -24,6 +24,7 @@ struct arms {
     uint32_t next_control;
     uint64_t control_key;             /* of the cell to come; 0: its control arm is its own */
     const struct run_result *control; /* of the order in progress; NULL: it is run when needed */
+    const struct run_result *doubled; /* likewise */
 };
 
 /* Runs an arm, of which nothing but the series is looked at. */
@@ -42,6 +43,10 @@ void arms_begin(struct arms *arms, const struct run_spec *spec, uint64_t seed, a
  * not ask. */
 void arms_run(struct arms *arms, const struct run_spec *spec, struct run_result *result,
               arms_run_fn *run, void *context);
+/* Its two steps. The second adds the feedback and the loop to the verdict. */
+void arms_complete(struct arms *arms, const struct run_spec *spec, struct run_result *result,
+                   arms_run_fn *run, void *context);
+void arms_explain(const struct run_spec *spec, struct run_result *result);
 /* The run as the scenario has it stands at the last instant before its limit. Will it probably have
  * to be gone on with as another arm, and can it be? */
 bool arms_may_part(struct arms *arms, const struct run_spec *spec, const struct runner *runner);

@@ -14,6 +14,7 @@
 #include "sim/host/program/services.h"
 #include "sim/host/program/templates.h"
 #include "sim/host/traffic/reached.h"
+#include "sim/worker/run/mix_recovery.h"
 
 static_assert(PART_METRIC_SIZE == RESULT_METRIC_SIZE, "an observation is a metric");
 static_assert(PART_NAME_SIZE == RESULT_TARGET_SIZE, "the name of a part is the subject of a note");
@@ -73,6 +74,7 @@ static void add_step_metric(void *context, const char *metric, uint64_t value)
 }
 
 struct noting {
+    const struct run_spec *spec;
     struct notes *notes;
     struct run_result *result;
 };
@@ -99,6 +101,10 @@ static void add_note(void *context, enum part_kind kind, const char *name, const
         fact_set(noting->result, FACT_STOPPED_CALLS, name, 1);
     }
     notes_add(noting->notes, note_kind, SQ_NODE_NONE, name, text);
+    if (kind == PART_UNTESTED_LOAD && noting->result->recovery_ns == RESULT_RECOVERY_NEVER) {
+        fact_set(noting->result, FACT_UNRECOVERED, "", 1);
+    }
+    noting->result->is_suspect |= mix_recovery_is_possible(noting->spec);
 }
 
 static void observe_recovery(struct world *world, struct run_result *result)
@@ -108,7 +114,8 @@ static void observe_recovery(struct world *world, struct run_result *result)
                                      .has_final_reads = audit_is_wanted(world->spec),
                                      .observer = {observe, result},
                                      .note = add_note,
-                                     .note_context = &(struct noting){&world->notes, result}};
+                                     .note_context =
+                                         &(struct noting){world->spec, &world->notes, result}};
     for (sq_node i = 0; i < world->node_count; i++) {
         if (!node_is_member(&world->nodes[i]) || lifecycle_has_completed(&world->nodes[i])) {
             node_set_add(&run.retired, i);

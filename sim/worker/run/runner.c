@@ -4,6 +4,9 @@
  * instant and the command that repeats it. */
 #include "sim/worker/run/runner.h"
 
+#include "analysis/metastability/trigger.h"
+#include "analysis/metastability/work_summary.h"
+#include "sim/base/order.h"
 #include "sim/host/program/startup.h"
 #include "analysis/fleet/estimate.h"
 #include "analysis/history/ordering.h"
@@ -17,6 +20,7 @@
 #include "sim/fault/fleet.h"
 #include "sim/host/node.h"
 #include "sim/host/program/first_boot.h"
+#include "sim/host/program/work.h"
 #include "sim/spec/first_boot.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/outage.h"
@@ -382,6 +386,17 @@ static void add_first_boots(const struct world *world, struct run_result *result
     }
 }
 
+static void add_work(const struct world *world, struct run_result *result)
+{
+    const struct run_spec *spec = world->spec;
+    if (world->work != NULL && spec->metastability.is_asked) {
+        const int64_t since_ns = max_i64(trigger_of(spec, result).end_ns,
+                                         max_i64(spec->warmup_ns, spec->relief.until_ns));
+        work_summary_add(work_series_of(world), (struct fault_gap){since_ns, world->limit_ns},
+                         ARM_TRIGGER, &result->work);
+    }
+}
+
 void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *result)
 {
     struct world *world = runner->world;
@@ -418,6 +433,7 @@ void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *res
     cause_export(runner, result);
     reference_run_free(reference);
     add_first_boots(world, result);
+    add_work(world, result);
     if (world->spec->outage != NULL && world->spec->outage->backoff_ns > 0) {
         result_add_metric(result, OUTAGE_BACKOFF_METRIC, (double)world->spec->outage->backoff_ns);
     }

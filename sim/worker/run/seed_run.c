@@ -4,6 +4,7 @@
 #include "sim/base/base.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/run/arms.h"
+#include "sim/worker/run/mix_recovery.h"
 #include "sim/worker/run/repetition.h"
 
 void seed_run(const struct seed_request *request, struct seed_options options,
@@ -43,10 +44,14 @@ void seed_run_end(const struct seed_request *request, struct seed_options option
     if (has_controls) {
         const struct control_subject subject = {runner, request->cell, result, options.retest,
                                                 options.context};
+        mix_recovery_suspect(&subject, result);
         controls_apply(&subject, result);
         repetition_apply(&subject, options.repeat, result);
     }
-    if (has_arms) {
+    result->is_suspect &= has_controls && repetition_number(result) == 0;
+    /* The story of a failure needs its run, and the arms would not change that failure. */
+    const bool may_yet_fail = result->is_suspect && result->violations.count == 0;
+    if (has_arms || (options.extent == SEED_FINAL && may_yet_fail)) {
         seed_run_add_arms(request, result);
     }
 }
@@ -55,18 +60,21 @@ static void run_arm(void *context, enum run_arm arm, const struct run_spec *spec
                     struct run_result *result)
 {
     struct seed_request *request = context;
-    (void)arm;
+
     request->spec = spec;
     runner_begin(request);
-    judge_series_only(request->runner->judge);
+    if (arm != ARM_TRIGGER) {
+        judge_series_only(request->runner->judge);
+    }
     world_run(request->runner->world, INT64_MAX, UINT64_MAX);
     runner_finish(request->runner, 0, result);
 }
 
 void seed_run_add_arms(const struct seed_request *request, struct run_result *result)
 {
-    ASSERT(request->cell->spec.metastability.is_asked);
+    ASSERT(request->cell->spec.metastability.is_asked || result->is_suspect);
     struct seed_request of_arm = runner_request(request->runner, request->cell, request->seed);
+    mix_recovery_test(request, result, run_arm, &of_arm);
     struct arms arms;
     arms_init(&arms);
     arms_run(&arms, &request->cell->spec, result, run_arm, &of_arm);

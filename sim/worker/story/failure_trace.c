@@ -8,6 +8,7 @@
 
 #include "analysis/fleet/episode_choice.h"
 #include "analysis/figures/crossing.h"
+#include "analysis/metastability/metastability.h"
 #include "analysis/results/recording_rows.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/mistakes.h"
@@ -318,7 +319,9 @@ static void choose(struct teller *teller)
                                                                &order.episode.number)
                          ? ORDER_EPISODE
                          : ORDER_WITHOUT_EPISODES;
+        /* The verdict of several arms has no story. */
         const bool is_wanted = strcmp(failure->verdict, "fail") == 0 &&
+                               metastability_description(failure->reason) == NULL &&
                                is_worth(teller, failure->events) && is_new(teller, i);
         if (is_wanted && find_cell(teller, failure->cell, &order.cell) &&
             !has_story(teller, failure)) {

@@ -2,16 +2,35 @@
 #include "sim/worker/run/control/replica_reference.h"
 
 #include "analysis/metastability/trigger.h"
+#include "analysis/metastability/work_summary.h"
 #include "sim/client/replica/replicas.h"
 #include "sim/fault/fault.h"
+#include "sim/host/program/work.h"
 #include "sim/spec/replicas.h"
 #include "sim/worker/run/control/control_run.h"
 
 #define REFERENCE_SEED 1
+#define TWINS_BYTES    (NODE_SET_MAX * (uint32_t)sizeof(uint32_t))
 
-static void simulate(struct runner *runner, uint32_t *twins)
+/* Appends the twins of each node to `bytes`, and then the rows of its work. */
+static void add_findings(const struct world *world, struct vec *bytes)
 {
-    const struct run_spec *own = &runner->cell->spec;
+    uint32_t twins[NODE_SET_MAX] = {0};
+    struct vec work;
+    vec_init(&work, sizeof(struct result_work), RESULT_WORK_MAX);
+    replicas_find_twins(world, twins);
+    if (world->work != NULL) {
+        work_summary_add(work_series_of(world),
+                         (struct fault_gap){world->spec->warmup_ns, world->limit_ns}, ARM_CONTROL,
+                         &work);
+    }
+    vec_append_all(bytes, twins, TWINS_BYTES);
+    vec_append_all(bytes, work.items, work.count * work.item_size);
+    vec_release(&work);
+}
+
+static void simulate(struct runner *runner, const struct run_spec *own, struct vec *bytes)
+{
     struct arena *arena = &runner->world->arena;
     struct run_spec spec;
     struct control_run run;
@@ -28,31 +47,46 @@ static void simulate(struct runner *runner, uint32_t *twins)
         world_reset(run.world, &spec, REFERENCE_SEED, NULL);
         world_run(run.world, INT64_MAX, UINT64_MAX);
         world_finish(run.world);
-        replicas_find_twins(run.world, twins);
+        add_findings(run.world, bytes);
         control_run_close(&run);
     }
 }
 
-/* The recording of a run with measured CPU time must contain its reference. */
-static void find_twins(struct runner *runner, uint32_t *twins)
+/* The recording of a run with measured CPU time must contain its reference. The bytes are empty if
+ * there is no room for that run. The caller releases them. */
+static struct vec find_reference(struct runner *runner, const struct run_spec *spec)
 {
-    const struct run_spec *spec = &runner->cell->spec;
-    const uint32_t size = spec->node_count * (uint32_t)sizeof(*twins);
     struct ledger *ledger = spec_measures_cpu(spec) ? NULL : runner->ledger;
     const uint64_t key = hash_mix(hash_text("twins"), (uintptr_t)spec->failovers);
     struct vec bytes;
     vec_init(&bytes, 1, UINT32_MAX);
     ledger_begin(ledger, LEDGER_REFERENCE, key);
-    if (ledger_get_bytes(ledger, key, &bytes)) {
-        ASSERT(bytes.count == size);
-        memcpy(twins, bytes.items, size);
-    } else {
-        simulate(runner, twins);
+    if (!ledger_get_bytes(ledger, key, &bytes)) {
         vec_clear(&bytes);
-        vec_append_all(&bytes, twins, size);
+        simulate(runner, spec, &bytes);
         ledger_put_bytes(ledger, key, &bytes);
     }
     ledger_end(ledger, LEDGER_REFERENCE, key);
+    return bytes;
+}
+
+static void find_twins(struct runner *runner, uint32_t *twins)
+{
+    struct vec bytes = find_reference(runner, &runner->cell->spec);
+    if (bytes.count > 0) {
+        memcpy(twins, bytes.items, runner->world->node_count * sizeof(*twins));
+    }
+    vec_release(&bytes);
+}
+
+void replica_reference_add_work(struct runner *runner, const struct run_spec *spec,
+                                struct vec *work)
+{
+    struct vec bytes = find_reference(runner, spec);
+    if (bytes.count > TWINS_BYTES) {
+        vec_append_all(work, vec_at(&bytes, TWINS_BYTES),
+                       (bytes.count - TWINS_BYTES) / work->item_size);
+    }
     vec_release(&bytes);
 }
 

@@ -11,4 +11,8 @@
 
 struct replica_report replica_reference_report(struct runner *runner);
 
+/* Appends the struct result_work of that run without faults, as those of ARM_CONTROL. */
+void replica_reference_add_work(struct runner *runner, const struct run_spec *spec,
+                                struct vec *work);
+
 #endif
