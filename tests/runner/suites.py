@@ -190,6 +190,7 @@ def extra_items(build, squall, extra):
     yield script('verdicts/estimates', 'tests/verdicts/estimates.py', squall, 'balanced-3', 'overloaded-3', 'raft-5')
     yield script('verdicts/all-estimates', 'tests/verdicts/estimates.py', squall, source='')
     yield script('replicas/sample', 'tests/replicas/replicas.py', squall, *SAMPLED_REPLICAS)
+    yield script('loops/slow', 'tests/loops/slow.py', squall)
     yield script('replicas/all', 'tests/replicas/replicas.py', squall, source='')
     yield script('libraries/sample', 'tests/libraries/libraries.py', '--squall', squall, *SAMPLED_LIBRARIES)
     yield script('machines', 'tests/platform/machines.sh', squall)

@@ -67,4 +67,12 @@ expect_outcome 1 '.failures[0].reason == "did-not-recover"' -- squall run drains
 expect_outcome 0 '.cells[0].arms.stable == 1' -- squall run drains.yaml --seed 1 --set metastability.within=30s
 expect_outcome 1 '.cells[0].arms.gate == "rejected"' -- squall run drains.yaml --seed 1..4 --set metastability.within=15s \
     --set 'metastability.gate={accept: 1%}'
+
+# A crossed threshold does not hide a collapse, and a system that has recovered is not said to have one.
+sed -e '/^expect:/d' -e '/^sweep:/d' storm.yaml >crossed.yaml
+crossed=(squall run crossed.yaml --seed 1 --set metastability=null --set 'thresholds={success: ["rate > 99.9%"]}')
+expect 99 -- "${crossed[@]}"
+snapshot crossed-and-stuck answer
+expect 99 -- "${crossed[@]}" --set client.retry.maxAttempts=1
+snapshot crossed-and-recovered answer
 finish
