@@ -35,6 +35,8 @@ var (
 	isWitness   = flag.Bool("witness", false, "vote, but store no values and start no election")
 	leaderReads = flag.Bool("leader-reads", false, "reject reads unless this member is the leader")
 	applyTime   = flag.Duration("apply-time", 0, "time that each entry takes to apply")
+	restoreTime = flag.Duration("restore-time", 0, "time that each snapshot takes to restore")
+	trailing    = flag.Uint64("trailing-logs", 5, "number of entries that the log keeps after a snapshot")
 	bug         = flag.String("bug", "", "ignored-snapshot, merged-snapshot or stops-applying")
 )
 
@@ -74,6 +76,7 @@ func (s *store) Restore(source io.ReadCloser) error {
 	if err := json.NewDecoder(source).Decode(&values); err != nil {
 		return err
 	}
+	time.Sleep(*restoreTime)
 	if *isWitness || *bug == "ignored-snapshot" {
 		return nil
 	}
@@ -160,10 +163,10 @@ func settings(isFirst bool) *raft.Config {
 	}
 	config.ElectionTimeout = config.HeartbeatTimeout
 	config.LeaderLeaseTimeout = timeout
-	// A member that misses about a second of writes needs a snapshot.
+	// By default, a member that misses about a second of writes needs a snapshot.
 	config.SnapshotInterval = timeout
 	config.SnapshotThreshold = 5
-	config.TrailingLogs = 5
+	config.TrailingLogs = *trailing
 	return config
 }
 
@@ -194,7 +197,7 @@ func main() {
 	must(err)
 	advertised, err := net.ResolveTCPAddr("tcp", *address+raftPort)
 	must(err)
-	transport, err := raft.NewTCPTransport(raftPort, advertised, 2, time.Second, os.Stderr)
+	transport, err := raft.NewTCPTransport(raftPort, advertised, 2, time.Second+*restoreTime, os.Stderr)
 	must(err)
 	s := &store{values: map[string][]byte{}}
 	s.raft, err = raft.NewRaft(settings(isFirst), s, entries, entries, snapshots, transport)
