@@ -114,7 +114,9 @@ static void add_storm(struct judged *judged, uint64_t seed, const struct storm *
     const struct result_arm arm = {.arm = ARM_DOUBLED,
                                    .outcome = storm->recovers ? ARM_RECOVERED : ARM_STUCK,
                                    .since_ns = fault.end_ns,
-                                   .looked_ns = 80 * NS_PER_S};
+                                   .looked_ns = 80 * NS_PER_S,
+                                   .offered = 20,
+                                   .attempts = 20};
     struct run_result *run = &judged->run;
     struct err err = {0};
     result_clear(run);

@@ -372,7 +372,7 @@ TEST(metastability, a_store_at_seventy_percent_is_degraded)
     struct run_result result;
     result_init(&result);
     set_up();
-    judge((const struct step *const[]){weak, always_well, weak, NULL}, &result);
+    judge((const struct step *const[]){weak, always_well, weak, weak}, &result);
     CHECK_EQUAL(result.metastability, METASTABILITY_DEGRADED);
     CHECK(!result.is_metastable);
     CHECK_EQUAL(result.verdict, VERDICT_FAIL);
@@ -381,7 +381,7 @@ TEST(metastability, a_store_at_seventy_percent_is_degraded)
     const struct result_violation *violation = vec_at(&result.violations, 0);
     CHECK_SNAPSHOT(violation->message, "100s ... 70.0% ... 3.0");
     spec.verdicts_expected = 1 << SPEC_VERDICT_DEGRADED;
-    judge((const struct step *const[]){weak, always_well, weak, NULL}, &result);
+    judge((const struct step *const[]){weak, always_well, weak, weak}, &result);
     CHECK_EQUAL(result.verdict, VERDICT_PASS);
     result_release(&result);
 }
