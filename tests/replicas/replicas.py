@@ -87,12 +87,12 @@ def available_forms(forms):
             yield from fnmatch.filter(forms, f'{store}/*')
 
 
-def simulate(squall, scenario, out):
+def simulate(squall, scenario, out, *flags):
     """Returns the completed process and its CPU seconds."""
     out.mkdir(parents=True, exist_ok=True)
     before = os.times()
     result = subprocess.run([squall, 'run', scenario, '--allow-processes', '--restart', '--jobs=1', '--recheck=0%',
-                             f'--out={out}', f'--format=json={out}/outcome.json'],
+                             f'--out={out}', f'--format=json={out}/outcome.json', *flags],
                             env=os.environ | {'PATH': PATH}, capture_output=True, text=True)
     after = os.times()
     (out / 'summary.txt').write_text(result.stdout + result.stderr)
