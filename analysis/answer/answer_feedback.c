@@ -12,6 +12,7 @@
 
 #define HOPS_NAMED    3
 #define ABANDONED_MIN 0.1
+#define GROWTH_MIN    1.5 /* of the bytes per second */
 
 /* The rows of one cell. */
 struct hops {
@@ -66,7 +67,7 @@ static const union table_value *say_multipliers(struct answering *answering,
         }
         answer_say(answering,
                    named == 0 ? "%sthe hop %s multiplied the load: %s requests out per request in, "
-                                "against %s before the trigger"
+                                "against %s without the trigger"
                               : "%sso did %s: %s against %s",
                    named == 0 ? with : "", name_of(answering, hops, row),
                    ratio_text(answering, row[FEEDBACK_COLUMN_RATIO_AFTER].number),
@@ -74,6 +75,35 @@ static const union table_value *say_multipliers(struct answering *answering,
         named++;
     }
     return first;
+}
+
+/* Among the hops without counted requests. Returns false if no such hop has many more bytes. */
+static bool say_byte_growth(struct answering *answering, const struct hops *hops, const char *with)
+{
+    struct hops uncounted = {.count = 0};
+    for (uint32_t i = 0; i < hops->count; i++) {
+        if (isnan(hops->rows[i][FEEDBACK_COLUMN_RATE_AFTER].number)) {
+            uncounted.rows[uncounted.count++] = hops->rows[i];
+        }
+    }
+    const union table_value *sender = highest(&uncounted, FEEDBACK_COLUMN_SENT_GROWTH);
+    const union table_value *receiver = highest(&uncounted, FEEDBACK_COLUMN_RECEIVED_GROWTH);
+    if (sender == NULL || receiver == NULL) {
+        return false;
+    }
+    const double sent = sender[FEEDBACK_COLUMN_SENT_GROWTH].number;
+    const double growth = fmax(sent, receiver[FEEDBACK_COLUMN_RECEIVED_GROWTH].number);
+    const bool is_sent = sent >= growth;
+    if (growth >= GROWTH_MIN) {
+        answer_say(
+            answering,
+            "%sthe group %s kept sending %.1f times as many bytes to %s as without the trigger",
+            with,
+            is_sent ? sender[FEEDBACK_COLUMN_CALLER].text : receiver[FEEDBACK_COLUMN_CALLEE].text,
+            growth,
+            is_sent ? sender[FEEDBACK_COLUMN_CALLEE].text : receiver[FEEDBACK_COLUMN_CALLER].text);
+    }
+    return growth >= GROWTH_MIN;
 }
 
 /* Says that no hop multiplied the load only if every hop could be compared. */
@@ -162,7 +192,7 @@ void answer_feedback(struct answering *answering, uint32_t cell)
     const char *with = answer_with(answering, cell);
     const union table_value *multiplier = say_multipliers(answering, &hops, with);
     const bool has_other_loop = multiplier == NULL && answering->figures->cells[cell].has_loop;
-    if (multiplier == NULL && !has_other_loop) {
+    if (multiplier == NULL && !has_other_loop && !say_byte_growth(answering, &hops, with)) {
         say_no_multiplier(answering, &hops, with);
     }
     if (!has_other_loop) {

@@ -18,6 +18,7 @@
 #define GROWTH      1.1 /* of a queue, from the first to the last third of the period */
 
 struct period {
+    const struct run_result *run;
     int64_t from_ns;
     int64_t until_ns;
 };
@@ -27,6 +28,8 @@ struct sums {
     uint32_t windows;
     double seconds;
     double connections;
+    double bytes_sent;
+    double bytes_received;
     double requests;
     double ended; /* requests with a response or a failure */
     double failures;
@@ -46,18 +49,36 @@ static double known(int64_t figure)
     return figure == TRAFFIC_UNKNOWN ? NAN : (double)figure;
 }
 
-static struct sums sums_of(const struct run_result *result, uint32_t hop, struct period period)
+/* Two runs can number their hops differently. Returns the count if the run lacks this hop. */
+static uint32_t find_hop(const struct run_result *run, const struct result_hop *wanted)
 {
+    uint32_t index = 0;
+    for (; index < run->hops.count; index++) {
+        const struct result_hop *hop = vec_at(&run->hops, index);
+        if (hop->is_load == wanted->is_load && hop->port == wanted->port &&
+            strcmp(hop->caller, wanted->caller) == 0 && strcmp(hop->callee, wanted->callee) == 0) {
+            break;
+        }
+    }
+    return index;
+}
+
+static struct sums sums_of(const struct result_hop *hop, struct period period)
+{
+    const struct run_result *result = period.run;
+    const uint32_t index = find_hop(result, hop);
     struct sums sums = {0};
     for (uint32_t i = 0; i < result->hop_windows.count; i++) {
         const struct result_hop_window *window = vec_at(&result->hop_windows, i);
         const struct traffic_counts *counts = &window->counts;
-        if (window->hop != hop || !contains(period, window->t_ns, window->duration_ns)) {
+        if (window->hop != index || !contains(period, window->t_ns, window->duration_ns)) {
             continue;
         }
         sums.windows++;
         sums.seconds += (double)window->duration_ns / 1e9;
         sums.connections += (double)counts->connections;
+        sums.bytes_sent += (double)counts->bytes_sent;
+        sums.bytes_received += (double)counts->bytes_received;
         sums.requests += known(counts->requests);
         sums.ended += known(counts->responses) + known(counts->failures) - known(counts->errors);
         sums.failures += known(counts->failures);
@@ -71,14 +92,14 @@ static struct sums sums_of(const struct run_result *result, uint32_t hop, struct
 }
 
 /* The sums of the hops into a group from outside it. `windows` is 0 if there are none. */
-static struct sums sums_into(const struct run_result *result, const char *group,
-                             struct period period)
+static struct sums sums_into(const char *group, struct period period)
 {
+    const struct run_result *result = period.run;
     struct sums all = {0};
     for (uint32_t i = 0; i < result->hops.count; i++) {
         const struct result_hop *hop = vec_at(&result->hops, i);
         if (strcmp(hop->callee, group) == 0 && (hop->is_load || strcmp(hop->caller, group) != 0)) {
-            const struct sums sums = sums_of(result, i, period);
+            const struct sums sums = sums_of(hop, period);
             all.windows += sums.windows;
             all.seconds = fmax(all.seconds, sums.seconds);
             all.requests += sums.requests;
@@ -104,10 +125,11 @@ static bool gets_all_load(const struct run_spec *spec, const struct result_hop *
 
 /* The requests per second that the caller of a hop received. A load receives its new requests. A
  * group that no hop leads to, such as a client program, receives the attempts of the loads. */
-static double rate_in(const struct run_spec *spec, const struct run_result *result,
-                      const struct result_hop *hop, struct period period)
+static double rate_in(const struct run_spec *spec, const struct result_hop *hop,
+                      struct period period)
 {
-    struct sums sums = hop->is_load ? (struct sums){0} : sums_into(result, hop->caller, period);
+    const struct run_result *result = period.run;
+    struct sums sums = hop->is_load ? (struct sums){0} : sums_into(hop->caller, period);
     const bool is_from_loads = sums.windows == 0 && gets_all_load(spec, hop);
     for (uint32_t i = 0; is_from_loads && i < result->windows.count; i++) {
         const struct result_window *window = vec_at(&result->windows, i);
@@ -134,11 +156,11 @@ static void add_limit(struct run_result *result, uint32_t index, const char *sub
 {
     const struct result_hop *hop = vec_at(&result->hops, index);
     const int64_t third_ns = (after.until_ns - after.from_ns) / 3;
-    const struct period early = {after.from_ns, after.from_ns + third_ns};
-    const struct period late = {after.until_ns - third_ns, after.until_ns};
-    const struct sums own = sums_of(result, index, after);
-    const struct sums first = sums_into(result, hop->caller, early);
-    const struct sums last = sums_into(result, hop->caller, late);
+    const struct period early = {result, after.from_ns, after.from_ns + third_ns};
+    const struct period late = {result, after.until_ns - third_ns, after.until_ns};
+    const struct sums own = sums_of(hop, after);
+    const struct sums first = sums_into(hop->caller, early);
+    const struct sums last = sums_into(hop->caller, late);
     const bool is_pinned = own.windows >= WINDOWS_MIN && own.in_flight_max > 0 &&
                            own.in_flight >= AT_LIMIT * own.in_flight_max;
     const bool is_growing = last.in_flight > (GROWTH * first.in_flight) + 1 &&
@@ -156,8 +178,8 @@ static double load_ratio_after(const struct run_result *result, struct period be
 {
     double offered = 0;
     double attempts = 0;
-    for (uint32_t i = 0; i < result->windows.count; i++) {
-        const struct result_window *window = vec_at(&result->windows, i);
+    for (uint32_t i = 0; i < before.run->windows.count; i++) {
+        const struct result_window *window = vec_at(&before.run->windows, i);
         if (contains(before, window->t_ns, window->duration_ns)) {
             offered += window->offered;
             attempts += window->attempts;
@@ -165,6 +187,17 @@ static double load_ratio_after(const struct run_result *result, struct period be
     }
     const double per_attempt = ratio_before > 0 ? ratio_before * offered / attempts : 1;
     return per_attempt * metastability_amplification(metastability_outcome(result));
+}
+
+/* Bytes show the extra work of a hop whose protocol is unknown. */
+static void add_growth(struct run_result *result, const char *subject, const struct sums sums[2])
+{
+    if (sums[0].bytes_sent > 0 && sums[0].bytes_received > 0 && sums[1].windows > 0) {
+        const double scale = sums[0].seconds / sums[1].seconds;
+        add(result, FEEDBACK_SENT_GROWTH, subject, scale * sums[1].bytes_sent / sums[0].bytes_sent);
+        add(result, FEEDBACK_RECEIVED_GROWTH, subject,
+            scale * sums[1].bytes_received / sums[0].bytes_received);
+    }
 }
 
 /* Returns true if the hop has multiplied the load. */
@@ -176,8 +209,7 @@ static bool add_hop(const struct run_spec *spec, struct run_result *result, uint
         {FEEDBACK_CONNECTIONS_AFTER, FEEDBACK_RATE_AFTER, FEEDBACK_RATIO_AFTER},
     };
     const struct result_hop *hop = vec_at(&result->hops, index);
-    const struct sums sums[2] = {sums_of(result, index, periods[0]),
-                                 sums_of(result, index, periods[1])};
+    const struct sums sums[2] = {sums_of(hop, periods[0]), sums_of(hop, periods[1])};
     double ratios[2] = {NAN, NAN};
     char subject[RESULT_METRIC_SIZE];
     (void)snprintf(subject, sizeof(subject), "%s -> %s:%u", hop->caller, hop->callee, hop->port);
@@ -186,7 +218,7 @@ static bool add_hop(const struct run_spec *spec, struct run_result *result, uint
             const double rate = sums[i].requests / sums[i].seconds;
             add(result, names[i][0], subject, sums[i].connections / sums[i].seconds);
             add(result, names[i][1], subject, rate);
-            ratios[i] = rate / rate_in(spec, result, hop, periods[i]);
+            ratios[i] = rate / rate_in(spec, hop, periods[i]);
             if (i == 1 && hop->is_load && ratios[i] > 0) {
                 ratios[i] = load_ratio_after(result, periods[0], ratios[0]);
             }
@@ -198,6 +230,7 @@ static bool add_hop(const struct run_spec *spec, struct run_result *result, uint
         add(result, FEEDBACK_ABANDONED, subject, sums[1].abandoned / sums[1].ended);
     }
     add_limit(result, index, subject, periods[1]);
+    add_growth(result, subject, sums);
     return ratios[1] >= FEEDBACK_MULTIPLIER_MIN * ratios[0];
 }
 
@@ -221,7 +254,8 @@ static void add_utilization(struct run_result *result, uint32_t index, struct pe
     }
 }
 
-bool feedback_measure(const struct run_spec *spec, struct run_result *result)
+bool feedback_measure(const struct run_spec *spec, const struct run_result *control,
+                      struct run_result *result)
 {
     const struct result_arm *arm = result_arm_find(result, ARM_DOUBLED);
     if (result->hops.count == 0 || arm == NULL ||
@@ -229,9 +263,12 @@ bool feedback_measure(const struct run_spec *spec, struct run_result *result)
         return false;
     }
     bool is_multiplied = false;
+    const struct period usual =
+        control != NULL
+            ? (struct period){control, spec->warmup_ns, spec->limit_ns}
+            : (struct period){result, spec->warmup_ns, trigger_of(spec, result).start_ns};
     /* A paused node receives its waiting requests in the window in which the trigger ends. */
-    const struct period periods[2] = {{spec->warmup_ns, trigger_of(spec, result).start_ns},
-                                      {arm->since_ns + 1, spec->limit_ns}};
+    const struct period periods[2] = {usual, {result, arm->since_ns + 1, spec->limit_ns}};
     for (uint32_t i = 0; i < result->hops.count; i++) {
         const struct result_hop *hop = vec_at(&result->hops, i);
         /* Traffic within a group, such as replication, has no requests that it could multiply. */

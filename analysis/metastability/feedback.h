@@ -25,6 +25,9 @@
 /* Only if the in-flight requests of the hop stay at a limit while those of its caller grow. */
 #define FEEDBACK_LIMIT "feedback.in_flight_limit "
 #define FEEDBACK_QUEUE "feedback.queue " /* the caller's in-flight requests at the end */
+/* The factors by which the caller's bytes per second have grown. */
+#define FEEDBACK_SENT_GROWTH     "feedback.sent_growth "
+#define FEEDBACK_RECEIVED_GROWTH "feedback.received_growth "
 /* The prefix, then "GROUP RESOURCE": the mean utilization of the busiest node after the trigger. */
 #define FEEDBACK_UTILIZATION "feedback.utilization "
 
@@ -32,7 +35,9 @@
 #define FEEDBACK_MULTIPLIER_MIN 1.25
 
 /* `result` has its arms and time series. It gets no metrics if it recovered or has no hops. Returns
- * true if a hop has multiplied the load. */
-bool feedback_measure(const struct run_spec *spec, struct run_result *result);
+ * true if a hop has multiplied the load. The fault mix leaves little time before its first fault,
+ * so it passes its `control` arm in place of that period. Otherwise `control` is NULL. */
+bool feedback_measure(const struct run_spec *spec, const struct run_result *control,
+                      struct run_result *result);
 
 #endif

@@ -39,6 +39,8 @@ static const struct table_column columns[FEEDBACK_COLUMN_COUNT] = {
     {COLUMN_SHARE, "abandoned", "abandoned", "abandoned", 0},
     {COLUMN_RATIO, "in_flight_limit", NULL, NULL, 0},
     {COLUMN_RATIO, "queue", NULL, NULL, 0},
+    {COLUMN_RATIO, "sent_growth", NULL, NULL, 0},
+    {COLUMN_RATIO, "received_growth", NULL, NULL, 0},
     {COLUMN_TEXT, "resource", NULL, "busiest resource", 0},
     {COLUMN_SHARE, "utilization", NULL, "utilization", 0},
     {COLUMN_RATIO, "multiplier", NULL, NULL, 0},
@@ -48,7 +50,8 @@ static const struct table_column columns[FEEDBACK_COLUMN_COUNT] = {
 };
 
 /* The ratio also grows if the caller receives fewer requests while its background traffic, such as
- * health checks, continues. Such a hop neither sends more requests nor has failures to retry. */
+ * health checks, continues. Such a hop neither sends more requests nor has failures to retry, and
+ * no full pool limits its rate. */
 double feedback_table_multiplier(const union table_value *values)
 {
     const double multiplier =
@@ -56,8 +59,9 @@ double feedback_table_multiplier(const union table_value *values)
     const bool is_busier = values[FEEDBACK_COLUMN_RATE_AFTER].number >=
                            FEEDBACK_MULTIPLIER_MIN * values[FEEDBACK_COLUMN_RATE_BEFORE].number;
     const bool is_failing = values[FEEDBACK_COLUMN_FAILED].number >= FAILED_MIN;
+    const bool is_limited = !isnan(values[FEEDBACK_COLUMN_LIMIT].number);
     return isfinite(multiplier) && multiplier >= FEEDBACK_MULTIPLIER_MIN &&
-                   (is_busier || is_failing)
+                   (is_busier || is_failing || is_limited)
                ? multiplier
                : NAN;
 }
@@ -109,6 +113,7 @@ static void load(struct tabling *tabling, uint32_t cell)
         MEAN(FEEDBACK_RATIO_BEFORE) MEAN(FEEDBACK_RATIO_AFTER)               //
         MEAN(FEEDBACK_FAILED) MEAN(FEEDBACK_ABANDONED)                       //
         MEAN(FEEDBACK_LIMIT) MEAN(FEEDBACK_QUEUE)                            //
+        MEAN(FEEDBACK_SENT_GROWTH) MEAN(FEEDBACK_RECEIVED_GROWTH)            //
         OF_HOP("caller") OF_HOP("callee")                                    //
         FROM_METRICS(FEEDBACK_CONNECTIONS_AFTER) " ORDER BY m.name";
     static const char resources[] = "SELECT " SUBJECT(FEEDBACK_UTILIZATION) ", avg(m.value)" //

@@ -19,6 +19,8 @@ enum feedback_column {
     FEEDBACK_COLUMN_ABANDONED,
     FEEDBACK_COLUMN_LIMIT,
     FEEDBACK_COLUMN_QUEUE,
+    FEEDBACK_COLUMN_SENT_GROWTH,
+    FEEDBACK_COLUMN_RECEIVED_GROWTH,
     FEEDBACK_COLUMN_RESOURCE, /* the busiest one of the called group: "db CPU"; "": none */
     FEEDBACK_COLUMN_UTILIZATION,
     FEEDBACK_COLUMN_MULTIPLIER, /* how much the ratio grew; NaN: the hop does not multiply load */

@@ -37,6 +37,7 @@ struct shape {
     int64_t abandoned;   /* from the trigger on */
     int64_t in_flight;   /* from the trigger on */
     int64_t growth;      /* of the in-flight requests, per second */
+    int64_t extra_bytes; /* that an uncounted hop receives from the trigger on */
 };
 
 static struct traffic_counts counts_at(const struct shape *shape, int64_t second)
@@ -46,7 +47,8 @@ static struct traffic_counts counts_at(const struct shape *shape, int64_t second
     const int64_t abandoned = is_late ? shape->abandoned : 0;
     const int64_t in_flight = is_late ? shape->in_flight + (shape->growth * (second - 10)) : 1;
     if (requests == TRAFFIC_UNKNOWN) {
-        return (struct traffic_counts){3, 0, 9, 9, 18, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1};
+        const int64_t bytes = 9 + (is_late ? shape->extra_bytes : 0);
+        return (struct traffic_counts){3, 0, 9, bytes, 18, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1};
     }
     return (struct traffic_counts){.connections = 3,
                                    .requests = requests,
@@ -89,6 +91,7 @@ struct storm {
     struct shape back;  /* api -> db */
     int64_t db_cpu;     /* in thousandths, from the trigger on */
     bool recovers;
+    const struct run_result *control;
 };
 
 static void add_series(struct run_result *run, int64_t db_cpu)
@@ -130,7 +133,7 @@ static void add_storm(struct judged *judged, uint64_t seed, const struct storm *
     add_series(run, storm->db_cpu);
     add_hop(run, "users", "api", &storm->front);
     add_hop(run, "api", "db", &storm->back);
-    feedback_measure(judged->cells[0].spec, run);
+    feedback_measure(judged->cells[0].spec, storm->control, run);
     add_run(judged, 0, run);
     CHECK(results_commit(judged->results, &err));
 }
@@ -168,7 +171,7 @@ static struct found find(const struct storm *storm)
 }
 
 static const struct storm retries = {
-    .front = {{20, 20}, 18, 80, 0}, .back = {{40, 160}, 152, 160, 0}, .db_cpu = 1000};
+    .front = {{20, 20}, 18, 80, 0, 0}, .back = {{40, 160}, 152, 160, 0, 0}, .db_cpu = 1000};
 
 TEST(feedback, retries_multiply_the_load_beyond_the_fan_out)
 {
@@ -193,7 +196,7 @@ TEST(feedback, a_run_that_recovers_has_no_loop)
 TEST(feedback, a_full_pool_with_a_growing_queue_multiplies_nothing)
 {
     const struct found found =
-        find(&(struct storm){.front = {{20, 20}, 20, 10, 5}, .back = {{20, 15}, 0, 8, 0}});
+        find(&(struct storm){.front = {{20, 20}, 20, 10, 5, 0}, .back = {{20, 15}, 0, 8, 0, 0}});
     CHECK(isnan(found.back[FEEDBACK_COLUMN_MULTIPLIER].number));
     CHECK(is_near(found.back[FEEDBACK_COLUMN_LIMIT].number, 8, 1e-9));
     CHECK(is_near(found.back[FEEDBACK_COLUMN_QUEUE].number, 205, 1e-9));
@@ -203,7 +206,7 @@ TEST(feedback, a_full_pool_with_a_growing_queue_multiplies_nothing)
 TEST(feedback, background_traffic_of_an_idle_caller_is_no_loop)
 {
     const struct found found =
-        find(&(struct storm){.front = {{20, 1}, 0, 1, 0}, .back = {{5, 5}, 0, 1, 0}});
+        find(&(struct storm){.front = {{20, 1}, 0, 1, 0, 0}, .back = {{5, 5}, 0, 1, 0, 0}});
     CHECK(is_near(found.back[FEEDBACK_COLUMN_RATIO_AFTER].number, 5, 1e-9));
     CHECK(isnan(found.back[FEEDBACK_COLUMN_MULTIPLIER].number));
 }
@@ -218,6 +221,38 @@ TEST(feedback, an_unknown_protocol_has_no_figures_of_requests)
         CHECK(isnan(found.back[i].number));
     }
     CHECK_SNAPSHOT(found.answer);
+}
+
+TEST(feedback, an_unknown_protocol_shows_its_extra_bytes)
+{
+    struct storm storm = retries;
+    storm.back = (struct shape){.requests = {TRAFFIC_UNKNOWN, TRAFFIC_UNKNOWN}, .extra_bytes = 18};
+    const struct found found = find(&storm);
+    CHECK(is_near(found.back[FEEDBACK_COLUMN_SENT_GROWTH].number, 1, 1e-9));
+    CHECK(is_near(found.back[FEEDBACK_COLUMN_RECEIVED_GROWTH].number, 3, 1e-9));
+    CHECK_SNAPSHOT(found.answer, "3.0");
+}
+
+TEST(feedback, a_full_pool_does_not_hide_retries)
+{
+    const struct found found =
+        find(&(struct storm){.front = {{30, 20}, 20, 10, 5, 0}, .back = {{30, 36}, 0, 8, 0, 0}});
+    CHECK(is_near(found.back[FEEDBACK_COLUMN_MULTIPLIER].number, 1.8, 1e-9));
+}
+
+TEST(feedback, a_control_run_replaces_the_time_before_the_trigger)
+{
+    const struct shape usual = {.requests = {20, 20}};
+    const struct shape fan_out = {.requests = {80, 80}};
+    struct storm storm = retries;
+    struct run_result control;
+    result_init(&control);
+    add_series(&control, 0);
+    add_hop(&control, "api", "db", &fan_out);
+    add_hop(&control, "users", "api", &usual);
+    storm.control = &control;
+    CHECK(is_near(find(&storm).back[FEEDBACK_COLUMN_RATIO_BEFORE].number, 4, 1e-9));
+    result_release(&control);
 }
 
 /* The claim of one threshold. The second run has `second`, and the first has `retries`. */

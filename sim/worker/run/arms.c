@@ -164,9 +164,10 @@ void arms_complete(struct arms *arms, const struct run_spec *spec, struct run_re
     metastability_decide(spec, result);
 }
 
-void arms_explain(const struct run_spec *spec, struct run_result *result)
+void arms_explain(const struct run_spec *spec, const struct run_result *control,
+                  struct run_result *result)
 {
-    loop_cause_add(spec, feedback_measure(spec, result), result);
+    loop_cause_add(spec, feedback_measure(spec, control, result), result);
     vec_clear(&result->work);
 }
 
@@ -175,7 +176,7 @@ void arms_run(struct arms *arms, const struct run_spec *spec, struct run_result 
 {
     if (spec->metastability.is_asked) {
         arms_complete(arms, spec, result, run, context);
-        arms_explain(spec, result);
+        arms_explain(spec, NULL, result);
     }
 }
 

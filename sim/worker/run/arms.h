@@ -43,10 +43,12 @@ void arms_begin(struct arms *arms, const struct run_spec *spec, uint64_t seed, a
  * not ask. */
 void arms_run(struct arms *arms, const struct run_spec *spec, struct run_result *result,
               arms_run_fn *run, void *context);
-/* Its two steps. The second adds the feedback and the loop to the verdict. */
+/* Its two steps. The second adds the feedback and the loop to the verdict. See feedback.h for
+ * `control`. */
 void arms_complete(struct arms *arms, const struct run_spec *spec, struct run_result *result,
                    arms_run_fn *run, void *context);
-void arms_explain(const struct run_spec *spec, struct run_result *result);
+void arms_explain(const struct run_spec *spec, const struct run_result *control,
+                  struct run_result *result);
 /* The run as the scenario has it stands at the last instant before its limit. Will it probably have
  * to be gone on with as another arm, and can it be? */
 bool arms_may_part(struct arms *arms, const struct run_spec *spec, const struct runner *runner);

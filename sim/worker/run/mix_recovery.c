@@ -179,6 +179,8 @@ static void prove(const struct seed_request *request, struct arms *arms, struct 
     vec_clear(&proof.violations);
     proof.digest = result->digest;
     proof.is_suspect = true;
+    arms_begin(arms, request->spec, result->seed, run, context);
+    const struct run_result *control = arms->control;
     arms_complete(arms, request->spec, &proof, run, context);
     if (proof.is_metastable || (proof.metastability == METASTABILITY_DEGRADED &&
                                 proof.lag.hidden == RESULT_HIDDEN_REPLICA)) {
@@ -186,7 +188,7 @@ static void prove(const struct seed_request *request, struct arms *arms, struct 
         violation.time_ns = trigger.limit_ns;
         violation.is_known = judge_knows(request->runner->judge, &violation);
         adopt(&proof, violation, result);
-        arms_explain(request->spec, result);
+        arms_explain(request->spec, control, result);
     }
     result_release(&proof);
 }
