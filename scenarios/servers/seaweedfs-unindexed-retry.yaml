@@ -17,6 +17,8 @@ client: {route: random}
 faults:
   - {name: full, kind: IOChaos, action: fault, errno: ENOSPC, methods: [write], path: "*.idx", selector: {node: volume-2}, at: 1s, duration: 300ms}
   - {name: restart, kind: NodeChaos, action: restart, gracePeriod: 1s, selector: {node: volume-2}, at: 2s}
+knownDefects:
+  - {signature: replicas-agree behind, reason: "a replica's retry overwrites a newer write on the other replica, so their copies differ"}
 sweep:
   faults.full.path: ["*.idx", "*.dat"]
 expect: {violated: [no-lost-acked-write], cells: [idx]}
