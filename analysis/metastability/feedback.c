@@ -171,22 +171,20 @@ static void add_limit(struct run_result *result, uint32_t index, const char *sub
     }
 }
 
-/* Retries of requests from the time of the trigger belong to no new request of a load. So its
- * figure after the trigger comes from the attempts of each request, as in the verdict. */
-static double load_ratio_after(const struct run_result *result, struct period before,
-                               double ratio_before)
+/* A load's hop counts attempts, as the verdict does. Its traffic would give more than the load's
+ * limit, because one attempt can have several commands, and retries outlast the trigger. */
+static double attempts_per_request(struct period period)
 {
     double offered = 0;
     double attempts = 0;
-    for (uint32_t i = 0; i < before.run->windows.count; i++) {
-        const struct result_window *window = vec_at(&before.run->windows, i);
-        if (contains(before, window->t_ns, window->duration_ns)) {
+    for (uint32_t i = 0; i < period.run->windows.count; i++) {
+        const struct result_window *window = vec_at(&period.run->windows, i);
+        if (contains(period, window->t_ns, window->duration_ns)) {
             offered += window->offered;
             attempts += window->attempts;
         }
     }
-    const double per_attempt = ratio_before > 0 ? ratio_before * offered / attempts : 1;
-    return per_attempt * metastability_amplification(metastability_outcome(result));
+    return attempts / offered;
 }
 
 /* Bytes show the extra work of a hop whose protocol is unknown. */
@@ -219,8 +217,9 @@ static bool add_hop(const struct run_spec *spec, struct run_result *result, uint
             add(result, names[i][0], subject, sums[i].connections / sums[i].seconds);
             add(result, names[i][1], subject, rate);
             ratios[i] = rate / rate_in(spec, hop, periods[i]);
-            if (i == 1 && hop->is_load && ratios[i] > 0) {
-                ratios[i] = load_ratio_after(result, periods[0], ratios[0]);
+            if (hop->is_load && ratios[i] > 0) {
+                ratios[i] = i == 0 ? attempts_per_request(periods[0])
+                                   : metastability_amplification(metastability_outcome(result));
             }
             add(result, names[i][2], subject, ratios[i]);
         }

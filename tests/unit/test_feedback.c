@@ -138,10 +138,11 @@ static void add_storm(struct judged *judged, uint64_t seed, const struct storm *
     CHECK(results_commit(judged->results, &err));
 }
 
-/* The figures of api -> db, and the answer. */
+/* The figures of both hops, and the answer. */
 struct found {
     uint32_t rows;
     union table_value back[FEEDBACK_COLUMN_COUNT];
+    union table_value front[FEEDBACK_COLUMN_COUNT];
     char answer[1024];
 };
 
@@ -162,6 +163,7 @@ static struct found find(const struct storm *storm)
             found.rows = table->row_count;
             CHECK_TEXT(table->first->values[FEEDBACK_COLUMN_HOP].text, "api -> db:80");
             memcpy(found.back, table->first->values, sizeof(found.back));
+            memcpy(found.front, table->first->next->values, sizeof(found.front));
         }
     }
     snprintf(found.answer, sizeof(found.answer), "%s", judged.outcome.answer.text);
@@ -231,6 +233,15 @@ TEST(feedback, an_unknown_protocol_shows_its_extra_bytes)
     CHECK(is_near(found.back[FEEDBACK_COLUMN_SENT_GROWTH].number, 1, 1e-9));
     CHECK(is_near(found.back[FEEDBACK_COLUMN_RECEIVED_GROWTH].number, 3, 1e-9));
     CHECK_SNAPSHOT(found.answer, "3.0");
+}
+
+TEST(feedback, two_commands_of_a_load_are_one_attempt)
+{
+    struct storm storm = retries;
+    storm.front = (struct shape){.requests = {40, 40}};
+    const struct found found = find(&storm);
+    CHECK(is_near(found.front[FEEDBACK_COLUMN_RATIO_BEFORE].number, 1, 1e-9));
+    CHECK(is_near(found.front[FEEDBACK_COLUMN_RATIO_AFTER].number, 1, 1e-9));
 }
 
 TEST(feedback, a_full_pool_does_not_hide_retries)
