@@ -17,9 +17,8 @@
 #include "sim/spec/client_group.h"
 #include "sim/spec/verdict.h"
 
-#define UNCLEAR_READS_MAX                                                                          \
-    16 /* in one measurement: of deleted keys, and of those of other shards                        \
-        */
+/* In one measurement: of deleted keys, and of those of other shards. */
+#define UNCLEAR_READS_MAX 16
 
 struct lag_search {
     struct replica_store store; /* a copy whose only key is `key` */

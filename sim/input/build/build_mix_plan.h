@@ -14,7 +14,8 @@ enum plan_kind {
     PLAN_EXPIRY,
     PLAN_RESETS, /* where no restart follows */
     PLAN_IDLE,   /* so that some of those resets meet replicas that have only sent heartbeats */
-                 /* Each of these is the only fault of its seeds. */
+
+    /* Each of these is the only fault of its seeds. */
     PLAN_LONG_STALL,
     PLAN_LONG_SPIKE,
     PLAN_LONG_PARTITION,

@@ -60,7 +60,6 @@ static void run_arm(void *context, enum run_arm arm, const struct run_spec *spec
                     struct run_result *result)
 {
     struct seed_request *request = context;
-
     request->spec = spec;
     runner_begin(request);
     if (arm != ARM_TRIGGER) {
