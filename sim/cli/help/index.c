@@ -156,7 +156,8 @@ static void add_checks(struct index *index)
             arena_printf(&index->arena, "this check fails if %s", metastability_description(name));
         struct index_entry *entry = add(index, INDEX_CHECK, name, description);
         entry->detail = "recovery test";
-        entry->owner = "'metastability'";
+        const bool is_of_mix = strcmp(name, "metastable") == 0 || strcmp(name, "degraded") == 0;
+        entry->owner = is_of_mix ? "'metastability' or 'faultMix'" : "'metastability'";
     }
 }
 
