@@ -2,6 +2,8 @@
 # The summaries of the recommended examples and the templates, without their numbers, which depend on the host's libraries.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/../lib.sh"
+# shellcheck source=tests/outcome.sh
+. "$root/tests/outcome.sh"
 
 while read -r example; do
     name=$(basename "$example" .yaml)
