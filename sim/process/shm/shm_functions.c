@@ -12,6 +12,9 @@
 #define GO_SIZES_MASK 0xfffaffffU /* which has 1 or 4 bytes */
 #define GO_BUILD_INFO "\xff Go buildinf:"
 
+#define LINKER_CODE_MAX  512 /* bytes */
+#define DATA_LIBRARY_MIN (1 << 20)
+
 enum go_version {
     GO_1_18 = 0,
     GO_1_20 = 1,
@@ -135,6 +138,18 @@ static bool starts_frames(const struct shm_functions *list, struct shm_span at, 
            read32(at, (uint64_t)read32(at, 0) + 8) == read32(at, 0) + 8;
 }
 
+/* A library of tables, such as libicudata, has megabytes of data and only the linker's code. */
+static bool is_data_library(const struct shm_functions *list)
+{
+    uint64_t code_size = 0;
+    uint64_t size = 0;
+    for (uint32_t i = 0; i < list->segment_count; i++) {
+        code_size += segment_at(list, i, PF_X).size;
+        size += segment_at(list, i, PF_R).size;
+    }
+    return code_size <= LINKER_CODE_MAX && size >= DATA_LIBRARY_MIN;
+}
+
 /* GCC links static programs, and musl-gcc all programs, without .eh_frame_hdr. */
 static struct shm_span find_frames(const struct shm_functions *list)
 {
@@ -142,8 +157,9 @@ static struct shm_span find_frames(const struct shm_functions *list)
     if ((read32(header, 0) & 0xffff) == EH_HEADER) {
         return span_at(list, read_relative(header, 4), PF_R);
     }
-    return list->go.size == 0 ? find(list, (struct search){PF_R, 4, starts_frames, .ones = 0})
-                              : (struct shm_span){0};
+    return list->go.size == 0 && !is_data_library(list)
+               ? find(list, (struct search){PF_R, 4, starts_frames, .ones = 0})
+               : (struct shm_span){0};
 }
 
 /* Compilers write relative addresses of 32 bits. The caller rejects what other formats give. */
