@@ -83,7 +83,8 @@ static bool install_image(struct process *process)
     struct sq_env *env = process->env;
     const struct startup_image *image = startup_image_of(env);
     if (image == NULL || !disk_image_is_blank(env)) {
-        return image == NULL && env->incarnation == 1 && !first_boot_install(env);
+        return image == NULL &&
+               (env->incarnation == 1 ? !first_boot_install(env) : disk_image_is_blank(env));
     }
     if (image->failure == NULL && disk_image_install(env, image->data, image->size)) {
         return true;
