@@ -10,6 +10,7 @@ void activity_begin(struct activity *activity, const struct check_run *run, stru
 {
     activity->probes = probes;
     activity->run = run;
+    operations_begin(&activity->operations, run);
     activity->leading = (struct node_set){0};
     activity->following = (struct node_set){0};
     activity->first_leading = (struct node_set){0};
@@ -61,6 +62,7 @@ void activity_on_role(struct activity *activity, sq_node node, sq_time time, enu
         probes_declare(activity->probes, "leader.changed");
     } else if (is_leader_change(activity, node, time)) {
         probes_hit(activity->probes, "leader.changed", time);
+        operations_on_failover(&activity->operations, node, time);
     }
     node_set_remove(&activity->following, node);
     *leader = node;
@@ -68,6 +70,7 @@ void activity_on_role(struct activity *activity, sq_node node, sq_time time, enu
 
 void activity_on_life(struct activity *activity, const struct sq_life_event *life)
 {
+    operations_on_life(&activity->operations, life);
     if (life->what == SQ_LIFE_BOOT && life->incarnation > 1) {
         probes_hit(activity->probes, "node.restarted", life->time);
     } else if (life->what == SQ_LIFE_POWER) {
@@ -91,9 +94,11 @@ static bool has_leader_per_shard(const struct activity *activity, const struct s
 void activity_finish(struct activity *activity, sq_time end, struct run_result *result)
 {
     const struct check_run *run = activity->run;
+    bool has_leaders = false;
     for (sq_node node = 0; node < run->node_count; node++) {
         const uint32_t group = run->nodes[node].group;
         const sq_node latest = activity->leaders[group];
+        has_leaders |= latest != SQ_NODE_NONE;
         if (node_set_has(&activity->leading, node) && node != latest &&
             node_set_has(&activity->leading, latest) &&
             spec_runs_programs(&run->spec->groups[group]) &&
@@ -105,5 +110,6 @@ void activity_finish(struct activity *activity, sq_time end, struct run_result *
             probes_hit(activity->probes, "leader.several-at-end", end);
         }
     }
+    operations_finish(&activity->operations, has_leaders, result);
     probes_finish(activity->probes, result);
 }

@@ -6,6 +6,7 @@
 #define SQUALL_ANALYSIS_ACTIVITY_H
 
 #include "analysis/check/check.h"
+#include "analysis/check/operations.h"
 #include "analysis/check/probes.h"
 #include "sim/base/node_set.h"
 
@@ -16,6 +17,7 @@ struct activity {
     struct node_set leading;       /* running nodes whose latest role is leader */
     struct node_set first_leading; /* the same before the first fault */
     struct node_set following;     /* running nodes that have not led since they were followers */
+    struct operations operations;
 };
 
 void activity_begin(struct activity *activity, const struct check_run *run, struct probes *probes);

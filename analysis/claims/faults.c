@@ -274,12 +274,16 @@ static const char *powerless(struct judging *judging, const struct spec_fault *f
 /* In the words of the scenario: "the event 'fsync: log*, count: 3' never occurred" */
 static const char *missing_event(struct judging *judging, const struct spec_event *when)
 {
-    static const char *const keys[] = {
-        [SPEC_EVENT_PROBE] = "probe",     [SPEC_EVENT_ROLE] = "event",
-        [SPEC_EVENT_SEEN] = "event",      [SPEC_EVENT_FSYNC] = "fsync",
-        [SPEC_EVENT_IO] = "io",           [SPEC_EVENT_MESSAGE] = "message",
-        [SPEC_EVENT_RESTART] = "event",   [SPEC_EVENT_ACKNOWLEDGED] = "event",
-        [SPEC_EVENT_DISK_ERROR] = "event"};
+    static const char *const keys[] = {[SPEC_EVENT_PROBE] = "probe",
+                                       [SPEC_EVENT_ROLE] = "event",
+                                       [SPEC_EVENT_SEEN] = "event",
+                                       [SPEC_EVENT_FSYNC] = "fsync",
+                                       [SPEC_EVENT_IO] = "io",
+                                       [SPEC_EVENT_MESSAGE] = "message",
+                                       [SPEC_EVENT_RESTART] = "event",
+                                       [SPEC_EVENT_ACKNOWLEDGED] = "event",
+                                       [SPEC_EVENT_DISK_ERROR] = "event",
+                                       [SPEC_EVENT_COMMAND] = "event"};
     struct arena *arena = &judging->outcome->arena;
     const char *count = when->count == 1
                             ? ""

@@ -473,6 +473,9 @@ static void describe_programs(struct testing *testing)
 
 void testing_describe(struct testing *testing)
 {
+    if (find_mixed(testing->judging->asked) != NULL) {
+        testing_describe_operations(testing);
+    }
     describe_requests(testing);
     describe_mix(testing);
     describe_faults(testing);

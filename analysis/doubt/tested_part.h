@@ -86,5 +86,6 @@ void testing_adopt(struct part *part, struct outcome_claim *claim, bool is_seen)
 /* tested_lines.c: sums up the observations for people. */
 void testing_describe(struct testing *testing);
 void testing_describe_replicas(struct testing *testing);
+void testing_describe_operations(struct testing *testing);
 
 #endif

@@ -67,6 +67,7 @@ static void on_complete(void *context, const struct sq_operation *operation)
     if (judge->needs_op_history) {
         record_on_complete(&judge->run.op_history, operation);
     }
+    operations_on_complete(&judge->activity.operations, operation);
     evidence_on_complete(&judge->evidence, operation);
     measures_on_complete(&judge->measures, operation);
     plugins_tell(&judge->plugins, (struct plugin_event){.kind = PLUGIN_COMPLETE,
@@ -164,6 +165,7 @@ static void on_fault(void *context, const struct sq_fault_event *fault)
     struct judge *judge = context;
     bool is_new = fault->id == judge->measures.run.metrics.fault_total;
     metrics_on_fault(&judge->measures.run.metrics, fault);
+    operations_on_fault(&judge->activity.operations, fault);
     evidence_on_fault(&judge->evidence, fault);
     measures_on_fault(&judge->measures, fault);
     plugins_tell(&judge->plugins,
@@ -319,6 +321,7 @@ static void on_sometimes(void *context, sq_node node, sq_time time, const char *
         &judge->plugins,
         (struct plugin_event){.kind = PLUGIN_SOMETIMES, .time = time, .node = node, .name = name});
     probes_hit(&judge->probes, name, time);
+    operations_on_probe(&judge->activity.operations, node, name, time);
     measures_on_probe(&judge->measures, node, name);
     for (uint32_t i = 0; i < judge->active_count; i++) {
         if (judge->active[i]->ops->on_probe != NULL) {

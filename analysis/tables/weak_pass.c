@@ -191,7 +191,7 @@ static const char *find_weakness(struct tabling *tabling, struct outcome_reach *
                                 ? "Lengthen the runs, or raise faultMix.timeout."
                                 : "Inject denser faults, for example with `faultMix: true`.");
     }
-    if (spec->mix != NULL && spec->mix->omits_races && runs >= SPEC_MIX_RACE_PERIOD) {
+    if (spec->mix != NULL && spec->mix->omits_races && runs >= SPEC_MIX_FIRST_RACE) {
         reach->weakness = "no-race-seeds";
         return "no seed made requests overlap while it paused threads, so races were hardly "
                "tested. Add `races` to faultModel.tolerates, or to faultMix.skip.";

@@ -38,8 +38,12 @@ static const struct spec_selector *sources_of(const struct spec_fault *fault)
 
 static bool has_group(const struct node_set *nodes, const struct spec_group *group)
 {
-    const struct node_set own = node_set_range(group->first, group->count);
-    return node_set_meets(nodes, &own);
+    for (sq_node i = group->first; i < group->first + group->count; i++) {
+        if (node_set_has(nodes, i)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* True from the send of a request until its response is read. */
@@ -86,7 +90,9 @@ static uint64_t weight_in_use(const struct fault_process *process, struct step s
     if (is_late && process->set->steps->calls_others[step.kind->hop->callee]) {
         return 0;
     }
-    return step.is_callee ? 1 : APPLICATION_WEIGHT;
+    /* The callee's other steps lose only the response, as those of the caller do. */
+    const bool loses_request = step.point == STEP_BEFORE_RECEIVE && !step.kind->hop->is_load;
+    return step.is_callee && !loses_request ? 1 : APPLICATION_WEIGHT;
 }
 
 /* A window spares servers, whose callers must also meet the loss of an idle connection. */

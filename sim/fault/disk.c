@@ -24,7 +24,9 @@ static bool is_hit(struct fault_process *process, const struct disk_call *call, 
     const char *path = call->path != NULL ? call->path : ""; /* NULL: the directory itself */
     const bool is_known = process->count->reach == FAULT_FOUND_FILE;
     const bool is_meant = (fault->methods & method_bit) != 0;
-    if ((!is_meant && is_known) || (fault->path != NULL && !text_glob(fault->path, path))) {
+    if ((!is_meant && is_known) ||
+        !(fault->path != NULL ? text_glob(fault->path, path)
+                              : io_kinds_has_file(&process->io_kinds, path))) {
         return false;
     }
     process->count->reach = FAULT_FOUND_FILE;

@@ -2,8 +2,8 @@
  *
  * Faults triggered by an event on a node. Each fault process counts its own trigger events. It
  * injects the fault from a separate scheduler event, because a node cannot be crashed in the middle
- * of its code. The exception is a disk fault triggered by a sync: it is injected during the call,
- * and so affects that very sync.
+ * of its code. The exception is a disk fault triggered by a sync or a drawn kind of I/O: it is
+ * injected during the call, and so affects that very call.
  *
  * If no fault has a trigger, nodes test only one bit and disks have no filter. */
 #include "sim/fault/process.h"
@@ -41,6 +41,7 @@ static bool is_selected(const struct spec_event *when, struct fault_event event)
     case SPEC_EVENT_RESTART:
     case SPEC_EVENT_ACKNOWLEDGED:
     case SPEC_EVENT_DISK_ERROR:
+    case SPEC_EVENT_COMMAND:
         return true;
     }
     UNREACHABLE();
@@ -70,7 +71,9 @@ void fault_await_event(struct fault_process *process)
 static void trigger(struct fault_process *process, enum spec_event_kind kind)
 {
     const struct spec_fault *fault = process->fault;
-    if (fault->kind == SPEC_IO_CHAOS && kind == SPEC_EVENT_FSYNC && fault->when.after_ns == 0) {
+    const bool is_in_call = kind == SPEC_EVENT_FSYNC ||
+                            (fault->when.kind == SPEC_EVENT_IO && fault->when.mean_wait_ns > 0);
+    if (fault->kind == SPEC_IO_CHAOS && is_in_call && fault->when.after_ns == 0) {
         fault_strike(process);
     } else {
         fault_strike_at(process, time_add(world_now(process->set->world), fault->when.after_ns));
@@ -87,7 +90,9 @@ static void hear(struct fault_process *process, const struct node *node, struct 
         }
         return;
     }
-    if (when->kind == event.kind && is_selected(when, event) && fault_is_waiting(process, node)) {
+    if (when->kind == event.kind && is_selected(when, event) && fault_is_waiting(process, node) &&
+        (when->mean_wait_ns == 0 ||
+         io_kinds_takes(process, event.name != NULL ? event.name : "", event.what))) {
         fault_count_event(process, node);
     }
 }

@@ -486,7 +486,7 @@ static void send_signal(struct fault_process *process, struct node *node, int64_
     const char *name = process->fault->signal;
     if (node->state == NODE_UP && spec_has_command(node->group, name)) {
         fault_pass(process, true);
-        operator_run(node, name, process->fault->name);
+        commands_run(process, node);
     } else if (node->state == NODE_UP) {
         fault_pass(process, spec_takes_signal(node->group->model, node->group->options, name));
         node_signal(node, name, value);

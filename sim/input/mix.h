@@ -2,7 +2,7 @@
  *
  * The fault mix: `faultMix` turns it on, and the fault model of each group says what it may do.
  * mix_keys.c has the schema, build_mix_options.c reads fault models and their options, and
- * build_mix.c generates the faults. */
+ * build_mix.c generates the faults (mixer.h). */
 #ifndef SQUALL_INPUT_MIX_H
 #define SQUALL_INPUT_MIX_H
 

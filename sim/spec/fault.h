@@ -75,6 +75,7 @@ struct spec_selector {
     enum sq_role role; /* SQ_ROLE_NONE = any; evaluated at injection */
     /* only the last targets of the fault with this name, or SPEC_AS_EVENT; NULL = any */
     const char *as;
+    const char *except; /* likewise, but these nodes are left out */
 };
 
 #define SPEC_AS_EVENT "event" /* the node whose event triggered the fault */
@@ -90,6 +91,7 @@ enum spec_event_kind {
     SPEC_EVENT_ACKNOWLEDGED, /* the node's acknowledgement of an update has reached a load */
     SPEC_EVENT_DISK_ERROR,   /* a fault fails a disk call */
     SPEC_EVENT_MESSAGE,      /* a real program reaches a step (step.h) */
+    SPEC_EVENT_COMMAND,      /* a random moment of an operator's command */
 };
 
 /* The calls of SPEC_EVENT_IO, in the order of the key `when.calls`. */
@@ -129,7 +131,7 @@ struct spec_event {
     bool is_repeated; /* rearmed when the fault ends */
     /* MESSAGE: `name` is a glob of kinds of request, and `what` has bits of enum step_point. */
     const struct node_set *peers; /* NULL: any node or load */
-    int64_t mean_wait_ns; /* not 0: steps count at random, each distinct one equally often */
+    int64_t mean_wait_ns; /* not 0: steps or kinds of I/O count at random, each equally often */
     bool is_every_step;   /* each distinct step counts once, and the run's number is `count` */
 };
 

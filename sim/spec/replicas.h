@@ -11,7 +11,7 @@
 #define SPEC_FAILOVER_CHECK "fails-over"
 
 /* The seeds of the fault mix that end with a failover. The period has no factor in common with
- * those of mix.h, so a failover follows each kind of seed. */
+ * the cycle of mix_seeds.def, so a failover follows each kind of seed. */
 #define SPEC_FAILOVER_PERIOD 7
 #define SPEC_FAILOVER_SEED   3
 

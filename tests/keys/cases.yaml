@@ -423,7 +423,7 @@ contexts:
   - {keys: "faults[].selector.node", values: [n1, n2]}
   - keys: "faults[].{selector.role,when.event,when.probe} checks[].sometimes*"
     with: &raft {system: {model: raft, nodes: 3, options: {electionTimeout: 50ms, heartbeatTimeout: 10ms}}}
-  - keys: "faults[].selector.as"
+  - keys: "faults[].selector.{as,except}"
     with:
       faults:
         - {name: blow, kind: NodeChaos, action: kill, mode: all, at: 300ms, duration: 100ms}

@@ -254,6 +254,7 @@ struct operator_job *operator_issue(const struct operator_job *wanted)
     struct operator_job *job = arena_memdup(&node->world->arena, wanted, sizeof(*job));
     ASSERT(node->state == NODE_UP && own->ops != NULL);
     job->life = node->life;
+    job->start_ns = world_now(node->world);
     if (job->fault != NULL) {
         job->next = state->jobs;
         state->jobs = job;
@@ -298,6 +299,7 @@ void operator_job_done(struct operator_job *job, const char *failure, const char
     struct arena *arena = &job->node->world->arena;
     ASSERT(!job->is_done);
     job->is_done = true;
+    job->end_ns = world_now(job->node->world);
     job->failure = failure != NULL ? arena_strdup(arena, failure) : NULL;
     if (job->fault == NULL) {
         char *copy = arena_alloc(arena, size + 1);

@@ -29,6 +29,8 @@ struct operator_job {
     struct command_check *check;  /* that issued it, or NULL */
     const char *text;             /* the shell command of `check` */
     const char *const *variables; /* further "NAME=VALUE", up to a NULL; NULL: none */
+    int64_t start_ns;
+    int64_t end_ns;
     bool is_done;
     bool has_timed_out;  /* the model sets this and the next before it calls operator_job_done */
     bool is_unstarted;   /* the shell or the command cannot be executed */

@@ -181,4 +181,10 @@ void build_always(struct build *build, struct view view, struct spec_check *chec
 void build_check_unique(struct build *build, struct view view, const char *key,
                         const char *const *names, uint32_t count);
 
+/* True if the nodes of this selector depend on another fault or on an event. */
+static inline bool build_is_relative(struct view selector)
+{
+    return view_has(selector, "as") || view_has(selector, "except");
+}
+
 #endif

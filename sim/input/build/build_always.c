@@ -190,9 +190,10 @@ static struct node_set read_nodes(struct build *build, struct view view)
 {
     struct spec_selector selector;
     build_selector(build, view, &selector);
-    if (selector.role != SQ_ROLE_NONE || view_has(view, "as")) {
-        build_complain(build, view, NULL, MISTAKE_INAPPLICABLE_KEY,
-                       "'role' and 'as' apply only to faults: select nodes by name, zone or group");
+    if (selector.role != SQ_ROLE_NONE || build_is_relative(view)) {
+        build_complain(
+            build, view, NULL, MISTAKE_INAPPLICABLE_KEY,
+            "'role', 'as' and 'except' apply only to faults: select nodes by name, zone or group");
     }
     return selector.nodes;
 }

@@ -324,9 +324,9 @@ static void read_budget(struct build *build, struct view view,
         build_complain(build, view, key, MISTAKE_INVALID_VALUE,
                        "%s: write a number of pods, or a whole percentage up to 100%%", key);
     }
-    if (view_has(selector, "role") || view_has(selector, "as")) {
+    if (view_has(selector, "role") || build_is_relative(selector)) {
         build_complain(build, view, "selector", MISTAKE_INAPPLICABLE_KEY,
-                       "a disruption budget protects fixed pods: remove 'role' and 'as'");
+                       "a disruption budget protects fixed pods: remove 'role', 'as' and 'except'");
     } else if (node_set_is_empty(&budget->nodes) && !node_set_is_empty(&selected.nodes)) {
         build_complain(build, view, "selector", MISTAKE_EMPTY_SELECTION,
                        "the disruption budget '%s' matches no pod: select a group whose option "

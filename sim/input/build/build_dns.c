@@ -173,9 +173,9 @@ static void read_selector(struct build *build, struct view view, const char *key
 {
     const struct view written = view_at(view, key);
     build_selector(build, written, selector);
-    if (view_has(written, "as")) {
+    if (build_is_relative(written)) {
         build_complain(build, written, "as", MISTAKE_INAPPLICABLE_KEY,
-                       "'as' applies only to faults: select a node, a group or a role");
+                       "'as' and 'except' apply only to faults: select a node, a group or a role");
     }
     if (!keep_programs(build->spec, selector)) {
         build_complain(build, view, key, MISTAKE_UNSUPPORTED_BY_MODEL,

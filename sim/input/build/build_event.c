@@ -22,7 +22,8 @@
     X("recovered", SPEC_EVENT_SEEN, SQ_SEE_RECOVERED)                                              \
     X("restart", SPEC_EVENT_RESTART, 0)                                                            \
     X("acknowledged", SPEC_EVENT_ACKNOWLEDGED, 0)                                                  \
-    X("disk-error", SPEC_EVENT_DISK_ERROR, 0)
+    X("disk-error", SPEC_EVENT_DISK_ERROR, 0)                                                      \
+    X("command", SPEC_EVENT_COMMAND, 0)
 
 #define EVENT_CHOICE(word, kind, what) "|" word
 static const char event_choices[] = EVENTS(EVENT_CHOICE);
@@ -42,10 +43,12 @@ static const struct schema_key event_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = event_choices + 1,
      .description =
-         "Event on a node that triggers the fault. squall observes three events itself. With "
+         "Event on a node that triggers the fault. squall observes four events itself. With "
          "'restart', the node starts again. With 'acknowledged', a client receives the node's "
          "acknowledgement of an update. With 'disk-error', a fault makes one of the node's disk "
-         "calls fail. The tested system must report the other events to squall. The events "
+         "calls fail. The event 'command' occurs once at a random moment of each command that a "
+         "fault runs on a real program's node. The tested system must report the other events to "
+         "squall. The events "
          "'follower', 'candidate' and 'leader' occur when the node takes that "
          "role. With 'snapshot', the node stores a snapshot that it took or received. With "
          "'truncate', the node truncates its log. With 'config', the node learns of a new cluster "
@@ -105,7 +108,9 @@ static const struct schema_key event_keys[] = {
      .max = 365 * DAY,
      .description = "With 'message', squall picks a random step about once in this time, and picks "
                     "rare steps as often as frequent ones. It prefers programs that call another "
-                    "group. By default, every matching step counts",
+                    "group. With 'io', it likewise picks evenly among kinds of file and call. A "
+                    "disk fault then starts within that call, and without 'path' it affects only "
+                    "that kind of file. By default, every matching step or I/O counts",
      .example = "500ms"},
     {.name = "outlastExpiry",
      .type = SCHEMA_BOOLEAN,
@@ -185,23 +190,30 @@ static void check_role(struct build *build, struct view view, const char *key,
     }
 }
 
-/* Checks that `as` names another fault or an event, whose target nodes are reused. */
-static void check_as(struct build *build, struct view fault, struct view view, const char *as)
+/* Reads `as` or `except`, which names another fault or the event. The faults of the mix, which are
+ * read last, refer to each other. */
+static const char *read_reference(struct build *build, struct view fault, const char *key,
+                                  struct view view)
 {
-    const bool is_event = strcmp(as, SPEC_AS_EVENT) == 0;
-    bool is_known = is_event;
+    const char *other = view_text(view, key);
+    if (other == NULL) {
+        return NULL;
+    }
+    const bool is_event = strcmp(other, SPEC_AS_EVENT) == 0;
+    bool is_known = is_event || build->spec->mix != NULL;
     for (uint32_t i = 0; i < view_count(build->root, "faults") && !is_known; i++) {
         const char *name = view_text(view_item(build->root, "faults", i), "name");
-        is_known = strcmp(name, as) == 0 && strcmp(name, view_text(fault, "name")) != 0;
+        is_known = strcmp(name, other) == 0 && strcmp(name, view_text(fault, "name")) != 0;
     }
     if (is_event && !view_has(fault, "when")) {
         build_complain(
-            build, view, "as", MISTAKE_MISSING_PREREQUISITE,
-            "'as: event' selects the node that triggered 'when', but this fault has no 'when'");
+            build, view, key, MISTAKE_MISSING_PREREQUISITE,
+            "'%s: event' means the node that triggered 'when', but this fault has no 'when'", key);
     } else if (!is_known) {
-        build_complain(build, view, "as", MISTAKE_UNKNOWN_FAULT, "no other fault has the name '%s'",
-                       as);
+        build_complain(build, view, key, MISTAKE_UNKNOWN_FAULT, "no other fault has the name '%s'",
+                       other);
     }
+    return other;
 }
 
 void build_victims(struct build *build, struct view fault, struct view view,
@@ -213,10 +225,8 @@ void build_victims(struct build *build, struct view fault, struct view view,
         spec_spare_clients(build->spec, &selector->nodes);
     }
     check_role(build, view, "role", selector);
-    selector->as = view_text(view, "as");
-    if (selector->as != NULL) {
-        check_as(build, fault, view, selector->as);
-    }
+    selector->as = read_reference(build, fault, "as", view);
+    selector->except = read_reference(build, fault, "except", view);
 }
 
 /* ---------------------------------------------------------------------------------------- when */
@@ -262,6 +272,7 @@ void build_event(struct build *build, struct view fault, struct spec_event *even
         .count = (uint64_t)view_number(view, "count", 1),
         .further_io_max = (uint32_t)view_number(view, "furtherIo", 0),
         .after_ns = view_number(view, "after", 0),
+        .mean_wait_ns = view_number(view, "meanWait", 0),
         .is_repeated = view_number(view, "again", 0) == 1,
     };
     build_victims(build, fault, view_at(view, "selector"), &event->selector);

@@ -643,7 +643,6 @@ void build_fault(struct build *build, struct view view, struct spec_fault *fault
         .name = view_text(view, "name"),
         .kind = (enum spec_fault_kind)view_number(view, "kind", 0),
         .action = row != NULL ? row->action : SPEC_ACTION_KILL,
-        .path = "*",
         .clock_offset_ns = view_number(view, "timeOffset", 0),
         .clock_drift_ppm = view_number(view, "drift", 0),
         .strobe_ns = view_number(view, "period", 0),

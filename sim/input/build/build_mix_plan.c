@@ -5,22 +5,16 @@
 #include "sim/spec/fault_step.h"
 #include "sim/spec/lookup.h"
 #include "sim/spec/model.h"
+#include "sim/spec/operations.h"
 #include "sim/spec/outage.h"
 
 /* It exceeds two of the usual heartbeats of replication, which come every 10 s. */
 #define IDLE_NS_MAX (25 * NS_PER_S)
 /* A shorter run leaves too little time after a long fault to show a loop. */
 #define LONG_RUN_NS_MIN (20 * NS_PER_S)
-#define LONG_FIRST_SEED 6 /* each other kind of seed has come once before */
 #define PERCENT         100
 #define RACE_FACTOR_MAX 10 /* of the loads */
 #define RACE_USERS      8  /* of closed loads */
-
-static const struct spec_mix_seeds all_seeds = {1, 0};
-static const struct spec_mix_seeds even_seeds = {2, 0};
-static const struct spec_mix_seeds first_seeds = {SPEC_MIX_RACE_PERIOD, 1};
-static const struct spec_mix_seeds pause_seeds = {SPEC_MIX_RACE_PERIOD, 4};
-static const struct spec_mix_seeds reset_seeds = {SPEC_MIX_RESET_PERIOD, SPEC_MIX_RESET_SEED};
 
 struct period {
     int64_t from_ns;
@@ -54,7 +48,7 @@ bool mix_reports_installs(const struct sq_model *model)
 {
     for (uint32_t i = 0; i < spec_name_count(model); i++) {
         if (model->names[i].kind == SQ_NAME_PROBE &&
-            strcmp(model->names[i].name, "snapshot.installed") == 0) {
+            strcmp(model->names[i].name, OPERATION_PROBE_INSTALLED) == 0) {
             return true;
         }
     }
@@ -95,6 +89,35 @@ static bool has_replicas(const struct run_spec *spec)
                    (mix_has_leader(group) || spec_program_of(group)->compare[0] != '\0');
     }
     return has_any;
+}
+
+/* Several nodes of one service among others may be stateless, so they need a further sign. */
+static bool is_replicated(const struct run_spec *spec, const struct spec_group *group)
+{
+    const struct spec_program *program = spec_program_of(group);
+    bool has_sign = mix_has_leader(group) || program->compare[0] != '\0' ||
+                    program->replicas.count > 0 ||
+                    (!spec_has_several_services(spec) && spec->load_count > 0);
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        has_sign |= strcmp(spec_program_of(&spec->groups[i])->reads_replicas_of, group->name) == 0;
+    }
+    return (group->count > 1 && has_sign) ||
+           (spec->node_count > 1 &&
+            spec_find_entry(program->probes, OPERATION_PROBE_INSTALLED) != NULL);
+}
+
+struct node_set mix_replicas(const struct run_spec *spec)
+{
+    struct node_set all = {{0}};
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        const struct spec_group *group = &spec->groups[i];
+        if (spec_runs_programs(group) && !spec_is_client_group(group) &&
+            is_replicated(spec, group)) {
+            const struct node_set own = node_set_range(group->first, group->count);
+            node_set_join(&all, &own);
+        }
+    }
+    return all;
 }
 
 static bool has_peers(const struct run_spec *spec)
@@ -155,8 +178,7 @@ static const char *schedule_idle(const struct mix_setting *setting, struct arena
 }
 
 /* It starts after 15% of the measured time, and takes 25%. A written `quiet` can shorten it. */
-static struct mix_plan plan_long(enum plan_kind kind, const struct mix_setting *setting,
-                                 struct arena *arena)
+static struct mix_plan plan_long(const struct mix_setting *setting, struct arena *arena)
 {
     const struct run_spec *spec = setting->spec;
     const int64_t length_ns =
@@ -166,40 +188,58 @@ static struct mix_plan plan_long(enum plan_kind kind, const struct mix_setting *
     if (spec->outage != NULL || spec->load_count == 0 || length_ns < LONG_RUN_NS_MIN) {
         return (struct mix_plan){0};
     }
-    return (struct mix_plan){
-        {SPEC_MIX_LONG_PERIOD, LONG_FIRST_SEED + kind - PLAN_LONG_STALL},
-        arena_printf(arena, "every: %s, duration: %s, %s", text_of_time(arena, wait_ns),
-                     text_of_time(arena, length_ns / 4), between(arena, start))};
+    return (struct mix_plan){true, .schedule = arena_printf(arena, "every: %s, duration: %s, %s",
+                                                            text_of_time(arena, wait_ns),
+                                                            text_of_time(arena, length_ns / 4),
+                                                            between(arena, start))};
+}
+
+/* Near the end of the faults. The second injection would come too late. */
+static const char *schedule_last(const struct mix_setting *setting, struct arena *arena)
+{
+    const int64_t step_ns = (setting->quiet_from_ns - setting->from_ns) / 20;
+    const struct period period = {setting->from_ns, setting->quiet_from_ns};
+    return arena_printf(arena, "every: {min: %s, max: %s}, duration: @10, %s",
+                        text_of_time(arena, 17 * step_ns), text_of_time(arena, 19 * step_ns),
+                        between(arena, period));
 }
 
 struct mix_plan mix_plan_of(enum plan_kind kind, const struct mix_setting *setting,
                             struct arena *arena)
 {
     const struct run_spec *spec = setting->spec;
-    const bool is_outage = spec->outage != NULL;
-    const struct mix_plan none = {0};
+    const bool is_search = spec->outage == NULL;
+    const bool is_store =
+        !setting->has_calls || setting->has_commands || !node_set_is_empty(&spec->mix->replicas);
     switch (kind) {
-    case PLAN_NONE:
-        return none;
-    case PLAN_EACH_GROUP: /* an outage test has a case for each group */
-        return is_outage ? none : (struct mix_plan){first_seeds, schedule_once(setting, arena)};
+    case PLAN_SEARCH:
+    case PLAN_REPAIR:
+        return (struct mix_plan){.applies = is_search};
+    case PLAN_CALLS: /* an outage test aims its random faults at steps */
+        return (struct mix_plan){.applies = is_search && setting->has_calls};
+    case PLAN_COMMANDS:
+        return (struct mix_plan){.applies = is_search && setting->has_commands};
+    case PLAN_STORAGE:
+        return (struct mix_plan){.applies = is_search && is_store};
+    case PLAN_ONCE:
+        return (struct mix_plan){is_search, .schedule = schedule_once(setting, arena)};
     case PLAN_EXPIRY:
-        return setting->has_calls && (!is_outage || setting->may_prolong)
-                   ? (struct mix_plan){is_outage ? even_seeds : pause_seeds, NULL}
-                   : none;
+        return (struct mix_plan){setting->has_calls && (is_search || setting->may_prolong),
+                                 .period = is_search ? 0 : 2};
     case PLAN_RESETS:
-        return setting->has_calls || has_peers(spec)
-                   ? (struct mix_plan){is_outage ? all_seeds : reset_seeds,
-                                       between(arena, period_of_resets(setting))}
-                   : none;
+        return (struct mix_plan){setting->has_calls || has_peers(spec),
+                                 between(arena, period_of_resets(setting)),
+                                 .period = is_search ? 0 : 1};
     case PLAN_IDLE:
-        return has_replicas(spec) ? (struct mix_plan){is_outage ? even_seeds : reset_seeds,
-                                                      schedule_idle(setting, arena)}
-                                  : none;
-    case PLAN_LONG_STALL:
-    case PLAN_LONG_SPIKE:
-    case PLAN_LONG_PARTITION:
-        return plan_long(kind, setting, arena);
+        return (struct mix_plan){has_replicas(spec), schedule_idle(setting, arena),
+                                 .period = is_search ? 0 : 2};
+    case PLAN_LONG:
+        return plan_long(setting, arena);
+    case PLAN_LAST:
+        return (struct mix_plan){is_search, .schedule = schedule_last(setting, arena)};
+    case PLAN_CALM:
+        return (struct mix_plan){is_search && setting->may_lose_last_writes,
+                                 .schedule = schedule_last(setting, arena)};
     }
     UNREACHABLE();
 }

@@ -1,24 +1,26 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How the faults of the mix depend on the system. That includes the seeds and times of those that
- * are not enabled at random (MIX_OWN in sim/input/mix.def). An outage test has only one or two
- * seeds, so it needs other plans than a search. */
+ * How the faults of the mix depend on the system. That includes the systems and times of the
+ * planned faults (MIX_PLANNED in sim/input/mix.def). An outage test has only one or two seeds, so
+ * it needs other plans than a search. */
 #ifndef SQUALL_INPUT_BUILD_MIX_PLAN_H
 #define SQUALL_INPUT_BUILD_MIX_PLAN_H
 
 #include "sim/spec/mix.h"
 
 enum plan_kind {
-    PLAN_NONE,
-    PLAN_EACH_GROUP, /* once for each group, so that chance leaves none out */
+    PLAN_SEARCH, /* any scenario but an outage test */
+    PLAN_REPAIR, /* at the start of the quiet period */
+    PLAN_CALLS,
+    PLAN_COMMANDS,
+    PLAN_STORAGE, /* unless the system is an application, whose seeds are better spent on steps */
+    PLAN_ONCE,
     PLAN_EXPIRY,
     PLAN_RESETS, /* where no restart follows */
     PLAN_IDLE,   /* so that some of those resets meet replicas that have only sent heartbeats */
-
-    /* Each of these is the only fault of its seeds. */
-    PLAN_LONG_STALL,
-    PLAN_LONG_SPIKE,
-    PLAN_LONG_PARTITION,
+    PLAN_LONG,
+    PLAN_LAST, /* once, just before the quiet period */
+    PLAN_CALM, /* likewise, if the store may lose its last writes */
 };
 
 /* What the plans depend on. */
@@ -26,18 +28,21 @@ struct mix_setting {
     const struct run_spec *spec;
     int64_t from_ns;
     int64_t quiet_from_ns;
-    bool has_calls;   /* between services, or from clients that must tolerate faults */
-    bool may_prolong; /* late faults prolong the run (sim/fault/deadline.h) */
+    bool has_calls;            /* between services, or from clients that must tolerate faults */
+    bool has_commands;         /* that faults run */
+    bool may_lose_last_writes; /* a check has `exceptLast` */
+    bool may_prolong;          /* late faults prolong the run (sim/fault/deadline.h) */
 };
 
 struct mix_plan {
-    struct spec_mix_seeds seeds; /* none: the system does not get the fault */
-    /* The keys of its times. NULL: those of any fault of the mix. */
-    const char *schedule;
+    bool applies;
+    const char *schedule; /* the keys of its times; NULL: those of any fault of the mix */
+    uint32_t period;      /* as in struct spec_mixed */
 };
 
 struct mix_plan mix_plan_of(enum plan_kind kind, const struct mix_setting *setting,
                             struct arena *arena);
+struct node_set mix_replicas(const struct run_spec *spec);
 /* True if one of the group's nodes can be a leader. */
 bool mix_has_leader(const struct spec_group *group);
 /* A job, such as a migration or a test, is not expected to survive a crash. */

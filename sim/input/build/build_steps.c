@@ -80,7 +80,6 @@ static void read_message(struct build *build, struct view view, struct spec_faul
         }
     }
     event->peers = read_peers(build, when);
-    event->mean_wait_ns = view_number(when, "meanWait", 0);
     check_programs(build, view, event->is_every_step ? "crashAt" : "when", &event->selector);
     for (uint32_t i = 0; i < ARRAY_COUNT(links); i++) {
         if (fault->action == SPEC_ACTION_RESET && view_has(view, links[i])) {
@@ -105,7 +104,8 @@ void build_steps(struct build *build, struct view view, struct spec_fault *fault
         return;
     }
     for (uint32_t i = 0; i < ARRAY_COUNT(keys); i++) {
-        if (view_has(when, keys[i])) {
+        const bool is_of_io = fault->when.kind == SPEC_EVENT_IO && strcmp(keys[i], "meanWait") == 0;
+        if (view_has(when, keys[i]) && !is_of_io) {
             build_complain(build, when, keys[i], MISTAKE_MISSING_PREREQUISITE,
                            "'%s' requires 'message': write for example 'message: \"*\"'", keys[i]);
         }

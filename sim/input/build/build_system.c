@@ -526,6 +526,11 @@ static const struct schema_key selector_keys[] = {
                     "most recently. If this fault waits for an event ('when'), such as a node "
                     "becoming leader, 'as: event' selects the node on which the event happened",
      .example = "deaf"},
+    {.name = "except",
+     .type = SCHEMA_NAME,
+     .description = "Name of another fault, or 'event'. squall leaves out the nodes that 'as' "
+                    "would select with this value",
+     .example = "deaf"},
 };
 const struct schema_object selector_object = OBJECT("selector", selector_keys);
 
@@ -766,7 +771,7 @@ void build_selector(struct build *build, struct view view, struct spec_selector 
     }
     build_labels(build, view, &selector->nodes);
     if (view_has(view, "node") || view_has(view, "zone") || view_has(view, "group") ||
-        view_has(view, "role") || view_has(view, "as") || build_has_labels(view)) {
+        view_has(view, "role") || build_is_relative(view) || build_has_labels(view)) {
         selector->regions = 0;
     }
     if (is_found && node_set_is_empty(&selector->nodes) && selector->regions == 0) {

@@ -54,7 +54,8 @@ static const struct schema_key action_keys[] = {
                     "of the time that the system needs to detect a failure. For example, if that "
                     "time ('faultModel.timeout') is 1s, 'every: 5' means about every 5s. For "
                     "variety, each run randomly uses 1, 2 or 4 times that interval: here 5s, 10s "
-                    "or 20s",
+                    "or 20s. With real programs, some runs repeat each command about three times "
+                    "as often, and put a fault inside it",
      .example = "5"},
     {.name = "unless",
      .type = SCHEMA_TEXT,
@@ -144,7 +145,8 @@ static const struct schema_key mix_keys[] = {
                     "randomizes configuration options of the system. Each entry excludes a kind of "
                     "fault (partition), a single fault (kill-leader), a command or an option. The "
                     "entry 'actions' excludes all commands, and the entry 'options' stops all "
-                    "options from being randomized",
+                    "options from being randomized. The entries 'rotations', 'failovers' and "
+                    "'operations' exclude those kinds of seed",
      .example = "[partition, kill-leader]"},
     {.name = "timeout",
      .type = SCHEMA_DURATION,

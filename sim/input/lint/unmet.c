@@ -148,7 +148,7 @@ static void check_fault(struct search *search, struct view view, const struct sp
     const struct run_spec *spec = search->build->spec;
     const char *subject = arena_printf(arena, "faults.%s", fault->name);
     const bool is_rolling = fault->mode == SPEC_MODE_ROLLING;
-    if (is_rolling && !view_has(view_at(view, "selector"), "as")) {
+    if (is_rolling && !build_is_relative(view_at(view, "selector"))) {
         const int64_t at_ns = last_batch_ns(spec, fault);
         const char *what = arena_printf(arena, "the last batch of the rolling fault starts at %s",
                                         duration_text(search, at_ns));

@@ -9,6 +9,7 @@
 #include "sim/core/request_flows.h"
 #include "sim/core/world.h"
 #include "sim/fault/aim.h"
+#include "sim/fault/commands.h"
 #include "sim/host/node.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/services.h"
@@ -66,7 +67,7 @@ static void observe_load(const struct spec_load *load, const struct request_flow
 }
 
 /* Two ports of a group may have steps with the same description. */
-static void add_step_metric(void *context, const char *metric, uint64_t value)
+static void add_count(void *context, const char *metric, uint64_t value)
 {
     char name[RESULT_METRIC_SIZE];
     result_copy_text(name, sizeof(name), metric);
@@ -130,7 +131,8 @@ void observations_export(struct world *world, struct run_result *result)
     for (uint32_t i = 0; i < world->load_count && part_has_user_code(world->spec); i++) {
         observe_load(&world->spec->loads[i], flows_at(&world->flows, i), result);
     }
-    aim_export(world->faults, add_step_metric, result);
+    aim_export(world->faults, add_count, result);
+    commands_export(world->faults, add_count, result);
     if (world->services != NULL) {
         services_observe(world, &observer);
         lifecycle_observe(world, &observer);

@@ -33,6 +33,8 @@ done
 digest="SELECT trace_hash FROM run JOIN cell USING (cell_id) WHERE label = 'outage=reset'"
 expect_outcome 0 'any(.outage_notes[]; .topic == "reset")' -- outage none --set outages.reset=true --out alone
 expect_outcome 0 '.runs == 2' -- outage none --set outages.reset=true --set outages.kill=store --out shared
+# Many resets lose the request itself, such as a COMMIT that nobody awaits.
+stored alone "SELECT 5 * total(value) FILTER (WHERE name GLOB '*before store receives*') > total(value) FROM metric WHERE name GLOB 'step: *LLEN*'"
 stored shared "$digest" "$(rows alone/results.sqlite "$digest")"
 # In a search, the third of ten seeds has these resets, and no fault that restarts a program.
 expect_outcome 1 '.findings[0].check == "process.runs"' -- bug half "${search[@]}" --seed 3

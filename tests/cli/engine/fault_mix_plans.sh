@@ -1,0 +1,88 @@
+#!/bin/bash
+# The planned seeds of `faultMix` for stores, the triggers that they use, and what the summary says that they reached.
+# shellcheck disable=SC2016
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/../lib.sh"
+
+if ! has_programs; then
+    skip 'planned seeds' 'the build omits the model process'
+    finish
+    exit
+fi
+cp "$root/tests/process/compacting_store.py" store.py
+cat >s.yaml <<'END'
+squall: 2
+name: s
+time: {warmup: 0s, limit: 12s}
+system:
+  model: process
+  nodes: 1
+  options:
+    protocol: http
+    port: 80
+    command: [python3, -S, ./store.py]
+    files: {settings: ""}
+    environment: {BUG: ""}
+    ready: {port: 80}
+    commands: {compact: ": >/tmp/compact; sleep 0.2"}
+  faultModel: {timeout: 400ms, tolerates: [kill], actions: [{signal: compact, every: 3}]}
+load: {users: {rate: 20/s, requests: [{method: PUT, path: "/{key}/{value}", operation: write}, {path: "/{key}", operation: read, weight: 0}]}}
+checks: [always: process.runs]
+accept: [failed-command]
+seeds: 1
+END
+search() { run --set faultMix=true "$@"; }
+drawn() { squall replay s.yaml --allow-processes --out none --until 1ms --set faultMix=true --seed "$@"; }
+count() { echo "(SELECT total(value) FROM metric WHERE name = 'operation$1')"; }
+
+# ------------------------------------------------------------------------------------------------ kinds of I/O
+# The log has 5 times as many writes as the index. Each error hits the drawn call, and no other kind of file.
+errors='{name: e, kind: IOChaos, action: fault, methods: [write], duration: 10ms, when: {io: "*", calls: write, meanWait: 1s, again: true}}'
+squall replay s.yaml --allow-processes --out none --seed 1 --program-log --set time.limit=300s --set load.users.rate=5/s \
+    --set system.options.environment.EVERY=5 --set "faults=[$errors]" >errors 2>&1
+for file in log data index; do
+    holds "the file $file gets its share of the errors" awk "/cannot write $file/ {n++} END {print n; exit n < 12 || n > 45}" errors
+done
+expect 2 @missing-prerequisite -- squall check s.yaml --set "faults=[${errors/io: \"\*\", calls: write/event: restart}]"
+
+# -------------------------------------------------------------------------------------------------- operations
+# A kill between the two renames of a compaction breaks the store.
+operations=(--seed '4,8,12,14,18,24,26,29')
+expect_outcome 1 '.findings[0].signature | contains("another generation")' -- search "${operations[@]}" --fail-fast --set system.options.environment.BUG=1
+expect_outcome 0 '.tested[0] | .topic == "operations" and (.text | contains("compact"))' -- search --seed 4,8
+stored out/s "SELECT $(count ': action compact') = count(*) AND count(*) > 20 AND $(count ' hit: action compact') BETWEEN 3 AND count(*) - 3
+    FROM fault WHERE name = 'mix-compact'"
+stored out/s "SELECT min(EXISTS (SELECT 1 FROM fault c WHERE c.run_id = k.run_id AND c.name = 'mix-compact' AND
+    k.start_ns - c.start_ns BETWEEN 0 AND 21e7)) FROM fault k WHERE name = 'mix-kill-in-command'"
+expect 0 '!in-operation' -- drawn 4 --set 'faultMix={skip: [operations]}'
+expect 0 '!in-operation' -- drawn 4 --set system.faultModel.aimsAtStorage=false
+# The seeds of a kind take turns.
+both=(--set 'system.faultModel.tolerates=[kill, full-disk]')
+expect 0 kill-in-operation '!full-disk' -- drawn 4 "${both[@]}"
+expect 0 full-disk-in-operation-restart '!kill' -- drawn 8 "${both[@]}"
+
+# --------------------------------------------------------------------------------------------------- rotations
+three=(--set system.nodes=3 --set client.route=random --set 'system.faultModel.actions=[]' --set 'system.options.replicas={hold: none}')
+expect 0 '!away' -- drawn 2
+expect_outcome 0 -- search "${three[@]}" --seed 7 --set 'system.faultModel.tolerates=[kill, partition]'
+stored out/s "SELECT count(*) > 0 AND max(instr(o.target, a.target)) = 0 FROM fault a JOIN fault o ON o.start_ns BETWEEN a.start_ns AND a.end_ns
+    WHERE a.name = 'mix-away-isolated' AND o.name = 'mix-away-isolated-others'"
+# An emptied disk gets the scenario's files again.
+expect_outcome 0 'any(.faults[]; .action == "wipe" and .changed == 1)' -- search "${three[@]}" --seed 2 --set 'system.faultModel.tolerates=[empty-disk]'
+leaders=(--set 'system.options.roles={leader: leads, follower: follows}')
+expect 0 depose-killed-successor -- drawn 10 "${three[@]}" "${leaders[@]}"
+expect 0 '!depose' -- drawn 10 "${three[@]}" "${leaders[@]}" --set system.faultModel.failover=false
+expect 0 'faults: power-loss-after-calm\.$' -- drawn 1 --set 'system.faultModel.tolerates=[kill, power-loss]' \
+    --set 'checks=[always: {invariant: no-lost-acked-write, exceptLast: 2s}]'
+
+# ---------------------------------------------------------------------------------------------- what was reached
+# n2 returns twice, and is slowed down just after the first return. It also begins an installation at each start, which takes 5 requests.
+reached=("${three[@]}" --set 'system.faultModel={timeout: 400ms, tolerates: [], actions: [{signal: compact, every: 1}]}' --seed 2 --set 'faults=[
+    {name: twice, kind: NodeChaos, action: kill, selector: {node: n2}, every: 4s, duration: 1s, between: [0s, 9s]},
+    {name: inside, kind: NetworkChaos, action: delay, delay: 1ms, clients: true, selector: {node: n2}, at: 5100ms, duration: 1s},
+    {name: beside, kind: NetworkChaos, action: delay, delay: 1ms, clients: true, selector: {except: twice}, at: 9100ms, duration: 1s}]')
+expect_outcome 0 '.tested[0].text | [scan("[0-9]+")][:4] == ["2", "1", "2", "1"]' -- \
+    search "${reached[@]}" --set 'system.options.probes={snapshot.started: listens, snapshot.installed: is warm}'
+expect_outcome 0 '.tested[0].text | test("never.*snapshot")' -- search "${reached[@]}" --set 'system.options.probes={snapshot.installed: nothing}'
+
+finish
