@@ -9,15 +9,25 @@ description: >
 labels: {class: replication, tier: server}
 time: {limit: 12s}
 faultMix: true
-faults: []
+faults:  # A compaction ends the watches that lag, so half of the seeds have none.
+  - {name: no-compactions, kind: LoadChaos, loads: [watches], factor: 0%, at: 0s, duration: 8s, swarm: true}
 load:
   clients: {rate: 15/s, arrivals: poisson, workload: {type: register, recordCount: 3, deletes: 15%}}
+  cold: {rate: 10/s, arrivals: poisson, workload: {type: register, recordCount: 25, requestDistribution: uniform, updateProportion: 90%, deletes: 40%}}
+  large: {rate: 0.4/s, arrivals: poisson, workload: {type: register, recordCount: 3, updateProportion: 100%, valueSize: 200KiB}}
   watches:
     rate: 20/s
     arrivals: poisson
     # With the default of 10%, etcd issue 18667 makes the members diverge. Accepting its many
     # signatures would also accept every other inconsistency.
-    workload: {type: watch, recordCount: 3, watch: {pastReadsInUpdates: 0%}}
+    workload: {type: watch, recordCount: 3, watch: {pastReadsInUpdates: 0%, compactProportion: 8%}}
+  subscribers:  # Most applications keep a plain watch open.
+    rate: 8/s
+    workload:
+      type: watch
+      recordCount: 3
+      watch: {watchers: 3, duration: 1m, pollProportion: 80%, allKeys: 100%, fromPast: 0%, fromFuture: 0%, progress: 0%,
+              compactProportion: 0%, pastReadsInUpdates: 0%}
 checks:
   - always: {consistency: linearizable}
   - always: {invariant: no-lost-acked-write}
@@ -25,6 +35,10 @@ checks:
   - always: {invariant: watch}
   - always: {invariant: process.replies}
 knownDefects:
+  - signature: watch event-out-of-order
+    after: snapshot.started
+    library: [etcd ..3.4.24, etcd 3.5.0..3.5.7]
+    reason: etcd issue 15271, see etcd-15271-watch-after-snapshot
   - signature: watch early-progress
     library: [etcd ..3.4.24, etcd 3.5.0..3.5.7]
     reason: etcd issue 15220, see etcd-15220-early-progress
@@ -40,4 +54,4 @@ knownDefects:
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
-# tests/scenarios/servers.sh adds: --set time.limit=3s --set load.watches.workload.watch.pastReadsInUpdates=10% --set knownDefects=[] --set expect.violated=[revisions,watch]
+# tests/scenarios/servers.sh adds: --set time.limit=3s --set faults=[] --set load.cold=null --set load.large=null --set load.subscribers=null --set load.watches.workload.watch.pastReadsInUpdates=10% --set knownDefects=[] --set expect.violated=[revisions,watch]

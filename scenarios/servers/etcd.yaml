@@ -25,23 +25,32 @@ system:
       ETCD_INITIAL_CLUSTER: ${{nodes "{name}=http://{name}:2380"}}
     ready: {log: ready to serve client requests}
     probes:
+      snapshot.started: starts to restore snapshot
       snapshot.installed: finished applying incoming snapshot|applied snapshot
       log.truncated: found conflict at index
     reads: primary  # `any` makes reads serializable
-    commands:
+    commands:  # etcdctl rejects some of the server's variables, so `env -i` hides them
       defragment: etcdctl defrag
+      transfer: env -i etcdctl move-leader $(env -i etcdctl member list | grep ', started' | grep -v ', ${{name}},' | shuf -n1 | cut -d, -f1)
+      # Adds a learner that never starts, or removes it.
+      reconfigure: |
+        id=$(env -i etcdctl member list | grep unstarted | cut -d, -f1)
+        [ -z "$id" ] || exec env -i etcdctl member remove $id
+        env -i etcdctl member add new --learner --peer-urls=http://localhost:2390
   faultModel:  # what `faultMix: true` may do
+    tolerates: [kill, power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load, races, new-address]
     failover: true
     timeout: 400ms
     options:
       environment.ETCD_HEARTBEAT_INTERVAL: 40
       environment.ETCD_ELECTION_TIMEOUT: [200, 400]
       environment.ETCD_PRE_VOTE: ["true", "false"]
-      environment.ETCD_SNAPSHOT_COUNT: 3..100
+      environment.ETCD_SNAPSHOT_COUNT: 3..24
+      environment.ETCD_STRICT_RECONFIG_CHECK: "false"  # it refuses a learner for 5 s after a reconnect
       environment.ETCD_BACKEND_BATCH_INTERVAL: [10ms, 100ms, 10s]
       environment.ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT: [1, 10, 1000]
       environment.ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL: [100ms, 10m]
-    actions: [{signal: defragment, every: 4}]
+    actions: [{signal: defragment, every: 4}, {signal: transfer, role: leader, every: 20}, {signal: reconfigure, every: 20}]
 
 network:
   default: {latency: 500us, jitter: 200us}

@@ -3,8 +3,7 @@ name: garage
 summary: A Garage cluster keeps its objects through a kill and a partition
 description: >
   Does a Garage cluster with three replicas keep its objects through a kill and a partition? Yes.
-  The other Garage scenarios extend this file. To search for bugs, set `faultMix: true` and
-  `system.settle: 100s`, by which time each node has its list of peers on disk.
+  The other Garage scenarios extend this file.
 labels: {class: replication, tier: server}
 time: {warmup: 0s, limit: 6s}
 

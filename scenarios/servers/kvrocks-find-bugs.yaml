@@ -48,7 +48,7 @@ system:
         command: [kvrocks, -c, kvrocks.conf, --slaveof, primary-1 6379]
         ready: {port: 6379}
         expectedExit: *exit
-        probes: {snapshot.installed: fullsync was finish, kvrocks.no-database: Failed to reopen database}
+        probes: {snapshot.started: Succeeded fetching full data files info, snapshot.installed: fullsync was finish, kvrocks.no-database: Failed to reopen database}
         commandTimeout: 80s
         commands:  # A write of its own forces a full synchronization.
           resync: printf 'slaveof no one\nset stray 1\nslaveof primary-1 6379\n' | redis-cli

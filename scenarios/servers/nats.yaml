@@ -45,7 +45,15 @@ system:
         # Lists the stored messages. It needs `valueFormat: text`, and 2 to 5 servers, so that each holds the stream.
         compare: echo KV; grep -aohE 'key\.[0-9]+(-xq|deleted)' $(ls -v data/jetstream/*/streams/KV/msgs/*.blk) || true
         stopSignal: SIGINT  # after SIGTERM, nats-server exits with status 1
-      faultModel: {timeout: 3s, failover: true}  # for `faultMix: true`; elections start after 4 to 9 s
+        commands:
+          step-down: |
+            bash -c 'exec 3<>/dev/tcp/127.0.0.1/4222
+              printf "CONNECT {}\r\nSUB reply 1\r\nPUB \$JS.API.STREAM.LEADER.STEPDOWN.KV reply 0\r\n\r\n" >&3
+              timeout 2 grep -qm1 success <&3'
+      faultModel:  # for `faultMix: true`
+        failover: true
+        timeout: 3s  # elections start after 4 to 9 s
+        actions: [{signal: step-down, every: 3}]
 
     - name: app
       model: process

@@ -14,12 +14,16 @@ system:
       options:
         # Acts as an operator would. With "", the known bug below stops the primary in about one
         # run of six. Such a run tests nothing more, and its final reads wait for a minute.
-        environment: {REMOVE_EMPTY_LOCK: "yes"}
-        probes: {postgres.empty-lock-file: "removed 'data/postmaster.pid'"}
+        environment: {REMOVE_EMPTY_LOCK: "yes", CLONE: "yes"}
+        probes:
+          postgres.empty-lock-file: "removed '.*/postmaster.pid'"
+          snapshot.started: initiating base backup
+          snapshot.installed: base backup completed
 faultMix: true
 faults: []
 load:
   app: {workload: {recordCount: 100, requestDistribution: zipfian, deletes: 15%}}
+  large: {rate: 1/s, arrivals: poisson, target: app, workload: {recordCount: 5, updateProportion: 100%, valueSize: 200KiB, valueFormat: text}}
 knownDefects:
   - {signature: 'process.runs * lock file "postmaster.pid" is empty', library: postgres ..17, reason: see postgres-empty-lock-file}
 thresholds:

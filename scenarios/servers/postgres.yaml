@@ -52,19 +52,30 @@ system:
           - sh
           - -ec
           - |
+            # Debian's wrappers of the tools start Perl, which costs more than a query.
+            [ -e /tmp/bin ] || { server=$(readlink -f "$(command -v postgres)") && ln -s "${server%/*}" /tmp/bin; }
             export primary_conninfo="application_name=${{name}} tcp_user_timeout=300 \
               target_session_attrs=primary host=${{others}}"
             # Each standby needs a WAL sender, and a second one while it reconnects.
             [ ${{size}} -le 5 ] || export max_wal_senders="${max_wal_senders:-$((2 * ${{size}}))}"
             env | sed -n "s/^\([a-z][^=]*\)=\(.*\)/\1 = '\2'/p" >/tmp/settings.conf
-            if [ -e data/standby.signal ]; then
-              [ ${{index}} != 1 ] || rm data/standby.signal
-            elif psql "$primary_conninfo" -c '' 2>/dev/null; then
+            # A node with a new disk copies the primary, if that is already running.
+            if [ "$CLONE" ] && [ ! -e started ] && [ ! -e clone ]; then
+              rm -rf clone.tmp
+              if /tmp/bin/pg_basebackup -v -d "$primary_conninfo" -D clone.tmp --checkpoint=fast --no-sync --no-manifest; then
+                touch clone.tmp/standby.signal && sync && mv clone.tmp clone
+              fi
+              touch started && sync
+            fi
+            [ ! -e clone ] || PGDATA=clone
+            if [ -e $PGDATA/standby.signal ]; then
+              [ ${{index}} != 1 ] || rm $PGDATA/standby.signal
+            elif /tmp/bin/psql "$primary_conninfo" -c '' 2>/dev/null; then
               echo 'fenced: another node has become the primary'
               exec sleep infinity
             fi
-            if [ "$REMOVE_EMPTY_LOCK" ] && [ -e data/postmaster.pid ] && [ ! -s data/postmaster.pid ]; then
-              rm -v data/postmaster.pid  # see postgres-empty-lock-file
+            if [ "$REMOVE_EMPTY_LOCK" ] && [ -e $PGDATA/postmaster.pid ] && ! grep -q [0-9] $PGDATA/postmaster.pid; then
+              rm -v $PGDATA/postmaster.pid  # it is empty or has only zero bytes: see postgres-empty-lock-file
             fi
             exec postgres
         ready: {log: ready to accept connections|started streaming WAL}
@@ -72,11 +83,14 @@ system:
         roles: {leader: ready to accept connections, follower: ready to accept read-only}
         commands:
           promote: pg_ctl promote
-          checkpoint: psql -c CHECKPOINT
-          vacuum: psql -c 'VACUUM kv'
+          checkpoint: PATH=/tmp/bin:$PATH psql -c CHECKPOINT
+          vacuum: PATH=/tmp/bin:$PATH psql -c 'VACUUM kv'
+          rewrite: PATH=/tmp/bin:$PATH psql -c 'VACUUM FULL kv'
           stop-waiting: psql -c "ALTER SYSTEM SET synchronous_standby_names = ''" && pg_ctl reload
         stopSignal: SIGINT  # fast shutdown
       faultModel:  # what `faultMix: true` may do; a promotion needs fencing, so it is not listed
+        tolerates: [kill, power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load, races, new-address, empty-disk]
+        failover: false
         timeout: 300ms
         options:
           environment.max_wal_size: [2MB, 1GB]
@@ -84,7 +98,7 @@ system:
           environment.wal_sync_method: [fdatasync, fsync, open_datasync]
           environment.commit_delay: [0, 2000]
           environment.commit_siblings: 0
-        actions: [{signal: checkpoint, every: 3}, {signal: vacuum, role: leader, every: 4}]
+        actions: [{signal: checkpoint, every: 3}, {signal: vacuum, role: leader, every: 4}, {signal: rewrite, role: leader}]
 
     - name: app
       model: process

@@ -8,22 +8,31 @@ description: >
   with `--seed 1..1000 --time-budget 20m`.
 labels: {class: replication, tier: server}
 time: {limit: 24s}
-faultMix: {skip: [migrate]}  # a failover can break it: see redis-cluster-interrupted-migration
-faults: []
+faultMix: true
+faults:  # An operator closes the slots that an interrupted migration has left open.
+  - {name: repair, kind: AppChaos, signal: repair, at: 22s}
+accept: [failed-command: repair]
 load:
   writes: {rate: 20/s, workload: {recordCount: 100, deletes: 15%}}
+  large: {rate: 0.5/s, arrivals: poisson, workload: {recordCount: 5, updateProportion: 100%, valueSize: 200KiB}}
 # The safest settings. With the recipe's, failovers and restarts lose writes: see redis-cluster-partition.
 system:
   groups:
-    redis: {options: {wait: 1, environment: {APPENDONLY: "yes"}}}
+    redis: {options: {wait: 1, environment: {APPENDONLY: "yes"}, probes: {redis.address-updated: Address updated for node}}}
 checks:
   - always: {invariant: no-lost-acked-write}
   - always: {invariant: process.replies}
+  - always: {name: cluster-is-up, at: 18s, command: redis-cli -r 4 -i 1 cluster info | grep -m1 state:ok}
 knownDefects:
-  - {signature: "process.runs * cluster config file*", after: node.lost-power, library: redis-server ..7.0, reason: see redis-cluster-torn-config}
-  - {signature: "process.runs * Bad file format reading the append only file *", after: node.lost-power, library: redis-server ..8.8, reason: see redis-torn-log}
+  - {signature: replicas-agree behind, after: redis.address-updated, library: redis-server ..8.8,
+     reason: a replica keeps its primary's old address (Valkey's pull request 965)}
+  - {signature: cluster-is-up, after: redis.election-won, library: redis-server ..7.0, reason: see redis-cluster-interrupted-migration}
+  - {signature: "process.runs * cluster config file*", after: node.lost-power, consequences: [cluster-is-up],
+     library: redis-server ..7.0, reason: see redis-cluster-torn-config}
+  - {signature: "process.runs * Bad file format reading the append only file *", after: node.lost-power, consequences: [cluster-is-up],
+     library: redis-server ..8.8, reason: see redis-torn-log}
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
 seedsPerBoot: 1
-# tests/scenarios/servers.sh adds: --set time.limit=3s --set faultMix.skip=[migrate,kill,power-loss,partition,pause] --set knownDefects=[]
+# tests/scenarios/servers.sh adds: --set time.limit=3s --set faultMix.skip=[migrate,kill,power-loss,partition,pause] --set knownDefects=[] --set faults=[] --set accept=[] --set checks[2]=null

@@ -35,23 +35,38 @@ system:
           - |
             [ ${{index}} != 1 ] || [ -e nodes.conf ] ||
               (sleep 0.1; redis-cli --cluster create ${{nodes "{address}:6379" " "}} --cluster-replicas 1 --cluster-yes) &
-            exec redis-server redis.conf --appendonly $APPENDONLY
+            exec redis-server redis.conf --appendonly $APPENDONLY $OPTIONS
         ready:  # each primary has a replica, and this node knows them all
           log: ['Cluster state changed: ok']
           command: redis-cli cluster nodes | grep -c slave | grep -qx $((${{size}} / 2)) && ! redis-cli info replication | grep -q link_status:down
         readyAfterRestart: {port: 6379}
         probes:
+          snapshot.started: Full resync from
           snapshot.installed: 'REPLICA sync: Finished with success'
           redis.election-won: Failover election won
         forbiddenLog:
           no-child-crash: '^[0-9]+:C .*(crashed by signal|ASSERTION FAILED|Guru Meditation)'
         commands:
-          failover: redis-cli -e cluster failover
+          failover: redis-cli -e cluster failover && redis-cli -r 100 -i 0.05 role | grep -qxm1 master
+          snapshot: redis-cli -e bgsave && redis-cli -r 100 -i 0.02 info persistence | grep -qm1 rdb_bgsave_in_progress:0
+          rewrite: redis-cli -e bgrewriteaof && redis-cli -r 100 -i 0.02 info persistence | grep -qm1 aof_rewrite_in_progress:0
           migrate: sh ./redis_migrate_slot.sh 0.3
+          repair: echo yes | timeout 2 redis-cli --cluster fix ${{address}}:6379
       faultModel:  # for `faultMix: true`
+        tolerates: [kill, power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load, races, new-address]
         failover: true
         timeout: 1s  # cluster-node-timeout
-        actions: [{signal: failover, role: follower}, {signal: migrate, role: leader}]
+        options:  # frequent rewrites, and replicas that soon need a full resynchronization
+          environment.OPTIONS:
+            - --repl-backlog-size 1mb
+            - --repl-backlog-size 16kb --auto-aof-rewrite-min-size 64kb
+            - --repl-backlog-size 16kb --repl-diskless-sync no
+            - --repl-backlog-size 16kb --repl-diskless-load swapdb
+        actions:
+          - {signal: failover, role: follower, every: 5}
+          - {signal: migrate, role: leader}
+          - {signal: snapshot}
+          - {signal: rewrite, every: 5}
 
 load:
   writes: {rate: 50/s, workload: {recordCount: 20, updateProportion: 80%}}

@@ -12,6 +12,7 @@ faultMix: true
 faults: []
 load:
   writes: {rate: 10/s, workload: {recordCount: 100, deletes: 15%}}
+  large: {rate: 0.3/s, arrivals: poisson, target: app, workload: {recordCount: 5, updateProportion: 100%, valueSize: 200KiB, valueFormat: text}}
 # The safest settings. With the recipe's, most runs lose writes: see redis-sentinel-partition and redis-sentinel-empty-primary.
 system:
   groups:

@@ -30,11 +30,24 @@ system:
           - -c
           - |
             [ ${{index}} = 1 ] || grep -q REWRITE redis.conf || set -- --replicaof redis-1 6379
-            exec redis-server redis.conf --appendonly $APPENDONLY "$@"
+            exec redis-server redis.conf --appendonly $APPENDONLY $OPTIONS "$@"
         ready: {port: 6379}
-        probes: {snapshot.installed: 'REPLICA sync: Finished with success'}
+        probes: {snapshot.started: Full resync from, snapshot.installed: 'REPLICA sync: Finished with success'}
         roles: {leader: [':M .* Ready to accept', MASTER MODE enabled], follower: '^[0-9]+:S '}
-      faultModel: {timeout: 1s, failover: true}  # for `faultMix: true`; the timeout is down-after-milliseconds
+        commands:
+          snapshot: redis-cli -e bgsave && redis-cli -r 100 -i 0.02 info persistence | grep -qm1 rdb_bgsave_in_progress:0
+          rewrite: redis-cli -e bgrewriteaof && redis-cli -r 100 -i 0.02 info persistence | grep -qm1 aof_rewrite_in_progress:0
+      faultModel:  # for `faultMix: true`
+        tolerates: [kill, power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load, races, empty-disk]
+        failover: true
+        timeout: 1s  # down-after-milliseconds
+        options:  # frequent rewrites, and replicas that soon need a full resynchronization
+          environment.OPTIONS:
+            - --repl-backlog-size 1mb
+            - --repl-backlog-size 16kb --auto-aof-rewrite-min-size 64kb
+            - --repl-backlog-size 16kb --repl-diskless-sync no
+            - --repl-backlog-size 16kb --repl-diskless-load swapdb
+        actions: [{signal: snapshot}, {signal: rewrite, every: 5}]
 
     - name: sentinel
       model: process
@@ -54,7 +67,7 @@ system:
         ready: {log: '\+sentinel '}
         readyAfterRestart: {port: 26379}  # a restarted Sentinel already knows the others
         commands:
-          failover: redis-cli -p 26379 sentinel failover main
+          failover: redis-cli -p 26379 sentinel failover main && sleep 1  # which it takes
       faultModel:
         actions: [{signal: failover}]
 

@@ -4,7 +4,6 @@ summary: A SeaweedFS volume keeps its files through vacuums and a kill
 description: >
   Does a SeaweedFS volume server keep the files that it acknowledged with fsync=true, through vacuums
   and a kill? Yes, if the kill misses the vacuums. The other SeaweedFS scenarios extend this file.
-  To search for bugs, set `faultMix: true`.
 labels: {class: durability, tier: server}
 time: {warmup: 0s, limit: 3s}
 
@@ -19,7 +18,7 @@ system:
         command: [weed, master, -ip=master-1, -mdir=., -peers=none, -telemetry=false, -volumeSizeLimitMB=10]
         ready: {port: 9333}
         commands: {vacuum: "curl -s master-1:9333/vol/vacuum"}
-      faultModel: {tolerates: []}
+      faultModel: {tolerates: [], actions: [{signal: vacuum, every: 3}]}
 
     - name: volume
       model: process
@@ -33,7 +32,7 @@ system:
         ready:  # Each server has a replica of volume 1.
           port: 8080
           command: curl -s "master-1:9333/vol/grow?count=1&replication=00$((${{size}} - 1))"; test -e 1.idx
-      faultModel: {tolerates: [kill, power-loss, disk-error, full-disk, short-write, races], timeout: 500ms}
+      faultModel: {tolerates: [kill, power-loss, disk-error, full-disk, short-write, slow-disk, races], timeout: 500ms}
 
 load:
   files:

@@ -48,7 +48,8 @@ system:
         # ZooKeeper does not sync its first snapshot, and cannot start if a power loss discards it.
         ready: {log: 'state changed: .* - broadcast', command: sync data/version-2/snapshot.0}
         probes:
-          snapshot.installed: Getting a snapshot from leader
+          snapshot.started: Getting a snapshot from leader
+          snapshot.installed: Getting a snapshot from leader  # no line marks its end
           log.truncated: Truncating log to get in sync
           zookeeper.log-thread-died: 'unrecoverable error, from thread : SyncThread'
         roles:

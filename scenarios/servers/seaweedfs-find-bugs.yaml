@@ -1,0 +1,23 @@
+squall: 2
+extends: seaweedfs.yaml
+name: seaweedfs-find-bugs
+summary: A replicated SeaweedFS volume under the generic fault mix
+description: >
+  Which bugs does a SeaweedFS volume with two replicas have? Each seed draws faults and vacuums from the
+  fault model of the recipe. Nothing here aims at a particular bug, and many seeds fail. To search, run
+  many seeds with `--seed 1..1000 --time-budget 20m`.
+labels: {class: replication, tier: server}
+time: {limit: 6s}
+system:
+  groups:
+    master: {options: {commands: {vacuum: "curl -s master-1:9333/vol/vacuum?garbageThreshold=0.01"}}}
+    volume: {nodes: 2, host: {restart: {limit: 80, interval: 1h}}, options: {expectedExit: {after: disk-error}}}
+load:
+  files: {rate: 30/s, workload: {recordCount: 100}}
+client: {route: random}
+faultMix: {quiet: 500ms, skip: [kill-at-step, power-loss-at-step]}  # the master takes no part in a write
+faults: []
+knownDefects:
+  - {signature: replicas-agree behind, reason: see seaweedfs-unindexed-retry}
+seeds: 1..1
+# tests/scenarios/servers.sh adds: --set time.limit=2s --set faultMix.skip=[kill,power-loss,disk-error,full-disk]
