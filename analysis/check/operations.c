@@ -131,7 +131,7 @@ void operations_finish(const struct operations *operations, bool has_leaders,
     if (operations->run == NULL) {
         return;
     }
-    if (has_leaders) {
+    if (all[WORK_FAILOVER] > 0 || (has_leaders && !spec_has_fixed_leaders(operations->run->spec))) {
         result_add_metric(result, OPERATION_METRIC_ALL OPERATION_FAILOVER,
                           (double)all[WORK_FAILOVER]);
         result_add_metric(result, OPERATION_METRIC_HIT OPERATION_FAILOVER,

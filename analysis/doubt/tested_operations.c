@@ -54,7 +54,7 @@ void testing_describe_operations(struct testing *testing)
                             tally->name, tally->count, tally->count == 1 ? "" : "s");
         if (tally->hit_count >= 0) {
             seen = arena_printf(arena, "%s (%lld%s)", seen, tally->hit_count, legend);
-            legend = "";
+            legend = " with one";
         }
     }
     if (tallies.count > 0) {

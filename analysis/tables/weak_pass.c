@@ -21,6 +21,7 @@
 #include "sim/base/time.h"
 #include "sim/spec/lookup.h"
 #include "sim/spec/mix.h"
+#include "sim/spec/operations.h"
 #include "sim/spec/outage_test.h"
 
 #define RARE_RUNS      10 /* an event in under 1 of this many runs was hardly tested */
@@ -181,7 +182,8 @@ static const char *find_weakness(struct tabling *tabling, struct outcome_reach *
                             "that the checks see this.",
                             split, runs);
     }
-    if (spec_has_swarm(spec) && changes >= 0 && changes * RARE_RUNS < runs) {
+    if (spec_has_swarm(spec) && changes >= 0 && changes * RARE_RUNS < runs &&
+        !spec_has_fixed_leaders(spec)) {
         reach->weakness = "few-leader-changes";
         return arena_printf(tabling->arena,
                             "the leader changed in %lld of %lld runs, so failover was hardly "

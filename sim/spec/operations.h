@@ -8,13 +8,14 @@
 #include "sim/spec/cluster.h"
 #include "sim/spec/mix.h"
 #include "sim/spec/program.h"
+#include "sim/spec/replicas.h"
 
 /* The name of the operation follows. */
 #define OPERATION_METRIC_ALL "operation: "
 #define OPERATION_METRIC_HIT "operation hit: " /* those during which a fault began */
 
 #define OPERATION_FAILOVER "failover"
-#define OPERATION_CATCH_UP "catch-up"
+#define OPERATION_CATCH_UP "catch-up on missed writes"
 #define OPERATION_SNAPSHOT "snapshot installation"
 #define OPERATION_COMMAND  "action " /* its name follows */
 
@@ -36,6 +37,19 @@ static inline bool spec_runs_command(const struct run_spec *spec, const struct s
         is_found |= spec_has_command(at.part, fault->signal);
     }
     return is_found;
+}
+
+/* True if a group has `failover: false`, and none promises a failover. */
+static inline bool spec_has_fixed_leaders(const struct run_spec *spec)
+{
+    bool is_declined = false;
+    for (uint32_t i = 0; spec->failovers != NULL && i < spec->group_count; i++) {
+        if (spec->failovers[i].promise == SPEC_PROMISE_GIVEN) {
+            return false;
+        }
+        is_declined |= spec->failovers[i].promise == SPEC_PROMISE_DECLINED;
+    }
+    return is_declined;
 }
 
 #endif

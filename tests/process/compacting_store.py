@@ -34,7 +34,7 @@ listener = socket.socket()
 listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
 listener.bind(('', 80))
 listener.listen()
-print('listens', flush=True)
+print(socket.gethostname(), 'listens', flush=True)
 for number in range(1, sys.maxsize):
     client = socket.socket(fileno=listener._accept()[0])
     try:

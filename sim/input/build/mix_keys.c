@@ -88,8 +88,9 @@ static const struct schema_key fault_model_keys[] = {
     {.name = "failover",
      .type = SCHEMA_BOOLEAN,
      .description = "Whether another member takes over by itself when the leader of these real "
-                    "programs stays down. Some seeds of 'faultMix' then test that. Default: true "
-                    "for etcd, Redis Cluster and Redis with Sentinel, and otherwise false",
+                    "programs stays down. Some seeds of 'faultMix' then test that. With false, no "
+                    "seed deposes one leader after another. Default: true for etcd, Redis Cluster "
+                    "and Redis with Sentinel, and otherwise no promise",
      .example = "true"},
     {.name = "writeCopies",
      .type = SCHEMA_COUNT,

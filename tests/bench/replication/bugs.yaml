@@ -9,7 +9,7 @@
 #   log        a regular expression for the output of the run until the failure
 design:
   - {name: etcd-10219, search: etcd, version: etcd=3.4.3, control: etcd=3.4.9, signature: state.commit N is out of range}
-  - {name: etcd-11613, search: etcd, version: etcd=3.4.3, control: etcd=3.4.9, signature: process.agrees|replicas-agree|no-lost-acked-write|linearizable|revisions}
+  - {name: etcd-11613, search: etcd, version: etcd=3.4.3, control: etcd=3.4.9, signature: process.agrees|replicas-agree different|no-lost-acked-write}
   - {name: etcd-15220-early-progress, search: etcd, signature: watch early-progress}
   - {name: etcd-15271-watch-after-snapshot, search: etcd, signature: watch event-out-of-order}
   - {name: etcd-17780-crash-in-compaction, search: etcd, signature: revision-decreased|revision-reused}

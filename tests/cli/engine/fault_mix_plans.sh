@@ -84,5 +84,9 @@ reached=("${three[@]}" --set 'system.faultModel={timeout: 400ms, tolerates: [], 
 expect_outcome 0 '.tested[0].text | [scan("[0-9]+")][:4] == ["2", "1", "2", "1"]' -- \
     search "${reached[@]}" --set 'system.options.probes={snapshot.started: listens, snapshot.installed: is warm}'
 expect_outcome 0 '.tested[0].text | test("never.*snapshot")' -- search "${reached[@]}" --set 'system.options.probes={snapshot.installed: nothing}'
+# A fixed primary owes no failover.
+fixed=("${reached[@]}" --set 'system.options.roles={leader: ^n1 listens, follower: "^n[23] listens"}')
+expect_outcome 0 '.tested[0].text | test("never.*failover")' '.coverage.weakness == "few-leader-changes"' -- search "${fixed[@]}"
+expect_outcome 0 '.tested[0].text | test("failover") | not' '.coverage.weakness == null' -- search "${fixed[@]}" --set system.faultModel.failover=false
 
 finish
