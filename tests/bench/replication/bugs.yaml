@@ -71,3 +71,17 @@ second:
       - faults.crash.when.io=data/version-2/currentEpoch*
       - faults.crash.when.calls=[create]
     signature: is older than the last zxid|Found null in .*currentEpoch
+
+# Another such model chose these. They have not guided the search or the recipes.
+held-out:
+  - name: etcd-22340
+    search: etcd
+    control: [disk.default.filesystem=ext4]
+    signature: failed to find database snapshot file
+    needs: [power-loss]
+  - {name: postgres-75818b3, search: postgres, version: postgresql=15.10, control: postgresql=15.11, signature: no-lost-acked-write, needs: [power-loss]}
+  # These two numbers are Valkey's too.
+  - {name: redis-cluster-885, search: redis-cluster, control: valkey-server=9.1.0, signature: no-lost-acked-write, log: '\[move\]'}
+  - {name: redis-cluster-1191, search: redis-cluster, control: valkey-server=9.1.0, signature: recovers|cluster-is-up, needs: [wipe]}
+  - {name: redis-sentinel-10146, search: redis-sentinel, version: redis-server=6.2.6, control: redis-server=7.2.8, signature: replicas-agree behind}
+  - {name: seaweedfs-8591, search: seaweedfs, version: seaweedfs=4.09, control: seaweedfs=4.18, signature: nil pointer dereference, log: is already compacting}
