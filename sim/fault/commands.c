@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-/* A command may do its work at once and then wait, so early moments are more likely. */
+/* A command may do its work first and then wait, so early moments are more likely. */
 #define HALVINGS 8
 
 static void fire_event(void *context, struct sched_event *event)

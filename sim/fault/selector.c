@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-/* Did the fault of this name strike the node last time? */
+/* Did the fault of this name affect the node last time? */
 static bool was_struck_by(const struct fault_set *set, const char *name, sq_node node)
 {
     const struct run_spec *spec = set->world->spec;

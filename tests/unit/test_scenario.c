@@ -1027,7 +1027,7 @@ TEST(scenario, disk_faults_have_methods)
     REQUIRE(compile_fault("kind: IOChaos, action: lostFsync, at: 1s, duration: 1s"));
     CHECK_EQUAL(spec.faults[0].methods, SPEC_IO_SYNC | SPEC_IO_DIRECTORY);
     CHECK_EQUAL(spec.faults[0].probability, RNG_ALWAYS);
-    CHECK_TEXT(spec.faults[0].path, "*");
+    CHECK(spec.faults[0].path == NULL);
     release();
     REQUIRE(compile_fault("kind: IOChaos, action: bitRot, percent: 1%, at: 1s, duration: 1s"));
     CHECK_EQUAL(spec.faults[0].methods, SPEC_IO_READ);

@@ -39,9 +39,9 @@ count() { echo "(SELECT total(value) FROM metric WHERE name = 'operation$1')"; }
 # The log has 5 times as many writes as the index. Each error hits the drawn call, and no other kind of file.
 errors='{name: e, kind: IOChaos, action: fault, methods: [write], duration: 10ms, when: {io: "*", calls: write, meanWait: 1s, again: true}}'
 squall replay s.yaml --allow-processes --out none --seed 1 --program-log --set time.limit=300s --set load.users.rate=5/s \
-    --set system.options.environment.EVERY=5 --set "faults=[$errors]" >errors 2>&1
+    --set system.options.environment.EVERY=5 --set "faults=[$errors]" >output 2>&1
 for file in log data index; do
-    holds "the file $file gets its share of the errors" awk "/cannot write $file/ {n++} END {print n; exit n < 12 || n > 45}" errors
+    holds "the file $file gets its share of the errors" awk "/cannot write $file/ {n++} END {print n; exit n < 12 || n > 45}" output
 done
 expect 2 @missing-prerequisite -- squall check s.yaml --set "faults=[${errors/io: \"\*\", calls: write/event: restart}]"
 
@@ -64,6 +64,7 @@ expect 0 full-disk-in-operation-restart '!kill' -- drawn 8 "${both[@]}"
 # --------------------------------------------------------------------------------------------------- rotations
 three=(--set system.nodes=3 --set client.route=random --set 'system.faultModel.actions=[]' --set 'system.options.replicas={hold: none}')
 expect 0 '!away' -- drawn 2
+expect 0 away -- drawn 2 "${three[@]}"
 expect_outcome 0 -- search "${three[@]}" --seed 7 --set 'system.faultModel.tolerates=[kill, partition]'
 stored out/s "SELECT count(*) > 0 AND max(instr(o.target, a.target)) = 0 FROM fault a JOIN fault o ON o.start_ns BETWEEN a.start_ns AND a.end_ns
     WHERE a.name = 'mix-away-isolated' AND o.name = 'mix-away-isolated-others'"
