@@ -76,16 +76,16 @@ bool arm_plan_probe(struct run_spec *current, const struct run_result *result)
     return asked->probe != SPEC_PROBE_NONE;
 }
 
-/* A backlog between programs, such as abandoned connections, produces no late responses. A small
+/* Not every backlog produces late successes: programs abandon connections, and a cluster may
+ * have no leader. So only the longest mitigation shows that an overload is permanent. A small
  * harm has no such backlog. */
 void arm_plan_extend_probe(const struct run_spec *spec, struct run_spec *current,
                            struct run_result *result)
 {
     struct spec_metastability *asked = &current->metastability;
     const enum arm_outcome probe = result_arm_outcome(result, ARM_PROBE);
-    const bool may_hide_backlog =
-        result_arm_outcome(result, ARM_DOUBLED) == ARM_STUCK &&
-        (probe == ARM_DEGRADED || (probe == ARM_STUCK && spec_has_programs(spec)));
+    const bool may_hide_backlog = result_arm_outcome(result, ARM_DOUBLED) == ARM_STUCK &&
+                                  (probe == ARM_DEGRADED || probe == ARM_STUCK);
     const int64_t factor_max = asked->is_implied ? PROBE_FACTOR : METASTABILITY_PROBE_FACTOR_MAX;
     if ((probe == ARM_DRAINING || may_hide_backlog) && asked->probe != SPEC_PROBE_RESTART &&
         asked->probe_ns < spec->metastability.probe_ns * factor_max) {

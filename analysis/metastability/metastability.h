@@ -31,7 +31,7 @@
  * last `within`, is at least `ratio`, unless chance explains the latter. A probe that does not
  * bring it back makes it permanent only when the relief was enough: not when answers that nobody
  * waits for still came as it ended (DRAINING), and not when a single window since its begin was
- * well (DEGRADED): it fell back. Such an inconclusive probe is rerun 4 and then 16 times as long.
+ * well (DEGRADED): it fell back. A probe that fails is rerun 4 and then 16 times as long.
  * Only the last one is kept.
  *
  * An arm has RECOVERED only if the rule for recovery holds (analysis/recovery/recovery_review.h).

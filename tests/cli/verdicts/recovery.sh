@@ -50,8 +50,21 @@ expect 1 '"reason":"did-not-recover"' '"identical":true' -- squall replay --form
 expect 0 '^did-not-recover ' -- squall list checks
 
 # A probe arm that outlasts the control arm can still show permanent damage.
-expect 1 'permanent: .* 100s ' -- run --out permanent --set metastability.probe.for=100s \
+expect 1 'permanent: .* 160s ' -- run --out permanent --set metastability.probe.for=10s \
     --set 'faults=[{name: outage, kind: NodeChaos, action: kill, at: 2s, duration: forever}]'
+
+# This seed has no late success at the end of the first mitigation, although a longer one ends its storm.
+cat >raft.yaml <<'END'
+squall: 2
+name: raft
+time: {limit: 40s}
+system: {model: raft-sqlite, nodes: 3, host: {cores: 1, cpu: {perOperation: 20ms}}}
+load: {users: {rate: 26/s}}
+client: {timeout: 1s, deadline: none, retry: {maxAttempts: 6}}
+faults: [{name: spike, kind: LoadChaos, factor: 400%, at: 10s, duration: 5s}]
+metastability: {trigger: spike}
+END
+expect_outcome 1 '.cells[0].arms.metastable == 1' -- squall run raft.yaml --seed 2 --recheck 0%
 
 # Expectations. A run without a label is metastable or permanent.
 expect_outcome 0 "$extended" -- run --set 'expect={verdicts: {metastable: all}}' --out e1
