@@ -4,9 +4,12 @@
 
     replication_bugs.py SQUALL
 
-$ONLY is a regular expression for SET/NAME of replication/bugs.yaml. $LIMIT is the CPU time of a search in seconds, and $FIRST its first seed.
-$RUN selects what runs: `search`, `control` for the search of each control version, or `aimed` for the aimed scenarios and their controls.
-$SCENARIOS is the directory of the searches, such as that of an earlier release. If $RESULTS is set, it keeps the results, and they are reused.
+ONLY       a regular expression for SET/NAME of replication/bugs.yaml
+LIMIT      the CPU time of a search, in seconds
+FIRST      its first seed
+RUN        `search`, `control` to search each control version, or `aimed` for the aimed scenarios and their controls
+SCENARIOS  the directory of the searches, such as that of an earlier release
+RESULTS    a directory that keeps the results, which are then reused
 """
 import collections
 import contextlib
@@ -66,7 +69,8 @@ def options_of(variant: str | list[str]) -> list[str]:
     prefix = ROOT / 'build/versions' / variant.replace('=', '-')
     try:
         if not (prefix / 'bin').exists():
-            subprocess.run(['micromamba', 'create', '-y', '-q', '-p', str(prefix), '-c', 'conda-forge', variant], check=True, capture_output=True)
+            subprocess.run(['micromamba', 'create', '-y', '-q', '-p', str(prefix), '-c', 'conda-forge', variant],
+                           check=True, capture_output=True)
     except (OSError, subprocess.CalledProcessError) as error:
         raise Unavailable(f'{variant} needs micromamba and conda-forge') from error
     return [f'--set=system.programPath={prefix}/bin']
@@ -78,7 +82,8 @@ class Campaign:
         self.arguments = [scenario(name), '--allow-processes', f'--out={self.out}', *options_of(variant)]
 
     def squall(self, command: str, *options: str) -> subprocess.CompletedProcess[str]:
-        done = subprocess.run([SQUALL, command, *self.arguments, *options], capture_output=True, text=True, errors='replace')
+        done = subprocess.run([SQUALL, command, *self.arguments, *options],
+                              capture_output=True, text=True, errors='replace')
         if done.returncode == EXIT_USAGE:
             raise Unavailable(done.stderr.strip())
         return done
@@ -99,22 +104,26 @@ class Campaign:
         """Includes those that the scenario accepts as known bugs."""
         return [Failure(*row) for row in self.rows("""
             SELECT seed, spent, coalesce(detail ->> 'signature', invariant), v.sim_ns,
-                (SELECT coalesce(group_concat(DISTINCT action), '') FROM fault f WHERE f.run_id = v.run_id AND start_ns <= v.sim_ns)
-            FROM (SELECT run_id, seed, sum(cpu_ns) OVER (ORDER BY seed) / 1e9 AS spent FROM run JOIN run_cost USING(run_id))
+                (SELECT coalesce(group_concat(DISTINCT action), '') FROM fault f
+                 WHERE f.run_id = v.run_id AND start_ns <= v.sim_ns)
+            FROM (SELECT run_id, seed, sum(cpu_ns) OVER (ORDER BY seed) / 1e9 AS spent
+                  FROM run JOIN run_cost USING(run_id))
             JOIN violation v USING(run_id) ORDER BY seed, ord""")]
 
     def shows(self, bug: Bug, failure: Failure) -> bool:
         actions = set(failure.actions.split(','))
-        if not re.search(bug.signature, failure.signature) or not actions.issuperset(bug.needs) or actions.intersection(bug.without):
+        has_faults = actions.issuperset(bug.needs) and actions.isdisjoint(bug.without)
+        if not has_faults or not re.search(bug.signature, failure.signature):
             return False
         log = self.out / f'{failure.seed}.log'
         if bug.log and not log.exists():
-            options = [f'--seed={failure.seed}', f'--until={failure.time_ns - 1}ns', '--log=all', '--no-syscalls', '--reruns=0']
-            log.write_text(self.squall('replay', *options).stdout)
+            options = [f'--seed={failure.seed}', f'--until={failure.time_ns - 1}ns', '--log=all', '--no-syscalls']
+            log.write_text(self.squall('replay', '--reruns=0', *options).stdout)
         return not bug.log or re.search(bug.log, log.read_text()) is not None
 
     def first_hit(self, bug: Bug) -> Failure | None:
-        return next((failure for failure in self.failures() if failure.seconds <= LIMIT_S and self.shows(bug, failure)), None)
+        timely = (failure for failure in self.failures() if failure.seconds <= LIMIT_S)
+        return next((failure for failure in timely if self.shows(bug, failure)), None)
 
 
 def search(campaign: Campaign, bugs: list[Bug]) -> int:
@@ -141,7 +150,8 @@ def prove(bug: Bug, out: Path) -> bool:
     signatures = {failure.signature for failure in buggy.failures()}
     is_reached = any(re.search(bug.signature, signature) for signature in signatures)
     is_controlled = control.squall('run', '-j1', '--recheck=0%').returncode == 0
-    print(f'{bug.name:40}', 'reached,' if is_reached else f'NOT REACHED {signatures},', 'control', 'passes' if is_controlled else 'FAILS', flush=True)
+    print(f'{bug.name:40}', 'reached,' if is_reached else f'NOT REACHED {signatures},',
+          'control', 'passes' if is_controlled else 'FAILS', flush=True)
     return is_reached and is_controlled
 
 
@@ -155,7 +165,10 @@ def run_set(bugs: list[Bug], out: Path) -> str:
     count = tried = 0
     for (name, version), group in groups.items():
         try:
-            count += sum(prove(bug, out) for bug in group) if RUN == 'aimed' else search(Campaign(f'{name}-find-bugs', version, out), group)
+            if RUN == 'aimed':
+                count += sum(prove(bug, out) for bug in group)
+            else:
+                count += search(Campaign(f'{name}-find-bugs', version, out), group)
             tried += len(group)
         except Unavailable as error:
             print('not run:', *(bug.name for bug in group), f'({error})')

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The server of tests/cli/engine/fault_mix_plans.sh. It appends requests to a log, and compacts on demand or after $EVERY requests.
+"""The server of tests/cli/engine/fault_mix_plans.sh.
 
+It appends requests to a log, and compacts on demand or after $EVERY requests.
 A compaction replaces a data file and its index. With $BUG, the server cannot start if only one of them was replaced."""
 import _socket as socket
 import os

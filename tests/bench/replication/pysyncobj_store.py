@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A replicated dictionary on PySyncObj, served over HTTP as /KEY and /KEY/VALUE. One thread and few imports keep restarts cheap."""
+"""A replicated dictionary on PySyncObj, served over HTTP as /KEY and /KEY/VALUE.
+
+One thread and few imports keep restarts cheap."""
 import functools
 import os
 import select
@@ -29,7 +31,8 @@ class Store(SyncObj):  # type: ignore[misc]
 def reply(client: socket.socket, body: str | None, error: int) -> None:
     body = body or ''
     try:
-        client.sendall(f'HTTP/1.1 {503 if error else 200} \r\nConnection: close\r\nContent-Length: {len(body)}\r\n\r\n{body}'.encode())
+        client.sendall(f'HTTP/1.1 {503 if error else 200} \r\nConnection: close\r\n'
+                       f'Content-Length: {len(body)}\r\n\r\n{body}'.encode())
     except OSError:
         pass
     client.close()
