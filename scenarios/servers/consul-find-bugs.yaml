@@ -12,6 +12,7 @@ faultMix: true
 faults: []
 load:
   clients: {arrivals: poisson, workload: {deletes: 15%}}
+  large: {rate: 0.2/s, arrivals: poisson, target: app, workload: {recordCount: 3, updateProportion: 100%, valueSize: 200KiB, valueFormat: text}}
 checks:
   - always: {consistency: linearizable}
   - always: {invariant: process.replies}

@@ -83,9 +83,14 @@ system:
           galera.non-primary: Received NON-PRIMARY
           galera.needs-bootstrap: failed to reach primary view
         forbiddenLog: {galera.inconsistent: Inconsistency detected}
+        commands:
+          rebuild: mariadb --no-defaults -S /tmp/mysql.sock -u app -e 'ALTER TABLE app.kv FORCE'
+          # A backup takes this lock, so the node leaves flow control and catches up afterwards.
+          backup-lock: mariadb --no-defaults -S /tmp/mysql.sock -u app -e 'FLUSH TABLES WITH READ LOCK; DO SLEEP(0.3)'
       faultModel:  # what `faultMix: true` may do
         timeout: 1s
         options: {environment.wsrep_slave_threads: [1, 4]}
+        actions: [{signal: rebuild}, {signal: backup-lock}]
 
     - name: app
       model: process

@@ -19,6 +19,7 @@ faultMix: true
 faults: []
 load:
   writes: {rate: 5/s, workload: {recordCount: 10, deletes: 15%}}
+  large: {rate: 0.2/s, arrivals: poisson, target: app, workload: {recordCount: 3, updateProportion: 100%, valueSize: 200KiB, valueFormat: text}}
 checks:
   - always: {consistency: linearizable}
   - always: {invariant: no-lost-acked-write}

@@ -39,11 +39,14 @@ system:
         commands:
           step-down: /usr/bin/python3 ./mongodb_admin.py step-down
           checkpoint: /usr/bin/python3 ./mongodb_admin.py checkpoint
+          compact: /usr/bin/python3 ./mongodb_admin.py compact
+          reconfigure: /usr/bin/python3 ./mongodb_admin.py reconfigure
       faultModel:  # what `faultMix: true` may do
+        tolerates: [kill, power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load, races, new-address]
         failover: true
         timeout: 2s
         options: {environment.OPTIONS: [--syncdelay=60, --syncdelay=1]}  # seconds between checkpoints
-        actions: [{signal: step-down, role: leader, every: 4}, {signal: checkpoint, every: 4}]
+        actions: [{signal: step-down, role: leader, every: 4}, {signal: checkpoint, every: 4}, {signal: compact}, {signal: reconfigure, role: leader}]
 
     - name: app
       model: process

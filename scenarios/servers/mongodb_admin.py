@@ -4,6 +4,8 @@
     mongodb_admin.py await-primary
     mongodb_admin.py step-down
     mongodb_admin.py checkpoint
+    mongodb_admin.py compact
+    mongodb_admin.py reconfigure
     mongodb_admin.py dump
 """
 import os
@@ -42,6 +44,19 @@ def await_primary() -> None:
         time.sleep(0.1)
 
 
+def reconfigure() -> None:
+    """Adds a member without a vote that never starts, or removes it."""
+    config = admin.command("replSetGetConfig")["config"]
+    members = config["members"]
+    if members[-1]["votes"] == 0:
+        members.pop()
+    else:
+        host = members[0]["host"].split(":")[0]
+        members.append({"_id": 99, "host": f"{host}:27099", "votes": 0, "priority": 0, "hidden": True})
+    config["version"] += 1
+    admin.command("replSetReconfig", config)
+
+
 if sys.argv[1] == "initiate":
     initiate(sys.argv[2].split(","))
 elif sys.argv[1] == "await-primary":
@@ -50,6 +65,10 @@ elif sys.argv[1] == "step-down":
     admin.command("replSetStepDown", 2, secondaryCatchUpPeriodSecs=1)
 elif sys.argv[1] == "checkpoint":
     admin.command("fsync")
+elif sys.argv[1] == "compact":
+    member.test.command("compact", "kv", force=True)
+elif sys.argv[1] == "reconfigure":
+    reconfigure()
 elif sys.argv[1] == "dump":
     print(list(member.test.kv.find().sort("_id")))
 else:

@@ -12,6 +12,7 @@ faultMix: true
 faults: []
 load:
   writes: {rate: 2/s, workload: {recordCount: 100, deletes: 15%}}
+  large: {rate: 0.05/s, arrivals: poisson, target: app, workload: {recordCount: 3, updateProportion: 100%, valueSize: 200KiB, valueFormat: text}}
 # These bugs can also leave the stream unavailable. Such a run is UNKNOWN.
 # A rare run fails because a deposed leader serves a read: see nats-stale-read.
 knownDefects:

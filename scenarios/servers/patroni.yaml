@@ -16,7 +16,7 @@ system:
       nodes: 2  # any number
       options:
         protocol: none
-        requires: {patroni: patroni, postgres: postgresql}
+        requires: {patroni: patroni, postgres: postgresql, curl: curl}
         environment:
           REPLICATION: async  # `sync` turns on Patroni's synchronous_mode
           PGDATA: data
@@ -75,7 +75,15 @@ system:
             psql -At -c 'SELECT status FROM pg_stat_wal_receiver' -c 'SELECT sync_state FROM pg_stat_replication' |
               grep -x -e streaming -e "$REPLICATION"
         roles: {leader: ready to accept connections, follower: ready to accept read-only}
-      faultModel: {failover: true}  # for `faultMix: true`
+        commands:
+          switchover: |
+            curl -fsS localhost:8008/switchover -d '{"leader": "${{name}}"}'
+          checkpoint: psql -c CHECKPOINT
+          vacuum: psql -c 'VACUUM kv'
+      faultModel:  # for `faultMix: true`
+        failover: true
+        timeout: 10s  # loop_wait
+        actions: [{signal: switchover, role: leader, every: 6}, {signal: checkpoint, every: 2}, {signal: vacuum, role: leader, every: 2}]
 
     - name: etcd
       model: process

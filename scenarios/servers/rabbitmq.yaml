@@ -50,7 +50,14 @@ system:
         compare: |
           PATH=/usr/lib/rabbitmq/bin:$PATH
           rabbitmqctl eval "{ok, Copy, _} = ra:local_query({'%2F_q0', node()}, fun rabbit_fifo:query_messages_total/1), Copy."
-      faultModel: {timeout: 3s, failover: true}  # for `faultMix: true`
+        commands:
+          take-lead: |
+            PATH=/usr/lib/rabbitmq/bin:$PATH
+            rabbitmqctl eval "ok = ra:transfer_leadership({'%2F_q0', node()}, {'%2F_q0', node()})."
+      faultModel:  # for `faultMix: true`
+        timeout: 3s
+        failover: true
+        actions: [{signal: take-lead, role: follower}]
 
     - name: app
       model: process

@@ -22,6 +22,7 @@ system:
             save ""
             appendfsync always
             repl-diskless-sync-delay 0
+            replica-announce-ip ${{name}}
         environment:
           APPENDONLY: "no"  # "yes" logs and syncs every write
         # redis-1 is the first primary. After a failover, the rewritten redis.conf has the role.
@@ -38,7 +39,7 @@ system:
           snapshot: redis-cli -e bgsave && redis-cli -r 100 -i 0.02 info persistence | grep -qm1 rdb_bgsave_in_progress:0
           rewrite: redis-cli -e bgrewriteaof && redis-cli -r 100 -i 0.02 info persistence | grep -qm1 aof_rewrite_in_progress:0
       faultModel:  # for `faultMix: true`
-        tolerates: [kill, power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load, races, empty-disk]
+        tolerates: [kill, power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load, races, new-address, empty-disk]
         failover: true
         timeout: 1s  # down-after-milliseconds
         options:  # frequent rewrites, and replicas that soon need a full resynchronization
@@ -59,6 +60,7 @@ system:
           sentinel.conf: |  # 2 is the quorum
             protected-mode no
             sentinel resolve-hostnames yes
+            sentinel announce-hostnames yes
             sentinel monitor main redis-1 6379 2
             sentinel down-after-milliseconds main 1000
             sentinel failover-timeout main 5000

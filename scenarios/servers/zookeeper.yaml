@@ -26,6 +26,8 @@ system:
             syncLimit=5
             preAllocSize=256
             standaloneEnabled=false
+            reconfigEnabled=true
+            skipACL=yes
             ${{nodes "server.{index}={name}:2888:3888" "\n"}}
           # These options reduce the CPU time of each start.
           jvm.options: |
@@ -56,7 +58,10 @@ system:
           leader: 'state changed: leading - broadcast'
           follower: 'state changed: following - broadcast'
           candidate: 'state changed: looking'
+        commands:
+          reconfigure: /usr/bin/python3 ./zookeeper_reconfigure.py
       faultModel:  # what `faultMix: true` may do
+        tolerates: [kill, power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load, races, new-address, empty-disk]
         failover: true
         timeout: 1s  # syncLimit ticks
         options:  # snapshots every few writes, and followers that catch up from snapshots
@@ -64,6 +69,7 @@ system:
             - -Dzookeeper.snapCount=100000
             - -Dzookeeper.snapCount=20
             - -Dzookeeper.snapCount=20 -Dzookeeper.forceSnapshotSync=true
+        actions: [{signal: reconfigure}]
 
     - name: app
       model: process
