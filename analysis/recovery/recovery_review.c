@@ -555,6 +555,21 @@ static bool has_successor(const struct recovery_terms *terms, const struct reque
     return false;
 }
 
+/* True for a node that a load has tried only while all others failed too. The load did not
+ * need it before, and has not called it since. */
+static bool was_last_resort(const struct recovery_terms *terms, const struct request_flow *flow,
+                            sq_node node, const struct recovery_answer *answer)
+{
+    const struct recovery_question own =
+        question_of(terms, flow, (struct flow_filter){FLOW_NODE, node});
+    struct recovery_question all = question_of(terms, flow, whole);
+    all.after.from_ns = answer->from_ns;
+    all.after.until_ns = answer->until_ns;
+    const struct recovery_count meanwhile = recovery_rule(&all).after;
+    return flow->role == FLOW_ATTEMPTS && recovery_rule(&own).reference.judged == 0 &&
+           meanwhile.judged > answer->outage.judged && meanwhile.good == 0;
+}
+
 /* A node that restarts after the faults gets its time from then on. */
 static struct recovery_finding review_node(const struct recovery_terms *terms,
                                            const struct request_flow *flow, sq_node node)
@@ -569,7 +584,8 @@ static struct recovery_finding review_node(const struct recovery_terms *terms,
     own.may_be_late = true;
     const struct recovery_finding finding =
         compare(&own, flow, question_of(&own, flow, (struct flow_filter){FLOW_NODE, node}));
-    return finding.answer.state != RECOVERY_IN_TIME && !has_successor(terms, flow)
+    return finding.answer.state != RECOVERY_IN_TIME && !has_successor(terms, flow) &&
+                   !was_last_resort(terms, flow, node, &finding.answer)
                ? finding
                : (struct recovery_finding){0};
 }
