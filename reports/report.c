@@ -152,7 +152,11 @@ static void name_fleet(struct report_fleet *fleet, struct arena *arena,
                 strcmp(point->service, row->service) != 0) {
                 continue;
             }
-            fleet->series[point->series].title = *variant != '\0' ? variant : row->service;
+            /* Episodes find the quorum, so the default name of their service may be untrue. */
+            const bool is_unnamed = row->extras != NULL && strcmp(row->service, "majority") == 0;
+            fleet->series[point->series].title = *variant != '\0' ? variant
+                                                 : is_unnamed     ? "downtime"
+                                                                  : row->service;
             fleet->first.names[point->column] = question->positions[at % question->position_count];
             const char *value = strchr(fleet->first.names[point->column], '=');
             if (!question->is_curve && value != NULL) {

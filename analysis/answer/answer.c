@@ -256,6 +256,7 @@ static void say_results(struct answering *answering, const struct outcome_claim 
 {
     const struct outcome *outcome = answering->outcome;
     const bool has_no_success = say_no_success(answering);
+    answer_fewest_replicas(answering);
     bool has_finding = say_checks(answering);
     has_finding |= answer_recovery(answering);
     has_finding |= answer_availability(answering);
@@ -332,6 +333,7 @@ static void say_all(struct answering *answering)
                        answer_total(answering, (int64_t)outcome->asked));
         }
     }
+    answer_provisional(answering);
 }
 
 struct outcome_answer answer_of(const struct outcome *outcome, const struct asked *asked,

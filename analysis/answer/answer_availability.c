@@ -293,6 +293,7 @@ bool answer_availability(struct answering *answering)
         say_open_steps(answering, first);
     }
     say_bounds(answering, first);
+    answer_store_figures(answering);
     answer_error_budget(answering, last->estimate);
     say_placement(answering, spec);
     const char *spared = downtime_spared_groups(answering->arena, spec);

@@ -103,4 +103,10 @@ void answer_claim(struct answering *answering, const struct outcome_claim *claim
 /* answer_error_budget.c: the sentences on one figure of the question, which ends with `last`. */
 void answer_error_budget(struct answering *answering, const struct outcome_downtime *last);
 
+/* answer_replica_count.c. The first names the fewest replicas that meet the thresholds. The second
+ * states lost data and long catch-ups, and the third the downtime of unfinished estimates. */
+void answer_fewest_replicas(struct answering *answering);
+void answer_store_figures(struct answering *answering);
+void answer_provisional(struct answering *answering);
+
 #endif

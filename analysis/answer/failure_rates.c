@@ -28,6 +28,15 @@ struct rates {
     uint32_t cell;
 };
 
+static const struct {
+    const char *rate;
+    const char *key;
+} failure_words[SPEC_FAILURE_COUNT] = {
+    [SPEC_FAILURE_PAUSE] = {"it hangs after", "pauses"},
+    [SPEC_FAILURE_PARTITION] = {"it is cut off after", "partitions"},
+    [SPEC_FAILURE_DISK] = {"it loses its disk after", "lost disks"},
+};
+
 static struct interval widened(struct interval range, double value)
 {
     return (struct interval){fmin(range.low, value), fmax(range.high, value)};
@@ -68,9 +77,17 @@ static void add_fleet(struct rates *rates, const struct spec_fleet *fleet)
                                                 : (struct spec_machine){fleet->life, fleet->repair};
         add(rates,
             fleet->is_replaced ? "a machine failure takes a pod away on average after"
-                               : "a machine fails on average after",
+            : fleet->estimator == SPEC_ESTIMATOR_DECOMPOSE
+                ? "a machine loses power on average after"
+                : "a machine fails on average after",
             DURATION, (double)dist_mean(&machine.life) / 1e9, dist_mean(&machine.repair));
     }
+    for (enum spec_failure failure = SPEC_FAILURE_PAUSE; failure < SPEC_FAILURE_COUNT; failure++) {
+        add(rates, failure_words[failure].rate, DURATION,
+            (double)fleet->failures[failure].mttf_ns / 1e9, fleet->failures[failure].mttr_ns);
+    }
+    add(rates, "an operator acts after", DURATION, (double)fleet->episodes.operator_after_ns / 1e9,
+        0);
     for (const struct spec_fleet_groups *kind = fleet->groups; kind->count > 0; kind++) {
         /* Other names, such as "shared", may be no nouns. */
         const bool is_noun = strcmp(kind->name, "rack") == 0 || strcmp(kind->name, "zone") == 0;
@@ -121,6 +138,22 @@ static const char *range_text(struct arena *arena, enum quantity quantity, struc
     return strcmp(low, high) == 0 ? low : arena_printf(arena, "%s to %s", low, high);
 }
 
+static void add_omissions(const struct asked *asked, struct text *text)
+{
+    const char *before = ";";
+    for (enum spec_failure failure = SPEC_FAILURE_PAUSE; failure < SPEC_FAILURE_COUNT; failure++) {
+        bool is_omitted = true;
+        for (uint32_t i = 0; i < asked->cell_count; i++) {
+            const struct run_spec *spec = asked->cells[i].spec;
+            is_omitted &= asked_has_episodes(spec) && spec->fleet.failures[failure].mttf_ns == 0;
+        }
+        if (is_omitted) {
+            text_printf(text, "%s no %s", before, failure_words[failure].key);
+            before = ",";
+        }
+    }
+}
+
 const char *failure_rates_text(const struct asked *asked, struct arena *arena)
 {
     struct rates rates = {.arena = arena};
@@ -141,6 +174,7 @@ const char *failure_rates_text(const struct asked *asked, struct arena *arena)
         }
         text_add(&text, rate->cells < asked->cell_count ? " in some configurations" : "");
     }
+    add_omissions(asked, &text);
     text_add(&text, ".");
     vec_release(&rates.items);
     return text_finish(&text, arena);

@@ -63,7 +63,8 @@ const char *question_statement_name(enum statement_kind kind)
                                         [STATEMENT_FACTOR] = "factor",
                                         [STATEMENT_MAIN_CAUSE] = "main-cause",
                                         [STATEMENT_RECOVERED_AFTER] = "recovered-after",
-                                        [STATEMENT_MITIGATION] = "mitigation"};
+                                        [STATEMENT_MITIGATION] = "mitigation",
+                                        [STATEMENT_FEWEST] = "fewest"};
     ASSERT(kind < ARRAY_COUNT(names));
     return names[kind];
 }

@@ -48,6 +48,7 @@ enum statement_kind {
     STATEMENT_MAIN_CAUSE,
     STATEMENT_RECOVERED_AFTER,
     STATEMENT_MITIGATION, /* `name` ended the overload */
+    STATEMENT_FEWEST,     /* no smaller replica count meets the thresholds */
 };
 
 /* What a sentence of the answer says about a figure. */

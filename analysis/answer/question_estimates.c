@@ -24,7 +24,10 @@ struct deriving {
     uint32_t count;
     bool has_services; /* more than one */
     bool has_partial;  /* the failed requests of some row differ from its downtime */
-    bool has_unseen;  /* some interval is mostly the allowance for outages that no episode showed */
+    bool has_unseen; /* some interval is mostly the allowance for outages that no episode showed */
+    bool has_lost_data;   /* some row has measured it */
+    bool splits_downtime; /* into reads and writes */
+    bool splits_latency;
     struct map roles; /* swept key -> enum role */
 };
 
@@ -62,15 +65,27 @@ static bool varies(const struct deriving *of, const char *key, bool is_per_count
     return does_vary;
 }
 
+/* True for a key such as a write quorum of all replicas. */
+static bool equals_count(const struct deriving *of, const char *key)
+{
+    bool is_equal = true;
+    for (uint32_t i = 0; i < of->count; i++) {
+        const char *value = value_in(&of->answering->outcome->cells[of->rows[i]->cell], key);
+        is_equal &= strcmp(value, arena_printf(of->arena, "%u", of->rows[i]->replicas)) == 0;
+    }
+    return is_equal;
+}
+
 static enum role role_of(struct deriving *of, const struct outcome_downtime *row,
                          const struct outcome_setting *setting)
 {
     const uint64_t id = hash_text(setting->key);
     if (map_find(&of->roles, id) == NULL) {
         const bool is_method = text_glob("availability.estimator=*", setting->set);
-        const bool is_implied = downtime_follows_count(setting->set) &&
-                                strstr(row->variant, setting->set) == NULL &&
-                                !text_glob("*.needed=*", setting->set);
+        const bool is_implied =
+            ((downtime_follows_count(setting->set) && strstr(row->variant, setting->set) == NULL) ||
+             equals_count(of, setting->key)) &&
+            !text_glob("*.needed=*", setting->set);
         map_put(&of->roles, id,
                 is_method                                        ? ROLE_NONE
                 : varies(of, setting->key, true)                 ? ROLE_FREE
@@ -201,6 +216,33 @@ static void add_failed(struct deriving *of, const struct outcome_downtime *row, 
                isnan(row->failed.value) ? "unknown" : downtime_brief(of->arena, row->failed.value));
 }
 
+static void add_store_figures(struct deriving *of, const struct outcome_downtime *row,
+                              uint32_t point)
+{
+    struct arena *arena = of->arena;
+    if (row->extras == NULL) {
+        return;
+    }
+    const double *down = &row->extras[EXTRA_UNAVAILABILITY];
+    const double *latency = &row->extras[EXTRA_LATENCY_S];
+    if (of->splits_downtime) {
+        add_detail(of, point, "of reads",
+                   downtime_brief(arena, downtime_s_per_year(down[EPISODE_READS])));
+        add_detail(of, point, "of writes",
+                   downtime_brief(arena, downtime_s_per_year(down[EPISODE_WRITES])));
+    }
+    if (of->has_lost_data) {
+        add_detail(of, point, "data loss/year", downtime_loss_text(arena, &row->lost_data));
+    }
+    if (of->splits_latency) {
+        add_detail(of, point, "read, write latency",
+                   arena_printf(arena, "%s, %s", downtime_brief(arena, latency[EPISODE_READS]),
+                                downtime_brief(arena, latency[EPISODE_WRITES])));
+    } else if (fmax(latency[0], latency[1]) > 0) {
+        add_detail(of, point, "latency", downtime_brief(arena, fmax(latency[0], latency[1])));
+    }
+}
+
 /* The columns for which the table of a single curve has room. */
 static void add_details(struct deriving *of, const struct outcome_downtime *row, uint32_t point)
 {
@@ -220,6 +262,10 @@ static void add_details(struct deriving *of, const struct outcome_downtime *row,
                : isnan(row->seconds.high) ? "unknown"
                : strcmp(low, high) == 0   ? "within rounding"
                                           : arena_printf(arena, "%s to %s", low, high));
+    if (of->has_lost_data || of->splits_downtime) { /* the sentences have the rest */
+        add_store_figures(of, row, point);
+        return;
+    }
     if (of->has_partial) {
         add_failed(of, row, point);
     } else if (of->has_unseen) {
@@ -258,6 +304,9 @@ struct question *question_of_estimates(struct answering *answering)
         of.rows[i] = &outcome->downtimes[i];
         of.has_services |= strcmp(of.rows[i]->service, of.rows[0]->service) != 0;
         has_loss |= of.rows[i]->is_loss;
+        of.has_lost_data |= of.rows[i]->lost_data.episodes > 0;
+        of.splits_downtime |= downtime_differs_by_access(of.rows[i], EXTRA_UNAVAILABILITY);
+        of.splits_latency |= downtime_differs_by_access(of.rows[i], EXTRA_LATENCY_S);
         of.has_partial |= *of.rows[i]->partial != '\0';
         of.has_unseen |= of.rows[i]->seconds.high > 2 * downtime_sampled(of.rows[i]).high;
     }
@@ -292,10 +341,12 @@ struct question *question_of_estimates(struct answering *answering)
     for (uint32_t i = count; i-- > 0 && question->variant_count == 1 && !has_loss;) {
         add_details(&of, of.rows[i], places[i].position);
     }
-    for (uint32_t i = 0;
-         of.has_partial && question->variant_count > 1 && i < question_point_count(question); i++) {
-        if (question->metrics->figures[i].estimate != NULL) {
-            add_failed(&of, question->metrics->figures[i].estimate, i);
+    for (uint32_t i = 0; question->variant_count > 1 && i < question_point_count(question); i++) {
+        const struct outcome_downtime *row = question->metrics->figures[i].estimate;
+        if (row != NULL && of.has_lost_data) {
+            add_store_figures(&of, row, i);
+        } else if (row != NULL && of.has_partial) {
+            add_failed(&of, row, i);
         }
     }
     question->assumptions = failure_rates_text(answering->asked, arena);

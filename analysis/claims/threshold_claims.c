@@ -6,6 +6,7 @@
 #include "analysis/figures/compare.h"
 #include "analysis/figures/crossing.h"
 #include "analysis/figures/replay_commands.h"
+#include "analysis/fleet/data_loss.h"
 #include "analysis/fleet/decompose_store.h"
 #include "analysis/fleet/objective.h"
 
@@ -39,6 +40,7 @@ static bool load_estimate(struct judging *judging, const struct limit *limit)
         limit->data->episodes =
             outcome_episodes(judging->outcome, limit->cell, &limit->data->estimate);
     }
+    limit->data->fleet = &cell->spec->fleet;
     struct spec_fleet fleet = cell->spec->fleet;
     fleet.objective.is_stated = true; /* the threshold is worth a large model */
     for (uint32_t i = 0; is_asked && i < fleet.service_count; i++) {
@@ -98,11 +100,16 @@ static void name_worst_run(struct judging *judging, const struct limit *limit,
 {
     struct crossing_run worst = {.is_found = false};
     const struct decompose_report *episodes = limit->data->episodes;
-    if (limit->spec->estimate.service != NULL && episodes != NULL &&
-        episodes->worst.label[0] != '\0') {
-        claim->seed = episodes->worst.seed;
+    const struct decompose_stuck *episode = NULL;
+    if (limit->spec->estimate.service != NULL && episodes != NULL) {
+        episode = limit->spec->limit.metric == THRESHOLD_DATA_LOSS
+                      ? data_loss_of(limit->data->fleet, episodes, 0.95).first
+                      : &episodes->worst;
+    }
+    if (episode != NULL && episode->label[0] != '\0') {
+        claim->seed = episode->seed;
         claim->replay =
-            query_replay_episode(judging->query, limit->cell, claim->seed, episodes->worst.label);
+            query_replay_episode(judging->query, limit->cell, claim->seed, episode->label);
         return;
     }
     judging->query->is_fine =

@@ -162,7 +162,8 @@ static void find_free_programs(struct judging *judging, uint32_t cell)
 /* Power losses, those with unsynced data, those that discarded some, a seed, the retest's metric.
  *
  * A power loss without unsynced data tests as much as one that discards it. Random faults need not
- * occur at all, so their luck is only a warning. */
+ * occur at all, so their luck is only a warning. So is that among the many power losses of
+ * episodes. */
 static void take_power(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     const struct results_value *values = row->values;
@@ -186,7 +187,8 @@ static void take_power(struct judging *judging, uint32_t cell, const struct resu
             arena_printf(&judging->outcome->arena, "all unsynced data survived %lld %s by chance",
                          unsynced, unsynced == 1 ? "power loss" : "power losses");
         interference.seed = values[3].text;
-        interference.is_harmless = !is_planned || unsynced < values[0].integer;
+        interference.is_harmless =
+            !is_planned || asked_has_episodes(spec) || unsynced < values[0].integer;
     } else {
         return;
     }

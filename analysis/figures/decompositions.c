@@ -4,6 +4,7 @@
  * fail at random, so their confidence intervals are simultaneous (Bonferroni). */
 #include "analysis/figures/loading.h"
 #include "analysis/fleet/decompose_store.h"
+#include "analysis/fleet/episode.h"
 #include "analysis/fleet/estimate_store.h"
 #include "analysis/outcome/outcome.h"
 
@@ -35,6 +36,16 @@ static void load_part(struct loading *loading, uint32_t cell, double risk)
     loading->outcome->decompositions[loading->outcome->decomposition_count++] = part;
 }
 
+static void load_provisional(struct loading *loading, uint32_t cell)
+{
+    struct query_rows rows = query_select(
+        loading->query, cell,
+        "SELECT value FROM model_value WHERE cell_id=?1 AND model='" EPISODE_PROVISIONAL "'");
+    while (query_next(&rows)) {
+        loading->cells[cell].provisional_s = rows.values[0].real;
+    }
+}
+
 void load_decompositions(struct loading *loading)
 {
     const struct asked *asked = loading->asked;
@@ -43,6 +54,9 @@ void load_decompositions(struct loading *loading)
         &loading->outcome->arena, asked->cell_count, sizeof(struct outcome_decomposition));
     for (uint32_t i = 0; i < asked->cell_count; i++) {
         const struct run_spec *spec = asked->cells[i].spec;
+        if (asked_has_episodes(spec) && loading->outcome->cells[i].runs == 0) {
+            load_provisional(loading, i);
+        }
         comparisons += asked_has_episodes(spec) && spec->fleet.episodes.validate_ns > 0 ? 2 : 0;
     }
     for (uint32_t i = 0; i < asked->cell_count; i++) {

@@ -4,6 +4,7 @@
  * own intervals as a root sum of squares. It treats the estimates as independent. */
 #include "analysis/figures/downtime.h"
 
+#include "analysis/figures/error_budget.h"
 #include "analysis/figures/loading.h"
 #include "analysis/fleet/decompose_store.h"
 #include "analysis/fleet/estimate_store.h"
@@ -18,6 +19,7 @@
 #include <string.h>
 
 #define LOW_SHARE_MIN 1e-3 /* of an estimate; a lower end of its interval is rounded to 0 */
+#define ACCESS_FACTOR 1.5  /* between the figures of reads and writes that are shown apart */
 #define REJOIN_SHARE  0.1  /* of the downtime; from here on there is advice */
 
 /* ---------------------------------------------------------------------------------- texts */
@@ -77,6 +79,18 @@ const char *downtime_gain_interval(struct arena *arena, const struct outcome_dow
     return strcmp(low, high) == 0 ? "" : arena_printf(arena, "%s to %s", low, high);
 }
 
+const char *downtime_loss_text(struct arena *arena, const struct data_loss *loss)
+{
+    if (loss->episodes == 0) {
+        return "not measured";
+    }
+    if (loss->chance == 0) {
+        return loss->is_too_low ? "unknown" : "none seen";
+    }
+    return arena_printf(arena, "%s%s", loss->is_too_low ? "at least " : "",
+                        error_budget_percent(arena, loss->chance));
+}
+
 const char *downtime_availability_text(struct arena *arena, double unavailability)
 {
     const double nines = nines_of(unavailability);
@@ -93,6 +107,16 @@ const char *downtime_availability_text(struct arena *arena, double unavailabilit
 bool downtime_is_lower_bound(const struct outcome_downtime *row)
 {
     return decompose_is_lower_bound(row->sums);
+}
+
+bool downtime_differs_by_access(const struct outcome_downtime *row, enum episode_extra figure)
+{
+    if (row->extras == NULL || row->extras[EXTRA_LATENCY_S + EPISODE_READS] == 0 ||
+        row->extras[EXTRA_LATENCY_S + EPISODE_WRITES] == 0) {
+        return false;
+    }
+    const double *both = &row->extras[figure];
+    return fmax(both[0], both[1]) > ACCESS_FACTOR * fmin(both[0], both[1]);
 }
 
 double downtime_ideal_s(struct spec_fleet fleet, struct spec_service service)
@@ -423,7 +447,10 @@ static void add_row(struct loading *loading, struct vec *rows, struct outcome_do
         row.seconds = downtime_seconds(&row.estimate);
         add_causes(loading, service, &row);
     }
+    row.lost_data =
+        data_loss_of(&loading->asked->cells[row.cell].spec->fleet, report, row.confidence);
     if (report != NULL) {
+        row.extras = report->extras;
         add_precision(loading, report, &row);
     }
     if (sums->method == ESTIMATE_DECOMPOSE) {

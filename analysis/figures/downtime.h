@@ -6,6 +6,7 @@
 #define SQUALL_ANALYSIS_DOWNTIME_H
 
 #include "analysis/fleet/causes.h"
+#include "analysis/fleet/data_loss.h"
 #include "analysis/fleet/precision.h"
 #include "analysis/fleet/savings.h"
 #include "analysis/outcome/outcome.h"
@@ -44,7 +45,9 @@ struct outcome_downtime {
     const struct outcome_downtime *fewer;
     /* Its downtime minus this one's. NaN: one of the two has only a bound. */
     struct outcome_range gain;
-    /* error_budget.c sets the rest. */
+    struct data_loss lost_data;
+    const double *extras;        /* by enum episode_extra; NULL: it has no episodes */
+                                 /* error_budget.c sets the rest. */
     struct outcome_range failed; /* the time that the failed requests amount to; NaN: unknown */
     const char *partial; /* a clause on why that is not the downtime; "": it is about the same */
     double miss_chance;  /* of the objective; NaN: unknown */
@@ -101,5 +104,10 @@ struct outcome_range downtime_seconds(const struct estimate *estimate);
 /* `seconds`, with an interval for the observed variation alone. Outages that no episode has shown
  * would otherwise hide every difference between two campaigns. */
 struct outcome_range downtime_sampled(const struct outcome_downtime *row);
+
+/* "4.5%", "none seen" or "not measured" */
+const char *downtime_loss_text(struct arena *arena, const struct data_loss *loss);
+/* True if reads and writes both occur, and that figure of theirs differs much. */
+bool downtime_differs_by_access(const struct outcome_downtime *row, enum episode_extra figure);
 
 #endif

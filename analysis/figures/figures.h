@@ -72,7 +72,8 @@ struct cell_figures {
     /* In an outage test: */
     bool is_of_job; /* the case found its service completed in every run, and tests nothing */
     /* In an estimate: */
-    int64_t warmup_ns; /* the longer warm-up that the episodes needed; 0: none */
+    double provisional_s; /* downtime per year, stored before the estimate had a run; 0: none */
+    int64_t warmup_ns;    /* the longer warm-up that the episodes needed; 0: none */
 };
 
 struct probe_count {

@@ -10,6 +10,7 @@
  * could be counted there is no interval. Runs that share a boot form one unit (boot_sample.h). */
 #include "analysis/figures/threshold_data.h"
 
+#include "analysis/fleet/data_loss.h"
 #include "analysis/fleet/decompose.h"
 #include "analysis/fleet/estimate_store.h"
 #include "analysis/fleet/fleet_store.h"
@@ -613,12 +614,28 @@ static struct threshold_outcome visibility(const struct threshold *threshold,
     return outcome;
 }
 
+static struct threshold_outcome lost_data(const struct threshold *threshold,
+                                          const struct threshold_data *data)
+{
+    const struct data_loss loss = data_loss_of(data->fleet, data->episodes, two_sided(threshold));
+    struct threshold_outcome outcome = {.observed = loss.chance, .interval = loss.interval};
+    if (loss.is_too_low &&
+        threshold_holds(threshold, loss.chance) != threshold_holds(threshold, loss.interval.high)) {
+        outcome.reason = "single failures may lose writes, and the episodes did not show how "
+                         "often: raise availability.episodes.count";
+    }
+    return outcome;
+}
+
 static struct threshold_outcome estimated(const struct threshold *threshold,
                                           const struct threshold_data *data)
 {
     struct threshold_outcome outcome = nothing();
     if (!data->has_estimate) {
         return outcome;
+    }
+    if (threshold->metric == THRESHOLD_DATA_LOSS) {
+        return lost_data(threshold, data);
     }
     const struct estimate estimate =
         threshold->metric == THRESHOLD_MISSED_OBJECTIVE

@@ -54,6 +54,7 @@ struct threshold_data {
     bool has_estimate;
     struct estimate_sums estimate;           /* of the service that is asked about */
     const struct decompose_report *episodes; /* behind that estimate; NULL: it has none */
+    const struct spec_fleet *fleet;
     double miss_chance;                      /* of its objective, if the threshold is about that */
     double unit;                             /* what it is divided by: 1, or what theory says */
     struct mean difference; /* of the share of time in which it is down, in the cell less that in

@@ -5,6 +5,7 @@
 #include "analysis/fleet/causes.h"
 
 #include "analysis/fleet/estimators.h"
+#include "analysis/fleet/failure_kinds.h"
 #include "analysis/fleet/fleet_tiers.h"
 #include "sim/base/base.h"
 
@@ -219,7 +220,7 @@ struct causes causes_of_episodes(const struct spec_fleet *fleet,
         *sum += part->share;
     }
     struct spec_service service = fleet->services[0];
-    struct spec_fleet ideal = *fleet;
+    struct spec_fleet ideal = failure_kinds_merge(fleet);
     service.failover_ns = 0;
     ideal.services = &service;
     struct causes causes = causes_of_model(&ideal, 0, NAN);

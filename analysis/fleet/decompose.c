@@ -14,6 +14,7 @@
 #include "analysis/fleet/decompose.h"
 
 #include "analysis/fleet/estimators.h"
+#include "analysis/fleet/failure_kinds.h"
 #include "analysis/fleet/fleet_chain.h"
 #include "analysis/fleet/fleet_product.h"
 #include "analysis/fleet/fleet_tiers.h"
@@ -34,10 +35,11 @@
 #define WALK_EVENTS   200000
 #define ALIKE         1e-12 /* a variance so small beside the mean square is one of rounding */
 
-static const char *const kind_names[] = {"leader-lost", "follower-lost", "machine-lost",
-                                         "group-lost",  "quorum-lost",   "shock",
-                                         "quorum-back", "machine-back",  "rollout",
-                                         "drain"};
+static const char *const kind_names[] = {
+    "leader-lost", "follower-lost", "machine-lost", "group-lost", "quorum-lost", "shock",
+    "quorum-back", "machine-back",  "rollout",      "drain",      "shard-back"};
+static const char *const failure_suffixes[SPEC_FAILURE_COUNT] = {"", "/pause", "/partition",
+                                                                 "/disk"};
 static_assert(ARRAY_COUNT(kind_names) == DECOMPOSE_KIND_COUNT, "a name for each kind");
 
 /* -------------------------------------------------------------------------------------- classes */
@@ -50,8 +52,8 @@ const char *decompose_kind_name(enum decompose_kind kind)
 
 void decompose_class_name(const struct decompose_class *class_, char name[DECOMPOSE_NAME_SIZE])
 {
-    snprintf(name, DECOMPOSE_NAME_SIZE, "%s:%u-%u", decompose_kind_name(class_->kind),
-             (unsigned)class_->before, (unsigned)class_->after);
+    snprintf(name, DECOMPOSE_NAME_SIZE, "%s:%u-%u%s", decompose_kind_name(class_->kind),
+             (unsigned)class_->before, (unsigned)class_->after, failure_suffixes[class_->failure]);
     if (class_->group > 0) {
         const size_t length = strlen(name);
         snprintf(name + length, DECOMPOSE_NAME_SIZE - length, "@%u", (unsigned)class_->group + 1);
@@ -79,8 +81,13 @@ bool decompose_class_parse(const char *name, struct decompose_class *class_)
             position == 0) {
             return false;
         }
-        *class_ =
-            (struct decompose_class){(enum decompose_kind)kind, before, after, 0, 0, position - 1};
+        *class_ = (struct decompose_class){(enum decompose_kind)kind, before, after,
+                                           .group = position - 1};
+        for (enum spec_failure failure = SPEC_FAILURE_PAUSE; failure < SPEC_FAILURE_COUNT;
+             failure++) {
+            class_->failure =
+                strstr(name, failure_suffixes[failure]) != NULL ? failure : class_->failure;
+        }
         decompose_class_name(class_, again);
         return strcmp(again, name) == 0 && before <= FLEET_MACHINES && after <= FLEET_MACHINES &&
                (before == after) == decompose_is_planned(class_->kind) &&
@@ -93,7 +100,7 @@ bool decompose_was_up(const struct decompose_class *class_, uint32_t needed)
 {
     return class_->kind == DECOMPOSE_SHOCK && class_->after > 0
                ? class_->before >= needed
-               : class_->kind != DECOMPOSE_QUORUM_BACK;
+               : class_->kind != DECOMPOSE_QUORUM_BACK && class_->kind != DECOMPOSE_SHARD_BACK;
 }
 
 bool decompose_is_up(const struct decompose_class *class_, uint32_t needed)
@@ -111,7 +118,8 @@ uint32_t decompose_round_size(const struct decompose_class *class_)
 {
     const bool is_single =
         class_->before + 1 == class_->after || class_->after + 1 == class_->before;
-    const bool has_choice = class_->kind != DECOMPOSE_LEADER_LOST &&
+    const bool has_choice = class_->kind != DECOMPOSE_SHARD_BACK &&
+                            class_->kind != DECOMPOSE_LEADER_LOST &&
                             class_->kind != DECOMPOSE_GROUP_LOST && class_->kind != DECOMPOSE_SHOCK;
     return is_single && has_choice ? most_up(class_) : 1;
 }
@@ -119,7 +127,8 @@ uint32_t decompose_round_size(const struct decompose_class *class_)
 static bool is_same(const struct decompose_class *left, const struct decompose_class *right)
 {
     return left->kind == right->kind && left->before == right->before &&
-           left->after == right->after && left->group == right->group;
+           left->after == right->after && left->group == right->group &&
+           left->failure == right->failure;
 }
 
 static bool is_before(const struct decompose_class *left, const struct decompose_class *right)
@@ -129,6 +138,9 @@ static bool is_before(const struct decompose_class *left, const struct decompose
     }
     if (left->group != right->group) {
         return left->group < right->group;
+    }
+    if (left->failure != right->failure) {
+        return left->failure < right->failure;
     }
     return left->before != right->before ? left->before > right->before
                                          : left->after > right->after;
@@ -140,6 +152,8 @@ struct collector {
     bool is_full;
     uint32_t group;  /* whose transitions are being added */
     uint32_t needed; /* of that group */
+    enum spec_failure failure;
+    const struct spec_fleet *stated;
 };
 
 /* So often a transition of this class more. */
@@ -147,7 +161,8 @@ static void add_rate(struct collector *collector, enum decompose_kind kind, uint
                      uint32_t after, double rate)
 {
     struct decompose_fleet *fleet = collector->fleet;
-    const struct decompose_class wanted = {kind, before, after, rate, 0, collector->group};
+    const struct decompose_class wanted = {
+        kind, before, after, rate, 0, collector->group, collector->failure};
     uint32_t at = 0;
     if (rate <= 0) {
         return;
@@ -169,10 +184,14 @@ static void add_rate(struct collector *collector, enum decompose_kind kind, uint
     fleet->class_count++;
 }
 
-/* One kind of move of the fleet, as the code sees it. */
-static void on_move(void *context, uint32_t before, uint32_t after, int move, double rate)
+/* One kind of move of the fleet, as the code sees it. Returns from harmless sets of machines are
+ * negligible beside fatal sets of the same size. */
+static void add_move(struct collector *collector, uint32_t before, uint32_t after, int move,
+                     double rate)
 {
-    struct collector *collector = context;
+    const struct spec_layout layout =
+        collector->group == 0 ? collector->stated->layout : (struct spec_layout){0};
+    const uint32_t machines = collector->stated->machines;
     const uint32_t needed = collector->needed;
     const bool was_up = before >= needed;
     const bool is_up = after >= needed;
@@ -182,7 +201,11 @@ static void on_move(void *context, uint32_t before, uint32_t after, int move, do
     if (was_up && !is_up) {
         collector->fleet->outages_per_h += rate;
     }
-    if (after > before) {
+    if (after == before + 1 && was_up && layout.fatal_size > 0 &&
+        before + layout.fatal_size == machines) {
+        add_rate(collector, DECOMPOSE_SHARD_BACK, before, after,
+                 rate * layout.fatal_sets / layout.tried_sets);
+    } else if (after > before) {
         add_rate(collector, was_up ? DECOMPOSE_MACHINE_BACK : DECOMPOSE_QUORUM_BACK, before, after,
                  rate);
     } else if (move == FLEET_MOVE_SHOCK || move == FLEET_MOVE_SHOCK_LEADER) {
@@ -191,12 +214,36 @@ static void on_move(void *context, uint32_t before, uint32_t after, int move, do
         add_rate(collector, DECOMPOSE_QUORUM_LOST, before, after, rate);
     } else if (move == FLEET_MOVE_GROUP || move == FLEET_MOVE_GROUP_LEADER) {
         add_rate(collector, DECOMPOSE_GROUP_LOST, before, after, rate);
-    } else if (!collector->has_leader) {
+    } else if (!collector->has_leader || (layout.leaders > 0 && before < machines)) {
         add_rate(collector, DECOMPOSE_MACHINE_LOST, before, after, rate);
     } else {
-        add_rate(collector, DECOMPOSE_LEADER_LOST, before, after, rate / before);
-        add_rate(collector, DECOMPOSE_FOLLOWER_LOST, before, after, rate / before * (before - 1));
+        const uint32_t leaders = layout.leaders > 0 ? layout.leaders : 1;
+        add_rate(collector, DECOMPOSE_LEADER_LOST, before, after, rate / before * leaders);
+        add_rate(collector, DECOMPOSE_FOLLOWER_LOST, before, after,
+                 rate / before * (before - leaders));
     }
+}
+
+/* Only the first failure and its repair have classes for all kinds of failure. A later one counts
+ * as a power loss, unless it loses a disk. */
+static void on_move(void *context, uint32_t before, uint32_t after, int move, double rate)
+{
+    struct collector *collector = context;
+    const uint32_t machines = collector->stated->machines;
+    const bool fails = move <= FLEET_MOVE_MACHINE_LEADER && after + 1 == before;
+    const bool is_first = fails ? before == machines : before + 1 == machines && after == machines;
+    double rest = rate;
+    for (collector->failure = SPEC_FAILURE_PAUSE; collector->failure < SPEC_FAILURE_COUNT;
+         collector->failure++) {
+        if (collector->group == 0 && collector->stated->failures[collector->failure].mttf_ns > 0 &&
+            (is_first || (fails && collector->failure == SPEC_FAILURE_DISK))) {
+            const double own = rate * failure_kinds_share(collector->stated, collector->failure);
+            add_move(collector, before, after, move, own);
+            rest -= own;
+        }
+    }
+    collector->failure = SPEC_FAILURE_POWER;
+    add_move(collector, before, after, move, rest);
 }
 
 /* ------------------------------------------------------------------------- the fleet by itself */
@@ -355,7 +402,8 @@ bool decompose_fleet(const struct spec_fleet *spec, uint32_t service, bool has_l
                      uint64_t seed, struct decompose_fleet *out, struct err *err)
 {
     ASSERT(service < spec->service_count);
-    struct collector collector = {out, has_leader, false, 0, spec->services[service].needed};
+    struct collector collector = {
+        out, has_leader, false, 0, spec->services[service].needed, .stated = spec};
     struct fleet_model model;
     *out = (struct decompose_fleet){.machines = spec->machines,
                                     .needed = spec->services[service].needed};
@@ -365,15 +413,15 @@ bool decompose_fleet(const struct spec_fleet *spec, uint32_t service, bool has_l
             "'correlation' is a static model without transitions: use the estimator exact");
     }
     struct spec_service still = spec->services[service];
-    struct spec_fleet bare = *spec;
+    struct spec_fleet bare = failure_kinds_merge(spec);
     still.failover_ns = 0; /* the code is asked instead */
     bare.services = &still;
     bare.service_count = 1;
     if (spec->each != NULL) {
         out->down = fleet_product_moves(&bare, out->needed, on_move, &collector).unavailability;
     } else if (is_independent(spec)) {
-        const double life = (double)dist_mean(&spec->life);
-        const double repair = (double)dist_mean(&spec->repair);
+        const double life = (double)dist_mean(&bare.life);
+        const double repair = (double)dist_mean(&bare.repair);
         independent(spec->machines, life, repair, 1, &collector);
         out->down = fleet_binomial(spec->machines, out->needed, 1 - life / (life + repair));
     } else if (estimate_has_chain(spec)) {
@@ -408,6 +456,7 @@ static void add_fleet(struct collector *collector, const struct decompose_fleet 
     for (uint32_t i = 0; i < one->class_count; i++) {
         const struct decompose_class *class_ = &one->classes[i];
         collector->group = class_->group;
+        collector->failure = class_->failure;
         add_rate(collector, class_->kind, class_->before, class_->after, class_->rate * weight);
         for (uint32_t k = 0; k < out->class_count; k++) {
             struct decompose_class *own = &out->classes[k];

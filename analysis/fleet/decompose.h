@@ -43,6 +43,7 @@ enum decompose_kind {
     DECOMPOSE_MACHINE_BACK, /* one or, with its group, several; the quorum was there */
     DECOMPOSE_ROLLOUT,      /* of a Kubernetes workload, all of whose machines are up */
     DECOMPOSE_DRAIN,        /* of all those machines, one after the other */
+    DECOMPOSE_SHARD_BACK, /* one of a set of machines whose loss is an outage despite the quorum */
     DECOMPOSE_KIND_COUNT
 };
 
@@ -61,6 +62,7 @@ struct decompose_class {
     double rate;       /* per hour, over all time */
     double rate_error; /* standard error of it; 0: exact */
     uint32_t group;    /* index of the system's group whose nodes are counted */
+    enum spec_failure failure; /* of the machine that fails or returns */
 };
 
 /* The fleet by itself. */
@@ -91,7 +93,8 @@ bool decompose_fleet_mean(const struct spec_fleet *fleet, uint32_t service, bool
 /* The same fleet with the rates at which the decomposition is checked. */
 struct spec_fleet decompose_accelerated(const struct spec_fleet *fleet);
 
-/* "leader-lost:5-4" in the first group, "quorum-lost:1-0@2" in the second. */
+/* "leader-lost:5-4" in the first group, "quorum-lost:1-0@2" in the second, and
+ * "leader-lost:5-4/pause" for another failure than a power loss. */
 void decompose_class_name(const struct decompose_class *class_, char name[DECOMPOSE_NAME_SIZE]);
 /* False: it is none. The rate is 0. */
 bool decompose_class_parse(const char *name, struct decompose_class *class_);

@@ -81,7 +81,15 @@ static void name_episode(const struct results_value *values, struct decompose_st
     finding->seed = strtoull(values[8].text, NULL, 16);
 }
 
-enum { AT_FAILED = 10, AT_SHARE, AT_STEADY, AT_STEADY_ERROR, AT_OVERLOADED, AT_FAILED_ERROR };
+enum {
+    AT_FAILED = 10,
+    AT_SHARE,
+    AT_STEADY,
+    AT_STEADY_ERROR,
+    AT_OVERLOADED,
+    AT_FAILED_ERROR,
+    AT_LOST
+};
 
 /* Notes what the state after the episode costs, and returns the episode's whole cost in hours. */
 static double take_cost(struct loader *loader, ptrdiff_t index, const struct results_value *values,
@@ -97,6 +105,10 @@ static double take_cost(struct loader *loader, ptrdiff_t index, const struct res
     loader->has_other_costs |= has_other || has_share || values[AT_STEADY].type != RESULTS_NULL;
     loader->lacks_shares |= is_lasting && !has_share;
     state->is_overloaded |= values[AT_OVERLOADED].type != RESULTS_NULL;
+    state->read_back += values[AT_LOST].type != RESULTS_NULL;
+    if (values[AT_LOST].type != RESULTS_NULL && values[AT_LOST].real > 0 && state->lost++ == 0) {
+        name_episode(values, &state->first_loss);
+    }
     vec_append(&loader->flags[index], &lasts);
     if (loader->counts_requests && values[AT_FAILED_ERROR].type != RESULTS_NULL) {
         loader->classes[index].share_errors_h += values[AT_FAILED_ERROR].real / 3.6e12;
@@ -218,7 +230,8 @@ static bool load_episodes(struct results *results, int64_t cell_id, const struct
         "steady_down_ns, seed, e.recovery_ns" METRIC_NAMED EPISODE_METRIC_FAILED
         "'||e.ord)" METRIC_NAMED EPISODE_METRIC_SHARE "'||e.ord)" METRIC_NAMED EPISODE_METRIC_STEADY
         "')" METRIC_NAMED EPISODE_METRIC_STEADY_ERROR "')" METRIC_NAMED EPISODE_METRIC_OVERLOADED
-        "'||e.class)" METRIC_NAMED EPISODE_METRIC_FAILED_ERROR "'||e.ord) "
+        "'||e.class)" METRIC_NAMED EPISODE_METRIC_FAILED_ERROR
+        "'||e.ord)" METRIC_NAMED EPISODE_METRIC_LOST "'||e.ord) "
         "FROM episode e JOIN run USING(run_id) WHERE "
         "cell_id=CAST(?1 AS INTEGER) ORDER BY seed, ord",
         cell_id, on_row, loader, err);
@@ -291,7 +304,8 @@ static bool load_costs(struct results *results, int64_t cell_id, const struct ru
                        struct arena *arena, struct loader *loader, struct err *err)
 {
     struct decompose_report *report = loader->report;
-    if (!load_episodes(results, cell_id, spec, arena, loader, err)) {
+    if (!load_episodes(results, cell_id, spec, arena, loader, err) ||
+        !episode_extras_load(results, cell_id, report->extras, err)) {
         return false;
     }
     decompose_combine(&report->fleet, report->sums, &report->steady,
@@ -315,7 +329,8 @@ bool decompose_load(struct results *results, int64_t cell_id, const struct run_s
         has_table == 0 ||
         !results_query_id(
             results,
-            "SELECT count(*) FILTER (WHERE class LIKE 'machine-lost:%' AND class NOT LIKE '%@%'), "
+            "SELECT count(*) FILTER (WHERE class LIKE 'machine-lost:%' AND class NOT LIKE '%@%')>0 "
+            "AND NOT max(class LIKE 'leader-lost:%'), "
             "count(*) FROM "
             "episode JOIN run USING(run_id) WHERE cell_id=CAST(?1 AS INTEGER)",
             cell_id, look_for_leader, &loader, err) ||

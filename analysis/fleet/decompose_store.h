@@ -6,6 +6,7 @@
 #define SQUALL_ANALYSIS_DECOMPOSE_STORE_H
 
 #include "analysis/fleet/decompose.h"
+#include "analysis/fleet/episode_extras.h"
 #include "analysis/fleet/stratified.h"
 #include "analysis/results/results.h"
 #include "sim/base/arena.h"
@@ -34,6 +35,9 @@ struct decompose_state {
     double cost_h;          /* ... and of the costs that last until the repair */
     const bool *is_lasting; /* for each sample of the stratum: it is such a cost */
     bool is_overloaded;     /* a lighter load was served */
+    uint64_t read_back;     /* episodes whose writes were read back, ... */
+    uint64_t lost;          /* ... and those that lost one */
+    struct decompose_stuck first_loss;
 };
 
 /* Its costs are downtime, or in `requests` the time that the failed requests amount to. */
@@ -58,6 +62,7 @@ struct decompose_report {
     double overload_share;            /* the part of that in which capacity is lacking */
     uint64_t idle; /* episodes that had nobody to strike */
     bool has_leader;
+    double extras[EXTRA_COUNT];
 };
 
 /* False with ERR_NONE in `err`, which must be so at the call: the cell has no episodes. The samples

@@ -8,8 +8,8 @@
  * so many members are up as the class says. A single machine that fails or returns is drawn without
  * replacement, so that a round of episodes covers all machines.
  *
- * Not here: how long a machine was down before it is back. In the fleet it is an hour, here it is
- * `settle`, so what it has missed is less. */
+ * Several failures go through all sets of machines, because only a few sets may hold a whole shard.
+ * The episodes of such a round share the seed of their world, and thus the roles of their nodes. */
 #include "analysis/fleet/episode.h"
 
 #include "sim/base/base.h"
@@ -26,7 +26,12 @@
 
 #include <string.h>
 
-#define FAULTS          3
+/* A cheap system is watched for its whole window. These events take about 0.2 and 1 CPU seconds. */
+#define EVENTS_MIN       10000
+#define EVENTS_MIN_FIRST 50000 /* of the first episode of a frequent class */
+/* Before the first failure, so that it does not meet the first boot or an empty store. */
+#define RUNNING_NS_MIN   (2 * NS_PER_S)
+#define FAULTS           4
 #define PATIENCE_MAX_NS (60 * NS_PER_S)
 
 /* ------------------------------------------------------------------------------------- the plan */
@@ -36,11 +41,17 @@ int64_t episode_grace_ns(const struct run_spec *spec)
     return spec_has_pods(spec) ? SPEC_MACHINE_GRACE_NS : 0;
 }
 
+int64_t episode_operator_ns(const struct spec_episodes *asked)
+{
+    return min_i64(asked->operator_after_ns, asked->wait_ns / 2);
+}
+
 int64_t episode_window_ns(const struct run_spec *spec, const struct decompose_class *class_)
 {
     const bool is_failover = class_->after < class_->before &&
                              (class_->after > 0 || decompose_is_up(class_, 1));
-    return spec->fleet.episodes.window_ns + (is_failover ? episode_grace_ns(spec) : 0);
+    return spec->fleet.episodes.window_ns + episode_operator_ns(&spec->fleet.episodes) +
+           (is_failover ? episode_grace_ns(spec) : 0);
 }
 
 static uint64_t bit(uint32_t machine)
@@ -65,10 +76,30 @@ static uint64_t choose(struct rng *rng, uint64_t mask, uint32_t count)
     return chosen;
 }
 
-/* A group that can lose, or give back, so many machines while so many others are down. */
-static uint64_t choose_group(const struct spec_fleet *fleet, struct rng *rng, uint32_t moving,
-                             uint32_t others)
+/* The member of `mask` whose turn it is. Each round has its own random order. */
+static uint64_t take_turn(uint64_t class_key, uint32_t number, uint64_t mask)
 {
+    const uint32_t size = (uint32_t)__builtin_popcountll(mask);
+    struct rng order = rng_keyed(hash_mix(class_key, number / size), 0, 0, hash_text("order"));
+    uint64_t one = 0;
+    for (uint32_t turn = 0; turn <= number % size; turn++) {
+        mask &= ~one;
+        one = choose(&order, mask, 1);
+    }
+    return one;
+}
+
+static uint32_t moving_of(const struct decompose_class *class_)
+{
+    return class_->before > class_->after ? class_->before - class_->after
+                                          : class_->after - class_->before;
+}
+
+/* A group that can lose, or give back, so many machines while so many others are down. */
+static uint64_t choose_group(const struct spec_fleet *fleet, const struct episode *episode,
+                             uint64_t class_key, uint32_t others)
+{
+    const uint32_t moving = moving_of(&episode->class_);
     uint64_t groups = 0;
     for (uint32_t g = 0; g < fleet_group_count(fleet); g++) {
         const uint32_t size = (uint32_t)__builtin_popcountll(fleet_group_members(fleet, g));
@@ -77,14 +108,10 @@ static uint64_t choose_group(const struct spec_fleet *fleet, struct rng *rng, ui
     if (groups == 0) {
         return 0;
     }
-    return fleet_group_members(fleet, (uint32_t)__builtin_ctzll(choose(rng, groups, 1)));
+    return fleet_group_members(
+        fleet, (uint32_t)__builtin_ctzll(take_turn(class_key, episode->number, groups)));
 }
 
-static uint32_t moving_of(const struct decompose_class *class_)
-{
-    return class_->before > class_->after ? class_->before - class_->after
-                                          : class_->after - class_->before;
-}
 
 /* Does it take a whole group? One machine more or less is taken as a machine. A shock does where
  * groups have shocks of their own; one of all machines is too large for a group. */
@@ -111,6 +138,21 @@ bool episode_is_single_loss(const struct spec_fleet *fleet, const struct decompo
            class_->after + 1 == class_->before && class_->after > 0;
 }
 
+struct machine_sets episode_sets_of(const struct spec_fleet *fleet,
+                                    const struct decompose_class *class_)
+{
+    const uint32_t machines = episode_machines_of(fleet, class_);
+    return (struct machine_sets){machines,
+                                 machines - (uint32_t)min_i64(class_->before, class_->after)};
+}
+
+bool episode_tries_sets(const struct spec_fleet *fleet, const struct decompose_class *class_)
+{
+    return moving_of(class_) == 1 && episode_sets_of(fleet, class_).size > 1 &&
+           (class_->kind == DECOMPOSE_MACHINE_LOST || class_->kind == DECOMPOSE_QUORUM_LOST ||
+            class_->kind == DECOMPOSE_SHARD_BACK);
+}
+
 bool episode_is_possible(const struct run_spec *spec, const struct decompose_class *class_)
 {
     const uint32_t machines = episode_machines_of(&spec->fleet, class_);
@@ -119,22 +161,13 @@ bool episode_is_possible(const struct run_spec *spec, const struct decompose_cla
                                                                    : spec->fleet.drain_every_ns;
         return every_ns > 0 && class_->group == 0 && class_->before == machines;
     }
+    if (class_->kind == DECOMPOSE_SHARD_BACK && !episode_tries_sets(&spec->fleet, class_)) {
+        return false;
+    }
     return class_->before <= machines && class_->after <= machines &&
            class_->before != class_->after;
 }
 
-/* The member of `mask` whose turn it is. Each round has its own random order. */
-static uint64_t take_turn(uint64_t class_key, uint32_t number, uint64_t mask)
-{
-    const uint32_t size = (uint32_t)__builtin_popcountll(mask);
-    struct rng order = rng_keyed(hash_mix(class_key, number / size), 0, 0, hash_text("order"));
-    uint64_t one = 0;
-    for (uint32_t turn = 0; turn <= number % size; turn++) {
-        mask &= ~one;
-        one = choose(&order, mask, 1);
-    }
-    return one;
-}
 
 uint64_t episode_key(const struct episode_id *id)
 {
@@ -142,6 +175,9 @@ uint64_t episode_key(const struct episode_id *id)
     decompose_class_name(&id->class_, name);
     const uint64_t key =
         hash_mix(hash_mix(hash_mix(id->seed, id->stage), hash_text(name)), id->number);
+    if (id->is_aimed || id->follows_return) {
+        return hash_mix(key, hash_text(id->is_aimed ? "aimed" : "return"));
+    }
     return id->longer_ns > 0 ? hash_mix(key, (uint64_t)id->longer_ns) : key;
 }
 
@@ -159,6 +195,81 @@ static bool is_long(const struct run_spec *spec, const struct decompose_class *c
            (class_->after > 0 || class_->group > 0) && number < count;
 }
 
+static uint64_t root_of(enum episode_stage stage, uint64_t seed)
+{
+    return hash_mix(stage == EPISODE_PILOT ? 0 : seed,
+                    hash_text(stage == EPISODE_PILOT ? "pilot" : "episode"));
+}
+
+static void draw_machines(const struct spec_fleet *fleet, uint64_t class_key,
+                          struct episode *episode)
+{
+    const struct decompose_class *class_ = &episode->class_;
+    struct rng who = rng_keyed(episode->seed, 0, 0, hash_text("who"));
+    const uint32_t machines = episode_machines_of(fleet, class_);
+    const uint64_t all = machines == 64 ? UINT64_MAX : bit(machines) - 1;
+    const uint32_t moving = moving_of(class_);
+    const uint32_t others =
+        episode_sets_of(fleet, class_).size - moving; /* down before and after */
+    const uint64_t group =
+        is_about_group(fleet, class_) ? choose_group(fleet, episode, class_key, others) : 0;
+    const uint64_t chosen = group != 0 ? choose(&who, group, moving) : 0;
+    /* Whoever of the group is not moving is down; the rest of the others are anybody. */
+    episode->down = group & ~chosen;
+    episode->down |= choose(&who, all & ~group & ~episode->down,
+                            others - (uint32_t)__builtin_popcountll(episode->down));
+    const uint64_t rest = group != 0 ? chosen : all & ~episode->down;
+    const uint64_t turn =
+        decompose_round_size(class_) > 1 ? take_turn(class_key, episode->number, rest) : 0;
+    if (class_->after < class_->before) {
+        episode->preferred = turn;
+        episode->lost = rest;
+        episode->lost_count = moving;
+        return;
+    }
+    episode->back = turn != 0 ? turn : choose(&who, rest, moving);
+    if (class_->kind == DECOMPOSE_QUORUM_BACK && moving == 1 && others == 1) {
+        episode->back = take_turn(class_key, episode->number / 2, all);
+        episode->down = choose(&who, all & ~episode->back, 1);
+        episode->later =
+            episode->number % 2 == 0 ? episode->down : episode->back; /* else it is outdated */
+    }
+}
+
+/* In each further round, another machine of a set fails last. */
+static void take_set(const struct spec_fleet *fleet, uint64_t root, struct episode *episode)
+{
+    const struct machine_sets sets = episode_sets_of(fleet, &episode->class_);
+    const bool returns = episode->class_.kind == DECOMPOSE_SHARD_BACK;
+    const uint32_t number = episode->number / (returns ? sets.size : 1);
+    const uint32_t round = (uint32_t)(number / machine_sets_count(sets));
+    episode->seed = hash_mix(hash_mix(root, sets.size), round);
+    const uint64_t set =
+        machine_sets_at(sets, rng_keyed(episode->seed, 0, 0, hash_text("sets")), number);
+    const uint64_t last = take_turn(hash_mix(root, set), round, set);
+    if (returns) {
+        episode->back = take_turn(root, episode->number, set);
+        episode->later = last;
+    } else {
+        episode->lost = last;
+        episode->lost_count = 1;
+        episode->later = sets.size > 2 ? take_turn(root, number, set & ~last) : 0;
+    }
+    episode->down = set & ~(episode->back | episode->lost);
+}
+
+/* The first round of a frequent class takes the usual window, because an effect may come late. */
+static void allow_early_end(const struct run_spec *spec, struct episode *episode)
+{
+    const struct decompose_class *class_ = &episode->class_;
+    const bool is_thorough = episode->down == 0 && episode->number < decompose_round_size(class_);
+    if (spec->fleet.episodes.is_window_automatic && spec_has_programs(spec)) {
+        episode->window_ns_min =
+            is_thorough || spec_has_pods(spec) ? episode_window_ns(spec, class_) : 1;
+        episode->events_min = is_thorough && episode->number == 0 ? EVENTS_MIN_FIRST : EVENTS_MIN;
+    }
+}
+
 void episode_plan(const struct run_spec *spec, enum episode_stage stage, uint64_t seed,
                   const struct decompose_class *class_, uint32_t number, struct episode *episode)
 {
@@ -166,20 +277,9 @@ void episode_plan(const struct run_spec *spec, enum episode_stage stage, uint64_
     char name[DECOMPOSE_NAME_SIZE];
     ASSERT(episode_is_possible(spec, class_));
     decompose_class_name(class_, name);
-    const uint64_t root = hash_mix(stage == EPISODE_PILOT ? 0 : seed,
-                                   hash_text(stage == EPISODE_PILOT ? "pilot" : "episode"));
-    const uint64_t class_key = hash_mix(root, hash_text(name));
+    const uint64_t class_key = hash_mix(root_of(stage, seed), hash_text(name));
     const uint64_t key = hash_mix(class_key, number);
     struct rng when = rng_keyed(key, 0, 0, hash_text("when"));
-    struct rng who = rng_keyed(key, 0, 0, hash_text("who"));
-    const uint32_t machines = episode_machines_of(fleet, class_);
-    const uint64_t all = machines == 64 ? UINT64_MAX : bit(machines) - 1;
-    const uint32_t moving = moving_of(class_);
-    const uint32_t more = class_->before > class_->after ? class_->before : class_->after;
-    const uint32_t others = machines - more; /* down before and after */
-    const uint64_t group =
-        is_about_group(fleet, class_) ? choose_group(fleet, &who, moving, others) : 0;
-    const uint64_t chosen = group != 0 ? choose(&who, group, moving) : 0;
     *episode = (struct episode){.class_ = *class_, .number = number, .seed = key};
     episode->window_ns = max_i64(episode_window_ns(spec, class_),
                                  is_long(spec, class_, number) ? fleet->episodes.wait_ns : 0);
@@ -189,20 +289,26 @@ void episode_plan(const struct run_spec *spec, enum episode_stage stage, uint64_
     if (decompose_is_planned(class_->kind)) {
         return;
     }
-    episode->at_ns += class_->before < machines ? episode_grace_ns(spec) : 0;
-    /* Whoever of the group is not moving is down; the rest of the others are anybody. */
-    episode->down = group & ~chosen;
-    episode->down |= choose(&who, all & ~group & ~episode->down,
-                            others - (uint32_t)__builtin_popcountll(episode->down));
-    const uint64_t rest = group != 0 ? chosen : all & ~episode->down;
-    const uint64_t turn = decompose_round_size(class_) > 1 ? take_turn(class_key, number, rest) : 0;
-    if (class_->after > class_->before) {
-        episode->back = turn != 0 ? turn : choose(&who, rest, moving);
+    if (episode_tries_sets(fleet, class_)) {
+        take_set(fleet,
+                 class_->kind == DECOMPOSE_SHARD_BACK ? root_of(EPISODE_MAIN, 1)
+                                                      : root_of(stage, seed),
+                 episode);
     } else {
-        episode->preferred = turn;
-        episode->lost = rest;
-        episode->lost_count = moving;
+        draw_machines(fleet, class_key, episode);
     }
+    const int64_t operator_ns = episode_operator_ns(&fleet->episodes);
+    const int64_t failover_ns = episode_grace_ns(spec) + operator_ns;
+    const bool is_stateless =
+        pinning_replacement_ns(spec, &spec->groups[class_->group]) != INT64_MAX;
+    episode->gap_ns =
+        episode->later != 0 && !is_stateless ? fleet->episodes.settle_ns + failover_ns : 0;
+    episode->at_ns += episode->gap_ns + ((episode->down | episode->back) != 0 ? failover_ns : 0);
+    if ((episode->down | episode->back) != 0 && spec_has_programs(spec)) {
+        episode->delay_ns = max_i64(RUNNING_NS_MIN - spec->warmup_ns, 0);
+        episode->at_ns += episode->delay_ns;
+    }
+    allow_early_end(spec, episode);
 }
 
 /* ------------------------------------------------------------------------------------ the spec */
@@ -282,9 +388,10 @@ bool episode_needs_readiness(const struct run_spec *spec, const struct spec_chec
 bool episode_evaluates(const struct run_spec *spec, const struct spec_check *check)
 {
     static const char *const excluded[] = {"leader-stays", "members-caught-up", "stays-writable"};
-    bool evaluates = check->word == SPEC_ALWAYS &&
-                     (check->command == NULL || check->command->is_at_end) &&
-                     !episode_needs_readiness(spec, check);
+    bool evaluates =
+        check->word == SPEC_ALWAYS && (check->command == NULL || check->command->is_at_end) &&
+        !episode_needs_readiness(spec, check) &&
+        !(spec->fleet.episodes.tolerates_loss && strcmp(check->name, "no-lost-acked-write") == 0);
     for (uint32_t i = 0; i < ARRAY_COUNT(excluded); i++) {
         evaluates = evaluates && strcmp(check->name, excluded[i]) != 0;
     }
@@ -387,24 +494,37 @@ bool episode_checks_return(const struct run_spec *spec, const struct episode *ep
                max_i64(decompose_round_size(&episode->class_), VERDICT_EPISODE_PROBES);
 }
 
-void episode_derive(const struct run_spec *spec, const struct episode *episode, struct arena *arena,
-                    struct run_spec *derived)
+/* Applies to the fault that was added last. */
+static void set_failure(struct run_spec *derived, enum spec_failure failure)
+{
+    static const enum spec_fault_action actions[SPEC_FAILURE_COUNT] = {
+        SPEC_ACTION_POWER_LOSS, SPEC_ACTION_PAUSE, SPEC_ACTION_PARTITION, SPEC_ACTION_WIPE};
+    struct spec_fault *fault = &derived->faults[derived->fault_count - 1];
+    fault->action = actions[failure];
+    if (failure == SPEC_FAILURE_PARTITION) {
+        fault->kind = SPEC_NETWORK_CHAOS;
+        fault->targets_clients = true;
+        fault->target = (struct spec_selector){.nodes = node_set_all(), .role = SQ_ROLE_NONE};
+    }
+}
+
+static void add_faults(const struct run_spec *spec, const struct episode *episode,
+                       struct run_spec *derived)
 {
     const struct spec_group *group = &spec->groups[episode->class_.group];
-    episode_derive_base(spec, episode_end_ns(spec, episode) + episode_deadline_ns(spec), arena,
-                        derived);
-    keep_checks(spec, arena, derived);
-    derived->warmup_ns += episode->delay_ns;
-    derived->fleet.episodes.checks_return = episode_checks_return(spec, episode);
-    if (decompose_is_planned(episode->class_.kind)) {
-        add_planned(derived, episode);
-    }
-    add_loss(derived, "episode.down", nodes_of(spec, episode, episode->down), derived->warmup_ns,
-             until_repair(spec, episode, derived->warmup_ns));
-    add_loss(derived, EPISODE_FAULT_BACK, nodes_of(spec, episode, episode->back),
-             derived->warmup_ns, episode->at_ns - derived->warmup_ns);
+    const int64_t later_ns = derived->warmup_ns + episode->gap_ns;
+    const int64_t away_ns = (episode->back & episode->later) != 0 ? later_ns : derived->warmup_ns;
+    add_loss(derived, "episode.down", nodes_of(spec, episode, episode->down & ~episode->later),
+             derived->warmup_ns,
+             episode->down_ns > 0 ? episode->down_ns
+                                  : until_repair(spec, episode, derived->warmup_ns));
+    add_loss(derived, "episode.later", nodes_of(spec, episode, episode->down & episode->later),
+             later_ns, until_repair(spec, episode, later_ns));
+    add_loss(derived, EPISODE_FAULT_BACK, nodes_of(spec, episode, episode->back), away_ns,
+             episode->at_ns - away_ns);
     add_loss(derived, EPISODE_FAULT_LOST, nodes_of(spec, episode, episode->lost), episode->at_ns,
              until_repair(spec, episode, episode->at_ns));
+    set_failure(derived, episode->class_.failure);
     if (episode->lost == 0) {
         return;
     }
@@ -420,5 +540,32 @@ void episode_derive(const struct run_spec *spec, const struct episode *episode, 
         lost->selector.role = SQ_ROLE_LEADER;
     } else if (episode->class_.kind == DECOMPOSE_FOLLOWER_LOST) {
         lost->selector.role = SQ_ROLE_FOLLOWER;
+    }
+}
+
+void episode_derive(const struct run_spec *spec, const struct episode *episode, struct arena *arena,
+                    struct run_spec *derived)
+{
+    const struct spec_episodes *asked = &spec->fleet.episodes;
+    const bool checks_return = episode_checks_return(spec, episode);
+    struct episode planned = *episode;
+    planned.window_ns += planned.unused_ns;
+    episode_derive_base(spec, episode_end_ns(spec, &planned) + episode_deadline_ns(spec), arena,
+                        derived);
+    keep_checks(spec, arena, derived);
+    derived->warmup_ns += planned.delay_ns;
+    derived->fleet.episodes.checks_return = checks_return;
+    derived->fleet.episodes.run = (struct spec_episode_run){
+        .at_ns = planned.at_ns,
+        .earliest_ns = planned.window_ns_min > 0 ? planned.at_ns + planned.window_ns_min : 0,
+        .end_ns = planned.at_ns + planned.window_ns,
+        .hold_ns = asked->window_ns / (checks_return ? 2 : 4),
+        .events_min = planned.events_min,
+        .tail_ns = min_i64(episode_deadline_ns(spec), NS_PER_S / 2),
+        .operator_after_ns = episode_operator_ns(asked)};
+    if (decompose_is_planned(planned.class_.kind)) {
+        add_planned(derived, &planned);
+    } else {
+        add_faults(spec, &planned, derived);
     }
 }

@@ -14,6 +14,7 @@
 #define SQUALL_ANALYSIS_EPISODE_H
 
 #include "analysis/fleet/decompose.h"
+#include "analysis/fleet/machine_sets.h"
 #include "analysis/run/result.h"
 #include "sim/base/arena.h"
 #include "sim/spec/run.h"
@@ -43,6 +44,10 @@
 /* The failed share of a validation's requests, as predicted and as observed. */
 #define EPISODE_METRIC_PREDICTED "episodes.validation.predicted"
 #define EPISODE_METRIC_OBSERVED  "episodes.validation.observed"
+/* It ends with the index of an episode whose writes were read back. 1: one was lost. */
+#define EPISODE_METRIC_LOST "episodes.lost."
+/* The model in the table model_value that has the downtime of an unfinished estimate. */
+#define EPISODE_PROVISIONAL "provisional"
 /* The names of the faults that an episode adds. */
 #define EPISODE_FAULT_PREFIX "episode."
 #define EPISODE_FAULT_PLANNED EPISODE_FAULT_PREFIX "planned"
@@ -58,6 +63,8 @@ struct episode_id {
     struct decompose_class class_;
     uint32_t number;
     int64_t longer_ns; /* the transition comes that much later, so earlier losses last longer */
+    bool is_aimed;     /* it comes right after the acknowledgement of a write */
+    bool follows_return; /* the earlier losses end after `settle`, `longer_ns` before it */
 };
 uint64_t episode_key(const struct episode_id *id);
 
@@ -74,7 +81,15 @@ struct episode {
     uint64_t lost;
     uint32_t lost_count;
     uint64_t preferred; /* the one to lose, unless it lacks the role; 0: any */
+    uint64_t later;     /* of `down` and `back`, those that fail `gap_ns` after the others */
+    int64_t gap_ns;
+    int64_t down_ns; /* for which `down` is away; 0: until the repair */
     int64_t window_ns;
+    /* The window may end early after this time, and this many events (sim/fault/episode_watch.h).
+     */
+    int64_t window_ns_min; /* 0: it may not */
+    uint64_t events_min;
+    int64_t unused_ns; /* the latest run has taken this from `window_ns` */
     bool is_repaired; /* all machines that are down come back after the window, ... */
     int64_t start_ns; /* ... and need this long to start */
 };
@@ -117,6 +132,14 @@ bool episode_checks_return(const struct run_spec *spec, const struct episode *ep
 
 /* The machines of the class's group; 0: that group never fails. */
 uint32_t episode_machines_of(const struct spec_fleet *fleet, const struct decompose_class *class_);
+/* The sets of machines that are down after a loss, or before a return. */
+struct machine_sets episode_sets_of(const struct spec_fleet *fleet,
+                                    const struct decompose_class *class_);
+/* True if the numbers of the class go through those sets. For DECOMPOSE_SHARD_BACK, each set has
+ * one number for each of its machines, and the order is that of seed 1. */
+bool episode_tries_sets(const struct spec_fleet *fleet, const struct decompose_class *class_);
+/* The part of the operator's delay that episodes simulate. */
+int64_t episode_operator_ns(const struct spec_episodes *asked);
 /* True for the loss of one node while all are up, if another one remains. */
 bool episode_is_single_loss(const struct spec_fleet *fleet, const struct decompose_class *class_);
 /* For how long Kubernetes keeps sending requests to a lost machine; 0 without pods. */

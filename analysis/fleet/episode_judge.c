@@ -126,7 +126,7 @@ bool episode_was_calm(const struct run_spec *spec, const struct episode *episode
     const int64_t from_ns =
         episode->at_ns - spec->fleet.episodes.settle_ns * VERDICT_CALM_THIRDS / 3;
     const int64_t until_ns = episode->at_ns - (episode->back != 0 ? 0 : lead_of(spec));
-    return (episode->down | episode->back) == 0 || episode->class_.kind == DECOMPOSE_QUORUM_BACK ||
+    return (episode->down | episode->back) == 0 || !decompose_was_up(&episode->class_, 0) ||
            episode_service_of(spec, client_view_span(view, from_ns, until_ns)) == EPISODE_UP;
 }
 
@@ -161,7 +161,7 @@ void episode_judge(const struct run_spec *spec, const struct episode *episode,
     if (!row->has_struck) {
         return;
     }
-    const int64_t warmup_ns = spec->warmup_ns + episode->delay_ns;
+    const int64_t warmup_ns = spec->warmup_ns + episode->delay_ns + episode->gap_ns;
     const int64_t before_ns = lead_of(spec);
     const int64_t onset_ns = row->at_ns - before_ns;
     const int64_t end_ns = episode->at_ns + episode->window_ns;
@@ -179,7 +179,9 @@ void episode_judge(const struct run_spec *spec, const struct episode *episode,
     const bool was_whole =
         episode->class_.before == episode_machines_of(&spec->fleet, &episode->class_);
     /* Requests to a lost machine keep failing until Kubernetes has noticed it. */
-    const int64_t settling_ns = onset_ns - warmup_ns - (was_whole ? 0 : episode_grace_ns(spec));
+    const int64_t settling_ns =
+        onset_ns - warmup_ns -
+        (was_whole ? 0 : episode_grace_ns(spec) + episode_operator_ns(asked));
     /* An episode that a limit has cut is discarded like one that had not settled. */
     row->is_settled =
         !run->is_cut && (!was_up || is_served(spec, view, onset_ns - settling_ns / 4, onset_ns));

@@ -62,6 +62,7 @@ void episode_validation_derive(const struct run_spec *spec, uint64_t seed, struc
     end_ns = end_ns > 0 ? end_ns : asked->validate_ns;
     episode_derive_base(spec, spec->warmup_ns + end_ns + episode_deadline_ns(spec), arena, derived);
     derived->fleet = *fast;
+    derived->fleet.episodes.run.operator_after_ns = asked->operator_after_ns;
     derived->injected = fast;
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/fleet/fleet_quorum.h"
 
+#include "analysis/fleet/failure_kinds.h"
 #include "analysis/fleet/fleet_tiers.h"
 #include "sim/spec/interference.h"
 
@@ -68,22 +69,53 @@ static bool take_quorum(void *context, const struct results_row *row)
     return true;
 }
 
+#define METRIC_LAYOUT "episodes.layout."
+#define LAYOUT_COLUMN(name)                                                                        \
+    "coalesce(max(CAST(m.value AS INTEGER)) FILTER (WHERE m.name='" METRIC_LAYOUT name "'), 0)"
+
+void fleet_store_layout(struct spec_layout layout, struct run_result *result)
+{
+    if (layout.leaders > 0) {
+        result_add_metric(result, METRIC_LAYOUT "leaders", layout.leaders);
+    }
+    if (layout.fatal_size > 0) {
+        result_add_metric(result, METRIC_LAYOUT "size", layout.fatal_size);
+        result_add_metric(result, METRIC_LAYOUT "fatal", layout.fatal_sets);
+        result_add_metric(result, METRIC_LAYOUT "tried", layout.tried_sets);
+    }
+}
+
+static bool take_layout(void *context, const struct results_row *row)
+{
+    struct spec_fleet *fleet = context;
+    const struct results_value *values = row->values;
+    const struct spec_layout layout = {(uint32_t)values[0].integer, (uint32_t)values[1].integer,
+                                       (uint32_t)values[2].integer, (uint32_t)values[3].integer};
+    if (layout.leaders <= fleet->machines && (layout.fatal_size == 0 || layout.tried_sets > 0)) {
+        fleet->layout = layout;
+    }
+    return true;
+}
+
 bool fleet_load_quorums(struct results *results, int64_t cell_id, struct spec_fleet *fleet,
                         struct arena *arena, struct err *err)
 {
-    return !fleet->is_asked || fleet->estimator != SPEC_ESTIMATOR_DECOMPOSE ||
-           results_query_id(
-               results,
-               "SELECT m.name, max(m.value) FROM run r CROSS JOIN metric m USING(run_id) WHERE "
-               "r.cell_id=CAST(?1 AS INTEGER) AND m.name GLOB '" FLEET_METRIC_QUORUM
-               "*' GROUP BY 1",
-               cell_id, take_quorum, &(struct loading){fleet, arena}, err);
+    if (!fleet->is_asked || fleet->estimator != SPEC_ESTIMATOR_DECOMPOSE) {
+        return true;
+    }
+    return results_query_id(results,
+                            "SELECT m.name, max(m.value)" FLEET_METRICS_OF_CELL
+                            "'" FLEET_METRIC_QUORUM "*' GROUP BY 1",
+                            cell_id, take_quorum, &(struct loading){fleet, arena}, err) &&
+           results_query_id(results,
+                            "SELECT " LAYOUT_COLUMN("leaders") "," LAYOUT_COLUMN(
+                                "size") "," LAYOUT_COLUMN("fatal") "," LAYOUT_COLUMN("tried")
+                                FLEET_METRICS_OF_CELL "'" METRIC_LAYOUT "*'",
+                            cell_id, take_layout, fleet, err);
 }
 
-/* The probability that the group has fewer than `needed` nodes, or that another lacks its quorum.
- */
-static double down_with(struct spec_fleet fleet, const struct decompose_class *class_,
-                        uint32_t needed)
+double fleet_down_with(struct spec_fleet fleet, const struct decompose_class *class_,
+                       uint32_t needed)
 {
     const uint32_t slot = fleet_slot_of(&fleet, class_->group);
     struct arena arena;
@@ -112,15 +144,22 @@ static double down_with(struct spec_fleet fleet, const struct decompose_class *c
 int64_t fleet_stay_ns(const struct spec_fleet *fleet, const struct decompose_fleet *solved,
                       const struct decompose_class *class_)
 {
-    const double fewer = down_with(*fleet, class_, class_->after);
-    const double at_most = down_with(*fleet, class_, class_->after + 1);
+    const double fewer = fleet_down_with(*fleet, class_, class_->after);
+    const double at_most = fleet_down_with(*fleet, class_, class_->after + 1);
     double rate_per_h = 0;
     for (uint32_t i = 0; i < solved->class_count; i++) {
         const struct decompose_class *other = &solved->classes[i];
         rate_per_h +=
             other->group == class_->group && other->after == class_->after ? other->rate : 0;
     }
+    /* After the first failure, the time depends on its kind. */
+    const struct dist merged = failure_kinds_merge(fleet).repair;
+    const double factor =
+        class_->group == 0 && class_->before == fleet->machines &&
+                class_->after + 1 == class_->before && fleet->each == NULL
+            ? (double)spec_rate_of(fleet, class_->failure).mttr_ns / (double)dist_mean(&merged)
+            : 1;
     return fewer >= 0 && at_most > fewer && rate_per_h > 0
-               ? (int64_t)((at_most - fewer) / rate_per_h * 3.6e12)
+               ? (int64_t)((at_most - fewer) / rate_per_h * 3.6e12 * factor)
                : dist_mean(&fleet->repair);
 }

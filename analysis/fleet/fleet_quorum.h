@@ -13,6 +13,11 @@
 #define FLEET_METRIC_QUORUM "episodes.quorum."
 #define FLEET_METRIC_NEEDED "episodes.needed."
 
+/* SQL that a pattern for the names of metrics completes. */
+#define FLEET_METRICS_OF_CELL                                                                      \
+    " FROM run r CROSS JOIN metric m USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) AND "       \
+    "m.name GLOB "
+
 struct fleet_quorum {
     uint32_t group;
     uint32_t nodes;
@@ -25,9 +30,15 @@ struct fleet_quorum fleet_quorum_of(const struct run_spec *spec, uint32_t slot);
 /* What `fleet` points to is copied into the arena first. */
 void fleet_set_quorum(struct spec_fleet *fleet, uint32_t slot, struct arena *arena,
                       uint32_t needed);
-/* Sets the quorums that the stored runs of the cell have observed. */
+/* Sets the quorums and the layout that the stored runs of the cell have observed. */
 bool fleet_load_quorums(struct results *results, int64_t cell_id, struct spec_fleet *fleet,
                         struct arena *arena, struct err *err);
+/* Adds the metrics from which fleet_load_quorums restores the layout. */
+void fleet_store_layout(struct spec_layout layout, struct run_result *result);
+/* The probability that the class's group has fewer than `needed` nodes, or that another lacks its
+ * quorum; -1: unknown. */
+double fleet_down_with(struct spec_fleet fleet, const struct decompose_class *class_,
+                       uint32_t needed);
 /* The mean time in the state after a transition of this class. `solved` is that of `fleet`. */
 int64_t fleet_stay_ns(const struct spec_fleet *fleet, const struct decompose_fleet *solved,
                       const struct decompose_class *class_);

@@ -5,6 +5,7 @@
 #include "analysis/fleet/objective.h"
 
 #include "analysis/fleet/estimators.h"
+#include "analysis/fleet/failure_kinds.h"
 #include "analysis/fleet/fleet_tiers.h"
 #include "analysis/fleet/markov.h"
 
@@ -129,7 +130,7 @@ static bool add_first_group(struct period *period, const struct spec_fleet *flee
     const double failing = failing_without(report, 0);
     const int64_t failover_ns = report == NULL ? service.failover_ns : 0;
     struct fleet_product known = {0};
-    struct spec_fleet stage = *fleet;
+    struct spec_fleet stage = failure_kinds_merge(fleet);
     service.failover_ns = 0;
     stage.services = &service;
     stage.service_count = 1;

@@ -45,9 +45,11 @@ struct estimate precision_estimate(const struct decompose_report *report,
     }
     const struct interval outages =
         stratified_interval(report->strata, report->fleet.class_count, confidence);
-    const double rest = hypot(steady_half(report, confidence), fleet_half(report, confidence));
+    const double rest = hypot(steady_half(report, confidence), fleet_half(report, confidence)) +
+                        report->extras[EXTRA_EXTRAPOLATED];
     const double value = estimate.unavailability;
-    const double high = value + fmax(0, outages.high - observed) + rest;
+    const double high =
+        value + fmax(0, outages.high - observed) + rest + report->extras[EXTRA_UNTRIED];
     estimate.interval.low = fmax(0, value - fmax(0, observed - outages.low) - rest);
     estimate.interval.high = decompose_is_lower_bound(sums) ? 1 : fmin(1, high);
     estimate.interval_method = "stratified betting";

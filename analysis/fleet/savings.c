@@ -3,6 +3,7 @@
 
 #include "analysis/fleet/episode.h"
 #include "analysis/fleet/estimators.h"
+#include "analysis/fleet/failure_kinds.h"
 #include "analysis/fleet/fleet_quorum.h"
 #include "sim/base/order.h"
 #include "sim/input/yaml.h"
@@ -26,6 +27,7 @@ struct costs {
     double failover;
     double variance; /* of that */
     double hidden;   /* the most failover time that waiting or retrying clients hide */
+    double per_node; /* of the events that each further node adds */
     double restored; /* after the quorum returns */
     double lasting[FLEET_MACHINES + 1]; /* by the number of running nodes */
     double unrouted;                    /* the part of those that no overload explains */
@@ -176,6 +178,7 @@ static double solve_in(const struct savings *savings, struct spec_fleet fleet, s
     fleet.services = &service;
     fleet.service_count = 1;
     fleet.node_groups = groups;
+    fleet = failure_kinds_merge(&fleet);
     return fleet_group_count(&fleet) > FLEET_GROUPS
                ? (double)NAN
                : estimate_quickly(&fleet, ESTIMATE_QUICK_STATES).unavailability;
@@ -231,6 +234,9 @@ static struct costs costs_of(const struct savings *savings, const struct tier *t
         const bool is_election = class_->kind == DECOMPOSE_MACHINE_BACK && report->has_leader &&
                                  !spec_runs_programs(tier->group);
         costs.lasting[class_->after] += lasting;
+        if (class_->kind == DECOMPOSE_MACHINE_BACK && !is_election) {
+            costs.per_node += (term->share - lasting) / tier->rates.nodes;
+        }
         costs.restored += class_->kind == DECOMPOSE_QUORUM_BACK ? term->share - lasting : 0;
         if (report->states[i].is_overloaded) {
             costs.enough = (uint32_t)max_i64(costs.enough, class_->after + 1);
@@ -284,7 +290,8 @@ static void offer_replicas(struct savings *savings, struct tier tier, const stru
     const bool is_unclear = is_observed && is_majority &&
                             (costs->is_gradual || (tier.slot == 0 && !savings->report->has_leader &&
                                                    !spec_runs_programs(tier.group)));
-    if (needs_all || is_unclear || rates->nodes + more > FLEET_MACHINES ||
+    const bool has_shards = tier.slot == 0 && savings->spec->fleet.layout.fatal_size > 0;
+    if (needs_all || is_unclear || has_shards || rates->nodes + more > FLEET_MACHINES ||
         pinning_machine(tier.group) != NULL) {
         return;
     }
@@ -293,7 +300,8 @@ static void offer_replicas(struct savings *savings, struct tier tier, const stru
     grown.rates.nodes += more;
     grown.rates.needed = is_majority ? fleet_majority(grown.rates.nodes) : rates->needed;
     struct saving saving = savings_describe_growth(savings, tier.group, more);
-    double value = solve(savings, tier) - solve(savings, grown) - costs->unrouted;
+    double value =
+        solve(savings, tier) - solve(savings, grown) - costs->unrouted - (more * costs->per_node);
     if (rates->nodes == 1 && savings->report != NULL) { /* a failover replaces each start */
         value +=
             costs->restored - ((double)episode_grace_ns(savings->spec) / (double)rates->mttf_ns);
@@ -325,8 +333,14 @@ static void offer_repair(struct savings *savings, struct tier tier, const struct
             fleet.groups[0].repair.a = min_i64(fleet.groups[0].repair.a, faster.rates.mttr_ns);
         }
     }
+    const double *extras =
+        savings->report != NULL && tier.slot == 0 ? savings->report->extras : NULL;
+    const double catch_ups =
+        extras != NULL && extras[EXTRA_EXTRAPOLATED] > 0
+            ? 1e9 * extras[EXTRA_CATCH_UP_S] * tier.rates.nodes / (double)tier.rates.mttf_ns
+            : 0;
     offer(savings, saving,
-          solve(savings, tier) - solve_in(savings, fleet, faster) +
+          (catch_ups / 2) + solve(savings, tier) - solve_in(savings, fleet, faster) +
               lasting_saved(savings, fleet, faster, costs));
 }
 

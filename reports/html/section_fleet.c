@@ -282,7 +282,8 @@ static void add_estimates(struct page *page)
 
 static bool is_lead(const struct plot_figure *figure)
 {
-    return strcmp(figure->name, "fleet-downtime") == 0 || strcmp(figure->name, "fleet-loss") == 0;
+    return strcmp(figure->name, "fleet-choice") == 0 ||
+           strcmp(figure->name, "fleet-downtime") == 0 || strcmp(figure->name, "fleet-loss") == 0;
 }
 
 static bool is_map(const struct plot_figure *figure)

@@ -84,7 +84,7 @@ static const char *group_text(const struct page *page, const struct canonical *g
         const char *path = command->first != NULL ? command->first->text : command->text;
         const char *slash = path == NULL ? NULL : strrchr(path, '/');
         model = slash != NULL ? slash + 1 : path;
-        if (model != NULL && is_interpreter(model) && *canonical_text(group, "name") != '\0') {
+        if (model != NULL && is_interpreter(model)) {
             model = canonical_text(group, "name");
         }
     }

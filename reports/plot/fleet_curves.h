@@ -105,6 +105,8 @@ void curves_add_key(const struct curves *curves, struct figure *figure, bool has
 
 /* A logarithmic axis of seconds per year, with durations on the left and nines on the right. */
 void curves_add_downtime_axis(struct text *script, double low, double high);
+/* Draws nothing unless a single curve has measured lost data. */
+bool fleet_draw_choice(struct curves *curves, struct err *err);
 bool fleet_draw_logarithmic(struct curves *curves, struct err *err);
 bool fleet_draw_linear(struct curves *curves, struct err *err);
 bool fleet_draw_ratio(struct curves *curves, struct err *err);

@@ -315,7 +315,12 @@ static void add_floor(const struct curves *curves, struct figure *figure)
     const struct outcome_downtime *last =
         question->metrics->figures[question->position_count - 1].estimate;
     const struct downtime_cause *cause = downtime_largest_cause(last);
-    if (cause != NULL && cause->kind == CAUSE_FAILOVER && cause->seconds > bottom_of(curves)) {
+    bool is_floor =
+        cause != NULL && cause->kind == CAUSE_FAILOVER && cause->seconds > bottom_of(curves);
+    for (uint32_t i = 0; i < question->position_count && is_floor; i++) {
+        is_floor = downtime_sampled(question->metrics->figures[i].estimate).high >= cause->seconds;
+    }
+    if (is_floor) {
         text_printf(&figure->script,
                     "set arrow from graph 0, first %.9e to first %u, first %.9e nohead dashtype "
                     "(8,4) linecolor rgb '#777777'\nset label 'failover alone: %s' at graph 0.01, "

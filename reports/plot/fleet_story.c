@@ -16,7 +16,7 @@
 #include <string.h>
 
 #define FLAT                                                                                       \
-    1.25          /* a curve that falls by less than this much from there to its end has a floor   \
+    1.25          /* a curve that moves by less than this much from there to its end has a floor   \
                    */
 #define APART 1.5 /* curves that end closer than that tell one story */
 
@@ -174,7 +174,8 @@ const char *fleet_floor(const struct report_fleet *fleet, struct report_data *da
         const struct fleet_value end = fleet_value_at_end(fleet, chosen[i], &last);
         uint32_t from = last;
         while (from > 0 && end.is_measured &&
-               fleet_value_at(fleet, chosen[i], from - 1).downtime_s < FLAT * end.downtime_s) {
+               fabs(log(fleet_value_at(fleet, chosen[i], from - 1).downtime_s / end.downtime_s)) <
+                   log(FLAT)) {
             from--;
         }
         if (end.is_measured && from < last && from > 0 && fleet->counts_machines) {

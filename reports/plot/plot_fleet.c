@@ -225,7 +225,8 @@ bool plot_fleet(struct plot_context *context, struct err *err)
             has_ratios = has_ratios || curves.lines[i].ratios[m] > 0;
         }
     }
-    const bool is_fine = fleet_draw_logarithmic(&curves, err) && fleet_draw_linear(&curves, err);
+    const bool is_fine = fleet_draw_choice(&curves, err) && fleet_draw_logarithmic(&curves, err) &&
+                         fleet_draw_linear(&curves, err);
     curves.failed_title = NULL; /* the other charts do not draw them */
     return is_fine && (!has_ratios || fleet_draw_ratio(&curves, err)) &&
            (!(curves.price_high > 0) || fleet_draw_price(&curves, err));

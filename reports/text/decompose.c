@@ -10,6 +10,7 @@
 #include "analysis/figures/downtime.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
+#include "sim/spec/pod.h"
 
 #include <math.h>
 #include <string.h>
@@ -24,11 +25,17 @@ struct printer {
 static const char *describe(enum decompose_kind kind)
 {
     static const char *const texts[] = {
-        "leader fails",       "follower fails",
-        "node fails",         "zone or rack fails, quorum remains",
-        "quorum is lost",     "correlated failure",
-        "quorum is restored", "node rejoins",
-        "rollout",            "drain of all machines",
+        "leader fails",
+        "follower fails",
+        "node fails",
+        "zone or rack fails, quorum remains",
+        "quorum is lost",
+        "correlated failure",
+        "quorum is restored",
+        "node rejoins",
+        "rollout",
+        "drain of all machines",
+        "a lost shard gets one node back",
     };
     static_assert(ARRAY_COUNT(texts) == DECOMPOSE_KIND_COUNT, "one text for each kind");
     return texts[kind];
@@ -102,6 +109,20 @@ static uint64_t count_defects(const struct spec_fleet *fleet, const struct decom
     return count;
 }
 
+static const char *lasting_advice(const struct run_spec *spec)
+{
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        const struct spec_client *client = &spec->loads[i].client;
+        if (client->target_group == 0 && !spec_has_pods(spec) && client->attempts_max == 1 &&
+            (client->route == SPEC_ROUTE_RANDOM || client->route == SPEC_ROUTE_ROUND_ROBIN)) {
+            return "The simulated client keeps calling the lost node, and does not retry. If your "
+                   "client fails over, set 'client.route: leader'.";
+        }
+    }
+    return "Check the failover and the health checks. A slow failover needs a longer "
+           "'availability.episodes.wait', and a manual one 'availability.operator'.";
+}
+
 static bool has_exit(const struct outcome *outcome, uint32_t cell)
 {
     for (uint32_t i = 0; i < outcome->downtime_count; i++) {
@@ -140,8 +161,9 @@ static void print_findings(const struct printer *printer, const struct asked_cel
     if (defects > 0) {
         fprintf(printer->out,
                 "      ! In %llu of %llu episodes, requests failed until a node was repaired. The "
-                "downtime includes that time. Check the failover and the health checks.\n",
-                (unsigned long long)defects, (unsigned long long)report->estimate.episodes);
+                "downtime includes that time. %s\n",
+                (unsigned long long)defects, (unsigned long long)report->estimate.episodes,
+                lasting_advice(cell->spec));
     }
     if (report->estimate.unsettled > 0) {
         units_format_duration(cell->spec->fleet.episodes.settle_ns, window, sizeof(window));

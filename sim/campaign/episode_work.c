@@ -3,22 +3,27 @@
  * The results of probes decide which episodes follow, so the work has several rounds. */
 #include "sim/campaign/episode_work.h"
 
+#include "analysis/figures/downtime.h"
 #include "analysis/fleet/fleet_store.h"
 #include "analysis/results/episode_rows.h"
 #include "analysis/run/result_flat.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/hash.h"
 #include "sim/base/mistakes.h"
+#include "sim/base/units.h"
 #include "sim/campaign/identity.h"
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/reuse_check.h"
 #include "sim/spec/program.h"
+#include "sim/worker/episode/episode_counts.h"
 #include "sim/worker/episode/episodes.h"
 #include "sim/worker/episode/long_outages.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/software/inputs.h"
 
 #include <string.h>
+
+#define PROVISIONAL_NS (20 * NS_PER_S) /* until the first curve; the time then doubles */
 
 /* Shards that measure their own probes could disagree about the episodes that a seed needs. */
 bool episode_work_is_divided(const struct plan *plan, uint32_t cell, const struct shard *shard)
@@ -108,6 +113,7 @@ struct round {
     struct run_result stored; /* room for one record */
     bool is_fine;
     struct err *err;
+    int64_t show_at_ns; /* the next provisional curve */
 };
 
 static uint64_t key_of(const struct episode_work *work, const struct order *order)
@@ -154,7 +160,7 @@ static void add_episodes(struct round *round, struct order order, bool is_divide
     for (uint32_t i = 0; is_designed && i < episodes->fleet.class_count; i++) {
         struct episode_id id = {EPISODE_MAIN, order.seed, .class_ = episodes->fleet.classes[i]};
         for (id.number = 0; id.number < episodes->allocation[i]; id.number++) {
-            order.episode = id;
+            order.episode = episodes_id(episodes, order.seed, &id.class_, id.number);
             if (!is_divided || is_in_shard(&work->shard, i, id.number)) {
                 add_order(round, &order);
             }
@@ -249,10 +255,55 @@ static void on_delivery(void *context, const struct delivery *delivery)
     }
 }
 
+/* Stores each cell's provisional downtime, which the summary of an unfinished campaign shows. */
+static void estimate_early(struct round *round, struct text *line)
+{
+    const struct episode_work *work = round->work;
+    struct arena arena;
+    arena_init(&arena);
+    for (uint32_t i = 0; i < work->pool->plan->cell_count && round->is_fine; i++) {
+        const struct cell *cell = &work->pool->plan->cells[i];
+        struct episodes *episodes = episodes_new(NULL);
+        struct err ignored = {0};
+        episodes->cache = work->pool->episode_caches[i];
+        if (episodes->cache != NULL) {
+            (void)episodes_design(episodes, cell, &ignored);
+        }
+        const double seconds = downtime_s_per_year(episode_counts_provisional(episodes));
+        if (seconds >= 0) {
+            round->is_fine =
+                results_add_model_value(work->results, work->cell_ids[i], EPISODE_PROVISIONAL,
+                                        "downtime_s", seconds, round->err);
+            text_printf(line, "%s%s (%u replica%s)", line->length > 0 ? ", " : "",
+                        downtime_brief(&arena, seconds), cell->spec.fleet.machines,
+                        cell->spec.fleet.machines == 1 ? "" : "s");
+        }
+        episodes_free(episodes);
+    }
+    arena_release(&arena);
+}
+
+static void show_estimates(struct round *round, bool is_quiet)
+{
+    struct text line;
+    text_init(&line);
+    estimate_early(round, &line);
+    if (line.length > 0 && !is_quiet) {
+        progress_clear_line();
+        (void)fprintf(stderr, "provisional downtime per year: %s\n", text_of(&line));
+    }
+    text_release(&line);
+}
+
 static void on_idle(void *context)
 {
-    const struct pool_options *runs = ((const struct round *)context)->work->pool;
-    runs->on_idle(runs->context);
+    struct round *round = context;
+    const struct episode_work *work = round->work;
+    if (real_wall_ns() >= round->show_at_ns) {
+        round->show_at_ns = (2 * real_wall_ns()) - work->progress->started_ns;
+        show_estimates(round, work->progress->is_quiet);
+    }
+    work->pool->on_idle(work->pool->context);
 }
 
 static bool is_cancelled(void *context)
@@ -277,7 +328,8 @@ static void adopt_foreign(struct round *round)
 
 bool episode_work_run(const struct episode_work *work, struct order run, struct err *err)
 {
-    struct round round = {.work = work, .is_fine = true, .err = err};
+    struct round round = {
+        .work = work, .is_fine = true, .err = err, .show_at_ns = real_wall_ns() + PROVISIONAL_NS};
     struct pool_options pool = *work->pool;
     pool.is_in_order = false;
     pool.next = next_order;
@@ -301,6 +353,9 @@ bool episode_work_run(const struct episode_work *work, struct order run, struct 
         work->progress->total = round.orders.count;
         has_more = round.given < round.orders.count;
         round.is_fine = pool_run(&pool, err) && round.is_fine;
+    }
+    if (is_cancelled(&round)) {
+        show_estimates(&round, true);
     }
     adopt_foreign(&round);
     result_release(&round.stored);

@@ -369,7 +369,8 @@ static bool is_weight(const char *line)
 {
     static const char *const keys[] = {"mttf",     "mttr",        "life",         "repair",
                                        "each",     "every",       "episodes",     "crews",
-                                       "validate", "maintenance", "dependencies", "objective"};
+                                       "validate", "maintenance", "dependencies", "objective",
+                                       "pauses",   "partitions",  "lostDisks"};
     bool is_found = false;
     for (uint32_t i = 0; i < ARRAY_COUNT(keys); i++) {
         is_found |= is_key(line, keys[i]);

@@ -91,6 +91,9 @@ bool audit_is_wanted(const struct run_spec *spec)
                                           "sound-by-type",
                                           "confluence",
                                           "revisions"};
+    if (spec->fleet.episodes.measures_loss && spec->fleet.episodes.run.at_ns > 0) {
+        return true;
+    }
     bool has_steps = false;
     for (uint32_t i = 0; i < spec->load_count; i++) {
         has_steps = has_steps || spec->loads[i].workload != SPEC_WORKLOAD_REGISTER;

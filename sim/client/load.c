@@ -42,6 +42,7 @@
 #include "sim/client/reader.h"
 #include "sim/client/request.h"
 #include "sim/client/session.h"
+#include "sim/client/spared_keys.h"
 #include "sim/client/watchers.h"
 #include "sim/client/workload.h"
 #include "sim/core/request_flows.h"
@@ -121,6 +122,7 @@ struct load {
     struct vec given_up;        /* the same of those that are never used again */
     unsigned char *payload;
     uint8_t *usual_statuses;
+    struct spared_keys spared;
 };
 
 static void *allocate(size_t count, size_t size)
@@ -422,7 +424,11 @@ static void start_operation(struct load *load, uint32_t source)
         return;
     }
     struct sq_operation operation;
-    workload_draw(&load->workload, &source_at(load, source)->asks, &operation);
+    uint32_t draws = 0;
+    do {
+        workload_draw(&load->workload, &source_at(load, source)->asks, &operation);
+    } while (load->world->spec->fleet.episodes.measures_loss && draws++ < SPARED_KEYS_REDRAWS &&
+             spared_keys_are_hit(&load->spared, load->world, load->index, &operation));
     operation.user = user_of(load, source);
     struct stub *stub = stub_for(load, &operation);
     if (!is_closed(load) && (!is_let_in(load, source) || is_unsent(load, stub))) {

@@ -6,6 +6,7 @@
 #include "sim/fault/deadline.h"
 
 #include "sim/base/order.h"
+#include "sim/fault/episode_watch.h"
 #include "sim/fault/process.h"
 #include "sim/host/node.h"
 #include "sim/host/program/services.h"
@@ -40,6 +41,13 @@ struct watch {
 
 const struct run_spec *deadline_init(struct deadline *deadline, const struct run_spec *spec)
 {
+    if (episode_watch_is_needed(spec)) {
+        struct spec_episode_run *run = &deadline->spec.fleet.episodes.run;
+        deadline->spec = *spec;
+        deadline->spec.limit_ns += run->saved_ns;
+        run->saved_ns = run->operated_ns = 0;
+        return &deadline->spec;
+    }
     if (spec->outage == NULL) {
         return spec;
     }

@@ -14,8 +14,8 @@ struct deadline {
     struct spec_outage outage;
 };
 
-/* Returns the copy with the planned times, or `spec` itself without an outage test. `spec` may be
- * the copy of any earlier run. */
+/* Returns the copy with the planned times, or `spec` itself if the run cannot change them. `spec`
+ * may be the copy of any earlier run. */
 const struct run_spec *deadline_init(struct deadline *deadline, const struct run_spec *spec);
 /* Call at time 0 of every run. */
 void deadline_start(struct deadline *deadline, struct world *world);

@@ -42,6 +42,21 @@ static bool is_measurable(const struct run_spec *spec, bool may_run_programs)
            fleet->services[0].failover_ns == 0;
 }
 
+/* One seed has all episodes that an estimate needs, and each takes real CPU time. The seeds of a
+ * recipe were meant for its faults. */
+static void choose_seeds(struct scenario *scenario, bool has_too_many, struct diag *diag)
+{
+    const struct yaml_node *seeds = yaml_find(scenario->tree, "seeds");
+    if (seeds != NULL && has_too_many) {
+        diag_warn(diag, seeds->place, seeds->width, MISTAKE_NO_EFFECT,
+                  "an availability estimate needs only seed 1. For more, pass --seed or set "
+                  "availability.episodes.count");
+    }
+    if (seeds == NULL || has_too_many) {
+        scenario->seeds = "1";
+    }
+}
+
 void estimator_choose(struct scenario *scenario, const struct plan_options *options,
                       bool may_run_programs, struct diag *diag)
 {
@@ -63,8 +78,11 @@ void estimator_choose(struct scenario *scenario, const struct plan_options *opti
     unread.ignores_demands = true;
     cells_only.skips_text = true;
     scenario->is_measured = true;
+    bool has_many_seeds = false;
     if (is_asked && plan_build(&plan, scenario, &cells_only, &unread)) {
+        has_many_seeds = plan.seed_count > 1;
         for (uint32_t i = 0; i < plan.cell_count; i++) {
+            has_many_seeds &= plan.cells[i].spec.fleet.episodes.is_count_automatic;
             scenario->is_measured &= is_measurable(&plan.cells[i].spec, may_run_programs);
         }
         plan_release(&plan);
@@ -80,10 +98,8 @@ void estimator_choose(struct scenario *scenario, const struct plan_options *opti
         map_clear(&diag->things);
         scenario_check_cells(scenario, diag);
     }
-    /* One seed has all episodes that an estimate needs, and each takes real CPU time. */
-    if (yaml_find(scenario->tree, "seeds") == NULL &&
-        estimator_apply(scenario, scenario->tree, &scenario->arena) != scenario->tree) {
-        scenario->seeds = "1";
+    if (estimator_apply(scenario, scenario->tree, &scenario->arena) != scenario->tree) {
+        choose_seeds(scenario, has_many_seeds && options->seeds == NULL, diag);
     }
     diag_release(&unread);
 }

@@ -327,6 +327,7 @@ bool predicate_metric(struct arena *arena, const char *text, struct spec_thresho
                        strcmp(threshold->metric, "downtime") == 0 ||
                        strcmp(threshold->metric, "failed-requests") == 0 ||
                        strcmp(threshold->metric, "missed-objective") == 0 ||
+                       strcmp(threshold->metric, "data-loss") == 0 ||
                        strcmp(threshold->metric, "loss") == 0;
     const char *at = text + length;
     if (strcmp(threshold->metric, "mcr") == 0) {

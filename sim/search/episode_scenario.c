@@ -25,8 +25,12 @@ static const struct yaml_node *loss_item(const struct result_fault *loss, struct
     item = tree_edit_with(arena, item, "kind", loss->kind);
     item = tree_edit_with(arena, item, "action", loss->action);
     item = tree_edit_with(arena, item, "mode", "all");
-    item =
-        tree_edit_with(arena, item, "selector", arena_printf(arena, "{node: [%s]}", loss->target));
+    item = tree_edit_with(
+        arena, item, "selector",
+        arena_printf(arena, "{node: [%.*s]}", (int)strcspn(loss->target, " "), loss->target));
+    if (strcmp(loss->action, "partition") == 0) {
+        item = tree_edit_with(arena, item, "clients", "true");
+    }
     item = tree_edit_with(arena, item, "at", duration_text(arena, loss->start_ns));
     const bool returns = strcmp(loss->name, EPISODE_FAULT_BACK) == 0 && loss->end_ns != INT64_MAX;
     return tree_edit_with(arena, item, "duration",

@@ -37,6 +37,34 @@ struct spec_service {
 
 #define SPEC_EPISODES_MAX 10000 /* per seed */
 
+/* The ways in which a machine of the first group fails. */
+enum spec_failure {
+    SPEC_FAILURE_POWER,
+    SPEC_FAILURE_PAUSE,
+    SPEC_FAILURE_PARTITION,
+    SPEC_FAILURE_DISK, /* a power loss, after which the disk is empty */
+    SPEC_FAILURE_COUNT
+};
+
+struct spec_rate {
+    int64_t mttf_ns; /* 0: it never fails */
+    int64_t mttr_ns;
+};
+
+/* What the engine needs to know of one episode (sim/fault/episode_watch.h). */
+struct spec_episode_run {
+    int64_t at_ns;             /* the transition; 0: the run is no episode */
+    int64_t earliest_ns;       /* at which the window may end early; 0: never */
+    int64_t end_ns;            /* of the window */
+    int64_t hold_ns;           /* for which all must have been normal, ... */
+    uint64_t events_min;       /* ... and the events since the transition */
+    int64_t tail_ns;           /* from the end of the window to the time limit */
+    int64_t operator_after_ns; /* 0: no operator acts */
+    /* The run sets these in its own copy of the spec. */
+    int64_t saved_ns;    /* by which it has lowered the time limit */
+    int64_t operated_ns; /* the operator's latest command */
+};
+
 /* Episodes of the real code around the fleet's transitions, and the long run that validates their
  * combined result. The machines are the nodes of the first group. */
 struct spec_episodes {
@@ -53,6 +81,12 @@ struct spec_episodes {
     struct spec_place validate_place; /* of `validate`, the same */
     bool is_settle_automatic;         /* the key is absent, so an episode may take longer */
     bool is_window_automatic;
+    bool is_count_automatic; /* neither the key nor a confidence is asked for */
+    bool measures_loss;      /* episodes end with reads of all written keys */
+    bool tolerates_loss;
+    const char *operator_command; /* NULL: none */
+    int64_t operator_after_ns;
+    struct spec_episode_run run;
     /* Only in the spec of an episode: all nodes are up at its end, and must work as before. */
     bool checks_return;
 };
@@ -136,6 +170,16 @@ struct spec_objective {
     int64_t period_ns;
 };
 
+/* What episodes have shown of the first group, apart from its quorum. */
+struct spec_layout {
+    /* While all machines are up. Further failures then ignore the roles. 0: any number of running
+     * machines have one leader, or none. */
+    uint32_t leaders;
+    uint32_t fatal_size; /* of the smallest sets of machines whose loss is an outage; 0: none */
+    uint32_t fatal_sets;
+    uint32_t tried_sets; /* of that size */
+};
+
 struct spec_fleet {
     bool is_asked; /* the scenario specifies machine failures; else the rest is meaningless */
     struct spec_placement placement; /* is_asked: machines are its nodes, there is one service, and
@@ -143,6 +187,9 @@ struct spec_fleet {
     uint32_t machines;               /* 1 .. 64; machine i is node i of the first group */
     struct dist life;                /* time to failure of a machine, from the end of its repair */
     struct dist repair;
+    /* Further failures, only with the estimator decompose. SPEC_FAILURE_POWER is unset. */
+    struct spec_rate failures[SPEC_FAILURE_COUNT];
+    struct spec_layout layout;
     /* per-machine distributions instead of these two; each machine then has its own crew and shares
      * only groups. NULL: all are identical */
     const struct spec_machine *each;
@@ -190,6 +237,14 @@ static inline const struct spec_node_group *spec_find_node_group(const struct sp
         }
     }
     return NULL;
+}
+
+static inline struct spec_rate spec_rate_of(const struct spec_fleet *fleet,
+                                            enum spec_failure failure)
+{
+    return failure == SPEC_FAILURE_POWER
+               ? (struct spec_rate){dist_mean(&fleet->life), dist_mean(&fleet->repair)}
+               : fleet->failures[failure];
 }
 
 #endif

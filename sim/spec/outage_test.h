@@ -55,6 +55,12 @@ static inline bool spec_load_writes(const struct spec_load *load)
     return writes;
 }
 
+static inline bool spec_load_writes_registers(const struct spec_load *load)
+{
+    return spec_load_writes(load) && (load->workload == SPEC_WORKLOAD_REGISTER ||
+                                      load->workload == SPEC_WORKLOAD_COMPARE_AND_SET);
+}
+
 /* True if a load sends such writes directly to the service. */
 static inline bool spec_is_written(const struct run_spec *spec, const char *service)
 {

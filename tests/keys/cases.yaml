@@ -250,7 +250,7 @@ contexts:
       client.callers: 1
   - {keys: client.deadline, with: {client.retry.maxAttempts: 4}, values: [70ms]}
   - {keys: "client.{count,callers}", with: {client.limits.maxRequests: 2}}
-  - {keys: client.count, with: {client.callers: null}}
+  - {keys: client.count, with: {client.callers: count}}
   - {keys: client.priority, with: {system.host: {}, system.options: {serviceTime: 20ms, uses: time, shedUntil: 4}}}
   - {keys: client.choiceCount, switch: {client.route: least-requests}}
   - {keys: "client.{queue.*,dropped}", switch: {client.maxConcurrency: 2}}
@@ -1017,6 +1017,9 @@ exceptions:
   - keys: "availability.{rollouts,drains}*"
     kinds: anywhere
     reason: They need pods, which tests/cli/verdicts/planned_outages.sh has.
+  - keys: "availability.{pauses,partitions,lostDisks,operator}* *.faultModel.mayLoseWrites"
+    kinds: anywhere
+    reason: They need a store that fails over, which tests/cli/verdicts/store_curves.sh has.
   - keys: "availability.firstGroup"
     kinds: anywhere
     reason: It needs groups with different sizes, which tests/cli/verdicts/curves.sh has.

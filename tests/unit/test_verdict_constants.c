@@ -174,7 +174,7 @@ static int64_t episodes_of_last_loss(const char *nodes)
     if (!planned_open(&planned,
                       SERVER "system: {model: server}\n"
                              "availability: {mttf: 90d, mttr: 4h, estimator: decompose, services: "
-                             "[{name: web, needed: any}]}",
+                             "[{name: web, needed: any}], episodes: {count: 2}}",
                       &(struct plan_options){.sets = &nodes, .set_count = 1}, &planned_catalog)) {
         return count;
     }

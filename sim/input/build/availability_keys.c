@@ -2,6 +2,7 @@
  *
  * The keys of `availability`, which build_availability.c reads. */
 #include "sim/input/language.h"
+#include "sim/input/build/build_episodes.h"
 
 #define MTTF_KEY(owner, usual)                                                                     \
     {                                                                                              \
@@ -413,14 +414,15 @@ static const struct schema_key episode_keys[] = {
      .example = "4"},
     {.name = "count",
      .type = SCHEMA_COUNT,
-     .initial = "40",
      .min = 2,
      .max = SPEC_EPISODES_MAX,
      .description = "Number of episodes (short runs around one failure or repair) per seed. Each "
                     "class of failure or repair, such as the failure of the leader while 3 "
                     "machines are up, gets at least 2 episodes. Each node also gets its turn to "
-                    "fail and to return, even if that exceeds 'count'. The remaining episodes go "
-                    "where they narrow the confidence interval most",
+                    "fail and to return, and each set of nodes that may hold a shard is tried, "
+                    "even if that exceeds 'count'. The remaining episodes go where they narrow the "
+                    "confidence interval most. Default: 40, but programs stop once the observed "
+                    "outages give a standard error of 15%",
      .example = "40"},
 };
 static const struct schema_object episode_object = OBJECT("episodes", episode_keys);
@@ -635,6 +637,30 @@ static const struct schema_key availability_keys[] = {
                     "need to know when machines fail, and a correlation says only how likely they "
                     "are to be down together",
      .example = "5%"},
+    {.name = "pauses",
+     .form = SCHEMA_OBJECT,
+     .object = &failure_rate_object,
+     .description = "How often a machine of the first group hangs, and later continues. This key "
+                    "selects the estimator 'decompose'",
+     .example = "{mttf: 180d, mttr: 10m}"},
+    {.name = "partitions",
+     .form = SCHEMA_OBJECT,
+     .object = &failure_rate_object,
+     .description = "How often a machine of the first group is cut off from all nodes and clients. "
+                    "This key selects the estimator 'decompose'",
+     .example = "{mttf: 180d, mttr: 10m}"},
+    {.name = "lostDisks",
+     .form = SCHEMA_OBJECT,
+     .object = &failure_rate_object,
+     .description = "How often a machine of the first group fails and returns with an empty disk, "
+                    "in addition to 'mttf'. This key selects the estimator 'decompose'",
+     .example = "{mttf: 5y, mttr: 1d}"},
+    {.name = "operator",
+     .form = SCHEMA_OBJECT,
+     .object = &operator_object,
+     .description = "A command that an operator runs during an outage, such as a manual failover. "
+                    "This key selects the estimator 'decompose'",
+     .example = "{command: promote, after: 15m}"},
     {.name = "maintenance",
      .form = SCHEMA_OBJECT,
      .object = &maintenance_object,

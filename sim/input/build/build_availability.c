@@ -6,6 +6,7 @@
 
 #include "sim/base/order.h"
 #include "sim/base/text.h"
+#include "sim/input/build/build_episodes.h"
 #include "sim/input/build/service_level.h"
 #include "sim/input/language.h"
 #include "sim/input/predicate.h"
@@ -21,19 +22,14 @@
 #define EACH_MAX       16 /* FLEET_PRODUCT_PARTS */
 #define POD_LIFE_NS    (INT64_C(100) * 365 * 86400 * NS_PER_S)
 #define MILLION        1000000
-#define SETTLE_NS      (10 * NS_PER_S)
-#define PHASE_NS       (1 * NS_PER_S)
-#define WATCH_NS       (20 * NS_PER_S)
-#define WAIT_NS (120 * NS_PER_S)
 #define REPAIR_SAMPLES 4096
-#define PILOT          4
-#define EPISODES       40
 
 /* Keys that mean nothing without `mttf`. */
 static const char *const fleet_keys[] = {
-    "machines",    "mttr",     "repair",      "zones",      "crews",        "groups",   "shocks",
-    "correlation", "services", "maintenance", "estimator",  "precision",    "episodes", "validate",
-    "nodeGroups",  "rollouts", "drains",      "firstGroup", "dependencies", "objective"};
+    "machines",     "mttr",        "repair",     "zones",       "crews",     "groups",
+    "shocks",       "correlation", "services",   "maintenance", "estimator", "precision",
+    "episodes",     "validate",    "nodeGroups", "rollouts",    "drains",    "firstGroup",
+    "dependencies", "objective",   "pauses",     "partitions",  "lostDisks", "operator"};
 
 static int64_t millionths(int64_t share)
 {
@@ -444,68 +440,6 @@ static void read_node_groups(struct build *build, struct view view, struct spec_
     }
 }
 
-static void read_episodes(struct build *build, struct view view, struct spec_fleet *fleet)
-{
-    struct view episodes = view_at(view, "episodes");
-    struct view validate = view_at(view, "validate");
-    fleet->episodes = (struct spec_episodes){
-        .is_settle_automatic = !view_has(episodes, "settle"),
-        .is_window_automatic = !view_has(episodes, "window"),
-        .settle_ns = view_number(episodes, "settle", SETTLE_NS),
-        .phase_ns = view_number(episodes, "phase", PHASE_NS),
-        .window_ns = view_number(episodes, "window", WATCH_NS),
-        .wait_ns = view_number(episodes, "wait", WAIT_NS),
-        .pilot =
-            (uint32_t)view_number(episodes, "pilot", spec_has_programs(build->spec) ? 0 : PILOT),
-        .count = (uint32_t)view_number(episodes, "count", EPISODES),
-        .validate_ns = view_number(validate, "duration", 0),
-        .validate_life_ns = view_number(validate, spelling(validate, "mttf", "life"), 1),
-        .validate_repair_ns = view_number(validate, spelling(validate, "mttr", "repair"), 1),
-    };
-    if (fleet->episodes.pilot == 1) {
-        build_complain(build, episodes, "pilot", MISTAKE_TOO_SMALL,
-                       "one trial run cannot show how much the downtime varies: set 'pilot' to 0, "
-                       "or to at least 2");
-    }
-    if (episodes.node != NULL) {
-        fleet->episodes.place = episodes.node->place;
-    }
-    if (validate.node != NULL) {
-        fleet->episodes.validate_place = validate.node->place;
-        check_life_keys(build, validate);
-    }
-    bool is_listed = fleet->life.kind == DIST_EMPIRICAL || fleet->repair.kind == DIST_EMPIRICAL;
-    for (uint32_t k = 0; fleet->groups[k].count > 0; k++) {
-        is_listed = is_listed || fleet->groups[k].life.kind == DIST_EMPIRICAL ||
-                    fleet->groups[k].repair.kind == DIST_EMPIRICAL;
-    }
-    if (fleet->episodes.validate_ns > 0 && is_listed) {
-        build_complain(build, view, "validate", MISTAKE_UNSUPPORTED_ESTIMATOR,
-                       "'validate' cannot accelerate empirical or gamma distributions");
-    }
-    if (fleet->estimator != SPEC_ESTIMATOR_DECOMPOSE) {
-        return;
-    }
-    if (fleet->service_count > 1) {
-        build_complain(build, view, "services", MISTAKE_UNSUPPORTED_ESTIMATOR,
-                       "decompose measures one service, not %u: remove the others from 'services', "
-                       "or use another estimator",
-                       fleet->service_count);
-    }
-    const struct spec_group *group = build->spec->group_count > 0 ? &build->spec->groups[0] : NULL;
-    if (group == NULL || spec_replicas(group) != fleet->machines || group->nodes_per_host != 1) {
-        build_complain(
-            build, view, "estimator", MISTAKE_UNSUPPORTED_ESTIMATOR,
-            "decompose injects failures into the real code, so the first group must have a "
-            "node for each of the %u machines, each on its own host; there are %u nodes on "
-            "%u hosts",
-            fleet->machines, group == NULL ? 0 : spec_replicas(group),
-            group == NULL ? 0 : spec_replicas(group) / group->nodes_per_host);
-    } else if (build->spec->load_count == 0) {
-        build_complain(build, view, "estimator", MISTAKE_MISSING_PREREQUISITE,
-                       "decompose measures downtime at the clients: add a 'load'");
-    }
-}
 
 static void read_maintenance(struct build *build, struct view view, struct spec_fleet *fleet)
 {
@@ -792,6 +726,7 @@ static void read_fleet(struct build *build, struct view view)
     fleet->estimator = (enum spec_estimator)view_number(view, "estimator", SPEC_ESTIMATOR_AUTO);
     if (build->spec->group_count > 0) {
         read_workload(build, view, fleet);
+        build_failures(build, view);
     }
     if (fleet->each != NULL) {
         check_each(build, view, fleet);
@@ -800,7 +735,10 @@ static void read_fleet(struct build *build, struct view view)
     build_externals(build, view);
     build_objective(build, view_at(view, "objective"));
     read_precision(build, view, fleet);
-    read_episodes(build, view, fleet);
+    if (view_has(view, "validate")) {
+        check_life_keys(build, view_at(view, "validate"));
+    }
+    build_episodes(build, view, fleet);
 }
 
 void build_availability(struct build *build)

@@ -9,6 +9,7 @@
 #include "sim/input/build/build.h"
 
 #include "sim/base/order.h"
+#include "sim/input/build/build_episodes.h"
 #include "sim/input/language.h"
 #include "sim/input/predicate.h"
 #include "sim/spec/fault_background.h"
@@ -587,4 +588,5 @@ void build_judging(struct build *build)
     read_known(build);
     build_availability(build);
     build_thresholds(build);
+    build_episode_goals(build);
 }

@@ -27,6 +27,11 @@ static void check_service(struct build *build, const struct yaml_node *metric,
         diag_error(build->diag, metric->place, metric->width, MISTAKE_MISSING_PREREQUISITE,
                    "%s: a placement has no requests: use the metric 'loss'", metric->text);
     }
+    if (is_loss && fleet->is_asked && !fleet->placement.is_asked) {
+        diag_error(build->diag, metric->place, metric->width, MISTAKE_MISSING_PREREQUISITE,
+                   "%s: this metric needs availability.placement. For lost writes, use 'data-loss'",
+                   metric->text);
+    }
     const char **names = arena_alloc_array(build->arena, fleet->service_count + 1, sizeof(*names));
     for (uint32_t i = 0; i < fleet->service_count; i++) {
         names[i] = fleet->services[i].name;

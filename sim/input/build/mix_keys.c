@@ -92,6 +92,13 @@ static const struct schema_key fault_model_keys[] = {
                     "seed deposes one leader after another. Default: true for etcd, Redis Cluster "
                     "and Redis with Sentinel, and otherwise no promise",
      .example = "true"},
+    {.name = "mayLoseWrites",
+     .type = SCHEMA_BOOLEAN,
+     .description =
+         "Whether the store loses acknowledged writes by design, as one in memory does. The "
+         "episodes of an availability estimate then report how often, and do not fail "
+         "'no-lost-acked-write'. Only that of the first group counts. Default: false",
+     .example = "true"},
     {.name = "writeCopies",
      .type = SCHEMA_COUNT,
      .min = 1,

@@ -1,22 +1,33 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/worker/episode/episode_costs.h"
 
+#include "analysis/fleet/failure_kinds.h"
 #include "sim/base/order.h"
 #include "sim/spec/verdict.h"
+#include "sim/worker/episode/long_absences.h"
 
 void episode_costs_add(struct episode_costs *costs, const struct run_result *record,
                        struct run_result *result)
 {
-    const struct episode_cost cost = {
-        .late = episode_requests(record, EPISODE_LATE),
-        .state = episode_requests(record, EPISODE_STATE),
-        .observed_ns = episodes_row(record)->outage_ns,
-        .added_ns = (int64_t)episode_fact(record, EPISODE_ADDED_NS) -
-                    (int64_t)episode_fact(record, EPISODE_TOLERATED_NS),
-        .is_lasting = episode_fact(record, EPISODE_IS_LASTING),
-        .has_failed_exit = episode_fact(record, EPISODE_EXITED_GROUP) > 0 &&
-                           result_first_violation(record) != NULL,
-        .is_overloaded = episode_fact(record, EPISODE_IS_OVERLOADED)};
+    struct episode_cost cost = {.late = episode_requests(record, EPISODE_LATE),
+                                .state = episode_requests(record, EPISODE_STATE),
+                                .observed_ns = episodes_row(record)->outage_ns,
+                                .added_ns =
+                                    episode_downtime_ns(record) - episodes_row(record)->outage_ns,
+                                .is_read_back = episode_fact(record, EPISODE_IS_READ_BACK),
+                                .has_loss = episode_fact(record, EPISODE_HAS_LOSS),
+                                .has_operator = episode_fact(record, EPISODE_HAS_OPERATOR),
+                                .is_lasting = episode_fact(record, EPISODE_IS_LASTING),
+                                .has_failed_exit = episode_fact(record, EPISODE_EXITED_GROUP) > 0 &&
+                                                   result_first_violation(record) != NULL,
+                                .is_overloaded = episode_fact(record, EPISODE_IS_OVERLOADED)};
+    for (enum episode_access access = 0; access < EPISODE_ACCESSES; access++) {
+        cost.accesses[access] =
+            (struct episode_access_cost){(int64_t)episode_fact(record, EPISODE_LATENCY_NS + access),
+                                         episode_fact(record, EPISODE_FAILED_MILLIONTHS + access),
+                                         episode_fact(record, EPISODE_ENDS_SERVED + access)};
+    }
+    costs->holds_data |= episode_fact(record, EPISODE_HOLDS_DATA);
     const struct warmup warmup = episode_warmup_of(record);
     if (warmup.state == WARMUP_STEADY) {
         costs->steady = warmup.steady;
@@ -127,6 +138,9 @@ void episode_costs_pool(struct episode_costs *costs, struct run_result *result)
             lasts[class_->after] |= item->is_lasting;
             /* A lasting outage before the transition is not a sign that `settle` is too short. */
             row->is_settled |= row->is_recovered && lasts[class_->before];
+            /* Without the harmless sets, the fatal ones would weigh too much. */
+            row->is_settled |= row->is_recovered && class_->kind == DECOMPOSE_MACHINE_LOST &&
+                               episode_tries_sets(&episodes->spec.fleet, class_);
         }
     }
 }
@@ -219,6 +233,35 @@ static void add_metrics(const struct charge *charge, uint32_t index, struct run_
     }
 }
 
+/* The episode as it would be with the fleet's own times: a longer absence, the operator's whole
+ * delay, and a repair that may come before the failover. */
+static struct episode_cost with_real_times(const struct episodes *episodes,
+                                           const struct spec_fleet *fleet,
+                                           const struct decompose_class *class_,
+                                           struct episode_cost item)
+{
+    const int64_t repair_ns = class_->group == 0 ? spec_rate_of(fleet, class_->failure).mttr_ns : 0;
+    const int64_t seen_ns = item.observed_ns + item.added_ns;
+    int64_t down_ns = seen_ns;
+    if (repair_ns == 0 || !decompose_is_up(class_, episodes->fleet.needed)) {
+        return item;
+    }
+    if (class_->kind == DECOMPOSE_MACHINE_BACK && class_->before + 1 == class_->after) {
+        down_ns += long_absences_extra_ns(&episodes->found.absences, repair_ns);
+    }
+    if (item.has_operator) {
+        down_ns += fleet->episodes.operator_after_ns - episode_operator_ns(&fleet->episodes);
+    }
+    if (down_ns > 0 && (item.has_operator || (class_->after < class_->before &&
+                                              class_->failure != SPEC_FAILURE_POWER))) {
+        down_ns = failure_kinds_cut_ns(down_ns, repair_ns);
+    }
+    const double failing = seen_ns > 0 ? (double)item.observed_ns / (double)seen_ns : 1;
+    item.observed_ns += (int64_t)(failing * (double)(down_ns - seen_ns));
+    item.added_ns = down_ns - item.observed_ns;
+    return item;
+}
+
 double episode_costs_apply(const struct episode_costs *costs, const struct spec_fleet *fleet,
                            bool is_validation, struct run_result *result)
 {
@@ -231,7 +274,9 @@ double episode_costs_apply(const struct episode_costs *costs, const struct spec_
                                 .steady = steady};
         episodes->sums[i] = (struct decompose_sums){0};
         for (uint32_t k = 0; k < episodes->allocation[i]; k++, index++) {
-            charge.item = vec_at(&costs->items, index);
+            const struct episode_cost item = with_real_times(
+                episodes, fleet, class_, *(struct episode_cost *)vec_at(&costs->items, index));
+            charge.item = &item;
             charge.row = vec_at(&result->episodes, index);
             if (charge.stay_ns == 0 && failing_share(charge.item) > 0) {
                 charge.stay_ns = fleet_stay_ns(fleet, &episodes->own, class_);

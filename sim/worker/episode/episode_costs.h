@@ -14,6 +14,14 @@ struct episode_cost {
     struct client_span state; /* pooled with the like episodes of its class */
     int64_t observed_ns;      /* the time that the failed requests of its window amount to */
     int64_t added_ns;         /* the downtime in its window, less that */
+    struct episode_access_cost {
+        int64_t latency_ns;
+        uint64_t failed_millionths;
+        bool ends_served;
+    } accesses[EPISODE_ACCESSES];
+    bool is_read_back;
+    bool has_loss;
+    bool has_operator;
     bool is_lasting;
     bool is_overloaded;
     bool has_failed_exit; /* a program has exited permanently, which has failed a check already */
@@ -26,6 +34,7 @@ struct episode_costs {
     struct vec items;          /* struct episode_cost, one for each row of the result */
     struct client_span steady; /* with all nodes up */
     int64_t steady_ns;         /* its length, if it is from a long run; otherwise 0 */
+    bool holds_data;
 };
 
 /* Appends the record's row to the result. */

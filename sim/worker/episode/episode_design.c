@@ -5,22 +5,16 @@
  * episodes of seed 1, which most campaigns need anyway. A probe that is still missing is assumed to
  * confirm the expectation, so that the next ones need not wait. */
 #include "sim/spec/verdict.h"
+#include "sim/spec/program.h"
+#include "sim/worker/episode/episode_counts.h"
 #include "sim/worker/episode/episodes.h"
 
 #include "sim/base/order.h"
 #include "sim/base/units.h"
-
-#include <string.h>
+#include "sim/worker/episode/long_absences.h"
 
 #define PARTIAL_LOSSES_MAX 3
-#define DAY_NS             (86400 * NS_PER_S)
-
-static const struct run_result *probe(struct episodes *episodes,
-                                      const struct decompose_class *class_, uint32_t number)
-{
-    return episodes_fetch(episodes,
-                          &(struct episode_id){EPISODE_MAIN, 1, *class_, .number = number});
-}
+#define PAIRS_MAX          6 /* that test a quorum: all pairs of 4 nodes */
 
 /* ------------------------------------------------------------------------------------- quorums */
 
@@ -31,9 +25,13 @@ static bool is_served_by(struct episodes *episodes, struct fleet_quorum quorum, 
     /* A state that serves some requests needs episodes of its own, unless it is very rare. */
     const bool may_be_partial =
         quorum.is_observed && nodes > 0 && nodes + PARTIAL_LOSSES_MAX >= quorum.nodes;
+    const struct machine_sets sets = {quorum.nodes, quorum.nodes - nodes};
+    const int64_t count =
+        max_i64(sets.size == 2 ? min_i64((int64_t)machine_sets_count(sets), PAIRS_MAX) : 0,
+                VERDICT_EPISODE_PROBES);
     bool is_served = false;
-    for (uint32_t number = 0; number < VERDICT_EPISODE_PROBES && !is_served; number++) {
-        const struct run_result *record = probe(episodes, &class_, number);
+    for (uint32_t number = 0; number < count && !is_served; number++) {
+        const struct run_result *record = episodes_probe(episodes, &class_, number);
         is_served =
             record != NULL && (episode_fact(record, EPISODE_IS_SERVED) ||
                                (may_be_partial && episode_fact(record, EPISODE_IS_PARTLY_SERVED)));
@@ -41,24 +39,34 @@ static bool is_served_by(struct episodes *episodes, struct fleet_quorum quorum, 
     return is_served;
 }
 
-/* True if no request gets a response with these nodes, whichever they are. */
+/* A store that writes to all copies still serves its reads. */
+static bool is_dead(const struct run_result *record)
+{
+    const bool serves_only_reads = episode_fact(record, EPISODE_ENDS_SERVED + EPISODE_READS) &&
+                                   episode_requests(record, EPISODE_STATE).asked > 0 &&
+                                   !episode_fact(record, EPISODE_IS_PARTLY_SERVED);
+    return episode_fact(record, EPISODE_IS_TOTAL) ||
+           (episode_fact(record, EPISODE_IS_LASTING) && serves_only_reads);
+}
+
+/* True if no request or no write succeeds with these nodes, whichever they are. */
 static bool is_dead_with(struct episodes *episodes, struct fleet_quorum quorum, uint32_t nodes)
 {
-    bool is_dead = false;
+    bool has_struck = false;
     for (uint32_t i = 0; i < episodes->fleet.class_count; i++) {
         const struct decompose_class *class_ = &episodes->fleet.classes[i];
         const bool leaves_them = class_->group == quorum.group && class_->after == nodes &&
-                                 class_->kind <= DECOMPOSE_MACHINE_LOST;
+                                 class_->kind <= DECOMPOSE_MACHINE_LOST &&
+                                 class_->failure == SPEC_FAILURE_POWER;
         for (uint32_t number = 0; leaves_them && number < decompose_round_size(class_); number++) {
-            const struct run_result *record = probe(episodes, class_, number);
-            if (record == NULL ||
-                (episodes_row(record)->has_struck && !episode_fact(record, EPISODE_IS_TOTAL))) {
+            const struct run_result *record = episodes_probe(episodes, class_, number);
+            if (record == NULL || (episodes_row(record)->has_struck && !is_dead(record))) {
                 return false;
             }
-            is_dead |= episodes_row(record)->has_struck;
+            has_struck |= episodes_row(record)->has_struck;
         }
     }
-    return is_dead;
+    return has_struck;
 }
 
 /* The first group keeps a quorum of 1, so a load that does not depend on it is reported. */
@@ -97,7 +105,8 @@ static void raise_quorums(struct episodes *episodes, const struct run_spec *stat
 
 /* -------------------------------------------------------------------------------------- leaders */
 
-/* True if the first transition of this kind finds a node with its role, or if there is none. */
+/* True if the first transition of this kind finds a node with its role, or if there is none. The
+ * failure of a follower also counts the leaders. A model with one leader has no shards. */
 static bool finds_node(struct episodes *episodes, enum decompose_kind kind)
 {
     uint32_t index = 0;
@@ -106,86 +115,72 @@ static bool finds_node(struct episodes *episodes, enum decompose_kind kind)
     }
     bool is_found = index == episodes->fleet.class_count;
     for (uint32_t number = 0; number < VERDICT_EPISODE_PROBES && !is_found; number++) {
-        const struct run_result *record = probe(episodes, &episodes->fleet.classes[index], number);
+        const struct run_result *record =
+            episodes_probe(episodes, &episodes->fleet.classes[index], number);
         is_found = record == NULL || episodes_row(record)->has_struck;
+        if (record != NULL && is_found && kind == DECOMPOSE_FOLLOWER_LOST) {
+            const uint32_t leaders = (uint32_t)episode_fact(record, EPISODE_LEADERS);
+            episodes->spec.fleet.layout.leaders =
+                leaders > 1 ? leaders : spec_has_programs(&episodes->spec);
+        }
     }
     return is_found;
 }
 
-/* ---------------------------------------------------------------------------------- allocation */
+/* --------------------------------------------------------------------------- reads and writes */
 
-/* Stored episodes must serve other failure and repair rates, so typical rates distribute them. */
-static const struct decompose_fleet *allocating_fleet(struct episodes *episodes)
+static bool serves_access(struct episodes *episodes, enum episode_access access, uint32_t nodes)
 {
-    struct spec_fleet typical = episodes->spec.fleet;
-    struct spec_node_group groups[SPEC_NODE_GROUPS_MAX];
-    struct err ignored = {0};
-    if (!episodes_are_stored(&episodes->spec) || decompose_is_simulated(&typical)) {
-        return &episodes->fleet;
+    const struct decompose_class class_ = {DECOMPOSE_QUORUM_LOST, nodes + 1, .after = nodes};
+    bool serves = true;
+    for (uint32_t number = 0; number < VERDICT_EPISODE_PROBES && serves; number++) {
+        const struct run_result *record = episodes_probe(episodes, &class_, number);
+        serves = record != NULL && episode_fact(record, EPISODE_ENDS_SERVED + access);
     }
-    typical.each = NULL;
-    typical.life = (struct dist){.kind = DIST_EXPONENTIAL, .a = 90 * DAY_NS};
-    typical.repair = (struct dist){.kind = DIST_EXPONENTIAL, .a = DAY_NS / 6};
-    for (uint32_t i = 0; typical.groups[i].count > 0; i++) {
-        if (dist_mean(&typical.groups[i].life) > 0) {
-            typical.groups[i].life = (struct dist){.kind = DIST_EXPONENTIAL, .a = 365 * DAY_NS};
-            typical.groups[i].repair = typical.repair;
+    return serves;
+}
+
+static void find_access_quorums(struct episodes *episodes)
+{
+    for (enum episode_access access = 0; access < EPISODE_ACCESSES; access++) {
+        uint32_t needed = episodes->fleet.needed;
+        while (needed > 1 && serves_access(episodes, access, needed - 1)) {
+            needed--;
         }
+        episodes->found.access_needed[access] = needed;
     }
-    for (uint32_t i = 0; i < typical.node_group_count; i++) {
-        groups[i] = typical.node_groups[i];
-        groups[i].mttf_ns = typical.life.a;
-        groups[i].mttr_ns = typical.repair.a;
-    }
-    typical.node_groups = groups;
-    typical.zones.mttf_ns = 365 * DAY_NS;
-    typical.zones.mttr_ns = typical.zones.replaced_ns = typical.repair.a;
-    return decompose_fleet(&typical, 0, episodes->is_led, 0, &episodes->own, &ignored) &&
-                   episodes->own.class_count == episodes->fleet.class_count
-               ? &episodes->own
-               : &episodes->fleet;
 }
 
-/* A class that is rare in the fleet may be common in its validation, or at the next rates that the
- * user tries. */
-static uint32_t least_episodes(const struct episodes *episodes, uint32_t index)
+static bool has_loss(struct episodes *episodes, struct episode_id id)
 {
-    const struct spec_episodes *asked = &episodes->spec.fleet.episodes;
-    const struct decompose_class *class_ = &episodes->fleet.classes[index];
-    const bool is_small =
-        episodes->fleet.machines <= VERDICT_SMALL_FLEET && class_->group == 0 &&
-        (class_->before + 1 == class_->after || class_->after + 1 == class_->before);
-    if (asked->validate_ns > 0) {
-        return asked->pilot > 0 ? asked->pilot : VERDICT_EPISODE_PROBES;
-    }
-    return decompose_matters(&episodes->fleet, index) ||
-                   (is_small && episodes_are_stored(&episodes->spec))
-               ? VERDICT_EPISODE_PROBES
-               : 0;
+    const struct run_result *record = episodes_fetch(episodes, &id);
+    return record != NULL && episode_fact(record, EPISODE_HAS_LOSS);
 }
 
-static void allocate(struct episodes *episodes)
+/* Ordinary episodes rarely fail a node between an acknowledgement and the replication of its write.
+ * They also end with the quorum, while a store in memory loses data only with its last node. */
+static void find_hidden_losses(struct episodes *episodes)
 {
-    const struct spec_episodes *asked = &episodes->spec.fleet.episodes;
-    const struct decompose_fleet *fleet = allocating_fleet(episodes);
-    memset(episodes->sums, 0, sizeof(episodes->sums));
-    for (uint32_t i = 0; i < fleet->class_count; i++) {
-        for (uint32_t number = 0; number < asked->pilot && decompose_matters(fleet, i); number++) {
-            const struct run_result *record =
-                episodes_fetch(episodes, &(struct episode_id){EPISODE_PILOT, 0, fleet->classes[i],
-                                                              .number = number});
-            if (record != NULL) {
-                episode_add(&episodes->sums[i], episodes_row(record));
-            }
-        }
+    struct episode_findings *found = &episodes->found;
+    struct episode_id aimed = {EPISODE_MAIN, 1, episodes->fleet.classes[0], .is_aimed = true};
+    for (uint32_t i = episodes->fleet.class_count; i-- > 0;) {
+        const struct decompose_class *class_ = &episodes->fleet.classes[i];
+        aimed.class_ = class_->group == 0 && class_->before == episodes->fleet.machines &&
+                               class_->after + 1 == class_->before
+                           ? *class_
+                           : aimed.class_;
     }
-    decompose_allocate(fleet, asked->pilot > 0 ? episodes->sums : NULL, asked->count,
-                       episodes->allocation);
-    for (uint32_t i = 0; i < fleet->class_count; i++) {
-        episodes->allocation[i] =
-            (uint32_t)max_i64(episodes->allocation[i], least_episodes(episodes, i));
+    const uint32_t round = decompose_round_size(&aimed.class_);
+    for (uint32_t i = 0; i < round && !found->loses_when_aimed; i++) {
+        aimed.number = (VERDICT_EPISODE_PROBES * round) + i; /* the first ones have long windows */
+        found->loses_when_aimed = has_loss(episodes, aimed);
     }
+    const struct decompose_class last = {DECOMPOSE_SHOCK, .before = episodes->fleet.machines};
+    found->loses_in_blackout =
+        episodes->fleet.needed > 1 && has_loss(episodes, episodes_id(episodes, 1, &last, 0));
 }
+
+/* -------------------------------------------------------------------------------------- design */
 
 static bool solve(struct episodes *episodes, struct err *err)
 {
@@ -202,6 +197,7 @@ bool episodes_design(struct episodes *episodes, const struct cell *cell, struct 
     episodes->stated = &cell->spec;
     episodes->spec = cell->spec;
     episodes->is_led = true;
+    episodes->found = (struct episode_findings){0};
     arena_reset(&episodes->arena);
     lower_quorums(episodes);
     if (!solve(episodes, err)) {
@@ -217,7 +213,16 @@ bool episodes_design(struct episodes *episodes, const struct cell *cell, struct 
     if (episodes->is_incomplete || !solve(episodes, err)) {
         return false;
     }
-    allocate(episodes);
+    episode_counts_try_sets(episodes);
+    find_access_quorums(episodes);
+    long_absences_measure(episodes);
+    if (episodes->spec.fleet.episodes.measures_loss) {
+        find_hidden_losses(episodes);
+    }
+    if (episodes->is_incomplete || !solve(episodes, err)) {
+        return false;
+    }
+    episode_counts_allocate(episodes);
     episodes->cell = episodes->is_incomplete ? NULL : cell;
     return !episodes->is_incomplete;
 }

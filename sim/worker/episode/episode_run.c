@@ -25,9 +25,12 @@
 
 #define EXITED "process.runs " PHRASE_EXITED
 
-static const char *const fact_names[] = {"served",     "lasting",  "total",       "partly",
-                                         "overloaded", "exited",   "added_ns",    "tolerated_ns",
-                                         "warmup",     "delay_ns", "observed_ns", "thorough"};
+static const char *const fact_names[] = {
+    "served",   "lasting",      "total",         "partly",       "overloaded",   "exited",
+    "added_ns", "tolerated_ns", "warmup",        "delay_ns",     "observed_ns",  "thorough",
+    "leaders",  "operator",     "read_back",     "data",         "loss",         "read_ns",
+    "write_ns", "reads_failed", "writes_failed", "reads_served", "writes_served"};
+static_assert(ARRAY_COUNT(fact_names) == EPISODE_ENDS_SERVED + EPISODE_ACCESSES, "a name for each");
 static const char *const count_names[][4] = {
     {"asked", "ok", "slow", "series"},
     {"late.asked", "late.ok", "late.slow", "late.series"},
@@ -76,10 +79,15 @@ void episode_runner_play(struct episode_runner *runner, const struct run_spec *s
     episode_runner_run(runner, derived, episode->seed);
 }
 
-static void run(struct observing *observing, const struct episode *episode)
+static void run(struct observing *observing, struct episode *episode)
 {
     struct episode_runner *runner = observing->runner;
     episode_runner_play(runner, observing->spec, episode);
+    const struct run_spec *ran = runner->runner->world->spec;
+    const struct spec_episode_run *watched = &ran->fleet.episodes.run;
+    episode->unused_ns =
+        watched->saved_ns > 0 ? watched->end_ns + watched->tail_ns - ran->limit_ns : 0;
+    episode->window_ns = watched->end_ns - episode->at_ns - episode->unused_ns;
     episode_judge(observing->spec, episode, &runner->result, &runner->view, &observing->row);
 }
 
@@ -116,6 +124,18 @@ struct client_span episode_requests(const struct run_result *record, enum episod
                                 .ok = number_of(record, names[1]),
                                 .slow = number_of(record, names[2]),
                                 .series = number_of(record, names[3])};
+}
+
+int64_t episode_downtime_ns(const struct run_result *record)
+{
+    return episodes_row(record)->outage_ns + (int64_t)episode_fact(record, EPISODE_ADDED_NS) -
+           (int64_t)episode_fact(record, EPISODE_TOLERATED_NS);
+}
+
+bool episode_lasts(const struct run_spec *spec, const struct run_result *record)
+{
+    return episode_fact(record, EPISODE_IS_LASTING) ||
+           episode_service_of(spec, episode_requests(record, EPISODE_STATE)) == EPISODE_DOWN;
 }
 
 static void set_requests(struct run_result *record, enum episode_count count,
@@ -194,6 +214,54 @@ static void record_partial_outages(const struct observing *observing)
     }
 }
 
+static void record_nodes(const struct observing *observing)
+{
+    const struct world *world = observing->runner->runner->world;
+    const struct spec_group *group = observing->spec->groups;
+    uint32_t leaders = 0;
+    for (sq_node i = group->first; i < group->first + group->count; i++) {
+        const struct node *node = &world->nodes[i];
+        leaders +=
+            node->state == NODE_UP && node->env.incarnation == 1 && node->role == SQ_ROLE_LEADER;
+    }
+    set_fact(observing->record, EPISODE_LEADERS, leaders);
+    set_fact(observing->record, EPISODE_HAS_OPERATOR,
+             world->spec->fleet.episodes.run.operated_ns > observing->row.at_ns);
+}
+
+/* What the first failure of a return's episode has lost belongs to another class. */
+static void record_history(const struct observing *observing)
+{
+    const struct run_spec *spec = observing->spec;
+    const struct episode *episode = &observing->episode;
+    const struct vec *operations = &observing->runner->runner->world->history.operations;
+    struct run_result *record = observing->record;
+    const int64_t warm_ns = spec->warmup_ns + episode->delay_ns;
+    const int64_t end_ns = episode->at_ns + episode->window_ns;
+    const struct episode_span steady = {warm_ns, warm_ns + observing->row.steady_ns};
+    const struct episode_span window = {episode->at_ns, end_ns};
+    const struct episode_span late = {end_ns - (spec->fleet.episodes.window_ns / 2), end_ns};
+    for (enum episode_access access = 0; access < EPISODE_ACCESSES; access++) {
+        const struct episode_accesses all =
+            episode_history_accesses(spec, operations, access, window);
+        const struct episode_accesses last =
+            episode_history_accesses(spec, operations, access, late);
+        set_fact(record, EPISODE_LATENCY_NS + access,
+                 (uint64_t)episode_history_accesses(spec, operations, access, steady).median_ns);
+        set_fact(record, EPISODE_FAILED_MILLIONTHS + access,
+                 all.asked > 0 ? 1000000 * all.failed / all.asked : 0);
+        set_fact(record, EPISODE_ENDS_SERVED + access,
+                 last.asked >= VERDICT_KIND_FAILURES_MIN && last.failed == 0);
+    }
+    if (spec->fleet.episodes.measures_loss && observing->row.has_struck) {
+        const struct episode_writes writes = episode_history_writes(spec, operations);
+        set_fact(record, EPISODE_IS_READ_BACK, writes.are_read);
+        set_fact(record, EPISODE_HOLDS_DATA, writes.are_stored);
+        set_fact(record, EPISODE_HAS_LOSS,
+                 writes.lost_ns > (episode->back != 0 ? warm_ns + (NS_PER_S / 10) : 0));
+    }
+}
+
 static void record_run(const struct observing *observing)
 {
     const struct run_result *result = &observing->runner->result;
@@ -209,6 +277,8 @@ static void record_run(const struct observing *observing)
     record_exit(observing, result_find_violation(result, "process.runs"), "");
     vec_append(&record->episodes, &row);
     record_partial_outages(observing);
+    record_nodes(observing);
+    record_history(observing);
     const int64_t from_ns = observing->spec->warmup_ns + observing->episode.delay_ns;
     const struct client_span steady = client_view_span(
         &observing->runner->view, from_ns + (row.steady_ns / 2), from_ns + row.steady_ns);
@@ -342,8 +412,8 @@ static void run_until_settled(struct observing *observing)
         episode->at_ns += asked->wait_ns;
         run(observing, episode);
     }
-    while (asked->is_window_automatic && episode->lost == 0 && !result->is_cut &&
-           result_first_violation(result) == NULL &&
+    while (asked->is_window_automatic && episode->lost == 0 && episode->unused_ns == 0 &&
+           !result->is_cut && result_first_violation(result) == NULL &&
            needed_window_ns(observing) > episode->window_ns) {
         episode->window_ns = needed_window_ns(observing);
         run(observing, episode);
@@ -388,6 +458,11 @@ static bool run_until_repair(struct observing *observing, int64_t wait_ns)
     longer.start_ns = startup_duration_ns(observing->runner->runner->world) + cold_ns(observing);
     run(observing, &longer);
     if (!observing->row.has_struck || observing->runner->result.is_cut) {
+        return true;
+    }
+    if (longer.unused_ns > 0) { /* the failover was only slow */
+        observing->episode = longer;
+        record_run(observing);
         return true;
     }
     observing->look = state_look_at(observing->runner, spec, &longer);
@@ -467,6 +542,9 @@ static void observe_state(struct observing *observing)
     if (awaits_repair(observing) && !is_always_down(observing) && may_last(observing)) {
         find_lasting(observing);
     }
+    if (observing->episode.unused_ns > 0) {
+        return;
+    }
     const bool has_errors = episode_errors(first.late) + episode_errors(observing->look.late) > 0;
     const bool is_stuck = !episodes_row(observing->record)->is_recovered &&
                           !episode_fact(observing->record, EPISODE_IS_LASTING) &&
@@ -500,6 +578,29 @@ struct warmup episode_warmup_of(const struct run_result *record)
                            episode_fact(record, EPISODE_WARMUP_IS_THOROUGH)};
 }
 
+/* A catch-up may take as long as the absence did. */
+static void delay_transition(struct observing *observing, int64_t longer_ns)
+{
+    struct episode *episode = &observing->episode;
+    episode->at_ns += longer_ns;
+    if (longer_ns > 0 && episode->class_.kind == DECOMPOSE_MACHINE_BACK) {
+        episode->window_ns_min = episode_window_ns(observing->spec, &episode->class_);
+        episode->window_ns = episode->window_ns_min + longer_ns;
+        episode->events_min = 0;
+    }
+}
+
+/* Moves the transition back to the last acknowledgement of a write. */
+static void run_aimed(struct observing *observing)
+{
+    const int64_t ack_ns = episode_history_last_ack_ns(
+        &observing->runner->runner->world->history.operations, observing->episode.at_ns);
+    if (observing->episode.at_ns - ack_ns < observing->spec->fleet.episodes.settle_ns / 2) {
+        observing->episode.at_ns = ack_ns + 1;
+        run(observing, &observing->episode);
+    }
+}
+
 static struct episode observe(struct observing observing, const struct episode_id *id)
 {
     struct episode_runner *runner = observing.runner;
@@ -510,10 +611,20 @@ static struct episode observe(struct observing observing, const struct episode_i
     runner->runner->episode = label;
     runner->runner->episode_of = id->seed;
     episode_plan(observing.spec, id->stage, id->seed, &id->class_, id->number, &observing.episode);
-    observing.episode.at_ns += id->longer_ns;
+    delay_transition(&observing, id->longer_ns);
+    if (id->follows_return) { /* its class may expect no failover */
+        observing.episode.down_ns = observing.spec->fleet.episodes.settle_ns;
+        observing.episode.window_ns += observing.spec->fleet.episodes.wait_ns;
+        observing.episode.window_ns_min = 1;
+        observing.episode.events_min = 0;
+    }
     run_until_settled(&observing);
+    if (id->is_aimed) {
+        run_aimed(&observing);
+    }
     record_run(&observing);
-    if (id->stage == EPISODE_MAIN && observing.row.has_struck &&
+    if (id->stage == EPISODE_MAIN && observing.row.has_struck && !id->is_aimed &&
+        observing.episode.unused_ns == 0 &&
         (observing.episode.down | observing.episode.lost) != 0) {
         observe_state(&observing);
     }

@@ -8,6 +8,7 @@
 #ifndef SQUALL_WORKER_EPISODE_RUN_H
 #define SQUALL_WORKER_EPISODE_RUN_H
 
+#include "analysis/fleet/episode_history.h"
 #include "analysis/fleet/episode_judge.h"
 #include "sim/worker/episode/episode_warmup.h"
 #include "sim/worker/run/runner.h"
@@ -48,6 +49,15 @@ enum episode_fact {
     EPISODE_WARMUP_DELAY_NS,
     EPISODE_WARMUP_OBSERVED_NS,
     EPISODE_WARMUP_IS_THOROUGH,
+    EPISODE_LEADERS,      /* among the nodes of the first group that have kept running */
+    EPISODE_HAS_OPERATOR, /* its command ran after the transition */
+    EPISODE_IS_READ_BACK,
+    EPISODE_HOLDS_DATA,
+    EPISODE_HAS_LOSS,
+    /* Add an enum episode_access to these. */
+    EPISODE_LATENCY_NS,                                                /* with all nodes up */
+    EPISODE_FAILED_MILLIONTHS = EPISODE_LATENCY_NS + EPISODE_ACCESSES, /* in the window */
+    EPISODE_ENDS_SERVED = EPISODE_FAILED_MILLIONTHS + EPISODE_ACCESSES,
 };
 
 /* The requests that a record has counted. */
@@ -75,6 +85,9 @@ void episode_observe(struct episode_runner *runner, const struct run_spec *spec,
 struct episode episode_retrace(struct episode_runner *runner, const struct run_spec *spec,
                                const struct episode_id *id, struct run_result *record);
 uint64_t episode_fact(const struct run_result *record, enum episode_fact fact);
+/* The downtime in the record's window, and whether it continues until a repair. */
+int64_t episode_downtime_ns(const struct run_result *record);
+bool episode_lasts(const struct run_spec *spec, const struct run_result *record);
 struct client_span episode_requests(const struct run_result *record, enum episode_count count);
 /* It is all 0 if the episode needed no search. */
 struct warmup episode_warmup_of(const struct run_result *record);

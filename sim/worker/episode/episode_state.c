@@ -172,6 +172,7 @@ struct state_look state_measure(struct episode_runner *runner, const struct run_
         min_i64(WINDOW_NS_MAX,
                 pinning_replacement_ns(spec, &spec->groups[episode.class_.group]) - earlier_ns);
     episode.is_repaired = false;
+    episode.window_ns_min = 0;
     while (!is_precise(spec, &episode, &look) && look.window_ns < window_ns_max &&
            VERDICT_LONGER_FACTOR * look.events <= EPISODE_EVENTS_MAX) {
         episode.window_ns = min_i64(next_window_ns(spec, &episode, &look), window_ns_max);
@@ -189,6 +190,7 @@ static bool vanishes_at_half_load(struct episode_runner *runner, const struct ru
 {
     struct run_spec *derived = episode_runner_begin(runner);
     episode.is_repaired = false;
+    episode.window_ns_min = 0;
     episode.window_ns = sample.window_ns;
     episode_derive(spec, &episode, &runner->arena, derived);
     for (uint32_t i = 0; i < derived->load_count; i++) {

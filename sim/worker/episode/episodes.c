@@ -18,6 +18,7 @@
 #include "sim/spec/program.h"
 #include "sim/worker/computation_export.h"
 #include "sim/worker/episode/episode_costs.h"
+#include "sim/worker/episode/episode_figures.h"
 #include "sim/worker/episode/long_outages.h"
 #include "sim/worker/machine.h"
 
@@ -91,6 +92,24 @@ bool episodes_parse(const char *label, struct decompose_class *class_, uint32_t 
     }
     *number = (uint32_t)value;
     return decompose_class_parse(name, class_);
+}
+
+struct episode_id episodes_id(const struct episodes *episodes, uint64_t seed,
+                              const struct decompose_class *class_, uint32_t position)
+{
+    const uint32_t size = episodes->spec.fleet.layout.fatal_size;
+    if (class_->kind == DECOMPOSE_SHARD_BACK) {
+        ASSERT(size > 0 && position / size < EPISODES_FATAL_SETS);
+        position = (episodes->found.fatal_numbers[position / size] * size) + (position % size);
+    }
+    return (struct episode_id){EPISODE_MAIN, seed, *class_, .number = position};
+}
+
+const struct run_result *episodes_probe(struct episodes *episodes,
+                                        const struct decompose_class *class_, uint32_t position)
+{
+    const struct episode_id id = episodes_id(episodes, 1, class_, position);
+    return episodes_fetch(episodes, &id);
 }
 
 const struct run_result *episodes_fetch(struct episodes *episodes, const struct episode_id *id)
@@ -241,6 +260,23 @@ static void doubt_missed(const struct episodes *episodes, struct run_result *res
 static void doubt_short_outages(struct episodes *episodes, struct run_result *result,
                                 struct result_check *row)
 {
+    const struct absences *absences = &episodes->found.absences;
+    if (!row->is_unknown && absences->is_failed && result->verdict == VERDICT_PASS) {
+        const long long away_s = absences->points[absences->count - 1].away_ns / NS_PER_S;
+        set_unknown(result, row);
+        snprintf(row->why, sizeof(row->why),
+                 "a node that returned after %lld s failed a check, or the service did not "
+                 "recover. To see why, set availability.episodes.settle=%llds",
+                 away_s, away_s);
+    }
+    if (!row->is_unknown && absences->leaves_weak_node && result->verdict == VERDICT_PASS) {
+        set_unknown(result, row);
+        snprintf(row->why, sizeof(row->why),
+                 "the estimate may be too low: a node could not take over %lld s after its return. "
+                 "Add the time that it needs to availability.mttr, and set "
+                 "availability.episodes.settle to skip this test",
+                 (long long)(episodes->spec.fleet.episodes.wait_ns / 2 / NS_PER_S));
+    }
     struct long_outage found;
     if (!row->is_unknown && long_outages_find(episodes, result->seed, &found)) {
         set_unknown(result, row);
@@ -543,8 +579,9 @@ static bool run_main(struct session *session, struct run_result *result)
     bool *is_decided = calloc(spec->check_count + 1, sizeof(*is_decided));
     ASSERT(is_decided != NULL);
     for (uint32_t i = 0; i < episodes->fleet.class_count; i++) {
-        struct episode_id id = {EPISODE_MAIN, result->seed, .class_ = episodes->fleet.classes[i]};
-        for (; id.number < episodes->allocation[i]; id.number++) {
+        for (uint32_t k = 0; k < episodes->allocation[i]; k++) {
+            const struct episode_id id =
+                episodes_id(episodes, result->seed, &episodes->fleet.classes[i], k);
             const struct run_result *record = episodes_fetch(episodes, &id);
             if (record != NULL) {
                 adopt_violations(record, episodes_row(record), result);
@@ -621,6 +658,7 @@ void episodes_run(struct episodes *episodes, const struct cell *cell, uint64_t s
         sums->simulated_h += (double)row->sim_ns / 3.6e12;
     }
     add_quorums(episodes, result);
+    episode_figures_add(&session.costs, result);
     if (!session.is_unsteady) { /* else nothing shows a recovery, and a doubt says so */
         judge_all(&session, result);
     }

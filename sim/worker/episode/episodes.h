@@ -13,6 +13,32 @@
 
 #define EPISODE_LABEL_SIZE (DECOMPOSE_NAME_SIZE + 16)
 
+#define EPISODES_FATAL_SETS   2 /* whose returns get episodes */
+#define EPISODES_ABSENCES_MAX 6
+
+/* How the harm of a return depends on the absence before it (long_absences.h). */
+struct absences {
+    struct absence {
+        int64_t away_ns;
+        int64_t harm_ns;
+    } points[EPISODES_ABSENCES_MAX]; /* the first is that of the ordinary episodes */
+    uint32_t count;
+    double weight;   /* the mean over all nodes, relative to these; 0: the harm stays the same */
+    bool is_growing; /* still, at the last point */
+    bool is_failed;  /* the episode of the last point did not recover, or failed a check */
+    bool leaves_weak_node; /* a node that had returned could not replace another */
+};
+
+/* What the design has found, apart from the quorums and the layout. */
+struct episode_findings {
+    uint32_t tried_sets[SPEC_NODE_GROUPS_MAX + 1][FLEET_MACHINES + 1]; /* by slot and size */
+    uint32_t fatal_numbers[EPISODES_FATAL_SETS];
+    uint32_t access_needed[EPISODE_ACCESSES]; /* the quorums of reads and of writes */
+    bool loses_when_aimed;
+    bool loses_in_blackout;
+    struct absences absences;
+};
+
 struct episodes {
     /* The sources of records. Without a runner, `missing` lists what the cache lacks. */
     struct episode_runner *runner;
@@ -29,6 +55,7 @@ struct episodes {
     struct arena arena;
     uint32_t supported[SPEC_NODE_GROUPS_MAX + 1]; /* the quorums that the probes support, by slot */
     bool is_led;
+    struct episode_findings found;
     struct decompose_fleet fleet; /* its classes are those that have episodes */
     /* Of the seed in progress, where the fleet is simulated. */
     struct decompose_fleet own;
@@ -50,6 +77,12 @@ static inline const struct result_episode *episodes_row(const struct run_result 
 {
     return vec_at(&record->episodes, 0);
 }
+/* The episode of the estimate with this position in its class. */
+struct episode_id episodes_id(const struct episodes *episodes, uint64_t seed,
+                              const struct decompose_class *class_, uint32_t position);
+/* Fetches an episode of seed 1. */
+const struct run_result *episodes_probe(struct episodes *episodes,
+                                        const struct decompose_class *class_, uint32_t position);
 /* episode_design.c. False: `is_incomplete` or `err` is set. */
 bool episodes_design(struct episodes *episodes, const struct cell *cell, struct err *err);
 /* `result` is that of the run as the scenario has it. Runs the episodes of this seed, and the run

@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "analysis/fleet/data_loss.h"
+
+#include "analysis/fleet/episode.h"
+#include "analysis/fleet/failure_kinds.h"
+#include "analysis/fleet/fleet_exact.h"
+
+#include <math.h>
+
+#define HOUR_NS 3.6e12
+#define SEVERAL "several failures at once"
+#define DISKS   "lost disks"
+
+/* Losses per hour. */
+struct sum {
+    double rate;
+    double below2; /* the squared distances to the ends of the classes' intervals */
+    double above2;
+    double largest; /* of one class */
+};
+
+static const char *cause_of(const struct spec_fleet *fleet, const struct decompose_class *class_)
+{
+    static const char *const kinds[SPEC_FAILURE_COUNT] = {"failovers", "pauses", "partitions",
+                                                          DISKS};
+    const struct machine_sets sets = episode_sets_of(fleet, class_);
+    if (decompose_is_planned(class_->kind)) {
+        return "planned restarts";
+    }
+    if (class_->failure == SPEC_FAILURE_POWER && sets.size > 1) {
+        return SEVERAL;
+    }
+    if (class_->failure == SPEC_FAILURE_POWER && class_->kind == DECOMPOSE_MACHINE_BACK) {
+        return "rejoining nodes";
+    }
+    return class_->failure == SPEC_FAILURE_POWER && class_->kind >= DECOMPOSE_QUORUM_LOST
+               ? "power losses"
+               : kinds[class_->failure];
+}
+
+/* The class of a later failure includes pauses and partitions, which erase no memory. */
+static double rate_of(const struct spec_fleet *fleet, const struct decompose_class *class_)
+{
+    const bool is_later = class_->group == 0 && class_->failure == SPEC_FAILURE_POWER &&
+                          class_->before < fleet->machines && class_->after < fleet->machines;
+    return class_->rate * (is_later ? failure_kinds_share(fleet, SPEC_FAILURE_POWER) /
+                                          (1 - failure_kinds_share(fleet, SPEC_FAILURE_DISK))
+                                    : 1);
+}
+
+/* True if the class's direction has the larger sum among those with as many machines down. */
+static bool is_counted(const struct spec_fleet *fleet, const struct decompose_report *report,
+                       const struct decompose_class *own)
+{
+    double sums[2] = {0};
+    for (uint32_t i = 0; i < report->fleet.class_count; i++) {
+        const struct decompose_class *other = &report->fleet.classes[i];
+        const struct decompose_state *state = &report->states[i];
+        if (state->lost > 0 && other->group == own->group && other->failure == own->failure &&
+            episode_sets_of(fleet, other).size == episode_sets_of(fleet, own).size) {
+            sums[other->after > other->before] +=
+                other->rate * (double)state->lost / (double)state->read_back;
+        }
+    }
+    return (own->after > own->before) == (sums[1] > sums[0]);
+}
+
+static void add_cause(struct sum *sum, double rate, const char *cause,
+                      const struct decompose_stuck *first, struct data_loss *loss)
+{
+    sum->rate += rate;
+    if (rate > sum->largest) {
+        sum->largest = rate;
+        loss->cause = cause;
+        loss->first = first;
+    }
+}
+
+/* How often the last of all machines fails in this way, one after the other. */
+static double blackout_rate(const struct spec_fleet *fleet, enum spec_failure failure)
+{
+    const struct spec_rate rate = spec_rate_of(fleet, failure);
+    const double cycle_ns = (double)rate.mttf_ns + (double)rate.mttr_ns;
+    return rate.mttf_ns > 0 ? fleet->machines * HOUR_NS / cycle_ns *
+                                  pow((double)rate.mttr_ns / cycle_ns, fleet->machines - 1)
+                            : 0;
+}
+
+static double chance_of(double rate_per_h)
+{
+    return -expm1(-fmax(rate_per_h, 0) * HOURS_IN_A_YEAR);
+}
+
+struct data_loss data_loss_of(const struct spec_fleet *fleet, const struct decompose_report *report,
+                              double confidence)
+{
+    struct data_loss loss = {.per_year = NAN, .chance = NAN, .interval = {NAN, NAN}, .cause = ""};
+    struct sum sum = {0};
+    bool has_single_loss = false;
+    for (uint32_t i = 0; report != NULL && i < report->fleet.class_count; i++) {
+        const struct decompose_class *class_ = &report->fleet.classes[i];
+        const struct decompose_state *state = &report->states[i];
+        const bool is_single = episode_sets_of(fleet, class_).size == 1;
+        loss.episodes += state->read_back;
+        loss.lost += state->lost;
+        if (!is_counted(fleet, report, class_)) {
+            continue;
+        }
+        const double rate = rate_of(fleet, class_);
+        const double share = (double)state->lost / fmax((double)state->read_back, 1);
+        const struct interval range =
+            state->read_back > 0
+                ? interval_clopper_pearson(state->lost, state->read_back, confidence)
+                : (struct interval){0, 1};
+        add_cause(&sum, rate * share, cause_of(fleet, class_), &state->first_loss, &loss);
+        sum.below2 += pow(rate * (share - range.low), 2);
+        sum.above2 += pow(rate * (range.high - share), 2);
+        has_single_loss |= is_single && state->lost > 0;
+        loss.is_too_low |= is_single && state->read_back == 0;
+    }
+    if (loss.episodes == 0) {
+        return loss;
+    }
+    if (report->fleet.needed > 1) { /* no class reaches these states */
+        add_cause(&sum,
+                  report->extras[EXTRA_BLACKOUT_LOSS] * blackout_rate(fleet, SPEC_FAILURE_POWER),
+                  SEVERAL, NULL, &loss);
+        add_cause(&sum, blackout_rate(fleet, SPEC_FAILURE_DISK), DISKS, NULL, &loss);
+    }
+    loss.is_too_low |= report->extras[EXTRA_AIMED_LOSS] > 0 && !has_single_loss;
+    loss.per_year = sum.rate * HOURS_IN_A_YEAR;
+    loss.chance = chance_of(sum.rate);
+    loss.interval = (struct interval){chance_of(sum.rate - sqrt(sum.below2)),
+                                      chance_of(sum.rate + sqrt(sum.above2))};
+    return loss;
+}

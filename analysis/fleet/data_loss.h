@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The chance per year of losing an acknowledged write. Each class of failure adds its rate, times
+ * the share of its episodes that lost a write. A failure and its repair are one event, so only the
+ * larger of their two sums counts.
+ *
+ * Example: the leader fails 4 times per year, and 3 of 12 such episodes lose a write. That is 1
+ * loss per year, so a year has at least one with a chance of 63%. */
+#ifndef SQUALL_ANALYSIS_DATA_LOSS_H
+#define SQUALL_ANALYSIS_DATA_LOSS_H
+
+#include "analysis/fleet/decompose_store.h"
+
+struct data_loss {
+    uint64_t episodes; /* whose writes were read back; 0: the rest is unknown */
+    uint64_t lost;     /* of those */
+    double per_year;
+    double chance;
+    struct interval interval; /* of the chance */
+    /* Only an aimed failure has lost a write, or a frequent failure was never read back. */
+    bool is_too_low;
+    const char *cause;                   /* the largest: "failovers"; "": there is no loss */
+    const struct decompose_stuck *first; /* an episode with that cause; NULL: none */
+};
+
+/* `report` may be NULL. */
+struct data_loss data_loss_of(const struct spec_fleet *fleet, const struct decompose_report *report,
+                              double confidence);
+
+#endif
