@@ -10,6 +10,7 @@ description: >
   periodic notifications, which wait for the events.
 labels: {class: defect, tier: server}
 time: {limit: 2s}
+client: {route: random, callers: count}
 system:
   nodes: 1
   options:

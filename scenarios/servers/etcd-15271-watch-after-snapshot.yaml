@@ -9,6 +9,7 @@ description: >
   5,000 log entries and send no snapshot. With rare snapshots, the member catches up from the log.
 labels: {class: defect, tier: server}
 time: {limit: 3s}
+client: {route: random, callers: count}
 system:
   options:
     environment: {ETCD_HEARTBEAT_INTERVAL: 40, ETCD_ELECTION_TIMEOUT: 200, ETCD_PRE_VOTE: "true"}

@@ -10,6 +10,7 @@ description: >
   interval widen the window. With large batches, both changes are in one commit.
 labels: {class: defect, tier: server}
 time: {limit: 5s}
+client: {route: random, callers: count}
 system:
   nodes: 1
   options:

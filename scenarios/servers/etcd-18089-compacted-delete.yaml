@@ -9,6 +9,7 @@ description: >
   One member without faults is enough. Without deletes, watches from R are complete.
 labels: {class: defect, tier: server}
 time: {limit: 3s}
+client: {route: random, callers: count}
 system: {nodes: 1}
 load:
   clients:

@@ -9,6 +9,7 @@ description: >
   from then on. Two members without faults are enough. Without such reads, the members agree.
 labels: {class: defect, tier: server}
 time: {limit: 1500ms}
+client: {route: random, callers: count}
 system: {nodes: 2}
 load:
   clients:

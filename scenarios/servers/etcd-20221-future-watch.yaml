@@ -9,6 +9,7 @@ description: >
   before its start. One member without faults is enough. Watches from the present are correct.
 labels: {class: defect, tier: server}
 time: {limit: 2s}
+client: {route: random, callers: count}
 system:
   nodes: 1
   options:

@@ -16,7 +16,7 @@ system:
 disk: {default: {fsync: 5ms}}
 load:
   clients: {rate: 20/s, workload: {type: register, valueFormat: number, recordCount: 1000, requestDistribution: uniform, updateProportion: 100%}}
-client: {timeout: 100ms, deadline: 100ms}
+client: {route: random, callers: count, timeout: 100ms, deadline: 100ms}
 faults:
   - {name: blackout, kind: NodeChaos, action: power-loss, when: {fsync: "*.wal", count: 10, after: 2ms, again: true}, duration: 50ms}
 checks:

@@ -8,6 +8,7 @@ description: >
   with `--seed 1..1000 --time-budget 20m`.
 labels: {class: replication, tier: server}
 time: {limit: 12s}
+client: {route: random, callers: count}
 faultMix: true
 faults:  # A compaction ends the watches that lag, so half of the seeds have none.
   - {name: no-compactions, kind: LoadChaos, loads: [watches], factor: 0%, at: 0s, duration: 8s, swarm: true}

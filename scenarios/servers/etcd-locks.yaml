@@ -8,6 +8,7 @@ description: >
   write is conditional on the lock's revision, etcd rejects the write of the former holder.
 labels: {class: consistency, tier: server}
 time: {limit: 10s}
+client: {route: random, callers: count}
 load:
   clients:
     rate: 20/s

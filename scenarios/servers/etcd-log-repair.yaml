@@ -9,6 +9,7 @@ description: >
   sectors. Large values then fill a segment of the log, which has a fixed size of 64 MB.
 labels: {class: storage, tier: server}
 time: {limit: 7s}
+client: {route: random, callers: count}
 system:
   nodes: 1
   options:

@@ -26,7 +26,7 @@ load:
     rate: 16/s
     arrivals: poisson
     workload: {type: lock, recordCount: 1, lock: {contenders: 2, ttl: 1s, holdTime: 300ms}}
-client: {timeout: 500ms, deadline: 500ms}
+client: {route: random, callers: count, timeout: 500ms, deadline: 500ms}
 faults:
   - {name: loss, kind: NetworkChaos, action: loss, loss: 10%, every: {mean: 1s}, duration: 500ms, between: [0s, 7s]}
   - {name: isolate, kind: NetworkChaos, action: partition, selector: {role: leader}, every: {mean: 2s}, duration: 500ms, between: [0s, 7s]}

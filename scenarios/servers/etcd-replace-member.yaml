@@ -25,7 +25,7 @@ system:
     compare: env -i etcdctl get --prefix "" --consistency=s
 load:
   clients: {rate: 10/s}
-client: {timeout: 300ms, retry: {maxAttempts: 3}}
+client: {route: random, callers: count, timeout: 300ms, retry: {maxAttempts: 3}}
 accept: [untested-policy]  # like etcd's own client, squall does not repeat a write that may have been applied
 faults:
   - {name: failure, kind: NodeChaos, action: kill, selector: {node: n3}, at: 500ms, duration: forever}

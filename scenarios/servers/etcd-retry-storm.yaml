@@ -15,7 +15,7 @@ system:
 load:
   clients: {rate: 30/s, workload: {type: register, valueFormat: number, recordCount: 100, updateProportion: 20%}}
 # squall retries only the reads, because a write that timed out may have been applied.
-client: {route: round-robin, timeout: 500ms, deadline: 3s, retry: {maxAttempts: 6, retryOn: [timeout]}}
+client: {route: round-robin, callers: count, timeout: 500ms, deadline: 3s, retry: {maxAttempts: 6, retryOn: [timeout]}}
 accept: [untested-policy]
 faults:
   - {name: stall, kind: IOChaos, action: latency, methods: [fsync], delay: 2s, selector: {role: leader}, at: 1s, duration: 2s}

@@ -8,6 +8,7 @@ description: >
   quorum, so they time out on that member and stay linearizable.
 labels: {class: consistency, tier: server}
 time: {limit: 4s}
+client: {route: random, callers: count}
 faults:
   - {name: isolate, kind: NetworkChaos, action: partition, selector: {role: follower}, at: 1s, duration: 2s}
 sweep:

@@ -9,7 +9,7 @@ labels: {class: defect, tier: server}
 time: {limit: 13s}
 load:
   clients: {workload: {type: register, recordCount: 2, updateProportion: 40%}}
-client: {timeout: 3s, deadline: 3s}
+client: {route: random, callers: count, timeout: 3s, deadline: 3s}
 system:
   options:
     requires: {etcd-3.4.16: etcd 3.4.16 from conda-forge (make servers)}

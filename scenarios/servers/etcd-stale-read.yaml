@@ -11,7 +11,7 @@ labels: {class: defect, tier: server}
 time: {limit: 13s}
 load:
   clients: {workload: {type: register, valueFormat: number, recordCount: 2, updateProportion: 40%}}
-client: {timeout: 3s, deadline: 3s}
+client: {route: random, callers: count, timeout: 3s, deadline: 3s}
 sweep:
   trigger=faults:
     - - {name: slow, kind: NetworkChaos, action: delay, direction: from, selector: {role: leader}, delay: 800ms, at: 0s, duration: 12s}

@@ -59,7 +59,8 @@ load:
   # All workloads work, also `watch` and `lock`. `squall explain load.*.workload.type` has their checks.
   clients: {rate: 20/s, workload: {type: compare-and-set, recordCount: 5}}
 
-client: {route: random, timeout: 1s, deadline: 1s, retry: {maxAttempts: 1}}
+# Like etcd's own client, this one leaves a member that fails. `route: random` tests all members.
+client: {route: leader, callers: 1, timeout: 1s, deadline: 1s, retry: {maxAttempts: 1}}
 
 faults:
   - {name: crash, kind: NodeChaos, action: kill, selector: {role: leader}, at: 1s, duration: 2s}

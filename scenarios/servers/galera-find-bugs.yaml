@@ -33,7 +33,6 @@ checks:
 # A cluster that has lost its primary component can stay unavailable until an operator bootstraps it.
 # Such a run is UNKNOWN.
 knownDefects:
-  - {signature: replicas-agree unreadable, after: galera.non-primary, library: mariadbd ..11.8, reason: only an operator can restore the primary component}
   - {signature: process.runs exited with status 1*, after: galera.needs-bootstrap, library: mariadbd ..11.8, reason: only an operator can restore the primary component}
   - {signature: process.runs *, after: galera.damaged-file, library: mariadbd ..10.11, reason: see galera-unsynced-snapshot}
   - signature: 'process.runs *(SIGABRT): *GCS core destructor failed'
@@ -56,4 +55,4 @@ knownDefects:
   - {signature: process.runs *, after: galera.bad-tc-log, library: mariadbd ..11.8, reason: see galera-empty-tc-log}
 thresholds:
   success: ["rate > 5%"]
-seeds: 6..6  # in several earlier ones, the cluster stays unavailable
+seeds: 2..2  # in seed 1, the cluster stays unavailable

@@ -82,6 +82,7 @@ system:
           vacuum: psql -c 'VACUUM kv'
       faultModel:  # for `faultMix: true`
         failover: true
+        mayLoseWrites: true  # for an availability estimate: replication is asynchronous
         timeout: 10s  # loop_wait
         actions: [{signal: switchover, role: leader, every: 6}, {signal: checkpoint, every: 2}, {signal: vacuum, role: leader, every: 2}]
 

@@ -8,6 +8,7 @@ description: >
   with `--seed 1..1000 --time-budget 20m`.
 labels: {class: replication, tier: server}
 time: {limit: 24s}
+client: {callers: count}
 faultMix: true
 faults:  # An operator closes the slots that an interrupted migration has left open.
   - {name: repair, kind: AppChaos, signal: repair, at: 22s}

@@ -9,6 +9,7 @@ description: >
   after the migration is harmless.
 labels: {class: replication, tier: server}
 time: {limit: 8s}
+client: {callers: count}
 load:
   writes: {workload: {valueFormat: number}}
 faults:

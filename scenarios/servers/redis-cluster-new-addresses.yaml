@@ -8,6 +8,7 @@ description: >
   usual fix is a start script that looks up the peers' names and sends CLUSTER MEET for each.
 labels: {class: replication, tier: server}
 time: {limit: 8s}
+client: {callers: count}
 system:
   groups:
     redis:

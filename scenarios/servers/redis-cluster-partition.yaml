@@ -8,6 +8,7 @@ description: >
   them. With WAIT 1, those writes are never acknowledged, and no acknowledged write is lost.
 labels: {class: replication, tier: server}
 time: {limit: 8s}
+client: {callers: count}
 load:
   writes: {rate: 30/s, workload: {recordCount: 200, requestDistribution: uniform, valueFormat: number}}
 faults:

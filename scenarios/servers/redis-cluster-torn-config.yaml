@@ -8,6 +8,7 @@ description: >
   with "corrupted cluster config file" (Redis issue 13353). After a kill at the same moment, it starts.
 labels: {class: durability, tier: server}
 time: {limit: 2500ms}
+client: {callers: count}
 load:
   writes: {workload: {valueFormat: number}}
 faults:

@@ -55,6 +55,7 @@ system:
       faultModel:  # for `faultMix: true`
         tolerates: [kill, power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load, races, new-address]
         failover: true
+        mayLoseWrites: true  # for an availability estimate: replication is asynchronous, and nothing is saved
         timeout: 1s  # cluster-node-timeout
         options:  # frequent rewrites, and replicas that soon need a full resynchronization
           environment.OPTIONS:
@@ -70,6 +71,8 @@ system:
 
 load:
   writes: {rate: 50/s, workload: {recordCount: 20, updateProportion: 80%}}
+
+client: {callers: 1}  # the threads of an application share one map of the slots
 
 faults:
   - {name: migrate, kind: AppChaos, signal: migrate, selector: {role: leader}, at: 1s}

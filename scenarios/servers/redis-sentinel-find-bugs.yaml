@@ -7,8 +7,8 @@ description: >
   model of the recipe. Nothing here aims at a particular bug. To search, run many seeds
   with `--seed 1..1000 --time-budget 20m`.
 labels: {class: replication, tier: server}
-time: {limit: 40s}
-faultMix: {quiet: 24s}  # WAIT needs the former primary, which Sentinel may demote only after 20 s
+time: {limit: 24s}
+faultMix: true
 faults: []
 load:
   writes: {rate: 10/s, workload: {recordCount: 100, deletes: 15%}}
@@ -19,8 +19,8 @@ system:
     redis: {options: {environment: {APPENDONLY: "yes"}}, faultModel: {writeCopies: 3}}
     app: {options: {environment: {WAIT: 2}}}
 knownDefects:
-  - {signature: "process.runs * Bad file format reading the append only file *", after: node.lost-power, library: redis-server ..8.8, reason: see redis-torn-log}
+  - {signature: "process.runs * Bad file format reading the append only file *", after: node.lost-power, library: redis-server ..8.0, reason: see redis-torn-log}
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
-# tests/scenarios/servers.sh adds: --set time.limit=3s --set faultMix.quiet=1s --set faultMix.skip=[kill,power-loss,partition,pause] --set knownDefects=[]
+# tests/scenarios/servers.sh adds: --set time.limit=3s --set faultMix.skip=[kill,power-loss,partition,pause] --set knownDefects=[]

@@ -41,6 +41,7 @@ system:
       faultModel:  # for `faultMix: true`
         tolerates: [kill, power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load, races, new-address, empty-disk]
         failover: true
+        mayLoseWrites: true  # for an availability estimate: replication is asynchronous, and nothing is saved
         timeout: 1s  # down-after-milliseconds
         options:  # frequent rewrites, and replicas that soon need a full resynchronization
           environment.OPTIONS:

@@ -14,7 +14,6 @@ load:
   writes: {rate: 10/s, workload: {recordCount: 100, deletes: 15%}}
   large: {rate: 0.2/s, arrivals: poisson, target: app, workload: {recordCount: 5, updateProportion: 100%, valueSize: 200KiB, valueFormat: text}}
 knownDefects:
-  - {signature: "process.runs * Found null in *currentEpoch.tmp*", library: zookeeper.jar ..3.8.0, reason: a crash leaves an empty temporary epoch file (ZOOKEEPER-2354)}
   - {signature: "process.runs * java.io.EOFException in org.apache.jute.BinaryInputArchive.readInt", library: zookeeper.jar ..3.9.2, reason: see zookeeper-2332-empty-log}
   - {signature: no-lost-acked-write, after: zookeeper.log-thread-died, library: zookeeper.jar ..3.9.2, reason: see zookeeper-4409-log-gap}
 thresholds:

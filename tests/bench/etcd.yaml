@@ -2,6 +2,7 @@
 squall: 2
 extends: ../../scenarios/servers/etcd.yaml
 name: etcd-benchmark
+client: {route: random, callers: count}
 load:
   clients:
     rate: 100/s

@@ -4,6 +4,7 @@ extends: ../../../scenarios/servers/etcd.yaml
 name: etcd-10219
 description: A follower saves its commit index before the snapshot that it has received, and cannot start after a kill in between.
 time: {limit: 3s}
+client: {route: random, callers: count}
 system:
   options:
     environment: {ETCD_HEARTBEAT_INTERVAL: 40, ETCD_ELECTION_TIMEOUT: 200, ETCD_PRE_VOTE: "true", ETCD_SNAPSHOT_COUNT: 3}

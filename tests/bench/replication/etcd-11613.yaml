@@ -4,6 +4,7 @@ extends: ../../../scenarios/servers/etcd.yaml
 name: etcd-11613
 description: A defragmentation reuses the file that a killed one has left, so deleted data returns.
 time: {limit: 4s}
+client: {route: random, callers: count}
 system:
   options:
     environment: {ETCD_HEARTBEAT_INTERVAL: 40, ETCD_ELECTION_TIMEOUT: 200}

@@ -7,6 +7,7 @@ description: >
   partitioned during a compaction. The other members restart, so that n3 must catch up from a snapshot.
   The restore holds the store's lock and waits for the compaction, which needs that lock. n3 never applies another write.
 time: {limit: 6s}
+client: {route: random, callers: count}
 system:
   options:
     environment: {ETCD_HEARTBEAT_INTERVAL: 40, ETCD_ELECTION_TIMEOUT: 200, ETCD_PRE_VOTE: "true", ETCD_SNAPSHOT_COUNT: 3,

@@ -7,6 +7,7 @@ description: >
   Here n3 is partitioned and defragments on a slow disk. The other members restart, so that n3 must catch up
   from a snapshot. After its next restart, n3 finds a database that is older than its log, and cannot start.
 time: {limit: 6s}
+client: {route: random, callers: count}
 system:
   options:
     environment: {ETCD_HEARTBEAT_INTERVAL: 40, ETCD_ELECTION_TIMEOUT: 200, ETCD_PRE_VOTE: "true", ETCD_SNAPSHOT_COUNT: 3}

@@ -7,6 +7,7 @@ description: >
   Here n3 is partitioned, and the other members restart, so that it needs a snapshot. It loses power after the log's sync.
   On btrfs, the snapshot's name is then lost, and n3 cannot start.
 time: {limit: 4s}
+client: {route: random, callers: count}
 disk: {default: {filesystem: btrfs}}
 system:
   options:

@@ -6,6 +6,7 @@ description: >
   If a primary returns quickly with an empty disk, it has a new id. The other nodes then stop monitoring the old id,
   and never mark it as failed. Its replica is not promoted, so the shard stays down.
 time: {limit: 10s}
+client: {callers: count}
 system:
   groups:
     redis:

@@ -7,6 +7,7 @@ description: >
   Here n5 moves to n2, which it cannot reach, and n2 crashes. The old offset ranks n5 above the complete replica,
   so n5 wins the election without any of the shard's data.
 time: {limit: 9s}
+client: {callers: count}
 system:
   groups:
     redis:

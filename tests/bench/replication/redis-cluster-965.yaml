@@ -7,6 +7,7 @@ description: >
   Here a primary restarts with a new address while it is partitioned from the replicas. After the partition,
   the cluster considers both nodes healthy, but the replica never receives another write.
 time: {limit: 8s}
+client: {callers: count}
 system:
   groups:
     redis: {options: {wait: 1, environment: {APPENDONLY: "yes"}}}
