@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Builds and runs the benchmarks. The Makefile includes this file.
 .PHONY: bench bench-bare bench-base bench-peers bench-servers bench-http bench-bugs bench-storage-bugs bench-races bench-images \
-  bench-image-files bench-search bench-disks bench-waiting bench-boot-bugs bench-applications bench-replication-bugs
+  bench-image-files bench-search bench-disks bench-waiting bench-boot-bugs bench-applications bench-replication-bugs bench-curves
 
 BENCH_SOURCES := $(sort $(wildcard tests/bench/*.c))
 
@@ -70,10 +70,13 @@ bench-applications: all
 bench-replication-bugs: all
 	$(Q)tests/bench/replication_bugs.py $(SQUALL)
 
+bench-curves: all
+	$(Q)PATH="$(CURDIR)/build/servers/bin:$$PATH" tests/bench/curves.py $(SQUALL)
+
 bench-races: all
 	$(Q)tests/bench/races.py $(SQUALL)
 
-BENCH_SCRIPTS := bare servers http images image-files bugs storage-bugs replication-bugs applications races search boot-bugs disks waiting
+BENCH_SCRIPTS := bare servers http images image-files bugs storage-bugs replication-bugs applications races search boot-bugs disks waiting curves
 bench: $(if $(BASE),bench-base,$(if $(filter $(BENCH_SCRIPTS),$(B)),bench-$(B),$(OUT)/bench $(SQUALL))) ## run the benchmarks (B=name for one, BASE=commit to compare)
 	$(Q)$(if $(BASE)$(filter $(BENCH_SCRIPTS),$(B)),:,$(OUT)/bench $(B))
 

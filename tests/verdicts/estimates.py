@@ -18,6 +18,7 @@ sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
 import behaviors  # noqa: E402
 import documents  # noqa: E402
 import report  # noqa: E402
+import store_estimates  # noqa: E402
 import verdicts  # noqa: E402
 
 CLOSE_PERCENT_MIN = 95
@@ -198,7 +199,12 @@ def main():
     with tempfile.TemporaryDirectory() as temporary:
         work = Path(temporary)
         verdicts.build(work)
-        close = [compare(squall, work / name, named[name]) for name in names or named]
+        close = [compare(squall, work / name, named[name]) for name in names or named if name in named]
+        stores = [store_estimates.compare(squall, work, name) for name in names or store_estimates.SYSTEMS
+                  if name not in named]
+    if stores:
+        report.measured(100 * sum(stores) >= CLOSE_PERCENT_MIN * len(stores),
+                        f'{sum(stores)} of {len(stores)} estimates of stores are within a factor of 1.5')
     report.measured(100 * sum(close) >= CLOSE_PERCENT_MIN * len(close),
                     f'{sum(close)} of {len(close)} estimates are within 25% of the direct figure, or in its interval')
     return report.finish()
