@@ -97,12 +97,14 @@ static void add_panel(struct chart *chart, enum panel panel)
         const char *columns = arena_printf(
             &chart->context->data->arena,
             "'data/fleet-choice.csv' using 3:($1 == %d && $2 == %d ? $5 : NaN)", panel, access);
+        const double side = access == EPISODE_READS ? -1 : 1; /* of the line, for the labels */
         const int style = access == EPISODE_READS ? 2 : 1;
         text_printf(
             script,
             ", \\\n%s:xtic(3) with linespoints linestyle %d dashtype 1 pointtype 7 pointsize 0.6 "
-            "%s, \\\n%s:6 with labels noenhanced offset 0,%s textcolor linestyle %d notitle",
-            columns, style, keys[access], columns, access == EPISODE_READS ? "-0.9" : "0.9", style);
+            "%s, \\\n%s:6 with labels noenhanced offset %g,%g textcolor linestyle %d notitle",
+            columns, style, keys[access], columns, side * (panel == LATENCY ? -1.5 : 2), side * 0.9,
+            style);
     }
     text_add(script, "\nunset label\n");
 }
