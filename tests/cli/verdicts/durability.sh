@@ -121,7 +121,7 @@ drawn()
     done | cat
 }
 expect 0 'name: mix-kill-after-ack,' 'name: mix-corruption,' 'name: mix-power-loss-after-error,' \
-    'name: mix-power-loss-undoing-rename,' -- drawn --set system.groups.db.nodes=2
+    'name: mix-power-loss-undoing-rename,' -- drawn --set system.groups.db.nodes=2 --set 'faultMix.skip=[rotations, operations]'
 expect 0 'name: mix-kill-after-ack,' '!mix-corruption' '!mix-power-loss' -- drawn --set 'faultMix.skip=[power-loss]'
 expect 0 'name: mix-kill,' '!mix-.*-after-' -- drawn --set system.groups.db.faultModel.aimsAtStorage=false
 
