@@ -165,7 +165,7 @@ static uint32_t complete_round(const struct episodes *episodes,
         round = (uint32_t)max_i64(
             episodes->found.tried_sets[fleet_slot_of(fleet, class_->group)][size], 1);
     } else if (class_->kind == DECOMPOSE_QUORUM_BACK && size == 2) {
-        round = 4; /* two nodes, each in both orders */
+        round = 2 * size; /* two nodes, each in both orders */
     } else if (class_->kind == DECOMPOSE_GROUP_LOST && class_->before == fleet->machines) {
         round = fleet_group_count(fleet);
     } else if (class_->kind == DECOMPOSE_LEADER_LOST && starts_small(episodes)) {

@@ -74,7 +74,7 @@ static int64_t try_nodes(struct ladder *ladder, int64_t count)
 
 static int64_t events_of(const struct ladder *ladder)
 {
-    return ladder->events_per_s * (ladder->id.longer_ns / NS_PER_S);
+    return max_i64(ladder->events_per_s * (ladder->id.longer_ns / NS_PER_S), 1);
 }
 
 /* Harm beyond `episodes.wait` is no backoff, which would end. */
