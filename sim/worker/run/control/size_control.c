@@ -47,13 +47,17 @@ static bool is_rejection(uint32_t failure)
            failure != SQ_E_NOT_LEADER;
 }
 
+static bool is_break(uint32_t failure)
+{
+    return failure == SQ_E_REFUSED || failure == SQ_E_CRASH;
+}
+
 /* Most faults break connections, so that alone justifies a control only for one seed. */
 static bool has_rejections(const struct run_result *result)
 {
     const bool expects_breaks = result->fault_total > 0 && result->seed != CONTROL_SEED;
     for (uint32_t i = 0; i < STATUS_FAILURE_COUNT; i++) {
-        const bool is_break = i == SQ_E_REFUSED || i == SQ_E_CRASH;
-        if (result->unanswered[i] > 0 && is_rejection(i) && !(is_break && expects_breaks)) {
+        if (result->unanswered[i] > 0 && is_rejection(i) && !(is_break(i) && expects_breaks)) {
             return true;
         }
     }
@@ -123,14 +127,33 @@ static void repeat(const struct runner *runner, struct world *world, void *resul
     }
 }
 
-static bool differs(const struct run_result *own, const struct run_result *control)
+/* Most faults of the mix follow the programs' events. A control with another timing thus gets other
+ * faults, and only a large difference says anything. */
+static bool differs_beyond_faults(const struct run_result *own, const struct run_result *control)
+{
+    bool is_found =
+        max_u64(own->ok, control->ok) > VERDICT_UNUSUAL_FACTOR * min_u64(own->ok, control->ok);
+    for (uint32_t i = 0; i < STATUS_FAILURE_COUNT; i++) {
+        is_found |= is_rejection(i) && !is_break(i) &&
+                    min_u64(own->unanswered[i], control->unanswered[i]) == 0 &&
+                    own->unanswered[i] + control->unanswered[i] >= VERDICT_FAILURES_MIN;
+    }
+    return is_found;
+}
+
+static bool differs(const struct run_spec *spec, const struct run_result *own,
+                    const struct run_result *control)
 {
     const uint64_t gap = own->ok > control->ok ? own->ok - control->ok : control->ok - own->ok;
     /* The control can make no further runs, so its recovery may stay undecided. */
     const bool has_verdict = control->verdict == VERDICT_PASS || control->verdict == VERDICT_FAIL ||
                              (control->offered > 0 && !control->is_cut);
-    return !has_verdict || has_failed_node(own) != has_failed_node(control) ||
-           rejects_differently(own, control) || gap > 1 + (own->offered / VERDICT_MILD_ONE_IN);
+    if (!has_verdict || has_failed_node(own) != has_failed_node(control)) {
+        return true;
+    }
+    return spec->mix != NULL ? differs_beyond_faults(own, control)
+                             : rejects_differently(own, control) ||
+                                   gap > 1 + (own->offered / VERDICT_MILD_ONE_IN);
 }
 
 /* The cases of an outage test are one system. */
@@ -185,7 +208,8 @@ static bool may_depend_on_sizes(const struct control_subject *subject,
     const uint64_t key = hash_mix(system, kind_of(result));
     struct run_result control;
     result_init(&control);
-    const bool may_depend = !control_run(runner, repeat, &control) || differs(result, &control);
+    const bool may_depend =
+        !control_run(runner, repeat, &control) || differs(&subject->cell->spec, result, &control);
     if (may_depend) {
         struct node *node = find_suspect(runner->world, result);
         ASSERT(node != NULL);
