@@ -456,12 +456,15 @@ static struct sq_observer relay_for(struct startup *startup)
 /* -------------------------------------------------------------------------------- rewinding */
 
 /* Unsynced changes count as made at time 0, which only postpones their writeback. After
- * `system.settle`, those that are old enough are written back and committed first. */
+ * `system.settle`, those that are old enough are written back and committed first. An episode
+ * stands for a failure long after the first boot, so all are old enough there. */
 static void rewind_disk(const struct world *world, struct disk *disk, int64_t ns)
 {
-    if (world->startup->is_settling) {
-        disk->inodes.journal.committed_ns = ns;
-        disk_write_back(disk, ns);
+    const bool is_episode = world->spec->fleet.episodes.run.at_ns > 0;
+    if (world->startup->is_settling || is_episode) {
+        const int64_t aged_ns = ns + (is_episode ? 3600 * NS_PER_S : 0);
+        disk->inodes.journal.committed_ns = aged_ns;
+        disk_write_back(disk, aged_ns);
     }
     rewind_instant(&disk->free_at_ns, ns);
     disk_journal_rewind(disk, ns);

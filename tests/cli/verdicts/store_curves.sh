@@ -73,6 +73,9 @@ expect_outcome 0 "$down.value | between(2900; 3200)" '.savings[0] | .change == "
 # A restarted backup does not take over for hours, so it is no full copy.
 sed 's/; exec /; [ ! -e stamp ] || export DETECT=9999&/' s.yaml >weak.yaml
 expect 3 'episodes\.settle' -- estimate weak.yaml --allow-processes
+# A file of the first boot needs no fsync, because real failures come long after it.
+sed 's/; exec /; [ ! -e stamp ] || grep -q 1 node-id || exit 1&/' s.yaml >unsynced.yaml
+expect 0 -- estimate unsynced.yaml --allow-processes --set 'system.options.ready={command: "sleep 0.1; [ -e node-id ] || echo 1 >node-id"}'
 # An operator needs 10 minutes, and 4% of the repairs come sooner.
 manual=(--set system.options.environment.MANUAL=1 --set 'availability.operator={command: promote, after: 10m}')
 expect_outcome 0 "$down.value | between(2400; 2600)" -- run "${manual[@]}"
