@@ -18,7 +18,7 @@ PROGRAM = verdicts.ROOT / 'tests/process/sharded_service'
 
 
 def service(nodes, **settings):
-    scenario = yaml.safe_load(PROGRAM.with_suffix('.yaml').read_text())
+    scenario = yaml.safe_load(PROGRAM.with_suffix('.yml').read_text())
     scenario['system']['nodes'] = nodes
     scenario['system']['options']['environment'].update(settings)
     return scenario

@@ -61,7 +61,7 @@ expect 2 @unsupported-estimator -- estimate all.yaml --set 'availability={mttf: 
 
 # ---------------------------------------------------------------------------------------------- programs
 compile -o sharded_service "$root/tests/process/sharded_service.c"
-cp "$root/tests/process/sharded_service.yaml" s.yaml
+cp "$root/tests/process/sharded_service.yml" s.yaml
 # Three pairs of the 15 are fatal, and three leaders each fail over in 8 s.
 expect_outcome 0 "$down | (.value | between(380; 440)) and .low < 420 and .high > 420" -- run --set system.nodes=6 --out shards
 stored shards "SELECT group_concat(CAST(value AS INTEGER)) FROM (SELECT value FROM metric WHERE name GLOB 'episodes.layout.*' ORDER BY name)" 3,3,2,15
