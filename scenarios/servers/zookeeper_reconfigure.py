@@ -6,5 +6,5 @@ client.start(timeout=2)
 if b"server.99=" in client.get("/zookeeper/config")[0]:
     client.reconfig(joining=None, leaving="99", new_members=None)
 else:
-    client.reconfig(joining="server.99=localhost:2899:3899:observer", leaving=None, new_members=None)
+    client.reconfig(joining="server.99=localhost:2899:3899:observer;2199", leaving=None, new_members=None)
 client.stop()
