@@ -10,6 +10,7 @@ struct tally {
     const char *name;
     long long count;
     long long hit_count; /* negative: squall does not see when the operation begins */
+    long long ok_count;  /* negative: it is no command */
 };
 
 /* The operations of the store come before the actions. */
@@ -18,11 +19,14 @@ static void sum_cells(struct judging *judging, struct vec *tallies)
     struct query_rows row = query_select(
         judging->query, OUTCOME_WHOLE,
         "SELECT r.cell_id, substr(m.name, %zu) AS operation, CAST(total(m.value) AS INTEGER), "
-        "CAST(coalesce(sum(h.value), -1) AS INTEGER) FROM run r CROSS JOIN metric m ON "
+        "CAST(coalesce(sum(h.value), -1) AS INTEGER), CAST(coalesce(sum(k.value), -1) AS INTEGER) "
+        "FROM run r CROSS JOIN metric m ON "
         "m.run_id=r.run_id AND m.name GLOB '" OPERATION_METRIC_ALL "*' LEFT JOIN metric h ON "
         "h.run_id=r.run_id AND h.name='" OPERATION_METRIC_HIT "'||substr(m.name, %zu) "
+        "LEFT JOIN metric k ON k.run_id=r.run_id AND k.name='" OPERATION_METRIC_OK
+        "'||substr(m.name, %zu) "
         "GROUP BY 1, 2 ORDER BY operation GLOB '" OPERATION_COMMAND "*', 2",
-        sizeof(OPERATION_METRIC_ALL), sizeof(OPERATION_METRIC_ALL));
+        sizeof(OPERATION_METRIC_ALL), sizeof(OPERATION_METRIC_ALL), sizeof(OPERATION_METRIC_ALL));
     while (query_next(&row)) {
         struct tally *tally = tallies->count > 0 ? vec_at(tallies, tallies->count - 1) : NULL;
         if (tally == NULL || strcmp(tally->name, row.values[1].text) != 0) {
@@ -31,6 +35,7 @@ static void sum_cells(struct judging *judging, struct vec *tallies)
         }
         tally->count += row.values[2].integer;
         tally->hit_count += row.values[3].integer;
+        tally->ok_count += row.values[4].integer;
     }
 }
 
@@ -52,7 +57,9 @@ void testing_describe_operations(struct testing *testing)
         }
         seen = arena_printf(arena, "%s%s%s %lld time%s", seen, *seen == '\0' ? "" : ", ",
                             tally->name, tally->count, tally->count == 1 ? "" : "s");
-        if (tally->hit_count >= 0) {
+        if (tally->ok_count == 0) {
+            seen = arena_printf(arena, "%s (it never succeeded: see --program-log)", seen);
+        } else if (tally->hit_count >= 0) {
             seen = arena_printf(arena, "%s (%lld%s)", seen, tally->hit_count, legend);
             legend = " with one";
         }

@@ -70,6 +70,17 @@ static bool introduces_command(const struct run_spec *spec, uint32_t index)
     return is_first;
 }
 
+/* Each job leads to the earlier jobs of all faults. */
+static uint64_t count_successes(const struct fault_process *process)
+{
+    uint64_t count = 0;
+    for (const struct operator_job *job = process->commands.latest; job != NULL; job = job->next) {
+        count +=
+            job->is_done && job->failure == NULL && strcmp(job->fault, process->fault->name) == 0;
+    }
+    return count;
+}
+
 void commands_export(const struct fault_set *set,
                      void (*add)(void *context, const char *metric, uint64_t value), void *context)
 {
@@ -79,6 +90,7 @@ void commands_export(const struct fault_set *set,
          i < spec->fault_count && spec->mix != NULL && set->world->operator_state != NULL; i++) {
         const char *name = spec->faults[i].signal;
         struct commands sum = {0};
+        uint64_t successes = 0;
         if (!introduces_command(spec, i)) {
             continue;
         }
@@ -87,11 +99,14 @@ void commands_export(const struct fault_set *set,
             if (process->commands.count > 0 && strcmp(process->fault->signal, name) == 0) {
                 sum.count += process->commands.count;
                 sum.hit_count += process->commands.hit_count;
+                successes += count_successes(process);
             }
         }
         add(context, arena_printf(arena, OPERATION_METRIC_ALL OPERATION_COMMAND "%s", name),
             sum.count);
         add(context, arena_printf(arena, OPERATION_METRIC_HIT OPERATION_COMMAND "%s", name),
             sum.hit_count);
+        add(context, arena_printf(arena, OPERATION_METRIC_OK OPERATION_COMMAND "%s", name),
+            successes);
     }
 }

@@ -13,6 +13,7 @@
 /* The name of the operation follows. */
 #define OPERATION_METRIC_ALL "operation: "
 #define OPERATION_METRIC_HIT "operation hit: " /* those during which a fault began */
+#define OPERATION_METRIC_OK  "operation ok: "  /* the commands that succeeded */
 
 #define OPERATION_FAILOVER "failover"
 #define OPERATION_CATCH_UP "catch-up on missed writes"

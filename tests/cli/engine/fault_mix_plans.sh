@@ -54,6 +54,8 @@ stored out/s "SELECT $(count ': action compact') = count(*) AND count(*) > 20 AN
     FROM fault WHERE name = 'mix-compact'"
 stored out/s "SELECT min(EXISTS (SELECT 1 FROM fault c WHERE c.run_id = k.run_id AND c.name = 'mix-compact' AND
     k.start_ns - c.start_ns BETWEEN 0 AND 21e7)) FROM fault k WHERE name = 'mix-kill-in-command'"
+stored out/s "SELECT $(count ' ok: action compact') BETWEEN 3 AND $(count ': action compact')"
+expect_outcome 0 '.tested[0].text | contains("never succeeded")' -- search --seed 4,8 --set 'system.options.commands.compact=": >/tmp/compact; false"'
 expect 0 '!in-operation' -- drawn 4 --set 'faultMix={skip: [operations]}'
 expect 0 '!in-operation' -- drawn 4 --set system.faultModel.aimsAtStorage=false
 # The seeds of a kind take turns.
