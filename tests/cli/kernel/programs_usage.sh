@@ -65,7 +65,7 @@ for case in 0:report 3:reject; do
     scenario "shed, ${case#*:}, untouched" 'port: 8080'
     expect_outcome "${case%:*}" "any(claims(\"interference\"); .topic == \"estimated-memory\") == (${case%:*} == 3)" -- run --set time.limit=6s \
         --set system.options.protocol=http --set 'load={api: {rate: 50/s, arrivals: uniform, requests: [{path: /}]}}' \
-        --set 'faultMix={quiet: 2s}' --set 'system.faultModel={tolerates: [pause], timeout: 100ms}' --set 'thresholds={success: [rate > 5%]}'
+        --seeds 4 --set 'faultMix={quiet: 2s}' --set 'system.faultModel={tolerates: [pause], timeout: 100ms}' --set 'thresholds={success: [rate > 5%]}'
 done
 
 # Ignored CPU time prevents a pass if it nears the limit. The computation never ends, so the host's speed does not matter.
