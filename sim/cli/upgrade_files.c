@@ -185,9 +185,7 @@ static int write_file(struct upgrade_files *batch, struct file *file)
         return fail(&err);
     }
     printf("%s: upgraded to version %d\n", file->path, VERSION_NEWEST);
-    if (file->base == NULL) {
-        warn_about_neighbours(batch, file);
-    }
+    warn_about_neighbours(batch, file);
     return EXIT_HELD;
 }
 

@@ -17,7 +17,6 @@
 #include "sim/input/scenario_overrides.h"
 #include "sim/input/scenario_private.h"
 #include "sim/input/table/access_log.h"
-#include "sim/input/base_groups.h"
 #include "sim/input/base_paths.h"
 #include "sim/input/edit.h"
 #include "sim/input/expand.h"
@@ -33,114 +32,6 @@
 
 #define AXIS_VALUES_MAX 1000
 #define SEEDS_DEFAULT   "1..100"
-
-/* ------------------------------------------------------------------------------- files */
-
-static const char *folder_of(struct arena *arena, const char *file)
-{
-    const char *slash = strrchr(file, '/');
-    if (slash == NULL) {
-        return ".";
-    }
-    return slash == file ? "/" : arena_strndup(arena, file, (size_t)(slash - file));
-}
-
-static bool check_root(const struct yaml_node *tree, struct diag *diag)
-{
-    return tree->kind == YAML_MAPPING ||
-           diag_error(diag, tree->place, tree->width, MISTAKE_WRONG_TYPE,
-                      "a scenario must be a mapping of keys");
-}
-
-/* Reads the file that the tree extends; `base` is NULL when it extends none. False after a report.
- */
-static bool load_base(struct scenario *scenario, const struct yaml_node *tree,
-                      const struct yaml_node **loaded, struct diag *diag)
-{
-    const struct yaml_node *extends = yaml_find(tree, "extends");
-    *loaded = NULL;
-    if (extends == NULL) {
-        return true;
-    }
-    if (extends->kind != YAML_SCALAR || extends->text[0] == '\0') {
-        return diag_error(diag, extends->place, extends->width, MISTAKE_WRONG_TYPE,
-                          "'extends' must be a file, such as 'base.yaml'");
-    }
-    bool is_plain = extends->text[0] == '/' || strcmp(scenario->folder, ".") == 0;
-    const char *path =
-        is_plain ? extends->text
-                 : arena_printf(&scenario->arena, "%s/%s", scenario->folder, extends->text);
-    uint32_t before = diag->count;
-    const char *text = scenario->base_text;
-    const struct yaml_node *base =
-        text != NULL ? yaml_parse(path, text, strlen(text), &scenario->arena, diag)
-                     : yaml_load(path, &scenario->arena, diag);
-    if (base == NULL || !check_root(base, diag)) {
-        if (diag->count > before) {
-            diag_error(diag, extends->place, extends->width, MISTAKE_INVALID_BASE,
-                       "cannot extend '%s'", path);
-        }
-        return false;
-    }
-    const struct yaml_node *second = yaml_find(base, "extends");
-    if (second != NULL) {
-        return diag_error(diag, second->place, second->width, MISTAKE_INVALID_BASE,
-                          "a base scenario cannot itself use 'extends'");
-    }
-    *loaded = base;
-    return true;
-}
-
-/* The tree over the one that it extends, both in the newest language. A file without a number has
- * that of the other one. NULL after a report. */
-static const struct yaml_node *resolve(struct scenario *scenario, const struct yaml_node *tree,
-                                       struct diag *diag)
-{
-    struct arena *arena = &scenario->arena;
-    const struct yaml_node *base = NULL;
-    uint32_t own = 0;
-    uint32_t below = 0;
-    if (!version_read(tree, &own, diag) || !load_base(scenario, tree, &base, diag) ||
-        (base != NULL && !version_read(base, &below, diag))) {
-        return NULL;
-    }
-    if (own == 0 && below == 0) {
-        diag_error(diag, tree->place, tree->width, MISTAKE_MISSING_VERSION,
-                   "the key 'squall' (the scenario format version) is missing: write 'squall: %d'",
-                   VERSION_NEWEST);
-    }
-    below = below != 0 ? below : own != 0 ? own : VERSION_NEWEST;
-    own = own != 0 ? own : below;
-    scenario->version = version_of(own);
-    diag->version = own;
-    diag_set_version(diag, scenario->file, own);
-    scenario->own = tree;
-    tree = about_named(scenario->file, tree, arena);
-    const char *folder = base_paths_directory(tree, scenario->folder, arena);
-    if (base != NULL && folder != scenario->folder) {
-        const struct yaml_node *node = yaml_find(yaml_find(tree, "system"), BASE_PATHS_KEY);
-        diag_error(diag, node->place, node->width, MISTAKE_CONFLICTING_KEYS,
-                   "'directory' cannot be combined with 'extends'; remove one of them");
-    }
-    tree = samples_take(tree, folder, arena, diag);
-    tree = access_log_take(tree, "", folder, arena, diag);
-    tree = version_raise(&scenario->version, scenario_without(arena, tree, "extends"), arena, diag);
-    if (base == NULL) {
-        return tree;
-    }
-    const struct version version = version_of(below);
-    diag_set_version(diag, base->place.file, below);
-    folder = base_paths_directory(base, folder_of(arena, base->place.file), arena);
-    base = samples_take(base, folder, arena, diag);
-    base = access_log_take(base, "", folder, arena, diag);
-    base = base_paths_rebase(base, scenario->folder,
-                             folder_of(arena, yaml_find(scenario->own, "extends")->text), arena);
-    base = version_raise(&version, about_inherited(base, tree, arena), arena, diag);
-    scenario->base = version_fill_base(&version, base, arena);
-    base = below != own ? scenario->base : base;
-    tree = base_groups_merge(base, tree, "the base scenario", arena, diag);
-    return base_groups_overlay(base, tree, arena);
-}
 
 /* ------------------------------------------------------------------------------- axes, seeds */
 
@@ -311,7 +202,7 @@ static struct scenario *scenario_new(const char *file, const struct catalog *cat
     }
     arena_init(&scenario->arena);
     scenario->file = arena_strdup(&scenario->arena, file);
-    scenario->folder = folder_of(&scenario->arena, file);
+    scenario->folder = scenario_folder_of(&scenario->arena, file);
     scenario->catalog = catalog;
     secrets_select(file);
     return scenario;
@@ -321,7 +212,8 @@ static struct scenario *scenario_new(const char *file, const struct catalog *cat
 static struct scenario *finish(struct scenario *scenario, const struct yaml_node *tree,
                                uint32_t errors_before, struct diag *diag)
 {
-    tree = tree != NULL && check_root(tree, diag) ? resolve(scenario, tree, diag) : NULL;
+    tree = tree != NULL && scenario_check_root(tree, diag) ? scenario_resolve(scenario, tree, diag)
+                                                           : NULL;
     tree = scenario_read_compose(scenario, tree, diag);
     if (tree != NULL) {
         scenario->tree = tree;

@@ -32,6 +32,11 @@ struct scenario {
     bool tolerates_cpu_costs; /* problems of that file are not reported */
 };
 
+const char *scenario_folder_of(struct arena *arena, const char *file);
+bool scenario_check_root(const struct yaml_node *tree, struct diag *diag);
+/* The tree over the files that it extends, in the newest format. NULL after a report. */
+const struct yaml_node *scenario_resolve(struct scenario *scenario, const struct yaml_node *tree,
+                                         struct diag *diag);
 /* Returns the mapping without the key. */
 const struct yaml_node *scenario_without(struct arena *arena, const struct yaml_node *tree,
                                          const char *key);

@@ -15,12 +15,21 @@
 
 #define TEN_YEARS (INT64_C(3652) * 86400 * NS_PER_S)
 
-const struct schema_key *schema_key_of(const struct schema_object *object, const char *name)
+const struct schema_key *schema_find_key(const struct schema_object *object, const char *name)
 {
     for (uint32_t index = 0; index < object->key_count; index++) {
         if (object->keys[index].name[0] == name[0] && strcmp(object->keys[index].name, name) == 0) {
             return &object->keys[index];
         }
+    }
+    return NULL;
+}
+
+const struct schema_key *schema_key_of(const struct schema_object *object, const char *name)
+{
+    const struct schema_key *key = schema_find_key(object, name);
+    if (key != NULL) {
+        return key;
     }
     fprintf(stderr, "key '%s' of '%s'\n", name, object->name);
     UNREACHABLE();

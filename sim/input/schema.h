@@ -89,6 +89,8 @@ struct schema_object {
 const struct schema_object *schema_root(void);
 /* Asserts that the object has the key: what is not in the table cannot be read. */
 const struct schema_key *schema_key_of(const struct schema_object *object, const char *name);
+/* The same for a name that the user wrote. NULL: the object has no such key. */
+const struct schema_key *schema_find_key(const struct schema_object *object, const char *name);
 
 /* The only key that an action of faults goes with, "delay" of 'latency': people write the action in
  * its place. NULL: there is none, or more than one. */

@@ -67,6 +67,18 @@ squall check --normalise removes.yaml >before.txt 2>"$log"
 expect 0 -- squall check --upgrade --in-place with.yaml removes.yaml
 holds 'an upgrade keeps the removals' [ "$(squall check --normalise removes.yaml 2>"$log")" = "$(<before.txt)" ]
 
+# ---------------------------------------------------------------------------------------------- chains
+mkdir -p far/away
+cp mine.so far/away/far.so
+printf '%s\n' 'squall: 2' 'name: test' 'system: {model: ./far.so, nodes: 1}' 'load: {a: {rate: 1/s}}' >far/away/first.yaml
+printf '%s\n' 'extends: away/first.yaml' 'system: {nodes: 3}' 'load: {a: {rate: 2/s}, b: {rate: 7/s}}' >far/second.yaml
+printf '%s\n' 'extends: far/second.yaml' 'load: {a: {rate: 5/s, workload: null}, b: null}' 'thresholds: null' >third.yaml
+expect 0 'far/.*away/.*far\.so' 'nodes: 3' 'rate: 5/s' '!rate: [127]/s' -- squall check --normalise third.yaml
+sed -i s/thresholds/threshold/ third.yaml
+expect 2 @unknown-key=thresholds -- squall check third.yaml
+echo 'extends: ../second.yaml' >>far/away/first.yaml
+expect 2 @invalid-base '^far/away/first.yaml:5:' -- squall check third.yaml
+
 # ---------------------------------------------------------------------------------------------- other commands
 child 'a: {nodes: 5}'
 expect 0 'nodes: 7' 'electionTimeout: 2s' -- squall check --normalise child.yaml --set system.groups.a.nodes=7
