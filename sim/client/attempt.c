@@ -295,11 +295,12 @@ bool attempt_is_retried(const struct call *call, enum sq_status status)
         return has_status(policy->retry_on, status);
     }
     return spec_http_has(&policy->retry_on_http, call->http_status) ||
+           (status == SQ_E_NOT_LEADER && has_status(policy->retry_on, status)) ||
            (spec_http_has(&policy->retry_on_http, SPEC_HTTP_AWS_RETRIES) &&
             (status == SQ_E_OVERLOADED || status == SQ_E_UNAVAILABLE));
 }
 
-void attempt_note_withheld(const struct stub *stub, const char *verb)
+void attempt_note_withheld(const struct stub *stub, const char *verb, uint32_t http_status)
 {
     struct world *world = stub->world;
     const uint32_t caller = stub->caller.endpoint;
@@ -309,9 +310,13 @@ void attempt_note_withheld(const struct stub *stub, const char *verb)
     const char *name = is_load(stub) ? world->spec->loads[caller - world->node_count].name
                                      : world->nodes[caller].group->name;
     char text[NOTES_TEXT_SIZE];
+    char status[32] = "";
+    if (http_status >= SPEC_HTTP_STATUS_MIN && http_status < SPEC_HTTP_STATUS_END) {
+        (void)snprintf(status, sizeof(status), " after HTTP %u", http_status);
+    }
     (void)snprintf(text, sizeof(text),
-                   "squall did not %s a write of '%s', because the server might apply it twice",
-                   verb, name);
+                   "squall did not %s a write of '%s'%s, because the server might apply it twice",
+                   verb, name, status);
     notes_add(&world->notes, interference_note(INTERFERENCE_UNTESTED_POLICY), SQ_NODE_NONE, name,
               text);
 }
@@ -325,7 +330,7 @@ bool attempt_may_repeat(const struct call *call, enum sq_status status)
         (uint64_t)call->attempts - call->is_resent - call->reconnects + call->refusals <
             policy->attempts_max;
     if (is_wanted && call->is_unrepeatable && call->is_tainted) {
-        attempt_note_withheld(call->stub, "retry");
+        attempt_note_withheld(call->stub, "retry", call->http_status);
         return false;
     }
     return is_wanted;

@@ -107,7 +107,7 @@ bool attempt_is_retried(const struct call *call, enum sq_status status);
 /* Do the policy and the attempt limit allow a retry after this status? */
 bool attempt_may_repeat(const struct call *call, enum sq_status status);
 /* Notes that the policy was not in force for a write. `verb` is "retry" or "hedge". */
-void attempt_note_withheld(const struct stub *stub, const char *verb);
+void attempt_note_withheld(const struct stub *stub, const char *verb, uint32_t http_status);
 /* Charges the retry budget for a retry (or hedge) after `status`. */
 bool attempt_take_budget(struct call *call, enum sq_status status);
 /* Starts another attempt, which is sent, queued or rejected. */

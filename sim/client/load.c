@@ -305,8 +305,12 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
         struct flow_request *request = vec_at(&flow->requests, sender->request);
         request->end_ns = operation->completed;
         request->error = status_error_of(operation);
-        request->labels[FLOW_NODE] =
-            (uint16_t)(result->replied_by != SQ_NODE_NONE ? result->replied_by : result->sent_to);
+        /* A follower that says so is not at fault. */
+        if (result->status != SQ_E_NOT_LEADER || result->http_status == 0) {
+            request->labels[FLOW_NODE] =
+                (uint16_t)(result->replied_by != SQ_NODE_NONE ? result->replied_by
+                                                              : result->sent_to);
+        }
     }
     if (load->watchers != NULL) {
         watchers_complete(load->watchers, sender->actor, operation);

@@ -154,6 +154,14 @@ static bool is_leadership_failure(enum sq_status status)
            status == SQ_E_NOT_LEADER;
 }
 
+/* Many stores give a server error for a write to a follower. A final read must try every node. */
+static bool may_have_missed_leader(const struct call *call)
+{
+    const bool is_server_error = call->http_status / 100 == 5;
+    return call->stub->world->is_auditing ? call->http_status != 0
+                                          : is_server_error && call->is_unrepeatable;
+}
+
 /* A hint leads from the node to another of the group, and this call may still follow one. */
 static bool may_follow(const struct call *call, sq_node node, sq_node leader)
 {
@@ -368,7 +376,7 @@ static void fail_attempt(struct call *call, uint32_t index, enum sq_status statu
     }
     const sq_node node = call->out[index].node;
     attempt_end(call, index, status);
-    if (is_leadership_failure(status)) {
+    if (is_leadership_failure(status) || may_have_missed_leader(call)) {
         balance_distrust(&stub->balance, policy, node);
     }
     if (call->is_hedged) {
@@ -656,7 +664,7 @@ void stub_call(struct stub *stub, const struct stub_call_options *options)
     call->is_unrepeatable = stub->applies_repeats && request_changes(options->data, options->size);
     call->is_hedged = policy->hedging.is_enabled && !call->is_unrepeatable;
     if (policy->hedging.is_enabled && call->is_unrepeatable) {
-        attempt_note_withheld(stub, "hedge");
+        attempt_note_withheld(stub, "hedge", 0);
     }
     call->has_condition = options->has_condition;
     call->hedge_at_ns = INT64_MAX;

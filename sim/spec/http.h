@@ -75,6 +75,7 @@ struct spec_http_request {
     bool doubts_redirects; /* a redirect is a failure if the page had none before the first fault */
     enum spec_http_operation operation;
     struct spec_http_statuses success;
+    struct spec_http_statuses not_leader; /* the request had no effect, and needs another node */
     const struct spec_http_capture *captures; /* sim/spec/http_session.h */
     uint32_t capture_count;
 };

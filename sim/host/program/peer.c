@@ -41,6 +41,11 @@ void peer_on_sentinel(struct sq_env *env)
     services_peer(node_of(env))->is_sentinel = true;
 }
 
+bool peer_has_followed(struct sq_env *env)
+{
+    return services_peer(node_of(env))->has_followed;
+}
+
 const struct spec_program *peer_read_as(struct sq_env *env)
 {
     return services_peer(node_of(env))->read_as;

@@ -29,6 +29,7 @@ void peer_on_packet(const struct node *node, const struct packet *packet);
 /* Replaces sq_trace_ops.role for programs. */
 void peer_set_role(struct sq_env *env, enum sq_role role);
 void peer_on_sentinel(struct sq_env *env);
+bool peer_has_followed(struct sq_env *env);
 const struct spec_program *peer_read_as(struct sq_env *env);
 
 /* True for a read that the node must answer from its own copy. */

@@ -436,8 +436,8 @@ static const struct schema_key client_keys[] = {
      .description =
          "Load-balancing policy that picks the node for an attempt. With 'leader', the client "
          "picks the node that it believes to be the leader.\n      With 'random', the client picks "
-         "a random node.\n      With 'first', the client picks the first node, and moves to the "
-         "next node after a failure.\n      With 'round-robin', the client picks each node in "
+         "a random node.\n      With 'first', each operation begins at the first node, and each "
+         "retry moves to the next.\n      With 'round-robin', the client picks each node in "
          "turn.\n      With 'least-requests', the client samples 'choiceCount' random nodes and "
          "picks the one where it has the fewest in-flight attempts, as in gRPC and Envoy.\n      "
          "With 'pick-first', the client uses the first node that accepts a connection until that "

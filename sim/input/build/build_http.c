@@ -67,6 +67,13 @@ static const struct schema_key request_keys[] = {
                     "only after the first fault has failed. Any other status is counted as an "
                     "error such as http-503",
      .example = "[2xx, 404]"},
+    {.name = "notLeader",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description = "HTTP statuses with which a node says that it is not the leader. Such a "
+                    "request must have had no effect. It counts as the error not-leader, so the "
+                    "client can repeat it on another node, or follow its Location",
+     .example = "503"},
     {.name = "contains",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
@@ -102,8 +109,9 @@ static const struct schema_key request_keys[] = {
      .example = "read"},
     {.name = "valueField",
      .type = SCHEMA_TEXT,
-     .description = "Member of the JSON response that holds the value, for 'operation: read'. Dots "
-                    "separate nested members. Default: the whole body is the value",
+     .description =
+         "Member of the JSON response that holds the value, for 'operation: read'. Dots "
+         "separate nested members, and {key} is replaced. Default: the whole body is the value",
      .example = "item.price"},
     {.name = "capture",
      .form = SCHEMA_MAP,
@@ -372,6 +380,7 @@ static struct spec_http_request read_request(struct build *build, struct view vi
     check_operation(build, view, &request);
     read_content(build, view, &request);
     read_statuses(build, view, "success", &request.success);
+    read_statuses(build, view, "notLeader", &request.not_leader);
     if (!view_has(view, "success")) {
         spec_http_add(&request.success, 200, request.operation == SPEC_HTTP_OTHER ? 399 : 299);
         if (build_session_is(view, "insert")) {

@@ -383,7 +383,8 @@ static const struct schema_key system_keys[] = {
      .merges_by_name = true,
      .description =
          "Groups of nodes that run different software. Use 'groups' instead of 'model'. "
-         "Nodes are named after their group: store-1, store-2, and so on. With 'extends', write a "
+         "Nodes are named after their group: store-1, store-2, and so on. Those of a single group "
+         "are n1, n2, and so on. With 'extends', write a "
          "mapping such as '{db: {nodes: 5}}' to change groups of the base scenario by name"},
     {.name = "allowCalls",
      .form = SCHEMA_LIST,

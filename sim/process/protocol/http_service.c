@@ -54,6 +54,7 @@ struct service {
     uint32_t opened; /* connections so far */
     struct http_buffer message;
     struct http_buffer body;
+    struct http_buffer field;
 };
 
 static struct service *service_of(const struct process *process)
@@ -135,18 +136,71 @@ static void finish(struct slot *slot, struct sq_reply_options reply)
     release(slot);
 }
 
+/* -------------------------------------------------------------------------------- placeholders */
+
+static void add_text(struct sq_env *env, struct http_buffer *buffer, const char *text)
+{
+    http_buffer_add(env, buffer, text, strlen(text));
+}
+
+/* Appends the value of a write with `valueFormat: text`. False: {value} is a number. */
+static bool add_text_value(const struct slot *slot, struct http_buffer *buffer)
+{
+    struct sq_env *env = slot->process->env;
+    const struct sq_step step = {.key = slot->turn.wire.key, .value = slot->turn.wire.value};
+    struct value value;
+    if (slot->request.operation != SPEC_HTTP_WRITE || step.key >= SPEC_RECORD_KEYS ||
+        !program_value_as_text(env, &step, &value)) {
+        return false;
+    }
+    value_write(&value, http_buffer_extend(env, buffer, value.size));
+    return true;
+}
+
+/* Appends the text with its placeholders replaced. */
+static void add_filled(const struct slot *slot, struct http_buffer *buffer, const char *text)
+{
+    struct sq_env *env = slot->process->env;
+    for (const char *at = strchr(text, '{'); at != NULL && !slot->request.is_literal;
+         at = strchr(at + 1, '{')) {
+        const bool is_key = strncmp(at, "{key}", strlen("{key}")) == 0;
+        if (is_key || strncmp(at, "{value}", strlen("{value}")) == 0) {
+            char number[24];
+            (void)snprintf(number, sizeof(number), "%" PRIu64,
+                           is_key ? slot->turn.wire.key : slot->turn.wire.value);
+            http_buffer_add(env, buffer, text, (size_t)(at - text));
+            if (is_key || !add_text_value(slot, buffer)) {
+                add_text(env, buffer, number);
+            }
+            text = strchr(at, '}') + 1;
+        }
+    }
+    add_text(env, buffer, text);
+}
+
 /* ----------------------------------------------------------------------------------- responses */
 
+/* The member `valueField` of a valid JSON text, or all of it. NULL: it has no such member. */
+static const char *find_value(const struct slot *slot, const char *json)
+{
+    struct http_buffer *path = &service_of(slot->process)->field;
+    if (slot->turn.asked->value_field == NULL) {
+        return json;
+    }
+    path->size = 0;
+    add_filled(slot, path, slot->turn.asked->value_field);
+    http_buffer_add(slot->process->env, path, "", 1);
+    return capture_json_at(json, path->data);
+}
+
 /* A value is a JSON number, or a string of digits. An empty body or null is a missing key. */
-static bool read_value(const struct spec_http_request *request, const char *body, uint64_t *value)
+static bool read_value(const struct slot *slot, const char *body, uint64_t *value)
 {
     const char *json = body + strspn(body, " \t\r\n");
     if (*json == '\0') {
         return true;
     }
-    json = !json_is_valid(json)           ? NULL
-           : request->value_field != NULL ? capture_json_at(json, request->value_field)
-                                          : json;
+    json = json_is_valid(json) ? find_value(slot, json) : NULL;
     if (json != NULL && *json == '"') {
         char digits[24];
         json_display(json, digits, sizeof(digits));
@@ -174,7 +228,7 @@ static bool read_text(const struct slot *slot, const char *body, uint64_t *value
         return field == NULL && !slot->call.is_encoded &&
                program_value_read(env, slot->turn.wire.key, bytes, value);
     }
-    const char *json = field != NULL ? capture_json_at(start, field) : start;
+    const char *json = find_value(slot, start);
     return json != NULL && (*json == 'n' || json_is(json, "") ||
                             program_value_read_json(env, NULL, slot->turn.wire.key, json, value));
 }
@@ -192,7 +246,7 @@ static void succeed(struct slot *slot, const char *body)
     const uint32_t code = slot->call.status;
     const bool has_text = program_values_have_text(slot->process->env);
     if (request->operation == SPEC_HTTP_READ && !slot->turn.is_find && code != 404 && code != 410 &&
-        !(has_text ? read_text(slot, body, &value) : read_value(request, body, &value))) {
+        !(has_text ? read_text(slot, body, &value) : read_value(slot, body, &value))) {
         char problem[256];
         (void)snprintf(problem, sizeof(problem),
                        "the read %.16s %.80s did not return a %s (see 'valueField')",
@@ -315,7 +369,49 @@ static bool has_listed_status(const struct slot *slot)
                : program_http_expects(slot->process->env, &slot->turn.wire, status);
 }
 
-/* Only a 4xx status shows that a write had no effect. */
+/* The other member that the header Location names, or SQ_NODE_NONE. */
+static sq_node find_leader(const struct slot *slot)
+{
+    struct sq_env *env = slot->process->env;
+    const char *host = strchr(slot->call.location, '/');
+    if (host == NULL || host[1] != '/') {
+        return SQ_NODE_NONE;
+    }
+    const bool is_ipv6 = host[2] == '[';
+    host += is_ipv6 ? 3 : 2;
+    const sq_node node = protocol_find_member(env, host, strcspn(host, is_ipv6 ? "]" : ":/?"));
+    return node != env->self ? node : SQ_NODE_NONE;
+}
+
+/* 307 and 308 ask for the same request at another place (RFC 9110, 15.4). */
+static bool is_not_leader(const struct slot *slot)
+{
+    const struct spec_http_request *asked = slot->turn.asked;
+    const uint32_t status = slot->call.status;
+    if (slot->turn.login_step > 0 || slot->turn.redirect != NULL) {
+        return false;
+    }
+    return spec_http_has(&asked->not_leader, status) ||
+           ((status == 307 || status == 308) && asked->operation != SPEC_HTTP_OTHER &&
+            !spec_http_has(&asked->success, status) && find_leader(slot) != SQ_NODE_NONE);
+}
+
+static void fail_with(struct slot *slot, enum sq_status error, struct spec_http_failure failure)
+{
+    const sq_node leader = error == SQ_E_NOT_LEADER ? find_leader(slot) : SQ_NODE_NONE;
+    finish(slot, (struct sq_reply_options){
+                     .status = error,
+                     .has_leader = leader != SQ_NODE_NONE,
+                     .leader = leader,
+                     .data = &failure,
+                     .size = sizeof(failure),
+                     .has_retry_after = slot->call.retry_after >= 0,
+                     .retry_after = slot->call.retry_after,
+                 });
+}
+
+/* Only a 4xx status shows that a write had no effect. Some servers report their own timeouts with
+ * 408. */
 static void on_response(struct http_call *call, enum http_event event, const char *text)
 {
     SHM_ASSERT(event != HTTP_EVENT_LINE);
@@ -328,6 +424,11 @@ static void on_response(struct http_call *call, enum http_event event, const cha
         return;
     }
     env->trace->always(env, true, "process.replies", NULL);
+    if (is_not_leader(slot)) {
+        note_response(slot, NULL, text);
+        fail_with(slot, SQ_E_NOT_LEADER, (struct spec_http_failure){SPEC_HTTP_MAGIC, call->status});
+        return;
+    }
     const bool is_login = slot->turn.login_step > 0;
     const bool is_listed = has_listed_status(slot);
     const char *failed = is_listed ? failed_key(slot) : NULL;
@@ -356,61 +457,16 @@ static void on_response(struct http_call *call, enum http_event event, const cha
     const bool is_wrong = failed != NULL;
     const struct spec_http_failure failure = {
         SPEC_HTTP_MAGIC, is_wrong ? code_of_wrong_content(slot) : call->status};
-    const bool is_unknown = has_written || (is_write && failure.code / 100 != 4);
+    const bool is_unknown =
+        has_written || (is_write && (failure.code / 100 != 4 || failure.code == 408));
     const enum sq_status error = is_wrong ? SQ_E_ABORT
                                  : call->is_aws
                                      ? http_errors_aws(call->status, call->error_type, text)
                                      : spec_http_error(call->status);
-    finish(slot, (struct sq_reply_options){
-                     .status = is_unknown ? SQ_E_CRASH : error,
-                     .data = &failure,
-                     .size = sizeof(failure),
-                     .has_retry_after = call->retry_after >= 0,
-                     .retry_after = call->retry_after,
-                 });
+    fail_with(slot, is_unknown ? SQ_E_CRASH : error, failure);
 }
 
 /* ------------------------------------------------------------------------------------ requests */
-
-static void add_text(struct sq_env *env, struct http_buffer *buffer, const char *text)
-{
-    http_buffer_add(env, buffer, text, strlen(text));
-}
-
-/* Appends the value of a write with `valueFormat: text`. False: {value} is a number. */
-static bool add_text_value(const struct slot *slot, struct http_buffer *buffer)
-{
-    struct sq_env *env = slot->process->env;
-    const struct sq_step step = {.key = slot->turn.wire.key, .value = slot->turn.wire.value};
-    struct value value;
-    if (slot->request.operation != SPEC_HTTP_WRITE || step.key >= SPEC_RECORD_KEYS ||
-        !program_value_as_text(env, &step, &value)) {
-        return false;
-    }
-    value_write(&value, http_buffer_extend(env, buffer, value.size));
-    return true;
-}
-
-/* Appends the text with its placeholders replaced. */
-static void add_filled(const struct slot *slot, struct http_buffer *buffer, const char *text)
-{
-    struct sq_env *env = slot->process->env;
-    for (const char *at = strchr(text, '{'); at != NULL && !slot->request.is_literal;
-         at = strchr(at + 1, '{')) {
-        const bool is_key = strncmp(at, "{key}", strlen("{key}")) == 0;
-        if (is_key || strncmp(at, "{value}", strlen("{value}")) == 0) {
-            char number[24];
-            (void)snprintf(number, sizeof(number), "%" PRIu64,
-                           is_key ? slot->turn.wire.key : slot->turn.wire.value);
-            http_buffer_add(env, buffer, text, (size_t)(at - text));
-            if (is_key || !add_text_value(slot, buffer)) {
-                add_text(env, buffer, number);
-            }
-            text = strchr(at, '}') + 1;
-        }
-    }
-    add_text(env, buffer, text);
-}
 
 static void write_message(const struct slot *slot, struct service *service)
 {

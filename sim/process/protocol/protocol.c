@@ -3,9 +3,16 @@
  * Selects the client protocol and applies the defaults for callbacks that it omits. */
 #include "sim/process/protocol/protocol.h"
 
+#include "sim/host/program/dns_zone.h"
+
+#include <arpa/inet.h>
+#include <netdb.h>
+#include <stdio.h>
+
 static const struct protocol_ops *const protocols[] = {
 #define PROTOCOL(id, name, ...) &protocol_##name,
 #include "sim/spec/protocols.def"
+
 };
 
 const struct protocol_ops *protocol_of(const struct sq_env *env)
@@ -42,4 +49,29 @@ void protocol_console_received(struct process *process, const void *data, size_t
 bool protocol_reads_any(struct sq_env *env, struct sq_reply_to reply_to)
 {
     return program_options(env)->reads == SPEC_READS_ANY || peer_is_replica_read(env, reply_to);
+}
+
+/* The node that has this name or address now, or SQ_NODE_NONE. */
+static sq_node resolve(struct sq_env *env, const char *name)
+{
+    struct in_addr ipv4;
+    struct in6_addr ipv6;
+    const bool is_ipv4 = inet_pton(AF_INET, name, &ipv4) == 1;
+    if (!is_ipv4 && inet_pton(AF_INET6, name, &ipv6) != 1) {
+        return dns_zone_find_node(env, name);
+    }
+    const uint32_t address =
+        is_ipv4 ? ntohl(ipv4.s_addr) : shm_address_route(shm_address_from_in6(&ipv6));
+    return dns_zone_find_address(env, address);
+}
+
+sq_node protocol_find_member(struct sq_env *env, const char *host, size_t size)
+{
+    char name[NI_MAXHOST];
+    if (size >= sizeof(name)) {
+        return SQ_NODE_NONE;
+    }
+    (void)snprintf(name, sizeof(name), "%.*s", (int)size, host);
+    const sq_node node = resolve(env, size > 0 ? name : env->name);
+    return node - env->group_first < env->group_size ? node : SQ_NODE_NONE;
 }

@@ -57,6 +57,9 @@ struct protocol_ops {
 
 /* The protocol that the option `protocol` selects. */
 const struct protocol_ops *protocol_of(const struct sq_env *env);
+/* The node of this group that has the name or address in a redirection, or SQ_NODE_NONE. An empty
+ * host stands for this node. */
+sq_node protocol_find_member(struct sq_env *env, const char *host, size_t size);
 /* The reason why a protocol cannot use these options, or NULL. */
 const char *protocol_refuse(const struct spec_program *options);
 /* True if a replica may answer this read from its own copy. */

@@ -209,6 +209,7 @@ static void redis_read_log(struct process *process, const char *line)
          strstr(mark, "Setting secondary replication ID") != NULL)) {
         roles_suggest(process, SQ_ROLE_LEADER);
     } else if (mark > line && strncmp(mark, ":S ", 3) == 0) {
+
         roles_suggest(process, SQ_ROLE_FOLLOWER);
     }
 }
@@ -253,6 +254,13 @@ static struct connection_state *connection_state_of(struct sq_env *env,
     return connection->state;
 }
 
+static void note_unknown_role(struct sq_env *env)
+{
+    env->trace->note(env, SQ_NOTE_SERVER_ERROR, "ROLE",
+                     "the server does not report its role, so it serves all reads; "
+                     "set `reads: any` to omit ROLE");
+}
+
 /* Checks process.replies and process.values, and returns the status that the response alone
  * implies. */
 static enum sq_status check_answer(struct process *process, const struct awaited *awaited,
@@ -272,9 +280,7 @@ static enum sq_status check_answer(struct process *process, const struct awaited
     }
     /* A minimal server may take any command that it does not know for a GET. */
     if (awaited->expected == EXPECT_ROLE && answered->kind != '*' && answered->kind != 0) {
-        env->trace->note(env, SQ_NOTE_SERVER_ERROR, "ROLE",
-                         "the server does not report its role, so it serves all reads; "
-                         "set `reads: any` to omit ROLE");
+        note_unknown_role(env);
         return SQ_OK;
     }
     if (awaited->is_get && answered->kind == '$' && answered->number >= 0) {
@@ -328,6 +334,7 @@ static void on_answer(struct process *process, struct connection_state *last,
         return;
     }
     if (awaited->expected == EXPECT_ROLE) {
+        redis_state_of(process)->role_support = ROLE_ANSWERED;
         last->role = status == SQ_E_ABORT ? SQ_OK : status; /* a server without ROLE still reads */
         if (status == SQ_E_NOT_LEADER && peer_is_replica_read(env, awaited->pending.reply_to)) {
             set_role(process, awaited, status);
@@ -450,9 +457,15 @@ static size_t redis_receive(struct process *process, struct connection *connecti
     }
 }
 
+/* A replica may close a connection for another reason, and must not serve reads afterwards. */
 static void redis_closed(struct process *process, struct connection *connection)
 {
     connection_state_of(process->env, connection)->role = SQ_OK;
+    if (process->protocol == &protocol_redis &&
+        redis_state_of(process)->role_support == ROLE_AWAITED && !peer_has_followed(process->env)) {
+        redis_state_of(process)->role_support = ROLE_CLOSES;
+        note_unknown_role(process->env);
+    }
 }
 
 const struct protocol_ops protocol_redis = {

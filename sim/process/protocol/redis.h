@@ -63,9 +63,13 @@ struct role_cache {
     bool is_serving;        /* the program is running because of a request */
 };
 
+/* A proxy such as twemproxy closes the connection at any command that it does not know. */
+enum role_support { ROLE_UNTRIED, ROLE_AWAITED, ROLE_ANSWERED, ROLE_CLOSES };
+
 /* process->protocol_state */
 struct redis_state {
     struct role_cache roles;
+    enum role_support role_support;
     bool is_cluster; /* the server has sent a redirection */
 };
 

@@ -10,41 +10,14 @@
 #include "sim/host/server_reply.h"
 #include "sim/process/protocol/redis.h"
 
-#include "sim/host/program/dns_zone.h"
-
-#include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#define HOST_SIZE 256
-
-/* The node that has this name or address now, or SQ_NODE_NONE. */
-static sq_node resolve(const struct process *process, const char *name)
-{
-    struct in_addr ipv4;
-    struct in6_addr ipv6;
-    const bool is_ipv4 = inet_pton(AF_INET, name, &ipv4) == 1;
-    if (!is_ipv4 && inet_pton(AF_INET6, name, &ipv6) != 1) {
-        return dns_zone_find_node(process->env, name);
-    }
-    const uint32_t address =
-        is_ipv4 ? ntohl(ipv4.s_addr) : shm_address_route(shm_address_from_in6(&ipv6));
-    return dns_zone_find_address(process->env, address);
-}
-
-/* The node of this group whose server listens there, or SQ_NODE_NONE. An empty host stands for the
- * node that replied. */
+/* The node of this group whose server listens there, or SQ_NODE_NONE. */
 static sq_node find_node(const struct process *process, const char *host, size_t size, int64_t port)
 {
-    const struct sq_env *env = process->env;
-    char name[HOST_SIZE];
-    if (size >= sizeof(name)) {
-        return SQ_NODE_NONE;
-    }
-    snprintf(name, sizeof(name), "%.*s", (int)size, host);
-    const sq_node node = resolve(process, size > 0 ? name : env->name);
-    const bool is_in_group = node - env->group_first < env->group_size;
-    return is_in_group && port == connection_port_of(process, node) ? node : SQ_NODE_NONE;
+    const sq_node node = protocol_find_member(process->env, host, size);
+    return node != SQ_NODE_NONE && port == connection_port_of(process, node) ? node : SQ_NODE_NONE;
 }
 
 /* Parses "MOVED SLOT HOST:PORT". An IPv6 address has no brackets. */

@@ -44,7 +44,7 @@ static const char script[] =
     "elseif s=='10' then r={tostring(redis.call('INCR',k))} end "
     "out[#out+1]=tostring(#r) for _,x in ipairs(r) do out[#out+1]=x end end return out";
 
-/* Inline commands carry keys without quotes. */
+/* Commands are first written inline, where keys have no quotes. */
 const char *redis_refuse(const struct spec_program *options)
 {
     const char *database = spec_find_entry(options->credentials, "database");
@@ -167,6 +167,23 @@ static char *append_length(char *at, size_t length)
 static char *append_bulk(char *at, const char *text, size_t length)
 {
     return stpcpy(mempcpy(append_length(at, length), text, length), "\r\n");
+}
+
+/* Rewrites an inline command as an array, which proxies require. Returns its new length. */
+static int make_array(char *command)
+{
+    char line[STEP_SIZE];
+    uint32_t count = 1;
+    SHM_ASSERT(strlen(command) < sizeof(line));
+    memcpy(line, command, strlen(command) + 1);
+    for (const char *at = line; *at != '\0'; at++) {
+        count += *at == ' ';
+    }
+    char *end = stpcpy(append_number(stpcpy(command, "*"), count), "\r\n");
+    for (const char *word = line; count-- > 0; word += strcspn(word, " \r") + 1) {
+        end = append_bulk(end, word, strcspn(word, " \r"));
+    }
+    return (int)(end - command);
 }
 
 /* Sends a command of the login, without waiting for the response. */
@@ -293,12 +310,14 @@ static bool put_read(const struct writing *writing, const char *data, size_t siz
     if (PRELUDES_SIZE + size + WAIT_SIZE > connection_room(process, writing->connection)) {
         return false;
     }
-    if (!redis_reads_any(process)) {
+    struct redis_state *state = redis_state_of(process);
+    if (!redis_reads_any(process) && state->role_support != ROLE_CLOSES) {
+        state->role_support =
+            state->role_support == ROLE_UNTRIED ? ROLE_AWAITED : state->role_support;
         put_prelude(writing, "*1\r\n$4\r\nROLE\r\n", EXPECT_ROLE)->epoch =
             redis_current_epoch(process);
     }
-    if (redis_state_of(process)->is_cluster &&
-        protocol_reads_any(process->env, writing->reply_to)) {
+    if (state->is_cluster && protocol_reads_any(process->env, writing->reply_to)) {
         put_prelude(writing, "READONLY\r\n", EXPECT_NOTHING);
     }
     return put_command(writing, data, size);
@@ -317,10 +336,10 @@ static bool send_steps(const struct writing *writing, const struct sq_request *r
     if (count == 1 && program_value_is_delete(writing->process->env, &first)) {
         expected = EXPECT_STEP_DELETED;
         length = snprintf(text, TEXT_SIZE, "DEL %s\r\n", key);
-    } else if (length == 0) {
-        expected = EXPECT_STEPS;
-        length = write_script(writing, request->data, count, text, sizeof(text));
     }
+    expected = length > 0 ? expected : EXPECT_STEPS;
+    length = length > 0 ? make_array(text)
+                        : write_script(writing, request->data, count, text, sizeof(text));
     for (uint32_t i = 0; i < count; i++) {
         const struct sq_step step = sq_steps_at(request->data, i);
         if ((step.kind == SQ_STEP_WRITE || step.kind == SQ_STEP_COMPARE) && step.value != 0) {
@@ -342,10 +361,11 @@ static bool send_steps(const struct writing *writing, const struct sq_request *r
 
 bool redis_send_get(const struct writing *writing, uint64_t key)
 {
-    char text[sizeof("GET \r\n") + REDIS_KEY_SIZE];
-    char *name = stpcpy(text, "GET ");
+    char text[SET_SIZE];
+    char name[REDIS_KEY_SIZE];
     const struct sq_step step = {.kind = SQ_STEP_READ, .key = key};
-    const char *end = stpcpy(name + name_key(writing, &step, name), "\r\n");
+    const size_t name_length = name_key(writing, &step, name);
+    const char *end = append_bulk(stpcpy(text, "*2\r\n$3\r\nGET\r\n"), name, name_length);
     const size_t length = (size_t)(end - text);
     const uint64_t epoch = redis_current_epoch(writing->process);
     const bool is_primary = redis_role_cache_of(writing->process)->primary_epoch == epoch;
