@@ -5,7 +5,8 @@
  *
  * 1. Start at the service whose requests fail.
  * 2. Compare its outgoing hops with the time before the faults, and take the worst. From worst to
- *    best, a hop has failed connections, errors, no replies, no calls, or good replies.
+ *    best, a hop has failed connections, errors, no replies, no calls, or good replies. A busy hop
+ * that squall cannot parse may carry errors, so the hops behind it count too.
  * 3. If the calls on that hop fail, move to the called service, and repeat step 2.
  * 4. If the trail ends at a service that has stopped, that is the cause. Otherwise the cause is
  *    what happens on the last hop.
@@ -34,6 +35,7 @@ struct step {
     const struct request_flow *hop;
     const struct call_kind *kind; /* that is silent, or gets errors */
     int64_t last_ns;              /* of a silent kind */
+    bool is_unparsed;             /* it is busy, but its replies are unknown */
 };
 
 struct tracing {
@@ -139,22 +141,47 @@ static struct step examine(const struct tracing *tracing, const struct request_f
         step.state = HOP_SILENT;
     } else if (late.responses > 0 && late.failures == 0) {
         step.state = HOP_ANSWERED;
+    } else {
+        step.is_unparsed = is_alive || late.connections > 0;
     }
     return step;
+}
+
+/* The group, and those that it reaches over unparsed hops. */
+static struct node_set callers_for(const struct tracing *tracing, uint32_t group)
+{
+    const struct flows *flows = tracing->terms->flows;
+    struct node_set callers = node_set_range(group, 1);
+    for (uint32_t before = 0; before != node_set_count(&callers);) {
+        before = node_set_count(&callers);
+        for (uint32_t i = 0; i < flows->count; i++) {
+            const struct request_flow *hop = vec_at(&flows->items, i);
+            if (hop->role == FLOW_HOP && node_set_has(&callers, hop->caller) &&
+                !node_set_has(&tracing->visited, hop->callee) &&
+                examine(tracing, hop).is_unparsed) {
+                node_set_add(&callers, hop->callee);
+            }
+        }
+    }
+    return callers;
 }
 
 /* Among silent hops, the one that stopped first has starved the others. */
 static struct step next_step(const struct tracing *tracing, uint32_t group)
 {
     const struct flows *flows = tracing->terms->flows;
+    const struct node_set callers = callers_for(tracing, group);
     struct step worst = {.state = HOP_IDLE};
     for (uint32_t i = 0; i < flows->count; i++) {
         const struct request_flow *hop = vec_at(&flows->items, i);
-        if (hop->role == FLOW_HOP && hop->caller == group &&
+        if (hop->role == FLOW_HOP && node_set_has(&callers, hop->caller) &&
             !node_set_has(&tracing->visited, hop->callee)) {
             const struct step step = examine(tracing, hop);
             const bool is_earlier = step.state == worst.state && step.last_ns < worst.last_ns;
-            worst = step.state > worst.state || is_earlier ? step : worst;
+            /* Good replies behind an unparsed hop do not show on which side of it the errors arise.
+             */
+            const bool counts = hop->caller == group || step.state > HOP_ANSWERED;
+            worst = counts && (step.state > worst.state || is_earlier) ? step : worst;
         }
     }
     return worst;
@@ -165,7 +192,7 @@ static struct step next_step(const struct tracing *tracing, uint32_t group)
 static struct call_trail blame(enum failure_cause_form form, uint32_t group)
 {
     return (struct call_trail){{form, group, SQ_NODE_NONE, .time_ns = FAILURE_CAUSE_NO_TIME},
-                               group};
+                               .witness = group};
 }
 
 /* Sets the trail if a node of the group was broken at the end of the run, or all were down. */
@@ -227,7 +254,8 @@ static struct call_trail end_at_step(const struct tracing *tracing, const struct
     cause->port = hop->port;
     if (step->state == HOP_SILENT) {
         cause->call = step->kind;
-        cause->time_ns = step->last_ns;
+        cause->time_ns = trail.last_call_ns = step->last_ns;
+        trail.has_stopped = true;
     } else if (step->state == HOP_ERRORS) {
         cause->call = step->kind;
         result_copy_text(cause->error, sizeof(cause->error), step->kind->last_error);
@@ -248,6 +276,11 @@ static struct call_trail end_at_finding(const struct tracing *tracing)
             blame(finding->calls.is_silent ? FORM_CALLS_ENDED : FORM_CALLS_DECREASED, flow->caller);
         cause->peer = name_of(tracing, flow->callee);
         cause->call = finding->kind;
+        const struct step step = {.hop = flow, .kind = finding->kind};
+        trail.has_stopped = finding->calls.is_silent;
+        trail.last_call_ns =
+            pulse_of(&step, call_during(tracing->late, 0, tracing->late.until_ns), CALLS_ALIVE)
+                .last_ns;
         result_copy_text(cause->error, sizeof(cause->error), finding->error);
     } else {
         trail = blame(finding->answer.slow_ns > 0 ? FORM_REQUESTS_SLOW : FORM_REQUESTS_FAIL,

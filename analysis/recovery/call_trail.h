@@ -13,7 +13,9 @@ struct unrecovered {
 
 struct call_trail {
     struct failure_cause cause;
-    uint32_t witness; /* the group whose output may explain it */
+    uint32_t witness;     /* the group whose output may explain it */
+    bool has_stopped;     /* it no longer makes some kind of call successfully */
+    int64_t last_call_ns; /* the last success of that kind */
 };
 
 /* The result must have its notes, and the windows of its hops. The cause borrows from

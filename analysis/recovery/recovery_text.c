@@ -13,7 +13,7 @@
 
 #include <inttypes.h>
 
-#define TOKEN_MIN 12 /* characters of a word that may be a token or an id, if it has a digit */
+#define TOKEN_MIN 12 /* characters of a word that may be a token or an id */
 
 static_assert(PART_NAME_SIZE == RESULT_TARGET_SIZE, "the name of a part is a subject");
 
@@ -62,7 +62,8 @@ void recovery_mask_kind(const char *name, struct text *text)
     for (name = secrets_mask(name); *name != '\0';) {
         const size_t length = strcspn(name, CALL_SEPARATORS);
         const size_t gap = strspn(name + length, CALL_SEPARATORS);
-        const bool is_token = length >= TOKEN_MIN && strcspn(name, "0123456789") < length;
+        const bool is_token = length >= TOKEN_MIN && (strcspn(name, "0123456789") < length ||
+                                                      secrets_contain(name, length));
         text_add_bytes(text, is_token ? "*" : name, is_token ? 1 : length);
         text_add_bytes(text, name + length, gap);
         name += length + gap;
@@ -160,6 +161,8 @@ static void add_missing_calls(const struct run_spec *spec, const struct recovery
     text_add(text, " without faults");
     if (finding->error[0] != '\0') {
         text_printf(text, ". The last one got %s", finding->error);
+    } else if (calls->is_silent && !is_unparsed) {
+        text_add(text, ". They are no longer sent, or get no reply");
     }
 }
 

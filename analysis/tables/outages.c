@@ -7,6 +7,7 @@
 #include "analysis/tables/tabling.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/spec/interference.h"
 
 #include <math.h>
 
@@ -178,8 +179,25 @@ static const char *withdrawn_by(const struct outage_service *service)
     return NULL;
 }
 
-static const char *recovery_text(struct arena *arena, const struct outage_service *service)
+/* True if squall could not follow some calls to the service, which then may not have recovered. */
+static bool has_untested_calls(const struct tabling *tabling, const struct outage_service *service)
 {
+    const struct outcome *outcome = tabling->outcome;
+    const char *entry =
+        arena_printf(tabling->arena, "%s: */%s",
+                     interference_row_of(INTERFERENCE_UNTESTED_CALLS)->word, service->name);
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        if (text_glob(entry, outcome->claims[i].name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static const char *recovery_text(const struct tabling *tabling,
+                                 const struct outage_service *service)
+{
+    struct arena *arena = tabling->arena;
     const struct outage_load *slowest = slowest_of(service);
     const char *text = outage_recovery_phrase(arena, slowest);
     if (slowest == NULL || slowest->worst.recovery < RECOVERY_LATE) {
@@ -196,6 +214,9 @@ static const char *recovery_text(struct arena *arena, const struct outage_servic
             return arena_printf(arena, "in doubt: %s", withdrawn_by(service));
         }
         const bool has_recovered = slowest != NULL && slowest->worst.recovery == RECOVERY_IN_TIME;
+        if (has_recovered && recovery_ns_of(service) == 0 && has_untested_calls(tabling, service)) {
+            return "not checked";
+        }
         return has_recovered ? background_text(arena, service, slowest) : text;
     }
     uint32_t kinds = 0;
@@ -237,7 +258,7 @@ static void add_service(struct tabling *tabling, const struct outage_service *se
         {.text = loads_text(arena, service)},
         {.text = outage_recovery_word(slowest)},
         seconds_of(recovery_ns_of(service)),
-        {.text = recovery_text(arena, service)},
+        {.text = recovery_text(tabling, service)},
         {.text = outage_data_word(service->data)},
         {.text = kinds != 0 ? with_cases(arena, data, kinds) : data},
         {.text = lost_in},

@@ -154,6 +154,17 @@ static void erase(struct text *copy, const char *text, const char *value)
     }
 }
 
+bool secrets_contain(const char *part, size_t length)
+{
+    for (uint32_t i = 0; i < masked.count; i++) {
+        const char *value = *(const char **)vec_at(&masked, i);
+        if (value != NULL && memmem(value, strlen(value), part, length) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Values may overlap, so all of them are first erased. */
 const char *secrets_mask(const char *text)
 {

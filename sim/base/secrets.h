@@ -38,6 +38,8 @@ void secrets_publish(const char *text);
 /* Replaces each long enough line of any scenario's values with `***`. Returns `text`, or a copy
  * that is valid until the next call. */
 const char *secrets_mask(const char *text);
+/* True if these bytes occur in one of the masked values. */
+bool secrets_contain(const char *part, size_t length);
 
 /* Appends a part of an HTTP request, with a reference in place of each masked value of the selected
  * scenario. A plain word that serves as a name or as a segment of a path stays. */

@@ -78,6 +78,7 @@ static const struct conversation conversations[] = {
     {"redis", "RRRRRSSESS", true, {
         ">PING\r\n\r\nget a\n*3\r\n$3\r\nSET\r\n$0\r\n\r\n$1120\r\n" LONG_TEXT "\r\n", PING, PING,
         "<+PONG\r\n$-1\r\n-ERR no\r\n*2\r\n*1\r\n-ERR inner\r\n*0\r\n$7\r\n+\r\n-\r\n:\r\n"}},
+    {"redis", "RERS", true, {">EXEC\r\n", "<*2\r\n:1\r\n-NOSCRIPT\r\n", ">EXEC\r\n", "<*1\r\n:1\r\n"}},
     {"redis", "RS", true, {">CLUSTER SLOTS\r\n", "<*0\r\n"}},
     {"redis", "RRRSSE", true, {PING, PING, PING,
         "<>2\r\n$10\r\ninvalidate\r\n_\r\n%251\r\n+a\r\n~2\r\n#t\r\n,1.5\r\n",
@@ -353,6 +354,9 @@ TEST(dialogue, calls_have_their_expiry_times_of_up_to_2_minutes)
     CHECK_EQUAL(call_name_of_sql("DELETE FROM l WHERE at < NOW() - INTERVAL 1 MINUTE").expiry_ms,
                 60000);
     CHECK_EQUAL(call_name_of_sql("SELECT now() - interval '1 day'").expiry_ms, 0);
+    CHECK_EQUAL(call_name_of_sql("SELECT a->>'b' FROM t").purpose, PURPOSE_WORK);
+    CHECK_EQUAL(call_name_of_sql("BEGIN; SET LOCAL a=1; UPDATE t").purpose, PURPOSE_WORK);
+    CHECK_EQUAL(call_name_of_sql("# poll\nSELECT a FROM t").purpose, PURPOSE_WORK);
 }
 
 static void damage(struct script *script, struct rng *rng)

@@ -92,7 +92,7 @@ struct call_name call_name_of_http(const char *request_line)
 static const char *skip_comments(const char *text)
 {
     text += strspn(text, BLANKS "(");
-    while (parser_skip(text, "/*") != NULL || parser_skip(text, "--") != NULL) {
+    while (parser_skip(text, "/*") != NULL || parser_skip(text, "--") != NULL || *text == '#') {
         const char *close = *text == '/' ? "*/" : "\n";
         const char *end = strstr(text, close);
         text = end != NULL ? end + strlen(close) : "";
@@ -101,7 +101,18 @@ static const char *skip_comments(const char *text)
     return text;
 }
 
-/* The first table before any string literal, or else the first function. "": there is neither. */
+/* Skips literals of one word, such as the names of JSON members. Others may have escapes. */
+static const char *skip_plain_literals(const char *text)
+{
+    while (*text == '\'' && text[1 + strspn(text + 1, IDENTIFIER)] == '\'') {
+        text += 2 + strspn(text + 1, IDENTIFIER);
+        text += strcspn(text, LETTERS "_'");
+    }
+    return text;
+}
+
+/* The first table before any other string literal, or else the first function. "": there is
+ * neither. */
 static const char *find_object(const char *text, bool may_be_function)
 {
     static const char *const keywords[] = {"from", "into", "update"};
@@ -118,6 +129,7 @@ static const char *find_object(const char *text, bool may_be_function)
         }
         function = *function == '\0' && *end == '(' ? text : function;
         text = end + strcspn(end, LETTERS "_'");
+        text = *function == '\0' ? skip_plain_literals(text) : text;
     }
     return may_be_function ? function : "";
 }
@@ -157,9 +169,11 @@ struct call_name call_name_of_sql(const char *statement)
     const char *rest = call_name_read_verb(&name, statement);
     /* A driver may send a whole transaction as one query. */
     const char *next = strchr(rest, ';');
-    if (is_among(name.text, " BEGIN START ") && next != NULL && *skip_comments(next + 1) != '\0') {
+    while (is_among(name.text, " BEGIN START SET ") && next != NULL &&
+           *skip_comments(next + 1) != '\0') {
         statement = skip_comments(next + 1);
         rest = call_name_read_verb(&name, statement);
+        next = strchr(rest, ';');
     }
     const bool has_channel = is_among(name.text, " LISTEN UNLISTEN NOTIFY ");
     const char *object =
@@ -196,12 +210,12 @@ static void begin_command(struct call_name *name, const char *text)
          " XADD ",
          PURPOSE_WORK, STORAGE_WRITES, 1},
         {" EXPIRE PEXPIRE EXPIREAT PEXPIREAT ", PURPOSE_WORK, STORAGE_EXPIRES, 1},
-        {" PING ECHO AUTH HELLO SELECT CLIENT COMMAND READONLY ASKING QUIT RESET SCRIPT MULTI EXEC"
+        {" PING ECHO AUTH HELLO SELECT CLIENT COMMAND READONLY ASKING QUIT RESET SCRIPT MULTI"
          " DISCARD UNWATCH SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE"
          " INFO ROLE REPLCONF PSYNC SYNC ",
          PURPOSE_UPKEEP, STORAGE_NONE, KEY_NONE},
         {" EVAL EVALSHA FCALL ", PURPOSE_WORK, STORAGE_NONE, KEY_OF_SCRIPT},
-        {" SCAN WAIT WAITAOF ", PURPOSE_WORK, STORAGE_NONE, KEY_NONE},
+        {" SCAN WAIT WAITAOF EXEC ", PURPOSE_WORK, STORAGE_NONE, KEY_NONE},
         {" LPOP RPOP SPOP ZPOPMIN ZPOPMAX RPOPLPUSH LMOVE ", PURPOSE_TAKE, STORAGE_NONE, 1},
         {" LMPOP ZMPOP ", PURPOSE_TAKE, STORAGE_NONE, 2},
         {" BLPOP BRPOP BZPOPMIN BZPOPMAX ", PURPOSE_WAIT, STORAGE_NONE, KEY_LEAST},

@@ -20,6 +20,7 @@ enum kind {
     KIND_STREAM,      /* a stream follows the reply */
     KIND_RESET,
     KIND_CLIENT,
+    KIND_EXEC,
     KIND_MESSAGE, /* of a reply: a published message */
 };
 
@@ -53,6 +54,7 @@ static enum kind kind_of(const char *text)
         {"monitor", KIND_STREAM},
         {"reset", KIND_RESET},
         {"client", KIND_CLIENT},
+        {"exec", KIND_EXEC},
         {"message", KIND_MESSAGE},
         {"pmessage", KIND_MESSAGE},
         {"smessage", KIND_MESSAGE},
@@ -203,10 +205,15 @@ static void begin_reply(struct dialogue *dialogue, struct dialogue_reader *reade
 }
 
 /* Reads the line of an element. A string continues in the next unit. */
-static bool read_element(struct dialogue_reader *reader)
+static bool read_element(struct dialogue *dialogue, struct dialogue_reader *reader)
 {
     const char type = reader->head[0];
     uint64_t length = 0;
+    /* The commands of a transaction get QUEUED, and their errors are in the reply to EXEC. */
+    if (type == '-' && pending_kind(dialogue) == KIND_EXEC && (reader->flags & IS_ERROR) == 0) {
+        reader->flags |= IS_ERROR;
+        parser_set_error(dialogue, "", reader->head + 1);
+    }
     parser_read_line(reader, ELEMENT);
     if (type != '\0' && strchr("+-:_,#(", type) != NULL) {
         return true;
@@ -250,7 +257,7 @@ static bool read_reply(struct dialogue *dialogue, struct dialogue_reader *reader
             dialogue->channel = call_name_of(
                 reader->kind == KIND_MESSAGE ? CALL_VERB_PUSH : "SUBSCRIBE", reader->head);
         }
-    } else if (!read_element(reader)) {
+    } else if (!read_element(dialogue, reader)) {
         return false;
     } else if (reader->state == STRING) {
         return true;

@@ -3,7 +3,7 @@
  * Decides which service to blame when a run of real programs fails, and stores that cause in the
  * run's result. A run gets at most one cause, from the first case that applies:
  *
- * 1. Requests did not recover. call_trail.c finds the service, whose last output is quoted.
+ * 1. Requests did not recover. call_trail.c finds the service, whose output is quoted.
  * 2. A program failed in an outage test. That program is at fault.
  * 3. Writes were lost. judge_loss.c finds the service.
  *
@@ -58,12 +58,18 @@ static bool is_since(const struct output_line *line, int64_t since_ns)
     return line->text[0] != '\0' && line->time_ns >= since_ns;
 }
 
-/* What a program wrote before the first fault is not about the failure. */
-static void add_output(const struct node *node, int64_t since_ns, struct run_result *result)
+/* What a program wrote before the first fault is not about the failure. If its calls have stopped,
+ * its first error from then on tells more than later ones, unless it has panicked. */
+static void add_output(const struct node *node, const struct call_trail *trail, int64_t since_ns,
+                       struct run_result *result)
 {
     const struct last_output *output = services_last_output(node);
-    const bool has_error = is_since(&output->error, since_ns);
-    const struct output_line *earlier = has_error ? &output->error : &output->previous;
+    const struct output_line *error = is_since(&output->error, since_ns) ? &output->error
+                                      : trail->has_stopped
+                                          ? last_output_error_since(output, trail->last_call_ns)
+                                          : NULL;
+    const bool has_error = error != NULL;
+    const struct output_line *earlier = has_error ? error : &output->previous;
     if (is_since(earlier, since_ns) && strstr(output->last.text, earlier->text) == NULL) {
         add_line(node, has_error ? "Error" : "Output", earlier, result);
     }
@@ -105,7 +111,7 @@ void cause_export(const struct runner *runner, struct run_result *result)
     if (unrecovered != NULL) {
         const struct call_trail trail = call_trail_follow(unrecovered, result);
         failure_cause_add(world->spec, &trail.cause, result);
-        add_output(find_witness(world, &trail), unrecovered->terms.start_ns, result);
+        add_output(find_witness(world, &trail), &trail, unrecovered->terms.start_ns, result);
     } else if (first != NULL && world->spec->outage != NULL && first->node < world->node_count &&
                strcmp(first->check, "process.runs") == 0) {
         const struct node *node = &world->nodes[first->node];

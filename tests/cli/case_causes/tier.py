@@ -9,7 +9,7 @@ address = socket.gethostbyname(os.environ['NEXT']), 80
 def call(method):
     try:
         with socket.create_connection(address, 0.4) as peer:
-            peer.send(method + b' /rows HTTP/1.0\r\n\r\n')
+            peer.send(os.environb.get(b'PREFIX', b'') + method + b' /rows HTTP/1.0\r\n\r\n')
             return b' 200 ' in peer.makefile('rb').read()
     except OSError:
         return False

@@ -49,12 +49,16 @@ shows "'GET /jobs'"
 expect_outcome 0 -- calls "${dies[@]}" --set 'accept=[untested-service: worker]'
 expect_outcome 1 -- calls --set "$worker.FAILED=REQUEST='PUT /jobs HTTP/1.0'"
 
+# The cause quotes the error at which the calls stopped, and not a later one.
+expect_outcome 1 '.causes[0].output | test("east|10[.]")' -- \
+    calls --set "$worker.FAILED=HOSTS=; busybox sleep 9; echo later error; echo fine"
+
 # The first failure is at 15 s, and the outage ends at 75 s.
 expect_outcome 0 '.outages[0].recovery_s | . > 120 and . < 130' -- calls --set "$worker.FAILED=busybox sleep 180"
 expect_outcome 1 -- calls --set "$worker.FAILED=busybox sleep 180" --set outages.within=80s
 
 # A protocol that squall does not parse fails only if its traffic ends.
-expect_outcome 0 "$untested" -- calls --set "$worker.REQUEST=1 job"
+expect_outcome 0 "$untested" '.outages[0].recovery_text != "immediate"' -- calls --set "$worker.REQUEST=1 job"
 expect_outcome 1 -- calls --set "$worker.REQUEST=1 job" "${dies[@]}"
 
 lost='[claims("interference") | .name] == ["lost-redundancy: worker/east"]'

@@ -34,6 +34,9 @@ expect_outcome 1 '.causes[0] | .kind == "failed-calls" and (.text | test("PUT /r
 expect_outcome 1 "$(is api stopped)" '.causes[0].text | test("no <rows>")' '.answer.text | test("api-1")' -- killed crash
 expect_outcome 0 "$(is api connection-storm)" '.causes[0].text | test(" 1[12].. .* db:80")' -- killed storm
 
+# The trail crosses a hop that squall cannot parse.
+expect_outcome 1 "$(is api missing-calls)" -- killed leak --set system.groups.proxy.options.environment.PREFIX=7%
+
 # A watcher outlives the server, and its lines follow the error.
 expect_outcome 1 "$(is api stopped)" '.causes[0].output | test("RuntimeError: no <rows>.*\"waiting")' -- killed crash \
     --set "$api.command=[sh, -c, '/usr/bin/python3 -S \$0; echo crashed; printf \"\033[31mwaiting\n\"; exec sleep 9999', ./tier.py]" --format markdown=summary.md
