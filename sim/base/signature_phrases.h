@@ -18,6 +18,9 @@
 #define PHRASE_ERROR_REPLY "replied to '%s' with an error: %.*s"
 #define PHRASE_NO_FILE     "cannot create '%.255s' on the disk: %s"
 
+#define PHRASE_ENDLESS_LOOP "hangs in an endless loop"
+#define PHRASE_EVERY_START  " at every start"
+
 #define PHRASE_ENDED_EARLY      "ended before all nodes were ready"
 #define PHRASE_NOT_READY        "was not ready after %.32s (readyTimeout): %s"
 #define PHRASE_RESTARTED        "restarted, and "

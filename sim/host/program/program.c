@@ -26,6 +26,19 @@ bool program_charge_cpu(struct sq_env *env, int64_t ns)
     return false;
 }
 
+struct program_cpu_use program_cpu_use(struct sq_env *env)
+{
+    const struct world *world = node_of(env)->world;
+    return (struct program_cpu_use){world->programs_cpu_ns, world->spec->cpu_limit_ns};
+}
+
+void program_spend_cpu_limit(struct sq_env *env)
+{
+    struct world *world = node_of(env)->world;
+    world->is_cpu_spent = true;
+    world->stop_asked = true;
+}
+
 bool program_is_cpu_due(struct sq_env *env)
 {
     return node_of(env)->world->is_cpu_due;

@@ -15,6 +15,13 @@ struct spec_program;
 /* Counts real CPU time of a node's processes toward time.cpuLimit. False: the limit is exceeded,
  * and the run ends after the current event. */
 bool program_charge_cpu(struct sq_env *env, int64_t ns);
+struct program_cpu_use {
+    int64_t used_ns; /* by all programs of the run */
+    int64_t limit_ns;
+};
+struct program_cpu_use program_cpu_use(struct sq_env *env);
+/* Ends the run after the current event, as if it had reached time.cpuLimit. */
+void program_spend_cpu_limit(struct sq_env *env);
 /* True if squall's own CPU time is near the limit, so that program_charge_cpu should not wait. */
 bool program_is_cpu_due(struct sq_env *env);
 /* In a fiber: spends simulated CPU time for a thread of a program. `slot` is the thread's index

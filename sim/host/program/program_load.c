@@ -62,6 +62,11 @@ struct session *program_http_session(struct sq_env *env, const struct spec_http_
     return load_workload(node_of(env)->world->loads[wire->load])->session;
 }
 
+bool program_have_faults_ended(struct sq_env *env)
+{
+    return node_of(env)->world->is_auditing;
+}
+
 bool program_has_had_fault(struct sq_env *env)
 {
     const struct world *world = node_of(env)->world;
@@ -200,8 +205,7 @@ void program_reach_recording_limit(struct sq_env *env)
     struct world *world = node_of(env)->world;
     notes_add(&world->notes, interference_note(INTERFERENCE_RECORDING_LIMIT), SQ_NODE_NONE, "",
               "the recording of measured CPU time reached its limit of 128 MiB");
-    world->is_cpu_spent = true;
-    world->stop_asked = true;
+    program_spend_cpu_limit(env);
 }
 
 struct signature program_sign_refusal(const char *failure, const char *refusal)

@@ -23,6 +23,8 @@ struct session *program_http_session(struct sq_env *env, const struct spec_http_
 bool program_http_expects(struct sq_env *env, const struct spec_http_wire *wire, uint32_t status);
 /* True once any fault of the run has begun. */
 bool program_has_had_fault(struct sq_env *env);
+/* True after the time limit, at which all faults heal. */
+bool program_have_faults_ended(struct sq_env *env);
 /* Counts a response to a valid request under its `status`, such as "200", in the note that
  * NOTE_HTTP_RESPONSE names. The note keeps the text of the node's first such response. Returns
  * false, and counts nothing, if `text` is NULL and there was none before. */

@@ -298,6 +298,11 @@ void services_on_connect(struct sq_env *env, sq_node peer, bool is_accepted)
     }
 }
 
+bool services_has_called_others(struct sq_env *env)
+{
+    return node_set_count(&service_of(node_of(env))->callees) > 0;
+}
+
 void services_on_loopback_refusal(struct sq_env *env, uint32_t port)
 {
     const struct node *node = node_of(env);

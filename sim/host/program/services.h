@@ -39,6 +39,8 @@ void services_on_violation(const struct node *node, const char *name);
 void services_report_error(struct sq_env *env, const char *text, const struct signature *signature);
 /* Another node has accepted or refused a connection of this one. */
 void services_on_connect(struct sq_env *env, sq_node peer, bool is_accepted);
+/* True if the node has tried to connect to another one in this run. */
+bool services_has_called_others(struct sq_env *env);
 /* A simulated client was refused, because the node listens on that port only on loopback. */
 void services_on_loopback_refusal(struct sq_env *env, uint32_t port);
 struct healing *services_healing(const struct node *node);

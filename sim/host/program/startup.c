@@ -297,6 +297,12 @@ static void post_wait(const struct world *world, const char *text)
     }
 }
 
+void startup_show_progress(struct sq_env *env, const char *text)
+{
+    const struct world *world = node_of(env)->world;
+    post_wait(world, text[0] == '\0' && world->startup != NULL ? world->startup_wait : text);
+}
+
 /* Only the first running node that is not ready counts, so that the text changes rarely. */
 void startup_note_wait(struct sq_env *env, const char *what)
 {

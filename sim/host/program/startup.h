@@ -45,6 +45,8 @@ int64_t startup_limit_ns(struct sq_env *env);
 /* Says what the node still waits for, such as "a listener on port 80". It has no effect on the run.
  */
 void startup_note_wait(struct sq_env *env, const char *what);
+/* Replaces that text in the progress line, also after time 0. "" ends the replacement. */
+void startup_show_progress(struct sq_env *env, const char *text);
 void startup_ready(struct sq_env *env);
 /* True if a client node may start its `initialCopies`, because each server is ready or waits for
  * a client. The phase may then last `limit_ns` longer. */

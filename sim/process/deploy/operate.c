@@ -207,7 +207,10 @@ static const char *hint_for(const struct process *process, int status)
     const bool is_healable = process->has_status && process->stop_signal == 0 &&
                              healing_could_cover(env, status) && !healing_covers(env, status) &&
                              !lifecycle_can_retry(env);
-    return is_healable && hint[0] == '\0'
+    /* A restarted program that depends on no other has probably met damaged files, and will again.
+     */
+    const bool will_recur = env->incarnation > 1 && !services_has_called_others(env);
+    return is_healable && !will_recur && hint[0] == '\0'
                ? " (to let its restart policy cover that, write 'system.healedExits: tolerate')"
                : hint;
 }

@@ -11,6 +11,7 @@
 #include "sim/process/host/stopwatch.h"
 #include "sim/process/shm/shm_socket.h"
 #include "squall.h"
+#include "sim/process/host/hang.h"
 
 #include <string.h>
 #include <sys/types.h>
@@ -94,13 +95,14 @@ struct process {
     bool awaits_input; /* it was paused, and its queued input is being delivered */
     uint32_t pauses;   /* program_pauses() when it last ran */
     uint32_t turns;
-    uint32_t connects;           /* that its programs have attempted */
-    uint32_t disk_thread;        /* whose request the file system has taken last */
-    uint32_t outbox_read;        /* bytes that were read, if the program has run ahead; else 0 */
-    uint64_t calls_seen;         /* system calls that the digest covers */
-    uint32_t computed;           /* slot + 1 of the thread that has just spent its CPU costs */
-    int64_t cpu_ns;              /* real CPU time that was charged to the run */
-    int64_t reaped_cpu_ns;       /* of processes that no longer exist */
+    uint32_t connects;     /* that its programs have attempted */
+    uint32_t disk_thread;  /* whose request the file system has taken last */
+    uint32_t outbox_read;  /* bytes that were read, if the program has run ahead; else 0 */
+    uint64_t calls_seen;   /* system calls that the digest covers */
+    uint32_t computed;     /* slot + 1 of the thread that has just spent its CPU costs */
+    int64_t cpu_ns;        /* real CPU time that was charged to the run */
+    int64_t reaped_cpu_ns; /* of processes that no longer exist */
+    struct hang_watch hang;
     struct cpu_segment *segment; /* of the recording of CPU time; NULL: none is in use */
     struct stopwatch stopwatch;
     char script_directory[PATH_SIZE]; /* of the latest Python script */

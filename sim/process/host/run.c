@@ -33,6 +33,7 @@
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/program_memory.h"
 #include "sim/host/traffic/steps.h"
+#include "sim/process/host/hang.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -142,6 +143,7 @@ _Noreturn static void cut_run(struct process *process)
         kill(-process->pid, SIGKILL);
         process->is_killed = true;
     }
+    hang_end_turn(process);
     read_last_output(process);
     for (;;) {
         process->env->fiber->park(process->env);
@@ -162,22 +164,26 @@ static int64_t meter_cpu(struct process *process)
     const int64_t used_ns = total_ns > process->cpu_ns ? total_ns - process->cpu_ns : 0;
     process->cpu_ns += used_ns;
     const bool counts = run_watcher == NULL || run_watcher->counts_cpu();
-    if (!program_charge_cpu(process->env, counts ? used_ns : 0)) {
+    const bool is_within_limit = program_charge_cpu(process->env, counts ? used_ns : 0);
+    if (!hang_watch(process, counts ? used_ns : 0) || !is_within_limit) {
         if (__atomic_load_n(&process->shm->holder, __ATOMIC_SEQ_CST) != SHM_THREADS) {
-            inspect_running(process);
+            inspect_running(process, hang_is_likely(process));
         }
         cut_run(process);
     }
     return used_ns;
 }
 
-/* Samples the running thread if another thread or a timer can end its loop (core/spin.h).
- * False: it has not sampled one, for example because the program is still loading. */
-static bool sample_thread(struct shm *shm)
+/* Samples the running thread if another thread or a timer can end its loop, or if that may be
+ * endless (core/spin.h). False: it has not sampled one, for example because the program is still
+ * loading. */
+static bool sample_thread(const struct process *process)
 {
+    struct shm *shm = process->shm;
     const uint32_t running = __atomic_load_n(&shm->running, __ATOMIC_SEQ_CST);
     SHM_ASSERT(running <= SHM_THREADS);
-    if (running != 0 && (shm->threads > 1 || shm->timer_ns != SHM_NEVER)) {
+    if (running != 0 &&
+        (shm->threads > 1 || shm->timer_ns != SHM_NEVER || hang_is_possible(process))) {
         const pid_t pid = shm->process[shm->thread[running - 1].process].real_pid;
         syscall(SYS_tgkill, pid, pid, SHM_SAMPLE_SIGNAL);
         return true;
@@ -285,12 +291,13 @@ static bool give_turn(struct process *process, uint32_t thread)
             note_host_error(process, "the program has not run for a minute",
                             "it is stopped, or it waits for a file of the host");
         }
-        wait.tv_nsec = sample_thread(shm) ? sample_wait_ns(&own_ns) : FIRST_WAIT_NS;
+        wait.tv_nsec = sample_thread(process) ? sample_wait_ns(&own_ns) : FIRST_WAIT_NS;
     }
     if (process->end[0] == '\0') {
         shm_scans_share(&scans, &shm->scans);
     }
     *short_io = shm->short_io;
+    hang_end_turn(process);
     if (shm->net.serves_udp) {
         lifecycle_on_listen(process->env);
     }
@@ -420,6 +427,9 @@ static void read_record(struct process *process, const struct shm_record *record
         return;
     case RECORD_SHORT_IO:
         log_short_io(process->env, &record->short_io);
+        return;
+    case RECORD_ENDLESS:
+        hang_record(process, data);
         return;
     case RECORD_UNIX:
         unix_bridge_record(process, data);

@@ -26,6 +26,7 @@
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/program_options.h"
 #include "sim/host/program/startup.h"
+#include "sim/host/program/services.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -69,7 +70,8 @@ struct copy {
     enum copy_state state;
     uint32_t number; /* from 1 */
     int32_t pid;
-    uint32_t exits; /* since its last response */
+    uint32_t exits;      /* since its last response */
+    uint32_t late_exits; /* those of them that followed the end of the faults */
     sq_time due;
     const struct spec_program *options; /* with which it started */
     bool is_pinned;                     /* it has served a watch, a lease or a checked session */
@@ -298,7 +300,7 @@ static void read_line(struct process *process, struct copy *copy)
     client->has_responded = true;
     copy->state = COPY_FREE;
     copy->job = NULL;
-    copy->exits = 0;
+    copy->exits = copy->late_exits = 0;
     copy->error_size = 0;
     finish(process, job, status);
     if (!copy->has_input) { /* test_flush has closed it */
@@ -570,6 +572,17 @@ static _Noreturn void fail_client(struct process *process, const char *subject, 
     program_fail(process->env, text, signature);
 }
 
+/* A client that calls no server holds the store itself, so nothing else can be at fault. */
+static bool is_broken_store(struct process *process)
+{
+    const struct client *client = client_of(process);
+    bool is_broken = true;
+    for (uint32_t i = 0; i < client->copy_count && is_broken; i++) {
+        is_broken = client->copies[i].late_exits >= START_ATTEMPTS;
+    }
+    return is_broken && !services_has_called_others(process->env);
+}
+
 static void report_exit(struct process *process, const struct copy *copy, int status)
 {
     char how[64];
@@ -581,6 +594,10 @@ static void report_exit(struct process *process, const struct copy *copy, int st
         (void)snprintf(text, sizeof(text), PHRASE_CLIENT_ENDED, process->env->name, how,
                        copy->exits, errors);
         fail_client(process, "the", text, blame_command(process, 0));
+    }
+    if (is_broken_store(process)) {
+        (void)snprintf(text, sizeof(text), "%s" PHRASE_EVERY_START "; %s", how, errors);
+        fail_client(process, process->env->name, text, blame_command(process, 0));
     }
     (void)snprintf(text, sizeof(text), "the client %s and was restarted; %s", how, errors);
     process->env->trace->log(process->env, "copy %u %s", copy->number, how);
@@ -601,6 +618,7 @@ static void on_copy_exit(struct process *process, void *context, int status)
     SHM_ASSERT(copy->state != COPY_DOWN && copy->pid > 0);
     if (copy->state != COPY_KILLED && copy->has_input) {
         copy->exits++;
+        copy->late_exits += program_have_faults_ended(process->env);
         report_exit(process, copy, status);
     }
     launch_signal(process, -copy->pid, SIGKILL); /* its descendants */

@@ -20,6 +20,7 @@ enum shm_record_kind {
     RECORD_COMMAND,   /* no member; a program that starts and its first operand, with NULs */
     RECORD_OUTPUT,    /* output; the text */
     RECORD_COMPUTE,   /* compute */
+    RECORD_ENDLESS,   /* no member; the uint32_t slot of a thread whose loop cannot end */
     RECORD_STEP,      /* no member; struct shm_step. Later records belong to its timer. */
     RECORD_DATAGRAM,  /* no member; struct shm_datagram and its payload, for other nodes */
     RECORD_QUERY,     /* the same over IPv4, for the name server */

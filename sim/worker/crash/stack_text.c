@@ -140,6 +140,17 @@ void stack_text_add_place(const struct world *world, const struct stack_report *
     }
 }
 
+void stack_text_add_callers(const struct stack_report *report, struct text *out)
+{
+    const struct stack_thread *thread = &report->threads[0];
+    const uint32_t first = find_own_frame(thread, 0) + 1;
+    for (uint32_t i = first;
+         i < thread->frame_count && i < first + 2 && !thread->frames[i].is_library; i++) {
+        text_add(out, ", from ");
+        add_frame(&thread->frames[i], true, out);
+    }
+}
+
 /* ------------------------------------------------------------------------------- whole reports */
 
 static bool is_same_frame(const struct stack_frame *one, const struct stack_frame *other)
@@ -198,6 +209,10 @@ static void add_heading(const struct stack_report *report, struct text *out)
     case STACK_CRASH:
         add_crash(report, out);
         return;
+    case STACK_LOOP:
+        text_add(out, "an endless loop");
+        return;
+    case STACK_STANDSTILL:
     case STACK_CPU_LIMIT:
         text_add(out, "the thread that was running when the run was cut");
         return;
@@ -268,7 +283,7 @@ void stack_text_add(const struct world *world, const struct stack_report *report
 /* ----------------------------------------------------------------------------------- summaries */
 
 /* It starts at the faulting instruction, if a signal handler has run after that. */
-static void add_top_of_crash(const struct stack_report *report, struct text *out)
+static void add_top_frames(const struct stack_report *report, struct text *out)
 {
     const struct stack_thread *thread = &report->threads[0];
     uint32_t first = 0;
@@ -277,7 +292,7 @@ static void add_top_of_crash(const struct stack_report *report, struct text *out
         first++;
     }
     first = first < thread->frame_count ? first : find_own_frame(thread, 0);
-    add_crash(report, out);
+    add_heading(report, out);
     for (uint32_t i = first, shown = 0; i < thread->frame_count && shown < TOP_FRAMES; i++) {
         if (shown == 0 || !thread->frames[i].is_library) {
             text_printf(out, "\n#%-2" PRIu32 " ", i);
@@ -372,7 +387,9 @@ void stack_text_explain(const struct world *world, struct run_result *result)
                             units_format_instant(report->time_ns, when, sizeof(when)),
                             world->nodes[report->node].env.name);
             }
-            (report->kind == STACK_CRASH ? add_top_of_crash : add_lock_waiters)(report, &text);
+            (report->kind == STACK_CRASH || report->kind == STACK_LOOP
+                 ? add_top_frames
+                 : add_lock_waiters)(report, &text);
             result_copy_text(violation->stack, sizeof(violation->stack), text_of(&text));
             text_release(&text);
         }

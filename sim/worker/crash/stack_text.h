@@ -14,6 +14,8 @@ void stack_text_add(const struct world *world, const struct stack_report *report
 /* Adds "thread 1001 (worker) of n1 in parse (server.c:12)" for the first thread of a report. */
 void stack_text_add_place(const struct world *world, const struct stack_report *report,
                           struct text *out);
+/* Continues that text with the next two frames. */
+void stack_text_add_callers(const struct stack_report *report, struct text *out);
 /* Adds "parse at server.c:12". */
 void stack_text_add_frame(const struct stack_frame *frame, struct text *out);
 /* Gives each violation that a report explains the top of its stack. */

@@ -41,10 +41,16 @@ static const struct sq_env *busiest_node(const struct world *world)
     return node;
 }
 
+static const struct stack_report *find_running(const struct world *world)
+{
+    const struct stack_report *report = stacks_find(world, STACK_STANDSTILL);
+    return report != NULL ? report : stacks_find(world, STACK_CPU_LIMIT);
+}
+
 void limit_note_collect_stack(struct world *world)
 {
     const struct sq_env *node = world->end == WORLD_CPU_LIMIT ? busiest_node(world) : NULL;
-    if (node != NULL && stacks_find(world, STACK_CPU_LIMIT) == NULL) {
+    if (node != NULL && find_running(world) == NULL) {
         stacks_collect(world, node->self, STACKS_OF_BUSIEST);
     }
 }
@@ -71,7 +77,7 @@ static const char *add_cause(const struct world *world, const struct run_result 
         return storm->node;
     }
     const struct sq_env *busiest = busiest_node(world);
-    const struct stack_report *running = stacks_find(world, STACK_CPU_LIMIT);
+    const struct stack_report *running = find_running(world);
     const struct stack_report *report =
         running != NULL ? running : stacks_find(world, STACK_BUSIEST);
     if (busiest == NULL) {
@@ -90,6 +96,26 @@ static const char *add_cause(const struct world *world, const struct run_result 
         stack_text_add_place(world, report, detail);
     }
     return busiest->name;
+}
+
+/* Rewords the note if one computation has used up the time. A paused thread may have caused that.
+ */
+static void describe_hang(const struct world *world, struct result_note *note)
+{
+    const struct stack_report *report = stacks_find(world, STACK_STANDSTILL);
+    if (report == NULL || find_active_pause(world, report->node) != NULL) {
+        return;
+    }
+    char now[32];
+    struct text text;
+    text_init(&text);
+    text_printf(&text, "a program probably hangs: virtual time stood still at %s in ",
+                world->is_startup_cut ? "the start"
+                                      : units_format_instant(report->time_ns, now, sizeof(now)));
+    stack_text_add_place(world, report, &text);
+    stack_text_add_callers(report, &text);
+    result_copy_text(note->text, sizeof(note->text), text_of(&text));
+    text_release(&text);
 }
 
 static void doubt_checks(struct run_result *result)
@@ -137,6 +163,7 @@ void limit_note_add(const struct world *world, struct run_result *result)
     }
     text_release(&detail);
     result_copy_text(note.node, sizeof(note.node), node);
+    describe_hang(world, &note);
     result_add_note(result, &note);
     if (world->is_startup_cut) {
         doubt_checks(result);

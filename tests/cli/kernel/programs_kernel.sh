@@ -42,7 +42,7 @@ expect 0 -- program 'if (getuid() != 65534 || setuid(0) == 0) return 1'
 expect 1 'process.runs.* 11 \(SIGSEGV\)' -- program '*(volatile int *)8 = 1'
 expect 0 '!refused-call' -- squall run kernel.yaml --allow-processes -j1 --seeds 1 \
     --set 'system.options.command=[sh, -ec, "mkdir d; touch d/f; cp -a d e; install -m 600 d/f g; sleep 9"]'
-expect 3 'cpu-limit' -- program 'for (;;) continue' --set time.cpuLimit=200ms
+expect 1 'process.runs' -- program 'for (;;) continue'
 
 cat >numbers.c <<'END'
 #include "sim/process/shm/syscall_table.h"

@@ -293,7 +293,7 @@ static void report_threads(const struct job *job)
     uint32_t slots[SHM_THREADS] = {0};
     struct goroutines goroutines = {.count = 0};
     list_threads(job, report, slots);
-    if (job->kind == STACK_NOT_READY) {
+    if (job->kind == STACK_NOT_READY || job->kind == STACK_LOOP) {
         stacks_blame(process->env, report);
     }
     if (job->slot == SHM_THREADS && process->shm->holder == SHM_THREADS) {
@@ -323,11 +323,17 @@ struct stack_report *inspect_hang(struct process *process, enum stack_request re
     return stacks_find_current(process->env);
 }
 
-void inspect_running(struct process *process)
+void inspect_loop(struct process *process, uint32_t slot)
+{
+    run_job((struct job){report_threads, process, STACK_LOOP, STACKS_OF_ALL, slot});
+}
+
+void inspect_running(struct process *process, bool may_hang)
 {
     const uint32_t slot = threads_halt(process->shm);
     if (slot != SHM_THREADS) {
-        run_job((struct job){report_threads, process, STACK_CPU_LIMIT, STACKS_OF_ALL, slot});
+        run_job((struct job){report_threads, process, may_hang ? STACK_STANDSTILL : STACK_CPU_LIMIT,
+                             STACKS_OF_ALL, slot});
     }
 }
 

@@ -17,7 +17,9 @@ bool inspect_blame_crash(struct process *process);
 /* The same for a node that is not ready. Without such a crash, its threads explain it. */
 void inspect_unready(struct process *process);
 /* A program has the turn, and the run is cut. The thread that runs stays halted. */
-void inspect_running(struct process *process);
+void inspect_running(struct process *process, bool may_hang);
+/* The node is about to report the endless loop of this thread. */
+void inspect_loop(struct process *process, uint32_t slot);
 /* One thread with its frames, which no report of the run has. */
 struct stack_thread inspect_thread(struct process *process, uint32_t slot);
 /* The report of all threads at this instant; NULL: the request's condition does not hold. */

@@ -57,6 +57,18 @@ static void update_stretch(void)
     }
 }
 
+/* No other thread and no timer can change what the loop reads. */
+static bool is_alone(void)
+{
+    return shm->threads == 1 && shm->timer_ns == SHM_NEVER;
+}
+
+/* A signal for its CPU time may end the loop, but a sleeping thread uses none. */
+static bool awaits_cpu_signal(void)
+{
+    return own_process()->cpu_timer_ns != SHM_NEVER || limits_cpu_end_ns() != SHM_NEVER;
+}
+
 static void end_probe(ucontext_t *context)
 {
     probe.phase = PHASE_NONE;
@@ -108,8 +120,7 @@ static void begin_probe(ucontext_t *context, uint32_t budget, bool is_exact)
         has_trace ||
         REAL(SYS_mmap, TRACE_ADDRESS, (STEPS_MAX + 1) * sizeof(struct step), PROT_READ | PROT_WRITE,
              MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, -1, 0) == TRACE_ADDRESS;
-    const bool is_alone = shm->threads == 1 && shm->timer_ns == SHM_NEVER;
-    if (!has_trace || is_alone || stretch.sleeps == SLEEPS_MAX ||
+    if (!has_trace || (is_alone() && awaits_cpu_signal()) || stretch.sleeps == SLEEPS_MAX ||
         arch_is_stepping(&context->uc_mcontext)) {
         return;
     }
@@ -249,6 +260,10 @@ static void fall_asleep(ucontext_t *context)
     thread_self()->entry = (struct shm_entry){ENTRY_CONTEXT, ENTRY_NO_CALL, (uintptr_t)context};
     shm->running = 0;
     slice_suspend_in_loop(&probe.loop);
+    if (is_alone()) {
+        const uint32_t slot = shm->holder;
+        outbox_add(&(struct shm_record){.kind = RECORD_ENDLESS, .size = sizeof(slot)}, &slot);
+    }
     scheduler_spin(shm->threads == 1 ? shm->timer_ns : shm->now_ns + ns);
     signal_deliver(context, -1);
     update_stretch();
