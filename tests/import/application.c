@@ -131,7 +131,7 @@ static int serve_jobs(void)
     if (has("POST ")) {
         return call("add", 0, 0, "job") == 200 ? 202 : 503;
     }
-    if (call("get", after("/jobs/") - 1, 1, "") != 200) {
+    if (call("get", after(has(" /v/jobs") ? "/jobs/" : "/exports/") - 1, 1, "") != 200) {
         return 503;
     }
     const char *state = strstr(body, "job") != NULL ? "done" : getenv("PENDING");
@@ -159,7 +159,7 @@ static int serve_web(void)
     if (has("GET /initdb ") || (has(" /v/notes") && !has_schema)) {
         return has_schema ? 200 : 500;
     }
-    if (has(" /v/jobs")) {
+    if (has(" /v/jobs") || has(" /v/exports")) {
         return serve_jobs();
     }
     if (has("GET /v/shorten?url=") || has("GET /s/")) {

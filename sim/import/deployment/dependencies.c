@@ -5,6 +5,7 @@
 
 #include "sim/import/deployment/deployment.h"
 #include "sim/input/convert.h"
+#include "sim/import/deployment/store_route.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -106,13 +107,13 @@ void dependencies_learn(struct deployment *deployment, const struct survey *surv
 
 uint64_t dependencies_behind(const struct deployment *deployment, const struct service *service)
 {
-    uint64_t set = service->callees;
+    uint64_t set = store_route_is_monitoring(service) ? 0 : service->callees;
     for (uint64_t before = 0; before != set;) {
         before = set;
         for (uint32_t i = 0; i < deployment->service_count; i++) {
             const struct service *other = &deployment->services[i];
-            const bool serves =
-                !other->store.is_server && (other->listening_port != 0 || !deployment->will_survey);
+            const bool serves = !other->store.is_server && !store_route_is_monitoring(other) &&
+                                (other->listening_port != 0 || !deployment->will_survey);
             set |= serves && (set & dependencies_bit(deployment, other)) != 0 ? other->callees : 0;
         }
     }

@@ -9,6 +9,7 @@
 
 #define PROXIES      "*nginx*|*proxy*|*traefik*|*caddy*|*envoy*"
 #define POOLERS      "*pool*|*bouncer*|*pgcat*|*odyssey*|*nutcracker*"
+#define MONITORING   "*exporter*|*prometheus*|*vmagent*|*telegraf*"
 #define DEFAULT_SAVE "3600 1 300 100 60 10000"
 
 static bool is_named(const struct service *service, const char *patterns)
@@ -19,7 +20,12 @@ static bool is_named(const struct service *service, const char *patterns)
 
 bool store_route_is_proxy(const struct service *service)
 {
-    return is_named(service, PROXIES) && !is_named(service, "*exporter*");
+    return is_named(service, PROXIES) && !store_route_is_monitoring(service);
+}
+
+bool store_route_is_monitoring(const struct service *service)
+{
+    return is_named(service, MONITORING);
 }
 
 static bool is_forwarder(const struct service *service)

@@ -8,6 +8,8 @@
 #include "sim/import/deployment/deployment.h"
 
 bool store_route_is_proxy(const struct service *service);
+/* True if the service collects metrics. A timer causes its calls, and no page of a user does. */
+bool store_route_is_monitoring(const struct service *service);
 /* Gives each proxy or pooler its server's login. Only one of the two gets the writes. */
 void store_route_link(struct deployment *deployment);
 /* Asks each Redis for its role and its persistence, which a script may have configured. */

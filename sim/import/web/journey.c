@@ -13,6 +13,7 @@
 #include "sim/spec/http_session.h"
 
 #include <string.h>
+#include <ctype.h>
 
 #define VALUE_FIRST       ((uint32_t)SPEC_RECORD_VALUES)
 #define KEY_OFFSET        100000000U
@@ -553,13 +554,20 @@ static void try_other_schemes(struct trial *base, const struct web_session *star
 
 /* ---------------------------------------------------------------------------------------- jobs */
 
-/* An id of the same form, which the server has not issued. */
+/* An id of the same form, which the server has not issued. Ids that end in a counter differ only in
+ * their last character, so the one before it changes too. */
 static const char *other_id(struct arena *arena, const char *id)
 {
     const size_t length = strlen(id);
-    return strspn(id, "0123456789") == length ? arena_printf(arena, "%s000", id)
-                                              : arena_printf(arena, "%.*s%c", (int)length - 1, id,
-                                                             id[length - 1] == 'a' ? 'b' : 'a');
+    if (strspn(id, "0123456789") == length) {
+        return arena_printf(arena, "%s000", id);
+    }
+    char *other = arena_strdup(arena, id);
+    for (size_t i = length > 2 && isxdigit((unsigned char)id[length - 2]) ? length - 2 : length - 1;
+         i < length; i++) {
+        other[i] = id[i] == 'a' ? 'b' : 'a';
+    }
+    return other;
 }
 
 /* The value of `unknownId` that tells both jobs from an unknown one. NULL: there is none. */
@@ -612,8 +620,11 @@ static void try_job(struct trial trial, const struct web_session *start)
 {
     const struct journey_samples *samples = trial.samples;
     const char *own = web_bare_path(trial.arena, trial.write.path);
-    const bool may_be_job =
-        trial.journey->status == 202 || web_matches(own, "*job*|*task*|*queue*");
+    /* `status` is that of the last variant of the write, which need not be the chosen one. */
+    const char *success = trial.journey->request.success;
+    const bool may_be_job = trial.journey->status == 202 ||
+                            (success != NULL && strcmp(success, "[202]") == 0) ||
+                            web_matches(own, "*job*|*task*|*queue*");
     if (!may_be_job || strchr(own, '{') != NULL || !write_records(&trial, 2)) {
         return;
     }

@@ -34,6 +34,7 @@ guess "{a: {image: a, ports: [80], healthcheck: {test: [CMD, python3, -c, \"impo
     '.load.a.requests[0].path == "/up"'
 guess '{a: {image: a, ports: [80], environment: [URL=mysql://mongo:x@db/redis, USER=mongo]}, db: {image: mysql}, mongo: {image: mongo},
     redis: {image: redis}}' '.load.a.reaches == ["db"]'
+guess '{a: {image: a, ports: [80], depends_on: [b]}, b: {image: mysqld-exporter, depends_on: [db]}, db: {image: mysql}}' '.load.a.reaches == null'
 guess '{a: {image: a, ports: ["53:5353/udp", 3306]}}' '.load == null'
 guess '{web1: {image: a, ports: ["81:80"]}, web2: {image: a, ports: ["82:80"]}}' '.load | map(.target) == ["web1", "web2"]'
 guess '{web1: {image: a, ports: [80]}, web2: {image: a, ports: [80]}, lb: {image: nginx, ports: [80], depends_on: [web1, web2]}}' \

@@ -126,6 +126,8 @@ for unknown in 404 waiting; do
     expect_outcome 0 "$kept" -- one kill-db
     expect_outcome 1 "$lost" -- one kill-db $wipes
 done
+# Only the status 202 shows that this is a job, and the pasted id is gone.
+expect_json 0 "$writes.requests[1].unknownId == 404" -- imported '' --curl "$site/exports --json '{\"name\": \"March\"}'" --curl "$site/exports/9999"
 # A short link is written by a GET, named in HTML and read as a redirect.
 expect_json 0 "$writes"'.requests[1].path == "/s/{id}"' -- imported '' --curl "$site/shorten?url=http://a.example" --curl 'curl localhost:8080/s/k7'
 expect_outcome 0 "$kept" -- one kill-web
