@@ -28,6 +28,7 @@
 #include "sim/spec/outage_test.h"
 #include "sim/spec/program.h"
 #include "sim/worker/story/failure_trace.h"
+#include "sim/worker/interrupt.h"
 
 #include <string.h>
 
@@ -517,6 +518,21 @@ static void report_progress(const struct shrink *shrink, const struct shrink_opt
     *last = size;
 }
 
+/* Without this pass, the result may not pass after the fix. So it also follows a spent budget. */
+static void leave_room(struct shrink *shrink)
+{
+    struct trials *trials = &shrink->trials;
+    const bool was_over = trials->is_over;
+    if (was_over && !interrupt_seen() && trials->err.code == ERR_NONE &&
+        spec_has_programs(shrink->original)) {
+        trials->is_over = false;
+        trials->deadline_ns = INT64_MAX;
+        trials->runs_max = trials->runs + SEEDS_FEW;
+    }
+    shrink_leave_room(shrink);
+    trials->is_over |= was_over;
+}
+
 static void shrink_all(struct shrink *shrink, const struct shrink_options *options)
 {
     struct shrink_size last = {0};
@@ -544,7 +560,9 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
         drop_faults(shrink, shrink->seeds);
         report_progress(shrink, options, &last);
         const bool is_same = memcmp(&before, &last, sizeof(before)) == 0;
-        if (is_same && (shrink->seeds == SHRINK_SEEDS_MAX || shrink->threshold != NULL)) {
+        /* The runs of real programs are too slow for a round with many seeds. */
+        if (is_same && (shrink->seeds == SHRINK_SEEDS_MAX || spec_has_programs(shrink->original) ||
+                        shrink->threshold != NULL)) {
             break;
         }
         if (is_same) { /* the remaining steps are slow, and may be cut short */
@@ -558,7 +576,7 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
         is_needless(shrink, tree_edit_drop(&shrink->arena, shrink->tree, "seedsPerBoot"));
     }
     shrink_pause_times(shrink);
-    shrink_leave_room(shrink);
+    leave_room(shrink);
 }
 
 /* Each trial that fails needs all arms, so only the faults are reduced. `tip` and `map` then vary

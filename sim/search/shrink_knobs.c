@@ -10,6 +10,7 @@
 #include "sim/host/plugin/plugin.h"
 #include "sim/search/tree_edit.h"
 #include "sim/spec/replicas.h"
+#include "sim/spec/program.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -516,22 +517,22 @@ void shrink_times(struct shrink *shrink)
 
 /* ------------------------------------------------------------------------------- room for a fix */
 
-static bool has_plugin(const struct run_spec *spec)
+static bool has_own_code(const struct run_spec *spec)
 {
-    bool is_found = false;
+    bool is_found = spec_has_programs(spec);
     for (uint32_t i = 0; i < spec->group_count; i++) {
         is_found = is_found || plugin_has_model(spec->groups[i].model);
     }
     return is_found;
 }
 
-/* With its one seed, a corrected plugin could happen to keep all unsynced data, and its verdict
+/* With its one seed, corrected code could happen to keep all unsynced data, and its verdict
  * would be UNKNOWN. */
 void shrink_discard_unsynced(struct shrink *shrink)
 {
     struct arena *arena = &shrink->arena;
     const struct yaml_node *faults = tree_edit_at(shrink->tree, "faults");
-    const uint32_t count = faults != NULL && has_plugin(shrink->original) ? faults->count : 0;
+    const uint32_t count = faults != NULL && has_own_code(shrink->original) ? faults->count : 0;
     for (uint32_t i = 0; i < count; i++) {
         const char *action =
             tree_edit_text(shrink->tree, arena_printf(arena, "faults[%u].action", i));
@@ -569,8 +570,8 @@ static const struct yaml_node *with_earlier_load(struct shrink *shrink, const st
                : NULL;
 }
 
-/* The smallest run has its first fault just after an acknowledgment, or before it. A corrected
- * plugin would acknowledge nothing in time, and its verdict would be UNKNOWN. */
+/* The smallest run has its first fault just after an acknowledgment, or before it. Corrected
+ * code would acknowledge nothing in time, and its verdict would be UNKNOWN. */
 void shrink_leave_room(struct shrink *shrink)
 {
     const int64_t first_ns = first_fault(shrink->tree);
@@ -580,7 +581,8 @@ void shrink_leave_room(struct shrink *shrink)
         return;
     }
     const struct run_spec *spec = &opened.plan.cells[0].spec;
-    if (has_plugin(spec) && spec->load_count > 0) {
+    if (has_own_code(spec) && spec->load_count > 0 &&
+        (!spec_has_programs(spec) || first_ns < spec->loads[0].start_ns + ROOM_NS)) {
         const struct shrink_knob faults = {.base = shrink->tree, .at_ns = first_ns};
         const struct yaml_node *trees[] = {
             spec->loads[0].start_ns < first_ns ? close_gap(shrink, &faults, ROOM_NS) : NULL,

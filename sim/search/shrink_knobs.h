@@ -65,9 +65,10 @@ void shrink_nodes(struct shrink *shrink);
 void shrink_loads(struct shrink *shrink);
 void shrink_times(struct shrink *shrink);
 void shrink_end(struct shrink *shrink);
-/* Lets power losses discard all unsynced data of a plugin, unless the failure needs some of it. */
+/* Lets power losses discard all unsynced data of the user's code, unless the failure needs some of
+ * it. */
 void shrink_discard_unsynced(struct shrink *shrink);
-/* The last pass: gives the requests to a plugin time to succeed before the first fault. */
+/* The last pass: gives the requests to the user's code time to succeed before the first fault. */
 void shrink_leave_room(struct shrink *shrink);
 
 #endif
