@@ -96,6 +96,7 @@ void story_insert(struct story *story, const struct story_event *model, const ch
     }
     struct story_event *event = story_add(story, model->kind, model->who, model->start_ns);
     if (event != NULL) {
+        event->is_lost = model->is_lost;
         event->is_pinned = true;
         event->start_order = order;
         event->end_order = order;

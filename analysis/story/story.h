@@ -59,7 +59,7 @@ struct story_event {
     uint32_t operation; /* id of the client's operation that it is part of, or NOBODY */
     uint32_t handling;  /* MESSAGE: the event that handles it, or NOBODY */
     /* MESSAGE: dropped; LIFE: the node is down; OPERATION: cut off by the run's end; FAULT: reruns
-     * have confirmed that it is guilty */
+     * have confirmed that it is guilty; DISK: it may have damaged the files */
     bool is_lost;
     bool is_pinned;   /* story_choose keeps it, in addition to those that it chooses */
     bool is_crossing; /* FINDING: a crossed threshold, and no failed check */
@@ -93,7 +93,8 @@ uint32_t story_lane_of(struct story *story, const char *name, bool is_client);
  * omitted and returns NULL. */
 struct story_event *story_add(struct story *story, enum story_kind kind, uint32_t who,
                               int64_t at_ns);
-/* Adds a pinned, instantaneous event after the run. Only `kind`, `who` and `start_ns` are read. */
+/* Adds a pinned, instantaneous event after the run. Only `kind`, `who`, `start_ns` and `is_lost`
+ * are read. */
 void story_insert(struct story *story, const struct story_event *model, const char *text);
 /* Adds a pinned copy of an event of a story with the same lanes. */
 void story_pin(struct story *story, const struct story_event *event, const char *text);

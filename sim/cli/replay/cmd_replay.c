@@ -570,34 +570,27 @@ static void finish_run(struct ending ending, bool is_whole, struct run_result *r
     }
 }
 
-/* The search for the guilty fault of real programs takes several reruns. */
-static void announce_failure(const struct seed_request *run, const struct run_result *result)
+/* Makes the rest of the verdict of a whole run. The stories of a failed check take many reruns, so
+ * they follow that verdict, unless arms are about to replace the run in the world. */
+static struct replay_sequel explain_run(const struct replay_stories *stories, bool has_arms,
+                                        struct run_result *result)
 {
-    const struct result_violation *first = result_first_violation(result);
-    if (first != NULL && result->faults.count > 1 && catalog_runs_programs(run->spec)) {
-        (void)fflush(stdout);
-        (void)fprintf(stderr, "squall: the check %s failed. Reruns now look for the cause.\n",
-                      first->check);
-    }
-}
-
-/* Appends the stories of a whole run. */
-static void explain_run(const struct seed_request *run, struct replay_arguments *arguments,
-                        bool has_arms, struct run_result *result, struct text *story)
-{
-    if (has_stories(arguments)) {
-        announce_failure(run, result);
-        replay_stories_write(run, result, arguments, story);
-    }
+    const struct seed_request *run = stories->run;
+    struct replay_arguments *arguments = stories->arguments;
+    struct replay_sequel sequel = {0};
     if (has_arms || (result->is_suspect && has_all_stages(arguments))) {
+        replay_stories_write(stories);
         judge_arms(run, result);
+    } else if (has_stories(arguments)) {
+        sequel = (struct replay_sequel){replay_stories_print, stories};
     }
     if (arguments->arm == ARM_TRIGGER) {
         replay_thresholds_list(&run->cell->spec, result, arguments);
         if (has_stories(arguments) && result_first_violation(result) == NULL) {
-            replay_thresholds_write_stories(run, result, arguments, story);
+            replay_thresholds_write_stories(run, result, arguments, stories->out);
         }
     }
+    return sequel;
 }
 
 static int replay(struct replay_arguments *arguments, struct opened *opened)
@@ -643,14 +636,14 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     const uint64_t digest = world_digest(runner.world);
     struct text story;
     finish_run((struct ending){&run, arguments, &readers, &story}, is_whole, &result);
+    const struct replay_stories stories = {&run, &result, arguments, &story};
+    struct replayed ended = {.is_whole = is_whole, .whole_digest = whole_digest, .result = &result};
     if (is_whole && arguments->has_episode) {
         tell_episode(&run, &episode, &result, has_stories(arguments), &story);
     } else if (is_whole) {
-        explain_run(&run, arguments, is_judged, &result, &story);
+        ended.sequel = explain_run(&stories, is_judged, &result);
     }
     const struct repetition again = {&run, &readers.trace};
-    const struct replayed ended = {
-        .is_whole = is_whole, .whole_digest = whole_digest, .result = &result};
     int status = tell(arguments, opened, ended, (struct mismatch_rerun){repeat_run, &again});
     print_and_release(&story);
     print_and_release(&swarm);

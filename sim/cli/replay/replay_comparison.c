@@ -28,6 +28,7 @@ struct comparison {
     struct stored_digest original; /* the run with the expected digest, or else `newest` */
     struct mismatch mismatch;      /* with `original` */
     struct episode_choice episode; /* in which `original` failed, unless the replay names one */
+    struct vec story;              /* struct result_moment, if `original` is this run */
     bool meets_expected;
 };
 
@@ -111,6 +112,10 @@ static bool read_results(struct comparison *comparison, struct plan *plan, struc
     }
     if (original->has_failed && !arguments->has_episode &&
         !episode_choose(results, original->run_id, NULL, &comparison->episode, err)) {
+        return false;
+    }
+    if (original->is_ours && strcmp(original->hex, comparison->hex) == 0 &&
+        !results_read_story(results, original->run_id, &comparison->story, err)) {
         return false;
     }
     /* A changed image is worth knowing even if this run does not depend on the change. */
@@ -305,6 +310,7 @@ int replay_compare(const struct replay_arguments *arguments, struct plan *plan,
     struct comparison comparison = {
         .arguments = arguments, .replayed = replayed, .meets_expected = true};
     mismatch_init(&comparison.mismatch, &plan->cells[arguments->cell].spec);
+    vec_init(&comparison.story, sizeof(struct result_moment), RESULT_MOMENTS_MAX);
     if (replayed->result != NULL) {
         (void)snprintf(comparison.hex, sizeof(comparison.hex), "%016" PRIx64, replayed->digest);
     }
@@ -331,6 +337,10 @@ int replay_compare(const struct replay_arguments *arguments, struct plan *plan,
         find_cause(&comparison.mismatch, replayed);
     }
     print_comparison(&comparison);
+    if (replayed->sequel.run != NULL) {
+        replayed->sequel.run(replayed->sequel.context, &comparison.story);
+    }
+    vec_release(&comparison.story);
     int status = replayed->status;
     if (is_error(&comparison)) {
         status = exit_worse(status, EXIT_NONDETERMINISM);

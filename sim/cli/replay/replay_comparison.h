@@ -8,6 +8,13 @@
 #include "sim/cli/mismatch.h"
 #include "sim/cli/replay/replay_arguments.h"
 
+/* Follows the printed comparison, and adds to the JSON. `stored` has the struct result_moment of
+ * the story that `squall run` made of this very run. It may be empty. */
+struct replay_sequel {
+    void (*run)(const void *context, const struct vec *stored); /* NULL: there is none */
+    const void *context;
+};
+
 struct replayed {
     const char *verdict; /* "pass", "fail", "unknown", "error" or "stopped" */
     const char *reason;
@@ -19,6 +26,7 @@ struct replayed {
     uint64_t whole_digest;
     const struct run_result *result; /* NULL: the code under test has crashed */
     struct mismatch_rerun rerun;     /* repeats the whole run */
+    struct replay_sequel sequel;
 };
 
 /* Prints the comparison, writes the JSON of --format, and returns the exit status. */

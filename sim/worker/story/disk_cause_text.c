@@ -8,6 +8,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#define FAILED_FILES_MAX 4
+
 #define SURVEY_NAME(code, name) name,
 static const char *const operation_names[] = {SURVEY_OPERATION_MAP(SURVEY_NAME)};
 static const char *const fate_names[] = {SURVEY_FATE_MAP(SURVEY_NAME)};
@@ -333,6 +335,82 @@ static void add_explanation(struct text *out, const struct disk_causes *causes)
     }
 }
 
+static void insert_call(const struct survey_call *call, const struct text *words,
+                        struct story *story)
+{
+    const struct story_event event = {
+        .kind = STORY_DISK, .who = call->node, .start_ns = call->at_ns, .is_lost = true};
+    story_insert(story, &event, text_of(words));
+}
+
+static void show_call(const struct survey_call *call, const char *remark, struct story *story)
+{
+    struct text words;
+    text_init(&words);
+    add_action(&words, call);
+    if (call->status != SQ_OK) {
+        text_printf(&words, ", which failed with %s", error_of(call));
+    }
+    text_add(&words, remark);
+    insert_call(call, &words, story);
+    text_release(&words);
+}
+
+/* Shows the first failed call on each file, and a rename that then publishes the file. */
+static void show_failed_calls(const struct disk_survey *survey, int64_t start_ns,
+                              struct story *story)
+{
+    const struct survey_call *failed[FAILED_FILES_MAX];
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < survey->damages.count && count < FAILED_FILES_MAX; i++) {
+        const struct survey_damage *damage = vec_at(&survey->damages, i);
+        const struct survey_call *call = &damage->call;
+        bool is_new = damage->fate == SURVEY_FAILED && damage->at_ns >= start_ns;
+        for (uint32_t k = 0; k < count && is_new; k++) {
+            is_new = failed[k]->node != call->node || strcmp(failed[k]->path, call->path) != 0;
+        }
+        if (!is_new) {
+            continue;
+        }
+        failed[count++] = call;
+        show_call(call, "", story);
+        const struct survey_call *next = survey_find_successor(survey, damage);
+        if (next != NULL && next->operation == SURVEY_RENAME &&
+            strcmp(next->path, call->path) == 0) {
+            show_call(next, "", story);
+        }
+    }
+}
+
+/* Shows a change after which its process did not get to another disk call. */
+static void show_last_call(const struct disk_survey *survey, const struct survey_mark *end,
+                           struct story *story)
+{
+    for (uint32_t i = survey->calls.count; i-- > 0;) {
+        const struct survey_call *call = vec_at(&survey->calls, i);
+        if (call->node == end->node && call->life == end->life) {
+            const bool is_sync =
+                call->operation == SURVEY_FSYNC || call->operation == SURVEY_FSYNC_DIRECTORY;
+            if (!is_sync && end->at_ns - call->at_ns <= NS_PER_MS) {
+                show_call(call, ", as its last disk call", story);
+            }
+            return;
+        }
+    }
+}
+
+void disk_calls_add_to_story(const struct disk_survey *survey, int64_t start_ns,
+                             struct story *story)
+{
+    show_failed_calls(survey, start_ns, story);
+    for (uint32_t i = 0; i < survey->marks.count; i++) {
+        const struct survey_mark *mark = vec_at(&survey->marks, i);
+        if (survey_is_end(mark->what) && mark->at_ns == start_ns) {
+            show_last_call(survey, mark, story);
+        }
+    }
+}
+
 void disk_causes_add_to_story(const struct disk_causes *causes, struct story *story)
 {
     struct text words;
@@ -345,11 +423,7 @@ void disk_causes_add_to_story(const struct disk_causes *causes, struct story *st
                     causes->items[i].outcome == SYMPTOM_CURED ? "CAUSE" : "possible cause",
                     fate_names[damage->fate]);
         add_action(&words, &damage->call);
-        story_insert(story,
-                     &(struct story_event){.kind = STORY_DISK,
-                                           .who = damage->call.node,
-                                           .start_ns = damage->call.at_ns},
-                     text_of(&words));
+        insert_call(&damage->call, &words, story);
     }
     text_release(&words);
 }

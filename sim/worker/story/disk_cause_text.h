@@ -9,6 +9,9 @@
 /* Adds an event for each cause to a story that has a lane for each node, and the sentences of its
  * explanation. */
 void disk_causes_add_to_story(const struct disk_causes *causes, struct story *story);
+/* Adds the calls that failed from the start of a fault on, or that its crash interrupted. */
+void disk_calls_add_to_story(const struct disk_survey *survey, int64_t start_ns,
+                             struct story *story);
 /* Appends an object, as docs/reference/failures.md describes it. */
 void disk_causes_write_json(const struct disk_causes *causes, struct text *out);
 

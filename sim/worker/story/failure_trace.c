@@ -214,20 +214,25 @@ static void find_guilt(struct guilt *guilt, const struct seed_request *telling,
     }
 }
 
-void failure_trace_make(const struct seed_request *telling,
+void failure_trace_blame(const struct seed_request *telling,
+                         const struct result_violation *violation, struct cause_search search,
+                         struct story *story)
+{
+    struct guilt guilt;
+    find_guilt(&guilt, telling, violation, search);
+    if (guilt.verdict == GUILT_CONFIRMED) {
+        fault_story_make(&guilt, story);
+    }
+    guilt_release(&guilt);
+}
+
+bool failure_trace_make(const struct seed_request *telling,
                         const struct result_violation *violation, struct cause_search search,
                         struct story *story)
 {
     struct guilt guilt;
     if (!failure_trace_is_command(telling->spec, violation->check)) {
-        if (!trace_violation(telling, violation, search, story) && search.fault_story != NULL) {
-            find_guilt(&guilt, telling, violation, search);
-            if (guilt.verdict == GUILT_CONFIRMED) {
-                fault_story_make(&guilt, search.fault_story);
-            }
-            guilt_release(&guilt);
-        }
-        return;
+        return trace_violation(telling, violation, search, story);
     }
     const struct request_question question = {.until_ns = violation->time_ns + 1,
                                               .finding = violation->check,
@@ -245,6 +250,7 @@ void failure_trace_make(const struct seed_request *telling,
     }
     guilt_release(&guilt);
     explain_pauses(telling, &pauses, question.until_ns, story);
+    return false;
 }
 
 /* --------------------------------------------------------------------- traces of a campaign */

@@ -33,9 +33,6 @@ struct cause_search {
     const struct vec *faults;  /* struct result_fault, of the run; NULL: none is a suspect */
     uint32_t fault_reruns_max;
     struct text *fault_json; /* as `json` */
-    /* A check without a command has a story of its own. If this is not NULL, it gets a second one
-     * here, unless no fault is found guilty. */
-    struct story *fault_story;
 };
 
 /* The reruns that a campaign can afford for the story of a run with this number of events. */
@@ -45,10 +42,14 @@ uint32_t failure_trace_affordable_reruns(const struct run_spec *spec, uint64_t e
 bool failure_trace_is_command(const struct run_spec *spec, const char *check);
 
 /* Fills an initialised story. The runner's world must have just made the run. Afterwards it may
- * hold another run. */
-void failure_trace_make(const struct seed_request *telling,
+ * hold another run. Returns true if the story has a cause on disk. */
+bool failure_trace_make(const struct seed_request *telling,
                         const struct result_violation *violation, struct cause_search search,
                         struct story *story);
+/* For a check without a command: fills a second story, if reruns confirm a guilty fault. */
+void failure_trace_blame(const struct seed_request *telling,
+                         const struct result_violation *violation, struct cause_search search,
+                         struct story *story);
 
 /* Builds the stories of the outcome's shortest failures, one per kind of failure, and that of its
  * first crossed threshold, and stores them with their runs. `pool` has the plan, its settings

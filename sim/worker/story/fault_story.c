@@ -13,6 +13,7 @@
 #include "sim/worker/run/rerun.h"
 #include "sim/worker/story/scene.h"
 #include "sim/worker/story/surroundings.h"
+#include "sim/worker/story/disk_cause_text.h"
 
 #include <string.h>
 
@@ -27,6 +28,7 @@ struct recording {
     struct exchanges exchanges;
     struct surroundings surroundings;
     struct story output;
+    struct disk_survey disks;
     char step[OUTPUT_LINE_SIZE]; /* at which the guilty fault began */
 };
 
@@ -84,6 +86,7 @@ static void record(struct recording *recording, struct guilt *guilt)
     surroundings_add_lanes(world, &recording->output);
     surroundings_begin(&recording->surroundings, world);
     exchanges_begin(&recording->exchanges, world);
+    disk_survey_begin(&recording->disks, world, NULL);
     trace_sink_add(&world->trace, &recording->sink);
     recording->exchanges.has_contents = true;
     recording->exchanges.from_ns = fault != NULL ? fault->start_ns - BEFORE_NS : 0;
@@ -91,6 +94,7 @@ static void record(struct recording *recording, struct guilt *guilt)
     recording->surroundings.until_ns = guilt->violation.time_ns;
     world_run(world, INT64_MAX, UINT64_MAX);
     trace_sink_remove(&world->trace, &recording->sink);
+    disk_survey_end(&recording->disks);
     exchanges_end(&recording->exchanges);
     surroundings_end(&recording->surroundings);
     fault_set_veto(world->faults, NULL);
@@ -207,12 +211,16 @@ void fault_story_make(struct guilt *guilt, struct story *story)
                                                             .nodes = scene.actors},
                              &whole);
     scene_write(&scene, &whole);
+    if (guilt_fault(guilt) != NULL) {
+        disk_calls_add_to_story(&recording.disks, scene.start_ns, &whole);
+    }
     write_finding(guilt, &whole);
     guilt_explain(guilt, recording.step, &whole.explanation);
     explain_reruns(guilt, &scene, &whole);
     story_choose(&whole, 0, story);
     story_release(&whole);
     story_release(&recording.output);
+    disk_survey_release(&recording.disks);
     surroundings_release(&recording.surroundings);
     exchanges_release(&recording.exchanges);
 }

@@ -22,6 +22,7 @@
 #include "sim/worker/run/rerun.h"
 #include "sim/worker/run/seed_run.h"
 #include "sim/worker/trace_format.h"
+#include "sim/worker/story/disk_survey.h"
 
 #include <string.h>
 
@@ -369,6 +370,28 @@ void guilt_explain(const struct guilt *guilt, const char *step, struct text *out
                       i < guilt->failing ? "The check also passes without"
                                          : "Later requests would have repaired the damage, but for",
                       guilt_at(guilt, i)->fault, "");
+        }
+    }
+}
+
+void guilt_name_concurrent(const struct world *world, const struct result_violation *violation,
+                           const struct vec *injections, struct text *out)
+{
+    const struct vec *operations = &world->history.operations;
+    const struct sq_operation *write = NULL;
+    for (uint32_t i = 0; i < violation->operation_count; i++) {
+        const uint32_t id = violation->operations[i];
+        const struct sq_operation *named = id < operations->count ? vec_at(operations, id) : NULL;
+        if (named != NULL && survey_is_acknowledged_write(named) &&
+            (write == NULL || named->completed > write->completed)) {
+            write = named;
+        }
+    }
+    for (uint32_t i = 0; write != NULL && i < injections->count; i++) {
+        const struct result_fault *fault = vec_at(injections, i);
+        if (fault->start_ns <= write->completed && write->completed < fault->end_ns) {
+            text_printf(out, "  Write #%llu ", (unsigned long long)write->id);
+            add_fault(out, "was acknowledged under the fault", fault, "");
         }
     }
 }

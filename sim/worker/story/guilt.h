@@ -58,6 +58,11 @@ static inline const struct guilt_suspect *guilt_at(const struct guilt *guilt, ui
 void guilt_shorten(struct guilt *guilt);
 /* `step` is that of the guilty injection, as in struct sq_fault_event, or "". */
 void guilt_explain(const struct guilt *guilt, const char *step, struct text *out);
+/* Adds a line for each fault that was active when the violation's last write was acknowledged. The
+ * guilty fault may only have kept later writes from hiding its loss. The world must hold the run.
+ */
+void guilt_name_concurrent(const struct world *world, const struct result_violation *violation,
+                           const struct vec *injections, struct text *out);
 void guilt_write_json(const struct guilt *guilt, struct text *out);
 
 #endif

@@ -1,0 +1,85 @@
+#!/bin/bash
+# Programs that hang or never start again, and what a replay and a shrunk scenario make of them.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/../lib.sh"
+
+cat >loop.c <<'END'
+#include <sys/stat.h>
+#include <unistd.h>
+volatile unsigned long state = 1;
+void repeat(void) { for (;;) state = 1; }
+void wander(void) { while (state != 0) state = state * 6364136223846793005UL + 2; }
+int main(int count, char **words) { if (mkdir("started", 0700) != 0) (count > 1 ? wander : repeat)(); pause(); }
+END
+compile -g -fno-inline -o loop loop.c
+scenario s.yaml <<'END'
+time: {warmup: 0s, limit: 3s, cpuLimit: 90s}
+system: {model: process, nodes: 1, options: {protocol: none, command: [./loop]}}
+faults: [{name: crash, kind: NodeChaos, action: kill, at: 1s, duration: 100ms}]
+checks: [always: process.runs]
+seeds: 1
+END
+natively expect_outcome 1 '.failures[0].reason == "process.runs"' '.findings[0].stack | tostring | test("repeat.*loop.c:4")' -- run --recheck 100%
+expect_outcome 3 '.failures[0].reason == "cpu-limit"' '.answer.text | test("n1 .*wander.*loop.c:5.*main")' -- \
+    run --set 'system.options.command=[./loop, wander]'
+snapshot probable-hang answer
+stored out/s 'SELECT cpu_ns < 60e9 FROM run_cost' # it has not waited for the limit
+
+cat >store.py <<'END'
+"""An embedded store. With BUG=unsynced it never syncs, and with BUG=fatal it cannot open its log again."""
+import json, os, sys
+
+bug = os.environ["BUG"]
+if bug == "fatal" and os.path.exists("log"):
+    sys.exit("Corruption: bad record")
+file = os.open("log", os.O_RDWR | os.O_CREAT | os.O_APPEND)
+os.sync()
+data = dict(json.loads(line) for line in open("log") if line.startswith("[") and line.endswith("]\n") and "\0" not in line)
+for request in map(json.loads, sys.stdin):
+    if request["f"] == "write":
+        data[request["key"]] = request["value"]
+        os.write(file, b"\n" + json.dumps([request["key"], request["value"]]).encode() + b"\n")
+        if bug != "unsynced":
+            os.fsync(file)
+    print(json.dumps({"id": request["id"], "type": "ok", "value": data.get(request["key"])}), flush=True)
+END
+scenario s.yaml <<'END'
+time: {warmup: 0s, limit: 2s}
+system: {model: process, nodes: 1, options: {protocol: client, copies: 1, command: [python3, -S, ./store.py], environment: {BUG: unsynced}}}
+load: {users: {rate: 10/s, workload: {recordCount: 20, updateProportion: 100%}}}
+client: {retry: {maxAttempts: 1}}
+faults:
+  - {name: slow, kind: IOChaos, action: latency, delay: 1ms, at: 0s, duration: 1s}
+  - {name: crash, kind: NodeChaos, action: power-loss, unsynced: lost, at: 1s, duration: 100ms}
+checks: [always: no-lost-acked-write]
+seeds: 1
+END
+bug=--set=system.options.environment.BUG
+expect_outcome 0 -- run $bug=none
+expect_outcome 1 '.failures[0] | .reason == "process.runs" and (.message | test("Corruption: bad record"))' -- run $bug=fatal
+
+# The stored story equals that of a rerun. It names the faults under which the write was acknowledged.
+expect 1 -- squall replay s.yaml --allow-processes --reruns 0
+cp "$log" rerun.txt
+expect 1 -- run
+expect 1 "#[0-9]+ .*'slow" -- squall replay s.yaml --allow-processes --reruns 0
+cp "$log" stored.txt
+holds 'the stored story differs' diff <(grep '^    ' rerun.txt) <(grep '^    ' stored.txt)
+expect 0 -- typed "$(grep -e --copy-files stored.txt)"
+holds 'the damaged log was not exported' [ -n "$(find damaged-files -name log -empty)" ]
+
+# A shrunk scenario passes after the fix, even if the search was cut short.
+expect 0 -- squall shrink s.yaml --allow-processes --seed 1 --max-runs 20 -o small.yaml
+expect 1 -- squall run small.yaml --allow-processes
+expect 0 -- squall run small.yaml --allow-processes $bug=none
+
+# The story of a command's failure has the disk calls that the fault hit.
+scenario s.yaml <<'END'
+time: {warmup: 0s, limit: 3s}
+system: {model: process, nodes: 1, options: {protocol: none, command: [sh, -c, 'sleep 1; echo port >new.conf; mv new.conf my.conf; sleep 99']}}
+faults: [{name: full, kind: IOChaos, action: fault, errno: ENOSPC, methods: [write], at: 500ms, duration: 1s}]
+checks: [always: {name: kept, command: grep -q port my.conf}]
+END
+expect 1 'new.conf.*ENOSPC' 'new.conf .* my.conf' '--node n1 --copy-files' -- squall replay s.yaml --allow-processes
+
+finish
