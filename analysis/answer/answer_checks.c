@@ -225,6 +225,24 @@ static void say_reservations(struct answering *answering, const char *check, int
     }
 }
 
+/* "3 acknowledged jobs were lost", if every failed run has counted its losses. */
+static const char *damage_of(struct answering *answering, const char *check,
+                             const struct subset *failed)
+{
+    if (failed->is_lost_unknown) {
+        return answer_failed_phrase(answering, check);
+    }
+    const bool are_writes = strcmp(check, LOST_WRITES) == 0;
+    const bool is_one = failed->lost_most == 1;
+    const char *noun = are_writes ? "write" : strcmp(check, "queue") == 0 ? "job" : "element";
+    const char *amount = arena_printf(answering->arena, "%s%lld acknowledged %s%s",
+                                      failed->violated > 1 && !is_one ? "up to " : "",
+                                      (long long)failed->lost_most, noun, is_one ? "" : "s");
+    return are_writes && answering->outcome->has_only_stale_reads
+               ? arena_printf(answering->arena, "reads missed %s", amount)
+               : arena_printf(answering->arena, "%s %s lost", amount, is_one ? "was" : "were");
+}
+
 bool answer_failed_checks(struct answering *answering)
 {
     const struct outcome *outcome = answering->outcome;
@@ -256,18 +274,13 @@ bool answer_failed_checks(struct answering *answering)
             (text_glob("crash:*", chosen->name) || text_glob("exit:*", chosen->name));
         passed.runs += passed.is_member[i] ? cell->runs : 0;
     }
-    const char *amount = failed.is_lost_unknown
-                             ? ""
-                             : arena_printf(answering->arena,
-                                            failed.violated == 1 ? " (%lld in that run)"
-                                                                 : " (at most %lld in one run)",
-                                            (long long)failed.lost_most);
+
     const struct check_row *row = figures_check(answering->figures, chosen->cell, chosen->name);
     const bool is_partial = row != NULL && row->is_partial;
     answer_cite(answering, question_of(chosen), chosen);
-    answer_say(answering, "%s%s in %lld of %s%s", answer_with_all(answering, failed.is_member),
-               is_partial ? PARTIAL_RECOVERY_PHRASE : answer_failed_phrase(answering, chosen->name),
-               (long long)failed.violated, answer_total(answering, failed.runs), amount);
+    answer_say(answering, "%s%s in %lld of %s", answer_with_all(answering, failed.is_member),
+               is_partial ? PARTIAL_RECOVERY_PHRASE : damage_of(answering, chosen->name, &failed),
+               (long long)failed.violated, answer_total(answering, failed.runs));
     say_reservations(answering, chosen->name, failed.undecided);
     if (is_partial) {
         answer_say(answering, "in the shortest, %s", chosen->message);

@@ -125,6 +125,9 @@ void check_conclude(struct check *check, const struct finding *finding)
                                           .operation_count = finding->operation_count,
                                           .other_order = finding->other_order,
                                           .anomaly = finding->anomaly};
+        if (finding->lost > 0 && strcmp(finding->anomaly, "lost") == 0) {
+            check->lost_elements = finding->lost;
+        }
         add_wait(&line, check, finding);
         check_violate(check, &place, "%s", text_of(&line));
     } else if (finding->verdict == FINDING_UNKNOWN) {

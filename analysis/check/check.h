@@ -111,6 +111,7 @@ struct check {
     struct check_listener listener;
     uint64_t comparisons;
     uint64_t missed_writes; /* no-lost-acked-write: acknowledged writes that a later read missed */
+    uint64_t lost_elements; /* of a set or queue, if their loss is the violation */
     uint32_t unobserved;    /* EVIDENCE_HANDOVER and EVIDENCE_EXPIRY, if the run lacks them */
     enum check_windows loss_windows;
     bool is_violated;

@@ -495,8 +495,9 @@ static void claim_pairs(const struct changes *changes)
         is_few
             ? arena_printf(arena, "Metrics were not compared, because that needs at least %d %s.",
                            SEEDS_MIN, pairs->block > 1 ? "boots" : "seeds")
-        : !tests_runs
-            ? ""
+        : !tests_runs ? ""
+        : (double)seeds <= DEFECTS_SEEN
+            ? "With so few seeds, only a bug that affects nearly all of them is detected."
             : arena_printf(
                   arena,
                   "A bug that affects %.3g%% of the seeds is detected with 95%% probability. For "

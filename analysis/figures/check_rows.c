@@ -333,11 +333,11 @@ static void load_lost(struct loading *loading)
     struct query_rows row = query_select(
         loading->query, OUTCOME_WHOLE,
         "SELECT r.cell_id, iif(count(m.value) = count(*), CAST(max(m.value) AS INTEGER), "
-        "0) FROM violation v CROSS JOIN run r USING(run_id) LEFT JOIN metric m ON "
-        "m.run_id=r.run_id AND m.name='" FRESHNESS_MISSED_METRIC "' WHERE v.known=0 AND "
-        "v.invariant='" LOST_WRITES "' GROUP BY r.cell_id");
+        "0), v.invariant FROM violation v CROSS JOIN run r USING(run_id) LEFT JOIN metric m ON "
+        "m.run_id=r.run_id AND m.name=iif(v.invariant='" LOST_WRITES "', '" FRESHNESS_MISSED_METRIC
+        "', 'fact.lost-elements ' || v.invariant) WHERE v.known=0 GROUP BY r.cell_id, v.invariant");
     while (query_next(&row)) {
-        struct check_row *found = row_of(loading->figures, row.cell, LOST_WRITES);
+        struct check_row *found = row_of(loading->figures, row.cell, row.values[2].text);
         if (found != NULL) {
             found->lost_most = row.values[1].integer;
         }

@@ -30,7 +30,7 @@ struct check_row {
     bool is_partial;     /* that run failed a check of recovery, although total goodput recovered */
     const char *missing; /* the evidence that was lacking; NULL: none, or the check was violated */
     const char *gap;     /* identifier of the evidence that the whole cell lacks; NULL: none */
-    int64_t lost_most;   /* acknowledged writes that one run lost; 0: not counted */
+    int64_t lost_most;   /* acknowledged writes or elements that one run lost; 0: not counted */
 };
 
 /* The runs of a cell that has an expected verdict of the recovery test. */

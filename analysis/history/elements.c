@@ -338,6 +338,7 @@ static void count_elements(const struct book *book, const struct reading *readin
         finding->compared += is_there || is_lost ? 1 : 0;
         unread += !is_there && !is_lost && element->proof != NOBODY ? 1 : 0;
         if (is_lost) {
+            finding->lost++;
             lose(book, "lost", element, reading->last);
         }
     }
@@ -608,6 +609,7 @@ struct queue {
     struct book book;
     struct vec left;    /* struct mark: elements without a known take, by their end */
     struct vec unknown; /* struct mark: takes of unknown elements, by their start */
+    struct map lost;    /* keys, to the most elements that a take has missed */
 };
 
 static bool is_empty(const struct book *book, const struct op_history_step *take)
@@ -671,7 +673,7 @@ static void list_left(struct queue *queue)
 }
 
 /* A take found nothing: what had been put in before must have been taken by others. */
-static void hold_empty(const struct queue *queue, const struct sight *sight)
+static void hold_empty(struct queue *queue, const struct sight *sight)
 {
     const struct book *book = &queue->book;
     const uint32_t key = step_at(book, sight->step)->key;
@@ -681,6 +683,12 @@ static void hold_empty(const struct queue *queue, const struct sight *sight)
                              mark_from(&queue->unknown, key, 0);
     if (left <= unknown) {
         return;
+    }
+    const uint64_t *counted = map_find(&queue->lost, key);
+    const uint64_t before = counted != NULL ? *counted : 0;
+    if (left - unknown > before) {
+        book->finding->lost += left - unknown - before;
+        map_put(&queue->lost, key, left - unknown);
     }
     const struct element *element =
         element_at(book, ((const struct mark *)vec_at(&queue->left, first))->item);
@@ -709,6 +717,7 @@ static void judge_queue(const struct op_history *op_history, struct finding *fin
     struct book *book = &queue.book;
     vec_init(&queue.left, sizeof(struct mark), ITEMS_MAX);
     vec_init(&queue.unknown, sizeof(struct mark), ITEMS_MAX);
+    map_init(&queue.lost);
     book_open(book, SQ_STEP_APPEND, SQ_STEP_TAKE);
     follow_takes(book);
     list_left(&queue);
@@ -720,6 +729,7 @@ static void judge_queue(const struct op_history *op_history, struct finding *fin
     }
     vec_release(&queue.left);
     vec_release(&queue.unknown);
+    map_release(&queue.lost);
     book_close(book);
 }
 

@@ -28,6 +28,7 @@ struct finding {
     uint64_t other_order;   /* 1 + a delivery order that disagrees; 0: none */
     uint64_t compared;      /* number of comparisons made; 0: the guarantee was not tested */
     uint64_t spent;         /* steps used of the budget */
+    uint64_t lost;          /* elements of sets or queues that were certainly lost */
     bool allows_duplicates; /* an input: finding_violate ignores them */
     bool allows_others;     /* likewise for all other anomalies */
     struct text text;       /* the description, in a sentence or a few lines */

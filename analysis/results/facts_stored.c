@@ -28,6 +28,7 @@ const char *facts_stored_sql(enum fact fact)
         return "SELECT 1+ord FROM episode" OF_RUN
                "AND ?2='' AND (SELECT message FROM violation" OF_RUN
                "AND known=0 ORDER BY ord LIMIT 1) GLOB '* --episode '||class||'#'||number";
+    case FACT_LOST_ELEMENTS:
     case FACT_UNRECOVERED: /* their messages do not tell */
         return "SELECT 0 FROM run" OF_RUN "AND ?2=''";
     case FACT_COUNT:

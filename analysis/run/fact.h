@@ -24,6 +24,8 @@ enum fact {
     FACT_FAILED_EPISODE,
     /* No subject: 1 if goodput stayed low after the faults, and no check asks about that. */
     FACT_UNRECOVERED,
+    /* The check of a set or queue: how many acknowledged elements were lost. */
+    FACT_LOST_ELEMENTS,
     FACT_COUNT
 };
 

@@ -340,6 +340,7 @@ static void begin_checks(struct judge *judge)
         struct check *check = judge->active[i];
         needs |= check->evidence;
         check->comparisons = 0;
+        check->lost_elements = 0;
         check->unobserved = 0;
         check->is_violated = false;
         check->is_unknown = false;
@@ -481,6 +482,9 @@ static void add_row(struct judge *judge, const struct check *check, struct run_r
     row->comparisons = check->comparisons;
     if (check->is_unknown && !check->lacks_evidence && judge->undecided == NULL) {
         judge->undecided = check->name;
+    }
+    if (check->lost_elements > 0) {
+        fact_set(result, FACT_LOST_ELEMENTS, check->name, check->lost_elements);
     }
     if (check->missed_writes > 0) {
         result_add_metric(result, FRESHNESS_MISSED_METRIC, (double)check->missed_writes);
