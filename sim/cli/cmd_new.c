@@ -20,6 +20,7 @@
 
 #define TEMPLATE(file, ...) extern const char file##_yaml[];
 #define RECIPE(file)
+#define FAMILY(file)
 #include "sim/cli/new/templates.def"
 
 /* The name and the text of each file in scenarios/servers/, then NULL. The Makefile generates it.
@@ -32,10 +33,12 @@ static const struct template
     const char *name;
     const char *former_name; /* or NULL */
     const char *former_question;
+    bool has_family;
 }
 templates[] = {
 #define TEMPLATE(file, ...) {.text = file##_yaml, __VA_ARGS__},
 #define RECIPE(file)        {.name = (file)},
+#define FAMILY(file)        {.name = (file), .has_family = true},
 #include "sim/cli/new/templates.def"
 };
 
@@ -168,6 +171,16 @@ static bool names_script(const char *text, const char *name)
     return false;
 }
 
+static bool write_unless_present(const char *path, struct sq_buffer text, struct err *err)
+{
+    const bool exists = access(path, F_OK) == 0;
+    if (!exists && !outfile_write(path, OUTFILE_NEW, text.data, text.size, err)) {
+        return false;
+    }
+    printf(exists ? "Kept %s, which already exists.\n" : "Created %s.\n", path);
+    return true;
+}
+
 /* Writes the scripts of a recipe into the directory of `file`, and keeps those that exist. */
 static bool write_scripts(const char *recipe, const char *file, struct arena *arena,
                           struct err *err)
@@ -178,15 +191,52 @@ static bool write_scripts(const char *recipe, const char *file, struct arena *ar
             continue;
         }
         const char *path = arena_printf(arena, "%.*s%s", directory, file, script[0]);
-        if (access(path, F_OK) == 0) {
-            printf("Kept %s, which already exists.\n", path);
-        } else if (outfile_write(path, OUTFILE_NEW, script[1], strlen(script[1]), err)) {
-            printf("Created %s.\n", path);
-        } else {
+        if (!write_unless_present(path, (struct sq_buffer){script[1], strlen(script[1])}, err)) {
             return false;
         }
     }
     return true;
+}
+
+/* The path for a scenario of the family, such as kv-gate.yaml if `file` is kv.yaml. */
+static const char *relative_of(const struct template *template, const char *shipped,
+                               const char *file, struct arena *arena)
+{
+    const char *suffix = shipped + strlen(template->name);
+    const bool has_extension = text_glob("*.yaml", file) || text_glob("*.yml", file);
+    const size_t stem = has_extension ? (size_t)(strrchr(file, '.') - file) : strlen(file);
+    return *suffix == '.' ? file
+                          : arena_printf(arena, "%.*s%.*s", (int)stem, file,
+                                         (int)strcspn(suffix, "\n"), suffix);
+}
+
+static bool write_family(const struct template *template, const char *file, struct arena *arena,
+                         struct err *err)
+{
+    const char *pattern = arena_printf(arena, "%s-*.yaml", template->name);
+    bool is_fine = true;
+    for (const char *const *member = server_files; member[0] != NULL && is_fine; member += 2) {
+        if (!text_glob(pattern, member[0])) {
+            continue;
+        }
+        const char *base = strstr(member[1], "\nextends: ") + strlen("\nextends: ");
+        const char *rest = strchr(base, '\n');
+        const char *for_tests = strstr(rest, "# tests/");
+        const char *path = relative_of(template, member[0], file, arena);
+        struct text text;
+        text_init(&text);
+        text_add_bytes(&text, member[1], (size_t)(base - member[1]));
+        yaml_write_flow(yaml_scalar_new(arena, (struct spec_place){0},
+                                        basename(relative_of(template, base, file, arena))),
+                        &text);
+        text_add_bytes(&text, rest, for_tests != NULL ? (size_t)(for_tests - rest) : strlen(rest));
+        const char *rebased = text_finish(&text, arena);
+        text_init(&text);
+        fill(&text, rebased, path);
+        is_fine = write_unless_present(path, (struct sq_buffer){text.data, text.length}, err);
+        text_release(&text);
+    }
+    return is_fine;
 }
 
 static int write_template(const struct arguments *arguments, struct arena *arena)
@@ -206,6 +256,7 @@ static int write_template(const struct arguments *arguments, struct arena *arena
     const bool is_fine =
         outfile_check(file, OUTFILE_NEW, &err) &&
         (!is_recipe || write_scripts(text_of_template(template), file, arena, &err)) &&
+        (!template->has_family || write_family(template, file, arena, &err)) &&
         outfile_write(file, OUTFILE_NEW, text.data, text.length, &err);
     text_release(&text);
     if (!is_fine) {

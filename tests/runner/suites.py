@@ -106,7 +106,7 @@ def kubernetes_items(squall):
 def break_items(squall):
     table = (ROOT / 'sim/cli/new/templates.def').read_text()
     built_in = re.findall(r'^TEMPLATE\(.*?\.name = "(.*?)"', table, re.M)
-    subjects = {name: name for name in built_in + re.findall(r'^RECIPE\("(.*?)"', table, re.M)}
+    subjects = {name: name for name in built_in + re.findall(r'^(?:RECIPE|FAMILY)\("(.*?)"', table, re.M)}
     for path, stem in files('scenarios/*/*.yaml', 'tests/scenarios/*.yaml'):
         text = (ROOT / path).read_text()
         has_programs = path.startswith('scenarios/servers/') or 'model: process' in text

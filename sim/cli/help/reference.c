@@ -20,6 +20,7 @@
 #include "sim/spec/model.h"
 #include "sim/spec/status.h"
 #include "sim/worker/catalog.h"
+#include "sim/spec/program.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -133,20 +134,49 @@ static void print_option(const char *name, const struct schema_key *key, const c
     text_release(&type);
 }
 
+static void print_option_at(const struct sq_model *model, uint32_t index)
+{
+    const struct sq_option *option = &model->options[index];
+    const struct schema_key key = option_documented_key(model, index);
+    print_option(key.name, &key, option->type != SQ_OPTION_CHOICE ? option->choices : NULL);
+    for (uint32_t k = 0; key.object != NULL && k < key.object->key_count; k++) {
+        char name[128];
+        snprintf(name, sizeof(name), "%s.%s", key.name, key.object->keys[k].name);
+        print_option(name, &key.object->keys[k], NULL);
+    }
+}
+
+static bool is_common_option(const struct sq_model *model, uint32_t index)
+{
+    static const char *const common[] = {"command", "arguments", "environment", "files",
+                                         "setup",   "protocol",  "port",        "ready",
+                                         "roles",   "compare",   "commands",    "expectedExit"};
+    bool is_common = false;
+    for (uint32_t i = 0; i < ARRAY_COUNT(common); i++) {
+        is_common |= strcmp(model->options[index].name, common[i]) == 0;
+    }
+    return is_common && spec_is_process_model(model->name);
+}
+
+static void print_option_table(const struct sq_model *model, bool is_common)
+{
+    print_table_head("Option | Type | Default | Description");
+    for (uint32_t i = 0; i < model->option_count; i++) {
+        if (is_common_option(model, i) == is_common) {
+            print_option_at(model, i);
+        }
+    }
+}
+
 static void print_options(const struct sq_model *model)
 {
-    if (model->option_count > 0) {
-        print_table_head("Option | Type | Default | Description");
+    if (spec_is_process_model(model->name)) {
+        printf("\nMost scenarios need only these options:\n");
+        print_option_table(model, true);
+        printf("\nThese are the other options:\n");
     }
-    for (uint32_t i = 0; i < model->option_count; i++) {
-        const struct sq_option *option = &model->options[i];
-        const struct schema_key key = option_documented_key(model, i);
-        print_option(key.name, &key, option->type != SQ_OPTION_CHOICE ? option->choices : NULL);
-        for (uint32_t k = 0; key.object != NULL && k < key.object->key_count; k++) {
-            char name[128];
-            snprintf(name, sizeof(name), "%s.%s", key.name, key.object->keys[k].name);
-            print_option(name, &key.object->keys[k], NULL);
-        }
+    if (model->option_count > 0) {
+        print_option_table(model, false);
     }
 }
 

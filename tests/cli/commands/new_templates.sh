@@ -16,4 +16,11 @@ for template in $(squall new | awk '$1 == "squall" {print $3}'); do
     done
 done
 
+# The files of a family extend the new file, whatever its name is.
+mkdir family
+expect 0 -- squall new replicated-store 'family/my #1.yml'
+for member in find-bugs spike availability gate; do
+    expect 0 ': valid' '!warning' -- squall check "family/my #1-$member.yaml" --allow-processes
+done
+
 finish
