@@ -209,7 +209,6 @@ static void redis_read_log(struct process *process, const char *line)
          strstr(mark, "Setting secondary replication ID") != NULL)) {
         roles_suggest(process, SQ_ROLE_LEADER);
     } else if (mark > line && strncmp(mark, ":S ", 3) == 0) {
-
         roles_suggest(process, SQ_ROLE_FOLLOWER);
     }
 }
@@ -333,8 +332,13 @@ static void on_answer(struct process *process, struct connection_state *last,
     if (last->is_for_tell) {
         return;
     }
+    if (!awaited->is_followed && awaited->expected != EXPECT_DONE &&
+        redis_state_of(process)->inline_support == SUPPORT_AWAITED) {
+        redis_state_of(process)->inline_support =
+            SUPPORT_ANSWERED; /* a plain SET is always an array */
+    }
     if (awaited->expected == EXPECT_ROLE) {
-        redis_state_of(process)->role_support = ROLE_ANSWERED;
+        redis_state_of(process)->role_support = SUPPORT_ANSWERED;
         last->role = status == SQ_E_ABORT ? SQ_OK : status; /* a server without ROLE still reads */
         if (status == SQ_E_NOT_LEADER && peer_is_replica_read(env, awaited->pending.reply_to)) {
             set_role(process, awaited, status);
@@ -461,9 +465,15 @@ static size_t redis_receive(struct process *process, struct connection *connecti
 static void redis_closed(struct process *process, struct connection *connection)
 {
     connection_state_of(process->env, connection)->role = SQ_OK;
-    if (process->protocol == &protocol_redis &&
-        redis_state_of(process)->role_support == ROLE_AWAITED && !peer_has_followed(process->env)) {
-        redis_state_of(process)->role_support = ROLE_CLOSES;
+    if (process->protocol != &protocol_redis) {
+        return;
+    }
+    struct redis_state *state = redis_state_of(process);
+    if (state->inline_support == SUPPORT_AWAITED) {
+        state->inline_support = SUPPORT_CLOSES;
+    }
+    if (state->role_support == SUPPORT_AWAITED && !peer_has_followed(process->env)) {
+        state->role_support = SUPPORT_CLOSES;
         note_unknown_role(process->env);
     }
 }

@@ -63,13 +63,15 @@ struct role_cache {
     bool is_serving;        /* the program is running because of a request */
 };
 
-/* A proxy such as twemproxy closes the connection at any command that it does not know. */
-enum role_support { ROLE_UNTRIED, ROLE_AWAITED, ROLE_ANSWERED, ROLE_CLOSES };
+/* A proxy such as twemproxy closes the connection at an inline command, and at any command that it
+ * does not know. */
+enum redis_support { SUPPORT_UNTRIED, SUPPORT_AWAITED, SUPPORT_ANSWERED, SUPPORT_CLOSES };
 
 /* process->protocol_state */
 struct redis_state {
     struct role_cache roles;
-    enum role_support role_support;
+    enum redis_support role_support;
+    enum redis_support inline_support;
     bool is_cluster; /* the server has sent a redirection */
 };
 

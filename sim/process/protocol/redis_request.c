@@ -169,7 +169,7 @@ static char *append_bulk(char *at, const char *text, size_t length)
     return stpcpy(mempcpy(append_length(at, length), text, length), "\r\n");
 }
 
-/* Rewrites an inline command as an array, which proxies require. Returns its new length. */
+/* Rewrites an inline command as an array. Returns its new length. */
 static int make_array(char *command)
 {
     char line[STEP_SIZE];
@@ -184,6 +184,19 @@ static int make_array(char *command)
         end = append_bulk(end, word, strcspn(word, " \r"));
     }
     return (int)(end - command);
+}
+
+/* Says whether to use the feature, and notes its first use. */
+static bool try_feature(enum redis_support *support)
+{
+    *support = *support == SUPPORT_UNTRIED ? SUPPORT_AWAITED : *support;
+    return *support != SUPPORT_CLOSES;
+}
+
+/* Minimal servers parse only inline commands, and proxies only arrays. Returns the new length. */
+static int adapt_inline(struct process *process, char *command, int length)
+{
+    return try_feature(&redis_state_of(process)->inline_support) ? length : make_array(command);
 }
 
 /* Sends a command of the login, without waiting for the response. */
@@ -311,9 +324,7 @@ static bool put_read(const struct writing *writing, const char *data, size_t siz
         return false;
     }
     struct redis_state *state = redis_state_of(process);
-    if (!redis_reads_any(process) && state->role_support != ROLE_CLOSES) {
-        state->role_support =
-            state->role_support == ROLE_UNTRIED ? ROLE_AWAITED : state->role_support;
+    if (!redis_reads_any(process) && try_feature(&state->role_support)) {
         put_prelude(writing, "*1\r\n$4\r\nROLE\r\n", EXPECT_ROLE)->epoch =
             redis_current_epoch(process);
     }
@@ -338,7 +349,7 @@ static bool send_steps(const struct writing *writing, const struct sq_request *r
         length = snprintf(text, TEXT_SIZE, "DEL %s\r\n", key);
     }
     expected = length > 0 ? expected : EXPECT_STEPS;
-    length = length > 0 ? make_array(text)
+    length = length > 0 ? adapt_inline(writing->process, text, length)
                         : write_script(writing, request->data, count, text, sizeof(text));
     for (uint32_t i = 0; i < count; i++) {
         const struct sq_step step = sq_steps_at(request->data, i);
@@ -362,11 +373,10 @@ static bool send_steps(const struct writing *writing, const struct sq_request *r
 bool redis_send_get(const struct writing *writing, uint64_t key)
 {
     char text[SET_SIZE];
-    char name[REDIS_KEY_SIZE];
+    char *name = stpcpy(text, "GET ");
     const struct sq_step step = {.kind = SQ_STEP_READ, .key = key};
-    const size_t name_length = name_key(writing, &step, name);
-    const char *end = append_bulk(stpcpy(text, "*2\r\n$3\r\nGET\r\n"), name, name_length);
-    const size_t length = (size_t)(end - text);
+    const char *end = stpcpy(name + name_key(writing, &step, name), "\r\n");
+    const size_t length = (size_t)adapt_inline(writing->process, text, (int)(end - text));
     const uint64_t epoch = redis_current_epoch(writing->process);
     const bool is_primary = redis_role_cache_of(writing->process)->primary_epoch == epoch;
     if (is_primary ? !put_command(writing, text, length) : !put_read(writing, text, length)) {

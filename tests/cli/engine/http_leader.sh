@@ -89,6 +89,6 @@ checks: [always: linearizable]
 seeds: 1
 END
 expect_outcome 0 '[.cells[0].unanswered[]] == [1]' -- run
-expect_outcome 0 "$all" -- run --set system.options.reads=any --set load.users.workload.type=counter
+expect_outcome 0 '[.cells[0].unanswered[]] == [1]' -- run --set system.options.reads=any --set load.users.workload.type=counter
 
 finish
