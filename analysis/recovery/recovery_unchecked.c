@@ -166,7 +166,18 @@ static bool review_stop(struct review *review, struct flow_filter filter)
     return has_stopped;
 }
 
-/* The nodes of an HTTP target are interchangeable, so each must serve. */
+/* The nodes of an HTTP target are interchangeable, unless the client looks for a store's leader. */
+static bool must_each_node_serve(const struct spec_load *load)
+{
+    for (uint32_t i = 0; load->requests != NULL && i < load->request_count; i++) {
+        if (load->requests[i].operation != SPEC_HTTP_OTHER &&
+            load->client.route == SPEC_ROUTE_LEADER) {
+            return false;
+        }
+    }
+    return load->requests != NULL;
+}
+
 static bool review_stops(struct review *review)
 {
     const struct spec_group *target = &review->run->spec->groups[review->flow->callee];
@@ -175,7 +186,7 @@ static bool review_stops(struct review *review)
     for (uint32_t i = 0; has_parts && i < part_request_count(review->load); i++) {
         has_stopped |= review_stop(review, (struct flow_filter){FLOW_PART, i});
     }
-    for (uint32_t i = 0; review->load->requests != NULL && i < target->count; i++) {
+    for (uint32_t i = 0; must_each_node_serve(review->load) && i < target->count; i++) {
         if (review->run->flows->up_since_ns[target->first + i] != FLOW_NEVER) {
             has_stopped |= review_stop(review, (struct flow_filter){FLOW_NODE, target->first + i});
         }
