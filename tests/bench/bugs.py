@@ -152,7 +152,7 @@ def shows(bug: Bug, run: Run) -> bool:
 def find(squall: Path, bug: Bug, runs: dict[int, Run]) -> list[int]:
     seeds = sorted(seed for seed, run in runs.items() if shows(bug, run))[:2 * TRIALS]
     if bug.plant and seeds:
-        controls = campaign(squall, bug.settings, ",".join(map(str, seeds)))
+        controls = campaign(squall, bug.settings, ", ".join(map(str, seeds)))
         seeds = [seed for seed in seeds if not shows(bug, controls[seed])]
     return seeds
 
