@@ -18,6 +18,6 @@ client: {route: random}
 faultMix: {quiet: 500ms, skip: [kill-at-step, power-loss-at-step]}  # the master takes no part in a write
 faults: []
 knownDefects:
-  - {signature: replicas-agree behind, reason: see seaweedfs-unindexed-retry}
+  - {signature: replicas-agree behind, reason: "overlapping writes reach the replicas in different orders, and a failed write is not rolled back"}
 seeds: 1..1
 # tests/scenarios/servers.sh adds: --set time.limit=2s --set faultMix.skip=[kill,power-loss,disk-error,full-disk]
