@@ -322,7 +322,8 @@ static bool has_only_failures(const struct evidence_tally *tally, const char *no
     (void)snprintf(why, size, "0 of %" PRIu64 " %s succeeded (first error: %s)", tally->attempted,
                    noun, status_failure_label(tally->failure));
     const size_t length = strlen(why);
-    if (text_glob("http-[35]*", status_failure_label(tally->failure))) {
+    const char *label = status_failure_label(tally->failure);
+    if (text_glob("http-3*", label) || text_glob("http-5*", label)) {
         (void)snprintf(why + length, size - length,
                        ". If followers reject requests with that status, list it in 'notLeader'");
     }

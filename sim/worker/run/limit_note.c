@@ -113,6 +113,9 @@ static void describe_hang(const struct world *world, struct result_note *note)
                 world->is_startup_cut ? "the start"
                                       : units_format_instant(report->time_ns, now, sizeof(now)));
     stack_text_add_place(world, report, &text);
+    if (world->is_startup_cut && world->startup_wait[0] != '\0') {
+        text_printf(&text, " (%s)", world->startup_wait);
+    }
     stack_text_add_callers(report, &text);
     result_copy_text(note->text, sizeof(note->text), text_of(&text));
     text_release(&text);
