@@ -357,15 +357,16 @@ static void show_call(const struct survey_call *call, const char *remark, struct
 }
 
 /* Shows the first failed call on each file, and a rename that then publishes the file. */
-static void show_failed_calls(const struct disk_survey *survey, int64_t start_ns,
-                              struct story *story)
+static void show_failed_calls(const struct disk_survey *survey, const struct node_set *nodes,
+                              int64_t start_ns, struct story *story)
 {
     const struct survey_call *failed[FAILED_FILES_MAX];
     uint32_t count = 0;
     for (uint32_t i = 0; i < survey->damages.count && count < FAILED_FILES_MAX; i++) {
         const struct survey_damage *damage = vec_at(&survey->damages, i);
         const struct survey_call *call = &damage->call;
-        bool is_new = damage->fate == SURVEY_FAILED && damage->at_ns >= start_ns;
+        bool is_new = damage->fate == SURVEY_FAILED && damage->at_ns >= start_ns &&
+                      node_set_has(nodes, call->node);
         for (uint32_t k = 0; k < count && is_new; k++) {
             is_new = failed[k]->node != call->node || strcmp(failed[k]->path, call->path) != 0;
         }
@@ -402,11 +403,27 @@ static void show_last_call(const struct disk_survey *survey, const struct survey
 void disk_calls_add_to_story(const struct disk_survey *survey, int64_t start_ns,
                              struct story *story)
 {
-    show_failed_calls(survey, start_ns, story);
+    const struct node_set all = node_set_all();
+    show_failed_calls(survey, &all, start_ns, story);
     for (uint32_t i = 0; i < survey->marks.count; i++) {
         const struct survey_mark *mark = vec_at(&survey->marks, i);
         if (survey_is_end(mark->what) && mark->at_ns == start_ns) {
             show_last_call(survey, mark, story);
+        }
+    }
+}
+
+void disk_calls_add_before(const struct disk_survey *survey,
+                           const struct result_violation *violation, struct story *story)
+{
+    const struct node_set own = node_set_range(violation->node, 1);
+    show_failed_calls(survey, &own, 0, story);
+    for (uint32_t i = survey->marks.count; i-- > 0;) {
+        const struct survey_mark *mark = vec_at(&survey->marks, i);
+        if (survey_is_end(mark->what) && mark->node == violation->node &&
+            mark->at_ns < violation->time_ns) {
+            show_last_call(survey, mark, story);
+            return;
         }
     }
 }

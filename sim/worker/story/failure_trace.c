@@ -124,7 +124,10 @@ static bool trace_violation(const struct seed_request *telling,
     struct pause_story pauses;
     struct pod_story pods;
     struct story whole;
-    const bool is_surveyed = telling->spec->fault_count > 0 && symptom_is_possible(violation);
+    const bool blames_program =
+        violation->node < telling->spec->node_count && spec_has_programs(telling->spec);
+    const bool is_surveyed =
+        telling->spec->fault_count > 0 && (symptom_is_possible(violation) || blames_program);
     char text[RESULT_NAME_SIZE + 16];
     focus_init(&focus, world, violation);
     pause_story_choose(&pauses, world, &focus);
@@ -157,7 +160,11 @@ static bool trace_violation(const struct seed_request *telling,
     if (search.prefix != NULL) {
         trace_sink_remove(&world->trace, &watch.sink);
     }
-    const bool has_cause = is_surveyed && add_causes(telling, violation, &survey, search, &whole);
+    const bool has_cause = is_surveyed && symptom_is_possible(violation) &&
+                           add_causes(telling, violation, &survey, search, &whole);
+    if (is_surveyed && blames_program && !has_cause) {
+        disk_calls_add_before(&survey, violation, &whole);
+    }
     if (is_surveyed) {
         disk_survey_release(&survey);
     }

@@ -82,4 +82,8 @@ checks: [always: {name: kept, command: grep -q port my.conf}]
 END
 expect 1 'new.conf.*ENOSPC' 'new.conf .* my.conf' '--node n1 --copy-files' -- squall replay s.yaml --allow-processes
 
+# So has the story of a forbidden log line, whose cause may lie long before it.
+sed -i '/^checks:/d; s/sleep 99.\]/sleep 1; test -s my.conf || echo damaged; sleep 99'"'"'], forbiddenLog: {intact: damaged}/' s.yaml
+expect 1 'new.conf.*ENOSPC' -- squall replay s.yaml --allow-processes --reruns 0
+
 finish
