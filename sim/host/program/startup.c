@@ -29,6 +29,7 @@
 #define SETUP_LIMIT_NS (600 * NS_PER_S)
 #define LISTEN_NS      (120 * NS_PER_S)
 #define REPORT_NS      NS_PER_S /* after a time limit, for the model to report its last output */
+#define EPISODE_AGE_NS (3600 * NS_PER_S) /* far beyond any delay of the writeback */
 
 struct startup {
     struct world *world;
@@ -468,7 +469,7 @@ static void rewind_disk(const struct world *world, struct disk *disk, int64_t ns
 {
     const bool is_episode = world->spec->fleet.episodes.run.at_ns > 0;
     if (world->startup->is_settling || is_episode) {
-        const int64_t aged_ns = ns + (is_episode ? 3600 * NS_PER_S : 0);
+        const int64_t aged_ns = ns + (is_episode ? EPISODE_AGE_NS : 0);
         disk->inodes.journal.committed_ns = aged_ns;
         disk_write_back(disk, aged_ns);
     }

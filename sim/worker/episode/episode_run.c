@@ -62,9 +62,35 @@ struct run_spec *episode_runner_begin(struct episode_runner *runner)
     return arena_alloc(&runner->arena, sizeof(struct run_spec));
 }
 
+static bool has_errors_in_warmup(const struct client_view *view, int64_t warmup_ns)
+{
+    return client_view_span(view, warmup_ns / 2, warmup_ns).down_ns > 0;
+}
+
+void episode_runner_look(struct episode_runner *runner)
+{
+    struct world *world = runner->runner->world;
+    const struct episode *episode = runner->tentative;
+    const struct vec *operations = &world->history.operations;
+    if (episode == NULL) {
+        return;
+    }
+    const int64_t decided_ns = episode->at_ns + episode_deadline_ns(world->spec);
+    if (world_run(world, decided_ns, UINT64_MAX) != WORLD_RUNNING) {
+        return;
+    }
+    client_view_read(&runner->view, world->spec, operations->items, operations->count, decided_ns);
+    /* After a slow start, run_until_warm may keep this run. */
+    runner->is_abandoned =
+        !episode_was_calm(world->spec, episode, &runner->view) &&
+        !has_errors_in_warmup(&runner->view, world->spec->warmup_ns - episode->delay_ns);
+    world->stop_asked |= runner->is_abandoned;
+}
+
 void episode_runner_run(struct episode_runner *runner, const struct run_spec *derived,
                         uint64_t seed)
 {
+    runner->is_abandoned = false;
     runner->run(runner->context, derived, seed, &runner->result);
     const struct vec *operations = &runner->runner->world->history.operations;
     client_view_read(&runner->view, derived, operations->items, operations->count,
@@ -361,11 +387,14 @@ static void run_until_warm(struct observing *observing)
 {
     const struct run_spec *spec = observing->spec;
     const struct client_view *view = &observing->runner->view;
+    const bool may_move = spec->fleet.episodes.is_settle_automatic &&
+                          (observing->episode.down | observing->episode.back) != 0;
+    observing->runner->tentative = may_move ? &observing->episode : NULL;
     run(observing, &observing->episode);
+    observing->runner->tentative = NULL;
     const bool has_errors = last_early_error_ns(observing) >= 0;
     const bool is_suspect =
-        observing->row.steady_ns == 0 &&
-        client_view_span(view, spec->warmup_ns / 2, spec->warmup_ns).down_ns > 0;
+        observing->row.steady_ns == 0 && has_errors_in_warmup(view, spec->warmup_ns);
     if (!has_errors && !is_suspect) {
         return;
     }
@@ -404,7 +433,8 @@ static void run_until_settled(struct observing *observing)
         return;
     }
     if (asked->is_settle_automatic &&
-        !episode_was_calm(observing->spec, episode, &observing->runner->view)) {
+        (observing->runner->is_abandoned ||
+         !episode_was_calm(observing->spec, episode, &observing->runner->view))) {
         episode->at_ns += VERDICT_LONGER_FACTOR * asked->settle_ns;
         run(observing, episode);
     }
@@ -651,6 +681,7 @@ struct episode episode_retrace(struct episode_runner *runner, const struct run_s
 
 struct finding {
     struct runner runner;
+    struct episode_runner episode_runner;
     const struct cell *cell;
 };
 
@@ -664,6 +695,7 @@ static void run_watched(void *context, const struct run_spec *spec, uint64_t see
     if (spec->check_count == 0 && !catalog_runs_programs(spec)) {
         judge_series_only(finding->runner.judge);
     }
+    episode_runner_look(&finding->episode_runner);
     world_run(finding->runner.world, INT64_MAX, UINT64_MAX);
     seed_run_end(&request, (struct seed_options){.extent = SEED_WITHOUT_CONTROLS}, result);
 }
@@ -671,16 +703,17 @@ static void run_watched(void *context, const struct run_spec *spec, uint64_t see
 struct episode episode_find(const struct cell *cell, const struct episode_id *id)
 {
     struct finding finding = {.cell = cell};
-    struct episode_runner runner = {&finding.runner, run_watched, .context = &finding};
+    struct episode_runner *runner = &finding.episode_runner;
+    *runner = (struct episode_runner){&finding.runner, run_watched, .context = &finding};
     struct run_result record;
     result_init(&record);
     runner_init_watched(&finding.runner, NULL, 0, RUNNER_CLOCK_OFF);
-    episode_runner_init(&runner);
-    const struct episode episode = episode_retrace(&runner, &cell->spec, id, &record);
+    episode_runner_init(runner);
+    const struct episode episode = episode_retrace(runner, &cell->spec, id, &record);
     runner_release(&finding.runner);
-    client_view_release(&runner.view);
-    result_release(&runner.result);
-    arena_release(&runner.arena);
+    client_view_release(&runner->view);
+    result_release(&runner->result);
+    arena_release(&runner->arena);
     result_release(&record);
     return episode;
 }

@@ -19,7 +19,8 @@
 #define EPISODE_CLEAN_REQUESTS 600
 #define EPISODE_EVENTS_MAX     4000000
 
-/* Runs a derived spec with the runner, by the caller's own means. */
+/* Runs a derived spec with the runner, by the caller's own means. It calls episode_runner_look
+ * after the run has begun. */
 typedef void episodes_run_fn(void *context, const struct run_spec *spec, uint64_t seed,
                              struct run_result *result);
 
@@ -32,6 +33,9 @@ struct episode_runner {
     struct run_result result;
     struct client_view view;
     struct warmup_memory warmups;
+    /* Not NULL: the run will be repeated with a later transition unless it is calm before it. */
+    const struct episode *tentative;
+    bool is_abandoned;
 };
 
 /* What a record has besides its row. */
@@ -74,6 +78,8 @@ struct run_spec *episode_runner_begin(struct episode_runner *runner);
 /* Runs an episode with exactly these times. */
 void episode_runner_play(struct episode_runner *runner, const struct run_spec *spec,
                          const struct episode *episode);
+/* Advances a tentative episode to its transition, and stops it there if it has not been calm. */
+void episode_runner_look(struct episode_runner *runner);
 /* Makes one run, and fills `result` and `view`. */
 void episode_runner_run(struct episode_runner *runner, const struct run_spec *derived,
                         uint64_t seed);
