@@ -234,11 +234,12 @@ static void add_store_figures(struct deriving *of, const struct outcome_downtime
     if (of->has_lost_data) {
         add_detail(of, point, "data loss/year", downtime_loss_text(arena, &row->lost_data));
     }
-    if (of->splits_latency) {
+    const bool has_latency = fmax(latency[0], latency[1]) > 0;
+    if (has_latency && of->splits_latency) {
         add_detail(of, point, "read, write latency",
                    arena_printf(arena, "%s, %s", downtime_brief(arena, latency[EPISODE_READS]),
                                 downtime_brief(arena, latency[EPISODE_WRITES])));
-    } else if (fmax(latency[0], latency[1]) > 0) {
+    } else if (has_latency) {
         add_detail(of, point, "latency", downtime_brief(arena, fmax(latency[0], latency[1])));
     }
 }

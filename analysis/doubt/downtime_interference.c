@@ -7,6 +7,8 @@
 #include "analysis/figures/downtime.h"
 #include "analysis/figures/threshold_data.h"
 
+#define REMEDY_NEVER_SERVED "no request succeeded, so repair this configuration or remove it"
+
 /* Would a passed threshold be crossed with that much more unavailability? */
 static bool could_cross(struct judging *judging, const struct outcome_decomposition *part,
                         double more, bool is_in_interval)
@@ -40,10 +42,13 @@ static void report_discarded(struct judging *judging, const struct outcome_decom
         "squall discarded %llu of %llu episodes, because the service was already down or no node "
         "could be stopped",
         (unsigned long long)discarded, (unsigned long long)all);
+    /* No wait helps a system that does not even start. */
+    const bool has_never_served = discarded == all && judging->outcome->cells[part->cell].ok == 0;
     judging_interference(
         judging, part->cell,
         &(struct interference){.kind = INTERFERENCE_DISCARDED_EPISODES,
                                .text = text,
+                               .remedy = has_never_served ? REMEDY_NEVER_SERVED : NULL,
                                .is_harmless =
                                    !could_cross(judging, part, precision_discarded(report), true)});
 }

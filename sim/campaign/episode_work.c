@@ -340,6 +340,7 @@ bool episode_work_run(const struct episode_work *work, struct order run, struct 
     pool.context = &round;
     const struct progress runs = *work->progress;
     work->progress->unit = "episodes";
+    work->progress->may_grow = true;
     work->progress->done = work->progress->skipped = 0;
     work->progress->sim_ns = 0;
     work->progress->started_ns = real_wall_ns();

@@ -50,14 +50,15 @@ void progress_init(struct progress *progress, uint64_t total, bool is_quiet)
     progress->shown_ns = progress->started_ns;
 }
 
-static void show_eta(double seconds)
+static void show_eta(const struct progress *progress, double seconds)
 {
+    const char *label = progress->may_grow ? "eta at least" : "eta";
     if (seconds < 100) {
-        fprintf(stderr, "  eta %.0f s", seconds);
+        fprintf(stderr, "  %s %.0f s", label, seconds);
     } else if (seconds < 6000) {
-        fprintf(stderr, "  eta %.0f min", seconds / 60);
+        fprintf(stderr, "  %s %.0f min", label, seconds / 60);
     } else {
-        fprintf(stderr, "  eta %.1f h", seconds / 3600);
+        fprintf(stderr, "  %s %.1f h", label, seconds / 3600);
     }
 }
 
@@ -117,7 +118,7 @@ static void show_counts(struct progress *progress, int64_t now)
     }
     const double left_s = progress_left_s(progress, now);
     if (left_s >= 0) {
-        show_eta(left_s);
+        show_eta(progress, left_s);
     }
     show_failing(progress); /* late: a narrow terminal cuts the line */
 }

@@ -21,6 +21,7 @@ struct progress {
     const char *unit; /* of what is counted, in the plural */
     const char *activity; /* if it is set, it is shown instead of the counts */
     uint64_t total;   /* runs of the campaign; a guess that is raised when there are more */
+    bool may_grow;    /* the results so far decide whether further work follows */
     uint64_t skipped; /* done by an earlier campaign */
     uint64_t done;    /* by this one */
     uint64_t failing;
