@@ -378,6 +378,14 @@ replays_doubt()
     expect_replay 3 ".reason == \"$1\"" -- eval "$line"
 }
 
+# advice_works WORD COMMAND...: this `squall run` follows the advice of the doubt, which therefore goes away.
+advice_works()
+{
+    rm -f "$json"
+    "${@:2}" --format "json=$json" >"$log" 2>&1
+    json "$json" "[.outcomes[0].claims[] | select(.topic == \"$1\")] == []" '.outcomes[0].cells[0].runs > 0'
+}
+
 # typed LINE [ARGUMENT...]: runs a command that squall has printed, with further arguments.
 typed()
 {

@@ -5,7 +5,8 @@
  * With `answers`, the program also answers on another one.
  *   deadlocks cycle|reversed|again|join|exited|upgrade|condition|timed|held [server|client]
  *   deadlocks worker|semaphore|burst|handoff|forked|parked|leaves|leaves-timed|warming
- * [server|client|answers] */
+ * [server|client|answers]
+ *   deadlocks slow-worker|slow-holder */
 #include <netinet/in.h>
 #include <pthread.h>
 #include <stdbool.h>
@@ -96,6 +97,18 @@ static void release_for_others(void)
     }
 }
 
+/* A short run ends during the wait. */
+static void release_late(void)
+{
+    if (is("slow-holder")) {
+        pthread_mutex_lock(&first);
+    }
+    start(is("slow-holder") ? take_first : consume);
+    sleep(10);
+    pthread_mutex_unlock(&first);
+    pause();
+}
+
 static int answered = -1;
 
 static void *serve(void *unused)
@@ -141,6 +154,9 @@ int main(int argc, char **argv)
         pthread_mutex_lock(&first);
         start(take_first);
         return (int)sleep(10);
+    }
+    if (is("slow-worker") || is("slow-holder")) {
+        release_late();
     }
     if (is("worker")) {
         start(consume);

@@ -57,6 +57,7 @@ bank=(--set 'load.writes.workload={type: bank, recordCount: 4}' --set 'checks=[a
 one_slot=(--set "system.groups.redis.options.keyPrefix='{a}'")
 migrate=(--set 'faults=[{name: migrate, kind: AppChaos, signal: migrate, selector: {node: n3}, at: 300ms}]')
 expect_outcome 99 'claims("interference").topic == "cross-slot"' -- run "${bank[@]}" --set 'checks=[always: bank]'
+advice_works cross-slot run "${bank[@]}" --set 'checks=[always: bank]' "${one_slot[@]}"
 expect 2 @invalid-option keyPrefix -- squall check test.yaml --set "system.groups.redis.options.keyPrefix=a b"
 
 # ---------------------------------------------------------------------------------------------- a slot migrates

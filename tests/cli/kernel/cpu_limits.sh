@@ -124,6 +124,7 @@ replays_doubt unknown-cpus
 expect 3 unknown-cpus -- squall gate out/unlimited
 expect_outcome 99 "$unknown | .expected" -- "${unlimited[@]}" --set 'accept=[speed-dependent, late-interrupt, unknown-cpus]'
 expect_outcome 99 "none($unknown)" -- "${unlimited[@]}" --set system.groups.app.options.cpus=1
+advice_works unknown-cpus "${unlimited[@]}" --set system.groups.app.options.cpus=1
 expect_outcome 0 "none($unknown)" -- "${unlimited[@]}" --set 'thresholds={goodput: ["rate > 1/s"]}'
 
 # At a low load, and under a limit, more CPUs can remove only the time for which a request computes.

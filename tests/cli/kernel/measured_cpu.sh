@@ -81,6 +81,7 @@ web()
 late='claims("interference") | select(.topic == "late-interrupt")'
 once=--set=load.ops.rate=1/s
 expect_outcome 3 "$late | .status == 3" -- web thread
+advice_works late-interrupt web thread --set system.cpuTime=null --set system.options.cpuPerRequest=1ms
 expect_outcome 99 "$late | .expected" -- web thread --set 'accept=[speed-dependent, late-interrupt, early-result]'
 expect_outcome 0 "none($late)" -- web clock
 expect_outcome 3 "$late | .status == 3" -- web signal $once

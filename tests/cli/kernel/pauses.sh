@@ -54,6 +54,7 @@ expect 1 SIGTRAP -- run './victims, trap' --seed 1 --coverage
 visible="$interference == [\"visible-breakpoints\"]"
 expect 0 -- run './victims, verify' "${calm[@]}"
 expect_outcome 3 "$visible" -- run './victims, verify' --seed 1..2
+advice_works visible-breakpoints run './victims, verify' --seed 1..2 --set 'faults[0].pauses=false'
 expect_outcome 3 "$visible" -- run './victims, verify' "${calm[@]}" --coverage
 expect 3 visible-breakpoints -- squall replay pauses.yaml --allow-processes --seed 1 --set 'system.options.command=[./victims, verify]'
 

@@ -101,6 +101,7 @@ facts start end start
 facts start start end -- --set "$options.exclusiveClaims=[]"
 expect_outcome 3 '.claims[.answer.claim].topic == "exclusive-claim"' -- run --set faults.f.action=rollout
 replays_doubt exclusive-claim
+advice_works exclusive-claim run --set faults.f.action=rollout --set "$options.controller={kind: Deployment, maxUnavailable: 1}"
 facts start end start -- --set faults.f.action=rollout --set "$options.controller={kind: Deployment, maxUnavailable: 1}"
 
 # ---------------------------------------------------------------------------------------------- users and capabilities
@@ -172,6 +173,7 @@ container db "memoryLimit: 32MiB, mounts: {/s: 'pod:s'}" 'say $(cat /sys/fs/cgro
     [ -e /s/again ] || { touch /s/again; sleep 1; dd if=/dev/zero of=/dev/null bs=64M count=1; say survived; }; idle'
 facts '33554432 max 100000' survived -- --set 'accept=[nothing-checked, exceeded-memory]'
 expect_replay 3 '.reason == "exceeded-memory"' -- replay
+advice_works exceeded-memory run --set "$options.memoryLimit=128MiB"
 facts '33554432 max 100000' '33554432 max 100000 again' -- --set "$options.memoryLimitKills=true"
 
 # ---------------------------------------------------------------------------------------------- sockets

@@ -66,5 +66,6 @@ seeds: 1
 END
 expect_outcome 0 -- run proxy.yaml
 expect_outcome 3 'any(claims("interference"); .topic == "unshared-network")' -- run proxy.yaml --set load.shop.target=app
+advice_works unshared-network run proxy.yaml
 
 finish

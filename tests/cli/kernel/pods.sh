@@ -119,6 +119,7 @@ loaded()
 loaded 60s 6
 expect_outcome 3 '.claims[.answer.claim].topic == "cut-restart-loop"' 'signatures == []' -- run
 replays_doubt cut-restart-loop
+advice_works cut-restart-loop run --set time.limit=600s
 # A loop that goes on is only a violation.
 loaded 60s ''
 expect_outcome 1 'all(.claims[]; .topic != "cut-restart-loop")' -- run
@@ -170,6 +171,7 @@ flapping="app: command: $(sh 'while :; do : >/tmp/up; sleep 6; rm /tmp/up; sleep
     readinessProbe: {command: [test, -e, /tmp/up], period: 1s, failures: 1}"
 pods 17s '' "$flapping"
 doubts unready-pod
+advice_works unready-pod run --set system.groups.app.options.readinessProbe.failures=5
 pods 9s '' "$flapping"
 passes
 # A load on another workload does not notice it either, even if that workload once calls this one.

@@ -107,6 +107,7 @@ if "${CC:-cc}" --version | grep -q 'Free Software'; then
     calls never 0
     expect_outcome 0 'claims("interference") | is({topic: "unkept-coverage", status: 0})' -- \
         run --set 'system.options.command=[./counted]' --out unkept
+    advice_works unkept-coverage run --set 'system.options.command=[./counted]' --out kept --coverage
     # On the node's disk, the second process adds to the counters of the first.
     expect 0 -- run --coverage --set "system.options.command=[sh, -c, '\$0; \$0', ./counted]" \
         --set 'system.options.environment={GCOV_PREFIX: /squall-node}'

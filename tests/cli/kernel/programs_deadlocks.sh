@@ -45,6 +45,10 @@ expect_outcome 3 "$doubted" -- with 'upgrade, client'
 for how in held forked 'parked, server' 'upgrade, server' 'parked, answers' 'upgrade, answers' 'warming, client'; do
     expect_outcome 0 "$warned" -- with "$how"
 done
+expect_outcome 3 "$doubted" -- with slow-worker
+advice_works possible-deadlock with slow-worker --set time.limit=20s
+expect_outcome 0 "$warned" -- with slow-holder
+advice_works long-lock-wait with slow-holder --set time.limit=20s
 # A mutex that was handed over once is a semaphore, however long the next wait is.
 for how in condition semaphore handoff burst 'burst, client'; do
     expect_outcome 0 "$unnoted" -- with "$how"

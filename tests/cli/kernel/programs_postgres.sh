@@ -39,6 +39,7 @@ test_redis()
     expect_outcome 0 -- run redis --set 'system.options.credentials={user: ann, password: secret, database: 3}' \
         --set 'checks=[always: {name: used, command: redis-cli -a "two words" info keyspace | grep ^db3}]'
     expect_outcome 3 "$(rejected NOAUTH)" "$blameless" -- run redis
+    advice_works rejected-login run redis --set 'system.options.credentials={password: two words}'
     expect_outcome 3 "$(rejected 'DB index')" "$blameless" -- run redis --set 'system.options.credentials={password: two words, database: 99}'
     expect 2 @invalid-option -- run redis --set system.options.credentials.database=shop
     # The default user needs no password here, and must not take the place of a rejected one.

@@ -65,6 +65,7 @@ known()
 # ------------------------------------------------------------------------------------------- correct programs
 leaks='[claims("interference").topic] == ["unchecked-leaks"]'
 expect_outcome 0 "$leaks" -- job ./address
+advice_works unchecked-leaks job ./address --set 'system.options.environment={ASAN_OPTIONS: detect_leaks=0}'
 expect 0 -- job ./address --set 'system.options.environment={ASAN_OPTIONS: "detect_leaks=1:abort_on_error=1"}'
 expect_outcome 0 'none(claims("interference"))' -- job ./address --set 'system.options.environment={ASAN_OPTIONS: detect_leaks=0}'
 expect 0 -- job "sh, -c, 'LSAN_OPTIONS=detect_leaks=1 \$0 && echo a.c:1:2: runtime error: of a script', ./address"

@@ -39,6 +39,8 @@ for case in '1:rss, 80, touched' '0:report, 2000, untouched' '3:rss, 80, untouch
     scenario "alarm, ${case#*:}"
     expect_outcome "${case%%:*}" "any(claims(\"interference\"); .topic == \"estimated-memory\") == (${case%%:*} == 3)" -- run
 done
+scenario 'alarm, report, 80, untouched'
+advice_works estimated-memory run
 
 # So is one that rejects a few requests because of a small error. The estimate lacks the pages of a mapped file.
 for case in '0:report, untouched' '3:reject, untouched' '3:reject, file'; do
@@ -73,6 +75,7 @@ scenario 'compute, 9' 'ulimits: {cpu: 100}'
 expect_outcome 0 'none(claims("interference"))' -- run
 scenario 'compute, 1000000000000' 'ulimits: {cpu: 1}'
 expect_outcome 3 'any(claims("interference"); .topic == "cpu-ulimit")' -- run --set time.cpuLimit=1s
+advice_works cpu-ulimit run --set time.cpuLimit=1s --set system.options.ulimits.cpu=100
 
 # Root is exempt from RLIMIT_NPROC.
 "$root/scenarios/compose/make-image.sh" oci box busybox >/dev/null || exit 2

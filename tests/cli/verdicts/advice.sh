@@ -1,6 +1,6 @@
 #!/bin/bash
 # The advice of each doubt works: its message names a setting, and that setting makes the doubt go away.
-# tested.sh does the same for untested parts. The other kinds are in the topics that interference.sh lists.
+# tested.sh does the same for untested parts. Kinds that need other programs have their `advice_works` in another topic.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/../lib.sh"
 
@@ -32,6 +32,7 @@ pod-limit|spares|system.spares=1
 shared-durability|mounts|system.options.mounts={/v: volume}
 shared-ipc|mounts|system.options.mounts={/v: volume}
 speed-dependent|system.cpuReference|system.options.cpuPerRequest=10ms
+stuck-client|stuckTimeout|system.options.stuckTimeout=1h
 thread-limit|copies|system.options.command=[./helper, fork, 20]
 unfinished-requests|time.limit|time.limit=20s
 unpinged-watchdog|faults|faults=[]
@@ -41,20 +42,34 @@ wrong-quorum|availability.services|availability.services=[{name: one, needed: an
 END
 while IFS='|' read -r -a row <&3; do
     doubts="[.outcomes[0].claims[] | select(.topic == \"${row[0]}\")]"
-    command=(squall run "${row[0]}.yaml" --allow-processes -j1 --recheck 0% --restart --format json)
-    "${command[@]}" >"$json" 2>"$log"
+    command=(squall run "${row[0]}.yaml" --allow-processes -j1 --recheck 0% --restart)
+    "${command[@]}" --format json >"$json" 2>"$log"
     json "$json" "${doubts}[0].message | index(\"${row[1]}\") | . != null" "${doubts}[0].message | index(\"${row[1]}\") < index(\"accept:\")"
     settings=("${row[@]:2}")
     settings=("${settings[@]/#/--set=}")
-    "${command[@]}" "${settings[@]/#--set=seeds/--seeds}" >"$json" 2>"$log"
-    json "$json" "$doubts == []" '.outcomes[0].cells[0].runs > 0'
+    advice_works "${row[0]}" "${command[@]}" "${settings[@]/#--set=seeds/--seeds}"
 done 3<advice.txt
 
-# The programs of these kinds misbehave whatever the settings are.
-incurable=' cross-slot long-lock-wait long-reply possible-deadlock rejected-login stuck-client unshared-network '
-for file in "$root"/tests/cli/interference/*.yaml; do
-    word=$(basename "$file" .yaml)
-    [[ $incurable = *" $word "* ]] || holds "$word has no test of its advice" grep -Eq "^$word\||^# control: " advice.txt "$file"
-done
+# A longer wait cannot help a configuration that never starts.
+scenario dead.yaml <<'END'
+time: {warmup: 0s, limit: 2s}
+system: {model: process, nodes: 1, options: {command: ["false"], ready: {port: 6379}}}
+load: {ops: {rate: 10/s}}
+availability: {mttf: 90d, mttr: 4h}
+END
+expect_outcome 1 'claims("interference") | select(.topic == "discarded-episodes").message | contains("settle") | not' -- \
+    squall run dead.yaml --allow-processes -j1
+
+# The first four advise another host, program or bundle, and no setting. The others need runs of minutes.
+exempt=' noisy-host other-machine early-result incomplete-bundle long-reply recording-limit '
+kinds=$(${CC:-cc} -E -P -xc '-DDOUBT(kind, word, family, scope, reach, subject, key, ...)=word key' "$root/sim/spec/doubt.def" | xargs -n 2)
+has_test()
+{
+    grep -q "^$1|" advice.txt || grep -qs '^# control: ' "$root"/tests/cli/{interference,tested}/"$1".yaml ||
+        grep -rq "advice_works $1 " "$root/tests/cli"
+}
+while read -r word key <&3; do
+    [[ -z $key || $exempt = *" $word "* ]] || holds "$word has no test of its advice" has_test "$word"
+done 3<<<"$kinds"
 
 finish

@@ -34,6 +34,8 @@ expect_outcome 1 "$(fails 'replicas-agree unreadable')" -- after 'REPLICAOF n1 1
 expect_outcome 1 "$(fails process.values)" '.findings[0].message | test("n2")' -- after 'APPEND k1 x'
 # A store of which no member answers is unavailable, which other checks decide.
 expect_outcome 0 "$uncompared" -- after 'CLIENT PAUSE 3600000' --set faults.change.selector=null --set faults.change.mode=all --set 'checks=[]'
+advice_works untested-replicas after 'CLIENT PAUSE 3600000' --set faults.change.selector=null --set faults.change.mode=all --set 'checks=[]' \
+    "$options.replicas.hold=none"
 for workload in compare-and-set counter append set bank list-append; do
     expect_outcome 0 "$compared" -- after PING --set 'checks=[]' --set "load.writes.workload.type=$workload"
     expect_outcome 1 "$(fails 'replicas-agree empty')" -- after FLUSHALL --set 'checks=[]' --set "load.writes.workload.type=$workload"
