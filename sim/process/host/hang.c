@@ -12,13 +12,12 @@
 
 #include <stdio.h>
 
-#define STANDSTILL_NS                                                                              \
-    (10 * NS_PER_MS) /* a garbage collector's system calls move the clock a little */
+/* A garbage collector's system calls move the clock a little. */
+#define STANDSTILL_NS   (10 * NS_PER_MS)
 #define POSSIBLE_NS     (250 * NS_PER_MS)
 #define PATIENCE_NS_MIN (5 * NS_PER_S)
-#define PATIENCE_PARTS                                                                             \
-    20 /* of time.cpuLimit, so that raising it also permits a long computation                     \
-        */
+/* Of time.cpuLimit, so that raising that limit also permits a long computation. */
+#define PATIENCE_PARTS 20
 
 bool hang_is_possible(const struct process *process)
 {
@@ -45,7 +44,7 @@ bool hang_watch(struct process *process, int64_t used_ns)
     }
     if (!watch->is_announced) {
         char text[128];
-        (void)snprintf(text, sizeof(text), "%.63s is computing, and virtual time stands still",
+        (void)snprintf(text, sizeof(text), "%.63s is computing, and virtual time has stalled",
                        env->name);
         startup_show_progress(env, text);
         watch->is_announced = true;

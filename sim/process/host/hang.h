@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Programs that compute while virtual time stands still. A loop fails process.runs only if its
+ * Programs that compute while virtual time is stalled. A loop fails process.runs only if its
  * state provably repeats, and nothing on its node can change that state (preload/core/loop.h). Any
  * other long computation may be finite, so its run gets no verdict. That run ends early if the
  * computation follows a fault, and is much longer than all the work before it.

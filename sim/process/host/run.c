@@ -373,12 +373,8 @@ static void read_end(struct process *process, const struct shm_record *record)
 
 static void read_record(struct process *process, const struct shm_record *record, const void *data)
 {
-    if (record->kind >= SHM_RECORDS_FILE) {
-        disk_record(process, record, data);
-        return;
-    }
     if (record->kind >= SHM_RECORDS_NET) {
-        read_net_record(process, record, data);
+        (record->kind >= SHM_RECORDS_FILE ? disk_record : read_net_record)(process, record, data);
         return;
     }
     SHM_ASSERT(record->kind <= RECORD_EXIT);

@@ -109,7 +109,7 @@ static void describe_hang(const struct world *world, struct result_note *note)
     char now[32];
     struct text text;
     text_init(&text);
-    text_printf(&text, "a program probably hangs: virtual time stood still at %s in ",
+    text_printf(&text, "a program probably hangs: virtual time stalled at %s in ",
                 world->is_startup_cut ? "the start"
                                       : units_format_instant(report->time_ns, now, sizeof(now)));
     stack_text_add_place(world, report, &text);

@@ -74,6 +74,7 @@ printf '%s\n' 'squall: 2' 'name: test' 'system: {model: ./far.so, nodes: 1}' 'lo
 printf '%s\n' 'extends: away/first.yaml' 'system: {nodes: 3}' 'load: {a: {rate: 2/s}, b: {rate: 7/s}}' >far/second.yaml
 printf '%s\n' 'extends: far/second.yaml' 'load: {a: {rate: 5/s, workload: null}, b: null}' 'thresholds: null' >third.yaml
 expect 0 'far/.*away/.*far\.so' 'nodes: 3' 'rate: 5/s' '!rate: [127]/s' -- squall check --normalise third.yaml
+expect 0 'rate: [127]/s' -- squall check --normalise far/second.yaml
 sed -i s/thresholds/threshold/ third.yaml
 expect 2 @unknown-key=thresholds -- squall check third.yaml
 echo 'extends: ../second.yaml' >>far/away/first.yaml
