@@ -26,7 +26,9 @@ bool own_limits_cover(struct own_limits_counts counts);
 /* The effect of a note with this kind and subject. An accepted doubt has none. */
 enum own_limits_effect own_limits_effect_of(const struct run_spec *spec, const char *word,
                                             const char *subject);
-/* True if squall has taken a server away, or if own_limits_cover is true. */
+/* True if a note of the result has OWN_LIMITS_SERVICE. */
+bool own_limits_took_server(const struct run_spec *spec, const struct run_result *result);
+/* True if own_limits_took_server or own_limits_cover is true. */
 bool own_limits_explain(const struct run_spec *spec, const struct run_result *result);
 
 #endif

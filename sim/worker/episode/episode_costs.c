@@ -2,6 +2,7 @@
 #include "sim/worker/episode/episode_costs.h"
 
 #include "analysis/fleet/failure_kinds.h"
+#include "analysis/run/own_limits.h"
 #include "sim/base/order.h"
 #include "sim/spec/verdict.h"
 #include "sim/worker/episode/long_absences.h"
@@ -9,18 +10,19 @@
 void episode_costs_add(struct episode_costs *costs, const struct run_result *record,
                        struct run_result *result)
 {
-    struct episode_cost cost = {.late = episode_requests(record, EPISODE_LATE),
-                                .state = episode_requests(record, EPISODE_STATE),
-                                .observed_ns = episodes_row(record)->outage_ns,
-                                .added_ns =
-                                    episode_downtime_ns(record) - episodes_row(record)->outage_ns,
-                                .is_read_back = episode_fact(record, EPISODE_IS_READ_BACK),
-                                .has_loss = episode_fact(record, EPISODE_HAS_LOSS),
-                                .has_operator = episode_fact(record, EPISODE_HAS_OPERATOR),
-                                .is_lasting = episode_fact(record, EPISODE_IS_LASTING),
-                                .has_failed_exit = episode_fact(record, EPISODE_EXITED_GROUP) > 0 &&
-                                                   result_first_violation(record) != NULL,
-                                .is_overloaded = episode_fact(record, EPISODE_IS_OVERLOADED)};
+    struct episode_cost cost = {
+        .late = episode_requests(record, EPISODE_LATE),
+        .state = episode_requests(record, EPISODE_STATE),
+        .observed_ns = episodes_row(record)->outage_ns,
+        .added_ns = episode_downtime_ns(record) - episodes_row(record)->outage_ns,
+        .is_read_back = episode_fact(record, EPISODE_IS_READ_BACK),
+        .has_loss = episode_fact(record, EPISODE_HAS_LOSS),
+        .has_operator = episode_fact(record, EPISODE_HAS_OPERATOR),
+        .is_lasting = episode_fact(record, EPISODE_IS_LASTING),
+        .has_failed_exit = episode_fact(record, EPISODE_EXITED_GROUP) > 0 &&
+                           result_first_violation(record) != NULL,
+        .is_spoiled = own_limits_took_server(&costs->episodes->spec, record),
+        .is_overloaded = episode_fact(record, EPISODE_IS_OVERLOADED)};
     for (enum episode_access access = 0; access < EPISODE_ACCESSES; access++) {
         cost.accesses[access] =
             (struct episode_access_cost){(int64_t)episode_fact(record, EPISODE_LATENCY_NS + access),
@@ -110,7 +112,7 @@ static void judge_state(const struct episode_costs *costs, const struct decompos
     }
     const enum episode_service service = episode_service_of(spec, item->state);
     item->is_defect = (item->is_lasting || service == EPISODE_DOWN) && !item->is_overloaded &&
-                      episode_is_single_loss(&spec->fleet, class_);
+                      !item->is_spoiled && episode_is_single_loss(&spec->fleet, class_);
     item->is_lasting = (item->is_lasting || service != EPISODE_UP) && !is_always_down(costs);
 }
 

@@ -25,8 +25,9 @@ struct episode_cost {
     bool is_lasting;
     bool is_overloaded;
     bool has_failed_exit; /* a program has exited permanently, which has failed a check already */
-    bool is_defect; /* the loss of one node certainly causes an outage, and not for lack of capacity
-                     */
+    bool is_spoiled; /* a limit of squall may have taken a server away, which a doubt reports */
+    /* The loss of one node certainly causes an outage, and not for lack of capacity. */
+    bool is_defect;
 };
 
 struct episode_costs {

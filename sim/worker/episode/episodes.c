@@ -328,7 +328,7 @@ static void judge_all(const struct session *session, struct run_result *result)
         const bool is_lost = row->has_struck && !row->is_recovered && !episode_is_lasting(row);
         unsettled += is_lost && !row->is_settled ? 1 : 0;
         const struct episode_cost *cost = vec_at(&session->costs.items, i);
-        if (is_lost && row->is_settled && can_tell && !cost->has_failed_exit) {
+        if (is_lost && row->is_settled && can_tell && !cost->has_failed_exit && !cost->is_spoiled) {
             stuck++;
             violate(session, i, result);
         }

@@ -69,4 +69,17 @@ for word in $limits; do
     done
 done
 
+# In an episode, the loss of n2 makes n1 reach a limit. That outage is squall's doing too.
+scenario s.yaml <<'END'
+time: {warmup: 0s, limit: 2s}
+system: {model: process, nodes: 2, options: {protocol: http, port: 8080, ready: {port: 8080},
+  command: [sh, -c, './helper http 0 0 & sleep 1; while busybox ping -c1 -W1 n2; do sleep 0.2; done; exec ./helper fork 200']}}
+load: {ops: {rate: 10/s, requests: [{path: /}]}}
+client: {route: leader, callers: 1, timeout: 200ms, deadline: 200ms}
+availability: {mttf: 90d, mttr: 1m, services: [{name: ops, needed: any}], episodes: {settle: 2s, window: 4s, wait: 8s, pilot: 0, count: 2}}
+seeds: 1
+END
+expect_outcome 3 'any(.claims[]; .topic == "thread-limit")' -- run
+expect_outcome 1 '.failures != []' -- run --set 'accept=[thread-limit]'
+
 finish
