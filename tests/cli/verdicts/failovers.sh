@@ -20,7 +20,7 @@ cp "$root/tests/replicas/redis/base.yml" s.yaml
 mix=(--set faultMix=true --set 'checks=[always: stays-writable]' --set 'system.faultModel.tolerates=[kill, pause]')
 promised=--set=system.faultModel.failover=true
 expect_outcome 0 "$untested" -- run "${mix[@]}" --seed 3
-advice_works untested-failover run "${mix[@]}" --seed 3 --set system.faultModel.failover=false
+advice_works untested-failover run "${mix[@]}" --seed 3 "$promised"
 expect_outcome 1 "$(fails no-leader)" -- run "${mix[@]}" --seed 3 "$promised"
 expect_outcome 0 'any(.tested[]; .topic == "failover")' -- run "${mix[@]}" --seed 1 "$promised"
 expect_outcome 0 "$untested" -- run "${mix[@]}" --seed 3 "$promised" --set 'faultMix={skip: [kill-leader]}'
