@@ -148,6 +148,9 @@ static uint32_t fewest_nodes(struct shrink *shrink, const struct run_spec *spec,
     if (strcmp(shrink->trials.check, SPEC_FAILOVER_CHECK) == 0) {
         return (uint32_t)nodes;
     }
+    if (spec_runs_programs(group) && spec_program_of(group)->compare[0] != '\0') {
+        return 2; /* with one node, that command makes a fixed program UNKNOWN */
+    }
     if (!plugin_has_model(group->model) || lost >= nodes) {
         return 1;
     }
