@@ -9,6 +9,7 @@
 #include "sim/base/units.h"
 #include "sim/host/plugin/plugin.h"
 #include "sim/search/tree_edit.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/replicas.h"
 #include "sim/spec/program.h"
 
@@ -148,7 +149,7 @@ static uint32_t fewest_nodes(struct shrink *shrink, const struct run_spec *spec,
     if (strcmp(shrink->trials.check, SPEC_FAILOVER_CHECK) == 0) {
         return (uint32_t)nodes;
     }
-    if (spec_runs_programs(group) && spec_program_of(group)->compare[0] != '\0') {
+    if (spec_part_count(group) == 1 && spec_program_of(group)->compare[0] != '\0') {
         return 2; /* with one node, that command makes a fixed program UNKNOWN */
     }
     if (!plugin_has_model(group->model) || lost >= nodes) {
