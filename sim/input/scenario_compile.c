@@ -330,6 +330,9 @@ bool scenario_compile_with(struct case_memo *memo, const struct scenario *scenar
     struct case_memo first = {.tree = tree};
     first.build = build_begin(whole, scenario->catalog, folder_for(scenario, whole, arena), arena,
                               spec, diag);
+    for (uint32_t i = 0; i < count; i++) {
+        first.build.sweeps_timeout |= text_glob("*client.timeout", settings[i].path);
+    }
     spec->file = scenario->file;
     first.spec = *spec;
     build_finish(first.build);

@@ -49,7 +49,8 @@ struct threshold {
     double confidence;  /* 0.95; 0: the point estimate is compared */
     bool is_difference; /* one cell minus another; `value` may be negative */
     bool is_void;       /* no value can violate it */
-    /* The longest latency that the scenario's thresholds allow for the same requests; 0: none. */
+    /* The longest latency that the scenario's thresholds allow for the same requests. 0: there is
+     * none, or no default timeout can end them earlier. */
     double latency_ns_allowed;
 };
 

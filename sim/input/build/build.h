@@ -35,6 +35,7 @@ struct build {
     uint32_t entry_count;
     const char *node_names[NODE_SET_MAX];
     const struct globe_point **places; /* of the regions; NULL: it is not said */
+    bool sweeps_timeout;               /* an axis of the sweep sets a client's timeout */
 };
 
 /* Completes the options of all models in the tree: the result is the tree to build from and to

@@ -261,16 +261,41 @@ static bool covers(const char *tag, const char *other)
     return tag == NULL || (other != NULL && strcmp(tag, other) == 0);
 }
 
-/* A threshold on the failures with one status counts them whatever their latency. */
-static void set_allowed_latency(const struct run_spec *spec, struct spec_threshold *threshold)
+static bool is_default(struct view client, const char *key, int64_t value_ns)
 {
+    const struct schema_key *described = schema_key_of(client.object, key);
+    int64_t default_ns = 0;
+    return schema_read(described, described->initial, &default_ns, NULL) && value_ns == default_ns;
+}
+
+/* True if one of squall's defaults can end a request within that time. A stored scenario spells out
+ * all defaults, so only their values identify them. */
+static bool has_default_wait(const struct build *build, double within_ns)
+{
+    const struct view view = view_at(build->root, "client");
+    bool has_any = false;
+    for (uint32_t i = 0; i < build->spec->load_count; i++) {
+        const struct spec_client *client = &build->spec->loads[i].client;
+        has_any |= (!build->sweeps_timeout && is_default(view, "timeout", client->timeout_ns)) ||
+                   (is_default(view, "deadline", client->deadline_ns) &&
+                    (double)client->deadline_ns < within_ns);
+    }
+    return has_any;
+}
+
+/* A threshold on the failures with one status counts them whatever their latency. A timeout that
+ * the user has chosen is part of the system, so it excuses no failure. */
+static void set_allowed_latency(const struct build *build, struct spec_threshold *threshold)
+{
+    const struct run_spec *spec = build->spec;
     for (uint32_t i = 0; i < spec->threshold_count && threshold->status == NULL; i++) {
         const struct spec_threshold *other = &spec->thresholds[i];
         const struct threshold *limit = &other->limit;
         if (limit->metric == THRESHOLD_LATENCY && other->hop.to == NULL &&
             (limit->comparison == THRESHOLD_LESS || limit->comparison == THRESHOLD_LESS_EQUAL) &&
             covers(other->cell, threshold->cell) && covers(other->region, threshold->region) &&
-            limit->value > threshold->limit.latency_ns_allowed) {
+            limit->value > threshold->limit.latency_ns_allowed &&
+            has_default_wait(build, limit->value)) {
             threshold->limit.latency_ns_allowed = limit->value;
         }
     }
@@ -333,6 +358,6 @@ void build_thresholds(struct build *build)
     }
     ASSERT(spec->threshold_count == total);
     for (uint32_t i = 0; i < total; i++) {
-        set_allowed_latency(spec, &spec->thresholds[i]);
+        set_allowed_latency(build, &spec->thresholds[i]);
     }
 }

@@ -36,11 +36,16 @@ limits 99 'latency: ["p(95) < 1s"]' --set client.timeout=1m --set time.limit=8s
 expect_json 0 '.crossed_thresholds | length == 1' -- squall replay s.yaml --seed 1 --format json \
     --set 'thresholds={latency: ["p(90) < 400ms", "p(80) < 400ms"]}'
 
-# A timeout below the allowed latency does not prove a failure.
+# The default timeout does not prove a failure if it is below the allowed latency. The user's own does.
 for threshold in 'success: ["rate == 100%"]' 'failures: ["count < 1"]' 'goodput: ["rate > 19/s"]' 'availability: ["rate > 99%"]'; do
     limits 3 "$threshold, latency: [\"p(99) < 5s\"]"
     limits 99 "$threshold, latency: [\"med < 500ms\"]"
+    limits 99 "$threshold, latency: [\"p(99) < 5s\"]" --set client.timeout=400ms
 done
+expect 99 -- squall gate out/s
+{ cat s.yaml && echo 'sweep: {client.timeout: [100ms, 500ms, 5s]}'; } >swept.yaml
+expect_outcome 99 '[.cells[].status] == [99, 99, 0]' '.answer.meeting == [2]' -- squall run swept.yaml --out swept \
+    --set 'thresholds={success: ["rate == 100%"], latency: ["p(99) < 5s"]}'
 limits 99 'goodput: ["rate > 21/s"], latency: ["p(99) < 5s"]'
 limits 99 '"failures{status:timeout}": ["count < 1"], latency: ["p(99) < 5s"]'
 
