@@ -96,7 +96,12 @@ static void print_line(struct text *line, const struct finding *finding)
     text_printf(line, "%s%s", finding->anomaly == NULL ? "" : finding->anomaly,
                 finding->anomaly == NULL ? "" : ": ");
     for (const char *at = text_of(&finding->text); *at != 0; at++) {
-        text_add_bytes(line, *at == '\n' ? "; " : at, *at == '\n' ? 2 : 1);
+        if (*at != '\n') {
+            text_add_bytes(line, at, 1);
+            continue;
+        }
+        text_add(line, at > text_of(&finding->text) && at[-1] == ':' ? " " : "; ");
+        at += strspn(at + 1, " ");
     }
 }
 

@@ -12,6 +12,7 @@
  * complete_order), which also orders events of the same nanosecond. The earliest violation among
  * all keys is reported, as of the moment at which the operations that contradict each other had all
  * completed. */
+#include "analysis/check/brief_time.h"
 #include "analysis/check/check.h"
 
 #include "analysis/history/linearizability.h"
@@ -19,7 +20,6 @@
 #include "analysis/run/result.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
-#include "sim/base/units.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -107,14 +107,11 @@ static void group_by_object(struct linearizable *state, const struct kv_history 
 static void add_operation(struct text *text, const void *context, uint64_t id)
 {
     const struct kv_operation *operation = kv_history_at(context, id);
-    char from[32];
-    char to[32] = "?";
-    if (operation->finish != KV_PENDING) {
-        units_format_instant(operation->completed, to, sizeof(to));
-    }
-    text_printf(text, "%s #%" PRIu64 " (client %" PRIu32 ", %s..%s)",
-                operation->kind == SQ_KV_READ ? "read" : "update", id, operation->process,
-                units_format_instant(operation->invoked, from, sizeof(from)), to);
+    char time[32];
+    const bool is_pending = operation->finish == KV_PENDING;
+    text_printf(text, "%s #%" PRIu64 " (%s %s)", operation->kind == SQ_KV_READ ? "read" : "update",
+                id, is_pending ? "sent at" : "at",
+                brief_time(is_pending ? operation->invoked : operation->completed, time, sizeof(time)));
 }
 
 static void add_value(struct text *text, const void *context, uint64_t value)

@@ -13,6 +13,7 @@
  * What counts as lost is what freshness.h calls stale. Each read that has an acknowledged
  * update before it counts as one comparison. With `exceptLast`, a read may miss the updates of
  * loss_window.h. */
+#include "analysis/check/brief_time.h"
 #include "analysis/check/check.h"
 
 #include "analysis/check/loss_window.h"
@@ -158,10 +159,15 @@ static struct freshness_verdict judge_read(struct lost_write *state,
     return verdict;
 }
 
+/* The values of further loads have their load's number in the high bits. */
+#define VALUE_SHOWN_MAX UINT32_MAX
+
 static const char *name_update(const struct kv_operation *update, uint64_t id, char name[64])
 {
     if (update->value == 0) {
         (void)snprintf(name, 64, "delete #%" PRIu64, id);
+    } else if (update->value > VALUE_SHOWN_MAX) {
+        (void)snprintf(name, 64, "update #%" PRIu64, id);
     } else {
         (void)snprintf(name, 64, "update #%" PRIu64 " (value %" PRIu64 ")", id, update->value);
     }
@@ -202,8 +208,8 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
                                 .operation_count = ARRAY_COUNT(ids)};
     char acknowledged[32];
     char invoked[32];
-    (void)units_format_instant(update->completed, acknowledged, sizeof(acknowledged));
-    (void)units_format_instant(operation->invoked, invoked, sizeof(invoked));
+    (void)brief_time(update->completed, acknowledged, sizeof(acknowledged));
+    (void)brief_time(operation->invoked, invoked, sizeof(invoked));
     const struct spec_load *load = load_of_record(spec, operation);
     if (load != NULL) {
         const struct spec_http_session *session = load->session;
@@ -222,12 +228,16 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
                          : mine->value == 0 ? " (no such key)"
                                             : "";
     char name[64];
+    char value[64] = "an older value";
+    if (!verdict.is_stale || mine->value <= VALUE_SHOWN_MAX) {
+        (void)snprintf(value, sizeof(value), "%s%" PRIu64, verdict.is_stale ? "the older value " : "",
+                       mine->value);
+    }
     check_violate(check, &place,
                   "key %" PRIu64 ": %s was acknowledged at %s, but read #%" PRIu64
-                  ", invoked at %s, returned %s%" PRIu64 "%s",
+                  ", invoked at %s, returned %s%s",
                   operation->key, name_update(update, verdict.update, name), acknowledged,
-                  operation->id, invoked, verdict.is_stale ? "the older value " : "", mine->value,
-                  remark);
+                  operation->id, invoked, value, remark);
 }
 
 /* A check that finds the lost updates of the workload. The workload's own check may not. */

@@ -422,7 +422,7 @@ static void describe_needed(struct judgement *judgement, const struct object *ob
                             const bool *is_needed)
 {
     struct text *text = &judgement->finding->text;
-    const char *joint = "; it contradicts";
+    const char *joint = "; it contradicts:";
     for (uint32_t i = 0; i < object->count; i++) {
         bool is_last = is_needed[i];
         uint32_t alike = 0;

@@ -148,6 +148,9 @@ static void explain(struct zones_report *report, enum zones_reason reason,
     report->ids[3] = outer->start_id;
     report->values[0] = inner->value;
     report->values[1] = outer->value;
+    report->is_overwritten = outer->first_finish < inner->write_start;
+    report->is_seen_by_write = inner->finish_id == inner->write_id;
+    report->old_write_id = outer->write_id;
 }
 
 /* Rules (b) and (c), in one pass over the zones in order of their low ends: the last forward zone
@@ -217,6 +220,18 @@ static void add_pair(struct text *text, const struct zones_words *words, uint64_
     }
 }
 
+/* Values are left out: the write identifies one, and is shorter. */
+static void add_overwritten(struct text *text, const struct zones_words *words,
+                            const struct zones_report *report)
+{
+    add_operation(text, words, report->ids[3]);
+    text_add(text, report->old_write_id == ZONES_NOBODY ? " returned " : " returned the value of ");
+    add_operation(text, words, report->old_write_id);
+    text_add(text, ", although ");
+    add_operation(text, words, report->ids[0]);
+    text_add(text, report->is_seen_by_write ? " had overwritten it" : " had returned a newer one");
+}
+
 void zones_describe(struct text *text, const struct zones_report *report,
                     const struct zones_words *words)
 {
@@ -236,6 +251,10 @@ void zones_describe(struct text *text, const struct zones_report *report,
         return;
     case ZONES_TORN:
     case ZONES_STALE:
+        if (report->is_overwritten) {
+            add_overwritten(text, words, report);
+            return;
+        }
         add_pair(text, words, report->values[0], report->ids);
         text_add(text, ", but ");
         add_pair(text, words, report->values[1], report->ids + 2);

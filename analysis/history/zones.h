@@ -42,6 +42,11 @@ struct zones_report {
     enum zones_reason reason;
     uint64_t ids[4];
     uint64_t values[2];
+    /* For TORN and STALE: values[1] was in place before the write of values[0] began. Then ids[3]
+     * is a read of a value that had been overwritten. */
+    bool is_overwritten;
+    bool is_seen_by_write; /* ids[0] is the write of values[0] */
+    uint64_t old_write_id; /* of values[1] */
 };
 
 /* True if zones apply: no value is written twice, and 0 never. `operations` are sorted by start. */
