@@ -287,13 +287,20 @@ struct entry {
 static void print_head(const struct entry *entry, const struct shard *shard, FILE *out)
 {
     const struct plan *plan = &entry->opened.plan;
-    const struct spec_group *group = &plan->cells[0].spec.groups[0];
+    const struct run_spec *spec = &plan->cells[0].spec;
+    struct arena arena;
     struct text head;
+    arena_init(&arena);
     text_init(&head);
-    text_printf(&head, "%s  %s (%s)  %u %s × %llu %s", plan->name, group->model_name,
-                group->model->version, plan->cell_count,
-                plan->cell_count == 1 ? "configuration" : "configurations",
-                (unsigned long long)plan->seed_count, plan->seed_count == 1 ? "seed" : "seeds");
+    text_printf(&head, "%s  %s", plan->name,
+                asked_is_estimate(spec) ? "a calculation that runs no code"
+                                        : programs_describe(spec, &arena));
+    const char *size =
+        arena_printf(&arena, "  %u %s × %llu %s", plan->cell_count,
+                     plan->cell_count == 1 ? "configuration" : "configurations",
+                     (unsigned long long)plan->seed_count, plan->seed_count == 1 ? "seed" : "seeds");
+    const bool fits = wrap_columns(text_of(&head)) + wrap_columns(size) <= wrap_width();
+    text_printf(&head, "%s%s", fits ? "" : "\n", size);
     if (entry->regressions > 0) {
         text_printf(&head, ": %u %s from " CORPUS_FILE ", then %s", entry->regressions,
                     entry->regressions == 1 ? "saved seed" : "saved seeds", entry->usual_seeds);
@@ -303,6 +310,7 @@ static void print_head(const struct entry *entry, const struct shard *shard, FIL
     }
     wrap_printf(out, "%s\n", text_of(&head));
     text_release(&head);
+    arena_release(&arena);
     fflush(out);
 }
 

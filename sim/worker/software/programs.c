@@ -310,3 +310,73 @@ const char *programs_tested_versions(struct plan *plan)
     }
     return all;
 }
+
+/* Appends each item of the list "A, B" that `all` lacks. */
+static const char *with_items(struct arena *arena, const char *all, const char *list)
+{
+    while (*list != '\0') {
+        const char *end = strstr(list, ", ");
+        const char *item =
+            arena_strndup(arena, list, end != NULL ? (size_t)(end - list) : strlen(list));
+        if (strstr(arena_printf(arena, ", %s, ", all), arena_printf(arena, ", %s, ", item)) ==
+            NULL) {
+            all = arena_printf(arena, "%s%s%s", all, *all != '\0' ? ", " : "", item);
+        }
+        list = end != NULL ? end + 2 : "";
+    }
+    return all;
+}
+
+/* The required programs with their known versions, or else the images, or else the commands. */
+static const char *name_programs(const struct run_spec *spec, struct arena *arena)
+{
+    const char *versions = arena_printf(arena, ", %s", versions_of_all(spec));
+    const char *names = with_items(arena, "", versions + 2);
+    struct vec programs;
+    struct vec images;
+    vec_init(&programs, sizeof(struct named_program), UINT32_MAX);
+    vec_init(&images, sizeof(struct software_image), UINT32_MAX);
+    programs_list(spec, &programs, arena);
+    programs_list_images(spec, &images);
+    for (uint32_t i = 0; i < images.count; i++) {
+        const struct software_image *image = vec_at(&images, i);
+        names = strcmp(image->kind, "image") == 0 ? with_items(arena, names, image->name) : names;
+    }
+    const struct named_program *items = programs.items;
+    const bool has_subject = *names != '\0' || (programs.count > 0 && items[0].to_install != NULL);
+    for (uint32_t i = 0; i < programs.count; i++) {
+        const char *name = last_component(items[i].name);
+        if ((items[i].to_install != NULL || !has_subject) &&
+            strstr(versions, arena_printf(arena, ", %s ", name)) == NULL) {
+            names = with_items(arena, names, name);
+        }
+    }
+    vec_release(&programs);
+    vec_release(&images);
+    return names;
+}
+
+const char *programs_describe(const struct run_spec *spec, struct arena *arena)
+{
+    const char *real = name_programs(spec, arena);
+    const char *models = "";
+    const char *libraries = "";
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        const char *version = at.part->model->version != NULL ? at.part->model->version : "";
+        const bool is_plugin = strchr(at.part->model_name, '/') != NULL;
+        if (is_plugin) {
+            real = with_items(arena, real,
+                              arena_printf(arena, "%s (%s)", at.part->model_name, version));
+        } else if (at.part->program == NULL) {
+            models = with_items(arena, models, at.part->model_name);
+            /* A model's own number says nothing to a user. */
+            libraries = with_items(arena, libraries, version + strspn(version, "0123456789, "));
+        }
+    }
+    if (*models == '\0') {
+        return real;
+    }
+    return arena_printf(arena, "%s%ssquall's model%s %s%s%s", real, *real != '\0' ? " and " : "",
+                        strchr(models, ',') != NULL ? "s" : "", models,
+                        *libraries != '\0' ? " on " : "", libraries);
+}
