@@ -451,6 +451,22 @@ static void add_statements(struct text *out, const struct question *question)
     text_add(out, "]");
 }
 
+static void add_meeting(struct text *out, const struct outcome *outcome)
+{
+    const struct question *question = outcome->answer.data;
+    if (question == NULL || question->is_meeting == NULL) {
+        json_add_raw(out, "meeting", "null");
+        return;
+    }
+    json_add_raw(out, "meeting", "[");
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        if (question->is_meeting[i]) {
+            json_add_count(out, NULL, i);
+        }
+    }
+    text_add(out, "]");
+}
+
 static void add_answer(struct text *out, const struct outcome *outcome)
 {
     const struct outcome_answer *answer = &outcome->answer;
@@ -463,6 +479,8 @@ static void add_answer(struct text *out, const struct outcome *outcome)
     json_add_optional(out, "cell", answer->cell, OUTCOME_WHOLE);
     json_add_string(out, "remark", answer->remark);
     json_add_optional(out, "claim", claim, UINT32_MAX);
+    json_add_string(out, "decision", answer->decision);
+    add_meeting(out, outcome);
     const struct question none = {0};
     add_figures(out, answer->data != NULL ? answer->data : &none);
     add_statements(out, answer->data != NULL ? answer->data : &none);

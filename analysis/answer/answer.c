@@ -26,12 +26,12 @@ void answer_say(struct answering *answering, const char *format, ...)
     const int length = vasprintf(&sentence, format, arguments);
     va_end(arguments);
     ASSERT(length > 0);
-    /* A name such as "nodes=3" keeps its case. */
-    if (sentence[0] >= 'a' && sentence[0] <= 'z' && sentence[strcspn(sentence, " =")] != '=') {
-        sentence[0] = (char)(sentence[0] - 'a' + 'A');
-    }
+    const char *whole = arena_printf(answering->arena, "%s%s",
+                                     answering->lead != NULL ? answering->lead : "", sentence);
+    answering->lead = NULL;
     text_printf(&answering->text, "%s%s%s", answering->text.length > 0 ? " " : "",
-                arena_one_line(answering->arena, sentence), sentence[length - 1] == '.' ? "" : ".");
+                answer_capitalized(answering->arena, whole),
+                sentence[length - 1] == '.' ? "" : ".");
     free(sentence);
 }
 
@@ -139,7 +139,7 @@ static void say_doubted_cell(struct answering *answering)
 
 /* --------------------------------------------------------------------------------- measurements */
 
-/* Returns true if that holds for the whole campaign. */
+/* Returns true if that holds for the whole campaign. A decision has excluded the failed cells. */
 static bool say_no_success(struct answering *answering)
 {
     const struct outcome *outcome = answering->outcome;
@@ -147,8 +147,10 @@ static bool say_no_success(struct answering *answering)
     int64_t offered = 0;
     int64_t ok = 0;
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        is_member[i] = outcome->cells[i].offered > 0 && outcome->cells[i].ok == 0 &&
-                       answering->figures->cells[i].warmup_ns == 0;
+        is_member[i] =
+            outcome->cells[i].offered > 0 && outcome->cells[i].ok == 0 &&
+            answering->figures->cells[i].warmup_ns == 0 &&
+            (answering->answer.decision == NULL || outcome->cells[i].status == EXIT_HELD);
         offered += is_member[i] ? outcome->cells[i].offered : 0;
         ok += outcome->cells[i].ok;
     }
@@ -195,7 +197,7 @@ static void say_thresholds_met(struct answering *answering)
             answer_say(answering, "%sthe threshold '%s' was met",
                        answer_with(answering, first->cell),
                        first->name + strlen(first->topic) + strlen(": "));
-        } else {
+        } else if (!is_by_cell || answering->text.length == 0) {
             answer_say(answering,
                        is_by_cell ? "these are the results that the scenario's thresholds expect"
                                   : "all thresholds were met");
@@ -255,22 +257,22 @@ static bool say_checks(struct answering *answering)
 static void say_results(struct answering *answering, const struct outcome_claim *decisive)
 {
     const struct outcome *outcome = answering->outcome;
-    const bool has_no_success = say_no_success(answering);
-    answer_fewest_replicas(answering);
-    bool has_finding = say_checks(answering);
-    has_finding |= answer_recovery(answering);
-    has_finding |= answer_availability(answering);
     /* An outage test has its own table, and its cases are no designs to compare. */
     const bool is_outage_test = outcome_table_of(outcome, &outages_table)->row_count > 0;
     const bool is_sweep = outcome->cell_count > 1 && !is_outage_test;
     const bool names_metrics = answering->outcome->measurement_count > 0 && !is_outage_test;
+    const bool is_decided = is_sweep && answer_decision(answering);
+    const bool has_no_success = answering->lead == NULL && say_no_success(answering);
+    bool has_finding = say_checks(answering);
+    has_finding |= answer_recovery(answering);
+    if (answering->lead != NULL) { /* only known bugs have failed */
+        answer_say(answering, "the other configurations have failures");
+    }
+    has_finding |= answer_availability(answering);
     if (decisive != NULL) {
         answer_unrecovered(answering, decisive);
         if (!answering->is_status_explained) {
             answer_claim(answering, decisive);
-        }
-        if (is_sweep && decisive->kind == OUTCOME_THRESHOLD) {
-            answer_measurements(answering);
         }
         if (is_sweep) {
             say_doubted_cell(answering);
@@ -280,7 +282,8 @@ static void say_results(struct answering *answering, const struct outcome_claim 
     if (has_finding) {
         answer_known_bug(answering);
     }
-    const bool has_figures = names_metrics || (!has_finding && !has_no_success);
+    const bool has_figures =
+        is_decided ? !has_finding : names_metrics || (!has_finding && !has_no_success);
     /* What differs between configurations, or has a caption, comes before what holds in all. */
     const struct question_metric *first = answering->answer.data->metrics;
     const bool figures_lead = is_sweep || (first != NULL && first->has_caption);
@@ -293,7 +296,7 @@ static void say_results(struct answering *answering, const struct outcome_claim 
     } else if (has_figures && !figures_lead && outcome->cell_count == 1) {
         say_errors(answering);
     }
-    if (!has_finding) {
+    if (!has_finding && !is_decided) {
         say_thresholds_met(answering);
     }
     if (answering->asked->baseline != NULL) {

@@ -25,8 +25,8 @@ static bool has_more(const struct outcome_downtime *row, const struct outcome_do
            downtime_difference(row, than).low > rounding_error;
 }
 
-/* Names the steps of a curve that add downtime. False: there are none. */
-static bool say_setbacks(struct answering *answering, const struct question_metric *metric)
+/* Names the steps of a curve that add downtime. */
+static void say_setbacks(struct answering *answering, const struct question_metric *metric)
 {
     const uint32_t positions = answering->answer.data->position_count;
     uint32_t *points = arena_alloc_array(answering->arena, positions, sizeof(*points));
@@ -44,29 +44,11 @@ static bool say_setbacks(struct answering *answering, const struct question_metr
     }
     const bool has_one_factor = factors.low >= 1.1 && factors.high < 1.05 * factors.low;
     if (count > 0) {
-        answer_say(answering, "with %s, it is %s with the next smaller count",
+        answer_say(answering, "with %s, the downtime is %s with the next smaller count",
                    answer_positions(answering, points, count),
                    has_one_factor
                        ? arena_printf(answering->arena, "about %.1f times as high as", factors.high)
                        : "higher than");
-    }
-    return count > 0;
-}
-
-/* Says nothing unless one position is certainly better than all others. */
-static void say_least(struct answering *answering, const struct question_metric *metric)
-{
-    const struct question *question = answering->answer.data;
-    for (uint32_t i = 0; i < question->position_count; i++) {
-        uint32_t worse = 0;
-        for (uint32_t k = 0; k < question->position_count; k++) {
-            worse += has_more(metric->figures[k].estimate, metric->figures[i].estimate);
-        }
-        if (worse + 1 == question->position_count) {
-            answer_state(answering, (struct question_statement){
-                                        .kind = STATEMENT_LEAST, .metric = metric, .point = i});
-            answer_say(answering, "it is lowest with %s", question->positions[i]);
-        }
     }
 }
 
@@ -267,6 +249,7 @@ bool answer_availability(struct answering *answering)
     while (last->text == NULL) {
         last--;
     }
+    const bool is_decided = answering->answer.decision != NULL;
     const struct run_spec *spec = answering->asked->cells[last->cell].spec;
     answer_about(answering, OUTCOME_ASKS_AVAILABILITY, last->cell, NULL);
     if (answering->outcome->status == EXIT_HELD && !has_requirement(answering)) {
@@ -275,7 +258,7 @@ bool answer_availability(struct answering *answering)
     }
     say_validated(answering);
     for (const struct question_metric *metric = first; metric != NULL; metric = metric->next) {
-        if (metric->source == QUESTION_ESTIMATE) {
+        if (metric->source == QUESTION_ESTIMATE && !is_decided) {
             answer_metric(answering, metric);
         }
     }
@@ -284,10 +267,10 @@ bool answer_availability(struct answering *answering)
             return true; /* a placement has neither causes nor repairs */
         }
     }
-    if (question->variant_count == 1) {
+    if (question->variant_count == 1 && !is_decided) {
         /* Positions that differ in more than their count are no steps. */
-        if (question->is_curve && (question->unit == NULL || say_setbacks(answering, first))) {
-            say_least(answering, first);
+        if (question->is_curve && question->unit != NULL) {
+            say_setbacks(answering, first);
         }
         say_cause(answering, first);
         say_open_steps(answering, first);

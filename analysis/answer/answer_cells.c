@@ -203,7 +203,7 @@ static const char *name_some(struct answering *answering, const bool *is_member,
                                         answer_name(answering, (uint32_t)(first - is_member)));
 }
 
-const char *answer_with_all(struct answering *answering, const bool *is_member)
+const char *answer_settings(struct answering *answering, const bool *is_member)
 {
     const uint32_t all = answering->outcome->cell_count;
     uint32_t count = 0;
@@ -214,11 +214,17 @@ const char *answer_with_all(struct answering *answering, const bool *is_member)
     }
     ASSERT(count > 0);
     const char *text =
-        count == 1 ? answer_with(answering, last)
-        : count < all
-            ? arena_printf(answering->arena, "%s, ", name_some(answering, is_member, count))
-        : all == 2 ? "in both configurations, "
-                   : arena_printf(answering->arena, "in all %u configurations, ", all);
+        count == 1    ? names_join_words(answering->arena, "with", answer_name(answering, last))
+        : count < all ? name_some(answering, is_member, count)
+        : all == 2    ? "in both configurations"
+                      : arena_printf(answering->arena, "in all %u configurations", all);
     answering->named = arena_memdup(answering->arena, is_member, all * sizeof(bool));
     return text;
+}
+
+const char *answer_with_all(struct answering *answering, const bool *is_member)
+{
+    const char *settings = answer_settings(answering, is_member);
+    return answering->outcome->cell_count == 1 ? ""
+                                               : arena_printf(answering->arena, "%s, ", settings);
 }

@@ -93,6 +93,7 @@ struct subset {
     int64_t undecided;
     int64_t lost_most;
     bool is_lost_unknown;
+    uint64_t missing_faults; /* the complement of check_row.preceding, for all of these cells */
 };
 
 static void add_cell(const struct answering *answering, const struct outcome_claim *claim,
@@ -104,6 +105,7 @@ static void add_cell(const struct answering *answering, const struct outcome_cla
     subset->violated += row->violated;
     subset->undecided += row->unknown;
     subset->lost_most = row->lost_most > subset->lost_most ? row->lost_most : subset->lost_most;
+    subset->missing_faults |= ~row->preceding;
     subset->is_lost_unknown |= row->lost_most == 0;
 }
 
@@ -243,6 +245,15 @@ static const char *damage_of(struct answering *answering, const char *check,
                : arena_printf(answering->arena, "%s %s lost", amount, is_one ? "was" : "were");
 }
 
+/* ", after power loss": the faults that came before the violation in each of these runs. */
+static const char *after_text(struct answering *answering, const struct subset *failed)
+{
+    const char *faults = answer_some_faults(answering, ~failed->missing_faults);
+    return *faults == '\0' ? ""
+                           : arena_printf(answering->arena, ", %safter %s",
+                                          failed->violated > 1 ? "each time " : "", faults);
+}
+
 bool answer_failed_checks(struct answering *answering)
 {
     const struct outcome *outcome = answering->outcome;
@@ -278,9 +289,10 @@ bool answer_failed_checks(struct answering *answering)
     const struct check_row *row = figures_check(answering->figures, chosen->cell, chosen->name);
     const bool is_partial = row != NULL && row->is_partial;
     answer_cite(answering, question_of(chosen), chosen);
-    answer_say(answering, "%s%s in %lld of %s", answer_with_all(answering, failed.is_member),
+    const char *after = after_text(answering, &failed);
+    answer_say(answering, "%s%s in %lld of %s%s", answer_with_all(answering, failed.is_member),
                is_partial ? PARTIAL_RECOVERY_PHRASE : damage_of(answering, chosen->name, &failed),
-               (long long)failed.violated, answer_total(answering, failed.runs));
+               (long long)failed.violated, answer_total(answering, failed.runs), after);
     say_reservations(answering, chosen->name, failed.undecided);
     if (is_partial) {
         answer_say(answering, "in the shortest, %s", chosen->message);
@@ -289,14 +301,12 @@ bool answer_failed_checks(struct answering *answering)
         answer_say(answering, "replay it with --program-log to see the programs' output");
     }
     const bool has_others = say_other_failures(answering, chosen, &failed);
-    if (passed.runs > 0) {
+    if (passed.runs > 0 && answering->answer.decision == NULL) {
         answer_say(answering, "%s%s in %s", answer_with_all(answering, passed.is_member),
                    !has_passing_claims ? "no check failed"
                    : has_others        ? "none of these checks failed"
                                        : passed_phrase(answering, chosen->name),
                    answer_runs(answering, passed.runs));
-    } else if (!has_others && *answer_faults(answering) != '\0') {
-        answer_say(answering, "the scenario injected %s", answer_faults(answering));
     }
     say_remaining(answering);
     if (outcome->filesystems.needed != NULL) {

@@ -41,7 +41,8 @@ static void say_change(struct answering *answering, const struct outcome_downtim
         &answering->asked->cells[row->cell].spec->fleet.objective;
     const char *size = with_size(answering, row);
     const struct saving *best = row->savings;
-    if (!isnan(row->miss_chance)) {
+    const bool has_objective = objective->is_stated && !isnan(row->miss_chance);
+    if (has_objective) {
         answer_say(answering, "%sthe chance of missing %s is %s", size,
                    error_budget_objective(arena, objective),
                    error_budget_percent(arena, row->miss_chance));
@@ -54,9 +55,8 @@ static void say_change(struct answering *answering, const struct outcome_downtim
         /* A setting whose value is a YAML mapping stands only in the table of changes. */
         const bool is_plain = *best->setting != '\0' && strchr(best->setting, '{') == NULL;
         answer_say(answering, "%sthe best change%s is %s%s, which saves %s of downtime",
-                   isnan(row->miss_chance) ? size : "",
-                   *size != '\0' && !isnan(row->miss_chance) ? " there" : "", best->change,
-                   is_plain ? arena_printf(arena, " (%s)", best->setting) : "",
+                   has_objective ? "" : size, *size != '\0' && has_objective ? " there" : "",
+                   best->change, is_plain ? arena_printf(arena, " (%s)", best->setting) : "",
                    downtime_words(arena, downtime_s_per_year(best->value)));
     }
 }

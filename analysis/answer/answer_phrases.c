@@ -22,6 +22,15 @@ const char *answer_runs(struct answering *answering, int64_t runs)
     return arena_printf(answering->arena, "%lld %s", (long long)runs, runs == 1 ? "run" : "runs");
 }
 
+const char *answer_capitalized(struct arena *arena, const char *sentence)
+{
+    char *copy = arena_one_line(arena, sentence);
+    if (copy[0] >= 'a' && copy[0] <= 'z' && copy[strcspn(copy, " =")] != '=') {
+        copy[0] = (char)(copy[0] - 'a' + 'A');
+    }
+    return copy;
+}
+
 const char *answer_list(struct answering *answering, const char *const *items, uint32_t count)
 {
     const char *list = "";
@@ -71,7 +80,7 @@ static bool is_only_repair(const struct asked *asked, const char *action)
     return has_repair;
 }
 
-const char *answer_faults(struct answering *answering)
+const char *answer_some_faults(struct answering *answering, uint64_t actions)
 {
     const struct outcome *outcome = answering->outcome;
     const char **nouns = arena_alloc_array(answering->arena, outcome->fault_count, sizeof(*nouns));
@@ -80,6 +89,7 @@ const char *answer_faults(struct answering *answering)
         const char *noun = captions_find(answering->asked, outcome->faults[i].name);
         noun = noun != NULL ? noun : answer_fault_noun(answering, outcome->faults[i].action);
         bool is_new = outcome->faults[i].changed > 0 &&
+                      (actions & action_bit(outcome->faults[i].action)) != 0 &&
                       !is_only_repair(answering->asked, outcome->faults[i].action);
         for (uint32_t k = 0; k < count && is_new; k++) {
             is_new = strcmp(nouns[k], noun) != 0;
@@ -94,4 +104,9 @@ const char *answer_faults(struct answering *answering)
         count = FAULTS_NAMED;
     }
     return answer_list(answering, nouns, count);
+}
+
+const char *answer_faults(struct answering *answering)
+{
+    return answer_some_faults(answering, UINT64_MAX);
 }

@@ -64,8 +64,7 @@ static const char *merge(const char *noun, const char *other)
     return noun == NULL || strcmp(noun, other) == 0 ? other : "trigger";
 }
 
-/* "process pause", "load spike" or "trigger" */
-static const char *trigger_of(struct answering *answering)
+const char *answer_trigger(struct answering *answering)
 {
     const struct asked *asked = answering->asked;
     const char *noun = NULL;
@@ -151,9 +150,12 @@ static void say_not_recovered(struct answering *answering, const struct subset *
         }
     }
     cite(answering, subset);
-    answer_say(answering, "%sthe system did not %srecover from the %s%s in %lld of %s",
-               answer_with_all(answering, subset->is_member), degraded > 0 ? "fully " : "",
-               trigger_of(answering),
+    /* A decision has named the system and the trigger. */
+    const bool has_lead = answering->lead != NULL && answering->outcome->measurement_count == 0;
+    answer_say(answering, "%s%s did not %srecover%s%s%s in %lld of %s",
+               answer_with_all(answering, subset->is_member), has_lead ? "it" : "the system",
+               degraded > 0 ? "fully " : "", has_lead ? "" : " from the ",
+               has_lead ? "" : answer_trigger(answering),
                observed_s >= 1 && isfinite(observed_s)
                    ? arena_printf(answering->arena, " within %.0f s", floor(observed_s))
                    : "",
@@ -285,7 +287,7 @@ static void say_recovered(struct answering *answering, const struct subset *subs
     answer_about(answering, OUTCOME_ASKS_RECOVERY, slowest, NULL);
     answer_say(answering, "%s%s in %lld of %s, %s", with_recovered(answering, subset),
                is_first ? arena_printf(answering->arena, "the system recovered from the %s",
-                                       trigger_of(answering))
+                                       answer_trigger(answering))
                         : "it recovered",
                (long long)subset->matching, answer_total(answering, subset->runs),
                cells[slowest].arms.recovery_s == 0
@@ -322,10 +324,13 @@ bool answer_recovery(struct answering *answering)
                    "%sthe system could not serve its load in %lld of %s, even without "
                    "the %s",
                    answer_with_all(answering, unstable.is_member), (long long)unstable.matching,
-                   answer_total(answering, unstable.runs), trigger_of(answering));
+                   answer_total(answering, unstable.runs), answer_trigger(answering));
+    }
+    const bool is_first = stuck.matching + unstable.matching == 0;
+    if (recovered.matching > 0 && (is_first || answering->answer.decision == NULL)) {
+        say_recovered(answering, &recovered, is_first);
     }
     if (recovered.matching > 0) {
-        say_recovered(answering, &recovered, stuck.matching + unstable.matching == 0);
         say_full_queue(answering, &recovered);
         say_hidden(answering, &recovered, false);
     }

@@ -3,52 +3,6 @@
  * The sentences of an estimate that help to choose the replica count of a store. */
 #include "analysis/answer/answering.h"
 #include "analysis/figures/downtime.h"
-#include "sim/spec/threshold.h"
-
-static bool is_common_limit(const struct outcome_claim *claim)
-{
-    const struct spec_threshold *threshold =
-        claim->kind == OUTCOME_THRESHOLD ? claim->threshold : NULL;
-    return threshold != NULL && threshold->estimate.service != NULL &&
-           threshold->estimate.machines == 0 && threshold->estimate.cell == NULL &&
-           threshold->than == NULL;
-}
-
-void answer_fewest_replicas(struct answering *answering)
-{
-    const struct outcome *outcome = answering->outcome;
-    const struct question *question = answering->answer.data;
-    const char *noun = NULL;
-    bool is_open = false;
-    if (outcome->downtime_count == 0 || !question->is_curve || question->variant_count > 1) {
-        return;
-    }
-    for (uint32_t point = 0; point < question->position_count; point++) {
-        uint32_t limits = 0;
-        uint32_t met = 0;
-        uint32_t undecided = 0;
-        for (uint32_t i = 0; i < outcome->claim_count; i++) {
-            const struct outcome_claim *claim = &outcome->claims[i];
-            if (claim->cell == question->metrics->figures[point].cell && is_common_limit(claim)) {
-                noun = limits++ == 0 ? "the threshold" : "all thresholds";
-                met += claim->status == EXIT_HELD && !claim->is_expected;
-                undecided += claim->status == EXIT_UNKNOWN;
-            }
-        }
-        if (limits > 0 && met == limits) {
-            answer_state(answering, (struct question_statement){.kind = STATEMENT_FEWEST,
-                                                                .metric = question->metrics,
-                                                                .point = point});
-            answer_say(answering, "the smallest tested size that %s %s is %s",
-                       is_open ? "is known to meet" : "meets", noun, question->positions[point]);
-            return;
-        }
-        is_open |= met + undecided == limits;
-    }
-    if (noun != NULL) {
-        answer_say(answering, "no tested size %s %s", is_open ? "is known to meet" : "meets", noun);
-    }
-}
 
 static const char *with(struct answering *answering, uint32_t point)
 {

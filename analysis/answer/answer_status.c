@@ -163,36 +163,18 @@ static enum outcome_question question_of(const struct outcome_claim *claim)
 void answer_claim(struct answering *answering, const struct outcome_claim *claim)
 {
     const struct outcome *outcome = answering->outcome;
+    const bool is_unknown = claim->status == EXIT_UNKNOWN;
+    const char *because = is_unknown ? "the result is unknown, because " : "";
+    const char *with = answer_with(answering, claim->cell);
+    const bool is_about_one_cell = is_unknown && outcome->status != EXIT_UNKNOWN;
     uint32_t others = 0;
     ASSERT(claim->status != EXIT_HELD);
-    bool *is_crossed = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool));
-    uint32_t other_cells = 0;
     for (uint32_t i = 0; i < outcome->claim_count && claim->status == EXIT_THRESHOLD; i++) {
-        const struct outcome_claim *other = &outcome->claims[i];
-        if (other->status != EXIT_THRESHOLD || other == claim) {
-            continue;
-        }
-        if (other->kind == OUTCOME_THRESHOLD && other->cell != OUTCOME_WHOLE &&
-            other->cell != claim->cell && strcmp(other->name, claim->name) == 0) {
-            is_crossed[other->cell] = true;
-            other_cells++;
-        } else {
-            others++;
-        }
+        others += outcome->claims[i].status == EXIT_THRESHOLD && &outcome->claims[i] != claim;
     }
     answer_cite(answering, question_of(claim), claim);
-    if (other_cells > 0 && claim->cell != OUTCOME_WHOLE) {
-        is_crossed[claim->cell] = true;
-        answer_say(answering, "%sthe threshold '%s' was crossed",
-                   answer_with_all(answering, is_crossed), claim->name);
-    } else {
-        const bool is_unknown = claim->status == EXIT_UNKNOWN;
-        const char *because = is_unknown ? "the result is unknown, because " : "";
-        const char *with = answer_with(answering, claim->cell);
-        const bool is_about_one_cell = is_unknown && outcome->status != EXIT_UNKNOWN;
-        answer_say(answering, "%s%s%s", is_about_one_cell ? with : because,
-                   is_about_one_cell ? because : with, clause_of(answering, claim));
-    }
+    answer_say(answering, "%s%s%s", is_about_one_cell ? with : because,
+               is_about_one_cell ? because : with, clause_of(answering, claim));
     if (others > 0) {
         answer_say(answering, "%u other %s also crossed a limit", others,
                    others == 1 ? "measurement" : "measurements");

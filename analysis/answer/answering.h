@@ -23,7 +23,7 @@ struct answering {
     bool is_status_explained; /* a sentence gives the reason for the exit status */
     bool has_collapse;        /* a sentence says that the system did not recover */
     bool has_saturation;      /* a sentence names a saturated resource */
-    size_t change_end;        /* of the last sentence that compares the two positions of the axis */
+    const char *lead;         /* the next sentence begins with it; NULL: nothing */
     const bool *named;        /* the cells that answer_with_all named last; NULL: none */
     struct outcome_answer answer;
 };
@@ -43,18 +43,16 @@ void answer_cite(struct answering *answering, enum outcome_question question,
 /* Records what a sentence says about a figure, and returns the figure's text for that sentence. */
 const char *answer_state(struct answering *answering, struct question_statement statement);
 
-/* answer_figures.c: states the figures of one metric. */
+/* answer_figures.c: states the extremes of one metric. */
 void answer_metric(struct answering *answering, const struct question_metric *metric);
 /* The same for the most important measured metrics. */
 void answer_measurements(struct answering *answering);
 /* "1, 3 and 5 replicas": the positions of these points. */
 const char *answer_positions(struct answering *answering, const uint32_t *points, uint32_t count);
 
-/* answer_compare.c: says how the figures of two points differ, if they clearly do. */
-void answer_compare(struct answering *answering, const struct question_metric *metric,
-                    uint32_t point, uint32_t other);
-/* Compares the many variants of an estimate at one position. False: nothing was said. */
-bool answer_across(struct answering *answering, const struct question_metric *metric);
+/* answer_decision.c: names the settings of a sweep that meet its requirements. If a check has
+ * failed, that becomes the lead of the failure's sentence. False: there is nothing to decide. */
+bool answer_decision(struct answering *answering);
 
 /* answer_phrases.c: parts of sentences, in the arena. */
 /* "1 run", "20 runs" */
@@ -69,10 +67,16 @@ const char *answer_name(struct answering *answering, uint32_t cell);
 const char *answer_with(struct answering *answering, uint32_t cell);
 /* answer_cells.c: the same for one or more cells, by the settings that single them out. */
 const char *answer_with_all(struct answering *answering, const bool *is_member);
-/* The same, with a noun for every action. */
+/* The same without the comma: "with nodes=3 or 5". */
+const char *answer_settings(struct answering *answering, const bool *is_member);
+/* A name such as "nodes=3" keeps its case. */
+const char *answer_capitalized(struct arena *arena, const char *sentence);
+/* The noun of a fault's action. */
 const char *answer_fault_noun(struct answering *answering, const char *action);
 /* "power loss and network partition": the faults that had an effect; "": none are known. */
 const char *answer_faults(struct answering *answering);
+/* The same for those with one of these actions (action_bit). */
+const char *answer_some_faults(struct answering *answering, uint64_t actions);
 
 /* answer_checks.c: the clause for the failure of any check. */
 const char *answer_failed_phrase(struct answering *answering, const char *name);
@@ -90,6 +94,8 @@ void answer_unrun_programs(struct answering *answering);
 /* answer_recovery.c: says so if the cell of a crossed threshold has not recovered from its faults.
  */
 void answer_unrecovered(struct answering *answering, const struct outcome_claim *claim);
+/* "process pause", "load spike" or "trigger" */
+const char *answer_trigger(struct answering *answering);
 /* answer_feedback.c: why real programs did not recover in this cell, if they have hops. */
 void answer_feedback(struct answering *answering, uint32_t cell);
 /* answer_saturation.c: names the busiest resource if the answer so far is a timing failure. */
@@ -103,9 +109,8 @@ void answer_claim(struct answering *answering, const struct outcome_claim *claim
 /* answer_error_budget.c: the sentences on one figure of the question, which ends with `last`. */
 void answer_error_budget(struct answering *answering, const struct outcome_downtime *last);
 
-/* answer_replica_count.c. The first names the fewest replicas that meet the thresholds. The second
- * states lost data and long catch-ups, and the third the downtime of unfinished estimates. */
-void answer_fewest_replicas(struct answering *answering);
+/* answer_replica_count.c. The first states lost data and long catch-ups, and the second the
+ * downtime of unfinished estimates. */
 void answer_store_figures(struct answering *answering);
 void answer_provisional(struct answering *answering);
 

@@ -122,6 +122,8 @@ PHRASES(failover, "another member took over from a dead leader", "the store did 
         "without a failover");
 /* Invariants of built-in models. */
 PHRASES(runs, "every program kept running", "a program stopped running", "with a stopped program");
+PHRASES(agrees, "all nodes printed the same for `compare`",
+        "the nodes' outputs of `compare` differed", "with nodes that differ");
 PHRASES(values, "every value was read back intact", "a read returned a corrupt value",
         "with corrupt values");
 PHRASES(stays_available, "libraft kept running", "libraft stopped permanently on a node",
@@ -148,6 +150,7 @@ const struct check_phrases *check_phrases_find(const char *name)
         {SPEC_FAILOVER_CHECK, &phrases_failover},
         {"recovers", &phrases_recovers},
         {"process.runs", &phrases_runs},
+        {"process.agrees", &phrases_agrees},
         {"process.values", &phrases_values},
         {"raft.stays-available", &phrases_stays_available},
         {"tree.watch-told", &phrases_watch_told},

@@ -17,6 +17,7 @@ struct question_figure {
     double value; /* seconds, a fraction or a number; infinite: never; NaN: there is only a text */
     uint32_t cell;
     bool is_failed; /* it shows a failed check, a crossed threshold or a lack of recovery */
+    const struct spec_threshold *crossed;    /* the first that it crosses; NULL: none */
     const char *withdrawn_by;                /* a doubt, which the text names; NULL: none */
     const struct outcome_downtime *estimate; /* by the most reliable method; NULL: none */
 };
@@ -73,6 +74,7 @@ struct question {
     const char *assumptions; /* the failure rates of an estimate, as a sentence; NULL: none */
     struct question_metric *metrics;
     struct question_statement *statements;
+    const bool *is_meeting; /* by cell: it meets all thresholds and checks; NULL: no decision */
 };
 
 static inline uint32_t question_point_count(const struct question *question)

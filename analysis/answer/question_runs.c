@@ -372,6 +372,7 @@ static void add_measurement(struct question *question, const struct answering *a
     /* Of two thresholds on one figure, a crossing that holds outranks a withdrawn one. */
     if (measured->is_crossed && (!figure->is_failed || figure->withdrawn_by != NULL)) {
         figure->is_failed = true;
+        figure->crossed = threshold;
         figure->withdrawn_by = measured->standing.doubt;
     }
 }
@@ -521,13 +522,22 @@ static bool has_even_success(const struct outcome *outcome)
     return range.high - range.low < 0.05;
 }
 
+static bool has_retries(const struct outcome *outcome)
+{
+    bool has_any = false;
+    for (uint32_t i = 0; i < outcome->cell_count && !has_any; i++) {
+        has_any = outcome->cells[i].attempts > outcome->cells[i].offered;
+    }
+    return has_any;
+}
+
 static void add_requests(struct question *question, const struct answering *answering,
                          uint32_t index)
 {
     const struct outcome *outcome = answering->outcome;
     struct arena *arena = answering->arena;
     const struct outcome_cell *cell = &outcome->cells[index];
-    if (cell->offered > 0) {
+    if (cell->offered > 0 && has_retries(outcome)) {
         const double attempts = (double)cell->attempts / (double)cell->offered;
         question_metric(question, arena, QUESTION_DETAIL, "client attempts per request")
             ->figures[index] = (struct question_figure){
@@ -598,7 +608,10 @@ struct question *question_of_runs(struct answering *answering)
     add_thresholds(question, answering);
     demote_lone_figures(question);
     const bool names_nothing = question->metrics == NULL && !outcome->is_estimate;
-    if (names_nothing && outcome->cell_count > 1 && has_even_success(outcome)) {
+    if (names_nothing && !has_even_success(outcome)) {
+        add_success(question, answering);
+    }
+    if (names_nothing && outcome->cell_count > 1) {
         add_latency(question, answering, false, "median latency of successes");
         add_latency(question, answering, true, "p99 latency of successes");
     }

@@ -17,6 +17,7 @@
 #include "analysis/measure/freshness.h"
 #include "analysis/measure/goodput_recovery.h"
 #include "analysis/outcome/outcome.h"
+#include "analysis/outcome/action_nouns.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/judging.h"
@@ -344,6 +345,21 @@ static void load_lost(struct loading *loading)
     }
 }
 
+static void load_preceding(struct loading *loading)
+{
+    struct query_rows row = query_select(
+        loading->query, OUTCOME_WHOLE,
+        "SELECT r.cell_id, v.invariant, f.action, count(DISTINCT r.run_id) FROM violation v CROSS "
+        "JOIN run r USING(run_id) CROSS JOIN fault f ON f.run_id=r.run_id AND "
+        "f.start_ns<=v.sim_ns WHERE v.known=0 GROUP BY 1, 2, 3");
+    while (query_next(&row)) {
+        struct check_row *found = row_of(loading->figures, row.cell, row.values[1].text);
+        if (found != NULL && row.values[3].integer >= found->violated) {
+            found->preceding |= action_bit(row.values[2].text);
+        }
+    }
+}
+
 static struct stale_reads count_stale_reads(struct loading *loading)
 {
     struct stale_reads runs = {0};
@@ -403,6 +419,7 @@ void load_check_rows(struct loading *loading)
     doubt_without_evidence(loading);
     doubt_without_old_write(loading);
     load_lost(loading);
+    load_preceding(loading);
     const struct stale_reads runs = count_stale_reads(loading);
     loading->figures->stale_reads = runs;
     loading->outcome->has_only_stale_reads = runs.stale > 0 && runs.stale == runs.failed;

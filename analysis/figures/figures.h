@@ -31,6 +31,7 @@ struct check_row {
     const char *missing; /* the evidence that was lacking; NULL: none, or the check was violated */
     const char *gap;     /* identifier of the evidence that the whole cell lacks; NULL: none */
     int64_t lost_most;   /* acknowledged writes or elements that one run lost; 0: not counted */
+    uint64_t preceding;  /* the actions (action_bit) that began before the violation in each run */
 };
 
 /* The runs of a cell that has an expected verdict of the recovery test. */

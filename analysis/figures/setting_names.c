@@ -2,8 +2,11 @@
 #include "analysis/figures/setting_names.h"
 
 #include "analysis/figures/captions.h"
+#include "sim/base/base.h"
 #include "sim/base/text.h"
+#include "sim/base/units.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 const char *names_join_words(struct arena *arena, const char *left, const char *right)
@@ -54,4 +57,41 @@ const char *names_of_settings(struct arena *arena, const struct outcome_cell *ce
                                   : arena_printf(arena, "'%s'", cell->name));
     }
     return name;
+}
+
+/* `family` NULL: a plain number, which a noun may follow. */
+static bool read_number(const char *text, const enum units_family *family, double *value)
+{
+    struct err ignored = {0};
+    int64_t number = 0;
+    char *end = NULL;
+    if (family != NULL) {
+        const bool is_read = units_read(*family, text, NULL, &number, NULL, &ignored);
+        *value = (double)number;
+        return is_read;
+    }
+    *value = strtod(text, &end);
+    return strspn(text, "-0123456789") > 0 && end > text &&
+           (*end == '\0' || (*end == ' ' && strpbrk(end + 1, " =0123456789") == NULL));
+}
+
+bool names_are_numbers(const char *const *names, uint32_t count, double *values)
+{
+    static const enum units_family families[] = {UNITS_DURATION, UNITS_RATIO,     UNITS_RATE,
+                                                 UNITS_SIZE,     UNITS_BANDWIDTH, UNITS_PPM,
+                                                 UNITS_FACTOR};
+    const char *equals = strchr(names[0], '=');
+    const size_t key = equals != NULL ? (size_t)(equals + 1 - names[0]) : 0;
+    for (uint32_t kind = 0; kind <= ARRAY_COUNT(families); kind++) {
+        uint32_t read = 0;
+        while (
+            read < count && strncmp(names[read], names[0], key) == 0 &&
+            read_number(names[read] + key, kind > 0 ? &families[kind - 1] : NULL, &values[read])) {
+            read++;
+        }
+        if (read == count) {
+            return true;
+        }
+    }
+    return false;
 }

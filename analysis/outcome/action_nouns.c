@@ -28,3 +28,13 @@ const char *action_noun(const char *action)
     }
     return NULL;
 }
+
+uint64_t action_bit(const char *action)
+{
+    static_assert(ARRAY_COUNT(action_words) < 64, "a bit for each");
+    uint32_t index = 0;
+    while (index < ARRAY_COUNT(action_words) && strcmp(action_words[index], action) != 0) {
+        index++;
+    }
+    return UINT64_C(1) << index;
+}

@@ -10,5 +10,7 @@
 const char *action_word(enum spec_fault_action action);
 /* "power loss" for the action "power-loss"; NULL: the action has no noun. */
 const char *action_noun(const char *action);
+/* The action's bit in a set of actions. All other words share one bit. */
+uint64_t action_bit(const char *action);
 
 #endif

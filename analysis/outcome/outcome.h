@@ -278,7 +278,8 @@ enum outcome_question {
 
 /* The result in plain sentences, which every format shows first (answer.h). */
 struct outcome_answer {
-    const char *text; /* one line of plain text without markup; never empty */
+    const char *text;     /* one line of plain text without markup; never empty */
+    const char *decision; /* its first clause, if that names the settings that pass; else NULL */
     enum outcome_question question;
     uint32_t cell;                     /* the one that shows it best; OUTCOME_WHOLE: none */
     const struct outcome_claim *claim; /* the one that supports it; NULL: none */

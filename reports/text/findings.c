@@ -3,6 +3,7 @@
 
 #include "analysis/outcome/findings.h"
 #include "reports/text/wrap.h"
+#include "sim/base/base.h"
 #include "sim/base/text.h"
 
 #include <string.h>
@@ -176,22 +177,35 @@ static bool is_example(const struct asked *asked, const struct outcome *outcome,
     return true;
 }
 
-/* Prints the kinds of failures with this standing. */
-static void print_kinds(const struct asked *asked, const struct outcome *outcome,
-                        enum standing_kind standing, FILE *out)
+/* The failures that one round prints. */
+struct kind {
+    enum standing_kind standing;
+    bool is_cited; /* by the answer */
+};
+
+static bool is_of_kind(const struct outcome *outcome, const struct outcome_failure *failure,
+                       struct kind kind)
+{
+    const struct outcome_claim *cited = outcome->answer.claim;
+    return failure->standing.kind == kind.standing &&
+           kind.is_cited == (cited != NULL && strcmp(cited->name, failure->reason) == 0);
+}
+
+static void print_kinds(const struct asked *asked, const struct outcome *outcome, struct kind kind,
+                        FILE *out)
 {
     const struct outcome_findings *findings = outcome->findings;
     const bool is_grouped = are_grouped(findings);
     for (uint32_t i = 0; is_grouped && i < findings->count; i++) {
         const struct outcome_finding *finding = &findings->items[i];
-        if (!finding->is_accepted && finding->example.standing.kind == standing) {
+        if (!finding->is_accepted && is_of_kind(outcome, &finding->example, kind)) {
             print_finding(asked, finding, out);
         }
     }
     for (uint32_t i = 0; i < outcome->failure_count; i++) {
         const struct outcome_failure *failure = &outcome->failures[i];
         if ((!is_grouped || strcmp(failure->verdict, "unknown") == 0) &&
-            failure->standing.kind == standing && is_example(asked, outcome, failure)) {
+            is_of_kind(outcome, failure, kind) && is_example(asked, outcome, failure)) {
             print_reason(failure, out);
             print_replay(asked, failure, out);
         }
@@ -201,12 +215,14 @@ static void print_kinds(const struct asked *asked, const struct outcome *outcome
 void text_failures(const struct asked *asked, const struct outcome *outcome, FILE *out)
 {
     if (outcome->failing > 0) {
+        static const enum standing_kind order[] = {STANDING_HOLDS, STANDING_WITHDRAWN,
+                                                   STANDING_EXPECTED};
         fprintf(out, "  %lld of %lld runs did not pass%s:\n", (long long)outcome->failing,
                 (long long)outcome->runs,
                 outcome->failing > 1 ? ". Each kind of failure, with its shortest run" : "");
-        print_kinds(asked, outcome, STANDING_HOLDS, out);
-        print_kinds(asked, outcome, STANDING_WITHDRAWN, out);
-        print_kinds(asked, outcome, STANDING_EXPECTED, out);
+        for (uint32_t i = 0; i < 2 * ARRAY_COUNT(order); i++) {
+            print_kinds(asked, outcome, (struct kind){order[i / 2], i % 2 == 0}, out);
+        }
     }
 }
 

@@ -152,7 +152,9 @@ static void print_check(const struct page *page, const struct outcome_check *che
     const bool is_bad = check->violated > 0 && !is_withdrawn;
     const bool is_open = is_withdrawn || check->unknown > 0 || check->runs == 0 || check->idle > 0;
     const enum mark result = is_bad ? MARK_BAD : is_open ? MARK_OPEN : MARK_GOOD;
-    if (is_hidden(page, result)) {
+    /* The answer and the failed runs have told it. */
+    const bool is_told = page->is_brief && is_bad && page->outcome->failing > 0;
+    if (is_hidden(page, result) || is_told) {
         return;
     }
     fprintf(page->out, "    %s ", mark(page, result));
@@ -455,6 +457,27 @@ static bool print_crashes(const struct page *page, struct results *results, stru
 /* ------------------------------------------------------------------------------------------------
  * thresholds */
 
+/* A sweep's table marks every crossing, so each threshold needs only one run to replay. That is the
+ * answer's own, or else the first. */
+static bool is_repetition(const struct outcome *outcome, const struct outcome_claim *claim)
+{
+    const struct outcome_claim *cited = outcome->answer.claim;
+    if (claim->is_open && claim->cell != OUTCOME_WHOLE &&
+        outcome->cells[claim->cell].status == EXIT_THRESHOLD) {
+        return true; /* another threshold has decided this configuration */
+    }
+    if (cited != NULL && strcmp(cited->name, claim->name) == 0 && cited->status == claim->status) {
+        return cited != claim;
+    }
+    for (const struct outcome_claim *other = outcome->claims; other < claim; other++) {
+        if (other->status == claim->status && other->is_open == claim->is_open &&
+            other->is_expected == claim->is_expected && strcmp(other->name, claim->name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void print_threshold(const struct page *page, const struct outcome_claim *claim)
 {
     const struct outcome_cell *cell =
@@ -462,7 +485,9 @@ static void print_threshold(const struct page *page, const struct outcome_claim 
     const bool is_open = claim->status == EXIT_UNKNOWN || claim->is_open;
     const bool is_held = claim->status == EXIT_HELD && !claim->is_expected;
     const enum mark result = is_open ? MARK_OPEN : is_held ? MARK_GOOD : MARK_BAD;
-    if (page->is_brief ? result != page->only : page->is_quiet && is_held) {
+    const bool is_decided = page->outcome->answer.decision != NULL;
+    if (page->is_brief ? result != page->only || (is_decided && is_repetition(page->outcome, claim))
+                       : page->is_quiet && is_held) {
         return;
     }
     fprintf(page->out, "    %s ", mark(page, result));

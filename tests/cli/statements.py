@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Draws a sweep, runs it, and checks the answer against the results file or a closed form.
 
-    statements.py curve|variants|rates|latency|recovery SEED"""
+    statements.py curve|variants|rates|range|latency|recovery SEED"""
 import json
 import math
 import random
@@ -52,6 +52,15 @@ def draw_rates(rng):
             'thresholds': {'success': [f'rate > {rng.choice([1, 70])}%']}}
 
 
+def draw_range(rng):
+    """The service time has both a lower and an upper limit, and its values are in any order and unit."""
+    times = [f'{n}ms' if n % 2 else f'{n * 1000}us' for n in rng.sample([2, 5, 11, 22, 45, 90, 181], rng.randint(3, 6))]
+    limits = [f'max < {rng.choice([1, 8, 33, 70, 400])}ms'] + rng.choice([[], ['max > 4ms'], ['max > 17ms']])
+    return {'system': {'model': 'server', 'nodes': 1, 'options': {'serviceLaw': 'deterministic'}},
+            'time': {'warmup': '0s', 'limit': '2s'}, 'load': {'users': {'rate': '4/s', 'arrivals': 'uniform'}},
+            'thresholds': {'latency': limits}, 'sweep': {'system.options.serviceTime': times}}
+
+
 def draw_recovery(rng):
     probe = rng.choice([{'kind': 'retries-off'}, {'kind': 'shed', 'to': '10%'}])
     return {'system': {'model': 'server', 'nodes': 1,
@@ -69,7 +78,7 @@ def true_value(kind, database, label, variant):
         return database.execute(f'{sql} JOIN cell USING(cell_id) WHERE label = ?', [label]).fetchall()
     if kind == 'rates':
         return select('SELECT 1.0 * sum(ok) / sum(offered) FROM run')[0][0]
-    if kind == 'latency':
+    if kind in ('latency', 'range'):
         return select('SELECT max(p99_ns) / 1e9 FROM window JOIN run USING(run_id)')[0][0]
     if kind == 'recovery':
         times = dict(select('SELECT arm, arm.recovery_ns FROM arm JOIN run USING(run_id)'))
@@ -85,15 +94,30 @@ def key_of(figure):
     return figure['cell'], figure['variant']
 
 
-def check_crossed(outcome, truths, scenario):
-    """The settings that the first sentence names select exactly the configurations below the limit."""
-    limit = int(re.search(r'\d+', scenario['thresholds']['success'][0])[0]) / 100
-    crossed = {cell for (cell, _), truth in truths.items() if truth <= limit}
-    named = re.match(r'With ((?:(?!with |\(| such ).)*?), the threshold .* was crossed', outcome['answer']['text'])
-    if named and len(crossed) > 1:
-        terms = [re.split(r'=|, | or ', term) for term in re.split(r',? and ', named[1])]
-        assert crossed == {index for index, cell in enumerate(outcome['cells']) if all(
-            any(f'{key}={value}' in cell['label'].split() for value in values) for key, *values in terms)}
+def check_meeting(outcome, truths, meets):
+    """The decision has exactly the configurations that meet the requirement, and leads the answer."""
+    answer = outcome['answer']
+    assert answer['meeting'] == sorted(cell for (cell, _), truth in truths.items() if meets(truth))
+    assert answer['text'].startswith(answer['decision'])
+
+
+def check_range(outcome, truths, scenario):
+    """The decision names the ends of the range, and the next figure is that of a neighbor."""
+    limits = [(sign, int(value[:-2]) / 1000) for _, sign, value in map(str.split, scenario['thresholds']['latency'])]
+    check_meeting(outcome, truths, lambda truth: all((truth < limit) == (sign == '<') for sign, limit in limits))
+    answer = outcome['answer']
+    cells = [cell for cell, _ in sorted(truths, key=truths.get)]
+    places = [i for i, cell in enumerate(cells) if cell in answer['meeting']]
+    if not places:
+        assert not re.search(r'\d', answer['decision'])
+        return
+    first, last = places[0], places[-1]
+    inner = {i for i, is_inner in ((first, first > 0), (last, last + 1 < len(cells))) if is_inner}
+    assert set(re.findall(r'\d+[mu]s', answer['decision'])) == {
+        outcome['cells'][cells[i]]['label'].split('=')[1] for i in inner or (first, last)}
+    if inner:
+        assert [statement['figure']['cell'] for statement in answer['statements']] == [
+            cells[i] for i in (first - 1, last + 1) if 0 <= i < len(cells)]
 
 
 def check_statement(statement, truths, scenario, text):
@@ -101,7 +125,7 @@ def check_statement(statement, truths, scenario, text):
     value = truths[key_of(figure)]
     if kind in ('least', 'most'):
         assert value == (min if kind == 'least' else max)(truths.values())
-        assert figure['position'] in text
+        assert figure['position'] in text or list(truths.values()).count(value) > 1
     elif kind == 'more':
         assert value > truths[key_of(statement['other'])]
     elif kind == 'factor':
@@ -117,7 +141,7 @@ def check_statement(statement, truths, scenario, text):
 def main(kind, seed):
     name = f'{kind}-{seed}'
     draw = {'curve': draw_curve, 'variants': draw_variants, 'rates': draw_rates, 'latency': draw_latency,
-            'recovery': draw_recovery}[kind]
+            'range': draw_range, 'recovery': draw_recovery}[kind]
     scenario = {'squall': 2, 'name': name, 'seeds': 1, **draw(random.Random(name))}
     Path(f'{name}.yaml').write_text(json.dumps(scenario))
     run = subprocess.run(['squall', 'run', f'{name}.yaml', '-j1', '--recheck', '0%', '--format', f'json={name}.json'],
@@ -130,21 +154,24 @@ def main(kind, seed):
     for figure in answer['figures']:
         label = outcome['cells'][figure['cell']]['label']
         truth = truths[key_of(figure)] = true_value(kind, database, label, figure['variant'])
-        tolerance = 0.02 if kind == 'latency' else 1e-5  # latencies are stored in histograms
+        tolerance = 0.02 if kind in ('latency', 'range') else 1e-5  # latencies are stored in histograms
         assert figure['value'] == truth or math.isclose(figure['value'], truth, rel_tol=tolerance), (figure, truth)
     services = len(scenario.get('availability', {}).get('services', ['majority']))
     assert len(truths) == services * math.prod(
         len(values) for key, values in scenario['sweep'].items() if 'estimator' not in key)
     kinds = [statement['kind'] for statement in answer['statements']]
-    assert kinds
+    assert kinds or answer['decision']
     for statement in answer['statements']:
         check_statement(statement, truths, scenario, answer['text'])
     if kind == 'curve' and len(scenario['sweep']['availability.repair.mean']) == 1:
         values = list(truths.values())
         assert kinds.count('more') == sum(after > before for before, after in zip(values, values[1:]))
-        assert ('least' in kinds) == ('more' in kinds)
+        assert 'least' in kinds
     if kind == 'rates':
-        check_crossed(outcome, truths, scenario)
+        limit = int(re.search(r'\d+', scenario['thresholds']['success'][0])[0]) / 100
+        check_meeting(outcome, truths, lambda truth: truth > limit)
+    if kind == 'range':
+        check_range(outcome, truths, scenario)
     if kind == 'latency':
         assert 'factor' in kinds
     if kind == 'recovery':

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../lib.sh"
 
 unset COLUMNS
-for kind in curve:12 variants:6 rates:12 latency:3 recovery:12; do
+for kind in curve:12 variants:6 rates:8 range:14 latency:3 recovery:12; do
     for seed in $(seq 1 "${kind#*:}"); do
         expect 0 -- python3 "$root/tests/cli/statements.py" "${kind%:*}" "$seed"
     done
@@ -77,6 +77,17 @@ seeds: 1..5
 END
 expect_outcome 1 '.cells[1].status == 3 and (.answer.figures[1].text | test("^0 of 5$") | not)' -- squall run doubted.yaml
 
+# Nor does a decision approve it. The answer names the fault that came before each loss.
+expect_outcome 1 '.answer.meeting == []' '.answer.text | contains("power loss") and (contains("message loss") | not)' -- \
+    squall run doubted.yaml --set 'thresholds={latency: ["max < 1us"]}' --set faults.idle.at=2900ms
+
+# A burst of a few operations is a step of a script, and no fault.
+for burst in 1:0 50:1; do
+    sed "/^captions/d; /^sweep/d; s|^load.*|load: {users: {rate: 10/s}, once: {operations: ${burst%:*}, startTime: 1s}}|" named.yaml >burst.yaml
+    expect 0 -- squall run burst.yaml --out "burst${burst%:*}"
+    stored "burst${burst%:*}" "SELECT count(*) = ${burst#*:} FROM fault"
+done
+
 # A recovery test says if a host's queue capped the backlog.
 cat >capped.yaml <<'END'
 squall: 2
@@ -129,10 +140,10 @@ sed '/^captions/d; s/^sweep.*/sweep: {system.options.serviceTime: [1ms], "faults
 echo 'faults: [{name: stall, kind: NodeChaos, action: pause, mode: all, selector: {node: [n1]}, at: 1s, duration: 1s}]' >>listed.yaml
 expect_outcome 0 '(.cells[1].label | contains("[")) and all(.answer.figures[].position; contains("[") | not)' -- squall run listed.yaml --out listed
 
-# If the last key only tunes what the first turns on, the sentence compares along the first.
+# A sweep in which everything passes says so.
 sed '/^captions/d; s/^sweep.*/sweep: {system.options.errors: [0%, 80%], client.retry.maxAttempts: [1, 2]}/' named.yaml >switched.yaml
 echo 'thresholds: {success: ["rate > 1%"]}' >>switched.yaml
-expect_outcome 0 '.answer.text | test("^\\w+ errors=80% [a-z ]+ errors=0%")' -- squall run switched.yaml --out switched
+expect_outcome 0 '.answer.meeting == [0, 1, 2, 3]' -- squall run switched.yaml --out switched
 
 # The bars of shares near 100% show their gaps.
 sed 's/80%/10%/' switched.yaml >near.yaml
