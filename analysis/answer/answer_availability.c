@@ -6,6 +6,7 @@
 #include "analysis/answer/question_build.h"
 #include "analysis/figures/downtime.h"
 #include "analysis/figures/setting_names.h"
+#include "sim/base/base.h"
 #include "sim/spec/controller.h"
 #include "sim/spec/pinning.h"
 
@@ -91,11 +92,11 @@ static const char *main_causes_of(struct answering *answering, const struct outc
     return answer_list(answering, titles, *count);
 }
 
-/* The main cause at the last position, and from where on it is the main cause. */
-static void say_cause(struct answering *answering, const struct question_metric *metric)
+/* The main cause at the position `last`, and from where on a count has that cause. */
+static void say_cause(struct answering *answering, const struct question_metric *metric,
+                      uint32_t last)
 {
     const struct question *question = answering->answer.data;
-    const uint32_t last = question->position_count - 1;
     uint32_t count = 0;
     const char *causes = main_causes_of(answering, metric->figures[last].estimate, &count);
     if (count == 0) {
@@ -103,7 +104,7 @@ static void say_cause(struct answering *answering, const struct question_metric 
     }
     uint32_t first = last;
     for (uint32_t other = 0;
-         question->is_curve && first > 0 &&
+         question->is_curve && question->unit != NULL && first > 0 &&
          strcmp(causes, main_causes_of(answering, metric->figures[first - 1].estimate, &other)) ==
              0;) {
         first--;
@@ -115,7 +116,7 @@ static void say_cause(struct answering *answering, const struct question_metric 
                                                             .name = causes});
     }
     answer_say(answering, "%sthe largest %s %s (%.0f%%%s%s%s)",
-               first == 0
+               first == 0 && (first < last || question->position_count == 1)
                    ? ""
                    : arena_printf(answering->arena, first < last ? "from %s on, " : "with %s, ",
                                   question->positions[first]),
@@ -238,6 +239,21 @@ static bool has_requirement(const struct answering *answering)
     return has_any;
 }
 
+/* The design that the further sentences describe: the largest count, or else the best design. */
+static const struct question_figure *focus_of(const struct question *question)
+{
+    const struct question_figure *focus = NULL;
+    for (uint32_t i = 0; i < question_point_count(question); i++) {
+        const struct question_figure *figure = &question->metrics->figures[i];
+        if (figure->text != NULL &&
+            (focus == NULL || question->unit != NULL || !(figure->value > focus->value))) {
+            focus = figure;
+        }
+    }
+    ASSERT(focus != NULL);
+    return focus;
+}
+
 bool answer_availability(struct answering *answering)
 {
     if (answering->outcome->downtime_count == 0) {
@@ -245,13 +261,10 @@ bool answer_availability(struct answering *answering)
     }
     const struct question *question = answering->answer.data;
     const struct question_metric *first = question->metrics;
-    const struct question_figure *last = &first->figures[question_point_count(question) - 1];
-    while (last->text == NULL) {
-        last--;
-    }
+    const struct question_figure *focus = focus_of(question);
     const bool is_decided = answering->answer.decision != NULL;
-    const struct run_spec *spec = answering->asked->cells[last->cell].spec;
-    answer_about(answering, OUTCOME_ASKS_AVAILABILITY, last->cell, NULL);
+    const struct run_spec *spec = answering->asked->cells[focus->cell].spec;
+    answer_about(answering, OUTCOME_ASKS_AVAILABILITY, focus->cell, NULL);
     if (answering->outcome->status == EXIT_HELD && !has_requirement(answering)) {
         answering->answer.is_only_estimate = true;
         answering->answer.remark = "no threshold or check was set";
@@ -272,12 +285,12 @@ bool answer_availability(struct answering *answering)
         if (question->is_curve && question->unit != NULL) {
             say_setbacks(answering, first);
         }
-        say_cause(answering, first);
+        say_cause(answering, first, (uint32_t)(focus - first->figures));
         say_open_steps(answering, first);
     }
     say_bounds(answering, first);
     answer_store_figures(answering);
-    answer_error_budget(answering, last->estimate);
+    answer_error_budget(answering, focus->estimate);
     say_placement(answering, spec);
     const char *spared = downtime_spared_groups(answering->arena, spec);
     if (*spared != '\0') {

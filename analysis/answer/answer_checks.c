@@ -93,6 +93,7 @@ struct subset {
     int64_t undecided;
     int64_t lost_most;
     bool is_lost_unknown;
+    bool is_sample;          /* false: the runs cover every crash point */
     uint64_t missing_faults; /* the complement of check_row.preceding, for all of these cells */
 };
 
@@ -101,7 +102,8 @@ static void add_cell(const struct answering *answering, const struct outcome_cla
 {
     const struct check_row *row = figures_check(answering->figures, claim->cell, claim->name);
     subset->is_member[claim->cell] = true;
-    subset->runs += answering->outcome->cells[claim->cell].runs;
+    subset->runs += question_runs_tested(answering, claim->cell);
+    subset->is_sample |= !question_is_exhaustive(answering, claim->cell);
     subset->violated += row->violated;
     subset->undecided += row->unknown;
     subset->lost_most = row->lost_most > subset->lost_most ? row->lost_most : subset->lost_most;
@@ -302,11 +304,13 @@ bool answer_failed_checks(struct answering *answering)
     }
     const bool has_others = say_other_failures(answering, chosen, &failed);
     if (passed.runs > 0 && answering->answer.decision == NULL) {
-        answer_say(answering, "%s%s in %s", answer_with_all(answering, passed.is_member),
+        answer_say(answering, "%s%s in %s%s", answer_with_all(answering, passed.is_member),
                    !has_passing_claims ? "no check failed"
                    : has_others        ? "none of these checks failed"
                                        : passed_phrase(answering, chosen->name),
-                   answer_runs(answering, passed.runs));
+                   answer_runs(answering, passed.runs),
+                   has_passing_claims && !passed.is_sample ? ", which cover every crash point"
+                                                           : "");
     }
     say_remaining(answering);
     if (outcome->filesystems.needed != NULL) {

@@ -101,7 +101,9 @@ void answer_error_budget(struct answering *answering, const struct outcome_downt
             row->saving_count > 0 && (row->savings->kind != SAVING_REPLICAS ||
                                       strcmp(row->savings->group, spec->groups[0].name) != 0);
         const bool is_mostly_up = row->estimate.unavailability < 0.5;
-        chosen = question->is_curve && wants_other && row->replicas > 1 ? row : chosen;
+        chosen = question->is_curve && question->unit != NULL && wants_other && row->replicas > 1
+                     ? row
+                     : chosen;
         partial = *row->partial != '\0' && (partial == NULL || is_mostly_up) ? row : partial;
     }
     if (partial != NULL) {

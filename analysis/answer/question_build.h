@@ -19,6 +19,11 @@ bool question_recovers_late(const struct answering *answering, uint32_t cell);
 /* question_runs.c: true if the recovery test already reports each failure of this check. */
 bool question_repeats_recovery(const struct answering *answering, const char *check);
 
+/* question_runs.c: true if the cell's runs have tested every crash point. Its further seeds then
+ * have no fault, and do not count as tested runs. */
+bool question_is_exhaustive(const struct answering *answering, uint32_t cell);
+int64_t question_runs_tested(const struct answering *answering, uint32_t cell);
+
 /* question_runs.c: true if more than a tenth of the requests failed. */
 bool question_has_many_errors(const struct outcome_cell *cell);
 

@@ -49,11 +49,24 @@ static bool try_axes(struct question *question, const struct answering *answerin
 
 /* ------------------------------------------------------------------------ checks and recovery */
 
+bool question_is_exhaustive(const struct answering *answering, uint32_t cell)
+{
+    const struct outcome_cell *own = &answering->outcome->cells[cell];
+    return asked_has_crashes(answering->asked->cells[cell].spec) && own->struck > 0 &&
+           own->runs > own->struck && own->fail <= own->struck && own->missing == 0 &&
+           own->pass + own->fail == own->runs;
+}
+
+int64_t question_runs_tested(const struct answering *answering, uint32_t cell)
+{
+    const struct outcome_cell *own = &answering->outcome->cells[cell];
+    return question_is_exhaustive(answering, cell) ? own->struck : own->runs;
+}
+
 static struct question_figure runs_figure(const struct answering *answering, uint32_t cell,
                                           int64_t count)
 {
-    const struct outcome *outcome = answering->outcome;
-    const int64_t runs = outcome->cells[cell].runs;
+    const int64_t runs = question_runs_tested(answering, cell);
     return (struct question_figure){.text = runs == 0
                                                 ? NULL
                                                 : arena_printf(answering->arena, "%lld of %lld",
@@ -285,29 +298,39 @@ static bool has_sibling(const struct answering *answering, const struct spec_thr
     return false;
 }
 
-/* "p99 latency (region ireland)". Thresholds with the same title measure the same. */
-static const char *title_of(const struct answering *answering,
-                            const struct spec_threshold *threshold)
+/* "region ireland until 5s": the threshold's tags that narrow what it measures. */
+static const char *scope_of(struct arena *arena, const struct spec_threshold *threshold,
+                            bool wants_only_times)
 {
-    struct arena *arena = answering->arena;
-    const char *own = captions_find(answering->asked, threshold->text);
-    if (own != NULL) {
-        return has_sibling(answering, threshold) ? aggregated(arena, &threshold->limit, own) : own;
-    }
     const char *scope = "";
     for (const char *at = threshold->text + strcspn(threshold->text, "{"); *at == '{' || *at == ',';
          at += strcspn(at, ",}")) {
         at += 1 + strspn(at + 1, " ");
         char *tag = arena_strndup(arena, at, strcspn(at, ",}"));
         char *colon = strchr(tag, ':');
-        if (colon != NULL && !text_glob("cell:*", tag) && !text_glob("name:*", tag)) {
+        const bool is_time =
+            threshold->hop.to == NULL && (text_glob("from:*", tag) || text_glob("until:*", tag));
+        if (colon != NULL && !text_glob("cell:*", tag) && !text_glob("name:*", tag) &&
+            (is_time || !wants_only_times)) {
             *colon = ' ';
             scope = names_join_words(arena, scope, tag);
         }
     }
+    return scope;
+}
+
+/* "p99 latency (region ireland)". Thresholds with the same title measure the same. No caption hides
+ * that a figure covers only a part of the run. */
+static const char *title_of(const struct answering *answering,
+                            const struct spec_threshold *threshold)
+{
+    struct arena *arena = answering->arena;
+    const char *own = captions_find(answering->asked, threshold->text);
+    const char *scope = scope_of(arena, threshold, own != NULL);
     const char *caption = caption_of(answering->asked, threshold);
     const char *noun = caption != NULL ? caption : noun_of(arena, threshold);
-    const char *title = is_fraction(threshold) ? noun : aggregated(arena, &threshold->limit, noun);
+    const bool is_whole = own != NULL ? !has_sibling(answering, threshold) : is_fraction(threshold);
+    const char *title = is_whole ? noun : aggregated(arena, &threshold->limit, noun);
     return *scope == '\0' ? title : arena_printf(arena, "%s (%s)", title, scope);
 }
 

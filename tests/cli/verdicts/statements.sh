@@ -88,6 +88,18 @@ for burst in 1:0 50:1; do
     stored "burst${burst%:*}" "SELECT count(*) = ${burst#*:} FROM fault"
 done
 
+# A caption does not hide that a figure covers only a part of the run.
+{ sed '/^sweep/d; /^captions/d' named.yaml && cat; } >early.yaml <<'END'
+thresholds: {"gauge{name:server.queue,until:2s}": ["max < 99"]}
+captions: {"gauge{name:server.queue,until:2s}": backlog}
+END
+expect_outcome 0 '.answer.figures[0].metric | test("^backlog.*2s")' -- squall run early.yaml --out early
+
+# Seeds beyond the last crash point have tested nothing.
+expect_outcome 1 '.answer.figures[1].text | test("^0 of ") and (contains("40") | not)' -- squall run doubted.yaml --out crashed --seeds 1..40 \
+    --set 'faults=[{name: power, kind: NodeChaos, action: power-loss, crashAt: every-state, between: [500ms, 600ms], duration: 50ms}]' \
+    --set time.limit=700ms --set load.writes.arrivals=uniform --set 'load.writes.workload={updateProportion: 100%}'
+
 # A recovery test says if a host's queue capped the backlog.
 cat >capped.yaml <<'END'
 squall: 2
