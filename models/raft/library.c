@@ -160,6 +160,13 @@ void library_set_capacity(struct raft_message *message, uint32_t word)
 
 #ifdef RAFT_VERSION_NUMBER
 
+bool library_could_commit(const struct raft *raft, raft_index index)
+{
+    (void)raft;
+    (void)index;
+    return false;
+}
+
 enum library_pre_vote library_pre_vote(const struct raft_request_vote_result *result)
 {
     if (LIBRARY_HAS_STEPS && result->version < RESPONSE_VERSION) {
@@ -175,6 +182,20 @@ void library_set_pre_vote(struct raft_request_vote_result *result, enum library_
 }
 
 #else
+
+bool library_could_commit(const struct raft *raft, raft_index index)
+{
+    assert(raft->state == RAFT_LEADER);
+    unsigned voters = 0;
+    unsigned holders = 0;
+    for (unsigned i = 0; i < raft->configuration.n; i++) {
+        if (raft->configuration.servers[i].role == RAFT_VOTER) {
+            voters++;
+            holders += raft->leader_state.progress[i].match_index >= index;
+        }
+    }
+    return raft->last_stored >= index && holders > voters / 2;
+}
 
 enum library_pre_vote library_pre_vote(const struct raft_request_vote_result *result)
 {

@@ -24,6 +24,13 @@
 #define LIBRARY_HAS_STEPS 0
 #endif
 
+/* Only 0.15 has the commit stall (stall.c), and only it lacks this macro. */
+#ifdef RAFT_VERSION_NUMBER
+#define LIBRARY_STALLS 0
+#else
+#define LIBRARY_STALLS 1
+#endif
+
 /* Whether a vote result responds to a pre-vote request or to a vote request. */
 enum library_pre_vote {
     LIBRARY_NOT_SAID,
@@ -61,6 +68,9 @@ void library_attach(struct raft *raft, struct raft_tracer *tracer, struct sq_env
 void library_complete_requests(struct raft *raft);
 /* Tells libraft whether the disk has room for more entries. */
 void library_set_disk_full(struct raft_io *io, bool is_full);
+/* True if this leader and a majority of the voters have stored the entry. Always false without
+ * LIBRARY_STALLS, because later releases hide the progress of the followers. */
+bool library_could_commit(const struct raft *raft, raft_index index);
 
 enum library_pre_vote library_pre_vote(const struct raft_request_vote_result *result);
 void library_set_pre_vote(struct raft_request_vote_result *result, enum library_pre_vote pre_vote);

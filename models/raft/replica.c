@@ -38,11 +38,20 @@ struct replica_operation {
     sq_time submitted;
 };
 
+struct replica_held {
+    struct replica_held *next;
+    struct sq_kv_request kv;
+    struct sq_request request;
+    uint8_t data[]; /* of the request */
+};
+
 struct replica_barrier {
     struct raft_barrier barrier; /* first */
     struct replica *replica;
     raft_term term;
 };
+
+static void propose_held(struct replica *replica);
 
 /* ------------------------------------------------------------------------- the end of an event */
 
@@ -119,12 +128,14 @@ void replica_settle(struct replica *replica)
 {
     struct sq_env *env = replica->env;
     library_complete_requests(&replica->raft);
+    propose_held(replica);
     if (replica->machine->go_on != NULL) {
         replica->machine->go_on(replica);
     }
     begin_lease_term(replica);
     transport_run_sends(&replica->io);
     observe(env, &replica->raft, &replica->io.observer);
+    stall_watch(&replica->stall, env, &replica->raft);
     if (replica->charged_operations > 0) {
         uint32_t operations = replica->charged_operations;
         size_t bytes = replica->charged_bytes;
@@ -223,6 +234,65 @@ static void submit(struct replica *replica, const struct sq_request *request)
     env->call->reply(env, request->reply_to, status, SQ_NODE_NONE, NULL, 0);
 }
 
+static void propose(struct replica *replica, const struct sq_request *request,
+                    const struct sq_kv_request *kv)
+{
+    if (replica->machine->submit != NULL) {
+        replica->machine->submit(replica, request, kv);
+        return;
+    }
+    if (PLANTED(replica->env, ANSWERED_BEFORE_COMMITTED) && kv->kind == SQ_KV_UPDATE) {
+        replica_answer(replica, request->reply_to, SQ_OK, kv->value);
+    }
+    submit(replica, request);
+}
+
+static void hold(struct replica *replica, const struct sq_request *request,
+                 const struct sq_kv_request *kv)
+{
+    struct replica_held *held =
+        replica->env->mem->alloc(replica->env, sizeof(*held) + request->size);
+    held->next = NULL;
+    held->kv = *kv;
+    held->request = *request;
+    held->request.data = memcpy(held->data, request->data, request->size);
+    if (replica->first_held == NULL) {
+        replica->first_held = held;
+    } else {
+        replica->last_held->next = held;
+    }
+    replica->last_held = held;
+}
+
+/* Entries of earlier terms do not count, because only an entry of this term can commit them. */
+static bool awaits_commit(struct raft *raft)
+{
+    if (library_state(raft) != RAFT_LEADER || raft_last_index(raft) <= raft->commit_index) {
+        return false;
+    }
+    const struct raft_entry *last = observe_entry(raft, raft_last_index(raft));
+    return last != NULL && last->term == raft->current_term;
+}
+
+static void propose_held(struct replica *replica)
+{
+    struct sq_env *env = replica->env;
+    if (replica->first_held == NULL || awaits_commit(&replica->raft)) {
+        return;
+    }
+    while (replica->first_held != NULL) {
+        struct replica_held *held = replica->first_held;
+        replica->first_held = held->next;
+        if (library_state(&replica->raft) == RAFT_LEADER) {
+            propose(replica, &held->request, &held->kv);
+        } else {
+            env->call->reply(env, held->request.reply_to, SQ_E_NOT_LEADER, leader_hint(replica),
+                             NULL, 0);
+        }
+        env->mem->free(env, held);
+    }
+}
+
 static bool has_lease(struct replica *replica)
 {
     if (!replica->has_lease_reads || replica->lease_term != replica->raft.current_term) {
@@ -256,13 +326,10 @@ void replica_request(struct sq_env *env, const struct sq_request *request)
     if (only_looks && has_lease(replica)) {
         env->trace->sometimes(env, "raft.lease-read");
         replica->machine->read(replica, request, &kv);
-    } else if (replica->machine->submit != NULL) {
-        replica->machine->submit(replica, request, &kv);
+    } else if (replica->has_group_commit) {
+        hold(replica, request, &kv);
     } else {
-        if (PLANTED(env, ANSWERED_BEFORE_COMMITTED) && kv.kind == SQ_KV_UPDATE) {
-            replica_answer(replica, request->reply_to, SQ_OK, kv.value);
-        }
-        submit(replica, request);
+        propose(replica, request, &kv);
     }
     replica_settle(replica);
 }
@@ -387,6 +454,7 @@ static bool configure(struct replica *replica)
     replica->election_timeout = election_ms * 1000000;
     replica->io.tick_wanted = options[REPLICA_TICK_INTERVAL].number;
     replica->has_lease_reads = options[REPLICA_READS].number == 1;
+    replica->has_group_commit = options[REPLICA_GROUP_COMMIT].number != 0;
     return true;
 }
 

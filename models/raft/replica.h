@@ -8,6 +8,9 @@
  * answered when it has been applied. Answers and processor time are settled at the end of each
  * event, outside of raft.
  *
+ * With `groupCommit`, the leader holds requests back while an entry of its term is uncommitted, and
+ * then proposes them all at once. A held request is in no log, so it can still be refused.
+ *
  * Reads: through the log, or, with `reads: lease`, from the leader's state while it holds a lease.
  * The lease: a majority, itself included, answered AppendEntries that it sent less than 90 % of an
  * election timeout ago (its own clock; the rest is for drift), and a barrier of its term has been
@@ -21,6 +24,7 @@
 
 #include "../boltlog/bolt.h"
 #include "io.h"
+#include "stall.h"
 
 /* The first options of every model on a replica, in this order. */
 enum {
@@ -45,6 +49,7 @@ enum {
     REPLICA_CATCH_UP_ROUNDS,
     REPLICA_CATCH_UP_ROUND_DURATION,
     REPLICA_INSTALL_SNAPSHOT_TIMEOUT,
+    REPLICA_GROUP_COMMIT,
     REPLICA_OPTION_COUNT,
 };
 
@@ -128,9 +133,13 @@ enum {
         {"catchUpRoundDuration", SQ_OPTION_DURATION, "5s", "1ms..",                                \
          "maximum duration of one round of log replication to a node that is being promoted to "   \
          "voter"},                                                                                 \
+        {"installSnapshotTimeout", SQ_OPTION_DURATION, "30s", "1ms..",                             \
+         "time without a response after which the leader resends a snapshot"},                     \
     {                                                                                              \
-        "installSnapshotTimeout", SQ_OPTION_DURATION, "30s", "1ms..",                              \
-            "time without a response after which the leader resends a snapshot"                    \
+        "groupCommit", SQ_OPTION_BOOLEAN, "false", NULL,                                           \
+            "the leader collects requests until its previous entries are committed, and then "     \
+            "proposes them together. A request waits for up to one more round trip. This avoids "  \
+            "the commit stall of libraft 0.15"                                                     \
     }
 
 /* Leases need clocks that keep running. The target of a leadership transfer ignores them, and the
@@ -161,6 +170,7 @@ enum {
 
 struct replica;
 struct replica_operation;
+struct replica_held;
 
 /* What the state machine adds to its struct raft_fsm. */
 struct replica_machine {
@@ -201,6 +211,10 @@ struct replica {
     bool has_lease_reads;
     raft_term barrier_term; /* of the last barrier submitted */
     raft_term lease_term;   /* of the last barrier applied */
+    struct stall stall;
+    bool has_group_commit;
+    struct replica_held *first_held; /* requests that wait for the next group, oldest first */
+    struct replica_held *last_held;
     struct replica_operation *free_operations;
     struct replica_answer *answers;
     uint32_t answer_count;

@@ -4,8 +4,8 @@ summary: libraft 0.15.0 stops committing after a load spike with retries
 description: >
   Does libraft 0.15.0 recover from a load spike of 3 s? It commits nothing while entries arrive
   faster than one round trip. With unlimited retries, that state lasts until retries are turned off.
-  With 3 attempts per request, it recovers.
-labels: {class: metastable, tier: pr, flagship: "yes", recommended: "yes"}
+  With 3 attempts per request, it recovers. The option `groupCommit` avoids the stall.
+labels: {class: metastable, tier: pr, flagship: "yes"}
 time: {warmup: 6s, limit: 60s, cpuLimit: 120s, window: 500ms}
 system:
   model: raft

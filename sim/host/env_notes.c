@@ -20,6 +20,12 @@ void env_note(struct sq_env *env, enum sq_note kind, const char *subject, const 
         subject =
             node->last_signal == NULL ? NULL : fault_refuse(node->world->faults, node->last_signal);
     }
+    /* A model on libraft reports this doubt as an error of its server (models/raft/stall.c). */
+    if (kind == SQ_NOTE_SERVER_ERROR && subject != NULL && text != NULL &&
+        strcmp(subject, interference_row_of(INTERFERENCE_COMMIT_STALL)->word) == 0) {
+        program_interfere(env, INTERFERENCE_COMMIT_STALL, text);
+        return;
+    }
     notes_add(&node->world->notes, kind, node->index, subject == NULL ? "" : subject,
               text == NULL ? "" : text);
 }

@@ -761,6 +761,7 @@ contexts:
       disk.default.fsync: 3ms
       load.*: {operations: 40, startTime: 200ms, workload: {recordCount: 2}}
       client.retry: {maxAttempts: 3, redirects: 2}
+  - {keys: "model.raft*.groupCommit", with: {network.default.latency: 10ms}}
   - {keys: "model.raft*.emptyDisk", with: {"faults[].action": wipe}}
   - keys: "model.raft*.{noFreelistSync,aged*,*Cost}"
     switch: {system.options.logStore: bolt, system.options.agedNodes: 3, system.options.agedPages: 20}

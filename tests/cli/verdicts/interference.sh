@@ -35,6 +35,7 @@ while read -r word family scope reach key <&3; do
     [[ $word != untested-replicas && $word != untested-failover ]] || continue # replicas.sh and failovers.sh test them
     [ "$word" != exclusive-claim ] || continue # pod_files.sh tests it
     [[ $word != cut-restart-loop && $word != unready-pod && $word != exceeded-memory ]] || continue # pods.sh tests them
+    [ "$word" != commit-stall ] || continue # commit_stall.sh tests it
     [ "$word" != unknown-cpus ] || continue # cpu_limits.sh tests it
     [ "$word" != unchecked-leaks ] || continue # programs_sanitizers.sh tests it
     [ "$word" != unkept-coverage ] || continue # programs_coverage.sh tests it
