@@ -7,7 +7,7 @@ description: >
   of the time. The number of failures that it tolerates matters most, so 4 of 6 is the worst. At
   equal tolerance, fewer machines are better, so 8 of 12 is the best.
 labels: {class: availability, tier: pr}
-system: {model: raft, nodes: 6}
+system: {model: quorum, nodes: 6}  # no code runs, because only machine failures count
 availability:
   machines: 6
   life: {mean: 99h, distribution: exponential}

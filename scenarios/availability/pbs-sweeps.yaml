@@ -94,7 +94,9 @@ sweep:
     - "exponential 1ms"
     - "exponential 1ms"
   load.pairs.thinkTime: [0s, 0s, 0s, 0s, 0s, 0s, 0s, 0s, 0s, 0s, 1ms]
-  time.limit: [14s, 14s, 14s, 14s, 25s, 25s, 25s, 25s, 40s, 120s, 60s]
+  # The load ends first, because a slow request that is in flight at the end would count as failed.
+  time.limit: [15s, 15s, 15s, 15s, 26s, 26s, 26s, 26s, 41s, 121s, 61s]
+  load.pairs.duration: [14s, 14s, 14s, 14s, 25s, 25s, 25s, 25s, 40s, 120s, 60s]
   thresholds:
     - {"gauge{name:client.stale}": ["avg > 0.4146", "avg < 0.4346"]}
     - {"gauge{name:client.stale}": ["avg > 0.5530", "avg < 0.5730"]}
@@ -107,30 +109,30 @@ sweep:
     - {"gauge{name:client.stale}": ["avg > 0.5030", "avg < 0.5230"]}
     - {"gauge{name:client.stale}": ["avg > 0.5712", "avg < 0.5912"], "visibility": ["p(99.9) > 56.1ms", "p(99.9) < 71.5ms"]}
     - {"gauge{name:client.stale}": ["avg > 0.0004", "avg < 0.0018"]}
-zip: {laws: [system.nodes, system.options.replicas, system.options.writeDelay, system.options.ackDelay, system.options.readDelay, system.options.responseDelay, load.pairs.thinkTime, time.limit, thresholds]}
+zip: {laws: [system.nodes, system.options.replicas, system.options.writeDelay, system.options.ackDelay, system.options.readDelay, system.options.responseDelay, load.pairs.thinkTime, time.limit, load.pairs.duration, thresholds]}
 captions:
-  nodes=2 replicas=2 thinkTime=0s limit=14s: 2 replicas on disks
-  nodes=3 replicas=3 thinkTime=0s limit=14s: 3 replicas on disks
-  nodes=5 replicas=5 thinkTime=0s limit=14s: 5 replicas on disks
-  nodes=10 replicas=10 thinkTime=0s limit=14s: 10 replicas on disks
+  nodes=2 replicas=2 thinkTime=0s limit=15s duration=14s: 2 replicas on disks
+  nodes=3 replicas=3 thinkTime=0s limit=15s duration=14s: 3 replicas on disks
+  nodes=5 replicas=5 thinkTime=0s limit=15s duration=14s: 5 replicas on disks
+  nodes=10 replicas=10 thinkTime=0s limit=15s duration=14s: 10 replicas on disks
   ? nodes=3 replicas=3 writeDelay=exponential 0.25ms ackDelay=exponential 1ms readDelay=exponential 1ms
-    responseDelay=exponential 1ms thinkTime=0s limit=25s
+    responseDelay=exponential 1ms thinkTime=0s limit=26s duration=25s
   : 0.25 ms writes
   ? nodes=3 replicas=3 writeDelay=exponential 0.5ms ackDelay=exponential 1ms readDelay=exponential 1ms
-    responseDelay=exponential 1ms thinkTime=0s limit=25s
+    responseDelay=exponential 1ms thinkTime=0s limit=26s duration=25s
   : 0.5 ms writes
   ? nodes=3 replicas=3 writeDelay=exponential 1ms ackDelay=exponential 1ms readDelay=exponential 1ms
-    responseDelay=exponential 1ms thinkTime=0s limit=25s
+    responseDelay=exponential 1ms thinkTime=0s limit=26s duration=25s
   : 1 ms writes
   ? nodes=3 replicas=3 writeDelay=exponential 2ms ackDelay=exponential 1ms readDelay=exponential 1ms
-    responseDelay=exponential 1ms thinkTime=0s limit=25s
+    responseDelay=exponential 1ms thinkTime=0s limit=26s duration=25s
   : 2 ms writes
   ? nodes=3 replicas=3 writeDelay=exponential 5ms ackDelay=exponential 1ms readDelay=exponential 1ms
-    responseDelay=exponential 1ms thinkTime=0s limit=40s
+    responseDelay=exponential 1ms thinkTime=0s limit=41s duration=40s
   : 5 ms writes
   ? nodes=3 replicas=3 writeDelay=exponential 10ms ackDelay=exponential 1ms readDelay=exponential 1ms
-    responseDelay=exponential 1ms thinkTime=0s limit=120s
+    responseDelay=exponential 1ms thinkTime=0s limit=121s duration=120s
   : 10 ms writes
   ? nodes=3 replicas=3 writeDelay=exponential 0.25ms ackDelay=exponential 1ms readDelay=exponential 1ms
-    responseDelay=exponential 1ms thinkTime=1ms limit=60s
+    responseDelay=exponential 1ms thinkTime=1ms limit=61s duration=60s
   : 0.25 ms writes, read 1 ms later

@@ -5,7 +5,8 @@ summary: "CAP trade-off: a merging store and Raft in a one-minute partition"
 description: >
   What does a store give up when Ireland is cut off for 1 min? A merging store serves over 99.9% of
   Ireland's requests, but is not linearizable, and its reads are over 50 s stale. Raft is
-  linearizable and never stale, but serves under 45% of Ireland's requests.
+  linearizable and never stale, but serves almost none of Ireland's requests during the partition.
+  That leaves it under 45% over the whole run.
 labels: {class: merging, tier: pr}
 time: {warmup: 5s, limit: 100s}
 regions:
@@ -40,7 +41,7 @@ thresholds:
 captions:
   model=branch route=nearest: merging store
   model=raft route=leader: Raft
-  "success{region:ireland}": success rate in Ireland
+  "success{region:ireland}": success rate in Ireland over the whole run
   "gauge{name:client.behind-us}": maximum staleness of reads
 expect: {violated: [linearizable], cells: [model=branch]}
 seeds: 1..3

@@ -3,9 +3,9 @@ name: replication-hub-or-mesh
 formerName: hub-or-all
 summary: "Hub or mesh, pull or push: staleness and bandwidth"
 description: >
-  Should replicas pull or push, and through a hub or a mesh? With pulls only, over 20% of reads are
-  stale. Pushing each commit cuts that to under 1%, but costs more traffic. A hub needs less traffic
-  than a mesh, but over 35% of reads are stale while it is down.
+  Should replicas pull or push, and through a hub or a mesh? Without faults, over 20% of reads are
+  stale with pulls only. Pushing each commit cuts that to under 1%, but costs more traffic. A hub
+  needs less traffic than a mesh, but over 35% of reads are stale while it is down.
 labels: {class: merging, tier: pr}
 time: {warmup: 2s, limit: 30s}
 system: {model: branch, nodes: 6}
@@ -39,7 +39,7 @@ captions:
   topology=hub: hub
   atOnce=false: pull only
   atOnce=true: push
-  "gauge{name:client.stale,until:5s}": share of stale reads
+  "gauge{name:client.stale,until:5s}": share of stale reads before the faults
   "gauge{name:client.stale,from:14s,until:19s}": share while the first node (the hub) is down
   "counter{name:branch.sent-bytes}": traffic per run
 seeds: 1..2

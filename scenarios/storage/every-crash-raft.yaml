@@ -1,10 +1,11 @@
 squall: 2
 name: every-crash-raft
-summary: libraft's log survives a power loss at every disk operation
+summary: squall's two Raft log stores survive a power loss at every disk operation
 description: >
-  Does libraft's log survive a power loss at any moment? Power is cut after each disk change in
-  turn, and the node restarts from what the disk kept. Both log stores survive every such state.
-  Without fsync, acknowledged writes are lost.
+  Do squall's own Raft log stores survive a power loss at any moment? They hold the log of an
+  unmodified libraft, whose disk code does not run. Power is cut after each disk change in turn, and
+  the node restarts from what the disk kept. Both stores survive every such state. Without fsync,
+  acknowledged writes are lost.
 labels: {class: storage, tier: pr}
 time: {warmup: 500ms, limit: 2s}
 system:
@@ -26,7 +27,7 @@ expect:
   cells: [noSync=true]
 seeds: 1..650
 captions:
-  logStore=segments: segment files
-  logStore=bolt: B+tree file
+  logStore=segments: squall's segment files
+  logStore=bolt: squall's B+tree file
   noSync=false: fsync
   noSync=true: no fsync
