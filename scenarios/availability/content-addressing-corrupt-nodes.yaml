@@ -1,13 +1,13 @@
 squall: 2
 name: content-addressing-corrupt-nodes
 formerName: content-or-place
-summary: Content addressing detects corrupt responses and survives an outage
+summary: Content addressing detects corruption and survives an outage
 description: >
   Does a content hash protect clients from corrupt nodes? Yes, if each response is verified against
   it. Two of 5 nodes return wrong bytes, and the node that accepts writes goes down for 10 s. Without
   verification, or with lookup by location, clients read corrupt data. A cache of the newest hash
   keeps failures under 8% and rejects corrupt data too, but its reads can be stale.
-labels: {class: availability, tier: pr}
+labels: {class: availability, tier: pr, recommended: "yes"}
 time: {warmup: 1s, limit: 25s}
 system:
   model: content

@@ -2,10 +2,11 @@ squall: 2
 name: how-many-replicas
 summary: How much downtime do 1, 3, 5 and 7 Raft replicas have?
 description: >
-  libraft runs on machines that fail every 99 h and take 1 h to repair. squall measures each kind of
-  failure in short runs of the real code. One replica is down for 88 h per year, and 3 for under
-  3 h. Five are down for 6 to 9 min, and 7 for 1 to 3 min. By then most of the downtime comes from
-  leader elections, which further replicas do not remove.
+  How much downtime do 1, 3, 5 and 7 Raft replicas have? libraft runs on machines that fail every
+  99 h and take 1 h to repair. squall measures each kind of failure in short runs of the real code.
+  One replica is down for 88 h per year, and 3 for under 3 h. Five are down for 6 to 9 min, and 7
+  for 1 to 3 min. By then most of the downtime comes from leader elections, which further replicas
+  do not remove.
 labels: {class: availability, tier: pr, recommended: "yes"}
 time: {warmup: 3s, limit: 6100ms}
 system:

@@ -6,7 +6,7 @@ description: >
   last stored index even if its log ends in stale entries, and the leader counts those as
   replicated. The check compares each commit with the simulated disks. Later versions have a fix.
   The scenario is skipped with other versions.
-labels: {class: defect, tier: pr, library: libraft, recommended: "yes"}
+labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 2s, limit: 60s, cpuLimit: 60s, window: 100ms}
 system:
   model: raft

@@ -6,7 +6,7 @@ description: >
   (sqlite.org/wal.html#walresetbug). If a second connection starts a checkpoint just as a commit
   resets the WAL, acknowledged writes vanish or the database is corrupted. No call fails, and no
   power is lost. The scenario is skipped with other versions.
-labels: {class: defect, tier: pr, library: sqlite, recommended: "yes"}
+labels: {class: defect, tier: pr, library: sqlite}
 time: {warmup: 1s, limit: 22s}
 system:
   model: sqlite-single

@@ -1,13 +1,13 @@
 squall: 2
 name: bitemporal-query
 formerName: known-at-noon
-summary: A bitemporal store shows what a partitioned region knew at the time
+summary: A bitemporal store shows what a partitioned region knew
 description: >
   Can a store tell later what a region knew at the time? Bob's access is revoked in Ireland during a
   partition, so Virginia still grants it at 30 s. The store records when each node learned each
   fact. A later query finds 1 grant according to what Virginia knew then, and 0 according to what is
   known now.
-labels: {class: merging, tier: pr}
+labels: {class: merging, tier: pr, recommended: "yes"}
 time: {warmup: 5s, limit: 60s}
 regions:
   virginia: {at: [38.9, -77.4]}

@@ -6,7 +6,7 @@ description: >
   Does a git-based store keep working while a region is cut off for 1 h? Yes. Over 99.5% of requests
   succeed, and the replicas converge on the correct values within 2 min of healing. Registers that
   both sides wrote conflict, and keep both values. Counters merge without conflicts.
-labels: {class: merging, tier: pr}
+labels: {class: merging, tier: pr, recommended: "yes"}
 time: {warmup: 1m, limit: 70m}
 regions:
   virginia: {at: [38.9, -77.4]}

@@ -1,13 +1,13 @@
 squall: 2
 name: xenstore-transaction-conflicts
 formerName: faster-others
-summary: Merging concurrent transactions avoids most aborts and stays correct
+summary: Merging transactions avoids most aborts and stays correct
 description: >
   How should a git-backed Xen store commit concurrent transactions? `set` never aborts, but
   overwrites other commits and violates snapshot isolation. `test-and-set` aborts on any concurrent
   change: over 40% of transactions at 100/s. `merge` aborts only on the same value, under 5%, and
   keeps snapshot isolation.
-labels: {class: merging, tier: pr}
+labels: {class: merging, tier: pr, recommended: "yes"}
 time: {warmup: 1s, limit: 6s}
 system: {model: tree, nodes: 1}
 client: {count: 50, timeout: 1s, deadline: 2s, retry: {maxAttempts: 1}}

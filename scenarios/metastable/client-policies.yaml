@@ -5,7 +5,7 @@ description: >
   Which client libraries let a server recover from a pause of 10 s? Clients use the retry policies
   of gRPC, the AWS SDKs, Envoy and others (`squall explain preset`). At 60/s, all recover. At 180/s,
   all do except gRPC hedging, which duplicates every slow request.
-labels: {class: metastable, tier: pr, recommended: "yes"}
+labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 120s, window: 1s}
 system:
   model: server

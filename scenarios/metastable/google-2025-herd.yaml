@@ -1,12 +1,12 @@
 squall: 2
 name: google-2025-herd
-summary: "Google Cloud 2025 outage: restarting tasks form a thundering herd"
+summary: "Google Cloud 2025 outage: restarts form a thundering herd"
 description: >
   Why did a large Google Cloud region not recover on 12 June 2025? In this model, all tasks restart
   together and load the same table. 4,000 tasks recover. 12,000 tasks with immediate retries never
   finish, even after a restart. Backoff with jitter or a staggered start lets them recover. Source:
   status.cloud.google.com/incidents/ow5i3PPK96RduMcb1SsW.
-labels: {class: metastable, tier: pr}
+labels: {class: metastable, tier: pr, recommended: "yes"}
 time: {warmup: 40s, limit: 300s, cpuLimit: 120s, window: 2s}
 system:
   groups:

@@ -5,7 +5,7 @@ description: >
   Can reconnecting clients keep a server down? After an outage, 2,000 clients start TLS handshakes
   and abandon them after 1 s. The wasted handshakes never end, even after a restart. With gRPC's
   connection backoff of up to 2 min, or without handshakes, the server recovers.
-labels: {class: metastable, tier: pr}
+labels: {class: metastable, tier: pr, recommended: "yes"}
 time: {warmup: 20s, limit: 80s, window: 1s}
 system:
   model: server

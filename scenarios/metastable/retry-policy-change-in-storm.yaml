@@ -6,7 +6,7 @@ description: >
   Which change of policy ends a retry storm that has already begun? Operators change the clients 40
   s after an outage. Exponential backoff only delays the same load, and the server stays down. With
   a retry budget, it recovers within 1 min of the outage.
-labels: {class: metastable, tier: pr}
+labels: {class: metastable, tier: pr, recommended: "yes"}
 time: {warmup: 10s, limit: 150s, window: 500ms}
 system:
   model: server

@@ -5,7 +5,7 @@ description: >
   Does a busy Raft store recover after its leader pauses for 10 s? With naive retries it does not:
   it stays down until retries are turned off. With jitter and a retry budget (`aws-standard`), the
   same store recovers by itself.
-labels: {class: metastable, tier: pr, recommended: "yes"}
+labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 45s, cpuLimit: 120s, window: 500ms}
 system:
   model: raft-sqlite

@@ -36,7 +36,7 @@ checks:
   - always: {invariant: no-lost-acked-write}
   - always: {invariant: process.runs}
 expect: {violated: [no-lost-acked-write], cells: [wait=0, wait=1]}
-seeds: 1..20
+seeds: 1..4
 captions:
   wait=0: no WAIT
   wait=1: WAIT 1

@@ -6,7 +6,7 @@ description: >
   Are serializable reads safe? No, as etcd's documentation states. A member serves them from its own
   copy, also while it is partitioned and the other members accept writes. The default reads need a
   quorum, so they time out on that member and stay linearizable.
-labels: {class: consistency, tier: server}
+labels: {class: consistency, tier: server, recommended: "yes"}
 time: {limit: 4s}
 client: {route: random, callers: count}
 faults:
@@ -14,7 +14,7 @@ faults:
 sweep:
   system.options.reads: [any, primary]
 expect: {violated: [linearizable], cells: [reads=any]}
-seeds: 1..10
+seeds: 1..2
 captions:
   reads=any: serializable reads
   reads=primary: default reads

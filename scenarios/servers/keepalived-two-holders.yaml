@@ -1,12 +1,12 @@
 squall: 2
 name: keepalived-two-holders
-summary: A partition leaves two keepalived nodes with the same virtual address
+summary: A partition gives two keepalived nodes the same virtual address
 description: >
   Does an isolated keepalived master give up its virtual address? No. The backup hears no more
   advertisements and takes the address after 3.6 s, while the master keeps it. In the fix, both
   nodes track a script that pings the gateway. The isolated node then enters the FAULT state and
   deletes the address.
-labels: {class: availability, tier: server}
+labels: {class: availability, tier: server, recommended: "yes"}
 time: {warmup: 0s, limit: 20s}
 
 system:

@@ -1,6 +1,6 @@
 squall: 2
 name: cold-cache-burst
-summary: "Cache stampede: single flight protects a database from a cold cache"
+summary: "Cache stampede: single flight protects a database"
 description: >
   Does single flight protect a database from a cold cache? A burst of 1,000 requests hits an empty
   cache, and the misses are more work than fits into the timeout. Without single flight, under 65%

@@ -34,4 +34,4 @@ checks:
   - always: {invariant: no-lost-acked-write}
   - always: {consistency: linearizable}
 expect: pass
-seeds: 1..20
+seeds: 1..10

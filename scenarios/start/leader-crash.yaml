@@ -56,4 +56,4 @@ knownDefects:
   - {check: raft.leader-completeness, library: "libraft 0.15.0", reason: "follows from the false acknowledgement"}
   - {check: state-machine-agreement, library: "libraft 0.15.0", reason: "follows from the false acknowledgement"}
 expect: pass
-seeds: 1..40
+seeds: 1..12

@@ -5,7 +5,7 @@ description: >
   Does Raft stay correct if the leader can receive but not send? Its messages are dropped for 6 s,
   as with a failing switch, while clients still reach every node. The followers elect a new leader.
   No acknowledged write is lost, and the history stays linearizable.
-labels: {class: start, tier: pr, recommended: "yes"}
+labels: {class: start, tier: pr}
 time: {warmup: 2s, limit: 25s, window: 100ms}
 system:
   model: raft-sqlite

@@ -6,7 +6,7 @@ description: >
   servers and a cache to a replicated SQL store, whose leader is killed. Users and web servers
   already retry, so further retries in the cache barely change the success rate. No acknowledged
   write is lost.
-labels: {class: start, tier: pr, recommended: "yes"}
+labels: {class: start, tier: pr}
 time: {warmup: 3s, limit: 30s, cpuLimit: 60s, window: 100ms}
 system:
   groups:

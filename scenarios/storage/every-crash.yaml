@@ -5,7 +5,7 @@ description: >
   Which SQLite settings survive a power loss? Power is cut after each disk change in turn.
   `synchronous=extra` is always safe, and `full` is safe except with `journal=delete`. `normal` and
   `off` lose acknowledged writes or corrupt the database. This agrees with SQLite's documentation.
-labels: {class: storage, tier: pr, recommended: "yes"}
+labels: {class: storage, tier: pr}
 time: {warmup: 100ms, limit: 800ms}
 system:
   model: sqlite-single

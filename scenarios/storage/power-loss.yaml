@@ -5,7 +5,7 @@ description: >
   Does a Raft cluster keep its writes if all nodes lose power at once? Five nodes lose power
   repeatedly during commits, and unsynced data is lost or torn. No acknowledged write is lost,
   because the Raft log is synced before each response.
-labels: {class: storage, tier: pr, recommended: "yes"}
+labels: {class: storage, tier: pr}
 time: {warmup: 2s, limit: 40s, window: 100ms}
 system:
   model: raft-sqlite

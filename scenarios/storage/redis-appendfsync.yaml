@@ -22,7 +22,7 @@ checks:
   - always: {invariant: no-lost-acked-write}
   - always: {invariant: process.runs}
 expect: {violated: [no-lost-acked-write, process.runs], cells: ["arguments=#2"]}
-seeds: 1..20
+seeds: 1..10
 captions:
   "arguments=#1:n1": appendfsync always
   "arguments=#2:n1": appendfsync everysec

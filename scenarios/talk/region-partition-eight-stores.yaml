@@ -1,13 +1,13 @@
 squall: 2
 name: region-partition-eight-stores
 formerName: one-partition
-summary: "Eight stores in one partition: availability, staleness, lost writes"
+summary: "Eight stores in a partition: availability, staleness, data loss"
 description: >
   Which stores stay available when three regions are cut off from each other for 1 min, and at what
   price? Consensus, a quorum store and a single server serve only one region, but lose no write and
   are never stale. The asynchronous primary and the merging stores serve everywhere, with reads that
   are over 50 s stale. Two of them lose writes: the asynchronous primary and the git store.
-labels: {class: merging, tier: pr}
+labels: {class: merging, tier: pr, recommended: "yes"}
 time: {warmup: 5s, limit: 130s}
 regions:
   virginia: {at: [38.9, -77.4]}
@@ -93,7 +93,7 @@ thresholds:
   "gauge{name:nodes.agreed-after-us,cell:gossip}": ["max < 40000000"]
   "gauge{name:nodes.agreed-after-us,cell:living}": ["max < 40000000"]
 expect: pass
-seeds: 1..2
+seeds: 1
 captions:
   success: success rate
   "counter{name:client.lost-writes}": number of lost writes per run

@@ -16,8 +16,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#define KINDS "models|checks|probes|metrics|gauges|counters|errors|doubts|formats|commands|pages"
+#define KINDS        "models|checks|probes|metrics|gauges|counters|errors|doubts|formats|commands|pages"
 #define NAME_COLUMNS 28 /* at most, for scenarios */
+#define HINTS                                                                                      \
+    "Search: squall list scenarios WORD   Read: squall explain NAME   Run: squall run NAME\n"
 
 static const char doc[] =
     "Lists example scenarios, or the names that scenarios and commands accept.\v"
@@ -34,8 +36,9 @@ static const char doc[] =
     "  formats     values of --format\n"
     "  commands    the commands of squall\n"
     "  pages       values of `squall explain --page`\n\n"
-    "On a terminal, scenarios are listed by topic with their summaries. Otherwise their paths are "
-    "listed. WORD also finds related terms, and the examples for Compose and Kubernetes, "
+    "A terminal gets the gallery, about 20 recommended examples with their summaries. --table "
+    "adds the others by topic. A pipe gets the paths of all examples. WORD also finds related "
+    "terms, and the examples for Compose and Kubernetes, "
     "whose images you must build first. The exit status is 2 if no scenario matches WORD.\n\n"
     "Examples:\n"
     "  squall list scenarios retry storm\n"
@@ -44,7 +47,7 @@ static const char doc[] =
 enum { KEY_TABLE = 256, KEY_PATHS };
 
 static const struct argp_option options[] = {
-    {"table", KEY_TABLE, NULL, 0, "print the names and summaries of scenarios, even to a pipe", 0},
+    {"table", KEY_TABLE, NULL, 0, "print the summaries of all scenarios, even to a pipe", 0},
     {"paths", KEY_PATHS, NULL, 0, "print the paths of scenarios, even to a terminal", 0},
     {0}};
 
@@ -116,8 +119,33 @@ static void print_examples(struct vec *examples)
     examples_sort_by_topic(examples);
     print_table(examples, true, columns);
     print_table(examples, false, columns);
-    printf("Search: squall list scenarios WORD   Read: squall explain NAME   "
-           "Run: squall run NAME\n");
+    printf(HINTS);
+}
+
+/* Prints the recommended examples in one screen. False: there are none, and nothing was printed. */
+static bool print_gallery(struct vec *examples)
+{
+    uint32_t columns = 0;
+    uint32_t count = 0;
+    examples_sort_by_topic(examples);
+    for (uint32_t i = 0; i < examples->count; i++) {
+        const struct example *example = vec_at(examples, i);
+        const uint32_t length = example->is_recommended ? (uint32_t)strlen(example->name) : 0;
+        columns = length > columns ? length : columns;
+        count += example->is_recommended;
+    }
+    if (count == 0) {
+        return false;
+    }
+    for (uint32_t i = 0; i < examples->count; i++) {
+        const struct example *example = vec_at(examples, i);
+        if (example->is_recommended) {
+            terminal_row(&(struct terminal_row){example->name, columns, example->summary, 1});
+        }
+    }
+    printf("\nThese are %u of %u examples. List all: squall list scenarios --table\n" HINTS, count,
+           examples->count);
+    return true;
 }
 
 static int list_scenarios(const struct arguments *arguments)
@@ -136,10 +164,13 @@ static int list_scenarios(const struct arguments *arguments)
     const int status = is_search && examples.count == 0 ? EXIT_USAGE : EXIT_HELD;
     if (status != EXIT_HELD) {
         diagnostics_error(MISTAKE_NO_MATCH,
-                          "no scenario matches '%s'; `squall list scenarios` lists all",
+                          "no scenario matches '%s'; `squall list scenarios --table` lists all",
                           text_of(&arguments->query));
     } else if (is_table) {
-        print_examples(&examples);
+        const bool wants_all = is_search || arguments->layout == KEY_TABLE;
+        if (wants_all || !print_gallery(&examples)) {
+            print_examples(&examples);
+        }
     }
     for (uint32_t i = 0; !is_table && i < examples.count; i++) {
         printf("%s\n", ((const struct example *)vec_at(&examples, i))->path);

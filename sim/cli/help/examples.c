@@ -78,6 +78,8 @@ struct example example_read(const char *path, struct arena *arena)
         .description = about_text(tree, "description"),
         .is_summary_derived = *about_text(tree, "summary") == '\0',
         .is_recommended = strcmp(recommended, "yes") == 0,
+        .runs_programs = strcmp(about_text(yaml_find(tree, "labels"), "tier"), "server") == 0 ||
+                         strcmp(about_text(yaml_find(tree, "system"), "model"), "process") == 0,
         .is_alias = about_is_alias(path, tree),
     };
     diag_release(&diag);

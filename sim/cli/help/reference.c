@@ -407,26 +407,21 @@ static bool print_checks(struct err *err)
 
 /* ------------------------------------------------------------------------------- examples */
 
-/* Prints the examples under their topics or, if `is_selection`, the recommended ones. */
-static void print_examples(const struct vec *examples, bool is_selection)
+static void print_list(const struct vec *examples)
 {
-    const char *heading = "";
+    const char *topic = NULL;
+    printf("Start with the [gallery](gallery.md). `squall run NAME` runs an example, and `squall "
+           "explain NAME` prints its description and its path. `squall list scenarios WORD` "
+           "searches the examples. Former names still work.\n");
     for (uint32_t i = 0; i < examples->count; i++) {
         const struct example *example = vec_at(examples, i);
-        const char *title = is_selection ? "Recommended examples" : examples_title(example->topic);
-        if (is_selection && !example->is_recommended) {
-            continue;
-        }
-        if (strcmp(title, heading) != 0) {
-            heading = title;
-            printf("\n## %s\n", title);
-            if (!is_selection) {
-                printf("\nThe files are in `scenarios/%s/`.\n", example->topic);
-            }
+        if (topic == NULL || strcmp(example->topic, topic) != 0) {
+            topic = example->topic;
+            printf("\n## %s\n\nThe files are in `scenarios/%s/`.\n", examples_title(topic), topic);
             print_table_head("Scenario | Summary");
         }
         printf("| `%s`", example->name);
-        if (!is_selection && *example->former_name != '\0') {
+        if (*example->former_name != '\0') {
             printf(" (formerly `%s`)", example->former_name);
         }
         printf(" |");
@@ -435,22 +430,67 @@ static void print_examples(const struct vec *examples, bool is_selection)
     }
 }
 
-static bool print_scenarios(struct err *err)
+/* A description begins with its question, which becomes the heading. */
+static void print_exhibit(const struct example *example, struct arena *arena)
+{
+    const char *mark = strchr(example->description, '?');
+    const size_t length = mark == NULL ? 0 : (size_t)(mark + 1 - example->description);
+    const char *answer = example->description + length + strspn(example->description + length, " ");
+    printf("\n### ");
+    print_escaped(length > 0 ? arena_strndup(arena, example->description, length) : example->name,
+                  false, false);
+    printf("\n\n");
+    print_escaped(arena_strndup(arena, answer, strcspn(answer, "\n")), false, false);
+    printf("\n\n    squall run %s%s\n\n![Chart of %s](../img/gallery/%s.svg)\n", example->name,
+           example->runs_programs ? " --allow-processes" : "", example->name, example->name);
+}
+
+static void print_exhibits(const struct vec *examples)
+{
+    struct arena arena;
+    const char *topic = NULL;
+    arena_init(&arena);
+    printf(
+        "Each of these examples takes [up to about 10 CPU seconds](../benchmarks.md#the-gallery). "
+        "Its picture is the first one in its report, which `squall report NAME` writes after "
+        "the run. Examples with `--allow-processes` run [real servers](../install.md). All "
+        "others run [built-in models](models.md). See also [all examples](scenarios.md).\n");
+    for (uint32_t i = 0; i < examples->count; i++) {
+        const struct example *example = vec_at(examples, i);
+        if (!example->is_recommended) {
+            continue;
+        }
+        if (topic == NULL || strcmp(example->topic, topic) != 0) {
+            topic = example->topic;
+            printf("\n## %s\n", examples_title(topic));
+        }
+        print_exhibit(example, &arena);
+    }
+    arena_release(&arena);
+}
+
+static bool print_examples(void (*print)(const struct vec *examples), struct err *err)
 {
     struct arena arena;
     struct vec examples;
     arena_init(&arena);
     examples_read(&examples, &arena);
     examples_sort_by_topic(&examples);
-    printf("`squall run NAME` runs an example, and `squall explain NAME` prints its description "
-           "and its path. `squall list scenarios WORD` searches the examples. Former names still "
-           "work.\n");
-    print_examples(&examples, true);
-    print_examples(&examples, false);
+    print(&examples);
     const bool has_any = examples.count > 0;
     vec_release(&examples);
     arena_release(&arena);
     return has_any || err_input(err, MISTAKE_NO_MATCH, "no example scenarios were found");
+}
+
+static bool print_scenarios(struct err *err)
+{
+    return print_examples(print_list, err);
+}
+
+static bool print_gallery(struct err *err)
+{
+    return print_examples(print_exhibits, err);
 }
 
 /* ------------------------------------------------------------------------------- system calls */
@@ -527,6 +567,7 @@ static const struct reference_page pages[] = {
     {"models", "Models", print_models},
     {"checks", "Checks, metrics, faults and workloads", print_checks},
     {"scenarios", "Example scenarios", print_scenarios},
+    {"gallery", "Gallery of examples", print_gallery},
     {"compose-keys", "Compose keys", print_compose_keys},
     {"kubernetes-keys", "Kubernetes kinds and fields", print_kubernetes_keys},
     {"kernel-settings", "Kernel settings", print_kernel_settings},

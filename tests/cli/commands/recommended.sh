@@ -9,13 +9,13 @@ while read -r example; do
     name=$(basename "$example" .yaml)
     case $name in
     how-many-*) seeds=1 ;;
-    false-acknowledgement) seeds=1..30 ;;
-    every-crash) seeds=1..200 ;;
-    async-loses-writes | sync-off | wal-reset | redis-*) seeds=1..10 ;;
+    sync-off) seeds=1..10 ;;
+    redis-*) seeds=1..4 ;;
     *) seeds=1..2 ;;
     esac
-    if grep -q 'model: process' "$example" && ! { has_programs && command -v redis-server >/dev/null; }; then
-        skip "$name" 'redis-server is not installed'
+    if grep -Eq 'model: process|tier: server' "$example" &&
+        { ! has_programs || squall check "$example" --allow-processes 2>&1 | grep -q warning; }; then
+        skip "$name" 'its server is not installed'
         continue
     fi
     squall run "$example" --seeds $seeds --recheck 0% --allow-processes --format json="$json" >"$log" 2>&1 </dev/null

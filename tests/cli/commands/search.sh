@@ -27,11 +27,15 @@ printf 'name: [\n' >scenarios/mine/broken.yaml
 
 # ---------------------------------------------------------------------------------------------- list scenarios
 expect 0 '^scenarios/start/plain.yaml$' '^scenarios/mine/broken.yaml$' '!olden' '!First' -- squall list scenarios
-expect 0 '^  plain +First sentence\.$' '^  broken' '^mine$' ' \.\.\.$' '!olden' '!^.{101}' '!\.yaml' -- in_terminal squall list scenarios
+expect 0 '^  plain +First sentence\.$' '^  broken' '^mine$' ' \.\.\.$' '!olden' '!^.{101}' '!\.yaml' -- \
+    in_terminal squall list scenarios --table
 cp "$log" table
 holds 'recommended examples come first' before '^  best ' '^  plain ' table
 holds 'topics are in reading order' before '^  long ' '^mine' table
+expect 0 '^  best ' '1 of 4 .* --table' '!^  plain' -- in_terminal squall list scenarios
+expect 0 '^  plain ' -- in_terminal squall list scenarios wombat
 expect 0 '^  plain ' -- squall list scenarios --table
+expect 0 '^### best$' '/gallery/best\.svg' '!### plain' -- squall explain --page gallery
 expect 0 '^scenarios/start/plain.yaml$' -- in_terminal squall list scenarios --paths
 expect 0 'plain.yaml' '!best' -- squall list scenarios WOMBATS
 for query in best failover 'leader election' olden 'data los'; do
@@ -39,6 +43,21 @@ for query in best failover 'leader election' olden 'data los'; do
 done
 expect 2 @no-match "'no such thing'" -- squall list scenarios no such thing
 expect 2 @conflicting-options -- squall list models raft
+
+# Without a gallery, a terminal gets all examples.
+mkdir -p own/scenarios
+cp scenarios/start/plain.yaml own/scenarios
+expect 0 '^  plain ' '!--table' -- in_terminal env -C own squall list scenarios
+
+# The shipped gallery fits one screen with the prompt. Its page has the same examples, each with a question and a picture.
+expect 0 '!^.{101}' '!\.\.\.' -- in_terminal env -C "$root" squall list scenarios
+cp "$log" screen
+holds 'the gallery fits 24 lines' [ "$(wc -l <screen)" -lt 24 ]
+listed=$(awk '/^  / { print $1 }' screen)
+env -C "$root" squall explain --page gallery >gallery.md
+holds 'the page has the listed examples' [ "$(awk '/^    squall run / { print $3 }' gallery.md)" = "$listed" ]
+holds 'each has a question' [ "$(grep -c '^### .*?$' gallery.md)" = "$(wc -l <<<"$listed")" ]
+holds 'each picture has an example' [ "$(basename -s .svg "$root"/docs/img/gallery/* | sort)" = "$(sort <<<"$listed")" ]
 
 # The shipped examples, by the words that users try.
 for pair in outbox:app-invariant lock:etcd-locks lock:lease-and-drift mysql:mysql-unsynced-log mysql:galera-crash k8s:nginx-early-quit docker:shop minio:minio; do
