@@ -11,6 +11,7 @@ Each page runs as one shell script, in a directory that looks like the checkout.
     ```diff FILE      patches FILE
     ```mermaid FILE   must be the content of FILE
 `…` matches the rest of a line or, alone on a line, any number of lines.
+If the output names another libraft than that of the build, only its last line is compared.
 
 With SQUALL_UPDATE_SNAPSHOTS=1, output that differs is written into the page. The elisions stay. A changed
 verdict, a new error or a crash still fails."""
@@ -96,6 +97,12 @@ def runs_programs(squall: Path) -> bool:
     return re.search(r"^process ", output(squall, "list", "models"), re.M) is not None
 
 
+def has_other_library(wanted: str, squall: Path) -> bool:
+    """True if an excerpt names a release of libraft that the build lacks. Each release gives its own figures."""
+    named = re.search(r"\(libraft [\d.]+\d", wanted)
+    return named is not None and named[0] not in output(squall, "list", "models")
+
+
 def check_commands(page: Path, squall: Path) -> Iterator[Result]:
     """Runs the commands of a page, and updates their output on request. A guide or tutorial must have some."""
     text = read(page)
@@ -112,13 +119,17 @@ def check_commands(page: Path, squall: Path) -> Iterator[Result]:
     for code, place in compared:
         wanted = text[place]
         real, status = next(printed, (None, 0))
+        is_foreign = has_other_library(wanted, squall)
+        if is_foreign:
+            wanted = f"{excerpt.ELISION}\n{wanted.splitlines()[-1]}\n"
         differs = real is not None and not excerpt.matches(wanted, real)
         # A build without real programs refuses this command, and the later ones depend on it.
         is_skipped = is_skipped or (differs and "'process'" in real and not runs_programs(squall))
         if is_skipped:
             yield None, code.splitlines()[0]
             continue
-        if differs and os.environ.get("SQUALL_UPDATE_SNAPSHOTS") == "1" and may_update(wanted, real, status):
+        is_updating = os.environ.get("SQUALL_UPDATE_SNAPSHOTS") == "1" and not is_foreign
+        if differs and is_updating and may_update(wanted, real, status):
             wanted = excerpt.update(wanted, real)
             updates.append((place, wanted))
         is_ok = real is not None and excerpt.matches(wanted, real)
