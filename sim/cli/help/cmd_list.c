@@ -16,7 +16,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define KINDS        "models|checks|probes|metrics|gauges|counters|errors|doubts|formats|commands|pages"
+#define KINDS "models|checks|probes|metrics|gauges|counters|errors|doubts|formats|commands|pages"
 #define NAME_COLUMNS 28 /* at most, for scenarios */
 #define HINTS                                                                                      \
     "Search: squall list scenarios WORD   Read: squall explain NAME   Run: squall run NAME\n"
