@@ -99,8 +99,8 @@ def runs_programs(squall: Path) -> bool:
 
 def has_other_library(wanted: str, squall: Path) -> bool:
     """True if an excerpt names a release of libraft that the build lacks. Each release gives its own figures."""
-    named = re.search(r"\(libraft [\d.]+\d", wanted)
-    return named is not None and named[0] not in output(squall, "list", "models")
+    named = re.search(r" on (libraft [\d.]+\d)", wanted)
+    return named is not None and named[1] not in output(squall, "list", "models")
 
 
 def check_commands(page: Path, squall: Path) -> Iterator[Result]:
