@@ -5,11 +5,13 @@
 
 #include "reports/data.h"
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 
 #include <math.h>
 #include <stddef.h>
 
-#define SPAN_MIN 8 /* bins; random arrivals are rarely steady this long */
+#define SPAN_MIN  8 /* bins; random arrivals are rarely steady this long */
+#define STEPS_MIN 3 /* rounding recurs, so fewer odd bins are events, such as failed requests */
 
 /* One rate of all bins. */
 struct line {
@@ -48,6 +50,17 @@ static double steady_rate(struct line line, uint32_t first, uint32_t count)
     return mean;
 }
 
+/* The number of bins on the rarer side of the mean. */
+static uint32_t steps_of(struct line line, uint32_t first, uint32_t count)
+{
+    const double mean = steady_rate(line, first, count);
+    uint32_t above = 0;
+    for (uint32_t i = first; i < first + count; i++) {
+        above += *rate_at(line, i) > mean;
+    }
+    return min_u32(above, count - above);
+}
+
 static void level_line(struct line line)
 {
     for (uint32_t first = 0; first < line.bins->count;) {
@@ -57,11 +70,18 @@ static void level_line(struct line line)
         }
         /* A few scattered requests, such as the successes in an outage, have no rate. */
         const double mean = steady_rate(line, first, count);
-        const bool is_level = count >= SPAN_MIN && mean * seconds_at(line, first) * count >= 4;
+        const bool is_level = count >= SPAN_MIN && mean * seconds_at(line, first) * count >= 4 &&
+                              steps_of(line, first, count) >= STEPS_MIN;
         for (uint32_t i = first; is_level && i < first + count; i++) {
             *rate_at(line, i) = mean;
         }
-        first += is_level || mean == 0 ? count : 1;
+        /* Bins that are equal anyway keep their rate. */
+        uint32_t equal = 1;
+        while (equal < count &&
+               fabs(*rate_at(line, first + equal) - *rate_at(line, first)) <= 1e-9 * mean) {
+            equal++;
+        }
+        first += is_level ? count : equal;
     }
 }
 

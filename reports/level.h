@@ -8,7 +8,8 @@
 #include "sim/base/vec.h"
 
 /* `bins` holds struct report_bin. Replaces the rates of a long span by their mean if the number of
- * requests so far never differs from that of a constant rate by a whole request. */
+ * requests so far never differs from that of a constant rate by a whole request. One or two odd
+ * bins are no rounding noise, and stay. */
 void level_bins(struct vec *bins);
 
 #endif

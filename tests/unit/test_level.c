@@ -35,6 +35,22 @@ TEST(level, a_constant_load_is_flat_and_an_outage_stays)
     vec_release(&bins);
 }
 
+TEST(level, a_failed_request_does_not_lower_the_goodput_before_it)
+{
+    struct vec bins;
+    vec_init(&bins, sizeof(struct report_bin), BINS);
+    for (uint32_t i = 0; i < 20; i++) {
+        const struct report_bin bin = {
+            .start_s = 0.1 * i, .end_s = 0.1 * (i + 1), .ok = i == 12 ? 10 : 20};
+        vec_append(&bins, &bin);
+    }
+    level_bins(&bins);
+    for (uint32_t i = 0; i < 20; i++) {
+        CHECK(is_near(goodput_at(&bins, i), i == 12 ? 10 : 20, 1e-9));
+    }
+    vec_release(&bins);
+}
+
 TEST(level, real_variation_stays)
 {
     struct vec bins;
