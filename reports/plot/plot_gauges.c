@@ -3,7 +3,8 @@
  * Gauges: what the models of one run showed of themselves (a queue, a free list, bytes of a
  * commit), one panel for each name, one line for each node, over the same time axis and under the
  * same shading of faults as the timeline. A counter is drawn as its rate. A panel whose values span
- * more than two decades has a logarithmic axis. */
+ * more than two decades has a logarithmic axis. More than five lines would be a tangle, so a panel
+ * then has the mean of its nodes, in at most 60 points. */
 #include "reports/plot/plot.h"
 
 #include "analysis/run/usage_names.h"
@@ -15,7 +16,7 @@
 #define POINTS_SEEN 20 /* of a line with fewer each is marked: one alone is no line */
 #define FIGURES_MAX 12
 #define PANELS_MAX  8
-#define LINES_MAX   8
+#define LINES_MAX   5
 #define NODES_MAX   64
 #define DECADES     100.0 /* of values in a panel with a linear axis */
 
@@ -40,7 +41,6 @@ struct panel {
     double high;
     struct line lines[LINES_MAX];
     uint32_t line_count;
-    uint32_t left_out; /* lines */
 };
 
 struct sheet {
@@ -55,7 +55,7 @@ struct sheet {
     char last_name[64];
     char last_node[64];
     struct text csv;  /* of the last line */
-    bool is_skipping; /* the rows of a panel or line that is left out */
+    bool is_skipping; /* the rows of a panel that is left out */
     bool is_fine;
     struct err *err;
 };
@@ -110,7 +110,6 @@ static void begin_line(struct sheet *sheet, const struct results_row *row)
     struct panel *panel = &sheet->panels[sheet->panel_count - 1];
     sheet->is_skipping = strcmp(panel->name, name) != 0 || panel->line_count == LINES_MAX;
     if (sheet->is_skipping) {
-        panel->left_out++;
         return;
     }
     struct line *line = &panel->lines[panel->line_count++];
@@ -149,14 +148,21 @@ static bool on_window(void *context, const struct results_row *row)
 static bool write_lines(struct sheet *sheet, struct report_data *data, struct err *err)
 {
     static const char sql[] =
-        "SELECT name, node, kind, 1.0*t_ns, 1.0*dur_ns, 1.0*n, 1.0*sum, 1.0*min, 1.0*max"
-        " FROM gauge WHERE run_id = ?1 AND name NOT LIKE 'client.answered.%'"
+        "WITH crowd AS (SELECT name, count(DISTINCT node) AS nodes, 1 + max(t_ns / dur_ns) / 60 AS"
+        " merged FROM gauge WHERE run_id = ?1 GROUP BY name HAVING nodes > 5)"
+        " SELECT name, ifnull('mean of ' || nodes || ' nodes', node) AS line, kind,"
+        " 1.0*(t_ns - t_ns % (dur_ns * ifnull(merged, 1))) AS start, 1.0*dur_ns * ifnull(merged, 1),"
+        " 1.0*sum(n), 1.0*sum(sum) / iif(kind = 'counter', ifnull(nodes, 1), 1), 1.0*min(min),"
+        " 1.0*max(max) FROM gauge LEFT JOIN crowd USING(name)"
+        " WHERE run_id = ?1 AND name NOT LIKE 'client.answered.%'"
         " AND name NOT IN ('" USAGE_GAUGE_UTILIZATION "', '" USAGE_GAUGE_ATTEMPTS
         "', '" USAGE_GAUGE_CPU "') AND name NOT GLOB '" USAGE_GAUGE_LOOP "*'"
+        " GROUP BY name, line, kind, start"
         /* The gauges that thresholds ask about come first. */
         " ORDER BY name NOT IN (SELECT g.name FROM (SELECT DISTINCT name FROM gauge WHERE run_id = "
         "?1) g"
-        " JOIN threshold t ON instr(t.expr, g.name) > 0), name, node, kind, t_ns";
+        " JOIN threshold t ON instr(t.expr, g.name) > 0), name, line, kind, start";
+    static_assert(LINES_MAX == 5, "the limit in the query");
     text_init(&sheet->csv);
     sheet->is_fine = true;
     sheet->err = err;
@@ -233,16 +239,12 @@ static bool add_sheet(struct plot_context *context, struct sheet *sheet,
             text_add(&figure->script, "set xlabel 'simulated time (s)' offset 0,0.4\n");
         }
         add_panel(sheet, i, has_shade);
-        if (sheet->panels[i].left_out > 0) {
-            plot_note(context, "Gauge %s: the first %u nodes are shown, and %u are omitted.",
-                      sheet->panels[i].name, LINES_MAX, sheet->panels[i].left_out);
-        }
     }
     text_add(&figure->script, "unset multiplot\n");
     struct plot_figure about = {
         .title = arena_printf(&data->arena, "%s%sseed %s: node gauges and counters",
                               sheet->cell->label, is_swept ? ", " : "", seed),
-        .caption = "Each line is one node in one run. Gauges are averaged over each window, and "
+        .caption = "The lines show one run. Gauges are averaged over each window, and "
                    "counters are shown as rates. Shading marks active faults. The CSV data also "
                    "has the minimum and maximum of each window.",
     };
