@@ -3,8 +3,8 @@
  * Two things can be said of any set of curves: where the best of them ends, and where the one ends
  * that a reader should set against it. The latter is what was measured on real code; without
  * such a series it is the worst one. Where the curves are variants, only those of the last service
- * are set against each other, since that is what the sweep is about. Of a single curve both ends
- * are told. Nothing is said that cannot be read off the picture, and no adjective is used: a
+ * are set against each other, since that is what the sweep is about. Of a single curve the highest
+ * and the lowest point are told. Nothing is said that cannot be read off the picture, and no adjective is used: a
  * heading must hold for every result.
  */
 #include "reports/plot/fleet_story.h"
@@ -96,26 +96,33 @@ const char *fleet_place(const struct report_fleet *fleet, struct report_data *da
                                   : arena_printf(&data->arena, "%s %s", fleet->first.title, label);
 }
 
-/* Both ends of one curve. */
+/* The highest and the lowest point of one curve, from left to right. */
 static const char *tell_one(const struct report_fleet *fleet, struct report_data *data,
                             uint32_t series)
 {
-    uint32_t last = 0;
-    uint32_t first = 0;
-    const struct fleet_value end = fleet_value_at_end(fleet, series, &last);
-    struct fleet_value begin = fleet_value_at(fleet, series, first);
-    while (!begin.is_known && first < last) {
-        begin = fleet_value_at(fleet, series, ++first);
+    uint32_t worst = 0;
+    uint32_t best = 0;
+    struct interval range = {INFINITY, -INFINITY};
+    for (uint32_t i = 0; i < fleet->first.count; i++) {
+        const struct fleet_value value = fleet_value_at(fleet, series, i);
+        if (value.is_known) {
+            worst = value.downtime_s > range.high ? i : worst;
+            best = value.downtime_s <= range.low ? i : best;
+            range = (struct interval){fmin(range.low, value.downtime_s),
+                                      fmax(range.high, value.downtime_s)};
+        }
     }
-    if (!end.is_known) {
+    if (range.low > range.high) {
         return "No outage was observed";
     }
-    return arena_printf(
-        &data->arena, "Downtime per year%s%s: %s with %s, %s with %s",
-        fleet->series_count > 1 ? " for " : "",
-        fleet->series_count > 1 ? fleet->series[series].title : "",
-        downtime_brief(&data->arena, begin.downtime_s), fleet_place(fleet, data, first),
-        downtime_brief(&data->arena, end.downtime_s), fleet_place(fleet, data, last));
+    const bool falls = worst < best;
+    return arena_printf(&data->arena, "Downtime per year%s%s: %s with %s, %s with %s",
+                        fleet->series_count > 1 ? " for " : "",
+                        fleet->series_count > 1 ? fleet->series[series].title : "",
+                        downtime_brief(&data->arena, falls ? range.high : range.low),
+                        fleet_place(fleet, data, falls ? worst : best),
+                        downtime_brief(&data->arena, falls ? range.low : range.high),
+                        fleet_place(fleet, data, falls ? best : worst));
 }
 
 static bool is_worse(const struct fleet_value *value, const struct fleet_value *than)
