@@ -34,7 +34,7 @@ const char story_style[] =
     ".story .end{stroke:#a33a00;stroke-width:1.5}\n";
 
 static const char dark_style[] =
-    "svg{background:#fff}@media(prefers-color-scheme:dark){svg{background:#16181c}\n"
+    ".paper{fill:#fff}@media(prefers-color-scheme:dark){.paper{fill:#16181c}\n"
     ".story text{fill:#e8e8e8}.story .when{fill:#aaa}.story .what,.story .when,.story "
     ".bad{stroke:#16181c}\n"
     ".story .bad{fill:#ff9b66}.story .lane,.story .down{stroke:#666}.story .message{stroke:#7cc4f0}"
@@ -194,6 +194,15 @@ static void draw_event(const struct layout *layout, uint32_t index, struct text 
                 event->who == STORY_NOBODY ? layout->left : lane_x(layout, event->who), y);
 }
 
+/* The rows give the order, so a time needs only milliseconds, or microseconds in a short story. */
+static int64_t shortened(const struct story *story, int64_t ns)
+{
+    const int64_t span_ns =
+        story_at(story, story->events.count - 1)->start_ns - story_at(story, 0)->start_ns;
+    const int64_t step_ns = span_ns >= NS_PER_S ? NS_PER_MS : NS_PER_MS / 1000;
+    return ns / step_ns * step_ns;
+}
+
 /* Returns the number of lines. `out` may be NULL. */
 static uint32_t write_event(const struct layout *layout, uint32_t index, struct text *out)
 {
@@ -224,8 +233,10 @@ static uint32_t write_event(const struct layout *layout, uint32_t index, struct 
         story_add_end(event, &what);
     }
     if (out != NULL) {
-        add_label(layout, "when", layout->when_x, y,
-                  units_format_instant(event->start_ns, when, sizeof(when)), layout->width, out);
+        add_label(
+            layout, "when", layout->when_x, y,
+            units_format_instant(shortened(layout->story, event->start_ns), when, sizeof(when)),
+            layout->width, out);
     }
     const struct svg_label label = {
         is_bad ? "bad" : "what",       text_of(&what), layout->what_x, y, FONT,
@@ -274,6 +285,8 @@ void story_write_svg(const struct story *story, enum story_form form, struct tex
                 height, layout.width, height);
     if (form == STORY_ALONE) {
         text_printf(out, "<style>%s%s</style>\n", story_style, dark_style);
+        /* librsvg ignores a CSS background. */
+        text_add(out, "<rect class=\"paper\" width=\"100%\" height=\"100%\"/>\n");
     }
     for (uint32_t i = 0; i < story->lanes.count; i++) {
         const double half = (double)(layout.right - layout.left) / story->lanes.count / 2;
