@@ -367,7 +367,7 @@ struct keeping {
 static bool on_kept(void *context, const struct results_row *row)
 {
     struct keeping *keeping = context;
-    ASSERT(row->count == 5);
+    ASSERT(row->count == 6);
     ASSERT(keeping->count < REPORT_KEPT_MAX);
     keeping->runs[keeping->count++] = (struct report_run){
         .run_id = row->values[0].integer,
@@ -375,6 +375,7 @@ static bool on_kept(void *context, const struct results_row *row)
         .verdict = keep(keeping->data, &row->values[2]),
         .reason = keep(keeping->data, &row->values[3]),
         .sim_ns = row->values[4].integer,
+        .failed = row->values[5].integer,
     };
     return true;
 }
@@ -408,8 +409,8 @@ static bool load_has_hops(struct report_data *data, struct err *err)
 static bool load_kept(struct report_data *data, struct err *err)
 {
     static const char sql[] =
-        "SELECT r.run_id, r.seed, r.verdict, r.reason, r.sim_ns FROM run r WHERE r.cell_id = ?1"
-        " AND EXISTS (SELECT 1 FROM window w WHERE w.run_id = r.run_id) ORDER BY r.seed LIMIT 64";
+        "SELECT r.run_id, r.seed, r.verdict, r.reason, r.sim_ns, r.offered - r.ok FROM run r"
+        " WHERE r.cell_id = ?1 AND EXISTS (SELECT 1 FROM window w WHERE w.run_id = r.run_id) ORDER BY r.seed LIMIT 64";
     static_assert(REPORT_KEPT_MAX == 64, "the LIMIT of the query");
     for (uint32_t i = 0; i < data->cell_count; i++) {
         struct report_cell *cell = &data->cells[i];

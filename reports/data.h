@@ -24,6 +24,7 @@ struct report_run {
     const char *verdict; /* "pass", "fail", "unknown", "error" */
     const char *reason;
     int64_t sim_ns;
+    int64_t failed; /* requests after the warm-up */
     bool has_story; /* the events that led to its failure are stored */
 };
 
@@ -36,6 +37,7 @@ struct report_cell {
     const char *title;  /* label, or "all runs" when that is empty */
     const char *name;   /* for people: the outcome's readable name, or else the title */
     const char *series; /* the label without the axis that counts the replicas */
+    double warmup_s;    /* 0: there is none, or it is not known */
     int64_t replicas;   /* -1: not known */
     int64_t runs;
     int64_t pass;

@@ -84,8 +84,9 @@ static bool draw_figures(const struct plot_context *context, struct err *err)
     return gnuplot_draw(context->folder, context->format, names, count, err);
 }
 
-static void take_names(struct report_data *data, const struct outcome *outcome)
+static void take_cells(struct report_data *data, const struct report_options *options)
 {
+    const struct outcome *outcome = options->outcome;
     struct map cells; /* id -> index in the outcome */
     map_init(&cells);
     for (uint32_t i = 0; outcome != NULL && i < outcome->cell_count; i++) {
@@ -98,6 +99,9 @@ static void take_names(struct report_data *data, const struct outcome *outcome)
                                                   outcome->cells[*index].standing);
         }
         data->cells[i].judged = index != NULL ? &outcome->cells[*index] : NULL;
+        if (index != NULL && options->asked != NULL) {
+            data->cells[i].warmup_s = (double)options->asked->cells[*index].spec->warmup_ns / 1e9;
+        }
     }
     map_release(&cells);
 }
@@ -215,7 +219,7 @@ bool report_write(struct results *results, const struct report_options *options,
     if (!check_options(options, err) || !report_data_load(&data, results, err)) {
         return false;
     }
-    take_names(&data, options->outcome);
+    take_cells(&data, options);
     char version[64];
     struct err missing = {0};
     struct plot_context context = {.data = &data,

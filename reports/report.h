@@ -2,7 +2,7 @@
  *
  * Report: a results file as plots, tables and data that outlive the tools. Layout of the folder:
  *
- *     index.html        the page; nothing it shows comes from elsewhere
+ *     index.html        the page, with a copy of each picture, so that it can be sent alone
  *     img/NAME.svg      the pictures
  *     plot/NAME.gp      what makes them: gnuplot -d plot/NAME.gp, in the folder
  *     data/NAME*.csv    what they show
@@ -21,9 +21,10 @@ struct report_options {
     const char *title;  /* NULL: the name of the scenario */
     const char *plot;   /* name of the only plot to make; NULL: all */
     enum report_format format;
-    bool is_single;                /* index.html has all pictures inside; not for PDF */
+    bool is_single;                /* index.html has no links to the other files; not for PDF */
     uint32_t refresh_s;            /* a browser loads the page again after so long; 0: never */
     const struct outcome *outcome; /* what the page opens with; NULL: an experiment was run */
+    const struct asked *asked;     /* of the outcome */
 };
 
 /* Writes the report. False: ERR_INPUT when the file holds nothing to report or the plot has
@@ -37,7 +38,7 @@ struct report_campaign {
     const struct outcome *outcome;
 };
 /* Writes a report that shows the downtime curves of several campaigns in one chart (systems.h).
- * It ignores the options `plot`, `refresh_s` and `outcome`, and fails as report_write does. */
+ * It ignores the options `plot`, `refresh_s`, `outcome` and `asked`, and fails as report_write does. */
 bool report_write_systems(const struct report_campaign *campaigns, uint32_t count,
                           const struct report_options *options, struct err *err);
 

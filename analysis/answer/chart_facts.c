@@ -3,16 +3,104 @@
  * Derives the limits, validations and words that charts show. */
 #include "analysis/answer/chart_facts.h"
 
-#include "analysis/answer/check_phrases.h"
 #include "analysis/answer/question_build.h"
 #include "analysis/figures/downtime.h"
 #include "analysis/fleet/decompose_store.h"
 #include "analysis/measure/threshold.h"
 #include "analysis/outcome/action_nouns.h"
 #include "sim/base/text.h"
+#include "sim/base/units.h"
 
+#include <ctype.h>
 #include <math.h>
 #include <string.h>
+
+size_t chart_finding_length(const char *answer)
+{
+    char quote = '\0';
+    size_t i = 0;
+    for (; answer[i] != '\0'; i++) {
+        const char own = answer[i];
+        /* An apostrophe has a letter before it, and inside quotes also one after it. */
+        const bool opens = (own == '\'' || own == '`') &&
+                           (i == 0 || !isalnum((unsigned char)answer[i - 1])) &&
+                           strchr(answer + i + 1, own) != NULL;
+        if (quote == '\0' && own == '.' && answer[i + 1] == ' ') {
+            return i + 1;
+        }
+        if (quote == '\0' && opens) {
+            quote = own;
+        } else if (own == quote && !isalpha((unsigned char)answer[i + 1])) {
+            quote = '\0';
+        }
+    }
+    return i;
+}
+
+const char *chart_title(const struct outcome *outcome, struct arena *arena)
+{
+    const char *text = outcome->answer.text;
+    const size_t length = chart_finding_length(text);
+    return arena_strndup(arena, text, length - (length > 0 && text[length - 1] == '.' ? 1 : 0));
+}
+
+enum chart_verdict chart_verdict_of(const struct question_figure *figure)
+{
+    return figure->is_failed ? CHART_FAILED : figure->is_open ? CHART_OPEN : CHART_USUAL;
+}
+
+enum chart_verdict chart_point_verdict(const struct question *question, uint32_t point)
+{
+    enum chart_verdict worst = CHART_USUAL;
+    for (const struct question_metric *metric = question->metrics; metric != NULL;
+         metric = metric->next) {
+        const enum chart_verdict own = chart_verdict_of(&metric->figures[point]);
+        worst = metric->source != QUESTION_DETAIL && own > worst ? own : worst;
+    }
+    return worst;
+}
+
+bool chart_is_all_or_nothing(const struct question *question, const struct question_metric *metric)
+{
+    bool is_so = metric->source == QUESTION_CHECK;
+    for (uint32_t i = 0; i < question_point_count(question); i++) {
+        is_so &= !(metric->figures[i].value > 0 && metric->figures[i].value < 1);
+    }
+    return is_so;
+}
+
+bool chart_numbers_of(const char *const *names, uint32_t count, int64_t *numbers)
+{
+    static const enum units_family families[] = {UNITS_COUNT,     UNITS_DECIMAL, UNITS_RATIO,
+                                                 UNITS_DURATION,  UNITS_RATE,    UNITS_SIZE,
+                                                 UNITS_BANDWIDTH, UNITS_FACTOR,  UNITS_PPM};
+    const size_t key = strcspn(names[0], "=") + 1;
+    for (uint32_t family = 0; family < ARRAY_COUNT(families) && key <= strlen(names[0]); family++) {
+        struct err err = {0};
+        uint32_t i = 0;
+        while (i < count && strncmp(names[i], names[0], key) == 0 &&
+               units_read(families[family], names[i] + key, NULL, &numbers[i], NULL, &err)) {
+            i++;
+        }
+        if (i == count) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *chart_value_text(struct arena *arena, const struct question_metric *metric,
+                             double value)
+{
+    if (metric->is_share || metric->source == QUESTION_CHECK) {
+        return arena_printf(arena, "%.9g%%", 100 * value);
+    }
+    if (metric->source == QUESTION_ESTIMATE) {
+        return downtime_brief(arena, value);
+    }
+    return metric->is_duration ? question_duration(arena, value)
+                               : arena_printf(arena, "%.9g", value);
+}
 
 struct chart_limit chart_downtime_limit(const struct outcome *outcome, struct arena *arena)
 {
@@ -68,20 +156,6 @@ const char *chart_action_name(const char *action, struct arena *arena)
 {
     const char *noun = action_noun(action);
     return noun != NULL ? noun : arena_printf(arena, "%s", action);
-}
-
-const char *chart_passed_text(const struct outcome *outcome, struct arena *arena)
-{
-    const char *held = "no check failed";
-    for (uint32_t i = 0; i < outcome->check_count; i++) {
-        const struct outcome_check *check = &outcome->checks[i];
-        if (check_rank_of(check->name) == CHECK_RANK_LOSS && check->runs == outcome->runs &&
-            check->violated + check->known + check->unknown + check->idle == 0) {
-            held = check_phrases_find(check->name)->passed;
-        }
-    }
-    return arena_printf(arena, "%s in %lld run%s", held, (long long)outcome->runs,
-                        outcome->runs == 1 ? "" : "s");
 }
 
 const char *chart_percent(struct arena *arena, double fraction)

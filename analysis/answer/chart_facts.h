@@ -6,6 +6,26 @@
 
 #include "analysis/answer/question.h"
 
+/* The length of the answer's first sentence, which is its finding. A full stop in quotes ends no
+ * sentence. */
+size_t chart_finding_length(const char *answer);
+/* The title of the chart that shows the finding, without a full stop. */
+const char *chart_title(const struct outcome *outcome, struct arena *arena);
+
+enum chart_verdict { CHART_USUAL, CHART_OPEN, CHART_FAILED };
+
+enum chart_verdict chart_verdict_of(const struct question_figure *figure);
+/* The worst verdict among the figures of a point. */
+enum chart_verdict chart_point_verdict(const struct question *question, uint32_t point);
+/* True for a check that failed in all runs of a configuration or in none, as in "1 of 1". */
+bool chart_is_all_or_nothing(const struct question *question, const struct question_metric *metric);
+/* Stores the numbers of names such as "latency=5ms" and "latency=1s". False: they are no values of
+ * one key in one kind of unit. */
+bool chart_numbers_of(const char *const *names, uint32_t count, int64_t *numbers);
+/* A value on the axis of a metric: "100 ms", "99.9%". */
+const char *chart_value_text(struct arena *arena, const struct question_metric *metric,
+                             double value);
+
 struct chart_limit {
     double seconds; /* 0: there is none */
     const char *text;
@@ -27,8 +47,6 @@ bool chart_validation_of(const struct outcome_decomposition *part, struct arena 
 
 /* "power loss" for "power-loss" */
 const char *chart_action_name(const char *action, struct arena *arena);
-/* "no acknowledged write was lost in 2 runs", of an outcome in which all runs passed. */
-const char *chart_passed_text(const struct outcome *outcome, struct arena *arena);
 /* "14%", "99.97%" */
 const char *chart_percent(struct arena *arena, double fraction);
 

@@ -6,6 +6,7 @@
 #include "analysis/answer/question_build.h"
 #include "analysis/figures/setting_names.h"
 #include "sim/base/base.h"
+#include "sim/spec/threshold.h"
 
 #include <math.h>
 #include <string.h>
@@ -28,6 +29,23 @@ struct question_metric *question_metric(struct question *question, struct arena 
         *link = arena_memdup(arena, &metric, sizeof(metric));
     }
     return *link;
+}
+
+void question_add_limit(struct question_metric *metric, const struct spec_threshold *threshold,
+                        double unit)
+{
+    const struct spec_estimate_tags *tags = &threshold->estimate;
+    const enum threshold_comparison comparison = threshold->limit.comparison;
+    const double value = threshold->limit.value * unit;
+    bool is_new = threshold->cell == NULL && tags->cell == NULL && tags->machines == 0 &&
+                  comparison != THRESHOLD_EQUAL && comparison != THRESHOLD_NOT_EQUAL;
+    for (uint32_t i = 0; i < metric->limit_count; i++) {
+        is_new &= metric->limits[i].value != value;
+    }
+    if (is_new && metric->limit_count < QUESTION_LIMITS_MAX) {
+        metric->limits[metric->limit_count++] =
+            (struct question_limit){value, threshold->expression};
+    }
 }
 
 const char *question_point_name(const struct question *question, uint32_t point,

@@ -9,13 +9,15 @@
 
 #include "analysis/figures/downtime.h"
 
-#define QUESTION_ROWS_MAX 40
+#define QUESTION_ROWS_MAX   40
+#define QUESTION_LIMITS_MAX 2
 
 /* The value of one metric in one configuration. */
 struct question_figure {
     const char *text; /* "7.9 ms"; NULL: nothing was measured, and the rest is unset */
     double value; /* seconds, a fraction or a number; infinite: never; NaN: there is only a text */
     uint32_t cell;
+    bool is_open;   /* it is not failed, but the runs do not show that it passes */
     bool is_failed; /* it shows a failed check, a crossed threshold or a lack of recovery */
     const char *withdrawn_by;                /* a doubt, which the text names; NULL: none */
     const struct outcome_downtime *estimate; /* by the most reliable method; NULL: none */
@@ -29,11 +31,20 @@ enum question_source {
     QUESTION_DETAIL, /* only the table shows it */
 };
 
+/* A threshold that applies to all configurations. */
+struct question_limit {
+    double value;     /* in the unit of the figures */
+    const char *text; /* "p(99) < 100ms" */
+};
+
 struct question_metric {
     const char *title; /* a noun: "median latency" */
     enum question_source source;
-    bool has_caption;                /* the scenario has its own words for it */
-    bool is_share;                   /* its figures are percentages, which no factor compares */
+    bool has_caption; /* the scenario has its own words for it */
+    bool is_share;    /* its figures are percentages, which no factor compares */
+    bool is_duration;
+    struct question_limit limits[QUESTION_LIMITS_MAX];
+    uint32_t limit_count;
     struct question_figure *figures; /* one per point */
     struct question_metric *next;    /* a less important one */
 };

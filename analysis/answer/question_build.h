@@ -25,6 +25,10 @@ bool question_has_many_errors(const struct outcome_cell *cell);
 /* Returns the metric with this title, and appends it if it is new. */
 struct question_metric *question_metric(struct question *question, struct arena *arena,
                                         enum question_source source, const char *title);
+/* Adds the limit of a threshold, unless it applies to only some configurations or is no bound.
+ * `unit` converts its value to that of the figures. */
+void question_add_limit(struct question_metric *metric, const struct spec_threshold *threshold,
+                        double unit);
 /* "14%", "99.97%": never rounded to 0% or 100%. */
 const char *question_percent(struct arena *arena, double fraction);
 /* "7.91 ms", "120 s" */

@@ -12,6 +12,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/text.h"
+#include "sim/spec/threshold.h"
 
 #include <math.h>
 #include <string.h>
@@ -282,6 +283,39 @@ static void add_details(struct deriving *of, const struct outcome_downtime *row,
     }
 }
 
+/* Marks the figures whose thresholds are crossed or undecided. */
+static void add_thresholds(const struct deriving *of)
+{
+    const struct outcome *outcome = of->answering->outcome;
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        const struct spec_threshold *threshold = claim->threshold;
+        if (threshold == NULL || threshold->estimate.service == NULL ||
+            threshold->estimate.is_ratio || threshold->than != NULL) {
+            continue;
+        }
+        const enum threshold_metric kind = threshold->limit.metric;
+        if (kind != THRESHOLD_DOWNTIME && kind != THRESHOLD_UNAVAILABILITY &&
+            kind != THRESHOLD_LOSS) {
+            continue;
+        }
+        struct question_metric *metric = of->question->metrics;
+        for (uint32_t point = 0; point < question_point_count(of->question); point++) {
+            struct question_figure *figure = &metric->figures[point];
+            if (figure->estimate != NULL && figure->cell == claim->cell &&
+                strcmp(figure->estimate->service, threshold->estimate.service) == 0) {
+                figure->is_failed |= claim->status == EXIT_THRESHOLD;
+                figure->is_open =
+                    !figure->is_failed && (figure->is_open || claim->status == EXIT_UNKNOWN);
+            }
+        }
+        if (!of->has_services) {
+            question_add_limit(metric, threshold,
+                               kind == THRESHOLD_UNAVAILABILITY ? downtime_s_per_year(1) : 1);
+        }
+    }
+}
+
 static int compare_replicas(const void *left, const void *right)
 {
     const struct outcome_downtime *const *rows[] = {left, right};
@@ -339,6 +373,7 @@ struct question *question_of_estimates(struct answering *answering)
             *figure = figure_of(arena, of.rows[i]);
         }
     }
+    add_thresholds(&of);
     for (uint32_t i = count; i-- > 0 && question->variant_count == 1 && !has_loss;) {
         add_details(&of, of.rows[i], places[i].position);
     }

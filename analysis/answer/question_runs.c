@@ -107,6 +107,7 @@ static void add_check(struct question *question, struct answering *answering,
             figure->text = arena_printf(answering->arena, "%s (%lld undecided)", figure->text,
                                         (long long)row->unknown);
         }
+        figure->is_open = row != NULL && (row->is_idle || row->unknown > 0);
         figure->withdrawn_by = outcome_withdrawn_by(outcome, cell, check->name);
     }
 }
@@ -158,13 +159,16 @@ static void add_recovery(struct question *question, struct answering *answering,
     }
     const bool is_failed = arms->stuck + arms->verdicts[OUTCOME_UNSTABLE] > 0;
     if (text != NULL) {
-        question_metric(question, arena, QUESTION_RECOVERY, "time to recover")->figures[cell] =
-            (struct question_figure){.text = text,
-                                     .value = is_failed ? (double)INFINITY : arms->recovery_s,
-                                     .cell = cell,
-                                     .is_failed =
-                                         is_failed || question_recovers_late(answering, cell),
-                                     .withdrawn_by = arms->standing.doubt};
+        struct question_metric *metric =
+            question_metric(question, arena, QUESTION_RECOVERY, "time to recover");
+        metric->is_duration = true;
+        metric->figures[cell] = (struct question_figure){
+            .text = text,
+            .value = is_failed ? (double)INFINITY : arms->recovery_s,
+            .cell = cell,
+            .is_failed = is_failed || question_recovers_late(answering, cell),
+            .is_open = arms->verdicts[OUTCOME_UNDECIDED] > 0,
+            .withdrawn_by = arms->standing.doubt};
     }
 }
 
@@ -345,6 +349,17 @@ static const char *value_text(struct arena *arena, const struct spec_threshold *
     return arena_printf(arena, fabs(value) < 100 ? "%.3g%s" : "%.0f%s", value, is_rate ? "/s" : "");
 }
 
+static bool is_undecided(const struct outcome *outcome, const struct measurement *measured)
+{
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->threshold == measured->threshold && claim->cell == measured->cell) {
+            return claim->is_open || claim->status == EXIT_UNKNOWN;
+        }
+    }
+    return false;
+}
+
 static void add_measurement(struct question *question, const struct answering *answering,
                             const struct measurement *measured)
 {
@@ -355,6 +370,9 @@ static void add_measurement(struct question *question, const struct answering *a
     struct question_figure *figure = &metric->figures[measured->cell];
     metric->has_caption = caption_of(answering->asked, threshold) != NULL;
     metric->is_share = threshold_is_share(&threshold->limit) || is_fraction(threshold);
+    metric->is_duration = unit_s_of(threshold) > 0;
+    const double unit = metric->is_duration ? unit_s_of(threshold) : 1;
+    question_add_limit(metric, threshold, unit);
     const char *text = value_text(arena, threshold, measured->value);
     /* A rate that is rounded to the limit of its threshold would contradict the verdict. */
     const double distance = 100 * fabs(measured->value - threshold->limit.value);
@@ -367,7 +385,8 @@ static void add_measurement(struct question *question, const struct answering *a
     } else if (figure->text == NULL) {
         figure->text = text;
     }
-    figure->value = measured->value * (unit_s_of(threshold) > 0 ? unit_s_of(threshold) : 1);
+    figure->value = measured->value * unit;
+    figure->is_open |= is_undecided(answering->outcome, measured);
     figure->cell = measured->cell;
     /* Of two thresholds on one figure, a crossing that holds outranks a withdrawn one. */
     if (measured->is_crossed && (!figure->is_failed || figure->withdrawn_by != NULL)) {
@@ -505,7 +524,10 @@ static void add_latency(struct question *question, struct answering *answering, 
         }
     }
     if (range.high > LATENCY_SPREAD * range.low) {
-        question_metric(question, answering->arena, QUESTION_MEASURED, title)->figures = figures;
+        struct question_metric *metric =
+            question_metric(question, answering->arena, QUESTION_MEASURED, title);
+        metric->figures = figures;
+        metric->is_duration = true;
     }
 }
 
@@ -564,8 +586,10 @@ static void add_open_runs(struct question *question, const struct answering *ans
     }
 }
 
-/* Sentences, the table and the bar chart all take the text, so none can omit the mark. */
-static void mark_withdrawn(struct question *question, struct arena *arena)
+/* Sentences, the table and the charts all take the text, so none can omit the mark of a withdrawn
+ * figure. No figure of a configuration without a verdict passes. */
+static void mark_doubted(struct question *question, const struct outcome *outcome,
+                         struct arena *arena)
 {
     for (struct question_metric *metric = question->metrics; metric != NULL;
          metric = metric->next) {
@@ -576,6 +600,9 @@ static void mark_withdrawn(struct question *question, struct arena *arena)
                     arena_printf(arena, "%s" STANDING_MARK, figure->text, figure->withdrawn_by);
                 figure->is_failed = false;
             }
+            figure->is_open =
+                !figure->is_failed && (figure->is_open || figure->withdrawn_by != NULL ||
+                                       outcome->cells[i].status == EXIT_UNKNOWN);
         }
     }
 }
@@ -609,6 +636,6 @@ struct question *question_of_runs(struct answering *answering)
         add_requests(question, answering, i);
     }
     add_open_runs(question, answering);
-    mark_withdrawn(question, arena);
+    mark_doubted(question, outcome, arena);
     return question;
 }

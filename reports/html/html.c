@@ -18,22 +18,20 @@
 static const char style[] =
     "body{margin:0 auto;max-width:68rem;padding:1rem;background:#fff;color:#1a1a1a;font:16px/1.5 "
     "'Liberation Sans',Arial,sans-serif}\n"
-    "h1{font-size:1.6rem;margin:.4rem 0;overflow-wrap:anywhere}\n"
-    "h2{font-size:1.2rem;margin:2rem 0 .5rem;border-bottom:1px solid #ccc}\n"
+    "h1{font-size:1.2rem;margin:.4rem 0;overflow-wrap:anywhere}\n"
+    "h2{font-size:1.1rem;margin:1.5rem 0 .5rem;border-bottom:1px solid #ccc}\n"
     "p{max-width:48rem;margin:.5rem 0}a{color:#0050a0}small{color:#555}\n"
     "summary{cursor:pointer;color:#0050a0;margin:.5rem 0}\n"
-    ".outcome{border-left:.4rem solid #777;padding:.4rem 1rem;background:#f5f5f5}\n"
+    ".outcome{margin-bottom:1rem;border-left:.4rem solid #777;padding:.4rem 1rem;background:#f5f5f5}\n"
     ".outcome.good{border-color:#009e73;background:#f0f8f5}\n"
     ".outcome.bad{border-color:#d55e00;background:#fdf3ec}\n"
-    ".outcome ul{list-style:none;margin:.5rem 0;padding:0}\n"
-    ".outcome li,.about{overflow-wrap:anywhere}.word{font-size:1.4rem;font-weight:bold}\n"
-    ".word small{font-size:.9rem;font-weight:normal;white-space:nowrap}\n"
-    ".question,.answer{font-size:1.15rem;line-height:1.35;max-width:none;overflow-wrap:anywhere}\n"
-    ".question{font-weight:bold}.outcome summary{font-size:.85rem;margin:.2rem 0}\n"
-    ".tested{font-size:.9rem;color:#444;max-width:none;overflow-wrap:anywhere}\n"
-    "#tested{font-size:.9rem}#tested dl{display:grid;grid-template-columns:auto 1fr;margin:0}\n"
+    ".claims{list-style:none;margin:.5rem 0;padding:0}.claims li,.about{overflow-wrap:anywhere}\n"
+    ".finding,.question,.answer,.code{max-width:none;overflow-wrap:anywhere}\n"
+    ".finding{font-size:1.45rem;line-height:1.25;font-weight:bold}.answer{font-size:1.1rem}\n"
+    ".word,.question,.code{color:#444}.word small{white-space:nowrap}.code{font-size:.9rem}\n"
+    ".fold{border-top:1px solid #ccc}.fold>summary{font-size:1.1rem}\n"
+    "#tested{font-size:.9rem;margin:.5rem 0}#tested dl{display:grid;grid-template-columns:auto 1fr;margin:0}\n"
     "#tested dt{color:#555}#tested dd{margin-left:1rem;overflow-wrap:anywhere}\n"
-    ".outcome+h2{margin-top:1rem}\n"
     "table{border-collapse:collapse;font-size:.9rem;margin:.5rem 0}\n"
     "th,td{text-align:left;padding:.25rem .6rem;border-bottom:1px solid #ddd;vertical-align:top}\n"
     "th{background:#f0f0f0;vertical-align:bottom}td{overflow-wrap:break-word}\n"
@@ -66,8 +64,8 @@ static const char style[] =
     "footer{margin-top:2rem;border-top:1px solid #ccc;font-size:.8rem;color:#444}\n"
     "footer{overflow-wrap:anywhere}\n"
     "@media(max-width:68rem){td.long{min-width:8rem}th,td{padding:.25rem .4rem}}\n"
-    "@media(max-width:45rem){h1{font-size:1.25rem}.word{font-size:1.15rem}\n"
-    ".question,.answer{font-size:1rem}.outcome{padding:.2rem .7rem}\n"
+    "@media(max-width:45rem){.finding{font-size:1.15rem}\n"
+    ".answer{font-size:1rem}.outcome{padding:.2rem .7rem}\n"
     "body{padding:.8rem}thead{display:none}table,tbody{display:block}\n"
     "tr{display:flex;flex-wrap:wrap;gap:0 1.2rem;border-bottom:1px solid #bbb;padding:.5rem 0}\n"
     "td,td.n{display:block;white-space:normal;overflow-wrap:anywhere;border:0;padding:0;text-align:"
@@ -80,11 +78,11 @@ static const char style[] =
     "td.name:before,td.long:before,td.no:before,td.ok:before{content:none!important}td.name{font-"
     "weight:bold}}\n"
     "@media screen and (max-width:45rem){figure>div{overflow-x:auto}\n"
-    "figure img{max-width:none;width:52rem}figure>div>a:before{content:\"scroll sideways "
+    "figure img{max-width:none;width:52rem}figure>div:has(img):before{content:\"scroll sideways "
     "\\2192\";display:inline-block;width:52rem;font-size:.8rem;color:#555}\n"
-    ".wide a:before{content:none!important}}\n"
+    ".wide figure>div:before{content:none!important}}\n"
     "@media screen and "
-    "(max-width:45rem){.wide>#plot-answer,.wide>#plot-latency,.wide>[id^=plot-arms],"
+    "(max-width:45rem){.wide>#plot-latency,.wide>[id^=plot-arms],"
     ".wide>[id^=plot-timeline]{display:none}}\n"
     "@media print{body{max-width:none}figure,tr{break-inside:avoid}}\n";
 
@@ -130,15 +128,22 @@ static void add_scenario(struct page *page, const char *yaml)
     }
 }
 
+static bool section_scenario(struct page *page, struct err *err)
+{
+    (void)err;
+    text_add(&page->text, "<h2 id=\"scenario\">Scenario</h2>\n");
+    add_description(page);
+    text_add(&page->text, "<details><summary>Full scenario, including defaults</summary><pre>");
+    add_scenario(page, page->data->yaml);
+    text_add(&page->text, "</pre></details>\n");
+    return true;
+}
+
 static void add_foot(struct page *page, const struct html_options *options)
 {
     struct text *text = &page->text;
     struct report_data *data = page->data;
-    text_add(text, "<h2 id=\"scenario\">Scenario</h2>\n");
-    add_description(page);
-    text_add(text, "<details><summary>Full scenario, including defaults</summary><pre>");
-    add_scenario(page, data->yaml);
-    text_add(text, "</pre></details>\n<footer><p>");
+    text_add(text, "<footer><p>");
     for (uint32_t i = 0; i < page->context->notes.count; i++) {
         html_escape(text, *(const char **)vec_at(&page->context->notes, i));
         text_add(text, "<br>");
@@ -172,33 +177,61 @@ static void add_foot(struct page *page, const struct html_options *options)
     text_add(text, "</p></footer>\n</body></html>\n");
 }
 
+/* The order of the page: the finding, the picture that shows it, and the rest of the answer. All
+ * else is folded. A section with a `fold` begins a new one. */
 static const struct {
     const char *name;
     bool (*write)(struct page *page, struct err *err);
+    const char *fold;
 } sections[] = {
-    /* The order of the page: the question, the answer, the chart that supports it, then details. */
-    {.name = "question", .write = section_question},
-    {.name = "outcome", .write = section_outcome},
-    {.name = "answer", .write = section_answer},
+    {.name = "finding", .write = section_finding},
     {.name = "lead", .write = section_lead},
+    {.name = "answer", .write = section_answer},
     {.name = "experiment", .write = section_experiment},
+    {.name = "real code", .write = section_real_code},
+    {.name = "caveats", .write = section_caveats},
+    {.name = "failures", .write = section_failures, .fold = "Failed runs and replay commands"},
+    {.name = "comparison", .write = section_comparison, .fold = "Measurements"},
     {.name = "fleet", .write = section_fleet},
     {.name = "metastability", .write = section_metastability},
-    {.name = "clients", .write = section_clients},
     {.name = "prominent tables", .write = section_prominent_tables},
-    {.name = "failures", .write = section_failures},
-    {.name = "system", .write = section_system},
-    {.name = "programs", .write = section_software},
-    {.name = "crashes", .write = section_crashes},
-    {.name = "checks", .write = section_checks},
     {.name = "cells", .write = section_cells},
     {.name = "other tables", .write = section_other_tables},
-    {.name = "plots", .write = section_plots},
     {.name = "differences", .write = section_differences},
+    {.name = "clients", .write = section_clients, .fold = "More charts"},
+    {.name = "plots", .write = section_plots},
+    {.name = "timelines", .write = section_timelines},
+    {.name = "tested", .write = section_tested, .fold = "What was tested"},
+    {.name = "crashes", .write = section_crashes},
+    {.name = "checks", .write = section_checks},
     {.name = "faults", .write = section_faults},
     {.name = "coverage", .write = section_reach},
-    {.name = "timelines", .write = section_timelines},
+    {.name = "system", .write = section_system, .fold = "System and scenario"},
+    {.name = "programs", .write = section_software},
+    {.name = "scenario", .write = section_scenario},
 };
+
+/* Writes the sections from `*index` up to the next fold. An empty fold is left out. */
+static bool add_part(struct page *page, uint32_t *index, struct err *err)
+{
+    const char *fold = sections[*index].fold;
+    struct text before = page->text;
+    bool is_fine = true;
+    text_init(&page->text);
+    do {
+        is_fine = sections[*index].write(page, err) ||
+                  err_wrap(err, "section '%s' of the page", sections[*index].name);
+    } while (++*index < ARRAY_COUNT(sections) && sections[*index].fold == NULL && is_fine);
+    const bool is_folded = fold != NULL && page->text.length > 0;
+    if (is_folded) {
+        text_printf(&before, "<details class=\"fold\"><summary>%s</summary>\n", fold);
+    }
+    text_add(&before, text_of(&page->text));
+    text_add(&before, is_folded ? "</details>\n" : "");
+    text_release(&page->text);
+    page->text = before;
+    return is_fine;
+}
 
 static const char *cell_list(struct report_data *data)
 {
@@ -227,13 +260,9 @@ bool html_write(struct plot_context *context, const struct html_options *options
     page.has_runs = context->fleet.point_count == 0 || !context->fleet.is_alone;
     bool is_fine = report_has_experiment(page.data, &page.has_experiment, err);
     html_begin(&page.text, options->title, options->refresh_s);
-    for (uint32_t i = 0; is_fine && i < ARRAY_COUNT(sections); i++) {
-        is_fine = sections[i].write(&page, err);
-        if (!is_fine) {
-            err_wrap(err, "section '%s' of the page", sections[i].name);
-        }
+    for (uint32_t i = 0; is_fine && i < ARRAY_COUNT(sections);) {
+        is_fine = add_part(&page, &i, err);
     }
-    text_add(&page.text, page.has_experiment ? "</details>\n" : "");
     add_foot(&page, options);
     is_fine =
         is_fine && page.is_whole &&

@@ -16,7 +16,7 @@ void html_escape(struct text *page, const char *string);
 void html_begin(struct text *text, const char *title, uint32_t refresh_s);
 
 struct html_options {
-    bool is_single;     /* pictures are inside the page, which is then one file; SVG and PNG only */
+    bool is_single;     /* the page has no links to the files beside it; SVG and PNG only */
     uint32_t refresh_s; /* load it again after so long; 0: never */
     const struct outcome *outcome; /* NULL: an experiment, which expects nothing */
     const char *title;

@@ -66,23 +66,6 @@ bool page_asks_recovery(const struct page *page)
            (question == OUTCOME_ASKS_OTHER && page->data->has_arms);
 }
 
-/* Adds the address of a chart, or the chart itself. */
-static void add_source(struct page *page, const struct plot_figure *figure)
-{
-    const char *ending = gnuplot_ending(page->context->format);
-    const char *name = arena_printf(page->arena, "img/%s.%s", figure->name, ending);
-    if (!page->is_single) {
-        text_add(&page->text, name);
-        return;
-    }
-    const char *path = arena_printf(page->arena, "%s/%s", page->context->folder, name);
-    page->is_whole =
-        data_uri_add(&page->text,
-                     page->context->format == REPORT_SVG ? "image/svg+xml" : "image/png", path,
-                     page->err) &&
-        page->is_whole;
-}
-
 static void add_picture(struct page *page, const struct plot_figure *figure)
 {
     struct text *text = &page->text;
@@ -91,21 +74,18 @@ static void add_picture(struct page *page, const struct plot_figure *figure)
                  "<p class=\"none\">This chart is missing because gnuplot was not found.</p>");
         return;
     }
-    if (!page->is_single) {
-        text_add(text, "<a href=\"");
-        add_source(page, figure);
-        text_add(text, "\">");
-    }
     if (page->context->format == REPORT_PDF) {
-        text_printf(text, "img/%s.pdf", figure->name);
-    } else {
-        text_add(text, "<img src=\"");
-        add_source(page, figure);
-        text_printf(text, "\" width=\"%u\" height=\"%u\" alt=\"", figure->width, figure->height);
-        html_escape(text, figure->title);
-        text_add(text, "\">");
+        text_printf(text, "<a href=\"img/%s.pdf\">img/%s.pdf</a>", figure->name, figure->name);
+        return;
     }
-    text_add(text, page->is_single ? "" : "</a>");
+    const char *path = arena_printf(page->arena, "%s/img/%s.%s", page->context->folder,
+                                    figure->name, gnuplot_ending(page->context->format));
+    const char *type = page->context->format == REPORT_SVG ? "image/svg+xml" : "image/png";
+    text_add(text, "<img src=\"");
+    page->is_whole = data_uri_add(text, type, path, page->err) && page->is_whole;
+    text_printf(text, "\" width=\"%u\" height=\"%u\" alt=\"", figure->width, figure->height);
+    html_escape(text, figure->title);
+    text_add(text, "\">");
 }
 
 void page_figure(struct page *page, const struct plot_figure *figure)

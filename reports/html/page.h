@@ -31,30 +31,36 @@ struct page {
     const struct canonical *scenario;
     const char *cell_ids; /* "(1,2,3)" for IN */
     struct table table;
-    const struct plot_figure *shown; /* the timeline shown near the top of the page, or NULL */
-    const struct plot_figure *lead;  /* another chart shown right after the answer, or NULL */
+    const struct plot_figure *shown; /* the timeline that tells most, once it is on the page */
+    const struct plot_figure *lead;  /* another chart above the folds, or NULL */
+    bool has_story;                  /* the story of the lead failure is on the page */
     bool has_experiment;             /* the cells are points of an experiment */
-    bool is_single;                  /* images are embedded in the page */
+    bool is_single;                  /* the page has no links to other files */
     bool is_whole;   /* false: an image could not be read, and `err` has the reason */
     struct err *err; /* of the whole page */
     bool has_runs;   /* there are runs for checks to evaluate, not only fleet estimates */
 };
 
 /* Each writes its part of the page, or nothing when it has nothing to show. */
-bool section_question(struct page *page, struct err *err);
-bool section_outcome(struct page *page, struct err *err);
+bool section_finding(struct page *page, struct err *err);
 bool section_answer(struct page *page, struct err *err);
-/* Adds the table of the figures that answer the question, if it has one. */
-void page_answer_table(struct page *page);
+bool section_real_code(struct page *page, struct err *err);
+bool section_tested(struct page *page, struct err *err);
+bool section_comparison(struct page *page, struct err *err);
+bool section_caveats(struct page *page, struct err *err);
 bool section_lead(struct page *page, struct err *err);
 bool section_experiment(struct page *page, struct err *err);
 bool section_fleet(struct page *page, struct err *err);
 bool section_clients(struct page *page, struct err *err);
-/* Adds the table of an outage test and its notes. False: there are none. */
-bool page_outages(struct page *page);
+/* Adds the timeline that tells most, without a heading. */
+bool page_timeline(struct page *page, struct err *err);
+/* Adds the table of an outage test and its notes, if there are any. */
+void page_outages(struct page *page);
+/* The first figure whose name starts with `prefix`, preferring the answer's configuration. */
+const struct plot_figure *page_find_figure(const struct page *page, const char *prefix);
 /* The failure whose story follows the answer, or NULL. */
 const struct outcome_failure *page_lead_failure(const struct page *page);
-/* Adds the violated check of that failure, with its story. */
+/* Adds the story of that failure. */
 void page_lead_story(struct page *page);
 bool section_prominent_tables(struct page *page, struct err *err);
 bool section_other_tables(struct page *page, struct err *err);

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Report section: the chart and the table of the figures that answer the question. */
+ * Report sections: what follows the finding and its picture. That is the rest of the answer, the
+ * table of its figures, and the replay command. */
 #include "reports/html/page.h"
 
+#include "analysis/answer/chart_facts.h"
 #include "analysis/tables/outages.h"
-#include "analysis/answer/question.h"
 
-void page_answer_table(struct page *page)
+#include <string.h>
+
+static void add_table(struct page *page)
 {
     const struct question_table table =
         question_table_of(page->outcome != NULL ? page->outcome->answer.data : NULL, page->arena);
@@ -26,32 +29,98 @@ void page_answer_table(struct page *page)
         table_field(page, "name", table.rows[row]);
         for (uint32_t i = 0; i < table.column_count; i++) {
             const struct question_figure *figure = table.figures[row * table.column_count + i];
-            table_field(page, figure->is_failed ? "n failed" : "n",
+            table_field(page,
+                        figure->is_failed ? "n failed"
+                        : figure->is_open ? "n open"
+                                          : "n",
                         figure->text != NULL ? figure->text : DASH);
         }
         table_row_end(page);
     }
     if (table_end(page) && table.omitted > 0) {
-        text_printf(&page->text, "<p>The tables below have the other %u rows.</p>\n",
+        text_printf(&page->text, "<p>The other %u rows are under Measurements.</p>\n",
                     table.omitted);
+    }
+}
+
+static void add_paragraph(struct page *page, const char *opening, const char *text)
+{
+    if (*text != '\0') {
+        text_add(&page->text, opening);
+        html_escape(&page->text, text);
+        text_add(&page->text, "</p>\n");
+    }
+}
+
+/* A sentence tells the control of an expected failure, so its table is folded. */
+static bool has_only_control(const struct outcome *outcome)
+{
+    return outcome->has_expected_failure && outcome->cell_count == 2;
+}
+
+static bool is_outage_test(const struct outcome *outcome)
+{
+    return outcome_table_of(outcome, &outages_table)->row_count > 0;
+}
+
+/* A sweep with a failed check has both a chart and a story. One of them has led the page. */
+static void add_second_picture(struct page *page)
+{
+    const struct plot_figure *chart = page_find_figure(page, PLOT_ANSWER);
+    if (page->lead == NULL && chart != NULL && chart->is_overview) {
+        page_figure(page, chart);
+        page->lead = chart;
+    } else if (!page->has_story && page_lead_failure(page) != NULL) {
+        page_lead_story(page);
+    }
+}
+
+static void add_replay(struct page *page)
+{
+    const struct outcome_failure *failure = page_lead_failure(page);
+    const struct outcome_claim *claim = page->outcome->answer.claim;
+    const char *replay = failure != NULL ? failure->replay : claim != NULL ? claim->replay : "";
+    if (*replay != '\0') {
+        text_add(&page->text, "<p class=\"code\">Replay: <code class=\"run\">");
+        html_escape(&page->text, replay);
+        text_add(&page->text, "</code></p>\n");
     }
 }
 
 bool section_answer(struct page *page, struct err *err)
 {
     (void)err;
-    /* Estimates and outage tests lead with their own sections. */
-    if (page->outcome == NULL || page->has_experiment || page->context->fleet.point_count > 0 ||
-        outcome_table_of(page->outcome, &outages_table)->row_count > 0) {
+    const struct outcome *outcome = page->outcome;
+    if (outcome == NULL) {
         return true;
     }
-    if (page->outcome->cell_count == 1) {
-        page_figures(page, PLOT_OF_ANSWER);
-        return true;
+    const bool leads_with_story = page->has_story;
+    if (leads_with_story) {
+        add_replay(page);
     }
-    text_add(&page->text, "<h2 id=\"answer\">Comparison</h2>\n<div class=\"wide\">\n");
+    const char *rest = outcome->answer.text + chart_finding_length(outcome->answer.text);
+    add_paragraph(page, "<p class=\"answer\">", rest + strspn(rest, " "));
+    page_outages(page);
+    if (!is_outage_test(outcome) && !has_only_control(outcome)) {
+        add_table(page);
+    }
+    if (outcome->downtime_count > 0) {
+        add_paragraph(page, "<p id=\"assumptions\">", outcome->answer.data->assumptions);
+    }
+    add_second_picture(page);
+    if (!leads_with_story) {
+        add_replay(page);
+    }
+    return true;
+}
+
+bool section_comparison(struct page *page, struct err *err)
+{
+    (void)err;
     page_figures(page, PLOT_OF_ANSWER);
-    text_add(&page->text, "</div>\n");
-    page_answer_table(page);
+    if (page->outcome != NULL && !is_outage_test(page->outcome) &&
+        has_only_control(page->outcome)) {
+        add_table(page);
+    }
     return true;
 }

@@ -58,30 +58,18 @@ static bool draw_small(struct page *page, const struct plot_figure *figure, stru
     return true;
 }
 
-static bool shows_failure(const struct plot_figure *figure)
-{
-    const struct outcome_cell *cell = figure->cell != NULL ? figure->cell->judged : NULL;
-    return strcmp(figure->run->verdict, "fail") == 0 &&
-           (cell == NULL || !standing_is_withdrawn(cell->standing));
-}
-
-bool section_clients(struct page *page, struct err *err)
+bool page_timeline(struct page *page, struct err *err)
 {
     const struct plot_figure *figure = find_telling(page);
-    if (figure == NULL || page->shown != NULL) {
+    page->shown = figure;
+    if (figure == NULL) {
         return true;
     }
     if (figure->cell != NULL && figure->cell->offered == 0) { /* there is no goodput to draw */
-        text_add(&page->text, "<h2 id=\"clients\">Timeline of one run</h2>\n");
         page_figure(page, figure);
-        page->shown = figure;
         return true;
     }
-    text_printf(&page->text, "<h2 id=\"clients\">%s</h2>\n<div class=\"%s\">\n",
-                figure->run == NULL     ? "Success rate by region"
-                : shows_failure(figure) ? "Timeline of a failed run"
-                                        : "Timeline of one run",
-                figure->is_drawn ? "narrow" : "");
+    text_printf(&page->text, "<div class=\"%s\">\n", figure->is_drawn ? "narrow" : "");
     if (!draw_small(page, figure, err)) {
         return false;
     }
@@ -90,6 +78,10 @@ bool section_clients(struct page *page, struct err *err)
                 figure->is_drawn && !page->data->has_hops ? "wide" : "");
     page_figure(page, figure);
     text_add(&page->text, "</div>\n");
-    page->shown = figure;
     return true;
+}
+
+bool section_clients(struct page *page, struct err *err)
+{
+    return page->shown != NULL || page_timeline(page, err);
 }

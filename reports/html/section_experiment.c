@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Report section for an experiment: its charts, then a collapsed block with the rest. Runs that do
+ * Report section for an experiment: its answer and its charts. Runs that do
  * not recover are not failures here. */
 #include "reports/html/page.h"
 
@@ -61,6 +61,5 @@ bool section_experiment(struct page *page, struct err *err)
         return false;
     }
     page_figures(page, PLOT_OF_EXPERIMENT);
-    text_add(&page->text, "<details><summary>All configurations and replay commands</summary>\n");
     return true;
 }

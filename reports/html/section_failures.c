@@ -90,7 +90,11 @@ static void add_story(struct page *page, const struct outcome_failure *failure)
     story_init(&story);
     moments_read(failure->moments, &story);
     story.withdrawn_by = failure->standing.doubt;
-    text_add(text, "<figure><figcaption><b>Events before the failure of ");
+    text_add(text, "<figure><div class=\"wide\">");
+    story_write_svg(&story, STORY_WIDE, text);
+    text_add(text, "</div><div class=\"narrow\">");
+    story_write_svg(&story, STORY_NARROW, text);
+    text_add(text, "</div><figcaption><b>Events before the failure of ");
     html_escape(text, standing_marked(page->arena, failure->reason, failure->standing));
     text_add(text, "</b>, ");
     if (has_cells(page)) {
@@ -99,25 +103,20 @@ static void add_story(struct page *page, const struct outcome_failure *failure)
     }
     text_printf(text, "seed 0x%" PRIx64 ": ", failure->seed);
     html_escape(text, failure->message);
-    text_add(text, "</figcaption>");
     add_explanation(text, &story.preface);
     add_explanation(text, &story.explanation);
-    text_add(text, "<div class=\"wide\">");
-    story_write_svg(&story, STORY_WIDE, text);
-    text_add(text, "</div><div class=\"narrow\">");
-    story_write_svg(&story, STORY_NARROW, text);
-    text_add(text, "</div></figure>\n");
+    text_add(text, "</figcaption></figure>\n");
     story_release(&story);
 }
 
-/* An outage test opens with its table, and a failed recovery with its chart. */
+/* An outage test and a failed recovery open with their charts. */
 const struct outcome_failure *page_lead_failure(const struct page *page)
 {
     const struct outcome *outcome = page->outcome;
     const struct outcome_claim *claim = outcome->answer.claim;
     const struct outcome_failure *lead = NULL;
     if (outcome->answer.question != OUTCOME_ASKS_CORRECTNESS || claim == NULL ||
-        outcome->cell_count > 1 || outcome_table_of(outcome, &outages_table)->row_count > 0) {
+        outcome_table_of(outcome, &outages_table)->row_count > 0) {
         return NULL;
     }
     for (uint32_t i = 0; i < outcome->failure_count; i++) {
@@ -136,12 +135,10 @@ const struct outcome_failure *page_lead_failure(const struct page *page)
 
 void page_lead_story(struct page *page)
 {
-    const struct outcome_failure *failure = page_lead_failure(page);
     text_add(&page->text, "<section id=\"story\">");
-    add_story(page, failure);
-    text_add(&page->text, "<p><code class=\"run\">");
-    html_escape(&page->text, failure->replay);
-    text_add(&page->text, "</code></p></section>\n");
+    add_story(page, page_lead_failure(page));
+    text_add(&page->text, "</section>\n");
+    page->has_story = true;
 }
 
 static void add_failures(struct page *page)
@@ -297,7 +294,7 @@ bool section_failures(struct page *page, struct err *err)
                  "the failure came first, if there is such a run.</p>\n");
     add_failures(page);
     for (uint32_t i = 0; i < page->outcome->failure_count; i++) {
-        if (&page->outcome->failures[i] != page_lead_failure(page)) {
+        if (!page->has_story || &page->outcome->failures[i] != page_lead_failure(page)) {
             add_story(page, &page->outcome->failures[i]);
         }
     }

@@ -3,7 +3,6 @@
  * Report section for fleet estimates: the charts, the estimates, and the exact model's values. */
 #include "reports/html/page.h"
 
-#include "analysis/answer/question.h"
 #include "reports/html/downtime.h"
 
 #include <math.h>
@@ -280,12 +279,6 @@ static void add_estimates(struct page *page)
     table_end(page);
 }
 
-static bool is_lead(const struct plot_figure *figure)
-{
-    return strcmp(figure->name, "fleet-choice") == 0 ||
-           strcmp(figure->name, "fleet-downtime") == 0 || strcmp(figure->name, "fleet-loss") == 0;
-}
-
 static bool is_map(const struct plot_figure *figure)
 {
     return strncmp(figure->name, "fleet-map", strlen("fleet-map")) == 0;
@@ -293,14 +286,15 @@ static bool is_map(const struct plot_figure *figure)
 
 static bool is_detail(const struct plot_figure *figure)
 {
-    return !is_lead(figure) && !is_map(figure);
+    return !is_map(figure);
 }
 
 static void add_figures(struct page *page, bool (*is_wanted)(const struct plot_figure *figure))
 {
     for (uint32_t i = 0; i < page->context->figures.count; i++) {
         const struct plot_figure *figure = vec_at(&page->context->figures, i);
-        if (page_section_of(page, figure) == PLOT_OF_FLEET && is_wanted(figure)) {
+        if (page_section_of(page, figure) == PLOT_OF_FLEET && figure != page->lead &&
+            is_wanted(figure)) {
             page_figure(page, figure);
         }
     }
@@ -313,20 +307,12 @@ bool section_fleet(struct page *page, struct err *err)
     }
     if (page->context->fleet.is_loss) {
         text_add(&page->text, "<h2 id=\"fleet\">Data loss</h2>\n");
-        add_figures(page, is_lead);
         add_loss_table(page);
+        add_figures(page, is_detail);
         add_figures(page, is_map);
         return true;
     }
     text_add(&page->text, "<h2 id=\"fleet\">Downtime per year</h2>\n");
-    const size_t before_bars = page->text.length;
-    page_figures(page, PLOT_OF_ANSWER);
-    /* The bars of a validation do not replace a curve. */
-    const bool has_bars = page->text.length > before_bars && !page->outcome->answer.data->is_curve;
-    if (!has_bars) {
-        add_figures(page, is_lead);
-    }
-    page_answer_table(page);
     page_downtime_causes(page);
     text_add(&page->text, "<h3>All estimates</h3>\n");
     add_estimates(page);
@@ -334,9 +320,6 @@ bool section_fleet(struct page *page, struct err *err)
     text_add(&page->text, "<details><summary>Methods and more charts</summary>\n");
     const bool is_fine = add_choices(page, err);
     text_add(&page->text, "<div class=\"pairs\">\n");
-    if (has_bars) {
-        add_figures(page, is_lead);
-    }
     add_figures(page, is_detail);
     text_add(&page->text, "</div></details>\n");
     add_precisions(page);

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The chart that follows the answer. The kind of question chooses it: goodput with and without the
- * trigger for recovery, the measured quantity for a threshold, and otherwise a timeline. Estimates
- * of availability have their own section, which comes next. */
+ * The picture that follows the finding. An expected failure shows its events. Otherwise the curve
+ * or grid of a sweep comes first, then the events of a failed check, the goodput with and without
+ * the trigger of a recovery test, the measured quantity of a threshold, and at last a timeline. */
 #include "reports/html/page.h"
 
+#include "analysis/answer/question.h"
 #include "reports/html/run_draw.h"
 #include "reports/level.h"
 #include "sim/base/base.h"
@@ -16,8 +17,7 @@
 #define BINS_MAX        60  /* points of a line on a phone */
 #define HEALTHY_GOODPUT 0.8 /* of the control run. A chart of that hardly shows a failure. */
 
-/* The first figure whose name starts with `prefix`, preferring the answer's configuration. */
-static const struct plot_figure *find_figure(const struct page *page, const char *prefix)
+const struct plot_figure *page_find_figure(const struct page *page, const char *prefix)
 {
     const struct plot_figure *first = NULL;
     for (uint32_t i = 0; i < page->context->figures.count; i++) {
@@ -96,8 +96,7 @@ static bool add_recovery(struct page *page, const struct plot_figure *figure, st
     const bool is_fine =
         load_goodput(page, figure->run, "control", &series, &lines[0].points, err) &&
         load_goodput(page, figure->run, "trigger", &series, &lines[1].points, err);
-    text_add(&page->text,
-             "<h2 id=\"lead\">Goodput with and without the trigger</h2>\n<div class=\"narrow\">\n");
+    text_add(&page->text, "<div class=\"narrow\">\n");
     run_draw_lines(&series, lines, "/s", &page->text);
     add_wide(page, figure, figure);
     vec_release(&lines[0].points);
@@ -113,7 +112,7 @@ static bool add_latency(struct page *page, const struct plot_figure *figure,
     if (!report_series_load(&series, page->data, timeline->run, BINS_MAX, err)) {
         return false;
     }
-    text_add(&page->text, "<h2 id=\"lead\">Latency</h2>\n<div class=\"narrow\">\n");
+    text_add(&page->text, "<div class=\"narrow\">\n");
     run_draw_latency(&series, &page->text);
     add_wide(page, timeline, figure);
     report_series_release(&series);
@@ -134,7 +133,7 @@ static const struct plot_figure *find_metric(const struct page *page, const char
     const bool is_of_hop = strstr(metric, "to:") != NULL;
     for (uint32_t i = 0; i < ARRAY_COUNT(rows) && !is_of_hop; i++) {
         if (strncmp(metric, rows[i].metric, strlen(rows[i].metric)) == 0) {
-            return find_figure(page, rows[i].figure);
+            return page_find_figure(page, rows[i].figure);
         }
     }
     return NULL;
@@ -150,46 +149,79 @@ static const struct outcome_claim *first_threshold(const struct outcome *outcome
     return NULL;
 }
 
-bool section_lead(struct page *page, struct err *err)
+/* The chart of estimates. The bars of a validation do not replace a curve. */
+static const struct plot_figure *find_estimates(const struct page *page)
 {
-    if (page->outcome == NULL || page->context->fleet.point_count > 0) {
-        return true;
+    static const char *const names[] = {"fleet-choice", "fleet-downtime", "fleet-loss"};
+    const struct plot_figure *figure = page_find_figure(page, PLOT_ANSWER);
+    figure = figure != NULL && !page->outcome->answer.data->is_curve ? figure : NULL;
+    for (uint32_t i = 0; i < ARRAY_COUNT(names) && figure == NULL; i++) {
+        figure = page_find_figure(page, names[i]);
     }
+    return figure;
+}
+
+/* The chart of the figures or the metric that the answer is about; NULL: a timeline is best. */
+static const struct plot_figure *find_measured(const struct page *page)
+{
     const struct outcome_answer *answer = &page->outcome->answer;
-    const struct plot_figure *figure = NULL;
-    if (page_outages(page)) {
-        page->lead = find_figure(page, "outages");
-        if (page->lead != NULL) {
-            page_figure(page, page->lead);
-        }
-        return true;
-    }
-    const bool looks_healthy = answer->cell != OUTCOME_WHOLE &&
-                               page->outcome->cells[answer->cell].arms.goodput > HEALTHY_GOODPUT;
-    if (page_asks_recovery(page) && looks_healthy && find_figure(page, "loop-") != NULL) {
-        text_add(&page->text, "<h2 id=\"lead\">The loop</h2>\n");
-        page->lead = find_figure(page, "loop-");
-        page_figure(page, page->lead);
-        return true;
-    }
-    if (page_asks_recovery(page) && find_figure(page, "arms-") != NULL) {
-        return add_recovery(page, find_figure(page, "arms-"), err);
+    const struct plot_figure *bars = page_find_figure(page, PLOT_ANSWER);
+    if (bars != NULL) {
+        return bars;
     }
     if (answer->question == OUTCOME_ASKS_AVAILABILITY) {
-        figure = find_figure(page, "availability");
-    } else if (answer->question == OUTCOME_ASKS_THRESHOLD && answer->claim != NULL) {
-        figure = find_metric(page, answer->claim->topic);
-    } else if (page->outcome->failing == 0 && first_threshold(page->outcome) != NULL) {
-        figure = find_metric(page, first_threshold(page->outcome)->topic);
+        return page_find_figure(page, "availability");
     }
-    if (figure == NULL) {
-        return section_clients(page, err);
+    if (answer->question == OUTCOME_ASKS_THRESHOLD && answer->claim != NULL) {
+        return find_metric(page, answer->claim->topic);
     }
-    const struct plot_figure *timeline = find_figure(page, "timeline-");
-    if (strcmp(figure->name, "latency") == 0 && timeline != NULL) {
-        return add_latency(page, figure, timeline, err);
+    return page->outcome->failing == 0 && first_threshold(page->outcome) != NULL
+               ? find_metric(page, first_threshold(page->outcome)->topic)
+               : NULL;
+}
+
+static bool add_lead(struct page *page, const struct plot_figure *figure)
+{
+    if (figure != NULL) {
+        page_figure(page, figure);
     }
-    page_figure(page, figure);
     page->lead = figure;
     return true;
+}
+
+bool section_lead(struct page *page, struct err *err)
+{
+    const struct outcome *outcome = page->outcome;
+    if (page->context->fleet.point_count > 0) {
+        return add_lead(page, find_estimates(page));
+    }
+    if (outcome == NULL) {
+        return true;
+    }
+    if (page_find_figure(page, "outages") != NULL) {
+        return add_lead(page, page_find_figure(page, "outages"));
+    }
+    const struct plot_figure *chart = page_find_figure(page, PLOT_ANSWER);
+    const bool has_overview = chart != NULL && chart->is_overview;
+    if (page_lead_failure(page) != NULL && (outcome->has_expected_failure || !has_overview)) {
+        page_lead_story(page);
+        return true;
+    }
+    if (has_overview) {
+        return add_lead(page, chart);
+    }
+    const bool looks_healthy = outcome->answer.cell != OUTCOME_WHOLE &&
+                               outcome->cells[outcome->answer.cell].arms.goodput > HEALTHY_GOODPUT;
+    if (page_asks_recovery(page) && looks_healthy && page_find_figure(page, "loop-") != NULL) {
+        return add_lead(page, page_find_figure(page, "loop-"));
+    }
+    if (page_asks_recovery(page) && page_find_figure(page, "arms-") != NULL) {
+        return add_recovery(page, page_find_figure(page, "arms-"), err);
+    }
+    const struct plot_figure *figure = find_measured(page);
+    const struct plot_figure *timeline = page_find_figure(page, "timeline-");
+    if (figure != NULL && strcmp(figure->name, "latency") == 0 && timeline != NULL) {
+        return add_latency(page, figure, timeline, err);
+    }
+    return figure != NULL ? add_lead(page, figure) : page_timeline(page, err);
 }

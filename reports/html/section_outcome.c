@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The banner: the campaign's result and its answer, which the story of a violated check follows. A
- * collapsed block has the expectations and the claims that did not pass. A claim that fails in
- * several cells takes one line. */
+ * The banner, which has the campaign's finding and its verdict, and the section on what was tested.
+ * That has the expectations and the claims that did not pass. A claim that fails in several cells
+ * takes one line. */
 #include "reports/html/page.h"
 
-#include "analysis/answer/question.h"
+#include "analysis/answer/chart_facts.h"
 #include "analysis/outcome/tested.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
@@ -18,13 +18,6 @@ struct group {
     const struct outcome_claim *claim; /* the first one */
     uint32_t count;
 };
-
-static const char *box_class(int status)
-{
-    return status == EXIT_HELD                                    ? " good"
-           : status == EXIT_UNKNOWN || status == EXIT_INTERRUPTED ? " open"
-                                                                  : " bad";
-}
 
 static void group_claims(const struct outcome *outcome, struct vec *groups)
 {
@@ -82,7 +75,7 @@ static void add_groups(struct page *page)
     struct vec groups; /* struct group */
     vec_init(&groups, sizeof(struct group), UINT32_MAX);
     group_claims(page->outcome, &groups);
-    text_add(&page->text, groups.count > 0 ? "<ul>\n" : "");
+    text_add(&page->text, groups.count > 0 ? "<ul class=\"claims\">\n" : "");
     /* First what decides the exit status. */
     uint32_t shown = 0;
     for (uint32_t i = 0; i < 2 * groups.count && shown < GROUPS_SHOWN; i++) {
@@ -213,7 +206,7 @@ static void add_tested(struct page *page)
     if (tested == NULL || tested->line_count == 0) {
         return;
     }
-    text_add(&page->text, "<section id=\"tested\"><b>Tested</b><dl>\n");
+    text_add(&page->text, "<section id=\"tested\"><dl>\n");
     for (uint32_t i = 0; i < tested->line_count; i++) {
         text_add(&page->text, "<dt>");
         html_escape(&page->text, tested->lines[i].topic);
@@ -224,43 +217,86 @@ static void add_tested(struct page *page)
     text_add(&page->text, "</dl></section>\n");
 }
 
-bool section_outcome(struct page *page, struct err *err)
+/* Without a failure, the finding is worth only as much as the test, so its extent is not folded. */
+static bool found_nothing(const struct outcome *outcome)
+{
+    return !outcome->has_expected_failure && !outcome->is_estimate &&
+           (outcome->status == EXIT_HELD || outcome->status == EXIT_UNKNOWN);
+}
+
+bool section_caveats(struct page *page, struct err *err)
+{
+    (void)err;
+    if (page->outcome != NULL) {
+        add_warnings(page);
+        if (found_nothing(page->outcome)) {
+            add_tested(page);
+        }
+    }
+    return true;
+}
+
+bool section_tested(struct page *page, struct err *err)
+{
+    (void)err;
+    if (page->outcome != NULL) {
+        if (!found_nothing(page->outcome)) {
+            add_tested(page);
+        }
+        add_asked(page);
+        add_groups(page);
+        add_expectation(page);
+    }
+    return true;
+}
+
+struct banner {
+    const char *class;
+    const char *mark;
+    const char *word;
+};
+
+/* A failure is not green, even if the scenario expects or accepts it. */
+static struct banner banner_of(const struct outcome *outcome)
+{
+    static const char cross[] = "\xe2\x9c\x97 ";
+    const char *word = outcome_word(outcome);
+    if (outcome->status == EXIT_UNKNOWN || outcome->status == EXIT_INTERRUPTED) {
+        return (struct banner){" open", "? ", word};
+    }
+    if (outcome->status != EXIT_HELD) {
+        return (struct banner){" bad", cross, word};
+    }
+    if (outcome->has_expected_failure) {
+        return (struct banner){" bad", cross, "Expected failure"};
+    }
+    for (uint32_t i = 0; i < outcome->check_count; i++) {
+        if (outcome->checks[i].known > 0) {
+            return (struct banner){" bad", cross, "Known bug"};
+        }
+    }
+    return outcome->answer.is_only_estimate ? (struct banner){"", "", word}
+                                            : (struct banner){" good", "\xe2\x9c\x93 ", word};
+}
+
+bool section_finding(struct page *page, struct err *err)
 {
     (void)err;
     const struct outcome *outcome = page->outcome;
     if (outcome == NULL) {
         return true;
     }
-    const bool is_neutral = outcome->answer.is_only_estimate;
-    const char *mark = is_neutral                     ? ""
-                       : outcome->status == EXIT_HELD ? "\xe2\x9c\x93 "
-                       : outcome->status == EXIT_UNKNOWN || outcome->status == EXIT_INTERRUPTED
-                           ? "? "
-                           : "\xe2\x9c\x97 ";
-    text_printf(&page->text, "<div class=\"outcome%s\"><p class=\"word\">%s%s",
-                is_neutral ? "" : box_class(outcome->status), mark, outcome_word(outcome));
-    text_add(&page->text, outcome->answer.remark[0] == '\0' ? "" : ": ");
-    html_escape(&page->text, outcome->answer.remark);
-    text_printf(&page->text, " <small>exit status %d</small></p>\n<p class=\"answer\">",
-                outcome->status);
-    html_escape(&page->text, outcome->answer.text);
-    text_add(&page->text, "</p>\n");
-    if (outcome->downtime_count > 0) {
-        text_add(&page->text, "<p id=\"assumptions\">");
-        html_escape(&page->text, outcome->answer.data->assumptions);
+    if (outcome->summary[0] != '\0') {
+        text_add(&page->text, "<p class=\"question\">");
+        html_escape(&page->text, outcome->summary);
         text_add(&page->text, "</p>\n");
     }
-    if (page_lead_failure(page) != NULL) {
-        text_add(&page->text, "</div>\n");
-        page_lead_story(page);
-        text_add(&page->text, "<div class=\"outcome\">");
-    }
-    add_warnings(page);
-    add_tested(page);
-    text_add(&page->text, "<details><summary>What was evaluated</summary>\n");
-    add_asked(page);
-    add_groups(page);
-    add_expectation(page);
-    text_add(&page->text, "</details></div>\n");
+    const struct banner banner = banner_of(outcome);
+    const char *answer = outcome->answer.text;
+    text_printf(&page->text, "<div class=\"outcome%s\"><p class=\"finding\">", banner.class);
+    html_escape(&page->text, arena_strndup(page->arena, answer, chart_finding_length(answer)));
+    text_printf(&page->text,
+                "</p>\n<p class=\"word\">%s%s <small>exit status %d</small></p></div>\n",
+                banner.mark, banner.word, outcome->status);
     return true;
 }

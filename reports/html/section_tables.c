@@ -152,14 +152,13 @@ static void add_sentences(struct page *page, const struct outcome_table *table, 
     }
 }
 
-bool page_outages(struct page *page)
+void page_outages(struct page *page)
 {
     const struct outcome_table *notes = outcome_table_of(page->outcome, &outage_notes_table);
     const struct outcome_table *services = outcome_table_of(page->outcome, &outages_table);
     add_sentences(page, outcome_table_of(page->outcome, &causes_table), CAUSE_SENTENCE);
     add_table(page, services);
     add_sentences(page, notes, OUTAGE_NOTE_TEXT);
-    return services->row_count + notes->row_count > 0;
 }
 
 bool section_prominent_tables(struct page *page, struct err *err)

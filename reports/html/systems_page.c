@@ -51,10 +51,8 @@ static bool add_chart(struct text *page, struct arena *arena, const struct repor
         text_printf(page, "<p><a href=\"%s\">Chart (PDF)</a></p>\n", file);
         return true;
     }
-    text_printf(page, "<img alt=\"Downtime per year by replica count\" src=\"%s",
-                options->is_single ? "" : file);
+    text_add(page, "<img alt=\"Downtime per year by replica count\" src=\"");
     const bool is_added =
-        !options->is_single ||
         data_uri_add(page, options->format == REPORT_SVG ? "image/svg+xml" : "image/png",
                      arena_printf(arena, "%s/%s", options->folder, file), err);
     text_add(page, "\" style=\"width:100%\">\n");

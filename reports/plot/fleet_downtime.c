@@ -154,9 +154,9 @@ static void add_line(const struct curves *curves, struct figure *figure, uint32_
     if (line->measures > 0) {
         text_printf(script,
                     ", \\\n'data/fleet-%u-measured.csv' using 1:($2 * %.9g) with linespoints "
-                    "linestyle %u dashtype 1 linewidth %s pointtype 7 pointsize %s ",
+                    "linestyle %u dashtype 1 linewidth %s pointtype %s ",
                     index + 1, unit, index + 1, curves_have_gaps(curves) ? "1.2" : "2",
-                    curve_is_measured(line) ? "0" : "0.5");
+                    curve_is_measured(line) ? GNUPLOT_NO_POINT : "7 pointsize 0.5");
     } else {
         text_printf(script, ", \\\nkeyentry with points linestyle %u ", index + 1);
     }
@@ -500,6 +500,17 @@ static const char *downtime_caption(const struct curves *curves)
         left_out_text(curves));
 }
 
+/* With a threshold, the finding is the decision, if that fits into a line. */
+static const char *heading_of(const struct curves *curves, const struct chart_limit *limit)
+{
+    struct report_data *data = curves->context->data;
+    const char *title =
+        limit->seconds > 0 ? chart_title(curves->context->outcome, &data->arena) : NULL;
+    return title != NULL && strlen(title) <= PLOT_HEADING_MAX
+               ? title
+               : fleet_finding(curves->fleet, data, curves->chosen, curves->line_count);
+}
+
 bool fleet_draw_logarithmic(struct curves *curves, struct err *err)
 {
     struct report_data *data = curves->context->data;
@@ -513,8 +524,7 @@ bool fleet_draw_logarithmic(struct curves *curves, struct err *err)
     curve_widen(&curves->lowest_s, &curves->highest_s, limit.seconds);
     struct plot_panel panel = curves_begin(curves, &figure, "fleet-downtime", &key);
     plot_axis_label(&figure, &panel, "downtime per year");
-    curves_heading(&figure, fleet_finding(curves->fleet, data, curves->chosen, curves->line_count),
-                   below_text(curves));
+    curves_heading(&figure, heading_of(curves, &limit), below_text(curves));
     curves_add_downtime_axis(&figure.script, bottom_of(curves), top_of(curves));
     if (is_named) {
         add_names(curves, &figure, &panel);

@@ -58,6 +58,8 @@ bool figure_write_csv(const struct figure *figure, const char *suffix, const str
 #define GNUPLOT_SHADE    "#FBEBDB"
 #define GNUPLOT_DOWN     "#222222"
 #define GNUPLOT_MARK     "#C00000"
+/* A point type that draws nothing. `pointsize 0` gives a transform that librsvg rejects. */
+#define GNUPLOT_NO_POINT "-1"
 
 /* Adds `string` as a single-quoted gnuplot string, in which nothing is special: no backquote runs
  * a command. Control characters and malformed UTF-8 become U+FFFD; longer texts are cut at

@@ -29,6 +29,7 @@ struct plot_figure {
     uint32_t width;      /* CSS pixels */
     uint32_t height;
     bool is_drawn; /* the picture is to be drawn; else only .csv and .gp are there */
+    bool is_overview; /* a curve or grid of a sweep, which tells more than any single run */
     const struct report_run *run;   /* the run that it shows; NULL: no single run */
     const struct report_cell *cell; /* the configuration that it shows; NULL: several */
 };
@@ -47,8 +48,10 @@ struct plot_context {
     struct vec notes;   /* const char *: what was left out, in a sentence each */
 };
 
-#define PLOT_ANSWER "answer" /* name of the bars that follow the answer */
+#define PLOT_ANSWER "answer" /* name of the chart of the answer's figures */
 #define PLOT_PLACES "places" /* name of the picture that tells most where there are several */
+
+#define PLOT_HEADING_MAX 120 /* bytes that fit into a line of a heading */
 
 struct plot {
     const char *name;

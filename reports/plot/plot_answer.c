@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The figures that answer a sweep's question, as bars: one row for each configuration, and one
- * panel for each of the first metrics. Each bar has its figure next to it, so the panels need no
+ * The figures that answer a sweep's question. Two axes get a grid, and a numeric one gets curves
+ * (sweep_chart.h). Other sweeps get bars: one row for each configuration, and one panel for each of
+ * the first metrics. Each bar has its figure next to it, so the panels need no
  * axes. Without a sweep, the rows are the metrics with captions, if they share a unit.
  * A validated estimate and a passed mix of faults have bars of their own. */
 #include "reports/plot/plot.h"
@@ -9,34 +10,34 @@
 #include "analysis/answer/chart_facts.h"
 #include "analysis/tables/outages.h"
 #include "analysis/answer/question.h"
+#include "reports/plot/sweep_chart.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 
 #include <math.h>
 #include <string.h>
 
-#define PANELS_MAX     3
-#define WIDTH          960u
-#define MARGIN         16u
-#define TOP            100u
+#define PANELS_MAX     SWEEP_METRICS_MAX
+#define WIDTH          SWEEP_WIDTH
+#define MARGIN         SWEEP_MARGIN
+#define TITLES         40u /* the height of the panels' titles */
 #define ROW            30u
 #define LETTER         7u  /* the width of a character, at most */
 #define NO_END_WIDTH   84u /* of the words before an arrow */
 #define NEAR_ALL       0.8 /* shares from here on differ visibly only in their gaps to 100% */
 #define CROWDED_FAULTS 5   /* the number of kinds that makes a timeline hard to read */
-#define USUAL          0x0072B2
-#define FAILED         0xD55E00
 
 struct bars {
     struct figure figure;
     struct report_data *data;
     struct question_table table;
-    uint32_t columns[PANELS_MAX]; /* of the table, for each panel */
+    uint32_t columns[PANELS_MAX];                      /* of the table, for each panel */
+    const struct question_metric *metrics[PANELS_MAX]; /* NULL: the panel has several, or none */
     uint32_t panel_count;
+    uint32_t top;            /* of the first row */
     uint32_t left;           /* of the first panel */
     double origin;           /* of a logarithmic scale; 0: the scale is linear */
     bool is_gap[PANELS_MAX]; /* the bars show what a share lacks to 100% */
-    double least_ends[PANELS_MAX];
     const char *heading;
     struct plot_figure about;
     struct text csv;
@@ -88,7 +89,8 @@ static void add_names(struct bars *bars)
     }
     bars->left = 2 * MARGIN + (uint32_t)min_u64(LETTER * longest, WIDTH / 2);
     for (uint32_t row = 0; row < bars->table.row_count; row++) {
-        add_text(bars, (struct text_box){bars->left - 10, TOP + row * ROW + ROW / 2, room, "right"},
+        add_text(bars,
+                 (struct text_box){bars->left - 10, bars->top + row * ROW + ROW / 2, room, "right"},
                  bars->table.rows[row]);
     }
 }
@@ -138,15 +140,35 @@ static struct question_figure drawn_at(const struct bars *bars, uint32_t row, ui
     return figure;
 }
 
-/* `least_end`: the panel's scale reaches at least this value. */
-static void add_panel(struct bars *bars, uint32_t panel, double least_end)
+/* The thresholds of a panel. `scale` gives pixels. One that is far beyond all bars has no line. */
+static void add_limits(struct bars *bars, uint32_t panel, struct plot_panel place, double scale)
+{
+    const struct question_metric *metric = bars->metrics[panel];
+    for (uint32_t i = 0; metric != NULL && i < metric->limit_count; i++) {
+        const double value = metric->limits[i].value;
+        const double x = place.left + scale * scaled(bars, bars->is_gap[panel] ? 1 - value : value);
+        const bool is_inside = x >= place.left && x <= place.right;
+        if (is_inside) {
+            text_printf(&bars->figure.script,
+                        "set arrow from first %.1f,%u to first %.1f,%u " SWEEP_LIMIT_LINE "\n", x,
+                        place.top, x, place.bottom);
+        }
+        plot_label_add(&bars->figure, place.left, place.bottom + 10 + 14 * i, 11, "left",
+                       arena_printf(&bars->data->arena, "%s: %s",
+                                    is_inside ? "dashed line" : "threshold",
+                                    metric->limits[i].text));
+    }
+}
+
+static void add_panel(struct bars *bars, uint32_t panel)
 {
     const uint32_t width = (WIDTH - bars->left) / bars->panel_count;
     const uint32_t left = bars->left + panel * width;
     const char *title =
         arena_printf(&bars->data->arena, "%s%s", bars->is_gap[panel] ? "gap to 100% in " : "",
                      bars->table.columns[bars->columns[panel]]);
-    double most = least_end;
+    const struct question_metric *metric = bars->metrics[panel];
+    double most = metric != NULL && metric->source == QUESTION_CHECK ? 1 : 0;
     size_t longest = 0;
     bool has_endless = false;
     for (uint32_t row = 0; row < bars->table.row_count; row++) {
@@ -159,10 +181,14 @@ static void add_panel(struct bars *bars, uint32_t panel, double least_end)
     const double full = width - label - MARGIN;
     /* The arrow of a time without an end must be clearly longer than all bars. */
     const double scale = most > 0 ? full / scaled(bars, most) / (has_endless ? 2 : 1) : 0;
-    add_text(bars, (struct text_box){left, TOP - 18, width / LETTER, "left"}, title);
+    add_text(bars, (struct text_box){left, bars->top - 18, width / LETTER, "left"}, title);
+    add_limits(bars, panel,
+               (struct plot_panel){left, bars->top, left + width - MARGIN,
+                                   bars->top + bars->table.row_count * ROW},
+               scale);
     for (uint32_t row = 0; row < bars->table.row_count; row++) {
         const struct question_figure figure = drawn_at(bars, row, panel);
-        const uint32_t y = TOP + row * ROW + ROW / 2;
+        const uint32_t y = bars->top + row * ROW + ROW / 2;
         const double length =
             isinf(figure.value) ? full : fmax(2, scale * scaled(bars, figure.value));
         add_text(bars, (struct text_box){left + (uint32_t)length + 6, y, label / LETTER, "left"},
@@ -174,11 +200,11 @@ static void add_panel(struct bars *bars, uint32_t panel, double least_end)
             text_printf(&bars->figure.script,
                         "set arrow from first %u,%u to first %.1f,%u head filled size first 10,25 "
                         "fixed linewidth 2 dashtype (4,3) linecolor rgb '#%06X'\n",
-                        left + NO_END_WIDTH, y, left + length, y, FAILED);
+                        left + NO_END_WIDTH, y, left + length, y, sweep_color(CHART_FAILED));
             add_text(bars, (struct text_box){left + 8, y, SIZE_MAX, "left"}, "no recovery");
         }
         text_printf(&bars->csv, "%u,%.1f,%u,%d,", left, left + (isinf(figure.value) ? 2 : length),
-                    y, figure.is_failed ? FAILED : USUAL);
+                    y, sweep_color(chart_verdict_of(&figure)));
         csv_field(&bars->csv, bars->table.rows[row]);
         text_add(&bars->csv, ",");
         csv_field(&bars->csv, title);
@@ -191,27 +217,26 @@ static void add_panel(struct bars *bars, uint32_t panel, double least_end)
 /* Names only what is drawn. */
 static const char *key_of(const struct bars *bars)
 {
-    bool has_failed = false;
+    bool has_verdict[CHART_FAILED + 1] = {false};
     bool has_endless = false;
     for (uint32_t i = 0; i < bars->table.row_count * bars->panel_count; i++) {
         const struct question_figure *figure =
             figure_at(bars, i / bars->panel_count, i % bars->panel_count);
-        has_failed |= figure->is_failed;
+        has_verdict[chart_verdict_of(figure)] = true;
         has_endless |= isinf(figure->value) != 0;
     }
-    return arena_printf(&bars->data->arena, "%s%s.%s%s%s",
-                        bars->origin > 0 ? "The scale is logarithmic" : "Bars start at 0",
-                        bars->panel_count > 1 ? ", and each column has its own scale" : "",
-                        has_failed ? " Orange marks a failure." : "",
-                        has_endless ? " An arrow means that a run did not recover." : "",
-                        bars->table.omitted > 0
-                            ? arena_printf(&bars->data->arena, " %u further rows are left out.",
-                                           bars->table.omitted)
-                            : "");
+    return arena_printf(
+        &bars->data->arena, "%s%s.%s%s%s",
+        bars->origin > 0 ? "The scale is logarithmic" : "Bars start at 0",
+        bars->panel_count > 1 ? ", and each column has its own scale" : "", sweep_key(has_verdict),
+        has_endless ? " An arrow means that a run did not recover." : "",
+        bars->table.omitted > 0 ? arena_printf(&bars->data->arena, " %u further rows are left out.",
+                                               bars->table.omitted)
+                                : "");
 }
 
 /* Curves, placements and outage tests have their own charts. */
-static bool has_bars(const struct plot_context *context)
+static bool has_metrics(const struct plot_context *context)
 {
     const struct question *question =
         context->outcome != NULL ? context->outcome->answer.data : NULL;
@@ -248,30 +273,47 @@ static struct question_table metrics_table(const struct question *question, stru
                                    .column_count = 1};
 }
 
-static void choose_metrics(struct bars *bars, const struct question *question)
+/* The rows name their failures, because the check that failed may have no panel. */
+static void mark_rows(struct bars *bars, const struct question *question)
 {
-    struct arena *arena = &bars->data->arena;
+    for (uint32_t row = 0; row < bars->table.row_count; row++) {
+        const struct question_figure *first =
+            bars->table.figures[(size_t)row * bars->table.column_count];
+        bars->table.rows[row] = sweep_marked(
+            &bars->data->arena, bars->table.rows[row],
+            chart_point_verdict(question, (uint32_t)(first - question->metrics->figures)));
+    }
+}
+
+static void choose_metrics(struct bars *bars, const struct sweep_chart *chart)
+{
+    const struct question *question = chart->question;
     const bool is_single = question_point_count(question) == 1;
-    const char *first = question->metrics->title;
-    bars->table = (is_single ? metrics_table : question_list_of)(question, arena);
+    struct arena *arena = &bars->data->arena;
+    bars->heading = chart->heading;
+    bars->about = chart->about;
+    if (is_single) {
+        bars->table = metrics_table(question, arena);
+        bars->panel_count = 1;
+        bars->about.title = "Results";
+        return;
+    }
+    if (chart->metric_count == 0) {
+        return;
+    }
+    bars->table = question_list_of(question, arena);
+    mark_rows(bars, question);
     uint32_t column = 0;
     for (const struct question_metric *metric = question->metrics;
-         metric != NULL && bars->panel_count < min_u32(bars->table.column_count, PANELS_MAX);
-         metric = metric->next, column++) {
-        if (metric->source != QUESTION_DETAIL) {
+         bars->panel_count < chart->metric_count; metric = metric->next, column++) {
+        if (metric == chart->metrics[bars->panel_count]) {
             const uint32_t panel = bars->panel_count++;
             bars->columns[panel] = column;
-            bars->least_ends[panel] = metric->source == QUESTION_CHECK ? 1 : 0;
-            bars->is_gap[panel] = !is_single && metric->source == QUESTION_MEASURED &&
-                                  metric->is_share && is_near_all(bars, panel);
+            bars->metrics[panel] = metric;
+            bars->is_gap[panel] =
+                metric->source == QUESTION_MEASURED && metric->is_share && is_near_all(bars, panel);
         }
     }
-    bars->heading = is_single ? "results"
-                              : arena_printf(arena, "%s by configuration",
-                                             bars->panel_count > 1 ? "results" : first);
-    bars->about =
-        (struct plot_figure){.title = is_single ? "Results" : "Results by configuration",
-                             .caption = "Each figure covers all seeds of its configuration."};
 }
 
 /* One panel, with room for `rows` calls of add_row. */
@@ -313,7 +355,7 @@ static void choose_validations(struct bars *bars, const struct outcome *outcome)
                     validation.simulated);
         }
     }
-    bars->heading = "the estimate compared with a direct simulation";
+    bars->heading = "The estimate compared with a direct simulation";
     bars->about = (struct plot_figure){
         .title = "Validation of the estimate",
         .caption = "A run with few losses of the quorum is adjusted: the expected time without a "
@@ -343,7 +385,7 @@ static bool on_action(void *context, const struct results_row *row)
     return bars->table.row_count < QUESTION_ROWS_MAX;
 }
 
-/* What held, above the number of faults of each kind. The repairs of the mix do not count. */
+/* The finding, above the number of faults of each kind. The repairs of the mix do not count. */
 static bool choose_faults(struct bars *bars, const struct outcome *outcome, struct err *err)
 {
     static const char sql[] =
@@ -352,7 +394,7 @@ static bool choose_faults(struct bars *bars, const struct outcome *outcome, stru
         "GROUP BY 1 ORDER BY 2 DESC, 1";
     struct arena *arena = &bars->data->arena;
     begin_rows(bars, "injected faults", QUESTION_ROWS_MAX);
-    bars->heading = chart_passed_text(outcome, arena);
+    bars->heading = chart_title(outcome, arena);
     bars->about =
         (struct plot_figure){.title = "Injected faults", .caption = "The numbers cover all seeds."};
     return results_query_id(bars->data->results, sql, outcome->cells[0].id, on_action, bars, err);
@@ -362,8 +404,12 @@ bool plot_answer(struct plot_context *context, struct err *err)
 {
     const struct outcome *outcome = context->outcome;
     struct bars bars = {.data = context->data};
-    if (has_bars(context)) {
-        choose_metrics(&bars, outcome->answer.data);
+    if (has_metrics(context)) {
+        const struct sweep_chart chart = sweep_chart_of(context);
+        if (chart.kind != SWEEP_BARS) {
+            return (chart.kind == SWEEP_GRID ? sweep_grid_draw : sweep_curves_draw)(&chart, err);
+        }
+        choose_metrics(&bars, &chart);
     } else if (outcome != NULL && outcome->decomposition_count > 0) {
         choose_validations(&bars, outcome);
     }
@@ -377,25 +423,18 @@ bool plot_answer(struct plot_context *context, struct err *err)
         return true;
     }
     bars.origin = origin_of(&bars);
-    const uint32_t height = TOP + bars.table.row_count * ROW + MARGIN;
     struct figure *figure = &bars.figure;
-    figure_init(figure, context->folder, PLOT_ANSWER, context->format, WIDTH, height);
+    const uint32_t rows = TITLES + bars.table.row_count * ROW + 2 * MARGIN;
+    bars.top = TITLES + sweep_begin(figure, context, bars.heading, key_of(&bars), rows);
     text_init(&bars.csv);
     text_add(&bars.csv, "left_px,right_px,y_px,color,configuration,metric,value\n");
-    plot_label_add(figure, MARGIN, 22, 15, "left",
-                   arena_printf(&bars.data->arena, "%s: %s", bars.data->scenario, bars.heading));
-    plot_label_add(figure, MARGIN, 44, 12, "left textcolor rgb '#555555'", key_of(&bars));
     add_names(&bars);
     for (uint32_t i = 0; i < bars.panel_count; i++) {
-        add_panel(&bars, i, bars.least_ends[i]);
+        add_panel(&bars, i);
     }
-    plot_panel_add(figure, &(struct plot_panel){0, 0, WIDTH, height});
-    text_printf(&figure->script,
-                "unset border\nunset tics\nunset grid\nunset key\nset xrange [0:%u]\nset yrange "
-                "[%u:0]\nplot 'data/" PLOT_ANSWER
-                ".csv' using 1:3:1:2:($3 - 8):($3 + 8):4 with boxxyerror fillstyle solid 1 "
-                "noborder linecolor rgb variable\n",
-                WIDTH, height);
+    text_add(&figure->script,
+             "plot 'data/" PLOT_ANSWER ".csv' using 1:3:1:2:($3 - 8):($3 + 8):4 with boxxyerror "
+             "fillstyle solid 1 noborder linecolor rgb variable\n");
     const bool is_fine = figure_write_csv(figure, "", &bars.csv, err) &&
                          plot_finish(context, figure, &bars.about, err);
     text_release(&bars.csv);

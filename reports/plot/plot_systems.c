@@ -249,7 +249,7 @@ static void add_curve(struct chart *chart, uint32_t index)
         shift, index + 1);
     text_printf(&chart->figure.script,
                 ", \\\n%s:($4 > %.9e ? $4 : %.9e):5 with yerrorbars linestyle %u dashtype 1 "
-                "linewidth 1.4 pointsize 0 notitle"
+                "linewidth 1.4 pointtype " GNUPLOT_NO_POINT " notitle"
                 ", \\\n%s with linespoints linestyle %u dashtype 1 linewidth 2.4 pointsize 0.8",
                 data, chart->bottom_s, chart->bottom_s, index + 1, data, index + 1);
     add_title(chart, index);

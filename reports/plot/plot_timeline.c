@@ -60,24 +60,23 @@ static bool is_pass(const struct report_run *run)
     return strcmp(run->verdict, "pass") == 0;
 }
 
-static long failed_requests(const struct report_series *series)
+static bool has_failures(const struct report_series *series)
 {
-    double count = 0;
+    bool has_any = false;
     for (uint32_t i = 0; i < series->bins.count; i++) {
-        const struct report_bin *bin = vec_at(&series->bins, i);
-        count += bin->failed * (bin->end_s - bin->start_s);
+        has_any |= ((const struct report_bin *)vec_at(&series->bins, i))->failed > 0;
     }
-    return lround(count);
+    return has_any;
 }
 
 /* Thresholds apply to all runs together, so a run that passes may still cross one. */
 static const char *verdict_text(struct report_data *data, const struct timeline *timeline)
 {
-    const long failed = failed_requests(&timeline->series);
+    const long long failed = timeline->run->failed;
     return !is_pass(timeline->run)
                ? doubt_mark_verdict(data, timeline->cell, timeline->run->verdict)
            : failed == 0 ? "no check failed"
-                         : arena_printf(&data->arena, "%ld request%s failed, counting the warm-up",
+                         : arena_printf(&data->arena, "%lld request%s failed",
                                         failed, failed == 1 ? "" : "s");
 }
 
@@ -403,7 +402,7 @@ static uint32_t add_load(struct figure *figure, const struct timeline *timeline,
                           true,
                           !extent->is_storm,
                           "requests per second",
-                          failed_requests(&timeline->series) > 0};
+                          has_failures(&timeline->series)};
     struct extent own = {0};
     extend(&own, &timeline->series);
     if (own.rate > rate) {
@@ -420,6 +419,19 @@ static uint32_t add_load(struct figure *figure, const struct timeline *timeline,
         top += 120 + 20;
     }
     return top;
+}
+
+/* Shades the warm-up in all following panels. The results do not count its requests. */
+static void add_warmup(struct figure *figure, double warmup_s, const struct extent *extent)
+{
+    if (warmup_s > 0 && extent->has_load) {
+        text_printf(&figure->script,
+                    "set object 1 rectangle from graph 0, graph 0 to first %.9g, graph 1 behind "
+                    "fillstyle solid 1 noborder fillcolor rgb '#ECECEC'\n"
+                    "set label 'warm-up' at graph 0, graph 1 offset 0.4,-0.7 front font ',11' "
+                    "textcolor rgb '#555555'\n",
+                    fmin(warmup_s, extent->end_s));
+    }
 }
 
 static void add_panels(struct figure *figure, struct report_data *data,
@@ -451,6 +463,7 @@ static void add_panels(struct figure *figure, struct report_data *data,
         top += LANE;
         add_mark(figure, data, &timeline->series.mark, extent->end_s, top);
     }
+    add_warmup(figure, timeline->cell->warmup_s, extent);
     top = extent->has_load ? add_load(figure, timeline, extent, top, has_shade) : top;
     top = add_hops(figure, timeline, extent, top, has_shade);
     if (extent->has_load) {
@@ -490,7 +503,7 @@ static const char *caption_of(struct report_data *data, const struct timeline *t
     }
     return arena_printf(
         &data->arena,
-        "Goodput is the rate of successful requests. Shading marks active faults. "
+        "Goodput is the rate of successful requests. Orange shading marks active faults. "
         "\"Unavailable\" marks times at which requests fail or goodput is under half of the load, "
         "if the scenario's availability condition is not met. "
         "Latency is measured for successful requests, from their scheduled start. %s%s%s%s All "

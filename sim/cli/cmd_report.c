@@ -19,6 +19,7 @@
 #include <argp.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define KEY_FORMAT 0x100
@@ -33,7 +34,7 @@ static const char doc[] =
     "Writes an HTML report with charts, tables and their data from the results of a "
     "campaign.\vRESULTS is a results.sqlite, a directory that contains one, or the name of a "
     "scenario that was run (out/NAME/results.sqlite). The report is a directory with index.html, "
-    "img/, plot/ (gnuplot scripts) and data/ (CSV). Set GNUPLOT to use another gnuplot program.\n"
+    "img/, plot/ (gnuplot scripts) and data/ (CSV). index.html contains its charts, except PDF files, so it can be sent alone. Set GNUPLOT to use another gnuplot program.\n"
     "\n"
     "With several RESULTS of availability estimates, the report compares their downtime per year "
     "by replica count, in the chart img/systems.svg. Its default directory is out/systems.\n"
@@ -47,7 +48,7 @@ static const struct argp_option options[] = {
     {"list-plots", KEY_LIST, NULL, 0, "list the charts with their descriptions", 0},
     {"seed", 's', "SEEDS", 0, "evaluate and show only these seeds", 0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
-    {"single-file", KEY_SINGLE, NULL, 0, "embed all charts in index.html", 0},
+    {"single-file", KEY_SINGLE, NULL, 0, "omit the links from index.html to the other files", 0},
     {"watch", KEY_WATCH, NULL, 0,
      "update the report as runs finish, until the campaign is complete; the page reloads "
      "automatically",
@@ -89,6 +90,40 @@ static void check_plot(const char *wanted, const struct argp_state *state)
                 wanted);
 }
 
+static bool are_same_results(const char *one, const char *other)
+{
+    struct text paths[2];
+    text_init(&paths[0]);
+    text_init(&paths[1]);
+    const bool are_same = find_results(one, &paths[0], NULL) &&
+                          find_results(other, &paths[1], NULL) &&
+                          is_same_file(text_of(&paths[0]), text_of(&paths[1]));
+    text_release(&paths[0]);
+    text_release(&paths[1]);
+    return are_same;
+}
+
+/* A glob also finds out/latest, which links to one of the other results. Those count once, under
+ * the name that is no link. */
+static void add_results(struct arguments *arguments, const char *name,
+                        const struct argp_state *state)
+{
+    for (uint32_t i = 0; i < arguments->result_count; i++) {
+        struct stat status;
+        if (are_same_results(arguments->results[i], name)) {
+            if (lstat(arguments->results[i], &status) == 0 && S_ISLNK(status.st_mode)) {
+                arguments->results[i] = name;
+            }
+            return;
+        }
+    }
+    if (arguments->result_count == NAMED_MAX) {
+        usage_error(state, MISTAKE_TOO_MANY_ARGUMENTS, "more than %d results given; name fewer",
+                    NAMED_MAX);
+    }
+    arguments->results[arguments->result_count++] = name;
+}
+
 static error_t parse(int key, char *argument, struct argp_state *state)
 {
     struct arguments *arguments = state->input;
@@ -125,11 +160,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         arguments->is_list = true;
         return 0;
     case ARGP_KEY_ARG:
-        if (arguments->result_count == NAMED_MAX) {
-            usage_error(state, MISTAKE_TOO_MANY_ARGUMENTS, "more than %d results given; name fewer",
-                        NAMED_MAX);
-        }
-        arguments->results[arguments->result_count++] = argument;
+        add_results(arguments, argument, state);
         return 0;
     case ARGP_KEY_END:
         if (arguments->result_count == 0 && !arguments->is_list) {
@@ -196,6 +227,7 @@ static bool write_judged(struct results *results, const char *path, struct repor
         *missing = (uint64_t)outcome.missing;
         report->refresh_s = outcome.missing > 0 ? report->refresh_s : 0;
         report->outcome = &outcome;
+        report->asked = &stored.asked;
         is_written =
             outcome.runs == 0 && seeds != NULL
                 ? err_input(err, MISTAKE_NO_MATCH,

@@ -4,6 +4,7 @@
 #include "tests/unit/harness.h"
 #include "tests/unit/snapshot.h"
 
+#include "analysis/answer/chart_facts.h"
 #include "reports/html/page.h"
 #include "sim/base/base.h"
 
@@ -174,7 +175,7 @@ TEST(page, says_what_the_exit_status_says)
         stage_open(&stage);
         judge(&judged, rows[i].status);
         stage.page.outcome = &judged.outcome;
-        CHECK(section_outcome(&stage.page, NULL));
+        CHECK(section_finding(&stage.page, NULL) && section_tested(&stage.page, NULL));
         snprintf(status, sizeof(status), "<small> ... %d</small>", rows[i].status);
         CHECK(shows(&stage, status));
         CHECK(shows(&stage, exit_word(rows[i].status)));
@@ -201,7 +202,7 @@ TEST(page, says_what_is_missing_and_what_was_expected)
     stage.page.outcome = &judged.outcome;
     stage.page.scenario = canonical_read(
         &stage.data.arena, "expect:\n  verdicts:\n    stable: [all]\n  share: 100%\n");
-    CHECK(section_outcome(&stage.page, NULL));
+    CHECK(section_finding(&stage.page, NULL) && section_tested(&stage.page, NULL));
     CHECK_EXCERPT(page_of(&stage), "1..20 ... 3 ... <b>1\xe2\x80\xaf"
                                    "234 ... </b>");
     CHECK_EXCERPT(page_of(&stage), "\xe2\x9c\x93 <b>recovers</b>: seen so, ... <");
@@ -232,8 +233,7 @@ TEST(page, shows_texts_of_users_as_texts)
     judged.outcome.failure_count = 1;
     stage.page.outcome = &judged.outcome;
     stage.page.has_runs = true;
-    CHECK(section_question(&stage.page, NULL));
-    CHECK(section_outcome(&stage.page, NULL));
+    CHECK(section_finding(&stage.page, NULL) && section_tested(&stage.page, NULL));
     CHECK(section_checks(&stage.page, NULL));
     CHECK(section_cells(&stage.page, NULL));
     CHECK(shows(&stage, "&lt;script&gt;x&lt;/script&gt;&amp;&quot;&#39;"));
@@ -242,45 +242,64 @@ TEST(page, shows_texts_of_users_as_texts)
     stage_close(&stage);
 }
 
-TEST(page, shows_the_answer_and_an_expected_failure_outside_the_fold)
+TEST(page, heads_an_expected_or_known_failure_with_the_failure)
 {
+    for (uint32_t is_known = 0; is_known < 2; is_known++) {
+        struct stage stage;
+        struct judged judged;
+        struct outcome_check check = {.name = "queue", .known = is_known};
+        stage_open(&stage);
+        judge(&judged, EXIT_HELD);
+        judged.outcome.answer.text = "Jobs were lost. The control lost none.";
+        judged.outcome.has_expected_failure = !is_known;
+        judged.outcome.checks = &check;
+        judged.outcome.check_count = 1;
+        stage.page.outcome = &judged.outcome;
+        CHECK(section_finding(&stage.page, NULL));
+        CHECK(shows(&stage, "<div class=\"outcome bad\"><p class=\"finding\">Jobs were lost.</p>"));
+        CHECK(!shows(&stage, "PASS"));
+        stage_close(&stage);
+    }
+}
+
+TEST(page, ends_the_finding_at_the_first_full_stop_outside_quotes)
+{
+    static const char *const rows[][2] = {{"Up to 0.5 s passes.", " nodes=3 fails."},
+                                          {"With 'approx. 5', n1's log is lost.", " It's 'bad'."},
+                                          {"'Bob's v. 2' has `a. b`.", " More."},
+                                          {"The nodes' logs differ.", " With 'a', they agree."},
+                                          {"One sentence.", ""}};
+    for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
+        char answer[100];
+        (void)snprintf(answer, sizeof(answer), "%s%s", rows[i][0], rows[i][1]);
+        CHECK_EQUAL(chart_finding_length(answer), strlen(rows[i][0]));
+    }
+}
+
+TEST(page, tells_real_code_from_models)
+{
+    static const struct software_item programs[] = {
+        {.name = "sh", .version = "0.5.12-2"},
+        {.name = "store", .version = "1:2.4.10-3+b1", .is_main = true}};
     struct stage stage;
     struct judged judged;
     stage_open(&stage);
     judge(&judged, EXIT_HELD);
-    judged.outcome.answer.remark = "a remark";
+    judged.outcome.software.programs = (struct software_list){programs, ARRAY_COUNT(programs)};
     stage.page.outcome = &judged.outcome;
-    CHECK(section_outcome(&stage.page, NULL));
-    CHECK(shows(&stage, "PASS: a remark <small> ... 0<"));
-    CHECK(shows(&stage, "<p class=\"answer\">The answer.</p>\n<details>"));
-    stage_close(&stage);
-}
-
-TEST(page, builds_the_question_from_what_was_tested_unless_there_is_a_summary)
-{
-    struct stage stage;
-    struct judged judged;
-    struct outcome_fault faults[] = {{.action = "kill", .strikes = 1},
-                                     {.action = "loss"},
-                                     {.action = "kill", .strikes = 2},
-                                     {.action = "partition", .strikes = 1}};
-    stage_open(&stage);
-    judge(&judged, EXIT_CHECK_FAILED);
-    judged.claims[2].name = "no-lost-acked-write";
-    judged.outcome.answer.claim = &judged.claims[2];
-    judged.outcome.faults = faults;
-    judged.outcome.fault_count = ARRAY_COUNT(faults);
-    stage.page.outcome = &judged.outcome;
+    stage.data.models = "{\"process\": \"any program\", \"raft\": \"libraft 0.15.0\", \"<own>\": "
+                        "\"1\", \"primary-backup\": \"1, sqlite 3.40.1\"}";
     stage.page.scenario = canonical_read(
-        &stage.data.arena,
-        "system:\n  model: process\n  nodes: 3\n  options:\n    command: [/bin/store, -v]\n");
-    CHECK(section_question(&stage.page, NULL));
-    CHECK_EXCERPT(page_of(&stage), "\"question\"> ... store (3 ... kill ... partition ... ?<");
+        &stage.data.arena, "system: {groups: [{model: ./own.so}, {model: raft}]}\n"
+                           "sweep: {system.groups.b.model: [raft, primary-backup]}\n");
+    CHECK(section_real_code(&stage.page, NULL));
+    CHECK(
+        shows(&stage, "</b> store 2.4.10, libraft 0.15.0, ... &lt;own&gt; ... sqlite 3.40.1. <b>"));
+    CHECK_EXCERPT(page_of(&stage), "</b> &#39;raft&#39; ... primary-backup ... </p>");
     text_clear(&stage.page.text);
-    judged.outcome.summary = "Is it safe?";
-    CHECK(section_question(&stage.page, NULL));
-    CHECK(shows(&stage, "<p class=\"question\">Is it safe?</p>"));
-    CHECK(!shows(&stage, "store (3"));
+    judged.outcome.is_estimate = true;
+    CHECK(section_real_code(&stage.page, NULL));
+    CHECK(!shows(&stage, "libraft"));
     stage_close(&stage);
 }
 

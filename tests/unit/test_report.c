@@ -987,7 +987,8 @@ TEST(report, other_formats_are_drawn_too)
     char *picture = read_file(lab.report, "img/latency.png", NULL);
     CHECK(memcmp(picture, "\x89PNG", 4) == 0);
     free(picture);
-    CHECK(file_has(lab.report, "index.html", "<img src=\"img/latency.png\""));
+    CHECK(file_has(lab.report, "index.html", "<img src=\"data:image/png;"));
+    CHECK(file_has(lab.report, "index.html", "href=\"img/latency.png\""));
     options.format = REPORT_PDF;
     CHECK(report_write(lab.results, &options, NULL));
     picture = read_file(lab.report, "img/latency.pdf", NULL);

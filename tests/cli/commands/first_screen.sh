@@ -3,10 +3,10 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/../lib.sh"
 
-# Prints the page up to its second heading: the question, the answer and the first chart.
+# Prints the page up to its first fold: the finding, its picture and the rest of the answer.
 top()
 {
-    awk '/<h2/ && ++headings == 2 { exit } { print }' "$1/report/index.html"
+    sed '/<details class="fold"/,$d' "$1/report/index.html"
 }
 
 # The distinct ends of the lines about requests.
@@ -30,10 +30,10 @@ seeds: 1..4
 EOF
 expect 1 '^FAIL' -- squall run unsynced.yaml -j1 --out lost
 expect 0 index.html -- squall report lost
-expect 0 'class="question">A long text' 'class="answer">.*4 [a-z]+ 4 ' 'sqlite-single \(1 ' ': wipe' 'class="mark"' '!second sentence' -- top lost
-expect 0 'second sentence' 'erase: wipe [a-z]+ n1, .* 2.5s' -- cat lost/report/index.html
+expect 0 'class="question">A long text' 'class="finding">.*4 [a-z]+ 4 ' 'sqlite [0-9].*sqlite-single' ': wipe' '!second sentence' -- top lost
+expect 0 'class="mark"' 'second sentence' 'erase: wipe [a-z]+ n1, .* 2.5s' -- cat lost/report/index.html
 holds 'the story precedes the details and the charts' test "$(top lost | grep -oE 'id="(story|tested|plot)' | head -1)" = 'id="story'
-first=$(top lost | sed -n 's/.*<figure id="plot-\([^"]*\)".*/\1/p')
+first=$(grep -om 1 'plot-timeline-[0-9a-f-]\+' lost/report/index.html | cut -d - -f 2-)
 expect 0 '^set arrow from first 2\.[5-9]' '^set arrow from first 1\.' -- \
     cat "lost/report/plot/$first.gp"
 snapshot marks sh -c "sed -n '/^set arrow from first/,\$p' | grep '^set label' | cut -d \\' -f 2 | head -n 2"
@@ -52,7 +52,7 @@ seeds: 1
 EOF
 expect 1 '^FAIL' -- squall run storm.yaml -j1 --out stalled
 expect 0 index.html -- squall report stalled
-expect 0 'class="question">.* server \(1 ' 'id="plot-arms-1-1"' \
+expect 0 'class="outcome bad"' 'id="plot-arms-1-1"' \
     '<path class="control" d="M[0-9. ]+L' '<path class="answered" d="M[0-9. ]+L' '!class="mark"' -- top stalled
 
 # Requests that are in flight when a run ends have not timed out.

@@ -32,6 +32,10 @@ curve copies-downtime any 1h
 curve slow-downtime majority 2h
 expect 0 '^out/systems/index.html$' -- squall report quorum-downtime copies-downtime
 
+# A link to results, such as out/latest, is no further system.
+expect 0 -- squall report out/latest out/quorum-downtime out/slow-downtime --out linked
+holds 'each system has one curve' [ "$(cut -d, -f1 linked/data/systems.csv | sed 1d | sort -u | xargs)" = '1 2' ]
+
 # Nodes are down for 1% of the time. A majority of 3 is missing for 0.0298% of a year, and all 3 for 0.0001%.
 expect 0 '^1,3,1\.03[0-9]+e\+04,.*,9\.4041[0-9]+e\+03,quorum$' '^2,3,.*,3\.15576[0-9]+e\+01,copies$' -- \
     cat out/systems/data/systems.csv

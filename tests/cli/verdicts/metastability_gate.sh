@@ -43,10 +43,10 @@ holds 'arms: a restart is marked' grep -q 'set arrow from first 40, graph 0' res
 expect 0 index.html -- squall report gate6
 holds 'report: what is expected, on one line' grep -q '<code>verdicts: metastable: .all.' gate6/report/index.html
 holds 'report: a failure as the exit status has it' grep -q 'FAIL <small>[a-z ]* 1<' gate4/report/index.html
-holds 'report: and a pass' grep -Eq 'PASS(: [a-z ]+)? <small>[a-z ]+ 0<' gate6/report/index.html
+expect 0 'class="outcome bad"' '<small>[a-z ]+ 0<' -- cat gate6/report/index.html
 expect 0 'one/index.html' -- squall report gate6 --single-file --out one
 holds 'report: pictures are inside the one file' grep -q 'src="data:image/svg+xml;base64,' one/index.html
-expect 1 -- grep -o 'src="img/[^"]*' one/index.html
+expect 1 -- grep -o '="img/[^"]*' one/index.html
 expect 2 @conflicting-options PDF -- squall report gate6 --single-file --format pdfcairo --out one
 expect_outcome 0 '.spared == 0' '.cells[0].arms.gate_needed == 47' -- squall run clock.yaml --set load.web.rate=140/s --seed 1..2 --out gate7
 snapshot no-gate grep 'metastability\.gate'

@@ -135,7 +135,7 @@ echo 'thresholds: {success: ["rate > 1%"]}' >>switched.yaml
 expect_outcome 0 '.answer.text | test("^\\w+ errors=80% [a-z ]+ errors=0%")' -- squall run switched.yaml --out switched
 
 # The bars of shares near 100% show their gaps.
-sed 's/80%/10%/' switched.yaml >near.yaml
+sed 's/80%/10%/; s/, client.retry.maxAttempts: .1, 2.//' switched.yaml >near.yaml
 expect 0 -- squall run near.yaml --out near
 expect 0 -- squall report near --plot answer
 # shellcheck disable=SC2016

@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Chooses the kind and the metrics of a sweep's chart. */
+#include "reports/plot/sweep_chart.h"
+
+#include "sim/base/base.h"
+#include "sim/base/order.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#define CURVE_POINTS_MIN 3
+#define GRID_COLUMNS_MAX 10
+#define FEW_POINTS       4 /* bars compare several metrics of so few better than a grid */
+#define HEADING_LINES    3
+#define HEADING_LINE     20u
+
+/* The positions by rising value; NULL: they make no curve. */
+static const uint32_t *numeric_order(const struct question *question, struct arena *arena)
+{
+    const uint32_t count = question->position_count;
+    int64_t *numbers = arena_alloc_array(arena, count, sizeof(*numbers));
+    uint32_t *order = arena_alloc_array(arena, count, sizeof(*order));
+    if (question->variant_count > 1 || count < CURVE_POINTS_MIN ||
+        !chart_numbers_of(question->positions, count, numbers)) {
+        return NULL;
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t at = i;
+        for (; at > 0 && numbers[order[at - 1]] > numbers[i]; at--) {
+            order[at] = order[at - 1];
+        }
+        order[at] = i;
+    }
+    return order;
+}
+
+static bool fits_grid(const struct question *question)
+{
+    const uint32_t fewer = min_u32(question->position_count, question->variant_count);
+    const uint32_t more = max_u32(question->position_count, question->variant_count);
+    const struct question_metric *second = question->metrics->next;
+    const bool has_one_metric = second == NULL || second->source == QUESTION_DETAIL;
+    return fewer > 1 && fewer <= GRID_COLUMNS_MAX && more <= QUESTION_ROWS_MAX &&
+           (fewer * more > FEW_POINTS || has_one_metric);
+}
+
+struct sweep_chart sweep_chart_of(struct plot_context *context)
+{
+    const struct question *question = context->outcome->answer.data;
+    struct arena *arena = &context->data->arena;
+    struct sweep_chart chart = {.context = context,
+                                .arena = arena,
+                                .question = question,
+                                .order = numeric_order(question, arena)};
+    const bool is_grid = fits_grid(question);
+    const char *titles = "";
+    for (const struct question_metric *metric = question->metrics;
+         metric != NULL && chart.metric_count < SWEEP_METRICS_MAX; metric = metric->next) {
+        /* The length of a bar adds nothing to "1 of 1". */
+        if (metric->source != QUESTION_DETAIL &&
+            (is_grid || !chart_is_all_or_nothing(question, metric))) {
+            chart.metrics[chart.metric_count++] = metric;
+            titles =
+                arena_printf(arena, "%s%s%s", titles, *titles == '\0' ? "" : ", ", metric->title);
+        }
+    }
+    chart.kind = is_grid                                         ? SWEEP_GRID
+                 : chart.order != NULL && chart.metric_count > 0 ? SWEEP_CURVES
+                                                                 : SWEEP_BARS;
+    /* Curves and grids mark every failed configuration, so they show any finding. */
+    const bool shows_finding = chart.kind != SWEEP_BARS || chart.metrics[0] == question->metrics;
+    chart.heading = shows_finding ? chart_title(context->outcome, arena) : titles;
+    chart.about = (struct plot_figure){.title = arena_printf(arena, "Results: %s", titles),
+                                       .caption = "Each figure covers all seeds.",
+                                       .is_overview = chart.kind != SWEEP_BARS};
+    return chart;
+}
+
+/* The bytes of the heading's first line. */
+static size_t line_length(const char *heading)
+{
+    size_t length = strnlen(heading, PLOT_HEADING_MAX + 1);
+    if (length <= PLOT_HEADING_MAX) {
+        return length;
+    }
+    /* A number stays with its unit. */
+    while (length > 1 &&
+           (heading[length - 1] != ' ' || isdigit((unsigned char)heading[length - 2]))) {
+        length--;
+    }
+    return length > 1 ? length : 1 + strcspn(heading + 1, " ");
+}
+
+uint32_t sweep_begin(struct figure *figure, const struct plot_context *context, const char *heading,
+                     const char *key, uint32_t height)
+{
+    struct report_data *data = context->data;
+    const char *lines[HEADING_LINES];
+    uint32_t count = 0;
+    for (; *heading != '\0' && count < HEADING_LINES; count++) {
+        const size_t length = count + 1 < HEADING_LINES ? line_length(heading) : strlen(heading);
+        lines[count] =
+            plot_short(data, arena_strndup(&data->arena, heading, length), PLOT_HEADING_MAX + 4);
+        heading += length;
+    }
+    const uint32_t top = count * HEADING_LINE + 40;
+    figure_init(figure, context->folder, PLOT_ANSWER, context->format, SWEEP_WIDTH, top + height);
+    for (uint32_t i = 0; i < count; i++) {
+        plot_label_add(figure, SWEEP_MARGIN, 22 + i * HEADING_LINE, 15, "left", lines[i]);
+    }
+    plot_label_add(figure, SWEEP_MARGIN, top - 16, 12, "left textcolor rgb '#555555'",
+                   arena_printf(&data->arena, "%s: %s", data->scenario, key));
+    plot_panel_add(figure, &(struct plot_panel){0, 0, figure->width, figure->height});
+    text_printf(&figure->script,
+                "unset border\nunset tics\nunset grid\nunset key\nset xrange [0:%u]\n"
+                "set yrange [%u:0]\n",
+                figure->width, figure->height);
+    return top;
+}
+
+int sweep_color(enum chart_verdict verdict)
+{
+    static const int colors[] = {
+        [CHART_USUAL] = 0x0072B2, [CHART_OPEN] = 0x8C8C8C, [CHART_FAILED] = 0xD55E00};
+    return colors[verdict];
+}
+
+const char *sweep_key(const bool has_verdict[CHART_FAILED + 1])
+{
+    if (has_verdict[CHART_OPEN]) {
+        return has_verdict[CHART_FAILED] ? " Orange fails, and grey is undecided."
+                                         : " Grey is undecided.";
+    }
+    return has_verdict[CHART_FAILED] ? " Orange fails." : "";
+}
+
+const char *sweep_marked(struct arena *arena, const char *text, enum chart_verdict verdict)
+{
+    static const char *const marks[] = {
+        [CHART_USUAL] = "", [CHART_OPEN] = "? ", [CHART_FAILED] = "\xe2\x9c\x97 "};
+    return arena_printf(arena, "%s%s", marks[verdict], text);
+}
