@@ -404,6 +404,19 @@ interference_files()
     sh "$root/scenarios/compose/make-image.sh" oci box busybox >/dev/null || exit 2
 }
 
+# renders SVG...: librsvg draws each file without a complaint.
+renders()
+{
+    local picture
+    if ! command -v rsvg-convert >/dev/null; then
+        skip "$topic: rendering" 'rsvg-convert is not installed'
+        return
+    fi
+    for picture; do
+        expect 0 '!.' -- rsvg-convert --width 200 --output "$work/.rendered.png" "$picture"
+    done
+}
+
 # broken_plugin: builds broken.so for broken.yaml.
 broken_plugin()
 {

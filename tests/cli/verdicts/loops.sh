@@ -63,6 +63,7 @@ for arm in doubled probe; do
 done
 expect 0 -- squall report loop
 holds 'the chart of the loop' test -s loop/report/data/loop-1-1.csv
+renders loop/report/img/loop-1.svg
 expect_outcome 0 '.cells[0].arms.stable == 1' -- run test.yaml --recheck 0% "$fixed"
 # Without a mitigation, the lag alone is a failure.
 expect_outcome 1 '[.failures[].reason] == ["degraded"]' "$named" -- run test.yaml --recheck 0% --set metastability.probe=none

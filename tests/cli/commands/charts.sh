@@ -1,0 +1,195 @@
+#!/bin/bash
+# The chart of a sweep, the top of its report, and that librsvg renders every kind of chart.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/../lib.sh"
+
+blue=$((0x0072B2)) grey=$((0x8C8C8C)) orange=$((0xD55E00))
+
+# report STATUS NAME ARGUMENT...: runs seed 1, and writes the report to NAME/report. $plot selects one chart.
+report()
+{
+    expect_outcome "$1" '.runs > 0' -- squall run "${@:3}" --seeds 1 -j1 --recheck 0% --out "$2"
+    expect 0 -- squall report "$2" ${plot:+--plot "$plot"}
+}
+
+# swept STATUS NAME SWEEP [ARGUMENT...]
+swept()
+{
+    { cat base.yaml && echo "sweep: $3"; } >"$2.yaml"
+    report "$1" "$2" "$2.yaml" "${@:4}"
+}
+
+# The page above its first fold, without the images' data.
+top()
+{
+    sed '/<details class="fold"/,$d; s/base64,[^"]*//' "$1/report/index.html"
+}
+
+# column NAME NUMBER METRIC: that column of the chart's data, on one line.
+column()
+{
+    awk -F, -v column="$2" -v metric="$3" '$6 ~ metric { print $column }' "$1/report/data/answer.csv" | xargs
+}
+
+cat >base.yaml <<'END'
+squall: 2
+name: base
+time: {warmup: 0s, limit: 3s}
+system: {model: server, nodes: 1, options: {servers: 64, uses: time, serviceLaw: deterministic, serviceTime: 10ms}}
+load: {users: {rate: 20/s}}
+client: {timeout: 2s, deadline: 2s}
+thresholds: {latency: ["p(99) < 100ms"]}
+END
+
+# ------------------------------------------------------------------------------------------------------- curve
+swept 99 curve '{system.options.serviceTime: [0.5s, 10ms, 200ms, 50ms]}'
+finding=$(top curve | sed -n 's|.*class="finding">\(.*\)\.</p>|\1|p' | python3 -c 'import html; print(html.unescape(input()))')
+holds 'the headline is the start of the answer' jq -e --arg start "$finding. " '.outcomes[0].answer.text + " " | startswith($start)' "$json"
+expect 0 '^serviceTime=10ms serviceTime=50ms serviceTime=200ms serviceTime=0.5s$' -- column curve 5 latency
+expect 0 "^$blue $blue $orange $orange\$" -- column curve 4 latency
+line=$(sed -n 's/^set arrow from first [0-9]*,\([0-9]*\).* dashtype .*/\1/p' curve/report/plot/answer.gp)
+read -r _ below above _ < <(column curve 2 latency)
+holds 'the threshold runs between 50 and 200 ms' [ "${below%.*}" -gt "$line" -a "$line" -gt "${above%.*}" ]
+expect 0 'id="plot-answer"><div><img src="data:image/svg' '!id="plot-(timeline|gauges|latency)' -- top curve
+expect 1 -- grep -o 'src="[^d][^"]*' curve/report/index.html
+
+# A client that gives up after 20 ms cannot tell whether requests take 100 ms.
+plot=answer swept 3 open '{client.timeout: [20ms, 500ms, 1s]}' --set system.options.serviceTime=50ms --set client.retry.maxAttempts=1
+expect 0 "^$grey $blue $blue\$" -- column open 4 latency
+
+# ----------------------------------------------------------------------------------------------- grid and bars
+plot=answer swept 99 grid '{system.options.serviceTime: [10ms, 200ms], load.users.rate: [5/s, 10/s, 20/s]}'
+# shellcheck disable=SC2016
+holds 'the grid has 2 rows of 3 boxes, and the slow ones are orange' awk -F, '
+    NR > 1 { rows += !y[$3]++; columns += !x[$1]++; bad += ($5 ~ /200ms/) != ($4 / 65536 > $4 % 256) }
+    END { exit bad || rows != 2 || columns != 3 || NR != 7 }' grid/report/data/answer.csv
+plot=answer swept 99 bars '{system.options.serviceTime: [10ms, 200ms]}'
+line=$(sed -n 's/^set arrow from first \([0-9]*\).* dashtype .*/\1/p' bars/report/plot/answer.gp)
+read -r short long < <(column bars 2 latency)
+holds 'only the longer bar crosses the threshold' [ "${short%.*}" -lt "$line" -a "$line" -lt "${long%.*}" ]
+
+# -------------------------------------------------------------------------------------------- expected failure
+cat >control.yaml <<'END'
+extends: tiny.yaml
+faults: [{name: outage, kind: NodeChaos, action: wipe, at: 1s, duration: 100ms}]
+sweep: {faults.outage.action: [wipe, kill]}
+expect: {violated: [no-lost-acked-write, linearizable], cells: [action=wipe]}
+END
+report 0 control control.yaml
+expect 0 'class="outcome bad"' '!PASS' 'class="answer">.*action=kill' 'sqlite [0-9]' 'replay .*action=wipe' '!<table' -- top control
+expect 0 '^finding story answer$' -- sh -c "sed '/class=.fold/,\$d' control/report/index.html |
+    grep -oE '\"(finding|story|answer)\">' | tr -d '\">' | xargs"
+holds 'no bars say 1 of 1' test ! -e control/report/img/answer.svg
+
+# ----------------------------------------------------------------------------------------------------- warm-up
+plot=timeline report 0 warm tiny.yaml --set time.warmup=1s --set 'checks=[]' --set 'accept=[untested-fault: stall]' \
+    --set 'client={timeout: 100ms, retry: {maxAttempts: 1}}' \
+    --set 'faults=[{name: stall, kind: NodeChaos, action: pause, at: 500ms, duration: 800ms}]'
+failed=$(jq '.outcomes[0].cells[0] | .offered - .ok' "$json")
+expect 0 "0x1: $failed " 'rectangle from graph 0, graph 0 to first 1,' -- cat warm/report/plot/timeline-1-1.gp
+
+# --------------------------------------------------------------------------------------------------- estimates
+report 0 erasure erasure-coding
+holds 'the title has the best code' grep -q '8 of 12' <(grep -m 1 "font ',15'" erasure/report/plot/fleet-downtime.gp)
+cat >sizes.yaml <<'END'
+squall: 2
+name: sizes
+time: {warmup: 1s, limit: 2s}
+system: {model: quorum, nodes: 3, options: {replicas: 3, writeQuorum: 1, readQuorum: 1, timeout: 100ms}}
+load: {users: {rate: 10/s}}
+client: {timeout: 150ms, deadline: 1s, retry: {maxAttempts: 5, backoff: none}}
+availability:
+  {mttf: 90d, mttr: 4h, lostDisks: {mttf: 10y, mttr: 4h}, estimator: decompose, episodes: {settle: 2s, window: 4s, pilot: 0, count: 4}}
+sweep: {system.nodes: [1, 2], system.options.replicas: [1, 2], system.options.writeQuorum: [1, 2]}
+zip: {size: [system.nodes, system.options.replicas, system.options.writeQuorum]}
+END
+report 0 sizes sizes.yaml
+cat >repairs.yaml <<'END'
+squall: 2
+name: repairs
+system: {model: server, nodes: 3}
+availability: {mttf: 60d, mttr: 4h, estimator: exact}
+thresholds: {"downtime{service:majority}": ["value < 5m"]}
+sweep: {availability.mttr: [1h, 4h, 24h]}
+END
+report 99 repairs repairs.yaml
+expect 0 "^$blue $orange $orange\$" -- column repairs 4 downtime
+sed 's/^sweep: {/&system.nodes: [1, 3, 5], /' repairs.yaml >both.yaml
+report 99 both both.yaml
+expect 0 -- squall report sizes both --out systems/report
+
+# ------------------------------------------------------------------------------------------ the remaining kinds
+cat >placed.yaml <<'END'
+squall: 2
+name: placed
+system: {model: server, nodes: 3}
+availability: {placement: {name: data, policy: random, chunks: 100, trials: 500}}
+sweep: {availability.placement.nodes: [1000, 2000]}
+END
+report 0 placed placed.yaml
+swept 0 nodes '{system.nodes: [1, 2]}' --set thresholds=null --set client.timeout=100ms \
+    --set 'faults=[{name: stall, kind: NodeChaos, action: pause, selector: {node: n1}, at: 1s, duration: 1s}]'
+plot=harvest report 0 harvest harvest-yield
+plot=gray report 0 gray gray-failure
+plot=places report 0 places last-writer-wins-clock-skew --set expect=pass
+cat >stale.yaml <<'END'
+squall: 2
+name: stale
+time: {warmup: 0s, limit: 2s}
+system: {model: quorum, nodes: 3, options: {readQuorum: 1, writeQuorum: 1, writeDelay: exponential 20ms, observe: replicas}}
+load: {mixed: {rate: 300/s, workload: {recordCount: 5, readProportion: 80%, updateProportion: 20%}}}
+thresholds: {visibility: ["p(50) < 1s"]}
+END
+plot=visibility report 0 stale stale.yaml
+cat >gossip.yaml <<'END'
+squall: 2
+name: gossip
+time: {warmup: 0s, limit: 10s}
+system: {model: crdt, nodes: 3}
+load: {users: {rate: 10/s, duration: 2s, workload: {updateProportion: 100%}}}
+checks: [always: convergence]
+thresholds: {"gauge{name:nodes.agreed-after-us}": ["avg >= 1"]}
+sweep: {system.nodes: [4, 6]}
+END
+report 0 gossip gossip.yaml
+# shellcheck disable=SC2016
+holds 'six nodes have one line, and four have their own' sh -c \
+    'grep -q "of 6 nodes" "$1-2.gp" && ! grep -q "n2" "$1-2.gp" && grep -q "n2" "$1-1.gp"' - gossip/report/plot/gauges
+expect 0 -- squall new api-tier
+report 1 tiers api-tier.yaml
+cp "$root/tests/cli/shared/clock.yaml" .
+for experiment in 'map --load 140/s,200/s --trigger 1s,2s' 'tip --trigger 0.9s..1.6s' 'recovery --load 120/s,135/s --trigger 2s' \
+    'hysteresis --load 85/s,200/s,310/s'; do
+    # shellcheck disable=SC2086 # the command has options
+    expect 0 -- squall $experiment clock.yaml --seeds 1 -j1 --out "${experiment%% *}"
+done
+# cli/loops renders the chart of a loop, which needs Redis.
+kinds=$(squall report --list-plots | cut -d ' ' -f 1 | grep -vx 'loop\|fleet')
+if has_programs; then
+    cat >site.yaml <<'END'
+squall: 2
+name: site
+system:
+  groups:
+    - name: site
+      model: process
+      nodes: 1
+      options: {protocol: http, cpuPerRequest: 1ms, ready: {port: 80}, command: [busybox, sh, -c, "echo hi >index.html; exec busybox httpd -f -h ."]}
+client: {timeout: 1s, deadline: 1s, retry: {maxAttempts: 1}}
+load: {pages: {target: site, rate: 1/s, requests: [{path: /, success: [2xx]}]}}
+outages: {partition: [], restart: [site]}
+END
+    report 0 site site.yaml --allow-processes
+    expect 0 'id="plot-outages"' 'busybox [0-9]' -- top site
+else
+    kinds=$(grep -vx 'outages\|cpu-per-request' <<<"$kinds")
+fi
+for kind in $kinds fleet-{downtime,linear,ratio,price,choice} systems; do
+    holds "no example has the chart $kind" compgen -G "*/report/img/$kind*.svg"
+done
+expect 0 -- sh -c 'squall trace control.yaml --set faults.outage.action=wipe --seed 1 --to svg >story.svg'
+# A kind has one file for each configuration or run, and the first stands for them.
+mapfile -t pictures < <(find . -name '*.svg' | grep -Ev -- '-([2-9]|[0-9]{2})(-[0-9a-f]+)?\.svg')
+renders "${pictures[@]}"
+
+finish
