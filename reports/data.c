@@ -410,7 +410,8 @@ static bool load_kept(struct report_data *data, struct err *err)
 {
     static const char sql[] =
         "SELECT r.run_id, r.seed, r.verdict, r.reason, r.sim_ns, r.offered - r.ok FROM run r"
-        " WHERE r.cell_id = ?1 AND EXISTS (SELECT 1 FROM window w WHERE w.run_id = r.run_id) ORDER BY r.seed LIMIT 64";
+        " WHERE r.cell_id = ?1 AND EXISTS (SELECT 1 FROM window w WHERE w.run_id = r.run_id)"
+        " ORDER BY r.seed LIMIT 64";
     static_assert(REPORT_KEPT_MAX == 64, "the LIMIT of the query");
     for (uint32_t i = 0; i < data->cell_count; i++) {
         struct report_cell *cell = &data->cells[i];

@@ -38,7 +38,8 @@ struct report_campaign {
     const struct outcome *outcome;
 };
 /* Writes a report that shows the downtime curves of several campaigns in one chart (systems.h).
- * It ignores the options `plot`, `refresh_s`, `outcome` and `asked`, and fails as report_write does. */
+ * It ignores the options `plot`, `refresh_s`, `outcome` and `asked`, and fails as report_write
+ * does. */
 bool report_write_systems(const struct report_campaign *campaigns, uint32_t count,
                           const struct report_options *options, struct err *err);
 

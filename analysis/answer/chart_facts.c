@@ -62,9 +62,10 @@ enum chart_verdict chart_point_verdict(const struct question *question, uint32_t
 
 bool chart_is_all_or_nothing(const struct question *question, const struct question_metric *metric)
 {
-    bool is_so = metric->source == QUESTION_CHECK;
+    bool is_so = true;
     for (uint32_t i = 0; i < question_point_count(question); i++) {
-        is_so &= !(metric->figures[i].value > 0 && metric->figures[i].value < 1);
+        const double value = metric->figures[i].value;
+        is_so &= metric->source == QUESTION_CHECK ? !(value > 0 && value < 1) : isinf(value) != 0;
     }
     return is_so;
 }

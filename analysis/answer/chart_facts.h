@@ -17,7 +17,8 @@ enum chart_verdict { CHART_USUAL, CHART_OPEN, CHART_FAILED };
 enum chart_verdict chart_verdict_of(const struct question_figure *figure);
 /* The worst verdict among the figures of a point. */
 enum chart_verdict chart_point_verdict(const struct question *question, uint32_t point);
-/* True for a check that failed in all runs of a configuration or in none, as in "1 of 1". */
+/* True for a check that failed in all runs of a configuration or in none, as in "1 of 1". The
+ * same holds for a time that has no end in any configuration. */
 bool chart_is_all_or_nothing(const struct question *question, const struct question_metric *metric);
 /* Stores the numbers of names such as "latency=5ms" and "latency=1s". False: they are no values of
  * one key in one kind of unit. */

@@ -4,8 +4,8 @@
  * that a reader should set against it. The latter is what was measured on real code; without
  * such a series it is the worst one. Where the curves are variants, only those of the last service
  * are set against each other, since that is what the sweep is about. Of a single curve the highest
- * and the lowest point are told. Nothing is said that cannot be read off the picture, and no adjective is used: a
- * heading must hold for every result.
+ * and the lowest point are told. Nothing is said that cannot be read off the picture, and no
+ * adjective is used: a heading must hold for every result.
  */
 #include "reports/plot/fleet_story.h"
 

@@ -18,6 +18,7 @@
 #define LABEL      76u  /* the width of a figure such as "at least 1.5 s" */
 #define LINEAR_MAX 20.0 /* the ratio of values from which small ones vanish on a linear scale */
 #define NEAR_ALL   0.99 /* a threshold from here on is not visibly apart from 100% */
+#define ENDLESS    36u  /* the height of the row for figures without an end */
 #define TICKS_MAX  6
 
 enum scale_kind {
@@ -56,6 +57,15 @@ static struct interval range_of(const struct question_metric *metric, uint32_t c
     return range;
 }
 
+static bool has_endless(const struct question_metric *metric, uint32_t count)
+{
+    bool has_any = false;
+    for (uint32_t i = 0; i < count; i++) {
+        has_any |= isinf(metric->figures[i].value) != 0;
+    }
+    return has_any;
+}
+
 static struct scale scale_of(const struct question_metric *metric, uint32_t count)
 {
     const struct interval range = range_of(metric, count);
@@ -82,17 +92,18 @@ static struct scale scale_of(const struct question_metric *metric, uint32_t coun
                           .high = is_share && range.high <= 1 ? fmin(high, 1) : high};
 }
 
-/* A figure without an end is at the top. */
+/* A figure without an end has a row above the scale. */
 static double y_of(const struct scale *scale, double value)
 {
-    double share = 1;
+    if (isinf(value)) {
+        return scale->top - ENDLESS;
+    }
+    double share = (value - scale->low) / (scale->high - scale->low);
     if (scale->kind == SCALE_NINES) {
         share = log(fmax(1 - value, scale->high) / (1 - scale->low)) /
                 log(scale->high / (1 - scale->low));
-    } else if (isfinite(value)) {
-        share = scale->kind == SCALE_LINEAR
-                    ? (value - scale->low) / (scale->high - scale->low)
-                    : log(value / scale->low) / log(scale->high / scale->low);
+    } else if (scale->kind == SCALE_LOGARITHMIC) {
+        share = log(value / scale->low) / log(scale->high / scale->low);
     }
     return scale->bottom - share * (scale->bottom - scale->top);
 }
@@ -226,6 +237,12 @@ bool sweep_curves_draw(const struct sweep_chart *chart, struct err *err)
         struct scale scale = scale_of(metric, count);
         scale.top = top + TITLE;
         scale.bottom = scale.top + panel;
+        if (has_endless(metric, count)) {
+            plot_label_add(&drawing.figure, LEFT - 8, top + TITLE, 12,
+                           "right textcolor rgb '#555555'",
+                           metric->source == QUESTION_RECOVERY ? "never" : "unbounded");
+            scale.top += ENDLESS;
+        }
         plot_label_add(&drawing.figure, SWEEP_MARGIN, top + 12, 13, "left",
                        arena_printf(chart->arena, "%s%s", metric->title, scales[scale.kind]));
         add_ticks(&drawing, metric, &scale);

@@ -64,6 +64,17 @@ static int fill_of(const struct grid *grid, enum chart_verdict verdict, double v
     return fill;
 }
 
+/* A text that is too wide for a column gets a smaller font, and is then cut. */
+static uint32_t size_of(const struct grid *grid, const char *text)
+{
+    return strlen(text) * LETTER > grid->width ? 10 : 13;
+}
+
+static const char *fitted(const struct grid *grid, const char *text)
+{
+    return plot_short(grid->chart->context->data, text, grid->width / 5 + 4);
+}
+
 static void add_box(struct grid *grid, uint32_t row, uint32_t column)
 {
     const struct sweep_chart *chart = grid->chart;
@@ -78,9 +89,8 @@ static void add_box(struct grid *grid, uint32_t row, uint32_t column)
             continue;
         }
         const char *text = sweep_marked(chart->arena, figure->text, chart_verdict_of(figure));
-        const uint32_t size = strlen(text) * LETTER > grid->width ? 10 : 13;
-        plot_label_add(&grid->figure, x + grid->width / 2, y + 12 + LINE / 2 + i * LINE, size,
-                       "center front", plot_short(chart->context->data, text, grid->width / 5 + 4));
+        plot_label_add(&grid->figure, x + grid->width / 2, y + 12 + LINE / 2 + i * LINE,
+                       size_of(grid, text), "center front", fitted(grid, text));
         text_printf(&grid->csv, "%u,%u,%u,%d,", x + 2, x + grid->width - 2, y + grid->height / 2,
                     fill);
         csv_field(&grid->csv, question_point_name(chart->question, point, chart->arena));
@@ -104,7 +114,7 @@ static void add_names(struct grid *grid)
     for (uint32_t i = 0; i < columns->count; i++) {
         const char *name = names_unquoted(&data->arena, columns->names[i] + columns->key);
         plot_label_add(&grid->figure, grid->left + i * grid->width + grid->width / 2,
-                       grid->top - 12, 13, "center", name);
+                       grid->top - 12, size_of(grid, name), "center", fitted(grid, name));
     }
     for (uint32_t i = 0; i < grid->rows.count; i++) {
         plot_label_add(
@@ -138,6 +148,7 @@ static void lay_out(struct grid *grid)
     const bool is_turned = position_width > SWEEP_WIDTH * 2 / 3 && variant_width < position_width;
     grid->columns = is_turned ? variants : positions;
     grid->rows = is_turned ? positions : variants;
+    ASSERT(grid->columns.count > 0);
     grid->left = 2 * SWEEP_MARGIN + width_of(&grid->rows, 0);
     grid->width = min_u32((SWEEP_WIDTH - SWEEP_MARGIN - grid->left) / grid->columns.count, BOX_MAX);
     grid->height = 24 + grid->chart->metric_count * LINE;

@@ -44,6 +44,7 @@ END
 # ------------------------------------------------------------------------------------------------------- curve
 swept 99 curve '{system.options.serviceTime: [0.5s, 10ms, 200ms, 50ms]}'
 finding=$(top curve | sed -n 's|.*class="finding">\(.*\)\.</p>|\1|p' | python3 -c 'import html; print(html.unescape(input()))')
+# shellcheck disable=SC2016
 holds 'the headline is the start of the answer' jq -e --arg start "$finding. " '.outcomes[0].answer.text + " " | startswith($start)' "$json"
 expect 0 '^serviceTime=10ms serviceTime=50ms serviceTime=200ms serviceTime=0.5s$' -- column curve 5 latency
 expect 0 "^$blue $blue $orange $orange\$" -- column curve 4 latency
