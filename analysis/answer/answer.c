@@ -8,6 +8,7 @@
 #include "analysis/answer/answering.h"
 #include "analysis/answer/question_build.h"
 #include "analysis/figures/baseline.h"
+#include "analysis/figures/setting_names.h"
 #include "analysis/tables/outages.h"
 #include "sim/base/base.h"
 #include "sim/spec/interference.h"
@@ -354,6 +355,8 @@ struct outcome_answer answer_of(const struct outcome *outcome, const struct aske
                    .remark = is_reproduced ? "expected failure reproduced" : ""}};
     answering.answer.data = outcome->downtime_count > 0 ? question_of_estimates(&answering)
                                                         : question_of_runs(&answering);
+    struct question *question = answering.answer.data;
+    question->order = names_order(arena, question->positions, question->position_count);
     text_init(&answering.text);
     answer_unrun_programs(&answering);
     say_all(&answering);

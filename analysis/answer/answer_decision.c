@@ -45,7 +45,7 @@ struct deciding {
     const char *const *rows;
     uint32_t step_count;
     uint32_t row_count;
-    uint32_t *order; /* of the steps */
+    const uint32_t *order; /* of the steps */
 };
 
 /* -------------------------------------------------------------------------------------- results */
@@ -138,37 +138,15 @@ static struct design design_of(const struct deciding *of, uint32_t point, const 
 
 /* ------------------------------------------------------------------------------------- the axis */
 
-/* The steps by rising value; NULL: they are not distinct numbers of one kind. */
-static uint32_t *order_of(struct arena *arena, const char *const *names, uint32_t count)
-{
-    double *values = arena_alloc_array(arena, count, sizeof(*values));
-    uint32_t *order = arena_alloc_array(arena, count, sizeof(*order));
-    if (!names_are_numbers(names, count, values)) {
-        return NULL;
-    }
-    for (uint32_t i = 0; i < count; i++) {
-        uint32_t at = i;
-        for (; at > 0 && values[order[at - 1]] > values[i]; at--) {
-            order[at] = order[at - 1];
-        }
-        order[at] = i;
-        if (at > 0 && values[order[at - 1]] == values[i]) {
-            return NULL;
-        }
-    }
-    return order;
-}
-
 static void choose_axis(struct deciding *of)
 {
     const struct question *question = of->question;
     const uint32_t least = question->unit != NULL ? 2 : RANGE_MIN;
-    uint32_t *positions = question->position_count >= least
-                              ? order_of(of->arena, question->positions, question->position_count)
-                              : NULL;
-    uint32_t *variants = positions == NULL && question->variant_count >= RANGE_MIN
-                             ? order_of(of->arena, question->variants, question->variant_count)
-                             : NULL;
+    const uint32_t *positions = question->position_count >= least ? question->order : NULL;
+    const uint32_t *variants =
+        positions == NULL && question->variant_count >= RANGE_MIN
+            ? names_order(of->arena, question->variants, question->variant_count)
+            : NULL;
     of->is_transposed = variants != NULL;
     of->order = of->is_transposed ? variants : positions;
     of->is_ordered = of->order != NULL;

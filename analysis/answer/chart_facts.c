@@ -9,7 +9,6 @@
 #include "analysis/measure/threshold.h"
 #include "analysis/outcome/action_nouns.h"
 #include "sim/base/text.h"
-#include "sim/base/units.h"
 
 #include <ctype.h>
 #include <math.h>
@@ -39,7 +38,8 @@ size_t chart_finding_length(const char *answer)
 
 const char *chart_title(const struct outcome *outcome, struct arena *arena)
 {
-    const char *text = outcome->answer.text;
+    const char *text =
+        outcome->answer.decision != NULL ? outcome->answer.decision : outcome->answer.text;
     const size_t length = chart_finding_length(text);
     return arena_strndup(arena, text, length - (length > 0 && text[length - 1] == '.' ? 1 : 0));
 }
@@ -68,26 +68,6 @@ bool chart_is_all_or_nothing(const struct question *question, const struct quest
         is_so &= metric->source == QUESTION_CHECK ? !(value > 0 && value < 1) : isinf(value) != 0;
     }
     return is_so;
-}
-
-bool chart_numbers_of(const char *const *names, uint32_t count, int64_t *numbers)
-{
-    static const enum units_family families[] = {UNITS_COUNT,     UNITS_DECIMAL, UNITS_RATIO,
-                                                 UNITS_DURATION,  UNITS_RATE,    UNITS_SIZE,
-                                                 UNITS_BANDWIDTH, UNITS_FACTOR,  UNITS_PPM};
-    const size_t key = strcspn(names[0], "=") + 1;
-    for (uint32_t family = 0; family < ARRAY_COUNT(families) && key <= strlen(names[0]); family++) {
-        struct err err = {0};
-        uint32_t i = 0;
-        while (i < count && strncmp(names[i], names[0], key) == 0 &&
-               units_read(families[family], names[i] + key, NULL, &numbers[i], NULL, &err)) {
-            i++;
-        }
-        if (i == count) {
-            return true;
-        }
-    }
-    return false;
 }
 
 const char *chart_value_text(struct arena *arena, const struct question_metric *metric,

@@ -20,9 +20,6 @@ enum chart_verdict chart_point_verdict(const struct question *question, uint32_t
 /* True for a check that failed in all runs of a configuration or in none, as in "1 of 1". The
  * same holds for a time that has no end in any configuration. */
 bool chart_is_all_or_nothing(const struct question *question, const struct question_metric *metric);
-/* Stores the numbers of names such as "latency=5ms" and "latency=1s". False: they are no values of
- * one key in one kind of unit. */
-bool chart_numbers_of(const char *const *names, uint32_t count, int64_t *numbers);
 /* A value on the axis of a metric: "100 ms", "99.9%". */
 const char *chart_value_text(struct arena *arena, const struct question_metric *metric,
                              double value);

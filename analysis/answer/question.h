@@ -79,6 +79,7 @@ struct question {
     const char **positions; /* "3 replicas", "preset=none"; one "" without a sweep */
     const char **variants;  /* "crews=1"; one "" if there are none */
     const char **settings;  /* estimates: the variants' names without their services */
+    const uint32_t *order;  /* the positions by rising value; NULL: they are no numbers */
     uint32_t position_count;
     uint32_t variant_count;
     bool is_curve;           /* the positions are rising replica counts */

@@ -204,28 +204,6 @@ static struct question_figure figure_of(struct arena *arena, const struct outcom
         .estimate = row};
 }
 
-/* Marks the figures that cross a threshold on the same quantity. */
-static void mark_crossed(struct question *question, const struct outcome *outcome)
-{
-    for (uint32_t i = 0; i < outcome->claim_count; i++) {
-        const struct outcome_claim *claim = &outcome->claims[i];
-        const struct spec_threshold *threshold = claim->threshold;
-        if (threshold == NULL || claim->is_open || threshold->than != NULL ||
-            threshold->limit.metric != THRESHOLD_DOWNTIME || threshold->estimate.is_ratio ||
-            (claim->status != EXIT_THRESHOLD && !claim->is_expected)) {
-            continue;
-        }
-        for (uint32_t point = 0; point < question_point_count(question); point++) {
-            struct question_figure *figure = &question->metrics->figures[point];
-            if (figure->estimate != NULL && figure->cell == claim->cell && !figure->is_failed &&
-                strcmp(figure->estimate->service, threshold->estimate.service) == 0) {
-                figure->is_failed = true;
-                figure->crossed = threshold;
-            }
-        }
-    }
-}
-
 static void add_detail(struct deriving *of, uint32_t point, const char *title, const char *text)
 {
     question_metric(of->question, of->arena, QUESTION_DETAIL, title)->figures[point] =
@@ -326,7 +304,13 @@ static void add_thresholds(const struct deriving *of)
             struct question_figure *figure = &metric->figures[point];
             if (figure->estimate != NULL && figure->cell == claim->cell &&
                 strcmp(figure->estimate->service, threshold->estimate.service) == 0) {
-                figure->is_failed |= claim->status == EXIT_THRESHOLD;
+                const bool is_crossed =
+                    claim->status == EXIT_THRESHOLD || (claim->is_expected && !claim->is_open);
+                /* A limit on the unavailability is in another unit than the figure. */
+                if (is_crossed && !figure->is_failed && kind != THRESHOLD_UNAVAILABILITY) {
+                    figure->crossed = threshold;
+                }
+                figure->is_failed |= is_crossed;
                 figure->is_open =
                     !figure->is_failed && (figure->is_open || claim->status == EXIT_UNKNOWN);
             }
@@ -407,7 +391,6 @@ struct question *question_of_estimates(struct answering *answering)
             add_failed(&of, row, i);
         }
     }
-    mark_crossed(question, outcome);
     question->assumptions = failure_rates_text(answering->asked, arena);
     return question;
 }

@@ -372,17 +372,6 @@ static const char *value_text(struct arena *arena, const struct spec_threshold *
     return arena_printf(arena, fabs(value) < 100 ? "%.3g%s" : "%.0f%s", value, is_rate ? "/s" : "");
 }
 
-static bool is_undecided(const struct outcome *outcome, const struct measurement *measured)
-{
-    for (uint32_t i = 0; i < outcome->claim_count; i++) {
-        const struct outcome_claim *claim = &outcome->claims[i];
-        if (claim->threshold == measured->threshold && claim->cell == measured->cell) {
-            return claim->is_open || claim->status == EXIT_UNKNOWN;
-        }
-    }
-    return false;
-}
-
 static void add_measurement(struct question *question, const struct answering *answering,
                             const struct measurement *measured)
 {
@@ -409,7 +398,7 @@ static void add_measurement(struct question *question, const struct answering *a
         figure->text = text;
     }
     figure->value = measured->value * unit;
-    figure->is_open |= is_undecided(answering->outcome, measured);
+    figure->is_open |= measured->is_open;
     figure->cell = measured->cell;
     /* Of two thresholds on one figure, a crossing that holds outranks a withdrawn one. */
     if (measured->is_crossed && (!figure->is_failed || figure->withdrawn_by != NULL)) {

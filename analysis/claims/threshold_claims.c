@@ -250,6 +250,7 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
                 .threshold = limit.spec,
                 .value = judged.observed,
                 .is_crossed = !limit.spec->is_elsewhere && judged.verdict == THRESHOLD_CROSSED,
+                .is_open = !limit.spec->is_elsewhere && judged.verdict == THRESHOLD_UNDECIDED,
                 .is_lower_bound =
                     judged.is_timed_out || is_cut_by_timeouts(&limit, judged.observed)};
             vec_append(&judging->measurements, &measured);

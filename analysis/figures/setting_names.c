@@ -75,7 +75,7 @@ static bool read_number(const char *text, const enum units_family *family, doubl
            (*end == '\0' || (*end == ' ' && strpbrk(end + 1, " =0123456789") == NULL));
 }
 
-bool names_are_numbers(const char *const *names, uint32_t count, double *values)
+static bool are_numbers(const char *const *names, uint32_t count, double *values)
 {
     static const enum units_family families[] = {UNITS_DURATION, UNITS_RATIO,     UNITS_RATE,
                                                  UNITS_SIZE,     UNITS_BANDWIDTH, UNITS_PPM,
@@ -94,4 +94,24 @@ bool names_are_numbers(const char *const *names, uint32_t count, double *values)
         }
     }
     return false;
+}
+
+const uint32_t *names_order(struct arena *arena, const char *const *names, uint32_t count)
+{
+    double *values = arena_alloc_array(arena, count, sizeof(*values));
+    uint32_t *order = arena_alloc_array(arena, count, sizeof(*order));
+    if (!are_numbers(names, count, values)) {
+        return NULL;
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t at = i;
+        for (; at > 0 && values[order[at - 1]] > values[i]; at--) {
+            order[at] = order[at - 1];
+        }
+        order[at] = i;
+        if (at > 0 && values[order[at - 1]] == values[i]) {
+            return NULL;
+        }
+    }
+    return order;
 }

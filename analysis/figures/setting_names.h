@@ -17,8 +17,8 @@ const char *names_of_setting(struct arena *arena, const struct outcome_setting *
 /* The names of the settings from `first` up to `end`, as far as the cell has them. */
 const char *names_of_settings(struct arena *arena, const struct outcome_cell *cell, uint32_t first,
                               uint32_t end);
-/* True if the names differ only in a number of one kind, as "timeout=500ms" and "timeout=2s" do, or
- * "1 replica" and "3 replicas". `values` then gets those numbers, in any common unit. */
-bool names_are_numbers(const char *const *names, uint32_t count, double *values);
+/* The indexes of the names by rising value, if they differ only in distinct numbers of one kind, as
+ * "timeout=500ms" and "timeout=2s" do, or "1 replica" and "3 replicas". Otherwise NULL. */
+const uint32_t *names_order(struct arena *arena, const char *const *names, uint32_t count);
 
 #endif

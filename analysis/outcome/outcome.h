@@ -245,6 +245,7 @@ struct measurement {
     const struct spec_threshold *threshold;
     double value;
     bool is_crossed;
+    bool is_open;             /* its threshold is undecided */
     bool is_lower_bound;      /* clients timed out */
     struct standing standing; /* of its crossing: holds or withdrawn */
 };

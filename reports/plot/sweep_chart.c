@@ -15,26 +15,6 @@
 #define HEADING_LINES    3
 #define HEADING_LINE     20u
 
-/* The positions by rising value; NULL: they make no curve. */
-static const uint32_t *numeric_order(const struct question *question, struct arena *arena)
-{
-    const uint32_t count = question->position_count;
-    int64_t *numbers = arena_alloc_array(arena, count, sizeof(*numbers));
-    uint32_t *order = arena_alloc_array(arena, count, sizeof(*order));
-    if (question->variant_count > 1 || count < CURVE_POINTS_MIN ||
-        !chart_numbers_of(question->positions, count, numbers)) {
-        return NULL;
-    }
-    for (uint32_t i = 0; i < count; i++) {
-        uint32_t at = i;
-        for (; at > 0 && numbers[order[at - 1]] > numbers[i]; at--) {
-            order[at] = order[at - 1];
-        }
-        order[at] = i;
-    }
-    return order;
-}
-
 static bool fits_grid(const struct question *question)
 {
     const uint32_t fewer = min_u32(question->position_count, question->variant_count);
@@ -49,10 +29,12 @@ struct sweep_chart sweep_chart_of(struct plot_context *context)
 {
     const struct question *question = context->outcome->answer.data;
     struct arena *arena = &context->data->arena;
+    const bool is_curve =
+        question->variant_count == 1 && question->position_count >= CURVE_POINTS_MIN;
     struct sweep_chart chart = {.context = context,
                                 .arena = arena,
                                 .question = question,
-                                .order = numeric_order(question, arena)};
+                                .order = is_curve ? question->order : NULL};
     const bool is_grid = fits_grid(question);
     const char *titles = "";
     for (const struct question_metric *metric = question->metrics;
