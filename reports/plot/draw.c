@@ -18,6 +18,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
@@ -208,6 +209,30 @@ static bool is_whole(int folder, const char *path, enum report_format format)
     return got > 0 && memmem(last, (size_t)got, trailers[format], strlen(trailers[format])) != NULL;
 }
 
+/* gnuplot does not escape ">", although XML forbids "]]>" in text. Its charts have no CDATA. */
+static bool escape_brackets(int folder, const char *path)
+{
+    const int descriptor = openat(folder, path, O_RDWR | O_CLOEXEC);
+    FILE *file = descriptor < 0 ? NULL : fdopen(descriptor, "r+");
+    if (file == NULL) {
+        (void)(descriptor < 0 || close(descriptor));
+        return false;
+    }
+    char *svg = NULL;
+    size_t room = 0;
+    bool is_fine = getdelim(&svg, &room, '\0', file) > 0;
+    if (is_fine && strstr(svg, "]]>") != NULL) {
+        const char *rest = svg;
+        is_fine = fseek(file, 0, SEEK_SET) == 0;
+        for (const char *at = NULL; is_fine && (at = strstr(rest, "]]>")) != NULL; rest = at + 3) {
+            is_fine = fprintf(file, "%.*s]]&gt;", (int)(at - rest), rest) > 0;
+        }
+        is_fine = is_fine && fputs(rest, file) >= 0;
+    }
+    free(svg);
+    return fclose(file) == 0 && is_fine;
+}
+
 /* Renames the chart to its final name, or removes its partial file. */
 static bool keep_picture(const struct drawing *drawing, const char *name, bool is_wanted,
                          struct err *err)
@@ -218,6 +243,7 @@ static bool keep_picture(const struct drawing *drawing, const char *name, bool i
     name_picture(drawing, name, "", path);
     int folder = open(drawing->folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     bool is_kept = folder >= 0 && is_wanted && is_whole(folder, drawn, drawing->format) &&
+                   (drawing->format != REPORT_SVG || escape_brackets(folder, drawn)) &&
                    renameat(folder, drawn, folder, path) == 0;
     if (folder >= 0) {
         if (!is_kept) {

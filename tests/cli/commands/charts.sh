@@ -164,6 +164,11 @@ for experiment in 'map --load 140/s,200/s --trigger 1s,2s' 'tip --trigger 0.9s..
     # shellcheck disable=SC2086 # the command has options
     expect 0 -- squall $experiment clock.yaml --seeds 1 -j1 --out "${experiment%% *}"
 done
+# XML forbids this caption as plain text.
+{ cat tiny.yaml && echo 'sweep: {load.steady.rate: [20/s, 40/s]}' && echo 'captions: {rate=20/s: "a[b[0]]>1"}'; } >brackets.yaml
+report 0 brackets brackets.yaml --seeds 1
+expect 0 'b\[0]]&gt;1' -- cat brackets/report/img/cells.svg
+
 # cli/loops renders the chart of a loop, which needs Redis.
 kinds=$(squall report --list-plots | cut -d ' ' -f 1 | grep -vx 'loop\|fleet')
 if has_programs; then
