@@ -219,7 +219,7 @@ static const char *range_text(const struct deciding *of, struct range range)
                           : arena_printf(of->arena, "from %s on", first);
     }
     const char *key_end = strchr(last, '=');
-    return arena_printf(of->arena, "from %s to %s", first, key_end != NULL ? key_end + 1 : last);
+    return arena_printf(of->arena, "with %s to %s", first, key_end != NULL ? key_end + 1 : last);
 }
 
 /* The ranges of all rows; NULL: they are too many, or one has a gap. */
