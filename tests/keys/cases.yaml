@@ -1018,7 +1018,10 @@ exceptions:
   - keys: "availability.{rollouts,drains}*"
     kinds: anywhere
     reason: They need pods, which tests/cli/verdicts/planned_outages.sh has.
-  - keys: "availability.{pauses,partitions,lostDisks,operator}* *.faultModel.mayLoseWrites"
+  - keys: "*.faultModel.mayLoseWrites"
+    kinds: plain metastability programs
+    reason: A recipe declares it once, for the curves that extend it. Ignoring it excuses no loss.
+  - keys: "availability.{pauses,partitions,lostDisks,operator}*"
     kinds: anywhere
     reason: They need a store that fails over, which tests/cli/verdicts/store_curves.sh has.
   - keys: "availability.firstGroup"
