@@ -64,7 +64,12 @@ static void add_programs(struct page *page, struct items *real)
     }
     for (uint32_t i = 0; i < software->programs.count; i++) {
         const struct software_item *item = &software->programs.items[i];
-        if (item->is_main) {
+        /* The version of a wrapper's package is not that of the program. A further file without a
+         * package may only have been read. */
+        const bool is_unclear =
+            text_glob("*-common", item->package) || (item->package[0] == '\0' && real->count > 0);
+        real->has_more |= item->is_main && is_unclear && real->count > 0;
+        if (item->is_main && !is_unclear) {
             items_add(real, item->version[0] == '\0'
                                 ? item->name
                                 : arena_printf(page->arena, "%s %s", item->name,

@@ -287,14 +287,17 @@ struct entry {
 static void print_head(const struct entry *entry, const struct shard *shard, FILE *out)
 {
     const struct plan *plan = &entry->opened.plan;
-    const struct run_spec *spec = &plan->cells[0].spec;
+    bool is_estimate = true;
+    for (uint32_t i = 0; i < plan->cell_count; i++) {
+        is_estimate = is_estimate && asked_is_estimate(&plan->cells[i].spec);
+    }
     struct arena arena;
     struct text head;
     arena_init(&arena);
     text_init(&head);
     text_printf(&head, "%s  %s", plan->name,
-                asked_is_estimate(spec) ? "a calculation that runs no code"
-                                        : programs_describe(spec, &arena));
+                is_estimate ? "a calculation that runs no code"
+                                        : programs_describe(plan, &arena));
     const char *size =
         arena_printf(&arena, "  %u %s × %llu %s", plan->cell_count,
                      plan->cell_count == 1 ? "configuration" : "configurations",

@@ -9,6 +9,7 @@
 #include "sim/base/host_view.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/model.h"
 #include "sim/spec/program.h"
 #include "sim/spec/versions.h"
 #include "sim/worker/catalog.h"
@@ -327,56 +328,99 @@ static const char *with_items(struct arena *arena, const char *all, const char *
     return all;
 }
 
-/* The required programs with their known versions, or else the images, or else the commands. */
-static const char *name_programs(const struct run_spec *spec, struct arena *arena)
+/* "etcd 3.4.23", or only the name. `versions` is such a list. */
+static const char *with_version(struct arena *arena, const char *versions, const char *name)
 {
-    const char *versions = arena_printf(arena, ", %s", versions_of_all(spec));
-    const char *names = with_items(arena, "", versions + 2);
-    struct vec programs;
-    struct vec images;
-    vec_init(&programs, sizeof(struct named_program), UINT32_MAX);
-    vec_init(&images, sizeof(struct software_image), UINT32_MAX);
-    programs_list(spec, &programs, arena);
-    programs_list_images(spec, &images);
-    for (uint32_t i = 0; i < images.count; i++) {
-        const struct software_image *image = vec_at(&images, i);
-        names = strcmp(image->kind, "image") == 0 ? with_items(arena, names, image->name) : names;
-    }
-    const struct named_program *items = programs.items;
-    const bool has_subject = *names != '\0' || (programs.count > 0 && items[0].to_install != NULL);
-    for (uint32_t i = 0; i < programs.count; i++) {
-        const char *name = last_component(items[i].name);
-        if ((items[i].to_install != NULL || !has_subject) &&
-            strstr(versions, arena_printf(arena, ", %s ", name)) == NULL) {
-            names = with_items(arena, names, name);
-        }
-    }
-    vec_release(&programs);
-    vec_release(&images);
-    return names;
+    const char *at =
+        strstr(arena_printf(arena, ", %s", versions), arena_printf(arena, ", %s ", name));
+    return at != NULL ? arena_strndup(arena, at + 2, strcspn(at + 2, ",")) : name;
 }
 
-const char *programs_describe(const struct run_spec *spec, struct arena *arena)
+static bool has_path(const struct vec *programs, const char *path)
 {
-    const char *real = name_programs(spec, arena);
-    const char *models = "";
-    const char *libraries = "";
-    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
-        const char *version = at.part->model->version != NULL ? at.part->model->version : "";
-        const bool is_plugin = strchr(at.part->model_name, '/') != NULL;
-        if (is_plugin) {
-            real = with_items(arena, real,
-                              arena_printf(arena, "%s (%s)", at.part->model_name, version));
-        } else if (at.part->program == NULL) {
-            models = with_items(arena, models, at.part->model_name);
-            /* A model's own number says nothing to a user. */
-            libraries = with_items(arena, libraries, version + strspn(version, "0123456789, "));
+    bool is_found = false;
+    for (uint32_t i = 0; i < programs->count; i++) {
+        is_found |= strcmp(((const struct named_program *)vec_at(programs, i))->path, path) == 0;
+    }
+    return is_found;
+}
+
+/* Adds a group's image, or else the required programs that it starts directly. If it starts none of
+ * them, as with a script, it adds all required programs, or else its commands. */
+static const char *with_programs(struct arena *arena, const char *all, const struct run_spec *spec,
+                                 const struct spec_group *group)
+{
+    struct vec required;
+    struct vec commands;
+    struct vec images;
+    vec_init(&required, sizeof(struct named_program), UINT32_MAX);
+    vec_init(&commands, sizeof(struct named_program), UINT32_MAX);
+    vec_init(&images, sizeof(struct software_image), UINT32_MAX);
+    models_list_programs(group->program, add_program, &(struct listing){&required, arena, true});
+    models_list_programs(group->program, add_program, &(struct listing){&commands, arena, false});
+    models_list_images(group->program, add_image, &(struct image_listing){&images, group->name});
+    const struct software_image *image = images.count > 0 ? vec_at(&images, 0) : NULL;
+    const bool has_image = image != NULL && strcmp(image->kind, "image") == 0;
+    const struct vec *programs = required.count > 0 ? &required : &commands;
+    const bool starts_one =
+        commands.count > 0 && required.count > 0 &&
+        has_path(&required, ((const struct named_program *)vec_at(&commands, 0))->path);
+    for (uint32_t i = 0; i < programs->count && !has_image; i++) {
+        const struct named_program *program = vec_at(programs, i);
+        const char *name = last_component(program->name);
+        if (!starts_one || has_path(&commands, program->path)) {
+            all = with_items(arena, all,
+                             required.count > 0 ? with_version(arena, versions_of_all(spec), name)
+                                                : name);
         }
     }
-    if (*models == '\0') {
-        return real;
+    all = has_image ? with_items(arena, all, image->name) : all;
+    vec_release(&required);
+    vec_release(&commands);
+    vec_release(&images);
+    return all;
+}
+
+/* The parts of the tested system, as lists. */
+struct description {
+    const char *real;
+    const char *models;
+    const char *libraries; /* inside the models */
+};
+
+static void describe_part(struct description *all, const struct run_spec *spec,
+                          const struct spec_group *part, struct arena *arena)
+{
+    const char *version = part->model->version != NULL ? part->model->version : "";
+    if (part->program != NULL) {
+        all->real = with_programs(arena, all->real, spec, part);
+    } else if (spec_is_plugin(part->model_name)) {
+        all->real =
+            with_items(arena, all->real, arena_printf(arena, "%s (%s)", part->model_name, version));
+    } else {
+        all->models = with_items(arena, all->models, part->model_name);
+        /* A model's own number says nothing to a user. */
+        all->libraries =
+            with_items(arena, all->libraries, version + strspn(version, "0123456789, "));
     }
-    return arena_printf(arena, "%s%ssquall's model%s %s%s%s", real, *real != '\0' ? " and " : "",
-                        strchr(models, ',') != NULL ? "s" : "", models,
-                        *libraries != '\0' ? " on " : "", libraries);
+}
+
+const char *programs_describe(const struct plan *plan, struct arena *arena)
+{
+    struct description all = {"", "", ""};
+    for (uint32_t i = 0; i < plan->cell_count; i++) {
+        const struct run_spec *spec = &plan->cells[i].spec;
+        /* The cases of an outage test share their groups. */
+        const bool is_new = i == 0 || spec->groups != plan->cells[i - 1].spec.groups;
+        for (struct spec_parts at = {.spec = spec}; is_new && spec_next_part(&at);) {
+            describe_part(&all, spec, at.part, arena);
+        }
+    }
+    if (*all.models == '\0') {
+        return all.real;
+    }
+    return arena_printf(arena, "%s%ssquall's model%s %s%s%s", all.real,
+                        *all.real != '\0' ? " and " : "",
+                        strchr(all.models, ',') != NULL ? "s" : "", all.models,
+                        *all.libraries != '\0' ? " on " : "", all.libraries);
 }

@@ -27,8 +27,9 @@ bool programs_check(const struct run_spec *spec, struct diag *diag);
 void programs_add_versions(const struct spec_group *group, struct text *text);
 /* The distinct versions in all configurations. The text belongs to the plan. */
 const char *programs_tested_versions(struct plan *plan);
-/* What a run executes, with versions: "etcd 3.4.23", or "squall's model raft on libraft 0.15.0". */
-const char *programs_describe(const struct run_spec *spec, struct arena *arena);
+/* What the runs execute, with versions: "etcd 3.4.23", or "squall's model raft on libraft 0.15.0".
+ */
+const char *programs_describe(const struct plan *plan, struct arena *arena);
 /* Sets `matches_programs` in the scenario's known bugs. Warns of an entry that names a program
  * whose version is unknown. Such an entry does not apply. */
 void programs_match_known(const struct run_spec *spec, struct diag *diag);
