@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/fault/surge.h"
 
+#include "sim/spec/part.h"
+
+#define BURST_OPERATIONS_MIN 10
+
 struct surge {
     struct world *world;
     int64_t end_ns;
@@ -44,11 +48,18 @@ static void fire_start(void *context, struct sched_event *event)
     push(surge, surge->end_ns, fire_end);
 }
 
+/* A small burst is a step of a script, and no fault, unless a recovery is measured from it. */
+static bool is_step(const struct run_spec *spec, const struct spec_load *load)
+{
+    return load->executor == SPEC_BURST && load->operation_count < BURST_OPERATIONS_MIN &&
+           !load->is_trigger && !spec->metastability.is_asked && !part_checks_recovery(spec);
+}
+
 void surge_start(struct world *world)
 {
     const struct run_spec *spec = world->spec;
     for (uint32_t i = 0; i < spec->load_count; i++) {
-        if (!spec_load_is_surge(spec, i)) {
+        if (!spec_load_is_surge(spec, i) || is_step(spec, &spec->loads[i])) {
             continue;
         }
         const struct spec_load *load = &spec->loads[i];

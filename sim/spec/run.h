@@ -422,15 +422,10 @@ static inline bool spec_load_is_temporary(const struct run_spec *spec, const str
     return spec->load_count > 1 && load->start_ns > 0 && spec_load_end(load) < spec->limit_ns;
 }
 
-#define SPEC_SURGE_OPERATIONS_MIN 10 /* a smaller burst is a step of a script */
-
 /* A surge is a temporary load that takes place. One of no duration is left out of this arm. */
-static inline bool spec_load_is_surge(const struct run_spec *spec, uint32_t index)
+static inline bool spec_load_is_surge(const struct run_spec *spec, uint32_t load)
 {
-    const struct spec_load *load = &spec->loads[index];
-    const bool is_step = load->executor == SPEC_BURST && !load->is_trigger &&
-                         load->operation_count < SPEC_SURGE_OPERATIONS_MIN;
-    return spec_load_is_temporary(spec, load) && load->duration_ns > 0 && !is_step;
+    return spec_load_is_temporary(spec, &spec->loads[load]) && spec->loads[load].duration_ns > 0;
 }
 
 static inline bool spec_shares_boots(const struct run_spec *spec)
