@@ -222,11 +222,12 @@ static const char *range_text(const struct deciding *of, struct range range)
     return arena_printf(of->arena, "with %s to %s", first, key_end != NULL ? key_end + 1 : last);
 }
 
-/* The ranges of all rows; NULL: they are too many, or one has a gap. */
+/* The ranges of all rows. NULL: they are too many, one has a gap, or only the rows differ. */
 static const char *ranges_text(const struct deciding *of)
 {
     const char *items[RANGES_SAID];
     uint32_t count = 0;
+    bool has_edge = of->row_count == 1;
     for (uint32_t row = 0; row < of->row_count && of->is_ordered; row++) {
         const struct range range = range_of(of, row);
         if (!range.is_asked) {
@@ -235,11 +236,12 @@ static const char *ranges_text(const struct deciding *of)
         if (range.has_gap || count == RANGES_SAID) {
             return NULL;
         }
+        has_edge |= range.first != NO_STEP && range.last - range.first + 1 < of->step_count;
         items[count++] = of->row_count == 1 ? range_text(of, range)
                                             : arena_printf(of->arena, "%s for %s",
                                                            range_text(of, range), of->rows[row]);
     }
-    return count > 0 ? answer_list(of->answering, items, count) : NULL;
+    return count > 0 && has_edge ? answer_list(of->answering, items, count) : NULL;
 }
 
 /* The figure that shows the design's crossed threshold; NULL: the table lacks it. */
