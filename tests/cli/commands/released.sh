@@ -6,6 +6,7 @@
 
 # covers OLD NEW [values]: NEW has each JSON member of OLD, with the same type. With `values`, numbers, flags and verdicts are equal too.
 # Without it, only first items are compared, because another engine gives other runs.
+# The statements follow the answer's text, which may change, so only their members count.
 covers()
 {
     expect_json 0 '. == []' -- jq -n --slurpfile old "$1" --slurpfile new "$2" --arg values "${3:-}" '
@@ -15,6 +16,7 @@ covers()
             elif ($a | type) == "object" then
                 $a | keys[] as $key | if $b | has($key) then lacks($a[$key]; $b[$key]; "\($path).\($key)")
                     elif $values == "" and ($path | endswith(".unanswered")) then empty else "\($path).\($key)" end
+            elif $path | endswith(".answer.statements") then (($a[0] // {}) | keys) - (($b[0] // {}) | keys) | .[] | "\($path).\(.)"
             elif ($a | type) == "array" and $values == "" then lacks($a[0]; $b[0]; "\($path)[0]")
             elif ($a | type) == "array" then $a | keys[] as $i | lacks($a[$i]; $b[$i]; "\($path)[\($i)]")
             elif $values == "" or $a == $b or (($a | type) == "string" and ($path | test("(result|signature|seed|digest)$") | not))

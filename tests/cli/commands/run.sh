@@ -13,7 +13,7 @@ without_figures()
 
 # ---------------------------------------------------------------------------------------------- run
 expect_outcome 0 'is({scenario: "tiny", runs: 4, result: "PASS"})' 'claim("linearizable").result == "PASS"' -- squall run tiny.yaml
-shows 'tiny  sqlite-single \(sqlite [0-9.]+\)' 'out/tiny/results.sqlite .* [0-9a-f]{16} ' '^PASS \(exit 0\)$'
+shows '^tiny  .*sqlite-single .*sqlite [0-9.]+ ' 'out/tiny/results.sqlite .* [0-9a-f]{16} ' '^PASS \(exit 0\)$'
 snapshot passed without_figures
 cp "$json" first.json
 expect 0 ' 4 .*--restart' -- squall run tiny --format json=second.json

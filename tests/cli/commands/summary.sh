@@ -50,7 +50,7 @@ idle="faults=[$(seq -f '{name: late-%g, kind: NetworkChaos, action: loss, loss: 
 kill='faults=[{name: kill, kind: NodeChaos, action: kill, at: 500ms, duration: 100ms}]'
 
 fits 'a large sweep that passes' squall run crowded.yaml --out pass
-shows '^PASS' '^ +timeout=101ms +100% ' '^ +timeout=140ms +100% ' '^ +requests: ' 'squall report pass'
+shows '^PASS' '^ +timeout=101ms +100%' '^ +timeout=140ms +100%' '^ +requests: ' 'squall report pass'
 fits 'its gate' squall gate pass
 shows '^PASS' 'squall report pass'
 expect_outcome 0 '.tested[] | select(.topic == "requests") | numbers_in(.text) != []' \
@@ -64,7 +64,7 @@ shows '\(exit 99\)' '✗ latency +p\(50\)' '^ +requests: '
 fits 'many faults without effect' sh -c '"$@" 2>warnings' sh squall run crowded.yaml --set "$idle" --out idle
 shows '\(exit 3\)' '\? .* late-1 ' '^ +requests: '
 fits 'a failure among many thresholds' squall run crowded.yaml --set "$thresholds" --set "$kill" --out failed
-shows '\(exit 1\)' '✗ always +no-lost-acked-write' '^ +requests: '
+shows '\(exit 1\)' '^ +no-lost-acked-write: key ' '^ +requests: '
 expect 1 -- typed "$(sed -n 's/^ *\(squall replay .*\)/\1/p' "$log" | tail -n 1)"
 fits 'a declared violation' squall run crowded.yaml --set "$kill" --set 'expect={violated: [no-lost-acked-write]}' --out expected
 shows '\(exit 0\)' '^ +squall replay ' '^ +requests: '

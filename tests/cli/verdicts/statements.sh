@@ -89,16 +89,15 @@ for burst in 1:0 50:1; do
 done
 
 # A caption does not hide that a figure covers only a part of the run.
-{ sed '/^sweep/d; /^captions/d' named.yaml && cat; } >early.yaml <<'END'
-thresholds: {"gauge{name:server.queue,until:2s}": ["max < 99"]}
-captions: {"gauge{name:server.queue,until:2s}": backlog}
+{ sed '/^sweep/d; /^captions/d; s/server, nodes: 1/quorum, nodes: 3/; s|10/s|&, workload: {recordCount: 2}|' named.yaml && cat; } >early.yaml <<'END'
+thresholds: {"gauge{name:client.stale,until:2s}": ["max < 99"]}
+captions: {"gauge{name:client.stale,until:2s}": backlog}
 END
 expect_outcome 0 '.answer.figures[0].metric | test("^backlog.*2s")' -- squall run early.yaml --out early
 
 # Seeds beyond the last crash point have tested nothing.
-expect_outcome 1 '.answer.figures[1].text | test("^0 of ") and (contains("40") | not)' -- squall run doubted.yaml --out crashed --seeds 1..40 \
-    --set 'faults=[{name: power, kind: NodeChaos, action: power-loss, crashAt: every-state, between: [500ms, 600ms], duration: 50ms}]' \
-    --set time.limit=700ms --set load.writes.arrivals=uniform --set 'load.writes.workload={updateProportion: 100%}'
+expect_outcome 0 '.answer.figures[0].text | test("^0 of ") and (contains("90") | not)' -- squall run every-crash-raft --out crashed \
+    --seeds 1..90 --set system.options.logStore=segments --set 'faults.blackout.between=[1s, 1030ms]'
 
 # A recovery test says if a host's queue capped the backlog.
 cat >capped.yaml <<'END'
