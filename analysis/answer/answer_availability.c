@@ -239,14 +239,15 @@ static bool has_requirement(const struct answering *answering)
     return has_any;
 }
 
-/* The design that the further sentences describe: the largest count, or else the best design. */
+/* The point that the further sentences describe: the last one, or the best of several codes. */
 static const struct question_figure *focus_of(const struct question *question)
 {
+    const bool has_codes = question->is_curve && question->unit == NULL;
     const struct question_figure *focus = NULL;
     for (uint32_t i = 0; i < question_point_count(question); i++) {
         const struct question_figure *figure = &question->metrics->figures[i];
         if (figure->text != NULL &&
-            (focus == NULL || question->unit != NULL || !(figure->value > focus->value))) {
+            (focus == NULL || !has_codes || !(figure->value > focus->value))) {
             focus = figure;
         }
     }

@@ -181,7 +181,8 @@ void answer_metric(struct answering *answering, const struct question_metric *me
     const struct extremes all = extremes_of(question, metric, 0, 1);
     say_extremes(answering, &all);
     /* The replica count decides the extremes of several curves, which hides how they differ. */
-    if (question->is_curve && question->variant_count > 1) {
+    if (question->is_curve && question->variant_count > 1 &&
+        all.least % question->position_count != all.most % question->position_count) {
         const struct extremes across =
             extremes_of(question, metric, focus_of(answering, metric), question->position_count);
         if (across.count > 1 && !is_flat(&across)) {
