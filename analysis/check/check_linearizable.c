@@ -109,9 +109,9 @@ static void add_operation(struct text *text, const void *context, uint64_t id)
     const struct kv_operation *operation = kv_history_at(context, id);
     char time[32];
     const bool is_pending = operation->finish == KV_PENDING;
+    const sq_time at = is_pending ? operation->invoked : operation->completed;
     text_printf(text, "%s #%" PRIu64 " (%s %s)", operation->kind == SQ_KV_READ ? "read" : "update",
-                id, is_pending ? "sent at" : "at",
-                brief_time(is_pending ? operation->invoked : operation->completed, time, sizeof(time)));
+                id, is_pending ? "sent at" : "at", brief_time(at, time, sizeof(time)));
 }
 
 static void add_value(struct text *text, const void *context, uint64_t value)

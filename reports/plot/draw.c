@@ -14,6 +14,7 @@
 #include "sim/base/base.h"
 #include "sim/base/host_cpus.h"
 #include "sim/base/mistakes.h"
+#include "sim/base/outfile.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -210,27 +211,28 @@ static bool is_whole(int folder, const char *path, enum report_format format)
 }
 
 /* gnuplot does not escape ">", although XML forbids "]]>" in text. Its charts have no CDATA. */
-static bool escape_brackets(int folder, const char *path)
+static bool escape_brackets(const struct drawing *drawing, const char *picture)
 {
-    const int descriptor = openat(folder, path, O_RDWR | O_CLOEXEC);
-    FILE *file = descriptor < 0 ? NULL : fdopen(descriptor, "r+");
-    if (file == NULL) {
-        (void)(descriptor < 0 || close(descriptor));
-        return false;
-    }
+    char path[PATH_MAX + PICTURE_SIZE];
+    (void)snprintf(path, sizeof(path), "%s/%s", drawing->folder, picture);
+    FILE *file = fopen(path, "re");
     char *svg = NULL;
     size_t room = 0;
-    bool is_fine = getdelim(&svg, &room, '\0', file) > 0;
+    bool is_fine = file != NULL && getdelim(&svg, &room, '\0', file) > 0;
     if (is_fine && strstr(svg, "]]>") != NULL) {
+        struct text escaped;
+        struct err ignored = {0};
         const char *rest = svg;
-        is_fine = fseek(file, 0, SEEK_SET) == 0;
-        for (const char *at = NULL; is_fine && (at = strstr(rest, "]]>")) != NULL; rest = at + 3) {
-            is_fine = fprintf(file, "%.*s]]&gt;", (int)(at - rest), rest) > 0;
+        text_init(&escaped);
+        for (const char *at = NULL; (at = strstr(rest, "]]>")) != NULL; rest = at + 3) {
+            text_printf(&escaped, "%.*s]]&gt;", (int)(at - rest), rest);
         }
-        is_fine = is_fine && fputs(rest, file) >= 0;
+        text_add(&escaped, rest);
+        is_fine = outfile_write(path, OUTFILE_OUTPUT, text_of(&escaped), escaped.length, &ignored);
+        text_release(&escaped);
     }
     free(svg);
-    return fclose(file) == 0 && is_fine;
+    return (file == NULL || fclose(file) == 0) && is_fine;
 }
 
 /* Renames the chart to its final name, or removes its partial file. */
@@ -243,7 +245,7 @@ static bool keep_picture(const struct drawing *drawing, const char *name, bool i
     name_picture(drawing, name, "", path);
     int folder = open(drawing->folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     bool is_kept = folder >= 0 && is_wanted && is_whole(folder, drawn, drawing->format) &&
-                   (drawing->format != REPORT_SVG || escape_brackets(folder, drawn)) &&
+                   (drawing->format != REPORT_SVG || escape_brackets(drawing, drawn)) &&
                    renameat(folder, drawn, folder, path) == 0;
     if (folder >= 0) {
         if (!is_kept) {

@@ -78,9 +78,9 @@ END
 expect_outcome 1 '.cells[1].status == 3 and (.answer.figures[1].text | test("^0 of 5$") | not)' -- squall run doubted.yaml
 
 # Nor does a decision approve it. The answer names the fault that came before each loss.
+{ cat doubted.yaml && echo 'captions: {power: blackout, idle: drizzle}'; } >captioned.yaml
 expect_outcome 1 '.answer.meeting == []' '.answer.text | contains("blackout") and (contains("drizzle") | not)' -- \
-    squall run doubted.yaml --set 'thresholds={latency: ["max < 1us"]}' --set faults.idle.at=2900ms \
-    --set 'captions={power: blackout, idle: drizzle}'
+    squall run captioned.yaml --out captioned --set 'thresholds={latency: ["max < 1us"]}' --set faults.idle.at=2900ms
 
 # A burst of a few operations is a step of a script, and no fault.
 for burst in 1:0 50:1; do
