@@ -194,7 +194,7 @@ static const char *name_some(struct answering *answering, const bool *is_member,
     }
     const char *terms = terms_of(answering, is_member, "with");
     const char *exceptions = terms_of(answering, is_other, "");
-    /* Nobody can read an exception from an exception. */
+    /* An exception from an exception is hard to read. */
     const bool is_plain = exceptions != NULL && strstr(exceptions, "(except ") == NULL;
     if (is_plain && (terms == NULL || (count + 1 == all && count > TERMS_MAX))) {
         return arena_printf(arena, "in all configurations except %s", exceptions);

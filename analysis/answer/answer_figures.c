@@ -90,10 +90,12 @@ static const char *holders_of(struct answering *answering, const struct question
     }
     bool *is_member = arena_alloc_array(answering->arena, answering->outcome->cell_count, 1);
     const uint32_t all = answering->outcome->cell_count;
+    const char *own = metric->figures[point].text;
     uint32_t count = 0;
+    ASSERT(own != NULL);
     for (uint32_t i = 0; i < all; i++) {
         const char *text = metric->figures[i].text;
-        is_member[i] = text != NULL && strcmp(text, metric->figures[point].text) == 0;
+        is_member[i] = text != NULL && strcmp(text, own) == 0;
         count += is_member[i];
     }
     const char *names = answer_settings(answering, is_member);
@@ -122,7 +124,7 @@ static bool is_precise(const struct question_figure *figure)
     return strspn(figure->text, "0123456789") > 0 && figure->value > 0;
 }
 
-/* ", which is 6.1 times as high" for two figures that clearly differ so much; else "". */
+/* ", which is 6.1 times as high" for two figures that clearly differ; else "". */
 static const char *factor_of(struct answering *answering, const struct extremes *found)
 {
     const struct question_figure *more = &found->metric->figures[found->most];

@@ -230,8 +230,8 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
     char name[64];
     char value[64] = "an older value";
     if (!verdict.is_stale || mine->value <= VALUE_SHOWN_MAX) {
-        (void)snprintf(value, sizeof(value), "%s%" PRIu64, verdict.is_stale ? "the older value " : "",
-                       mine->value);
+        (void)snprintf(value, sizeof(value), "%s%" PRIu64,
+                       verdict.is_stale ? "the older value " : "", mine->value);
     }
     check_violate(check, &place,
                   "key %" PRIu64 ": %s was acknowledged at %s, but read #%" PRIu64

@@ -39,7 +39,7 @@ void stall_watch(struct stall *stall, struct sq_env *env, struct raft *raft)
     if (stall->missed >= STALL_ROUNDS_MIN && now - stall->since >= STALL_DURATION_NS_MIN) {
         stall->is_reported = true;
         env->trace->note(env, SQ_NOTE_SERVER_ERROR, "commit-stall",
-                         "a known defect of libraft 0.15 (libraft-commit-stall) stopped all "
+                         "a known bug of libraft 0.15 (libraft-commit-stall) stopped all "
                          "commits while new requests kept arriving in the group");
     }
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Report sections: what follows the finding and its picture. That is the rest of the answer, the
+ * Report sections: what follows the finding and its chart. That is the rest of the answer, the
  * table of its figures, and the replay command. */
 #include "reports/html/page.h"
 

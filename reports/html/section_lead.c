@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The picture that follows the finding. An expected failure shows its events. Otherwise the curve
+ * The chart or diagram after the finding. An expected failure shows its events. Otherwise the curve
  * or grid of a sweep comes first, then the events of a failed check, the goodput with and without
  * the trigger of a recovery test, the measured quantity of a threshold, and at last a timeline. */
 #include "reports/html/page.h"

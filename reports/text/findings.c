@@ -251,3 +251,25 @@ void text_findings(const struct asked *asked, const struct outcome *outcome, boo
         text_unmatched(outcome, out);
     }
 }
+
+bool text_is_repetition(const struct outcome *outcome, const struct outcome_claim *claim)
+{
+    const struct outcome_claim *cited = outcome->answer.claim;
+    if (outcome->answer.decision == NULL) {
+        return false;
+    }
+    if (claim->is_open && claim->cell != OUTCOME_WHOLE &&
+        outcome->cells[claim->cell].status == EXIT_THRESHOLD) {
+        return true; /* another threshold has decided this configuration */
+    }
+    if (cited != NULL && strcmp(cited->name, claim->name) == 0 && cited->status == claim->status) {
+        return cited != claim;
+    }
+    for (const struct outcome_claim *other = outcome->claims; other < claim; other++) {
+        if (other->status == claim->status && other->is_open == claim->is_open &&
+            other->is_expected == claim->is_expected && strcmp(other->name, claim->name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}

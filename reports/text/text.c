@@ -457,27 +457,6 @@ static bool print_crashes(const struct page *page, struct results *results, stru
 /* ------------------------------------------------------------------------------------------------
  * thresholds */
 
-/* A sweep's table marks every crossing, so each threshold needs only one run to replay. That is the
- * answer's own, or else the first. */
-static bool is_repetition(const struct outcome *outcome, const struct outcome_claim *claim)
-{
-    const struct outcome_claim *cited = outcome->answer.claim;
-    if (claim->is_open && claim->cell != OUTCOME_WHOLE &&
-        outcome->cells[claim->cell].status == EXIT_THRESHOLD) {
-        return true; /* another threshold has decided this configuration */
-    }
-    if (cited != NULL && strcmp(cited->name, claim->name) == 0 && cited->status == claim->status) {
-        return cited != claim;
-    }
-    for (const struct outcome_claim *other = outcome->claims; other < claim; other++) {
-        if (other->status == claim->status && other->is_open == claim->is_open &&
-            other->is_expected == claim->is_expected && strcmp(other->name, claim->name) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void print_threshold(const struct page *page, const struct outcome_claim *claim)
 {
     const struct outcome_cell *cell =
@@ -485,8 +464,7 @@ static void print_threshold(const struct page *page, const struct outcome_claim 
     const bool is_open = claim->status == EXIT_UNKNOWN || claim->is_open;
     const bool is_held = claim->status == EXIT_HELD && !claim->is_expected;
     const enum mark result = is_open ? MARK_OPEN : is_held ? MARK_GOOD : MARK_BAD;
-    const bool is_decided = page->outcome->answer.decision != NULL;
-    if (page->is_brief ? result != page->only || (is_decided && is_repetition(page->outcome, claim))
+    if (page->is_brief ? result != page->only || text_is_repetition(page->outcome, claim)
                        : page->is_quiet && is_held) {
         return;
     }

@@ -301,7 +301,8 @@ static void print_head(const struct entry *entry, const struct shard *shard, FIL
     const char *size =
         arena_printf(&arena, "  %u %s × %llu %s", plan->cell_count,
                      plan->cell_count == 1 ? "configuration" : "configurations",
-                     (unsigned long long)plan->seed_count, plan->seed_count == 1 ? "seed" : "seeds");
+                     (unsigned long long)plan->seed_count,
+                     plan->seed_count == 1 ? "seed" : "seeds");
     const bool fits = wrap_columns(text_of(&head)) + wrap_columns(size) <= wrap_width();
     text_printf(&head, "%s%s", fits ? "" : "\n", size);
     if (entry->regressions > 0) {

@@ -51,7 +51,7 @@ expect 0 "^$blue $blue $orange $orange\$" -- column curve 4 latency
 line=$(sed -n 's/^set arrow from first [0-9]*,\([0-9]*\).* dashtype .*/\1/p' curve/report/plot/answer.gp)
 read -r _ below above _ < <(column curve 2 latency)
 holds 'the threshold runs between 50 and 200 ms' [ "${below%.*}" -gt "$line" -a "$line" -gt "${above%.*}" ]
-expect 0 'id="plot-answer"><div><img src="data:image/svg' '!id="plot-(timeline|gauges|latency)' -- top curve
+expect 0 'id="plot-answer"><div><img src="data:image/svg' '!id="plot-(timeline|gauges|latency)' -- top curve # not squall's wording
 expect 1 -- grep -o 'src="[^d][^"]*' curve/report/index.html
 
 # A client that gives up after 20 ms cannot tell whether requests take 100 ms.
@@ -78,6 +78,7 @@ expect: {violated: [no-lost-acked-write, linearizable], cells: [action=wipe]}
 END
 report 0 control control.yaml
 expect 0 'class="outcome bad"' '!PASS' 'class="answer">.*action=kill' 'sqlite [0-9]' 'replay .*action=wipe' '!<table' -- top control
+expect 0 '<table' -- cat control/report/index.html
 expect 0 '^finding story answer$' -- sh -c "sed '/class=.fold/,\$d' control/report/index.html |
     grep -oE '\"(finding|story|answer)\">' | tr -d '\">' | xargs"
 holds 'no bars say 1 of 1' test ! -e control/report/img/answer.svg

@@ -35,7 +35,7 @@ holds 'topics are in reading order' before '^  long ' '^mine' table
 expect 0 '^  best ' '1 of 4 .* --table' '!^  plain' -- in_terminal squall list scenarios
 expect 0 '^  plain ' -- in_terminal squall list scenarios wombat
 expect 0 '^  plain ' -- squall list scenarios --table
-expect 0 '^### best$' '/gallery/best\.svg' '!### plain' -- squall explain --page gallery
+expect 0 '^### best$' '/gallery/best\.svg' '!### plain' -- squall explain --page gallery # not squall's wording
 expect 0 '^scenarios/start/plain.yaml$' -- in_terminal squall list scenarios --paths
 expect 0 'plain.yaml' '!best' -- squall list scenarios WOMBATS
 for query in best failover 'leader election' olden 'data los'; do
