@@ -279,8 +279,8 @@ TEST(page, ends_the_finding_at_the_first_full_stop_outside_quotes)
 TEST(page, tells_real_code_from_models)
 {
     static const struct software_item programs[] = {
-        {.name = "sh", .version = "0.5.12-2"},
-        {.name = "store", .version = "1:2.4.10-3+b1", .is_main = true}};
+        {.name = "sh", .package = "dash", .version = "0.5.12-2"},
+        {.name = "store", .package = "store", .version = "1:2.4.10-3+b1", .is_main = true}};
     struct stage stage;
     struct judged judged;
     stage_open(&stage);
