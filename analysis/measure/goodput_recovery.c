@@ -253,8 +253,11 @@ static int64_t find_return(struct search *search, int64_t first, struct goodput_
                 recovery->back_after_ns = begin * window_ns - recovery->ends_ns;
                 recovery->lost_after_ns = since * window_ns - recovery->ends_ns;
             }
+            /* A lasting fault can take effect late, as when a lease expires. That is no relapse. */
+            const bool is_first_drop = recovery->losses == 0 && begin == first &&
+                                       search->terms->start_ns == recovery->ends_ns;
             recovery->losses += recovery->losses == 0 || since - begin >= search->length ? 1 : 0;
-            longest = max_i64(longest, since - begin);
+            longest = is_first_drop ? 0 : max_i64(longest, since - begin);
             begin = -1;
             at = max_i64(at, since - 1);
         }
@@ -367,6 +370,8 @@ static struct goodput_recovery judge_against(const struct metrics *metrics,
                             .terms = &recovery.terms};
     if (quiet > first) {
         roll(metrics, &before, first, quiet);
+        /* Late responses to earlier requests would set a level that no later span can reach. */
+        before.sum.ok = min_u64(before.sum.ok, before.sum.asked);
         recovery.baseline_per_1000s =
             (int64_t)((wide)before.sum.ok * PER_1000S / ((wide)(quiet - first) * window_ns));
     }

@@ -15,8 +15,9 @@
  *         number of successes are tolerated
  * Goodput has recovered if it is back and not lost again before the load ends. After a loss, it is
  * permanently back only if it stays back longer than it did before. A fault that the scenario never
- * ends counts as over once it is injected. These are further conditions on total goodput: the
- * rule for recovery must hold as well (recovery_review.h).
+ * ends counts as over once it is injected, and the time until it first lowers goodput is no such
+ * recovery. These are further conditions on total goodput: the rule for recovery must hold as well
+ * (recovery_review.h).
  *
  * A fault at a random time may leave too few requests for a baseline. The second half of the
  * warm-up then belongs to the baseline, and the last timeout before the fault does not. */

@@ -300,6 +300,45 @@ TEST(goodput_recovery, a_fault_without_end_is_over_once_it_has_struck)
     fixture_release(&f);
 }
 
+TEST(goodput_recovery, the_late_effect_of_a_lasting_fault_is_no_relapse)
+{
+    struct spec_fault faults[1] = {{.name = "stall", .has_no_end = true}};
+    start();
+    f.checks[0].within_ns = 30 * NS_PER_S;
+    f.spec.faults = faults;
+    f.spec.fault_count = 1;
+    fixture_begin(&f);
+    ask(0, 2000, 10, 100);
+    fixture_fault(&f, 0, 2 * NS_PER_S, INT64_MAX);
+    ask(2000, 22000, 20, 100);
+    ask(22000, 24000, 20, 0);
+    ask(24000, 36000, 20, 100);
+    CHECK_EQUAL(fixture_finish_at(&f, 36000 * NS_PER_MS), VERDICT_PASS);
+    CHECK_EQUAL(f.result.recovery_ns, 22000 * NS_PER_MS);
+    fixture_release(&f);
+}
+
+TEST(goodput_recovery, responses_to_the_warm_up_do_not_raise_the_baseline)
+{
+    uint64_t waiting[50];
+    start();
+    f.spec.warmup_ns = NS_PER_S;
+    fixture_begin(&f);
+    for (uint32_t i = 0; i < ARRAY_COUNT(waiting); i++) {
+        waiting[i] = fixture_invoke(&f, SQ_KV_READ, 1, 0);
+    }
+    f.now = NS_PER_S;
+    for (uint32_t i = 0; i < ARRAY_COUNT(waiting); i++) {
+        fixture_complete(&f, waiting[i], SQ_OUTCOME_OK, 0);
+    }
+    ask(1100, 2000, 10, 100);
+    strike(2000, 3000);
+    ask(3000, 9000, 10, 100);
+    CHECK_EQUAL(fixture_finish_at(&f, 9000 * NS_PER_MS), VERDICT_PASS);
+    CHECK_EQUAL(f.result.recovery_ns, 0);
+    fixture_release(&f);
+}
+
 TEST(goodput_recovery, without_a_fault_there_is_nothing_to_recover_from)
 {
     start();
