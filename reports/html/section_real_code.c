@@ -8,6 +8,7 @@
 #include "sim/base/base.h"
 #include "sim/spec/model.h"
 #include "sim/spec/program.h"
+#include "sim/spec/versions.h"
 
 #include <string.h>
 
@@ -46,15 +47,6 @@ static void add_items(struct page *page, const struct items *items)
     text_add(&page->text, items->has_more ? " and others" : "");
 }
 
-/* The program's own version: "2.4.10" for the package version "1:2.4.10-3+b1". */
-static const char *upstream_version(struct arena *arena, const char *version)
-{
-    const char *colon = strchr(version, ':');
-    const char *start = colon != NULL ? colon + 1 : version;
-    const char *dash = strrchr(start, '-');
-    return dash != NULL ? arena_strndup(arena, start, (size_t)(dash - start)) : start;
-}
-
 static void add_programs(struct page *page, struct items *real)
 {
     const struct outcome_software *software = &page->outcome->software;
@@ -70,10 +62,10 @@ static void add_programs(struct page *page, struct items *real)
             text_glob("*-common", item->package) || (item->package[0] == '\0' && real->count > 0);
         real->has_more |= item->is_main && is_unclear && real->count > 0;
         if (item->is_main && !is_unclear) {
-            items_add(real, item->version[0] == '\0'
+            const char *version = versions_upstream(item->version, page->arena);
+            items_add(real, *version == '\0'
                                 ? item->name
-                                : arena_printf(page->arena, "%s %s", item->name,
-                                               upstream_version(page->arena, item->version)));
+                                : arena_printf(page->arena, "%s %s", item->name, version));
         }
     }
 }

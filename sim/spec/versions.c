@@ -152,3 +152,13 @@ enum versions_result versions_compare(const char *versions, const char *declared
     }
     return result;
 }
+
+const char *versions_upstream(const char *version, struct arena *arena)
+{
+    const char *epoch = strchr(version, ':');
+    const char *really = strstr(version, "really"); /* a downgrade, as in 2.0+really1.9 */
+    version = really != NULL ? really + strlen("really") : epoch != NULL ? epoch + 1 : version;
+    size_t length = strspn(version, "0123456789.");
+    length -= length > 0 && version[length - 1] == '.' ? 1 : 0;
+    return arena_strndup(arena, version, length);
+}

@@ -11,6 +11,8 @@
 #ifndef SQUALL_SIM_SPEC_VERSIONS_H
 #define SQUALL_SIM_SPEC_VERSIONS_H
 
+#include "sim/base/arena.h"
+
 #include <stdbool.h>
 
 #define VERSIONS_OR " or "
@@ -24,5 +26,7 @@ enum versions_result {
 /* False: the alternative contains ".." and is not a range that has a version. */
 bool versions_is_valid(const char *alternative);
 enum versions_result versions_compare(const char *versions, const char *declared);
+/* A package's version without the packager's additions: "7.0.15" for "5:7.0.15-1~deb12u1". */
+const char *versions_upstream(const char *version, struct arena *arena);
 
 #endif

@@ -349,13 +349,3 @@ void packages_find(struct package_file *files, uint32_t count, struct arena *are
     map_release(&lookup.claimed);
     map_release(&lookup.index);
 }
-
-const char *packages_upstream_version(const char *version, struct arena *arena)
-{
-    const char *epoch = strchr(version, ':');
-    const char *really = strstr(version, "really"); /* a downgrade, as in 2.0+really1.9 */
-    version = really != NULL ? really + strlen("really") : epoch != NULL ? epoch + 1 : version;
-    size_t length = strspn(version, "0123456789.");
-    length -= length > 0 && version[length - 1] == '.' ? 1 : 0;
-    return arena_strndup(arena, version, length);
-}

@@ -18,7 +18,5 @@ struct package_file {
 };
 
 void packages_find(struct package_file *files, uint32_t count, struct arena *arena);
-/* The version without the packager's additions: "7.0.15". */
-const char *packages_upstream_version(const char *version, struct arena *arena);
 
 #endif

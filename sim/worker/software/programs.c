@@ -189,7 +189,7 @@ void programs_add_versions(const struct spec_group *group, struct text *text)
     }
     packages_find(files, programs.count, &arena);
     for (uint32_t i = 0; i < programs.count; i++) {
-        const char *version = packages_upstream_version(files[i].version, &arena);
+        const char *version = versions_upstream(files[i].version, &arena);
         if (version[0] != '\0') {
             text_printf(text, "%s%s %s", text->length > 0 ? ", " : "",
                         last_component(items[i].name), version);
@@ -368,10 +368,11 @@ static const char *with_programs(struct arena *arena, const char *all, const str
     for (uint32_t i = 0; i < programs->count && !has_image; i++) {
         const struct named_program *program = vec_at(programs, i);
         const char *name = last_component(program->name);
+        /* The client library `redis` must not pass for the server. */
+        const char *kind = strstr(program->name, "/python3/") != NULL ? "python3-" : "";
         if (!starts_one || has_path(&commands, program->path)) {
-            all = with_items(arena, all,
-                             required.count > 0 ? with_version(arena, versions_of_all(spec), name)
-                                                : name);
+            name = required.count > 0 ? with_version(arena, versions_of_all(spec), name) : name;
+            all = with_items(arena, all, arena_printf(arena, "%s%s", kind, name));
         }
     }
     all = has_image ? with_items(arena, all, image->name) : all;
