@@ -13,6 +13,7 @@
 #include "sim/host/node.h"
 #include "sim/host/program/log_topic.h"
 #include "sim/spec/program.h"
+#include "sim/worker/story/message_text.h"
 #include "sim/worker/story/surroundings.h"
 #include "sim/worker/trace_format.h"
 
@@ -20,8 +21,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define EARLIER_FAULTS  3 /* kept from before the first operation of a violation */
-#define EARLIER_LEADERS 4 /* leader changes kept from that time */
+#define EARLIER_FAULTS   3 /* kept from before the first operation of a violation */
+#define EARLIER_LEADERS  4 /* leader changes kept from that time */
+#define OUTPUT_LINE_SIZE 160
 
 /* -------------------------------------------------------------------------------------- events */
 
@@ -169,6 +171,16 @@ static bool shows(const struct recorder *recorder, uint32_t operation)
     return false;
 }
 
+/* True if no operation shows the violation, but a real program. Its output then tells more than its
+ * TCP segments do. */
+static bool is_about_program(const struct recorder *recorder)
+{
+    const struct focus *focus = recorder->focus;
+    return focus != NULL && focus->operation_count == 0 &&
+           focus->node < recorder->world->node_count &&
+           spec_runs_programs(recorder->world->nodes[focus->node].group);
+}
+
 /* `words` is the packet's description. */
 static enum story_weight weigh(const struct recorder *recorder, const struct packet *packet,
                                uint32_t operation)
@@ -178,10 +190,9 @@ static enum story_weight weigh(const struct recorder *recorder, const struct pac
         return STORY_ASIDE;
     }
     if (focus->operation_count == 0) {
-        return packet->kind == PACKET_MESSAGE &&
-                       (packet->from == focus->node || packet->to == focus->node)
-                   ? STORY_CARRIES
-                   : STORY_ASIDE;
+        const bool is_own = packet->kind == PACKET_MESSAGE &&
+                            (packet->from == focus->node || packet->to == focus->node);
+        return is_own && !is_about_program(recorder) ? STORY_CARRIES : STORY_ASIDE;
     }
     const bool is_between = packet->kind == PACKET_MESSAGE ||
                             (operation == STORY_NOBODY && packet->kind == PACKET_REQUEST);
@@ -640,10 +651,18 @@ static void on_log(struct recorder *recorder, const struct trace_record *record,
                   line);
         return;
     }
-    struct story_event *event = add(recorder, STORY_NOTE, is_near ? STORY_NEAR : STORY_ASIDE,
-                                    record->node, record->time_ns);
+    const bool is_own_output =
+        record->word == TRACE_OUTPUT && record->extra == LOG_OTHER && is_about_program(recorder) &&
+        record->node == recorder->focus->node && !text_glob("[compare] *", line);
+    char output[OUTPUT_LINE_SIZE] = "log: ";
+    if (is_own_output) {
+        message_text_excerpt(output + strlen(output), sizeof(output) - strlen(output), line);
+    }
+    struct story_event *event =
+        add(recorder, STORY_NOTE, is_near || is_own_output ? STORY_NEAR : STORY_ASIDE, record->node,
+            record->time_ns);
     if (event != NULL) {
-        story_set_text(recorder->story, event, line);
+        story_set_text(recorder->story, event, is_own_output ? output : line);
     }
 }
 
@@ -728,7 +747,10 @@ static bool is_earlier(const struct recorder *recorder, const struct story_event
 static void choose_earlier(const struct recorder *recorder)
 {
     const struct story *story = recorder->story;
-    uint32_t faults = recorder->focus != NULL ? EARLIER_FAULTS : 0;
+    /* The story of a program has no messages, which leaves room for more of its past. */
+    uint32_t faults = recorder->focus == NULL      ? 0
+                      : is_about_program(recorder) ? 2 * EARLIER_FAULTS
+                                                   : EARLIER_FAULTS;
     uint32_t leaders = EARLIER_LEADERS;
     int64_t first_fault_ns = INT64_MAX;
     for (uint32_t i = story->events.count; i > 0; i--) {
