@@ -21,3 +21,6 @@ checks:
 sweep: {faults.back.at: [5600ms, 7s]}
 expect: {violated: [raft.stays-available], cells: [at=5600ms], library: "libraft 0.18"}
 seeds: 1..20
+captions:
+  at=5600ms: transfer still pending
+  at=7s: transfer expired

@@ -24,3 +24,8 @@ sweep:
 zip: {question: [labels.question, system.options.type, load.all.workload.type]}
 expect: {violated: [confluence], cells: [who has not yet, who was last]}
 seeds: 1..5
+captions:
+  question=how much in all: total count
+  question=who has reported: set of nodes that reported
+  question=who has not yet: set of missing nodes
+  question=who was last: last writer

@@ -4,7 +4,7 @@ summary: An MRU connection pool moves all traffic to the slowest link
 description: >
   Can a connection pool keep one network link overloaded? After a burst, the connections on the
   busiest link finish last. A pool that reuses the most recent connection then sends everything over
-  that link, and usually stays down until a restart. Other pools recover. Source: Bronson et al.,
+  that link, and stays down until a restart. Other pools recover. Source: Bronson et al.,
   "Metastable Failures in Distributed Systems" (HotOS 2021).
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 60s, window: 1s}

@@ -15,3 +15,6 @@ sweep:
   faults.crash.when.calls: [remove, fsync]
 expect: {violated: [queue], cells: [calls=remove]}
 seeds: 1..3
+captions:
+  calls=remove: kill after the unlink
+  calls=fsync: kill at an fsync

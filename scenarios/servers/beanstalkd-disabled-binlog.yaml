@@ -18,3 +18,6 @@ sweep:
   method=faults.error.methods: [[write], [fsync]]
 expect: {violated: [queue], cells: ["method=[write]"]}
 seeds: 1
+captions:
+  'method=[write]': failed write
+  'method=[fsync]': failed fsync

@@ -23,3 +23,7 @@ sweep:
   method=faults.error.methods: [[write], [fsync]]
 expect: {violated: [no-endless-loop], cells: ["method=[write]"], library: beanstalkd 1.13..}
 seeds: 1
+captions:
+  'method=[write]': failed write
+  'method=[fsync]': failed fsync
+  no-endless-loop: the server entered an endless loop

@@ -18,3 +18,6 @@ sweep:
   faults.crash.when.calls: [write, fsync]
 expect: {violated: [queue], cells: [calls=write]}
 seeds: 1..2
+captions:
+  calls=write: kill between two writes
+  calls=fsync: kill at an fsync

@@ -16,3 +16,6 @@ faults:
 sweep:
   faults.error.path: ["*/data_level0.bin", "*.pickle"]
 expect: {violated: [no-lost-acked-write], cells: ["path=*/data_level0.bin"]}
+captions:
+  'path=*/data_level0.bin': error in the index
+  'path=*.pickle': error in the metadata

@@ -18,3 +18,6 @@ sweep:
   error=faults.error.at: [0s, 1s]
 expect: {violated: [stays-writable], cells: [error=0s]}
 seeds: 1..2
+captions:
+  error=0s: error during the creation
+  error=1s: error after the creation

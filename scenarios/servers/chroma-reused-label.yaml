@@ -21,3 +21,6 @@ sweep:
   adds=load.writes.workload.updateProportion: [70%, 100%]
 expect: {violated: [queue], cells: [adds=70%]}
 seeds: 1..3
+captions:
+  adds=70%: adds and deletes
+  adds=100%: only adds

@@ -14,3 +14,6 @@ faults:
 sweep:
   faults.crash.when.calls: [truncate, write]
 expect: {violated: [stays-writable], cells: [calls=truncate]}
+captions:
+  calls=truncate: kill after the truncation
+  calls=write: kill after the write

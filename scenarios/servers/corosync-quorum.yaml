@@ -46,3 +46,7 @@ checks:
   - always: {invariant: process.runs}
 expect: {violated: [keeps-quorum], cells: [duration=10s]}
 seeds: 1..3
+captions:
+  duration=10s: partition of 10 s
+  duration=1s: partition of 1 s
+  keeps-quorum: a node lost its quorum

@@ -28,3 +28,6 @@ sweep:
   rows=system.groups.db.options.environment.ROWS: ["130000", "1"]
 expect: {violated: [process.runs], cells: [rows=130000], library: duckdb ..1.5.1}
 seeds: 1..1
+captions:
+  rows=130000: large transaction
+  rows=1: small transaction

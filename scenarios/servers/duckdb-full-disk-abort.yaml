@@ -20,3 +20,5 @@ sweep:
   constraint=system.groups.db.options.environment.CONSTRAINT: [PRIMARY KEY, NOT NULL]
 expect: {violated: [no-abort], cells: [constraint=PRIMARY KEY], library: duckdb ..1.5.5}
 seeds: 1..1
+captions:
+  no-abort: DuckDB aborted its process

@@ -27,3 +27,7 @@ sweep:
   rows=system.groups.db.options.environment.ROWS: ["700000", "1"]
 expect: {violated: [process.runs, no-abort], cells: [rows=700000], library: duckdb ..1.5.5}
 seeds: 1..1
+captions:
+  rows=700000: bulk insert
+  rows=1: small insert
+  no-abort: DuckDB aborted its process

@@ -22,3 +22,6 @@ sweep:
   faults.outage.unsynced: [partly, lost]
 expect: {violated: [process.runs], cells: [unsynced=partly]}
 seeds: 1..1
+captions:
+  unsynced=partly: torn write
+  unsynced=lost: lost write

@@ -22,3 +22,6 @@ sweep:
   fsync=faults.crash.when.count: [2, 1]
 expect: {violated: [no-lost-acked-write, linearizable, process.runs], cells: [fsync=2]}
 seeds: 1..1
+captions:
+  fsync=2: kill before the header is synced
+  fsync=1: kill one fsync earlier

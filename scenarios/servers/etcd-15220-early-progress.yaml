@@ -36,3 +36,6 @@ expect:
   cells: [progress=100%]
   library: [etcd ..3.4.24, etcd 3.5.0..3.5.7]
 seeds: 1..5
+captions:
+  progress=100%: requested notifications
+  progress=0%: periodic notifications

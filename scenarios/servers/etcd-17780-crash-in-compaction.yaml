@@ -37,3 +37,6 @@ expect:
   cells: [batch=1]
   library: [etcd ..3.4.31, etcd 3.5.0..3.5.13]
 seeds: 1..5
+captions:
+  batch=1: batches of 1 revision
+  batch=500: batches of 500 revisions

@@ -35,3 +35,6 @@ expect:
   cells: [deleteProportion=50%]
   library: [etcd ..3.4.33, etcd 3.5.0..3.5.15]
 seeds: 1..5
+captions:
+  deleteProportion=50%: deletes
+  deleteProportion=0%: no deletes

@@ -34,3 +34,6 @@ expect:
   cells: [pastReadsInUpdates=50%]
   library: etcd ..3.6
 seeds: 1..5
+captions:
+  pastReadsInUpdates=50%: reads of past revisions
+  pastReadsInUpdates=0%: no reads of past revisions

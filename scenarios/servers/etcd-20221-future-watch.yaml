@@ -35,3 +35,6 @@ expect:
   cells: [fromFuture=100%]
   library: [etcd ..3.4.37, etcd 3.5.0..3.5.21, etcd 3.6.0..3.6.1]
 seeds: 1..5
+captions:
+  fromFuture=100%: watches from a future revision
+  fromFuture=0%: watches from the present

@@ -46,3 +46,4 @@ seeds: 1..5
 captions:
   removal=10s: add first
   removal=2s: remove first
+  has-quorum: the cluster had no quorum for a write

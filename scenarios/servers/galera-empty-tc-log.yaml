@@ -26,3 +26,4 @@ seedsPerBoot: 1
 captions:
   calls=create: kill after the creation
   calls=fsync: kill at the sync
+  galera.bad-tc-log: a node could not start with its tc.log

@@ -33,3 +33,7 @@ thresholds:
 expect: {violated: [galera.no-singleton-view, process.runs], cells: [again=db-1], library: mariadbd ..11.8.9}
 seeds: 1..1
 seedsPerBoot: 1
+captions:
+  again=db-1: second crash of the same node
+  again=db-2: second crash of its peer
+  galera.no-singleton-view: a restarted node failed to form its view

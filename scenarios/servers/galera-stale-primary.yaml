@@ -20,3 +20,6 @@ sweep:
 expect: {violated: [no-lost-acked-write, process.runs], cells: [partition=5s], library: mariadbd ..11.8.9}
 seeds: 1..1
 seedsPerBoot: 1
+captions:
+  partition=5s: partition ends before the restore
+  partition=9s: partition ends after the restore

@@ -26,3 +26,4 @@ seedsPerBoot: 1
 captions:
   count=1: kill after the view
   count=2: kill after the position
+  galera.view-ahead-of-position: a restarted node rejected its own position as a bogus GTID

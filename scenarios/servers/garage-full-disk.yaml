@@ -14,3 +14,5 @@ faults:
 sweep:
   faults.full.methods: [[write], [fsync]]
 expect: {violated: [blocks-intact, no-lost-acked-write], cells: [write]}
+captions:
+  blocks-intact: Garage found a damaged block

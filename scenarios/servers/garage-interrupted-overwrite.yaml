@@ -14,3 +14,6 @@ faults:
 sweep:
   size=system.groups.app.options.environment.SIZE: ["4000", "100"]
 expect: {violated: [no-lost-acked-write], cells: [size=4000]}
+captions:
+  size=4000: objects of several steps
+  size=100: objects of one step

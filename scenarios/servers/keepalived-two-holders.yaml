@@ -62,3 +62,4 @@ seeds: 1..3
 captions:
   CHECK=/bin/true: no gateway check
   CHECK=ping -c 1 -W 0.5 gateway-1: gateway check
+  one-holder: the isolated node kept the virtual address

@@ -22,3 +22,7 @@ sweep:
   faults.full.at: [400ms, 600ms]
 expect: {violated: [config-kept], cells: [at=400ms]}
 seeds: 1..2
+captions:
+  at=400ms: disk full during the rewrite
+  at=600ms: disk full after the rewrite
+  config-kept: kvrocks.conf lost its settings

@@ -23,3 +23,6 @@ sweep:
   faults.full.when.after: [0s, 500ms]
 expect: {violated: [process.runs], cells: [after=0s]}
 seeds: 1..2
+captions:
+  after=0s: disk full during the synchronization
+  after=500ms: disk full after the synchronization

@@ -23,3 +23,7 @@ sweep:
   faults.outage.duration: [40s, 20s]
 expect: {violated: [replica-converges], cells: [duration=40s]}
 seeds: 1..2
+captions:
+  duration=40s: outage of 40 s
+  duration=20s: outage of 20 s
+  replica-converges: the replica lacked data of the primary

@@ -25,3 +25,6 @@ sweep:
   faults.full.path: ['*.sst', '*MANIFEST*']
 expect: {violated: [stays-writable], cells: ['path=*.sst']}
 seeds: 1..2
+captions:
+  'path=*.sst': error in an SST file
+  'path=*MANIFEST*': error in the MANIFEST

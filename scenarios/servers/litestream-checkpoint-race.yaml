@@ -14,3 +14,7 @@ sweep:
   pages=system.groups.db.options.environment.CHECKPOINT_PAGES: ["50", "10000"]
 expect: {violated: [restores], cells: [pages=50]}
 seeds: 1..3
+captions:
+  pages=50: checkpoints by Litestream
+  pages=10000: no checkpoint
+  restores: the replica did not restore the database

@@ -19,3 +19,7 @@ sweep:
   faults.checkpoint.signal: [checkpoint, truncate]
 expect: {violated: [restores], cells: [signal=checkpoint]}
 seeds: 1..2
+captions:
+  signal=checkpoint: checkpoint that restarts the WAL
+  signal=truncate: checkpoint that truncates the WAL
+  restores: the replica did not restore the database

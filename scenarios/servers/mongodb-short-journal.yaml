@@ -28,3 +28,4 @@ seeds: 1..1
 captions:
   count=3: kill before the first record
   count=4: kill after the first record
+  mongodb.fatal: MongoDB logged a fatal error

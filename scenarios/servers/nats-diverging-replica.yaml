@@ -4,13 +4,12 @@ name: nats-diverging-replica
 summary: A deposed JetStream leader applies an uncommitted entry and loses acknowledged writes
 description: >
   Does a deposed leader discard its uncommitted entries? Not the first one in nats-server 2.9.10.
-  The leader's messages are held back while it takes writes, and the others elect a new leader.
-  On the term conflict, processAppendEntry calls truncateWAL(ae.pterm, ae.pindex), which keeps the
+  The leader's messages are held back while it takes writes, and the others elect a new leader. On
+  the term conflict, processAppendEntry calls truncateWAL(ae.pterm, ae.pindex), which keeps the
   conflicting entry. The old leader applies it, and logs "skipping message" for the committed write
   with that sequence number. Two orderly stops make it the leader again, so that reads show the
-  loss. Writes were lost in 7 of 8 runs, and in 0 of 8 with a follower held back instead.
-  Deleting the conflicting entry reduces the failures to 2 of 8.
-  nats-server pull request 5957 fixes a similar case.
+  loss. In the control, a follower is held back instead. Deleting the conflicting entry removes most
+  of the failures. nats-server pull request 5957 fixes a similar case.
 labels: {class: defect, tier: server}
 system: {groups: {nats: {options: {compare: null}}}}
 time: {limit: 28s}
@@ -29,3 +28,6 @@ expect:
   cells: [role=leader]
   library: nats-server ..2.10.22  # 2.10.23 has pull request 5957
 seeds: 2..10
+captions:
+  role=leader: isolated leader
+  role=follower: isolated follower

@@ -75,3 +75,5 @@ sweep:
   connection=system.groups.proxy.options.environment.POOL: [new, keepalive]
 expect: {violated: [has-ports, success], cells: [connection=new]}
 seeds: 1..2
+captions:
+  has-ports: nginx ran out of ports

@@ -23,3 +23,5 @@ sweep:
   clients=system.groups.app.options.copies: [3, 1]
 expect: {violated: [log-has-uuids], cells: [clients=3], library: slapd 2.6.14..2.7.0}
 seeds: 1..2
+captions:
+  log-has-uuids: entries of the access log lacked their UUID

@@ -28,3 +28,6 @@ sweep:
   fsync=faults.slow.delay: [100ms, 1ms]
 expect: {violated: [process.agrees], cells: [fsync=100ms], library: slapd 2.6..}
 seeds: 1..1
+captions:
+  fsync=100ms: slow disk
+  fsync=1ms: fast disk

@@ -24,3 +24,6 @@ sweep:
   grace=faults.crash.gracePeriod: [0s, 1s]
 expect: {violated: [process.agrees], cells: [grace=0s]}
 seeds: 1..3
+captions:
+  grace=0s: kill
+  grace=1s: clean shutdown

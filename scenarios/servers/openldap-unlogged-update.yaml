@@ -21,3 +21,6 @@ sweep:
   file=faults.crash.when.fsync: [log/data.mdb, data/data.mdb]
 expect: {violated: [process.agrees], cells: [file=log/data.mdb], library: slapd 2.6..}
 seeds: 1..3
+captions:
+  file=log/data.mdb: crash between the two commits
+  file=data/data.mdb: crash before the first commit

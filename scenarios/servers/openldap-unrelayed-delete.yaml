@@ -28,3 +28,6 @@ sweep:
   partition=faults.from-2.duration: [1500ms, 7s]
 expect: {violated: [process.agrees], cells: [partition=1500ms]}
 seeds: 1..1
+captions:
+  partition=1500ms: reconnect during the catch-up
+  partition=7s: reconnect after the catch-up

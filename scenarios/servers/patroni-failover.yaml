@@ -5,9 +5,9 @@ summary: A Patroni failover loses commits unless replication is synchronous
 description: >
   What does a Patroni failover cost if the primary is partitioned from etcd and the standbys, but
   not from the client? With asynchronous replication, the old primary keeps committing until it
-  demotes itself. The failover discards those commits: 5 of 5 runs lost some, and the outage lasted
-  7 to 14 s. With synchronous replication, commits block as soon as the partition starts. None of
-  5 runs lost a commit, but the outage lasted 26 to 31 s.
+  demotes itself. The failover discards those commits, and the outage lasts for about 10 s. With
+  synchronous replication, commits block as soon as the partition starts. None is lost, but the
+  outage lasts for about 30 s.
 labels: {class: replication, tier: server}
 time: {limit: 52s}
 load:

@@ -38,3 +38,5 @@ sweep:
   watchdog=system.groups.db.options.environment.WATCHDOG: ["off", required]
 expect: {violated: [one-primary], cells: [watchdog=off]}
 seeds: 1..2
+captions:
+  one-primary: the cluster did not have exactly one primary

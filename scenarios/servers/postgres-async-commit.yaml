@@ -4,8 +4,7 @@ name: postgres-async-commit
 summary: PostgreSQL with synchronous_commit=off loses commits in a power loss
 description: >
   What does synchronous_commit=off risk? PostgreSQL acknowledges a commit before the WAL writer
-  syncs it, so a power loss discards the latest commits. Commits were lost in 7 of 7 runs, and in 0
-  of 7 with synchronous_commit=on.
+  syncs it, so a power loss discards the latest commits. With synchronous_commit=on, none is lost.
 labels: {class: durability, tier: server}
 time: {limit: 1200ms}
 system:

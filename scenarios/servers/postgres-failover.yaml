@@ -5,8 +5,8 @@ summary: A PostgreSQL failover to a lagging standby loses commits, even with ANY
 description: >
   Does a failover keep acknowledged commits? Only if the promoted standby has them. Here db-2 is
   partitioned, the primary loses power, and an operator promotes db-2. With ANY 1, db-3 alone
-  acknowledged the latest commits, so they are lost. With ANY 2, commits wait for db-2. Commits were
-  lost in 5 of 5 runs with ANY 1, and in 0 of 5 with ANY 2.
+  acknowledged the latest commits, so they are lost. With ANY 2, commits wait for db-2, and none is
+  lost.
 labels: {class: replication, tier: server}
 time: {limit: 7s}
 system:

@@ -5,8 +5,8 @@ summary: PostgreSQL with data_sync_retry=on loses commits after a failed fsync
 description: >
   Is it safe to retry a failed fsync? Not on Linux, which marks the unwritten pages as clean. With
   data_sync_retry=on, the next checkpoint succeeds without them, and recovery after a power loss
-  skips the WAL that could restore them. By default, PostgreSQL panics and replays the WAL. Commits
-  were lost in 10 of 10 runs with data_sync_retry=on, and in 0 of 10 with the default.
+  skips the WAL that could restore them. By default, PostgreSQL panics and replays the WAL, and
+  loses no commit.
 labels: {class: durability, tier: server}
 time: {limit: 3s}
 system:

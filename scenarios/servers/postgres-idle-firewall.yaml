@@ -67,3 +67,7 @@ sweep:
 accept: [busy-clients]  # the pool rejects requests while its connections hang
 expect: {violated: [pool-reaches-server], cells: [KEEPALIVES_IDLE_S=7200]}
 seeds: 1..3
+captions:
+  KEEPALIVES_IDLE_S=7200: default keepalive of 2 h
+  KEEPALIVES_IDLE_S=60: keepalives_idle=60
+  pool-reaches-server: the queries of the pool no longer reached the server

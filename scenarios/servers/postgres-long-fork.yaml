@@ -5,8 +5,8 @@ summary: Reads on a PostgreSQL standby break snapshot isolation (Long Fork)
 description: >
   Does REPEATABLE READ give snapshot isolation across a primary and its standby? No. A standby makes
   commits visible in WAL order, and the primary in the order in which its backends finish. Two
-  readers can therefore see two writes in opposite orders (Long Fork, G-nonadjacent). It occurred in
-  8 of 10 runs, and in 0 of 10 with all reads on the primary.
+  readers can therefore see two writes in opposite orders (Long Fork, G-nonadjacent). With all reads
+  on the primary, that does not happen.
 labels: {class: consistency, tier: server}
 time: {limit: 3s}
 system:

@@ -5,7 +5,6 @@ summary: PostgreSQL's REPEATABLE READ allows write skew
 description: >
   Is REPEATABLE READ serializable? No, it is snapshot isolation. Two transactions can each read a
   key that the other writes, and both commit (write skew, G2-item). SERIALIZABLE aborts one of them.
-  Write skew occurred in 6 of 6 runs at REPEATABLE READ, and in 0 of 6 at SERIALIZABLE.
 labels: {class: consistency, tier: server}
 time: {limit: 2s}
 system:

@@ -28,3 +28,4 @@ seedsPerBoot: 1
 captions:
   at=1100ms: crash during the migration
   at=2s: crash after the migration
+  cluster-is-up: a node reported that the cluster was down

@@ -42,3 +42,4 @@ seedsPerBoot: 1
 captions:
   meet=no: no CLUSTER MEET
   meet=yes: CLUSTER MEET at the start
+  cluster-is-up: a node reported that the cluster was down

@@ -12,3 +12,5 @@ faults:
 sweep:
   faults.error.methods: [[fsync], [write]]
 expect: {violated: [no-lost-acked-write, files-readable], cells: [fsync]}
+captions:
+  files-readable: the server could not read a stored file

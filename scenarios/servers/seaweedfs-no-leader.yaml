@@ -31,3 +31,5 @@ sweep:
   resumeState=system.options.environment.RESUME: ["false", "true"]
 expect: {violated: [has-leader], cells: [resumeState=false]}
 seeds: 1..1
+captions:
+  has-leader: the masters had no leader

@@ -22,3 +22,6 @@ knownDefects:
 sweep:
   faults.full.path: ["*.idx", "*.dat"]
 expect: {violated: [no-lost-acked-write], cells: [idx]}
+captions:
+  'path=*.idx': error in the index
+  'path=*.dat': error in the data file

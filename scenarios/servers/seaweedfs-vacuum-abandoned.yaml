@@ -18,3 +18,7 @@ faults:
 sweep:
   faults.full.when.after: [0s, 900ms]
 expect: {violated: [files-readable, no-lost-acked-write], cells: [after=0s]}
+captions:
+  after=0s: disk full during the commit
+  after=900ms: disk full after the commit
+  files-readable: the server could not read a stored file

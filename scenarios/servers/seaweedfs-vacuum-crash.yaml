@@ -13,3 +13,7 @@ faults:
 sweep:
   faults.crash.when.count: [1, 2]
 expect: {violated: [files-readable, no-lost-acked-write], cells: [count=1]}
+captions:
+  count=1: kill between the renames
+  count=2: kill after both renames
+  files-readable: the server could not read a stored file

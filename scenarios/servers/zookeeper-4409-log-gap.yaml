@@ -28,3 +28,6 @@ thresholds:
   success: ["rate > 5%"]
 seeds: 1..3
 seedsPerBoot: 1
+captions:
+  delay=1500ms: fsync longer than syncLimit
+  delay=500ms: fsync within syncLimit

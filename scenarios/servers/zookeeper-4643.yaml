@@ -4,9 +4,9 @@ name: zookeeper-4643
 summary: ZooKeeper 3.8.0 truncates committed writes (ZOOKEEPER-4643)
 description: >
   Can ZooKeeper lose committed writes although it syncs its log? Yes. zk-1 misses writes, rejoins,
-  and stores the new epoch before its slow disk has logged them. It then crashes, and wins the
-  next election by its epoch. zk-2 logs "Truncating log" and discards the committed writes.
-  Writes were lost in 3 of 3 runs, and in 0 of 3 control runs with a fast disk.
+  and stores the new epoch before its slow disk has logged them. It then crashes, and wins the next
+  election by its epoch. zk-2 logs "Truncating log" and discards the committed writes. In the
+  control, the disk is fast.
 labels: {class: durability, tier: server}
 time: {limit: 8s}
 load:
