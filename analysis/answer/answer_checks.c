@@ -5,6 +5,7 @@
 #include "analysis/answer/answering.h"
 #include "analysis/answer/question_build.h"
 #include "analysis/answer/stale_reads.h"
+#include "analysis/figures/captions.h"
 #include "analysis/metastability/metastability.h"
 #include "analysis/outcome/findings.h"
 #include "sim/base/order.h"
@@ -43,17 +44,56 @@ static const char *passed_phrase(struct answering *answering, const char *name)
                            : arena_printf(answering->arena, "the check '%s' passed", name);
 }
 
+/* The rest of the signature that all failures of the check share; "": they differ. */
+static const char *shared_symptom(const struct outcome_findings *findings, const char *check)
+{
+    const char *symptom = NULL;
+    for (uint32_t i = 0; findings != NULL && i < findings->count; i++) {
+        const struct outcome_finding *finding = &findings->items[i];
+        if (strcmp(finding->example.reason, check) == 0) {
+            const bool is_prefix = strncmp(finding->signature, check, strlen(check)) == 0;
+            symptom = symptom == NULL && is_prefix ? finding->signature + strlen(check) : "";
+        }
+    }
+    return symptom != NULL ? symptom : "";
+}
+
+/* How processes have ended, which the name of their check does not tell; NULL: not known. */
+static const char *end_phrase(struct answering *answering, const char *check)
+{
+    const char *symptom = shared_symptom(answering->outcome->findings, check);
+    if (strcmp(check, "crash:SIGKILL") == 0 && strstr(symptom, "out of memory") != NULL) {
+        return "a process ran out of memory";
+    }
+    /* Other signatures, such as a sanitizer's, are no clause. */
+    if (strcmp(check, "process.runs") != 0 ||
+        !(text_glob(" exited *", symptom) || text_glob(" was killed *", symptom))) {
+        return NULL;
+    }
+    const char *line = strstr(symptom, ": ");
+    return line == NULL ? arena_printf(answering->arena, "a program%s", symptom)
+                        : arena_printf(answering->arena, "a program%.*s and the message `%s`",
+                                       (int)(line - symptom), symptom, line + strlen(": "));
+}
+
 const char *answer_failed_phrase(struct answering *answering, const char *name)
 {
     const struct check_phrases *phrases = stale_reads_phrases(answering->outcome, name);
+    const char *own = captions_of_check(answering->asked, name);
+    own = own != NULL ? own : end_phrase(answering, name);
+    if (own != NULL) {
+        return own;
+    }
+    if (phrases != NULL) {
+        return phrases->failed;
+    }
     if (strncmp(name, "crash:", strlen("crash:")) == 0) {
         return arena_printf(answering->arena, "a process crashed (%s)", name + strlen("crash:"));
     }
     if (strncmp(name, "exit:", strlen("exit:")) == 0) {
         return arena_printf(answering->arena, "a process exited (%s)", name);
     }
-    return phrases != NULL ? phrases->failed
-                           : arena_printf(answering->arena, "the check '%s' failed", name);
+    return arena_printf(answering->arena, "the check '%s' failed", name);
 }
 
 /* ------------------------------------------------------------------------------------ failures */
@@ -256,6 +296,25 @@ static const char *after_text(struct answering *answering, const struct subset *
                                           failed->violated > 1 ? "each time " : "", faults);
 }
 
+/* The configurations that avoid the failure, and what that costs if most requests fail there. */
+static void say_control(struct answering *answering, const struct subset *passed,
+                        const char *phrase)
+{
+    struct outcome_cell all = {0};
+    for (uint32_t i = 0; i < answering->outcome->cell_count; i++) {
+        all.offered += passed->is_member[i] ? answering->outcome->cells[i].offered : 0;
+        all.ok += passed->is_member[i] ? answering->outcome->cells[i].ok : 0;
+    }
+    const char *cost =
+        2 * all.ok < all.offered
+            ? arena_printf(answering->arena, ", but only %s of the requests succeeded",
+                           question_percent(answering->arena, (double)all.ok / (double)all.offered))
+            : "";
+    answer_say(answering, "%s%s in %s%s%s", answer_with_all(answering, passed->is_member), phrase,
+               answer_runs(answering, passed->runs),
+               passed->is_sample ? "" : ", which cover every crash point", cost);
+}
+
 bool answer_failed_checks(struct answering *answering)
 {
     const struct outcome *outcome = answering->outcome;
@@ -282,10 +341,10 @@ bool answer_failed_checks(struct answering *answering)
     const bool has_passing_claims = passed.runs > 0;
     for (uint32_t i = 0; i < outcome->cell_count && !has_passing_claims; i++) {
         const struct outcome_cell *cell = &outcome->cells[i];
-        passed.is_member[i] =
-            cell->status == EXIT_HELD && cell->pass == cell->runs &&
-            (text_glob("crash:*", chosen->name) || text_glob("exit:*", chosen->name));
+        passed.is_member[i] = cell->status == EXIT_HELD && cell->pass == cell->runs &&
+                              !spec_has_check(answering->asked->cells[i].spec, chosen->name);
         passed.runs += passed.is_member[i] ? cell->runs : 0;
+        passed.is_sample = true;
     }
 
     const struct check_row *row = figures_check(answering->figures, chosen->cell, chosen->name);
@@ -304,13 +363,12 @@ bool answer_failed_checks(struct answering *answering)
     }
     const bool has_others = say_other_failures(answering, chosen, &failed);
     if (passed.runs > 0 && answering->answer.decision == NULL) {
-        answer_say(answering, "%s%s in %s%s", answer_with_all(answering, passed.is_member),
-                   !has_passing_claims ? "no check failed"
-                   : has_others        ? "none of these checks failed"
-                                       : passed_phrase(answering, chosen->name),
-                   answer_runs(answering, passed.runs),
-                   has_passing_claims && !passed.is_sample ? ", which cover every crash point"
-                                                           : "");
+        say_control(answering, &passed,
+                    !has_passing_claims ? "no check failed"
+                    : has_others        ? "none of these checks failed"
+                    : captions_of_check(answering->asked, chosen->name) != NULL
+                        ? "that did not happen"
+                        : passed_phrase(answering, chosen->name));
     }
     say_remaining(answering);
     if (outcome->filesystems.needed != NULL) {

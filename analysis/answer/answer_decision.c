@@ -18,6 +18,7 @@
 
 #define RANGES_SAID 6 /* one for each value of the other axis */
 #define RANGE_MIN   3 /* the tested values that make an axis a range */
+#define FEW_DESIGNS 6
 #define NO_STEP     UINT32_MAX
 
 enum result { NOT_ASKED, MEETS, OPEN, FAILS };
@@ -439,10 +440,11 @@ bool answer_decision(struct answering *answering)
     }
     choose_axis(&of);
     const struct tally tally = tally_of(&of);
-    /* Without a range, the sentences of a failed check already name the settings that pass. */
-    const bool has_range = tally.results[MEETS] > 0 && ranges_text(&of) != NULL;
+    /* In a small sweep without a range, the sentences of a failed check name those that pass. */
+    const bool is_large = question_point_count(question) > FEW_DESIGNS;
+    const bool has_choice = tally.results[MEETS] > 0 && (is_large || ranges_text(&of) != NULL);
     const bool is_worth = tally.crosses       ? true
-                          : tally.fails_check ? has_range
+                          : tally.fails_check ? has_choice
                                               : tally.thresholds > 0 && tally.results[MEETS] > 0 &&
                                                     !compares_figures(answering);
     if (!is_worth) {

@@ -188,6 +188,7 @@ void answer_metric(struct answering *answering, const struct question_metric *me
         const struct extremes across =
             extremes_of(question, metric, focus_of(answering, metric), question->position_count);
         if (across.count > 1 && !is_flat(&across)) {
+            answering->lead = "for an equal replica count, ";
             say_extremes(answering, &across);
         }
     }

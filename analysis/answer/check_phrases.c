@@ -122,8 +122,8 @@ PHRASES(failover, "another member took over from a dead leader", "the store did 
         "without a failover");
 /* Invariants of built-in models. */
 PHRASES(runs, "every program kept running", "a program stopped running", "with a stopped program");
-PHRASES(agrees, "all nodes printed the same for `compare`",
-        "the nodes' outputs of `compare` differed", "with nodes that differ");
+PHRASES(agrees, "the compared nodes had the same data", "the compared nodes had different data",
+        "with nodes that differ");
 PHRASES(values, "every value was read back intact", "a read returned a corrupt value",
         "with corrupt values");
 PHRASES(stays_available, "libraft kept running", "libraft stopped permanently on a node",

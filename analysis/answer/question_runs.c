@@ -504,6 +504,32 @@ static void add_success(struct question *question, const struct answering *answe
     }
 }
 
+/* The users of a closed load send fewer requests to a slower system, which no success rate shows.
+ */
+static void add_goodput(struct question *question, const struct answering *answering)
+{
+    bool is_closed = false;
+    for (uint32_t i = 0; i < answering->outcome->cell_count; i++) {
+        const struct run_spec *spec = answering->asked->cells[i].spec;
+        for (uint32_t k = 0; k < spec->load_count; k++) {
+            is_closed |= spec_load_is_closed(&spec->loads[k]);
+        }
+    }
+    for (uint32_t i = 0; i < answering->outcome->cell_count && is_closed; i++) {
+        const struct outcome_cell *cell = &answering->outcome->cells[i];
+        const double measured_s = answering->figures->cells[i].down.whole / 1e9;
+        if (measured_s > 0) {
+            const double rate = (double)cell->ok / measured_s;
+            question_metric(question, answering->arena, QUESTION_MEASURED, "goodput")->figures[i] =
+                (struct question_figure){
+                    .text = arena_printf(answering->arena, rate < 100 ? "%.3g/s" : "%.0f/s", rate),
+                    .value = rate,
+                    .cell = i,
+                    .withdrawn_by = cell->standing.doubt};
+        }
+    }
+}
+
 /* Latency alone misleads if many requests fail. */
 static bool hides_errors(const struct answering *answering)
 {
@@ -651,6 +677,7 @@ struct question *question_of_runs(struct answering *answering)
         add_success(question, answering);
     }
     if (names_nothing && outcome->cell_count > 1) {
+        add_goodput(question, answering);
         add_latency(question, answering, false, "median latency of successes");
         add_latency(question, answering, true, "p99 latency of successes");
     }

@@ -5,6 +5,8 @@
 
 #include "analysis/figures/setting_names.h"
 #include "analysis/outcome/label.h"
+#include "sim/spec/lookup.h"
+#include "sim/spec/threshold.h"
 
 #include <string.h>
 
@@ -16,6 +18,21 @@ const char *captions_find(const struct asked *asked, const char *subject)
         }
     }
     return NULL;
+}
+
+const char *captions_of_check(const struct asked *asked, const char *check)
+{
+    for (uint32_t i = 0; i < asked->cell_count; i++) {
+        const struct run_spec *spec = asked->cells[i].spec;
+        bool is_taken = spec_find_fault(spec, check) != NULL;
+        for (uint32_t k = 0; k < spec->threshold_count; k++) {
+            is_taken |= strcmp(spec->thresholds[k].text, check) == 0;
+        }
+        if (is_taken) {
+            return NULL;
+        }
+    }
+    return captions_find(asked, check);
 }
 
 void captions_apply(const struct asked *asked, const char *label, struct outcome_cell *cell,

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The chart or diagram after the finding. An expected failure shows its events. Otherwise the curve
- * or grid of a sweep comes first, then the events of a failed check, the goodput with and without
- * the trigger of a recovery test, the measured quantity of a threshold, and at last a timeline. */
+ * The chart or diagram after the finding. An expected failure shows its events, unless the answer
+ * is a decision. Otherwise the curve or grid of a sweep comes first, then the events of a failed
+ * check, the goodput with and without the trigger of a recovery test, the measured quantity of a
+ * threshold, and at last a timeline. */
 #include "reports/html/page.h"
 
 #include "analysis/answer/question.h"
@@ -203,7 +204,8 @@ bool section_lead(struct page *page, struct err *err)
     }
     const struct plot_figure *chart = page_find_figure(page, PLOT_ANSWER);
     const bool has_overview = chart != NULL && chart->is_overview;
-    if (page_lead_failure(page) != NULL && (outcome->has_expected_failure || !has_overview)) {
+    const bool is_reproduction = outcome->has_expected_failure && outcome->answer.decision == NULL;
+    if (page_lead_failure(page) != NULL && (is_reproduction || !has_overview)) {
         page_lead_story(page);
         return true;
     }

@@ -8,6 +8,7 @@
 #include "reports/plot/plot.h"
 
 #include "analysis/answer/chart_facts.h"
+#include "analysis/outcome/action_nouns.h"
 #include "analysis/tables/outages.h"
 #include "analysis/answer/question.h"
 #include "reports/plot/sweep_chart.h"
@@ -367,7 +368,11 @@ static void choose_validations(struct bars *bars, const struct outcome *outcome)
  */
 static bool has_survived_many_faults(const struct outcome *outcome)
 {
-    return outcome->cell_count == 1 && outcome->fault_count >= CROWDED_FAULTS &&
+    uint64_t actions = 0;
+    for (uint32_t i = 0; i < outcome->fault_count; i++) {
+        actions |= action_bit(outcome->faults[i].action);
+    }
+    return outcome->cell_count == 1 && __builtin_popcountll(actions) >= CROWDED_FAULTS &&
            outcome->check_count > 0 && outcome->status == EXIT_HELD &&
            outcome->cells[0].pass == outcome->runs &&
            outcome_table_of(outcome, &outages_table)->row_count == 0;

@@ -25,6 +25,18 @@ static bool fits_grid(const struct question *question)
            (fewer * more > FEW_POINTS || has_one_metric);
 }
 
+/* True if all configurations have the same figure, and none is marked. */
+static bool is_even(const struct question *question, const struct question_metric *metric)
+{
+    bool is_so = true;
+    for (uint32_t i = 0; i < question_point_count(question) && is_so; i++) {
+        const struct question_figure *figure = &metric->figures[i];
+        is_so = figure->text != NULL && strcmp(figure->text, metric->figures[0].text) == 0 &&
+                chart_verdict_of(figure) == CHART_USUAL;
+    }
+    return is_so;
+}
+
 struct sweep_chart sweep_chart_of(struct plot_context *context)
 {
     const struct question *question = context->outcome->answer.data;
@@ -40,7 +52,8 @@ struct sweep_chart sweep_chart_of(struct plot_context *context)
     for (const struct question_metric *metric = question->metrics;
          metric != NULL && chart.metric_count < SWEEP_METRICS_MAX; metric = metric->next) {
         /* The length of a bar adds nothing to "1 of 1". */
-        if (metric->source != QUESTION_DETAIL &&
+        const bool adds_nothing = metric != question->metrics && is_even(question, metric);
+        if (metric->source != QUESTION_DETAIL && !adds_nothing &&
             (is_grid || !chart_is_all_or_nothing(question, metric))) {
             chart.metrics[chart.metric_count++] = metric;
             titles =

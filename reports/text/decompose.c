@@ -139,6 +139,9 @@ static void print_findings(const struct printer *printer, const struct asked_cel
 {
     char window[32];
     units_format_duration(episode_patience_ns(&cell->spec->fleet), window, sizeof(window));
+    const struct spec_fleet *fleet = &cell->spec->fleet;
+    const bool trusts_minority = !fleet->services[0].is_observed && fleet->services[0].needed > 0 &&
+                                 2 * fleet->services[0].needed <= fleet->machines;
     if (report->estimate.stuck > 0) {
         fprintf(printer->out,
                 "      ! %llu of %llu episodes did not recover within %s, so the downtime has no "
@@ -146,11 +149,12 @@ static void print_findings(const struct printer *printer, const struct asked_cel
                 (unsigned long long)report->estimate.stuck,
                 (unsigned long long)report->estimate.episodes, window,
                 printer->has_exit ? "A program exited, and has no restart policy."
-                : report->estimate.steady < 0.5
-                    ? "This may be a metastable failure. If recovery is "
-                      "only slow, increase "
-                      "'availability.episodes.window'."
-                    : "Requests also fail while all nodes are up.");
+                : report->estimate.steady >= 0.5 ? "Requests also fail while all nodes are up."
+                : trusts_minority
+                    ? "The service may need more replicas than 'needed' says. If recovery is only "
+                      "slow, increase 'availability.episodes.window'."
+                    : "This may be a metastable failure. If recovery is only slow, increase "
+                      "'availability.episodes.window'.");
     }
     for (uint32_t i = 0; i < report->stuck_count && (i == 0 || !printer->is_quiet); i++) {
         fputs("        ", printer->out);

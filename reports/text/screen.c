@@ -93,7 +93,9 @@ static struct entry wrap_entry(struct arena *arena, const char *start, const cha
 
 static bool is_shown(const struct entry *entry, uint32_t line, uint32_t clip)
 {
-    return line < clip || line == entry->command;
+    /* A line that ends with a colon is of no use without the next one. */
+    const bool is_announced = line == clip && text_glob("*:\n", entry->lines[line - 1].text);
+    return line < clip || is_announced || line == entry->command;
 }
 
 /* Returns the text that follows the heading. */

@@ -4,6 +4,7 @@
 #include "sim/input/plan_check.h"
 
 #include "sim/base/units.h"
+#include "sim/spec/judging.h"
 #include "sim/spec/threshold.h"
 
 #include <inttypes.h>
@@ -52,11 +53,14 @@ static void check_sizes(const struct plan *plan, struct diag *diag)
     }
 }
 
-/* Does the cell have these whole settings, this fault, this threshold, or one on this gauge? */
+/* Does the cell have these whole settings, this fault, check or threshold, or one on this gauge? */
 static bool has_subject(const struct cell *cell, const char *subject)
 {
     const size_t length = strlen(subject);
-    bool is_found = false;
+    bool is_found = spec_has_check(&cell->spec, subject);
+    for (uint32_t i = 0; i < cell->spec.expect_check_count && !is_found; i++) {
+        is_found = strcmp(cell->spec.expect_checks[i], subject) == 0;
+    }
     for (const char *at = cell->label; *at != '\0' && !is_found; at++) {
         is_found = (at == cell->label || at[-1] == ' ') && strncmp(at, subject, length) == 0 &&
                    (at[length] == '\0' || at[length] == ' ');
@@ -83,7 +87,8 @@ static void check_captions(const struct plan *plan, struct diag *diag)
         }
         if (!is_found) {
             diag_warn(diag, key->place, key->width, MISTAKE_UNKNOWN_CONFIGURATION,
-                      "this caption has no effect, because no label, fault or threshold has '%s'",
+                      "this caption has no effect, because no label, fault, check or threshold "
+                      "has '%s'",
                       key->text);
         }
     }

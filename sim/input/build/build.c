@@ -128,6 +128,8 @@ static const struct schema_key root_keys[] = {
      .description = "Your words for the summary and the report. A key is one or more adjacent "
                     "settings of a configuration's label, the name of a fault, the key of a "
                     "threshold without its tag 'cell', or the name of its gauge or counter. "
+                    "It can also be a check in 'checks' or 'expect', and the caption is then a "
+                    "clause for its failure, such as 'two nodes held the address'. "
                     "If some metrics have captions, the answer shows only those, and those that "
                     "cross a threshold. Labels do not change, and 'extends' inherits no captions",
      .example = "{nodes=1: no replication}"},
