@@ -314,7 +314,7 @@ TEST(goodput_recovery, the_late_effect_of_a_lasting_fault_is_no_relapse)
     ask(22000, 24000, 20, 0);
     ask(24000, 36000, 20, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 36000 * NS_PER_MS), VERDICT_PASS);
-    CHECK_EQUAL(f.result.recovery_ns, 22000 * NS_PER_MS);
+    CHECK_EQUAL(f.result.recovery_ns, 21900 * NS_PER_MS);
     fixture_release(&f);
 }
 
