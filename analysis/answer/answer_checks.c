@@ -70,10 +70,17 @@ static const char *end_phrase(struct answering *answering, const char *check)
         !(text_glob(" exited *", symptom) || text_glob(" was killed *", symptom))) {
         return NULL;
     }
-    const char *line = strstr(symptom, ": ");
-    return line == NULL ? arena_printf(answering->arena, "a program%s", symptom)
-                        : arena_printf(answering->arena, "a program%.*s and the message `%s`",
-                                       (int)(line - symptom), symptom, line + strlen(": "));
+    /* A signature hides the number in "was killed by signal N (SIGABRT)". */
+    const char *line = symptom + strcspn(symptom, ":");
+    const char *signal =
+        text_glob(" was killed by signal N (*)*", symptom) ? strchr(symptom, '(') + 1 : NULL;
+    const char *end = signal != NULL
+                          ? arena_printf(answering->arena, " was killed by %.*s",
+                                         (int)strcspn(signal, ")"), signal)
+                          : arena_strndup(answering->arena, symptom, (size_t)(line - symptom));
+    return *line == '\0' ? arena_printf(answering->arena, "a program%s", end)
+                         : arena_printf(answering->arena, "a program%s after logging `%s`", end,
+                                        line + strspn(line, ": "));
 }
 
 const char *answer_failed_phrase(struct answering *answering, const char *name)
@@ -193,7 +200,9 @@ static bool say_other_failures(struct answering *answering, const struct outcome
         const bool is_same =
             memcmp(is_member, failed->is_member, outcome->cell_count * sizeof(bool)) == 0;
         answer_say(answering, "%s%s",
-                   is_same ? "in addition, " : answer_with_all(answering, is_member),
+                   !is_same     ? answer_with_all(answering, is_member)
+                   : count == 1 ? "another check found that "
+                                : "other checks found that ",
                    answer_list(answering, clauses, min_u32(count, CHECKS_NAMED)));
     }
     return count > 0;
@@ -306,7 +315,7 @@ static void say_control(struct answering *answering, const struct subset *passed
         all.ok += passed->is_member[i] ? answering->outcome->cells[i].ok : 0;
     }
     const char *cost =
-        2 * all.ok < all.offered
+        2 * all.ok < all.offered && answering->outcome->measurement_count == 0
             ? arena_printf(answering->arena, ", but only %s of the requests succeeded",
                            question_percent(answering->arena, (double)all.ok / (double)all.offered))
             : "";

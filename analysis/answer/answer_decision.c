@@ -8,6 +8,7 @@
  * For example, latencies of 10, 40 and 80 ms give "The system meets the threshold up to
  * latency=40ms, but with latency=80ms, the p99 latency was 164 ms (required: < 100ms)". */
 #include "analysis/answer/answering.h"
+#include "analysis/answer/question_build.h"
 #include "analysis/figures/setting_names.h"
 #include "sim/base/base.h"
 #include "sim/spec/threshold.h"
@@ -175,8 +176,6 @@ struct range {
     uint32_t first; /* NO_STEP: none does */
     uint32_t last;
     bool has_gap;
-    bool is_asked;
-    bool has_open;
 };
 
 static struct range range_of(const struct deciding *of, uint32_t row)
@@ -184,8 +183,6 @@ static struct range range_of(const struct deciding *of, uint32_t row)
     struct range range = {.first = NO_STEP};
     for (uint32_t step = 0; step < of->step_count; step++) {
         const enum result result = design_at(of, row, step)->result;
-        range.is_asked |= result != NOT_ASKED;
-        range.has_open |= result == OPEN;
         if (result == MEETS) {
             range.has_gap |= range.first != NO_STEP && range.last + 1 < step;
             range.first = range.first == NO_STEP ? step : range.first;
@@ -205,9 +202,6 @@ static const char *name_of(const struct deciding *of, const struct design *desig
 /* "up to rate=8/s" */
 static const char *range_text(const struct deciding *of, struct range range)
 {
-    if (range.first == NO_STEP) {
-        return range.has_open ? "with no value for certain" : "with no tested value";
-    }
     const char *first = of->steps[of->order[range.first]];
     const char *last = of->steps[of->order[range.last]];
     const bool has_lowest = range.first == 0;
@@ -223,24 +217,32 @@ static const char *range_text(const struct deciding *of, struct range range)
     return arena_printf(of->arena, "with %s to %s", first, key_end != NULL ? key_end + 1 : last);
 }
 
-/* The ranges of all rows. NULL: they are too many, one has a gap, or only the rows differ. */
+/* The ranges of the rows that have one. Adjacent rows with the same range share it. NULL: they are
+ * too many, one has a gap, or only the rows differ. */
 static const char *ranges_text(const struct deciding *of)
 {
     const char *items[RANGES_SAID];
+    const char *previous = "";
     uint32_t count = 0;
     bool has_edge = of->row_count == 1;
     for (uint32_t row = 0; row < of->row_count && of->is_ordered; row++) {
         const struct range range = range_of(of, row);
-        if (!range.is_asked) {
+        if (range.first == NO_STEP) {
             continue;
         }
         if (range.has_gap || count == RANGES_SAID) {
             return NULL;
         }
-        has_edge |= range.first != NO_STEP && range.last - range.first + 1 < of->step_count;
-        items[count++] = of->row_count == 1 ? range_text(of, range)
-                                            : arena_printf(of->arena, "%s for %s",
-                                                           range_text(of, range), of->rows[row]);
+        const char *text = range_text(of, range);
+        has_edge |= range.last - range.first + 1 < of->step_count;
+        if (strcmp(text, previous) == 0) {
+            items[count - 1] = arena_printf(of->arena, "%s or %s", items[count - 1], of->rows[row]);
+        } else {
+            items[count++] = of->row_count == 1
+                                 ? text
+                                 : arena_printf(of->arena, "%s for %s", text, of->rows[row]);
+        }
+        previous = text;
     }
     return count > 0 && has_edge ? answer_list(of->answering, items, count) : NULL;
 }
@@ -420,7 +422,8 @@ static bool compares_figures(const struct answering *answering)
     const struct run_spec *spec = answering->asked->cells[0].spec;
     bool compares = answering->answer.data->metrics->has_caption;
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
-        compares |= !is_common(&spec->thresholds[i]);
+        compares |= !is_common(&spec->thresholds[i]) ||
+                    !question_is_shared(answering->asked, &spec->thresholds[i]);
     }
     return compares;
 }

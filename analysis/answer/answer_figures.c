@@ -14,7 +14,8 @@
 
 #define METRICS_SAID        2
 #define METRICS_SAID_SINGLE 5   /* without a sweep, no table has them */
-#define NAMES_LENGTH_SAID   60  /* of the configurations that share a figure */
+#define NAMES_SAID          4   /* of the configurations that share a figure, however long */
+#define NAMES_LENGTH_SAID   60  /* of more than those */
 #define FACTOR_SAID         1.5 /* a smaller ratio shows best in the figures themselves */
 #define FACTOR_MAX          1e4
 #define NEGLIGIBLE_S        1e-3 /* of downtime per year */
@@ -99,7 +100,7 @@ static const char *holders_of(struct answering *answering, const struct question
         count += is_member[i];
     }
     const char *names = answer_settings(answering, is_member);
-    return count > 2 && strlen(names) > NAMES_LENGTH_SAID
+    return count > NAMES_SAID && strlen(names) > NAMES_LENGTH_SAID
                ? arena_printf(answering->arena, "in %u of %u configurations", count, all)
                : names;
 }

@@ -85,7 +85,9 @@ const char *answer_trigger(struct answering *answering)
             noun = spec->loads[i].is_trigger ? merge(noun, "load spike") : noun;
         }
     }
-    return noun != NULL ? noun : asked->cells[0].spec->mix != NULL ? "faults" : "trigger";
+    return noun != NULL                                   ? noun
+           : asked->cells[0].spec->metastability.is_asked ? "trigger"
+                                                          : "faults";
 }
 
 /* Cites the verdict claim of a member, preferably one that failed. */

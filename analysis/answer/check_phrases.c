@@ -107,7 +107,7 @@ PHRASES(strict_serializable, "transactions were strictly serializable",
         "transactions were not strictly serializable", "not strictly serializable");
 PHRASES(unique_ids, "all IDs were unique", "an ID was issued twice", "with a duplicate ID");
 PHRASES(watch, "watches delivered every change once and in order",
-        "a watch delivered wrong events or missed a change", "with wrong watch events");
+        "a watch reported wrong events or progress, or missed a change", "with wrong watch events");
 PHRASES(writes_follow_reads, "writes followed the reads before them",
         "a write became visible without the data that its client had read",
         "with a write before its reads");

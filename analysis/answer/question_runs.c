@@ -372,6 +372,20 @@ static const char *value_text(struct arena *arena, const struct spec_threshold *
     return arena_printf(arena, fabs(value) < 100 ? "%.3g%s" : "%.0f%s", value, is_rate ? "/s" : "");
 }
 
+bool question_is_shared(const struct asked *asked, const struct spec_threshold *threshold)
+{
+    bool is_in_all = true;
+    for (uint32_t i = 0; i < asked->cell_count && is_in_all; i++) {
+        const struct run_spec *spec = asked->cells[i].spec;
+        is_in_all = false;
+        for (uint32_t k = 0; k < spec->threshold_count; k++) {
+            is_in_all |= strcmp(spec->thresholds[k].text, threshold->text) == 0 &&
+                         strcmp(spec->thresholds[k].expression, threshold->expression) == 0;
+        }
+    }
+    return is_in_all;
+}
+
 static void add_measurement(struct question *question, const struct answering *answering,
                             const struct measurement *measured)
 {
@@ -384,7 +398,10 @@ static void add_measurement(struct question *question, const struct answering *a
     metric->is_share = threshold_is_share(&threshold->limit) || is_fraction(threshold);
     metric->is_duration = unit_s_of(threshold) > 0;
     const double unit = metric->is_duration ? unit_s_of(threshold) : 1;
-    question_add_limit(metric, threshold, unit);
+    if (metric->limit_count < QUESTION_LIMITS_MAX &&
+        question_is_shared(answering->asked, threshold)) {
+        question_add_limit(metric, threshold, unit);
+    }
     const char *text = value_text(arena, threshold, measured->value);
     /* A rate that is rounded to the limit of its threshold would contradict the verdict. */
     const double distance = 100 * fabs(measured->value - threshold->limit.value);

@@ -808,7 +808,9 @@ struct threshold_outcome threshold_judge(const struct threshold *threshold,
                              ? data->why_absent
                              : "the hop had no requests or responses to measure after the warm-up";
     } else if (isnan(outcome.observed) && !threshold->is_difference) {
-        outcome.reason = threshold_rule(threshold)->why_absent;
+        const struct metric_rule *rule = threshold_rule(threshold);
+        outcome.reason = rule->is_of_operations && data->runs.count == 0 ? "no run has finished"
+                                                                         : rule->why_absent;
     } else if (depends_on_timeouts(threshold, data, threshold_holds(threshold, outcome.observed))) {
         outcome.is_timed_out = true;
         outcome.reason = data->is_of_hop

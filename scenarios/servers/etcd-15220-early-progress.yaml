@@ -37,5 +37,6 @@ expect:
   library: [etcd ..3.4.24, etcd 3.5.0..3.5.7]
 seeds: 1..5
 captions:
+  watch: a progress notification arrived before earlier events
   progress=100%: requested notifications
   progress=0%: periodic notifications

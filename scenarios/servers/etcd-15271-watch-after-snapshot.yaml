@@ -36,5 +36,6 @@ expect:
   library: [etcd ..3.4.24, etcd 3.5.0..3.5.7]
 seeds: 1..5
 captions:
+  watch: a watch went back to an earlier revision
   snapshots=3: frequent snapshots
   snapshots=100000: rare snapshots

@@ -36,5 +36,6 @@ expect:
   library: [etcd ..3.4.33, etcd 3.5.0..3.5.15]
 seeds: 1..5
 captions:
+  watch: a watch missed a delete
   deleteProportion=50%: deletes
   deleteProportion=0%: no deletes

@@ -36,5 +36,6 @@ expect:
   library: [etcd ..3.4.37, etcd 3.5.0..3.5.21, etcd 3.6.0..3.6.1]
 seeds: 1..5
 captions:
+  watch: a watch got a progress notification from before its start
   fromFuture=100%: watches from a future revision
   fromFuture=0%: watches from the present

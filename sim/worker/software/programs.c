@@ -362,16 +362,16 @@ static const char *with_programs(struct arena *arena, const char *all, const str
     const struct software_image *image = images.count > 0 ? vec_at(&images, 0) : NULL;
     const bool has_image = image != NULL && strcmp(image->kind, "image") == 0;
     const struct vec *programs = required.count > 0 ? &required : &commands;
-    const bool starts_one =
-        commands.count > 0 && required.count > 0 &&
-        has_path(&required, ((const struct named_program *)vec_at(&commands, 0))->path);
+    const struct named_program *first = commands.count > 0 ? vec_at(&commands, 0) : NULL;
+    const bool starts_one = first != NULL && has_path(&required, first->path) &&
+                            !text_glob("python*", last_component(first->name));
     for (uint32_t i = 0; i < programs->count && !has_image; i++) {
         const struct named_program *program = vec_at(programs, i);
         const char *name = last_component(program->name);
         /* The client library `redis` must not pass for the server. */
         const char *kind = strstr(program->name, "/python3/") != NULL ? "python3-" : "";
         if (!starts_one || has_path(&commands, program->path)) {
-            name = required.count > 0 ? with_version(arena, versions_of_all(spec), name) : name;
+            name = with_version(arena, versions_of_all(spec), name);
             all = with_items(arena, all, arena_printf(arena, "%s%s", kind, name));
         }
     }
