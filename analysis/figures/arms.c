@@ -10,6 +10,7 @@
 #include "analysis/outcome/outcome.h"
 #include "analysis/run/fact.h"
 #include "sim/spec/cause_note.h"
+#include "sim/spec/replicas.h"
 
 #include <math.h>
 #include <string.h>
@@ -187,8 +188,9 @@ void load_arms(struct loading *loading)
                                   .censored_s = NAN,
                                   .probe = asked->cells[i].spec->metastability.probe,
                                   .gate = "-"};
-        is_asked |=
-            asked->cells[i].spec->metastability.is_asked || asked->cells[i].spec->mix != NULL;
+        is_asked |= asked->cells[i].spec->metastability.is_asked ||
+                    asked->cells[i].spec->mix != NULL ||
+                    spec_examines_replicas(asked->cells[i].spec);
     }
     if (asked->cells[0].spec->threshold_count > 0) {
         load_unrecovered(loading);

@@ -9,7 +9,8 @@
  * only describe a loop, and all other extra work counts as large.
  *
  * Lasting work is no failure by itself. It becomes one if the mitigation ends it at all similar
- * nodes. A replica that stays behind is a failure, unless as many replicas lag without faults.
+ * nodes. The work of a replica's catch-up is finite, although less load ends it sooner. A replica
+ * that stays behind is a failure, unless as many replicas lag without faults, by a similar time.
  *
  * Example: n1 connects to n2 every 3 s, and no member reconnects without faults. After 20 s of less
  * load, none does, so this was a loop. If n1 had logged "n3 is unreachable" instead, less load
@@ -92,8 +93,24 @@ bool loop_rule_has_ended(const struct vec *work, const struct result_work *row)
            2 * highest_rate(work, ARM_PROBE, &row->subject) <= extra_rate_min(work, &row->subject);
 }
 
+/* Its lag shrinks throughout the doubled arm, or has ended there. */
+static bool has_catch_up(const struct vec *work)
+{
+    bool has_any = false;
+    for (uint32_t i = 0; i < work->count; i++) {
+        const struct result_work *row = vec_at(work, i);
+        const bool has_ended = row->lag_ms == 0 && 2 * row->quarters[3] < row->quarters[2];
+        has_any |= row->arm == ARM_DOUBLED && row->subject.kind == WORK_LAG && !row->is_stuck &&
+                   (row->lagging_percent >= 100 - (100 / VERDICT_MILD_ONE_IN) || has_ended);
+    }
+    return has_any;
+}
+
 static bool has_large_work(const struct vec *work, bool must_have_ended)
 {
+    if (has_catch_up(work)) {
+        return false;
+    }
     for (uint32_t i = 0; i < work->count; i++) {
         const struct result_work *row = vec_at(work, i);
         if (row->subject.kind != WORK_LINE && loop_rule_lasts(work, row) &&
@@ -128,9 +145,30 @@ static struct node_set often_lagging(const struct vec *work, enum run_arm arm)
     return nodes;
 }
 
+/* A store that ships its log in batches always lags, but never by much more than a batch. */
+static bool lags_far(const struct vec *work, const struct result_work *row)
+{
+    uint64_t usual_ms_max = 0;
+    for (uint32_t i = 0; i < work->count; i++) {
+        const struct result_work *other = vec_at(work, i);
+        const bool is_usual = other->arm == ARM_CONTROL && other->subject.kind == WORK_LAG;
+        for (uint32_t k = 0; k < RESULT_WORK_BINS && is_usual; k++) {
+            usual_ms_max = max_u64(usual_ms_max, other->bins[k]);
+        }
+    }
+    return row->lagging_percent > OFTEN_PERCENT &&
+           row->lag_ms > (VERDICT_WORK_FACTOR * usual_ms_max) + (VERDICT_LAG_NS / NS_PER_MS);
+}
+
 /* The members may have changed their roles, so only their number counts. */
 bool loop_rule_has_lag(const struct vec *work, enum run_arm arm)
 {
+    for (uint32_t i = 0; i < work->count; i++) {
+        const struct result_work *row = vec_at(work, i);
+        if (row->arm == arm && lags_far(work, row)) {
+            return true;
+        }
+    }
     const struct node_set own = often_lagging(work, arm);
     const struct node_set usual = often_lagging(work, ARM_CONTROL);
     return node_set_count(&own) > node_set_count(&usual);
@@ -141,7 +179,8 @@ const struct result_work *loop_rule_stuck_replica(const struct vec *work, enum r
     const struct node_set usual = often_lagging(work, ARM_CONTROL);
     for (uint32_t i = 0; i < work->count; i++) {
         const struct result_work *row = vec_at(work, i);
-        if (row->arm == arm && row->is_stuck && !node_set_has(&usual, row->subject.node.index)) {
+        if (row->arm == arm && row->is_stuck &&
+            (!node_set_has(&usual, row->subject.node.index) || lags_far(work, row))) {
             return loop_rule_has_lag(work, arm) ? row : NULL;
         }
     }

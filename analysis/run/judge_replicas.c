@@ -12,10 +12,12 @@
 #include "analysis/run/judge_replicas.h"
 
 #include "analysis/check/signature.h"
+#include "analysis/recovery/fault_span.h"
 #include "analysis/run/judge_state.h"
 #include "analysis/run/replica_text.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/replicas.h"
+#include "sim/spec/verdict.h"
 
 #include <stdio.h>
 
@@ -121,6 +123,22 @@ static bool has_own_comparison(const struct run_spec *spec, const struct store_r
     return has_any && !spec_lists_replica_check(spec);
 }
 
+/* A replica in a resync loop catches up once the load ends. Only the arms of a recovery test tell
+ * that from a slow catch-up, and some runs cannot get them (sim/worker/run/mix_recovery.c). */
+static bool may_hide_loop(const struct review *review)
+{
+    const struct run_spec *spec = review->judge->run.spec;
+    const struct metrics *metrics = &review->judge->measures.run.metrics;
+    const struct fault_span faults = fault_span_of(&(struct fault_span_options){.spec = spec},
+                                                   &metrics->faults, metrics->fault_total);
+    const bool gets_arms =
+        spec->metastability.is_asked || (spec->outage == NULL && !spec_measures_cpu(spec) &&
+                                         spec->limit_ns - faults.end_ns >= VERDICT_LONG_GRACE_NS);
+    const bool may_lag = spec_replica_of(spec_program_of(review->store->group), "").delay_ns > 0;
+    return faults.count > 0 && !gets_arms && !may_lag &&
+           review->store->complete_after_ns >= VERDICT_LAG_NS;
+}
+
 static void review_copies(struct review *review)
 {
     const struct run_spec *spec = review->judge->run.spec;
@@ -133,6 +151,9 @@ static void review_copies(struct review *review)
     if (store.gap != REPLICA_NO_GAP && !has_own_comparison(spec, &store) &&
         (store.finding_count == 0 || is_excused)) {
         replica_text_gap(&store, review->judge->nodes, &review->words);
+        add_note(review, INTERFERENCE_UNTESTED_REPLICAS);
+    } else if (store.finding_count == 0 && may_hide_loop(review)) {
+        replica_text_idle_catch_up(&store, &review->words);
         add_note(review, INTERFERENCE_UNTESTED_REPLICAS);
     }
     if (store.finding_count == 0 && store.complete_count > 0) {

@@ -47,6 +47,7 @@ void replica_text_finding(const struct store_report *store, const struct replica
     }
     text_add(out, ". It made no progress for ");
     add_seconds(out, store->stalled_ns);
+    text_add(out, " (the option 'replicas.delay' allows more)");
     text_add(out, finding->quote);
 }
 
@@ -61,15 +62,16 @@ void replica_text_gap(const struct store_report *store, const struct sq_node_inf
         [REPLICA_GAP_NO_KEYS] = "the loads wrote no key that squall can read from a single member; "
                                 "use another workload, or the option 'compare'",
         [REPLICA_GAP_RECOVERY_TEST] =
-            "a recovery test compares all keys only if 'checks' lists " SPEC_REPLICAS_CHECK,
+            "requests were still failing at the end of a recovery test; list " SPEC_REPLICAS_CHECK
+            " in 'checks' to compare them anyway",
         [REPLICA_GAP_ISOLATED] =
             "its nodes exchanged no message; 'replicas: {hold: all}' demands copies anyway",
         [REPLICA_GAP_DECLINED] = "serves no reads; use the option 'compare'",
-        [REPLICA_GAP_NO_COPY] = "equals no other member even without faults; 'replicas: {hold: "
-                                "all}' demands that it does",
+        [REPLICA_GAP_NO_COPY] = "has no copy, but the store has no more copies without faults; "
+                                "'replicas: {hold: all}' demands one",
         [REPLICA_GAP_NO_SOURCE] = "had no leader left with which to compare it",
         [REPLICA_GAP_OUTAGE] = "failed its reads, as did all other members",
-        [REPLICA_GAP_STOPPED] = "was down, or a known bug had stopped it",
+        [REPLICA_GAP_STOPPED] = "was down, had a lasting fault, or a known bug had stopped it",
         [REPLICA_GAP_MAY_FORWARD] =
             "talked to another node during each read; set 'replicas: {hold: all}' if it answers "
             "from its own copy, and otherwise the option 'compare'",
@@ -81,6 +83,15 @@ void replica_text_gap(const struct store_report *store, const struct sq_node_inf
         text_printf(out, "%s ", nodes[store->gap_node].name);
     }
     text_add(out, reasons[store->gap]);
+}
+
+void replica_text_idle_catch_up(const struct store_report *store, struct text *out)
+{
+    text_clear(out);
+    text_printf(out,
+                "a replica in '%s' caught up only after the load had ended, so a resync loop is "
+                "not ruled out; test that with a longer run or the key 'metastability'",
+                store->group->name);
 }
 
 static void add_missing_failover(const struct failover_report *failover,

@@ -12,6 +12,7 @@ void replica_text_finding(const struct store_report *store, const struct replica
                           const struct sq_node_info *nodes, struct text *out);
 void replica_text_gap(const struct store_report *store, const struct sq_node_info *nodes,
                       struct text *out);
+void replica_text_idle_catch_up(const struct store_report *store, struct text *out);
 void replica_text_failover(const struct store_report *store, const struct sq_node_info *nodes,
                            struct text *out);
 

@@ -431,7 +431,7 @@ static void start_operation(struct load *load, uint32_t source)
     uint32_t draws = 0;
     do {
         workload_draw(&load->workload, &source_at(load, source)->asks, &operation);
-    } while (load->world->spec->fleet.episodes.measures_loss && draws++ < SPARED_KEYS_REDRAWS &&
+    } while (load->spared.is_wanted && draws++ < SPARED_KEYS_REDRAWS &&
              spared_keys_are_hit(&load->spared, load->world, load->index, &operation));
     operation.user = user_of(load, source);
     struct stub *stub = stub_for(load, &operation);
@@ -758,6 +758,7 @@ struct load *load_new(struct world *world, uint32_t index)
     const char *name = arena_printf(&world->arena, "load %s", spec->name);
     load->name = name;
     load->usual_statuses = arena_alloc(&world->arena, world->spec->loads[index].request_count + 1);
+    load->spared.is_wanted = spared_keys_are_wanted(world->spec);
     load->factor = LOAD_SCALE_ONE;
     load->policy = &spec->client;
     load->client_count = spec_callers(&spec->client);

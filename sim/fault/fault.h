@@ -46,6 +46,8 @@ int64_t fault_isolation_ns(const struct fault_set *set, int64_t window_ns);
 bool fault_can_delay(const struct fault_set *set);
 /* The number of injections so far. */
 uint32_t fault_injections(const struct fault_set *set);
+/* True while a fault is active that will end. */
+bool fault_has_temporary(const struct fault_set *set);
 /* Number of the next thing that strikes: dense from 0 in order of start. */
 uint32_t fault_next_id(struct fault_set *set);
 /* The hosts of these nodes lose their power, until they are given back; whatever faults do. */

@@ -98,6 +98,15 @@ bool fault_can_delay(const struct fault_set *set)
     return false;
 }
 
+bool fault_has_temporary(const struct fault_set *set)
+{
+    bool has_any = false;
+    for (uint32_t i = 0; i < set->count && !has_any; i++) {
+        has_any = set->processes[i].is_active && !set->processes[i].fault->has_no_end;
+    }
+    return has_any;
+}
+
 uint32_t fault_injections(const struct fault_set *set)
 {
     return set->next_id;

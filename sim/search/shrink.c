@@ -355,7 +355,9 @@ static void drop_other_checks(struct shrink *shrink)
         trees[2] = i == ARRAY_COUNT(judging) - 2 ? tree : trees[2];
         const bool defines_threshold =
             strcmp(judging[i], "thresholds") == 0 || strcmp(judging[i], "availability") == 0;
-        if (shrink->threshold == NULL || !defines_threshold) {
+        const bool defines_verdict = strcmp(judging[i], "metastability") == 0 &&
+                                     metastability_description(shrink->trials.check) != NULL;
+        if ((shrink->threshold == NULL || !defines_threshold) && !defines_verdict) {
             tree = tree_edit_drop(&shrink->arena, tree, judging[i]);
         }
     }

@@ -81,3 +81,23 @@ TEST(loop_rule, a_replica_is_stuck_unless_it_gains_or_one_lags_without_faults)
     add(ARM_CONTROL, (struct rhythm){WORK_LAG, 2, 2, LENGTH_S, 9000, 0});
     CHECK(loop_rule_stuck_replica(&work, ARM_DOUBLED) == NULL);
 }
+
+TEST(loop_rule, a_usual_lag_excuses_only_one_of_its_size)
+{
+    begin((struct rhythm){WORK_LAG, 1, 2, LENGTH_S, 2500, 0});
+    add(ARM_CONTROL, (struct rhythm){WORK_LAG, 1, 2, LENGTH_S, 2000, 0});
+    CHECK(loop_rule_stuck_replica(&work, ARM_DOUBLED) == NULL);
+    begin((struct rhythm){WORK_LAG, 1, 2, LENGTH_S, 2500, 2000});
+    add(ARM_CONTROL, (struct rhythm){WORK_LAG, 1, 2, LENGTH_S, 2000, 0});
+    CHECK(loop_rule_stuck_replica(&work, ARM_DOUBLED) != NULL);
+}
+
+TEST(loop_rule, the_warnings_of_a_catch_up_are_no_loop)
+{
+    begin(every(2, WORK_ERROR_LINE, 1));
+    add(ARM_DOUBLED, (struct rhythm){WORK_LAG, 1, 2, LENGTH_S, 9000, 0});
+    CHECK(loop_rule_has_ended_work(&work));
+    begin(every(2, WORK_ERROR_LINE, 1));
+    add(ARM_DOUBLED, (struct rhythm){WORK_LAG, 1, 2, LENGTH_S, 9000, -200});
+    CHECK(!loop_rule_has_large_work(&work));
+}

@@ -94,6 +94,13 @@ TEST(replica_rule, without_roles_the_run_without_faults_decides)
     CHECK_TEXT(beside("N45. N45. N..3 N..6", 0, "N12. N12. N..3 N..3"), ".=B.");
 }
 
+TEST(replica_rule, a_copy_may_move_to_another_node)
+{
+    CHECK_TEXT(beside("N456 N... N456", 0, "N123 N123 N..."), ".e=");
+    CHECK_TEXT(beside("N456 N... N45.", 0, "N123 N123 N..."), ".Eb");
+    CHECK_TEXT(beside("N456 N... N... N456", 0, "N123 N123 N123 N..."), ".eE=");
+}
+
 TEST(replica_rule, a_second_leader_is_no_shard)
 {
     CHECK_TEXT(beside("L456 F456 L123", 1, "L123 F123 F123"), ".=B");
@@ -119,6 +126,15 @@ TEST(replica_rule, a_cache_may_evict_but_keeps_no_old_value)
     CHECK_TEXT(decide(NULL), ".DBE");
     table.is_durable = false;
     CHECK_TEXT(decide(NULL), ".dBE");
+}
+
+TEST(replica_rule, a_deleted_key_was_not_evicted)
+{
+    fill("L45. F456", 1);
+    table.is_durable = false;
+    CHECK_TEXT(decide(NULL), ".d");
+    keys[2] = (struct replica_key){.was_removed = true, .has_final = true};
+    CHECK_TEXT(decide(NULL), ".B");
 }
 
 TEST(replica_rule, the_member_that_missed_a_delete_is_behind)

@@ -6,6 +6,7 @@
 #include "sim/base/hash.h"
 #include "sim/client/reader.h"
 #include "sim/client/replica/replica_state.h"
+#include "sim/client/workload.h"
 #include "sim/spec/client_group.h"
 
 struct collection {
@@ -111,6 +112,31 @@ struct sq_operation replica_keys_read(const struct replica_store *store, uint32_
     read.load = key->load;
     steps[0].kind = read_kind_of(store->world->spec, key->load, key->key);
     return read;
+}
+
+bool replica_keys_refill(const struct replica_store *store, struct sq_step *step,
+                         struct replica_call *call)
+{
+    const struct world *world = store->world;
+    for (uint32_t i = 0; i < store->table.key_count; i++) {
+        const struct replica_key *key = &store->table.keys[i];
+        const struct spec_workload_row *row =
+            spec_workload_row_of(world->spec->loads[key->load].workload, key->key);
+        if (row->read == SQ_STEP_TAKE) {
+            struct workload *workload = load_workload(world->loads[key->load]);
+            *step = (struct sq_step){
+                .kind = row->update, .key = key->key, .value = workload_new_value(workload)};
+            call->operation = (struct sq_operation){.kind = SQ_KV_STEPS,
+                                                    .load = key->load,
+                                                    .key = key->key,
+                                                    .steps = step,
+                                                    .step_count = 1};
+            call->sender = (struct request_sender){.value_bytes = workload->value_bytes,
+                                                   .http = &workload->http};
+            return true;
+        }
+    }
+    return false;
 }
 
 uint64_t replica_keys_word(const struct stub_result *result, size_t index)

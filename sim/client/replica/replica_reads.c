@@ -20,8 +20,9 @@
 #define PAUSE_NS_MIN (20 * NS_PER_MS)
 #define PAUSE_NS_MAX (5 * NS_PER_S)
 /* Each read in flight may cost the server a connection, so few keys get small batches. */
-#define BATCHES_WANTED 256
-#define BATCH_KEYS_MAX 32
+#define BATCHES_WANTED    256
+#define BATCH_KEYS_MAX    32
+#define HTTP_SERVER_ERROR 500
 
 struct rounds {
     struct replica_store *store;
@@ -68,12 +69,14 @@ static uint32_t count_serving(const struct replica_table *table)
     return count;
 }
 
-/* True if the store leaves all reads to its leader. HTTP has no one status for that. */
+/* True if the store leaves all reads to its leader. HTTP has no one status for that. A broken
+ * member returns a server error too, so the run without faults must decide about those. */
 static bool declines(const struct rounds *rounds, const struct replica_member *member,
                      const struct stub_result *result)
 {
     const struct replica_store *store = rounds->store;
-    const bool is_rejected = result->status == SQ_E_NOT_LEADER || result->http_status != 0;
+    const bool is_rejected = result->status == SQ_E_NOT_LEADER ||
+                             (result->http_status != 0 && result->http_status < HTTP_SERVER_ERROR);
     const bool is_usual = count_serving(&store->table) == 1 &&
                           world_now(store->world) - rounds->began_ns >= VERDICT_RELAPSE_NS;
     return result->status == SQ_E_NOT_SUPPORTED ||
@@ -270,6 +273,36 @@ static void read_batch(struct rounds *rounds)
     }
 }
 
+static void on_refilled(void *context, uint64_t word, const struct stub_result *result)
+{
+    struct rounds *rounds = context;
+    (void)word;
+    (void)result;
+    rounds->began_ns = rounds->advanced_ns = world_now(rounds->store->world);
+    replicas_schedule(rounds->store->world, 0, begin_round, rounds);
+}
+
+/* The final reads have drained each queue, so an empty replica would look complete. */
+static void refill(void *context, struct sched_event *event)
+{
+    struct rounds *rounds = context;
+    struct replica_store *store = rounds->store;
+    struct sq_step step;
+    struct replica_call call = {.kind = SPEC_READER_FAILOVER,
+                                .member = SQ_NODE_NONE,
+                                .options = {.on_done = on_refilled, .context = rounds}};
+    if (store->report.failover.kill_count > 0 || !replica_keys_refill(store, &step, &call)) {
+        begin_round(context, event);
+        return;
+    }
+    for (uint32_t i = 0; i < store->table.member_count; i++) {
+        const struct replica_member *member = &store->table.members[i];
+        call.member =
+            member->is_leader && store->table.usual_leaders <= 1 ? member->node : call.member;
+    }
+    replicas_call(store->world, &call);
+}
+
 void replica_reads_begin(struct replica_store *store)
 {
     struct world *world = store->world;
@@ -290,5 +323,5 @@ void replica_reads_begin(struct replica_store *store)
     }
     replica_store_refresh(store);
     world->replicas->busy_count++;
-    replicas_schedule(world, 0, begin_round, rounds);
+    replicas_schedule(world, 0, refill, rounds);
 }

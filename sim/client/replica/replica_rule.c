@@ -8,9 +8,9 @@
  *
  * Otherwise the roles say nothing. The source is the member with the most final values, and a
  * difference is only a suspicion. The run without faults confirms it if the two members are twins
- * there, which means that they have equal data. That run also decides for a member that cannot be
- * read, and for keys that a cache may have evicted. If no member can be read, the store has an
- * outage, which says nothing about its copies.
+ * there, which means that they have equal data, and if no other node has taken over the copy. That
+ * run also decides for a member that cannot be read, and for keys that a cache may have evicted. If
+ * no member can be read, the store has an outage, which says nothing about its copies.
  *
  * Example: n1 leads and has 83 keys. n2 is a follower and has none, so it is empty, and fails. n3
  * has no role and no keys, also without faults. It is a witness, and owes nothing. */
@@ -170,15 +170,16 @@ static void compare(const struct replica_table *table, struct replica_member *me
                                                         : REPLICA_DIFFERENT;
 }
 
-/* An eviction or an expiry removes some keys, but leaves no old value. A store with a check of
- * durability does neither. */
+/* An eviction or an expiry removes some keys, but leaves no old or deleted value. A store with a
+ * check of durability does neither. */
 static bool may_have_evicted(const struct replica_table *table, const struct replica_member *member)
 {
     bool is_possible = !table->is_durable && member->state != REPLICA_EMPTY;
     for (uint32_t i = 0; i < table->key_count && is_possible; i++) {
         const uint64_t own = member->cells[i].value;
         const uint64_t wanted = member->source->cells[i].value;
-        is_possible = own == wanted || own == 0 || wanted == 0;
+        const bool is_deleted = table->keys[i].has_final && table->keys[i].final == 0;
+        is_possible = own == wanted || own == 0 || (wanted == 0 && !is_deleted);
     }
     return is_possible;
 }
@@ -196,6 +197,25 @@ static void compare_lone_leaders(struct replica_table *table, const uint32_t *tw
         if (source != member) {
             member->source = source;
             compare(table, member);
+        }
+    }
+}
+
+/* A store may put its copies on other nodes than in the run without faults. Each complete member
+ * that had no copy there stands in for one that now lacks it. */
+static void accept_moved_copies(struct replica_table *table, const uint32_t *twins)
+{
+    for (uint32_t i = 0; i < table->member_count; i++) {
+        const struct replica_member *spare = &table->members[i];
+        bool is_free = twins[spare->node] == 0 && is_comparable(spare) && !spare->has_followed &&
+                       !spare->is_declared && count_present(table, spare) > 0;
+        for (uint32_t k = 0; k < table->member_count && is_free; k++) {
+            struct replica_member *member = &table->members[k];
+            if (member->is_owed && replica_lags(member) && member->source != NULL &&
+                !member->has_followed && !member->is_declared &&
+                distance(table, spare, member->source) == 0) {
+                member->is_owed = is_free = false;
+            }
         }
     }
 }
@@ -228,6 +248,9 @@ void replica_rule_apply(struct replica_table *table, const uint32_t *twins)
     }
     if (is_led) {
         compare_lone_leaders(table, twins);
+    }
+    if (twins != NULL) {
+        accept_moved_copies(table, twins);
     }
 }
 

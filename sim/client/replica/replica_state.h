@@ -85,6 +85,10 @@ void replica_keys_add_value(struct replica_store *store, uint32_t index, uint64_
 /* The read of a key. `steps` has room for SQ_STEPS_MAX. */
 struct sq_operation replica_keys_read(const struct replica_store *store, uint32_t index,
                                       struct sq_step *steps);
+/* Sets the operation and the sender of a call that adds an element to a queue of the store. False:
+ * it has no queue. */
+bool replica_keys_refill(const struct replica_store *store, struct sq_step *step,
+                         struct replica_call *call);
 /* Word number `index` of its response, or 0. */
 uint64_t replica_keys_word(const struct stub_result *result, size_t index);
 /* The meaning of its successful response. */

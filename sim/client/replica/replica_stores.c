@@ -21,6 +21,9 @@
 #include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/outage_test.h"
+#include "sim/spec/verdict.h"
+
+#define SERVED_REQUESTS 20
 
 static struct node_set members_of(const struct world *world, const struct spec_group *group)
 {
@@ -268,6 +271,31 @@ static bool is_of_kind(struct replica_store *store, enum kind kind, const struct
     return node_set_count(&store->report.nodes) > 1 && !is_web_tier;
 }
 
+/* True if nearly all of the latest requests have succeeded, apart from those still in flight. */
+static bool is_served(const struct world *world)
+{
+    uint32_t count = 0;
+    uint32_t failed = 0;
+    for (uint32_t i = world->history.operations.count; i-- > 0 && count < SERVED_REQUESTS;) {
+        const struct sq_operation *operation = vec_at(&world->history.operations, i);
+        if (operation->invoked < world->limit_ns - VERDICT_RELAPSE_NS) {
+            count++;
+            failed += operation->outcome != SQ_OUTCOME_OK;
+        }
+    }
+    return failed * VERDICT_MILD_ONE_IN <= count;
+}
+
+/* An overloaded system would first have to drain its backlog. The longer arms only measure lag. */
+static bool has_final_reads(const struct world *world)
+{
+    const struct run_spec *spec = world->spec;
+    const bool is_trigger_arm = spec->limit_ns == spec->metastability.watch_ns;
+    return !spec->metastability.is_asked ||
+           (world->is_auditing &&
+            (spec_lists_replica_check(spec) || (is_trigger_arm && is_served(world))));
+}
+
 static enum replica_gap prepare_reads(struct replica_store *store, enum kind kind)
 {
     const struct run_spec *spec = store->world->spec;
@@ -278,9 +306,7 @@ static enum replica_gap prepare_reads(struct replica_store *store, enum kind kin
             spec_is_client_group(&spec->groups[spec->loads[load].client.target_group]);
         return has_client ? REPLICA_GAP_OWN_CLIENT : REPLICA_GAP_NO_LOAD;
     }
-    /* An overloaded system would first have to drain its backlog, in each arm. */
-    if (spec->metastability.is_asked &&
-        !(spec_lists_replica_check(spec) && store->world->is_auditing)) {
+    if (!has_final_reads(store->world)) {
         return REPLICA_GAP_RECOVERY_TEST;
     }
     replica_keys_collect(store);

@@ -237,7 +237,9 @@ static enum replica_gap gap_of(const struct replica_store *store, uint32_t index
         return REPLICA_GAP_DECLINED;
     }
     if (member->is_left_out) {
-        return is_exempt ? REPLICA_NO_GAP : REPLICA_GAP_STOPPED;
+        const bool are_all_lost =
+            node_set_is_within(&store->report.nodes, &store->world->replicas->lost);
+        return is_exempt && !are_all_lost ? REPLICA_NO_GAP : REPLICA_GAP_STOPPED;
     }
     if (!replica_rule_has_answer(&store->table)) {
         return REPLICA_GAP_OUTAGE;

@@ -7,6 +7,7 @@
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/host/program/recurring.h"
+#include "sim/spec/replicas.h"
 
 #include <stdio.h>
 
@@ -22,6 +23,7 @@ struct node_lines {
 struct work_log {
     struct vec series;
     struct map indexes;
+    bool has_only_lag; /* which costs nothing until the final reads */
     struct node_lines nodes[];
 };
 
@@ -29,11 +31,13 @@ void work_begin(struct world *world)
 {
     const struct run_spec *spec = world->spec;
     ASSERT(world->work == NULL);
-    if (world->services != NULL &&
-        (spec->metastability.is_asked || (spec->mix != NULL && spec->outage == NULL))) {
+    const bool has_all_work =
+        spec->metastability.is_asked || (spec->mix != NULL && spec->outage == NULL);
+    if (world->services != NULL && (has_all_work || spec_examines_replicas(spec))) {
         world->work =
             arena_alloc(&world->arena,
                         sizeof(struct work_log) + (spec->node_count * sizeof(struct node_lines)));
+        world->work->has_only_lag = !has_all_work;
         vec_init(&world->work->series, sizeof(struct work_series), UINT32_MAX);
         map_init(&world->work->indexes);
     }
@@ -61,8 +65,8 @@ const struct vec *work_series_of(const struct world *world)
 static bool is_recorded(const struct node *node)
 {
     const struct world *world = node->world;
-    return world->work != NULL && world->startup == NULL && !world->is_auditing &&
-           node->program != NULL;
+    return world->work != NULL && !world->work->has_only_lag && world->startup == NULL &&
+           !world->is_auditing && node->program != NULL;
 }
 
 static void describe(const struct node *node, struct work_node *out)

@@ -14,6 +14,7 @@
 #include "sim/input/predicate.h"
 #include "sim/spec/fault_background.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/program.h"
 #include "sim/spec/verdict.h"
 #include "sim/spec/versions.h"
 #include "sim/spec/outage_test.h"
@@ -498,9 +499,9 @@ static int64_t trigger_end(const struct run_spec *spec)
     return end_ns;
 }
 
-/* For a seed of the fault mix that has not recovered. Its backlog grows with the length of the run.
+/* For a seed that may not have recovered. Its backlog grows with the length of the run.
  * The criteria are the defaults of `metastability`. */
-static struct spec_metastability test_of_mix(const struct run_spec *spec)
+static struct spec_metastability test_of_suspect(const struct run_spec *spec)
 {
     return (struct spec_metastability){.watch_ns = spec->limit_ns,
                                        .probe = SPEC_PROBE_SHED,
@@ -532,7 +533,7 @@ static void read_metastability(struct build *build)
     struct run_spec *spec = build->spec;
     struct spec_metastability *asked = &spec->metastability;
     if (view.node == NULL) {
-        *asked = spec->mix != NULL ? test_of_mix(spec) : *asked;
+        *asked = spec->mix != NULL || spec_has_programs(spec) ? test_of_suspect(spec) : *asked;
         return;
     }
     struct view probe = view_at(view, "probe");

@@ -5,6 +5,8 @@
  * compared with the time before the faults, and then with one run without faults that all seeds
  * share.
  *
+ * A run with its own faults is suspect only for a replica that still lags when the load ends.
+ *
  * A suspect seed is repeated for twice as long. If the suspicion remains, it gets the other arms of
  * a recovery test, with a tenth of the load as the mitigation. It fails if the verdict is
  * `metastable`, or if a replica stays behind despite the mitigation. Any other lasting failure
@@ -24,6 +26,7 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/part.h"
 #include "sim/spec/program.h"
+#include "sim/spec/replicas.h"
 #include "sim/spec/verdict.h"
 #include "sim/worker/run/control/replica_reference.h"
 
@@ -33,7 +36,9 @@
  * longer run would take another course. */
 bool mix_recovery_is_possible(const struct run_spec *spec)
 {
-    return spec->mix != NULL && !spec->metastability.is_asked && spec->load_count > 0 &&
+    const bool has_suspects =
+        spec->mix != NULL || (spec->fault_count > 0 && spec_examines_replicas(spec));
+    return has_suspects && !spec->metastability.is_asked && spec->load_count > 0 &&
            spec->outage == NULL && !spec->fleet.is_asked && !spec_measures_cpu(spec);
 }
 
@@ -99,8 +104,8 @@ void mix_recovery_suspect(const struct control_subject *subject, struct run_resu
 {
     const struct run_spec *spec = &subject->cell->spec;
     const struct world *world = subject->runner->world;
-    const bool is_low = result->recovery_ns == RESULT_RECOVERY_NEVER;
-    result->is_suspect |= result->violations.count > 0;
+    const bool is_low = spec->mix != NULL && result->recovery_ns == RESULT_RECOVERY_NEVER;
+    result->is_suspect = spec->mix != NULL && (result->is_suspect || result->violations.count > 0);
     if (!mix_recovery_is_possible(spec) ||
         (!result->is_suspect && !is_low && world->work == NULL) || is_explained(spec, result)) {
         result->is_suspect = false;
@@ -123,7 +128,7 @@ void mix_recovery_suspect(const struct control_subject *subject, struct run_resu
 static bool stays_suspect(const struct run_spec *test, const struct run_result *doubled,
                           struct run_result *result)
 {
-    const bool knows_usual_work = result->work.count > 0;
+    const bool knows_usual_work = test->mix != NULL && result->work.count > 0;
     metastability_add_work(ARM_DOUBLED, doubled, result);
     return !doubled->is_cut && (!metastability_is_served(test, doubled) ||
                                 loop_rule_stuck_replica(&result->work, ARM_DOUBLED) != NULL ||

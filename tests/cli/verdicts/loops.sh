@@ -71,6 +71,13 @@ expect_outcome 1 '[.failures[].reason] == ["degraded"]' "$named" -- run test.yam
 expect_outcome 0 -- run test.yaml --recheck 0% "$fixed" --set load.writes.rate=13/s
 expect 2 @missing-prerequisite -- run test.yaml --set load=null
 
+# ----------------------------------------------------------------------------------------------- plain run
+expect_outcome 1 "$metastable" "$named" -- run test.yaml --recheck 0% --set metastability=null
+open='[claims("untested") | .topic | select(. == "untested-replicas")] | length'
+expect_outcome 0 "$open == 0" -- run test.yaml --recheck 0% --set metastability=null "$fixed"
+# Too little time follows the fault.
+expect_outcome 0 "$open == 1" -- run test.yaml --recheck 0% --set metastability=null --set time.limit=12s
+
 # ----------------------------------------------------------------------------------------------- fault mix
 expect_outcome 1 "$metastable" "$named" -- run mix.yaml --recheck 100% --out found
 stored found 'SELECT group_concat(name) FROM fault' mix-long-partition

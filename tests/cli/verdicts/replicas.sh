@@ -44,6 +44,18 @@ for check in members-caught-up convergence state-machine-agreement; do
     expect_outcome 0 -- run --set "checks=[always: {invariant: $check}]"
     expect_outcome 1 "$(fails "$check empty")" -- run --set "checks=[always: {invariant: $check}]" "$locked_out"
 done
+# The final reads drain a queue, on the primary too.
+queue=(--set load.writes.workload.type=queue --set 'checks=[always: {invariant: queue}]')
+expect_outcome 0 "$compared" -- run "${queue[@]}"
+expect_outcome 1 "$(fails 'replicas-agree empty')" -- run "${queue[@]}" "$locked_out"
+# The replica loses the writes of its pause, and the load has the time to overwrite every key.
+expect_outcome 1 "$(fails 'replicas-agree behind')" -- after FLUSHALL --set load.writes.duration=15s --set time.limit=15s \
+    --set load.writes.workload.recordCount=10 --set 'faults=[{name: stall, kind: NodeChaos, action: pause, selector: {node: n2}, at: 1s,
+    duration: 1s}, {name: change, kind: AppChaos, signal: tell, value: 1, selector: {node: n2}, at: 2100ms}]'
+# A recovery test cannot measure the lag of counters.
+recovery=(--set metastability.trigger=crash --set time.limit=40s --set 'checks=[]' --set load.writes.workload.type=counter)
+expect_outcome 0 "$compared" -- run "${recovery[@]}"
+expect_outcome 1 "$(fails 'replicas-agree empty')" -- run "${recovery[@]}" "$locked_out"
 by_command=("$locked_out" "$options.compare=redis-cli dbsize" "$options.commandTimeout=3s")
 expect_outcome 1 "$(fails process.agrees)" '.findings[0].message | test("Unable to AUTH")' -- run "${by_command[@]}"
 
@@ -94,6 +106,52 @@ expect_outcome 1 "$(fails 'replicas-agree empty')" -- run
 expect_outcome 0 "$compared" -- run --set 'system.groups.copy.options.arguments={copy-1: [--masterauth, word]}'
 expect_outcome 1 "$(fails 'replicas-agree empty')" -- run --set system.groups.copy.options.replicas.hold=all \
     --set 'system.groups.copy.options.command=[redis-server, --requirepass, word]'
+
+# ---------------------------------------------------------------------------------------------- HTTP
+# n2 gets a copy of each write, and rejects its reads with 503 from the boot on that REJECTS names.
+cat >store.py <<'END'
+import http.server, os, sys, urllib.request
+with open('boots', 'a') as boots:
+    boots.write('.')
+class Store(http.server.BaseHTTPRequestHandler):
+    def reply(self, status, body=b''):
+        self.send_response(status)
+        self.send_header('Content-Length', len(body))
+        self.end_headers()
+        self.wfile.write(body)
+    def do_PUT(self):
+        value = self.rfile.read(int(self.headers['Content-Length']))
+        if sys.argv[1] == '1':
+            urllib.request.urlopen(urllib.request.Request('http://n2' + self.path, value, method='PUT'))
+        with open('key' + self.path[1:], 'wb') as file:
+            file.write(value)
+        self.reply(200)
+    def do_GET(self):
+        name = 'key' + self.path[1:]
+        if sys.argv[1] == '2' and os.path.getsize('boots') >= int(os.environ['REJECTS']):
+            self.reply(503)
+        else:
+            self.reply(200, open(name, 'rb').read()) if os.path.exists(name) else self.reply(404)
+http.server.HTTPServer(('', 80), Store).serve_forever()
+END
+cat >s.yaml <<'END'
+squall: 2
+name: s
+time: {warmup: 0s, limit: 3s}
+system:
+  model: process
+  nodes: 2
+  options: {protocol: http, port: 80, command: [/usr/bin/python3, ./store.py, '${{index}}'], environment: {REJECTS: 9}, ready: {port: 80}}
+load:
+  writes: {rate: 10/s, duration: 1s, requests: [{operation: write, method: PUT, path: "/{key}", body: "{value}"}, {operation: read, path: "/{key}"}]}
+client: {route: first}
+faults: [{name: crash, kind: NodeChaos, action: kill, selector: {node: n2}, at: 1500ms, duration: 100ms}]
+accept: [untested-fault]
+seeds: 1
+END
+expect_outcome 0 "$compared" -- run
+expect_outcome 0 "$uncompared" -- run "$options.environment.REJECTS=1"
+expect_outcome 1 "$(fails 'replicas-agree unreadable')" -- run "$options.environment.REJECTS=2"
 
 # ---------------------------------------------------------------------------------------------- own clients
 cp "$root"/scenarios/servers/redis_client.py .
