@@ -15,34 +15,36 @@ import harness
 import power_cut
 from harness import report
 
-FILE_BYTES = 65536
+FILE_BYTES = 16384
 
 
-def body_of(job):
-    return b'<%d>' % job + b'x' * 5000
+def body_of(job, size):
+    return b'<%d>' % job + b'x' * size
 
 
 def workload():
     """Puts and deletes jobs, until the response to a put comes when its record is not in the current file."""
-    chance, jobs = random.Random(1), []
+    chance, jobs = random.Random(2), []
     with beanstalkd.server(power_cut.DISK, file_bytes=FILE_BYTES) as client:
-        for job in range(1, 1001):
-            jobs.append(client.put(body_of(job)))
-            if body_of(job) not in (power_cut.DISK / client.current_file()).read_bytes():
+        for job in range(1, 301):
+            size = chance.randrange(4500, 9000)
+            body = body_of(job, size)
+            jobs.append(client.put(body))
+            if body not in (power_cut.DISK / client.current_file()).read_bytes():
                 power_cut.cut()
-                print(f'  acknowledged: job {job}, whose file is already closed')
-                return job
-            while len(jobs) > chance.randrange(5, 20):
+                print(f'  acknowledged: job {job} of {len(body)} bytes, whose file is already closed')
+                return job, size
+            while len(jobs) > chance.randrange(1, 8):
                 client.delete(jobs.pop(chance.randrange(len(jobs))))
     raise RuntimeError('no compaction switched files after a put')
 
 
-def is_intact(directory, job):
+def is_intact(directory, job, size):
     with beanstalkd.server(directory, file_bytes=FILE_BYTES) as client:
         found = client.peek(job)
     text = f'has {len(found)} bytes, of which {found.count(0)} are zeros' if found else 'is NOT_FOUND'
     print(f'  after a restart, job {job} {text}')
-    return found == body_of(job)
+    return found == body_of(job, size)
 
 
 def main():
@@ -50,7 +52,7 @@ def main():
         return
     harness.isolate(900)
     recording = power_cut.Recording(workload, ['beanstalkd'])
-    bug, control = (is_intact(files, recording.result) for files in recording.cases())
+    bug, control = (is_intact(files, *recording.result) for files in recording.cases())
     report.check(not bug, 'the job was not lost')
     report.check(control, 'the control lost the job')
 

@@ -16,9 +16,9 @@ from harness import report
 
 
 def rows(directory):
-    found = harness.run('duckdb', '-list', '-noheader', directory / 'test.db', 'FROM t ORDER BY id', check=False).split()
-    print('  the database opens with the rows', *found)
-    return found
+    found = harness.run('duckdb', '-list', '-noheader', directory / 'test.db', 'FROM t ORDER BY id', check=False)
+    print('  the database gives:', *found.split())
+    return found.split()
 
 
 def workload():

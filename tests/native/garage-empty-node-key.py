@@ -7,6 +7,7 @@ Cause:   gen_node_key (system.rs) and check_markers (layout.rs) write node_key a
          with metadata_fsync and data_fsync.
 Bug:     The power fails when the new node has acknowledged its first object.
 Control: sync runs before the power fails."""
+import re
 import sys
 
 import garage
@@ -25,10 +26,10 @@ def workload():
 
 
 def restart(directory):
-    """Returns the response to a GET, or the server's last words."""
+    """Returns the response to a GET, or the server's complaint."""
     print(f'  node_key has {(directory / "meta/node_key").stat().st_size} bytes')
     with garage.Node(directory) as node:
-        result = node.s3('GET', 'object') if node.starts(node.port) else node.log().splitlines()[-1]
+        result = node.s3('GET', 'object') if node.starts(node.port) else re.search('.*node_key.*|$', node.log())[0]
     print(f'  a restart gives: {result}')
     return result
 

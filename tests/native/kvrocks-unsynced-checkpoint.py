@@ -42,7 +42,7 @@ def restart(directory):
             with resp.Client(port) as client:
                 result = client.call('GET', 'key')
         else:
-            result = process.log().strip()[-300:]
+            result = process.log().strip().splitlines()[-1]
     print(f'  a restart gives: {result}')
     return result
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An OpenLDAP provider that catches up from its peer's session log misses updates for good. Nothing crashes.
+"""An OpenLDAP provider that catches up from its peer's session log permanently misses updates. Nothing crashes.
 
 Versions: 2.5.13 (Debian 12's packages slapd and ldap-utils) and 2.6.14 (Debian unstable's).
 Cause:    The peer sends its logged deletes first. syncrepl_del_nonpresent (syncrepl.c) commits them with their CSN,

@@ -54,7 +54,7 @@ def main():
     harness.isolate()
     others = {'a1', 'b1', 'b2', 'b3'}
     report.check(entries('Bug: a kill', signal.SIGKILL) == [others] * 2, 'the entry was not lost on both providers')
-    report.check(entries('Control: a shutdown', signal.SIGTERM) == [others | {'victim'}] * 2, 'the control lost entries')
+    report.check(entries('Control: a shutdown', signal.SIGTERM) == [others | {'victim'}] * 2, 'the control lost data')
 
 
 if __name__ == '__main__':

@@ -30,7 +30,7 @@ def file_after_retry(title, second_content):
         (disk / 'filler').unlink()
         statuses.append(server.put(KEY, second_content))
         print(f'  PUT of "first" on a full disk: {statuses[0]}. PUT of "{second_content.decode()}": {statuses[1]}.')
-        report.check(statuses[0] == 500 and statuses[1] in (201, 204), 'the first PUT must fail, and the second succeed')
+        report.check(statuses[0] == 500 and statuses[1] in (201, 204), 'the full disk did not hit just the first PUT')
         print(f'  GET: {server.get(KEY)}')
         server.stop(signal.SIGTERM)
     with seaweedfs.volume_server(disk) as server:

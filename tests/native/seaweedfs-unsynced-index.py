@@ -3,7 +3,7 @@
 """A power cut loses a file that SeaweedFS acknowledged with fsync=true.
 
 Version: 4.18 (conda-forge's package seaweedfs).
-Cause:   startWorker (volume_write.go) syncs the .dat file but not the .idx file, and a start does not rebuild the index.
+Cause:   startWorker (volume_write.go) syncs the .dat file but not the .idx file, and no start rebuilds the index.
 Bug:     The power fails after an upload.
 Control: sync runs before the power fails."""
 import os
