@@ -34,8 +34,9 @@ static void say_no_loss(struct answering *answering, uint32_t point, const struc
     } else {
         answer_say(answering,
                    "%snone of %llu episodes lost a write, not even a failure right after an "
-                   "acknowledgement. That rules out routine losses, but not rare bugs",
-                   with(answering, point), (unsigned long long)loss->episodes);
+                   "acknowledgement. That rules out %s, but not rarer losses",
+                   with(answering, point), (unsigned long long)loss->episodes,
+                   downtime_loss_bound(answering->arena, loss));
     }
 }
 

@@ -5,9 +5,11 @@
 #include "analysis/claims/judging.h"
 #include "analysis/figures/compare.h"
 #include "analysis/figures/crossing.h"
+#include "analysis/figures/downtime.h"
 #include "analysis/figures/replay_commands.h"
 #include "analysis/fleet/data_loss.h"
 #include "analysis/fleet/decompose_store.h"
+#include "analysis/fleet/episode.h"
 #include "analysis/fleet/objective.h"
 
 #include "sim/base/base.h"
@@ -110,6 +112,12 @@ static void name_worst_run(struct judging *judging, const struct limit *limit,
         claim->seed = episode->seed;
         claim->replay =
             query_replay_episode(judging->query, limit->cell, claim->seed, episode->label);
+        const char *command = judging->asked->cells[limit->cell].replay;
+        if (strstr(episode->label, EPISODE_AFTER_RETURN_SUFFIX) != NULL && command != NULL) {
+            claim->replay = /* it has no stored digest */
+                arena_printf(&judging->outcome->arena, "%s --seed 0x%016llx --episode %s", command,
+                             (unsigned long long)claim->seed, episode->label);
+        }
         return;
     }
     judging->query->is_fine =
@@ -144,6 +152,18 @@ static const char *withheld_by(const struct judging *judging, const struct limit
     }
     const char *own = cells[limit->cell].estimate.doubt;
     return own == NULL && spec->than != NULL ? cells[spec->than_cell].estimate.doubt : own;
+}
+
+/* Ruling out a small chance takes thousands of episodes, so the claim says how far they reach. */
+static void bound_loss(struct arena *arena, const struct limit *limit, struct outcome_claim *claim)
+{
+    const struct data_loss loss = data_loss_of(limit->data->fleet, limit->data->episodes, 0.95);
+    if (!threshold_holds(&limit->spec->limit, loss.interval.high)) {
+        claim->observed =
+            arena_printf(arena, "%s in %llu episodes, which rule out only %s",
+                         loss.chance == 0 ? "no loss" : claim->observed,
+                         (unsigned long long)loss.episodes, downtime_loss_bound(arena, &loss));
+    }
 }
 
 static void claim_limit(struct judging *judging, const struct limit *limit,
@@ -187,6 +207,10 @@ static void claim_limit(struct judging *judging, const struct limit *limit,
     if (spec->limit.aggregation == THRESHOLD_COUNT && judged->observed > 0 &&
         judging->outcome->cells[limit->cell].runs > 1) {
         claim.observed = arena_printf(arena, "%s per run on average", observed);
+    }
+    if (spec->limit.metric == THRESHOLD_DATA_LOSS && judged->verdict != THRESHOLD_CROSSED &&
+        !isnan(judged->observed)) {
+        bound_loss(arena, limit, &claim);
     }
     if (judged->verdict == THRESHOLD_CROSSED) {
         name_worst_run(judging, limit, &claim);

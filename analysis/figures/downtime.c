@@ -91,6 +91,15 @@ const char *downtime_loss_text(struct arena *arena, const struct data_loss *loss
                         error_budget_percent(arena, loss->chance));
 }
 
+const char *downtime_loss_bound(struct arena *arena, const struct data_loss *loss)
+{
+    return loss->interval.high < 0.9
+               ? arena_printf(arena, "a chance above %s per year",
+                              error_budget_percent(arena, loss->interval.high))
+               : arena_printf(arena, "more than %.*f losses per year", loss->per_year_max < 10,
+                              loss->per_year_max);
+}
+
 const char *downtime_availability_text(struct arena *arena, double unavailability)
 {
     const double nines = nines_of(unavailability);

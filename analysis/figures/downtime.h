@@ -107,6 +107,8 @@ struct outcome_range downtime_sampled(const struct outcome_downtime *row);
 
 /* "4.5%", "none seen" or "not measured" */
 const char *downtime_loss_text(struct arena *arena, const struct data_loss *loss);
+/* What the episodes rule out: "a chance above 22% per year" or "more than 7.2 losses per year" */
+const char *downtime_loss_bound(struct arena *arena, const struct data_loss *loss);
 /* True if reads and writes both occur, and that figure of theirs differs much. */
 bool downtime_differs_by_access(const struct outcome_downtime *row, enum episode_extra figure);
 

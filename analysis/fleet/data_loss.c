@@ -4,11 +4,13 @@
 #include "analysis/fleet/episode.h"
 #include "analysis/fleet/failure_kinds.h"
 #include "analysis/fleet/fleet_exact.h"
+#include "analysis/fleet/fleet_quorum.h"
 
 #include <math.h>
 
 #define HOUR_NS 3.6e12
 #define SEVERAL "several failures at once"
+#define MISSED  "failovers to nodes that have missed writes"
 #define DISKS   "lost disks"
 
 /* Losses per hour. */
@@ -17,6 +19,14 @@ struct sum {
     double below2; /* the squared distances to the ends of the classes' intervals */
     double above2;
     double largest; /* of one class */
+};
+
+/* The failures of single nodes of one group, per hour. */
+struct singles {
+    uint32_t nodes;
+    double power_losses;
+    double data_losses; /* by power losses and their repairs */
+    bool has_loss;      /* by any kind of failure */
 };
 
 static const char *cause_of(const struct spec_fleet *fleet, const struct decompose_class *class_)
@@ -76,6 +86,32 @@ static void add_cause(struct sum *sum, double rate, const char *cause,
     }
 }
 
+static void add_range(struct sum *sum, double rate, double share, struct interval range)
+{
+    sum->below2 += pow(rate * (share - range.low), 2);
+    sum->above2 += pow(rate * (range.high - share), 2);
+}
+
+/* Every node has been away before, so each failure follows a return. Those episodes fail either
+ * the leader, or any node but the returned one. A failure that loses data anyway counts once. */
+static void add_returns(struct sum *sum, const struct decompose_returns *returns,
+                        const struct singles *singles, double confidence, struct data_loss *loss)
+{
+    loss->episodes += returns->read_back;
+    loss->lost += returns->lost;
+    if (returns->lost == 0 || singles->nodes == 0) {
+        return;
+    }
+    const double rate =
+        singles->power_losses / singles->nodes * (returns->loses_leader ? 1 : singles->nodes - 1);
+    const double share = (double)returns->lost / (double)returns->read_back;
+    if (rate * share > singles->data_losses) {
+        add_cause(sum, (rate * share) - singles->data_losses, MISSED, &returns->first_loss, loss);
+        add_range(sum, rate, share,
+                  interval_clopper_pearson(returns->lost, returns->read_back, confidence));
+    }
+}
+
 /* How often the last of all machines fails in this way, one after the other. */
 static double blackout_rate(const struct spec_fleet *fleet, enum spec_failure failure)
 {
@@ -96,11 +132,15 @@ struct data_loss data_loss_of(const struct spec_fleet *fleet, const struct decom
 {
     struct data_loss loss = {.per_year = NAN, .chance = NAN, .interval = {NAN, NAN}, .cause = ""};
     struct sum sum = {0};
-    bool has_single_loss = false;
+    struct singles singles[SPEC_NODE_GROUPS_MAX + 1] = {0};
     for (uint32_t i = 0; report != NULL && i < report->fleet.class_count; i++) {
         const struct decompose_class *class_ = &report->fleet.classes[i];
         const struct decompose_state *state = &report->states[i];
         const bool is_single = episode_sets_of(fleet, class_).size == 1;
+        const bool is_power = class_->failure == SPEC_FAILURE_POWER;
+        struct singles *own = &singles[fleet_slot_of(fleet, class_->group)];
+        own->nodes = episode_machines_of(fleet, class_);
+        own->power_losses += is_power && episode_is_first_loss(fleet, class_) ? class_->rate : 0;
         loss.episodes += state->read_back;
         loss.lost += state->lost;
         if (!is_counted(fleet, report, class_)) {
@@ -113,9 +153,9 @@ struct data_loss data_loss_of(const struct spec_fleet *fleet, const struct decom
                 ? interval_clopper_pearson(state->lost, state->read_back, confidence)
                 : (struct interval){0, 1};
         add_cause(&sum, rate * share, cause_of(fleet, class_), &state->first_loss, &loss);
-        sum.below2 += pow(rate * (share - range.low), 2);
-        sum.above2 += pow(rate * (range.high - share), 2);
-        has_single_loss |= is_single && state->lost > 0;
+        add_range(&sum, rate, share, range);
+        own->data_losses += is_single && is_power ? rate * share : 0;
+        own->has_loss |= is_single && state->lost > 0;
         loss.is_too_low |= is_single && state->read_back == 0;
     }
     if (loss.episodes == 0) {
@@ -127,8 +167,13 @@ struct data_loss data_loss_of(const struct spec_fleet *fleet, const struct decom
                   SEVERAL, NULL, &loss);
         add_cause(&sum, blackout_rate(fleet, SPEC_FAILURE_DISK), DISKS, NULL, &loss);
     }
-    loss.is_too_low |= report->extras[EXTRA_AIMED_LOSS] > 0 && !has_single_loss;
+    const uint32_t aimed = (uint32_t)ceil(report->extras[EXTRA_AIMED_LOSS]);
+    for (uint32_t slot = 0; slot < ARRAY_COUNT(singles); slot++) {
+        add_returns(&sum, &report->returns[slot], &singles[slot], confidence, &loss);
+        loss.is_too_low |= (aimed >> slot & 1) != 0 && !singles[slot].has_loss;
+    }
     loss.per_year = sum.rate * HOURS_IN_A_YEAR;
+    loss.per_year_max = (sum.rate + sqrt(sum.above2)) * HOURS_IN_A_YEAR;
     loss.chance = chance_of(sum.rate);
     loss.interval = (struct interval){chance_of(sum.rate - sqrt(sum.below2)),
                                       chance_of(sum.rate + sqrt(sum.above2))};

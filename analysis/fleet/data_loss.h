@@ -2,7 +2,8 @@
  *
  * The chance per year of losing an acknowledged write. Each class of failure adds its rate, times
  * the share of its episodes that lost a write. A failure and its repair are one event, so only the
- * larger of their two sums counts.
+ * larger of their two sums counts. The episodes that follow a return measure the first failures
+ * once more, and there too the larger figure counts.
  *
  * Example: the leader fails 4 times per year, and 3 of 12 such episodes lose a write. That is 1
  * loss per year, so a year has at least one with a chance of 63%. */
@@ -15,6 +16,7 @@ struct data_loss {
     uint64_t episodes; /* whose writes were read back; 0: the rest is unknown */
     uint64_t lost;     /* of those */
     double per_year;
+    double per_year_max; /* at the upper end of the interval */
     double chance;
     struct interval interval; /* of the chance */
     /* Only an aimed failure has lost a write, or a frequent failure was never read back. */

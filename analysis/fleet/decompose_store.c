@@ -11,6 +11,7 @@
 #include "analysis/fleet/episode_judge.h"
 #include "analysis/fleet/episode_validation.h"
 #include "analysis/fleet/estimators.h"
+#include "analysis/fleet/fleet_quorum.h"
 #include "sim/base/base.h"
 #include "sim/base/vec.h"
 #include "sim/spec/verdict.h"
@@ -299,13 +300,51 @@ static void add_share_errors(const struct loader *loader)
     }
 }
 
+struct returns_loader {
+    const struct spec_fleet *fleet;
+    struct decompose_returns *returns;
+};
+
+static bool take_return(void *context, const struct results_row *row)
+{
+    const struct returns_loader *loader = context;
+    const char *label = row->values[0].text + strlen(EPISODE_METRIC_MISSED);
+    char name[DECOMPOSE_NAME_SIZE];
+    struct decompose_class class_;
+    (void)snprintf(name, sizeof(name), "%.*s", (int)strcspn(label, "#"), label);
+    if (decompose_class_parse(name, &class_) && episode_machines_of(loader->fleet, &class_) > 0) {
+        struct decompose_returns *own =
+            &loader->returns[fleet_slot_of(loader->fleet, class_.group)];
+        own->loses_leader = class_.kind == DECOMPOSE_LEADER_LOST;
+        own->read_back++;
+        if (row->values[1].real > 0 && own->lost++ == 0) {
+            own->first_loss.seed = 1;
+            (void)snprintf(own->first_loss.label, sizeof(own->first_loss.label), "%s", label);
+        }
+    }
+    return true;
+}
+
+/* All seeds have the same ones. */
+static bool load_returns(struct results *results, int64_t cell_id, struct returns_loader loader,
+                         struct err *err)
+{
+    memset(loader.returns, 0, (SPEC_NODE_GROUPS_MAX + 1) * sizeof(*loader.returns));
+    return results_query_id(results,
+                            "SELECT m.name, avg(m.value)" FLEET_METRICS_OF_CELL
+                            "'" EPISODE_METRIC_MISSED "*' GROUP BY 1 ORDER BY 1",
+                            cell_id, take_return, &loader, err);
+}
+
 /* The report has its fleet already. */
 static bool load_costs(struct results *results, int64_t cell_id, const struct run_spec *spec,
                        struct arena *arena, struct loader *loader, struct err *err)
 {
     struct decompose_report *report = loader->report;
     if (!load_episodes(results, cell_id, spec, arena, loader, err) ||
-        !episode_extras_load(results, cell_id, report->extras, err)) {
+        !episode_extras_load(results, cell_id, report->extras, err) ||
+        !load_returns(results, cell_id, (struct returns_loader){&spec->fleet, report->returns},
+                      err)) {
         return false;
     }
     decompose_combine(&report->fleet, report->sums, &report->steady,

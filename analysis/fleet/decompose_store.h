@@ -40,6 +40,14 @@ struct decompose_state {
     struct decompose_stuck first_loss;
 };
 
+/* The episodes of one group in which a node fails after another has returned. */
+struct decompose_returns {
+    bool loses_leader; /* else any other node fails */
+    uint64_t read_back;
+    uint64_t lost;
+    struct decompose_stuck first_loss;
+};
+
 /* Its costs are downtime, or in `requests` the time that the failed requests amount to. */
 struct decompose_report {
     /* It points to itself if the two are equal. NULL: an older version has stored the episodes. */
@@ -63,6 +71,7 @@ struct decompose_report {
     uint64_t idle; /* episodes that had nobody to strike */
     bool has_leader;
     double extras[EXTRA_COUNT];
+    struct decompose_returns returns[SPEC_NODE_GROUPS_MAX + 1]; /* by slot (fleet_quorum.h) */
 };
 
 /* False with ERR_NONE in `err`, which must be so at the call: the cell has no episodes. The samples

@@ -22,6 +22,7 @@
 #include "sim/spec/part.h"
 #include "sim/spec/pinning.h"
 #include "sim/spec/readiness.h"
+#include "sim/spec/threshold.h"
 #include "sim/spec/verdict.h"
 
 #include <string.h>
@@ -132,10 +133,24 @@ uint32_t episode_machines_of(const struct spec_fleet *fleet, const struct decomp
     return class_->group == 0 ? fleet->machines : group != NULL ? group->nodes : 0;
 }
 
-bool episode_is_single_loss(const struct spec_fleet *fleet, const struct decompose_class *class_)
+bool episode_has_loss_limit(const struct run_spec *spec)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        is_found |= spec->thresholds[i].limit.metric == THRESHOLD_DATA_LOSS;
+    }
+    return is_found;
+}
+
+bool episode_is_first_loss(const struct spec_fleet *fleet, const struct decompose_class *class_)
 {
     return class_->before == episode_machines_of(fleet, class_) &&
-           class_->after + 1 == class_->before && class_->after > 0;
+           class_->after + 1 == class_->before;
+}
+
+bool episode_is_single_loss(const struct spec_fleet *fleet, const struct decompose_class *class_)
+{
+    return episode_is_first_loss(fleet, class_) && class_->after > 0;
 }
 
 struct machine_sets episode_sets_of(const struct spec_fleet *fleet,
@@ -175,8 +190,8 @@ uint64_t episode_key(const struct episode_id *id)
     decompose_class_name(&id->class_, name);
     const uint64_t key =
         hash_mix(hash_mix(hash_mix(id->seed, id->stage), hash_text(name)), id->number);
-    if (id->is_aimed || id->follows_return) {
-        return hash_mix(key, hash_text(id->is_aimed ? "aimed" : "return"));
+    if (id->is_aimed) {
+        return hash_mix(key, hash_text("aimed"));
     }
     return id->longer_ns > 0 ? hash_mix(key, (uint64_t)id->longer_ns) : key;
 }
@@ -270,6 +285,18 @@ static void allow_early_end(const struct run_spec *spec, struct episode *episode
     }
 }
 
+/* All episodes boot alike, so a short phase would keep missing a periodic task, such as a
+ * compaction. The further episodes of a threshold on lost data therefore cover a longer time. */
+static int64_t phase_of(const struct run_spec *spec, const struct decompose_class *class_,
+                        uint32_t number)
+{
+    const struct spec_episodes *asked = &spec->fleet.episodes;
+    const bool is_spread = asked->is_settle_automatic && episode_has_loss_limit(spec) &&
+                           episode_is_first_loss(&spec->fleet, class_) &&
+                           number >= VERDICT_EPISODE_PROBES * decompose_round_size(class_);
+    return max_i64(asked->phase_ns, is_spread ? asked->wait_ns / 4 : 0);
+}
+
 void episode_plan(const struct run_spec *spec, enum episode_stage stage, uint64_t seed,
                   const struct decompose_class *class_, uint32_t number, struct episode *episode)
 {
@@ -283,7 +310,7 @@ void episode_plan(const struct run_spec *spec, enum episode_stage stage, uint64_
     *episode = (struct episode){.class_ = *class_, .number = number, .seed = key};
     episode->window_ns = max_i64(episode_window_ns(spec, class_),
                                  is_long(spec, class_, number) ? fleet->episodes.wait_ns : 0);
-    const int64_t phase_ns = fleet->episodes.phase_ns;
+    const int64_t phase_ns = phase_of(spec, class_, number);
     episode->at_ns = spec->warmup_ns + fleet->episodes.settle_ns +
                      (phase_ns > 0 ? (int64_t)rng_below(&when, (uint64_t)phase_ns) : 0);
     if (decompose_is_planned(class_->kind)) {
@@ -568,4 +595,22 @@ void episode_derive(const struct run_spec *spec, const struct episode *episode, 
     } else {
         add_faults(spec, &planned, derived);
     }
+}
+
+void episode_add_quiet_time(struct run_spec *derived, int64_t quiet_ns)
+{
+    const int64_t end_ns = derived->limit_ns;
+    for (uint32_t i = 0; i < derived->load_count; i++) {
+        struct spec_load *load = &derived->loads[i];
+        load->duration_ns = min_i64(load->duration_ns, max_i64(end_ns - load->start_ns, 0));
+    }
+    for (uint32_t i = 0; i < derived->fault_count; i++) {
+        struct spec_fault *fault = &derived->faults[i];
+        if (fault->has_no_end) {
+            fault->has_no_end = false;
+            fault->duration = (struct dist){.kind = DIST_CONSTANT, .a = end_ns - fault->at_ns};
+        }
+    }
+    derived->fleet.episodes.run.earliest_ns = 0;
+    derived->limit_ns += quiet_ns;
 }

@@ -46,6 +46,9 @@
 #define EPISODE_METRIC_OBSERVED  "episodes.validation.observed"
 /* It ends with the index of an episode whose writes were read back. 1: one was lost. */
 #define EPISODE_METRIC_LOST "episodes.lost."
+/* It ends with the label of an episode that follows a return. 1: a write was lost that was
+ * acknowledged during the absence. */
+#define EPISODE_METRIC_MISSED "episodes.missed."
 /* The model in the table model_value that has the downtime of an unfinished estimate. */
 #define EPISODE_PROVISIONAL "provisional"
 /* The names of the faults that an episode adds. */
@@ -57,6 +60,11 @@
 /* Stages have different episodes: those of the pilot decide how many of the others there are. */
 enum episode_stage { EPISODE_PILOT, EPISODE_MAIN };
 
+/* A flag in the number of an episode: the earlier losses end after `settle`, and the transition
+ * comes half of `episodes.wait` later. The label of the episode then has the suffix. */
+#define EPISODE_AFTER_RETURN        (UINT32_C(1) << 31)
+#define EPISODE_AFTER_RETURN_SUFFIX "+return"
+
 struct episode_id {
     enum episode_stage stage;
     uint64_t seed; /* of the campaign */
@@ -64,7 +72,6 @@ struct episode_id {
     uint32_t number;
     int64_t longer_ns; /* the transition comes that much later, so earlier losses last longer */
     bool is_aimed;     /* it comes right after the acknowledgement of a write */
-    bool follows_return; /* the earlier losses end after `settle`, `longer_ns` before it */
 };
 uint64_t episode_key(const struct episode_id *id);
 
@@ -115,6 +122,8 @@ bool episode_is_possible(const struct run_spec *spec, const struct decompose_cla
 /* The spec of its run, over the parts of `spec`, with what differs in `arena`. */
 void episode_derive(const struct run_spec *spec, const struct episode *episode, struct arena *arena,
                     struct run_spec *derived);
+/* Ends the loads and the failures of such a spec at its time limit, and delays the final reads. */
+void episode_add_quiet_time(struct run_spec *derived, int64_t quiet_ns);
 /* True for the checks that episodes keep: the invariants that must also hold during an outage, and
  * the commands that run after it. */
 bool episode_evaluates(const struct run_spec *spec, const struct spec_check *check);
@@ -140,6 +149,10 @@ struct machine_sets episode_sets_of(const struct spec_fleet *fleet,
 bool episode_tries_sets(const struct spec_fleet *fleet, const struct decompose_class *class_);
 /* The part of the operator's delay that episodes simulate. */
 int64_t episode_operator_ns(const struct spec_episodes *asked);
+/* True if the scenario has a threshold on `data-loss`. */
+bool episode_has_loss_limit(const struct run_spec *spec);
+/* True for the loss of one node while all are up. */
+bool episode_is_first_loss(const struct spec_fleet *fleet, const struct decompose_class *class_);
 /* True for the loss of one node while all are up, if another one remains. */
 bool episode_is_single_loss(const struct spec_fleet *fleet, const struct decompose_class *class_);
 /* For how long Kubernetes keeps sending requests to a lost machine; 0 without pods. */

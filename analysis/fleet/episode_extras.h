@@ -13,7 +13,7 @@ enum episode_extra {
     EXTRA_ABSENCE_S,  /* the longest absence of a node in any episode, ... */
     EXTRA_CATCH_UP_S, /* ... and what a return after the repair time costs more than a quick one */
     EXTRA_EXTRAPOLATED,  /* the unavailability from that, if it still grew after that absence */
-    EXTRA_AIMED_LOSS,    /* 1: a failure right after an acknowledgement has lost the write */
+    EXTRA_AIMED_LOSS,    /* by slot, a bit: a failure right after an acknowledgement lost it */
     EXTRA_BLACKOUT_LOSS, /* 1: the failure of all nodes has lost a write */
     /* Add an enum episode_access to these. */
     EXTRA_LATENCY_S, /* the median without faults; 0: there are no such requests */

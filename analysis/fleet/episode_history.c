@@ -39,7 +39,7 @@ static struct use use_of(const struct sq_operation *one)
 }
 
 struct episode_writes episode_history_writes(const struct run_spec *spec,
-                                             const struct vec *operations)
+                                             const struct vec *operations, struct episode_span span)
 {
     struct episode_writes writes = {0};
     struct map ends;   /* by key and value: the latest time at which its write can take effect */
@@ -68,7 +68,8 @@ struct episode_writes episode_history_writes(const struct run_spec *spec,
             const struct sq_operation *write = vec_at(operations, (uint32_t)*index);
             const bool is_lost = end_ns < write->invoked && write->completed < one->invoked;
             writes.are_read = true;
-            writes.lost_ns = max_i64(writes.lost_ns, is_lost ? write->completed : 0);
+            writes.has_loss |=
+                is_lost && write->completed > span.from_ns && write->completed < span.until_ns;
         }
     }
     map_release(&ends);
@@ -76,16 +77,21 @@ struct episode_writes episode_history_writes(const struct run_spec *spec,
     return writes;
 }
 
-int64_t episode_history_last_ack_ns(const struct vec *operations, int64_t before_ns)
+int64_t episode_history_last_ack_ns(const struct run_spec *spec, const struct vec *operations,
+                                    uint32_t group, struct episode_span span)
 {
-    int64_t last_ns = 0;
+    int64_t any_ns = 0;
+    int64_t own_ns = 0;
     for (uint32_t i = 0; i < operations->count; i++) {
         const struct sq_operation *one = vec_at(operations, i);
-        if (one->outcome == SQ_OUTCOME_OK && one->completed < before_ns && is_write(one)) {
-            last_ns = max_i64(last_ns, one->completed);
+        if (one->outcome == SQ_OUTCOME_OK && one->completed > span.from_ns &&
+            one->completed < span.until_ns && is_write(one)) {
+            const struct spec_client *client = &spec->loads[one->load % spec->load_count].client;
+            any_ns = max_i64(any_ns, one->completed);
+            own_ns = max_i64(own_ns, spec_group_of(client, one->key) == group ? one->completed : 0);
         }
     }
-    return last_ns;
+    return own_ns > 0 ? own_ns : any_ns;
 }
 
 static int compare_times(const void *left, const void *right)

@@ -17,7 +17,7 @@ enum episode_access { EPISODE_READS, EPISODE_WRITES, EPISODE_ACCESSES };
 struct episode_writes {
     bool are_read;   /* a final read has followed an acknowledged write */
     bool are_stored; /* some read has returned a value, so the system holds data */
-    int64_t lost_ns; /* the acknowledgement of the latest lost write; 0: none is lost */
+    bool has_loss;
 };
 
 struct episode_accesses {
@@ -31,15 +31,19 @@ struct episode_span {
     int64_t until_ns;
 };
 
-/* `operations` holds struct sq_operation. */
+/* `operations` holds struct sq_operation. Only a write that was acknowledged in the span counts as
+ * lost. */
 struct episode_writes episode_history_writes(const struct run_spec *spec,
-                                             const struct vec *operations);
+                                             const struct vec *operations,
+                                             struct episode_span span);
 struct episode_accesses episode_history_accesses(const struct run_spec *spec,
                                                  const struct vec *operations,
                                                  enum episode_access access,
                                                  struct episode_span span);
 
-/* The last acknowledgement of a write before that time, or 0. */
-int64_t episode_history_last_ack_ns(const struct vec *operations, int64_t before_ns);
+/* The last acknowledgement of a write in the span, or 0. Writes that clients have sent to the group
+ * take precedence. Without those, it may stand behind any other. */
+int64_t episode_history_last_ack_ns(const struct run_spec *spec, const struct vec *operations,
+                                    uint32_t group, struct episode_span span);
 
 #endif

@@ -28,6 +28,7 @@
 #include "sim/campaign/identity.h"
 
 #include "analysis/doubt/speed_question.h"
+#include "analysis/fleet/episode.h"
 #include "analysis/run/judge.h"
 #include "analysis/measure/threshold.h"
 #include "analysis/outcome/asked.h"
@@ -363,6 +364,12 @@ static uint64_t with_exemptions(const struct run_spec *spec, uint64_t hash)
     return hash;
 }
 
+/* A threshold on lost data adds episodes, spreads their failures, and may ask for final reads. */
+static uint64_t with_loss_limit(const struct run_spec *spec, uint64_t hash)
+{
+    return episode_has_loss_limit(spec) ? hash_mix(hash, hash_text("data-loss")) : hash;
+}
+
 /* True for a key below `availability` that only weighs or counts episodes. The times in
  * `episodes` are hashed by value, because the key may be absent. */
 static bool is_weight(const char *line)
@@ -397,14 +404,15 @@ uint64_t identity_of_episodes(const struct run_spec *spec, const struct results_
             hash = left_out == SIZE_MAX ? hash_mix(hash, hash_bytes(at.line, at.length)) : hash;
         }
     }
-    return with_exemptions(spec, hash_mix(hash, hash_bytes(times, sizeof(times))));
+    hash = with_loss_limit(spec, hash_mix(hash, hash_bytes(times, sizeof(times))));
+    return with_exemptions(spec, hash);
 }
 
 static void identify(const struct run_spec *spec, struct codes *codes, struct arena *arena,
                      struct results_identity *identity)
 {
-    const uint64_t verdicts =
-        with_exemptions(spec, spec->metastability.is_asked ? spec->verdicts_expected : 0);
+    const uint64_t verdicts = with_loss_limit(
+        spec, with_exemptions(spec, spec->metastability.is_asked ? spec->verdicts_expected : 0));
     const uint64_t code = code_of_groups(spec, codes);
     struct text asks;
     text_init(&asks);

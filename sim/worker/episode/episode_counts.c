@@ -13,6 +13,7 @@
 #define SETS_SHARE_MIN 0.2  /* of the known downtime, that the sets of one size could add */
 #define ERROR_MAX      0.15 /* the relative standard error of a precise figure */
 #define FAILOVERS_MIN  4    /* two similar ones may be chance */
+#define LOSS_EPISODES  60   /* they find a loss in 1 of 20 failures with a chance of 95% */
 #define MODEL_FACTOR   10   /* by which a model affords more episodes than a program */
 
 /* The first episodes of a class in seed 1. */
@@ -21,6 +22,7 @@ struct tally {
     uint32_t count; /* that have a record */
     uint32_t lasting;
     uint32_t lasting_numbers[EPISODES_FATAL_SETS];
+    uint32_t read_back;
     uint32_t lost;
     double outage_h; /* without the lasting ones */
     double outage2_h2;
@@ -35,6 +37,7 @@ static void extend_tally(struct episodes *episodes, const struct decompose_class
             continue;
         }
         tally->count++;
+        tally->read_back += episode_fact(record, EPISODE_IS_READ_BACK) != 0;
         tally->lost += episode_fact(record, EPISODE_HAS_LOSS) != 0;
         if (decompose_is_up(class_, episodes->fleet.needed) &&
             episode_lasts(&episodes->spec, record)) {
@@ -215,28 +218,40 @@ static void narrow_downtime(struct episodes *episodes)
     }
 }
 
-/* Doubles the episodes of a first failure while it loses writes only sometimes. */
+/* Doubles the episodes of a first failure while it loses writes only sometimes. A threshold must
+ * not hold merely because a few episodes have missed the critical moment, so it is a reason to
+ * look for a first loss too. */
 static void narrow_loss(struct episodes *episodes, uint32_t index)
 {
     const struct spec_fleet *fleet = &episodes->spec.fleet;
     const struct decompose_class *class_ = &episodes->fleet.classes[index];
     const uint32_t count_max = fleet->episodes.count * (starts_small(episodes) ? 1 : MODEL_FACTOR);
+    const bool may_lose = class_->kind != DECOMPOSE_FOLLOWER_LOST;
     const bool is_suspect =
-        episodes->found.loses_when_aimed && class_->kind != DECOMPOSE_FOLLOWER_LOST;
+        may_lose && (episodes->found.loses_when_aimed >> fleet_slot_of(fleet, class_->group) & 1);
+    const bool is_limited = may_lose && class_->failure == SPEC_FAILURE_POWER &&
+                            episode_has_loss_limit(&episodes->spec);
+    uint32_t *count = &episodes->allocation[index];
     struct tally tally = {0};
-    while (class_->group == 0 && class_->before == fleet->machines &&
-           class_->after + 1 == class_->before) {
-        extend_tally(episodes, class_, episodes->allocation[index], &tally);
+    while (episode_is_first_loss(fleet, class_)) {
+        extend_tally(episodes, class_, *count, &tally);
         const double kept = tally.count - tally.lost +
                             (class_->after > 0 ? 0.5 : 0); /* a few losses in a row may be chance */
         const bool is_precise = tally.lost == 0
                                     ? !is_suspect
                                     : kept <= ERROR_MAX * ERROR_MAX * tally.lost * tally.count;
-        if (episodes->is_incomplete || is_precise || tally.count == 0 ||
-            2 * tally.asked > count_max) {
+        if (episodes->is_incomplete || tally.count == 0) {
             return;
         }
-        episodes->allocation[index] *= 2;
+        if (!is_precise && 2 * *count <= count_max) {
+            *count *= 2;
+        } else if (is_limited && tally.lost == 0 && tally.read_back > 0 && *count < LOSS_EPISODES) {
+            const uint32_t round = decompose_round_size(class_);
+            *count = (uint32_t)min_i64(2 * (int64_t)*count,
+                                       (LOSS_EPISODES + round - 1) / round * (int64_t)round);
+        } else {
+            return;
+        }
     }
 }
 

@@ -11,6 +11,7 @@
 
 #include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/worker/episode/hidden_losses.h"
 #include "sim/worker/episode/long_absences.h"
 
 #define PARTIAL_LOSSES_MAX 3
@@ -151,35 +152,6 @@ static void find_access_quorums(struct episodes *episodes)
     }
 }
 
-static bool has_loss(struct episodes *episodes, struct episode_id id)
-{
-    const struct run_result *record = episodes_fetch(episodes, &id);
-    return record != NULL && episode_fact(record, EPISODE_HAS_LOSS);
-}
-
-/* Ordinary episodes rarely fail a node between an acknowledgement and the replication of its write.
- * They also end with the quorum, while a store in memory loses data only with its last node. */
-static void find_hidden_losses(struct episodes *episodes)
-{
-    struct episode_findings *found = &episodes->found;
-    struct episode_id aimed = {EPISODE_MAIN, 1, episodes->fleet.classes[0], .is_aimed = true};
-    for (uint32_t i = episodes->fleet.class_count; i-- > 0;) {
-        const struct decompose_class *class_ = &episodes->fleet.classes[i];
-        aimed.class_ = class_->group == 0 && class_->before == episodes->fleet.machines &&
-                               class_->after + 1 == class_->before
-                           ? *class_
-                           : aimed.class_;
-    }
-    const uint32_t round = decompose_round_size(&aimed.class_);
-    for (uint32_t i = 0; i < round && !found->loses_when_aimed; i++) {
-        aimed.number = (VERDICT_EPISODE_PROBES * round) + i; /* the first ones have long windows */
-        found->loses_when_aimed = has_loss(episodes, aimed);
-    }
-    const struct decompose_class last = {DECOMPOSE_SHOCK, .before = episodes->fleet.machines};
-    found->loses_in_blackout =
-        episodes->fleet.needed > 1 && has_loss(episodes, episodes_id(episodes, 1, &last, 0));
-}
-
 /* -------------------------------------------------------------------------------------- design */
 
 static bool solve(struct episodes *episodes, struct err *err)
@@ -217,7 +189,7 @@ bool episodes_design(struct episodes *episodes, const struct cell *cell, struct 
     find_access_quorums(episodes);
     long_absences_measure(episodes);
     if (episodes->spec.fleet.episodes.measures_loss) {
-        find_hidden_losses(episodes);
+        hidden_losses_find(episodes);
     }
     if (episodes->is_incomplete || !solve(episodes, err)) {
         return false;

@@ -4,6 +4,7 @@
 #include "analysis/fleet/episode_extras.h"
 #include "sim/base/order.h"
 #include "sim/worker/episode/episode_counts.h"
+#include "sim/worker/episode/hidden_losses.h"
 #include "sim/worker/episode/long_absences.h"
 
 #define HOUR_NS 3.6e12
@@ -74,6 +75,7 @@ void episode_figures_add(const struct episode_costs *costs, struct run_result *r
     add_access(costs, result, EPISODE_READS, extras);
     add_access(costs, result, EPISODE_WRITES, extras);
     episode_extras_store(extras, result);
+    hidden_losses_store(episodes, result);
     fleet_store_layout(episodes->spec.fleet.layout, result);
     for (uint32_t i = 0; costs->holds_data && i < costs->items.count; i++) {
         const struct episode_cost *item = vec_at(&costs->items, i);

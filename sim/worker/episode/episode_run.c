@@ -45,6 +45,9 @@ struct observing {
     struct warmup warmup;
     struct state_look look; /* at the longest window so far */
     bool needs_only_times;
+    /* Of the recorded run: its time limit, and its last acknowledgement in the window. */
+    int64_t limit_ns;
+    int64_t last_ack_ns;
 };
 
 void episode_runner_init(struct episode_runner *runner)
@@ -255,8 +258,37 @@ static void record_nodes(const struct observing *observing)
              world->spec->fleet.episodes.run.operated_ns > observing->row.at_ns);
 }
 
-/* What the first failure of a return's episode has lost belongs to another class. */
-static void record_history(const struct observing *observing)
+/* The writes of the latest run. What the failure before a return has lost belongs to another class,
+ * and so do the latest writes before a failure that follows a return. A corrupt value is lost. */
+static struct episode_writes writes_of(const struct observing *observing)
+{
+    const struct episode *episode = &observing->episode;
+    const int64_t warm_ns = observing->spec->warmup_ns + episode->delay_ns;
+    const struct episode_span span = {
+        episode->back != 0 || episode->down_ns > 0 ? warm_ns + (NS_PER_S / 10) : 0,
+        episode->down_ns > 0 ? warm_ns + episode->down_ns : INT64_MAX};
+    struct episode_writes writes = episode_history_writes(
+        observing->spec, &observing->runner->runner->world->history.operations, span);
+    if (result_find_violation(&observing->runner->result, "process.values") != NULL) {
+        writes = (struct episode_writes){.are_read = true, .are_stored = true, .has_loss = true};
+    }
+    return writes;
+}
+
+static int64_t last_ack_ns(const struct observing *observing, struct episode_span span)
+{
+    return episode_history_last_ack_ns(observing->spec,
+                                       &observing->runner->runner->world->history.operations,
+                                       observing->episode.class_.group, span);
+}
+
+static int64_t last_ack_in_window_ns(const struct observing *observing)
+{
+    const struct episode *episode = &observing->episode;
+    return last_ack_ns(observing, (struct episode_span){0, episode->at_ns + episode->window_ns});
+}
+
+static void record_history(struct observing *observing)
 {
     const struct run_spec *spec = observing->spec;
     const struct episode *episode = &observing->episode;
@@ -280,15 +312,16 @@ static void record_history(const struct observing *observing)
                  last.asked >= VERDICT_KIND_FAILURES_MIN && last.failed == 0);
     }
     if (spec->fleet.episodes.measures_loss && observing->row.has_struck) {
-        const struct episode_writes writes = episode_history_writes(spec, operations);
+        const struct episode_writes writes = writes_of(observing);
         set_fact(record, EPISODE_IS_READ_BACK, writes.are_read);
         set_fact(record, EPISODE_HOLDS_DATA, writes.are_stored);
-        set_fact(record, EPISODE_HAS_LOSS,
-                 writes.lost_ns > (episode->back != 0 ? warm_ns + (NS_PER_S / 10) : 0));
+        set_fact(record, EPISODE_HAS_LOSS, writes.has_loss);
+        observing->limit_ns = observing->runner->runner->world->spec->limit_ns;
+        observing->last_ack_ns = last_ack_in_window_ns(observing);
     }
 }
 
-static void record_run(const struct observing *observing)
+static void record_run(struct observing *observing)
 {
     const struct run_result *result = &observing->runner->result;
     struct run_result *record = observing->record;
@@ -623,11 +656,32 @@ static void delay_transition(struct observing *observing, int64_t longer_ns)
 /* Moves the transition back to the last acknowledgement of a write. */
 static void run_aimed(struct observing *observing)
 {
-    const int64_t ack_ns = episode_history_last_ack_ns(
-        &observing->runner->runner->world->history.operations, observing->episode.at_ns);
-    if (observing->episode.at_ns - ack_ns < observing->spec->fleet.episodes.settle_ns / 2) {
+    const int64_t at_ns = observing->episode.at_ns;
+    const int64_t from_ns = at_ns - (observing->spec->fleet.episodes.settle_ns / 2);
+    const int64_t ack_ns = last_ack_ns(observing, (struct episode_span){from_ns, at_ns});
+    if (ack_ns > 0) {
         observing->episode.at_ns = ack_ns + 1;
         run(observing, &observing->episode);
+    }
+}
+
+/* The final reads begin as soon as the failed nodes return, so a replica that is catching up can
+ * answer them. The write is lost only if it is still missing after a quiet time. A repetition that
+ * takes another course, as with measured CPU time, shows nothing. */
+static void confirm_loss(struct observing *observing)
+{
+    struct episode_runner *runner = observing->runner;
+    const int64_t quiet_ns =
+        startup_duration_ns(runner->runner->world) + (observing->spec->fleet.episodes.wait_ns / 4);
+    struct run_spec *derived = episode_runner_begin(runner);
+    episode_derive(observing->spec, &observing->episode, &runner->arena, derived);
+    derived->limit_ns = observing->limit_ns;
+    episode_add_quiet_time(derived, quiet_ns);
+    episode_runner_run(runner, derived, observing->episode.seed);
+    const struct episode_writes writes = writes_of(observing);
+    if (writes.are_read && !runner->result.is_cut &&
+        last_ack_in_window_ns(observing) == observing->last_ack_ns) {
+        set_fact(observing->record, EPISODE_HAS_LOSS, writes.has_loss);
     }
 }
 
@@ -640,9 +694,11 @@ static struct episode observe(struct observing observing, const struct episode_i
     episodes_label(&id->class_, id->number, label);
     runner->runner->episode = label;
     runner->runner->episode_of = id->seed;
-    episode_plan(observing.spec, id->stage, id->seed, &id->class_, id->number, &observing.episode);
+    episode_plan(observing.spec, id->stage, id->seed, &id->class_,
+                 id->number & ~EPISODE_AFTER_RETURN, &observing.episode);
     delay_transition(&observing, id->longer_ns);
-    if (id->follows_return) { /* its class may expect no failover */
+    if ((id->number & EPISODE_AFTER_RETURN) != 0) { /* its class may expect no failover */
+        observing.episode.at_ns += observing.spec->fleet.episodes.wait_ns / 2;
         observing.episode.down_ns = observing.spec->fleet.episodes.settle_ns;
         observing.episode.window_ns += observing.spec->fleet.episodes.wait_ns;
         observing.episode.window_ns_min = 1;
@@ -657,6 +713,9 @@ static struct episode observe(struct observing observing, const struct episode_i
         observing.episode.unused_ns == 0 &&
         (observing.episode.down | observing.episode.lost) != 0) {
         observe_state(&observing);
+    }
+    if (episode_fact(record, EPISODE_HAS_LOSS) && !observing.needs_only_times) {
+        confirm_loss(&observing);
     }
     record_warmup(&observing.warmup, record);
     runner->runner->episode = NULL;

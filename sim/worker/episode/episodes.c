@@ -19,6 +19,7 @@
 #include "sim/worker/computation_export.h"
 #include "sim/worker/episode/episode_costs.h"
 #include "sim/worker/episode/episode_figures.h"
+#include "sim/worker/episode/hidden_losses.h"
 #include "sim/worker/episode/long_outages.h"
 #include "sim/worker/machine.h"
 
@@ -72,25 +73,30 @@ void episodes_label(const struct decompose_class *class_, uint32_t number,
 {
     char name[DECOMPOSE_NAME_SIZE];
     decompose_class_name(class_, name);
-    snprintf(label, EPISODE_LABEL_SIZE, "%s#%u", name, (unsigned)number);
+    snprintf(label, EPISODE_LABEL_SIZE, "%s#%u%s", name, (unsigned)(number & ~EPISODE_AFTER_RETURN),
+             (number & EPISODE_AFTER_RETURN) != 0 ? EPISODE_AFTER_RETURN_SUFFIX : "");
 }
 
 bool episodes_parse(const char *label, struct decompose_class *class_, uint32_t *number)
 {
-    char name[DECOMPOSE_NAME_SIZE];
-    const size_t length = strcspn(label, "#");
+    char name[EPISODE_LABEL_SIZE];
+    const size_t length = strcspn(label, "+");
+    const bool follows_return = strcmp(label + length, EPISODE_AFTER_RETURN_SUFFIX) == 0;
     struct err err = {0};
     uint64_t value = 0;
-    if (length >= sizeof(name)) {
+    if (length >= sizeof(name) || (label[length] != '\0' && !follows_return)) {
         return false;
     }
     memcpy(name, label, length);
     name[length] = '\0';
-    if (label[length] == '#' &&
-        (!units_u64(label + length + 1, &value, &err) || value > UINT32_MAX)) {
-        return false;
+    char *mark = strchr(name, '#');
+    if (mark != NULL) {
+        *mark = '\0';
+        if (!units_u64(mark + 1, &value, &err) || value >= EPISODE_AFTER_RETURN) {
+            return false;
+        }
     }
-    *number = (uint32_t)value;
+    *number = (uint32_t)value | (follows_return ? EPISODE_AFTER_RETURN : 0);
     return decompose_class_parse(name, class_);
 }
 
@@ -288,6 +294,23 @@ static void doubt_short_outages(struct episodes *episodes, struct run_result *re
     }
 }
 
+/* The episode belongs to no seed of the campaign, so it cannot fail one. */
+static void doubt_durability(const struct episodes *episodes, struct run_result *result)
+{
+    static const char check[] = "no-lost-acked-write";
+    char label[EPISODE_LABEL_SIZE];
+    if (result->verdict == VERDICT_PASS && spec_has_check(&episodes->spec, check) &&
+        !episodes->spec.fleet.episodes.tolerates_loss && hidden_losses_name(episodes, label) &&
+        result->checks.count < RESULT_CHECKS_MAX) {
+        struct result_check *row = result_check_row(result, check);
+        set_unknown(result, row);
+        snprintf(row->why, sizeof(row->why),
+                 "a failure lost writes that another node had missed during an earlier absence. "
+                 "Replay it with --seed 1 --episode %s",
+                 label);
+    }
+}
+
 /* An outage that shows the assumed quorum to be too small is no fault of the system. Neither is one
  * in a state that practically never occurs. */
 static void judge_lasting(const struct session *session, struct run_result *result)
@@ -351,6 +374,7 @@ static void judge_all(const struct session *session, struct run_result *result)
     if (can_tell) {
         judge_lasting(session, result);
     }
+    doubt_durability(episodes, result);
 }
 
 static struct estimate_sums *add_estimate(struct run_result *result, const char *service,

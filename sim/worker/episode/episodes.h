@@ -11,7 +11,7 @@
 #include "sim/worker/episode/episode_cache.h"
 #include "sim/worker/episode/episode_run.h"
 
-#define EPISODE_LABEL_SIZE (DECOMPOSE_NAME_SIZE + 16)
+#define EPISODE_LABEL_SIZE (DECOMPOSE_NAME_SIZE + 24)
 
 #define EPISODES_FATAL_SETS   2 /* whose returns get episodes */
 #define EPISODES_ABSENCES_MAX 6
@@ -27,6 +27,16 @@ struct absences {
     bool is_growing; /* still, at the last point */
     bool is_failed;  /* the episode of the last point did not recover, or failed a check */
     bool leaves_weak_node; /* a node that had returned could not replace another */
+    /* It could, but lacked writes in this episode. Number 0: there is no such episode. */
+    struct episode_id lossy_return;
+};
+
+/* Consecutive episodes of seed 1 in which a node fails after another has returned. */
+struct returns {
+    struct episode_id first;
+    /* Bit i stands for the i-th of them. */
+    uint32_t read_back;
+    uint32_t lost; /* a write that was acknowledged during the absence */
 };
 
 /* What the design has found, apart from the quorums and the layout. */
@@ -34,7 +44,8 @@ struct episode_findings {
     uint32_t tried_sets[SPEC_NODE_GROUPS_MAX + 1][FLEET_MACHINES + 1]; /* by slot and size */
     uint32_t fatal_numbers[EPISODES_FATAL_SETS];
     uint32_t access_needed[EPISODE_ACCESSES]; /* the quorums of reads and of writes */
-    bool loses_when_aimed;
+    uint32_t loses_when_aimed; /* a bit for each slot */
+    struct returns returns[SPEC_NODE_GROUPS_MAX + 1];
     bool loses_in_blackout;
     struct absences absences;
 };
@@ -92,7 +103,8 @@ void episodes_run(struct episodes *episodes, const struct cell *cell, uint64_t s
                   struct run_result *result);
 /* Of all episodes of the result: the determinism witness. */
 uint64_t episodes_digest(const struct run_result *result);
-/* "leader-lost:5-4#2", or without the number, which is 0 then. False: it is none. */
+/* "leader-lost:5-4#2" or "leader-lost:4-3#2+return". Without a number, that is 0. False: it is
+ * none. */
 bool episodes_parse(const char *label, struct decompose_class *class_, uint32_t *number);
 void episodes_label(const struct decompose_class *class_, uint32_t number,
                     char label[EPISODE_LABEL_SIZE]);

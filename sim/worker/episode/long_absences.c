@@ -108,9 +108,7 @@ static bool leaves_weak_node(struct episodes *episodes)
                             1,
                             {has_shards ? DECOMPOSE_MACHINE_LOST : DECOMPOSE_QUORUM_LOST,
                              fleet->machines - 1, .after = fleet->machines - 2},
-                            .number = episodes->found.fatal_numbers[0],
-                            .longer_ns = fleet->episodes.wait_ns / 2,
-                            .follows_return = true};
+                            .number = episodes->found.fatal_numbers[0] | EPISODE_AFTER_RETURN};
     if (!fleet->episodes.is_settle_automatic || !episodes_are_stored(&episodes->spec) ||
         !(has_shards || episodes->fleet.needed + 1 == fleet->machines)) {
         return false;
@@ -120,6 +118,9 @@ static bool leaves_weak_node(struct episodes *episodes)
         const struct run_result *record = episodes_fetch(episodes, &id);
         is_weak |= record != NULL && episodes_row(record)->is_settled &&
                    !episode_fact(record, EPISODE_IS_SERVED);
+        if (record != NULL && episode_fact(record, EPISODE_HAS_LOSS)) {
+            episodes->found.absences.lossy_return = id;
+        }
     }
     return is_weak;
 }

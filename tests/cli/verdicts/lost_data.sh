@@ -1,0 +1,81 @@
+#!/bin/bash
+# The losses of data that a few ordinary episodes would miss, and the stale reads that are no loss. A machine fails 4.06 times per year.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/../lib.sh"
+
+has_programs || finish
+compile -o failover_store "$root/tests/process/failover_store.c"
+cat >s.yaml <<'END'
+squall: 2
+name: store
+time: {warmup: 2s, limit: 12s}
+system:
+  groups:
+    - &store
+      name: main
+      model: process
+      nodes: 1
+      options:
+        protocol: http
+        port: 80
+        command: [sh, -c, 'exec "$0" ${{index}} ${{nodes "{address}" " "}}', ./failover_store]
+        environment: {NONE: 0}
+        ready: {port: 80}
+        roles: {leader: is leader, follower: is follower}
+      faultModel: {timeout: 1s}
+load:
+  users: &users
+    rate: 4/s
+    target: main
+    workload: {recordCount: 256, requestDistribution: uniform}
+    requests: [{operation: write, method: PUT, path: "/{key}", body: "{value}"}, {operation: read, path: "/{key}"}]
+client: {callers: 1, timeout: 300ms, deadline: 1s, retry: {maxAttempts: 6, backoff: none}}
+availability: {mttf: 90d, mttr: 1m, episodes: {wait: 20s}}
+seeds: 1
+END
+limit=(--set 'thresholds={"data-loss{service:majority}": ["value < 1%"]}')
+with=--set=system.groups.main.options.environment
+pair=--set=system.groups.main.nodes=2
+loss='.data_loss[0]'
+
+# ---------------------------------------------------------------------------------------------- a critical moment
+# 1 of 10 power losses erases the store. That happens at fixed times after the boot, which the first episodes miss.
+expect_outcome 99 "$loss | .chance_low < 0.33 and .chance_high > 0.33" -- run "${limit[@]}" $with.REWRITE_MS=200
+# A new threshold does not reuse the few stored episodes. Even 60 cannot establish 1%, so the claim states their reach.
+expect_outcome 0 "$loss | .chance == 0 and .chance_high > 0.9" -- run --out sound
+expect_outcome 0 "$loss | .chance == 0 and (.chance_high | between(0.2; 0.22))" 'claims("threshold").observed | contains("21%")' -- \
+    squall run s.yaml --allow-processes --jobs 1 --recheck 0% --out sound "${limit[@]}"
+
+# ---------------------------------------------------------------------------------------------- a further group
+# Only a failure right after an acknowledgement meets the second store's 2 ms without a sync.
+sed 's/^load:/    - {<<: *store, name: other}\nload:/; s/^client:/  others: {<<: *users, target: other}\nclient:/' s.yaml >two.yaml
+two() { squall run two.yaml --allow-processes --restart --jobs 1 --recheck 0% "${limit[@]}" --set availability.episodes.count=8 \
+    --set 'availability.nodeGroups=[{name: other, mttf: 90d, mttr: 1m}]' "$@"; }
+expect_outcome 0 "$loss.chance == 0" -- two
+expect_outcome 3 "$loss.chance == 0" 'claims("threshold").open' -- two --set system.groups.other.options.environment.FLUSH_MS=2
+
+# ---------------------------------------------------------------------------------------------- missed writes
+few=(--set availability.episodes.count=8)
+check=(--set 'checks=[{always: {invariant: no-lost-acked-write}}]')
+expect_outcome 0 "$loss.chance < 0.001" -- run "${limit[@]}" "${few[@]}" $pair
+# Each failover of the pair loses writes. This needs no threshold.
+expect_outcome 0 "$loss.per_year | between(4; 4.1)" -- run $pair $with.SKIPS=1 --set availability.mttr=2m
+# Of three nodes, the successor is only sometimes the one that was away.
+three=(--set system.groups.main.nodes=3 "$with.SKIPS=1" "${few[@]}")
+expect_outcome 99 "$loss.per_year | between(1; 4.1)" 'claims("threshold").replay | endswith("+return")' -- run "${three[@]}" "${limit[@]}"
+episode=$(jq -r ".outcomes[0]$loss.episode" "$json")
+expect_replay 1 '.reason == "no-lost-acked-write"' -- replay "${three[@]}" "${check[@]}" --episode "$episode"
+# No seed has such an episode, so the check does not fail. It must not pass either. With a majority, no episode fails the last node.
+expect_outcome 3 'claim("no-lost-acked-write").result == "UNKNOWN"' -- run "${three[@]}" "${check[@]}" "${limit[@]/1%/99.9%}" \
+    --set 'accept=[wrong-quorum: main]'
+expect 2 @invalid-value -- replay "${three[@]}" --episode "${episode}s"
+
+# ---------------------------------------------------------------------------------------------- final reads
+# A follower that has just returned answers some of them. Requests to a failed node cause the only finding.
+expect_outcome 1 "$loss.chance < 0.001" '[.findings[].check] == ["outage-until-repair"]' -- \
+    run "${limit[@]}" "${few[@]}" $pair $with.STALE_READS=1 --set client.route=random
+# A value keeps its number, but loses its end.
+expect_outcome 1 "$loss.per_year | between(4; 4.1)" -- run $with.CUTS=1 --set load.users.workload.valueFormat=text \
+    --set load.users.workload.valueSize=24B
+
+finish
