@@ -31,8 +31,8 @@ struct question_metric *question_metric(struct question *question, struct arena 
     return *link;
 }
 
-void question_add_limit(struct question_metric *metric, const struct spec_threshold *threshold,
-                        double unit)
+bool question_lacks_limit(const struct question_metric *metric,
+                          const struct spec_threshold *threshold, double unit)
 {
     const struct spec_estimate_tags *tags = &threshold->estimate;
     const enum threshold_comparison comparison = threshold->limit.comparison;
@@ -42,9 +42,15 @@ void question_add_limit(struct question_metric *metric, const struct spec_thresh
     for (uint32_t i = 0; i < metric->limit_count; i++) {
         is_new &= metric->limits[i].value != value;
     }
-    if (is_new && metric->limit_count < QUESTION_LIMITS_MAX) {
+    return is_new && metric->limit_count < QUESTION_LIMITS_MAX;
+}
+
+void question_add_limit(struct question_metric *metric, const struct spec_threshold *threshold,
+                        double unit)
+{
+    if (question_lacks_limit(metric, threshold, unit)) {
         metric->limits[metric->limit_count++] =
-            (struct question_limit){value, threshold->expression};
+            (struct question_limit){threshold->limit.value * unit, threshold->expression};
     }
 }
 

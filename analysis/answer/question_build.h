@@ -30,8 +30,11 @@ bool question_has_many_errors(const struct outcome_cell *cell);
 /* Returns the metric with this title, and appends it if it is new. */
 struct question_metric *question_metric(struct question *question, struct arena *arena,
                                         enum question_source source, const char *title);
-/* Adds the limit of a threshold, unless it applies to only some configurations or is no bound.
- * `unit` converts its value to that of the figures. */
+/* False if the metric has the threshold's limit already, or if the threshold applies to only some
+ * configurations or is no bound. `unit` converts its value to that of the figures. */
+bool question_lacks_limit(const struct question_metric *metric,
+                          const struct spec_threshold *threshold, double unit);
+/* Adds the limit if the metric lacks it. */
 void question_add_limit(struct question_metric *metric, const struct spec_threshold *threshold,
                         double unit);
 /* "14%", "99.97%": never rounded to 0% or 100%. */

@@ -398,7 +398,7 @@ static void add_measurement(struct question *question, const struct answering *a
     metric->is_share = threshold_is_share(&threshold->limit) || is_fraction(threshold);
     metric->is_duration = unit_s_of(threshold) > 0;
     const double unit = metric->is_duration ? unit_s_of(threshold) : 1;
-    if (metric->limit_count < QUESTION_LIMITS_MAX &&
+    if (question_lacks_limit(metric, threshold, unit) &&
         question_is_shared(answering->asked, threshold)) {
         question_add_limit(metric, threshold, unit);
     }
