@@ -47,7 +47,7 @@ for package in "postgresql-${postgresql:-15}" "postgresql-client-${postgresql:-1
     unpack "$package"
 done
 if [ "${2:-}" = all ]; then
-    "$deps" gawk procps psmisc socat python3-pymysql python3-pymongo python3-amqp
+    "$deps" gawk procps psmisc socat strace python3-pymysql python3-pymongo python3-amqp
     erlang=$(apt-cache depends --recurse --important rabbitmq-server | grep '^erlang-' | sort -u)
     for package in mariadb-server-core mariadb-server mariadb-client-core mariadb-client galera-4 rsync \
         $erlang rabbitmq-server prometheus-alertmanager corosync beanstalkd slapd ldap-utils; do

@@ -75,11 +75,14 @@ class Node:
 
     def rejoin(self):
         """Restarts the node after each failure, as a service manager would."""
-        for _ in range(4):
+        for _ in range(6):
             if not (failure := self.failure()):
                 return
             print(f'  node {self.number} is restarted after: {failure[0]}')
             self.process.stop(signal.SIGKILL)
+            if 'IST' in failure[0]:
+                # The cache of write sets still has the lost history, which can spoil each later transfer.
+                (self.directory / 'data/galera.cache').unlink()
             self.restart()
         raise RuntimeError(f'node {self.number} does not join')
 

@@ -227,6 +227,9 @@ def soak_items(build, squall):
         yield script(f'soak/forks/{name}', 'tests/forks/forks.sh', squall, '20', path, source='')
     minio = 'scenarios/compose/minio/minio.yml'
     yield script('soak/compose-minio', 'tests/scenarios/soak.sh', squall, minio, source=minio, is_too_long=True)
+    # The modules that these scripts share have no hyphen in their names.
+    for path, stem in files('tests/native/*-*.py'):
+        yield script(f'soak/native/{stem}', path, targets=())
     yield script('soak/guests', 'tests/platform/guests.sh', squall, f'{build}/mine.so', 'all', source='')
     yield script('soak/libraries', 'tests/libraries/libraries.py', '--squall', squall, '--seeds=2', source='')
     yield script('soak/loops', 'tests/loops/loops.py', squall)
