@@ -235,7 +235,7 @@ static const char *ranges_text(const struct deciding *of)
         }
         const char *text = range_text(of, range);
         has_edge |= range.last - range.first + 1 < of->step_count;
-        if (strcmp(text, previous) == 0) {
+        if (count > 0 && strcmp(text, previous) == 0) {
             items[count - 1] = arena_printf(of->arena, "%s or %s", items[count - 1], of->rows[row]);
         } else {
             items[count++] = of->row_count == 1
