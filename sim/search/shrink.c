@@ -500,6 +500,37 @@ static void drop_faults(struct shrink *shrink, uint32_t seeds)
     }
 }
 
+static bool is_idle(const struct trials_run *run, const char *name)
+{
+    for (uint32_t i = 0; name != NULL && i < run->effects.count; i++) {
+        const struct result_effect *effect = vec_at(&run->effects, i);
+        if (strcmp(effect->name, name) == 0) {
+            return effect->count.changed == 0;
+        }
+    }
+    return false;
+}
+
+/* A search that was cut short keeps faults that had no effect. Each would make the verdict of the
+ * repaired system UNKNOWN. */
+static void drop_idle_faults(struct shrink *shrink)
+{
+    const struct yaml_node *faults = tree_edit_at(shrink->tree, "faults");
+    const struct yaml_node **items =
+        arena_alloc_array(&shrink->arena, fault_count(shrink), sizeof(const struct yaml_node *));
+    uint32_t count = 0;
+    for (uint32_t i = 0; faults != NULL && i < faults->count; i++) {
+        if (!is_idle(&shrink->run, tree_edit_text(faults->items[i], "name"))) {
+            items[count++] = faults->items[i];
+        }
+    }
+    if (count < fault_count(shrink)) {
+        const struct yaml_node *tree = tree_edit_put_node(
+            &shrink->arena, shrink->tree, "faults", tree_edit_list(&shrink->arena, items, count));
+        shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = 1});
+    }
+}
+
 /* ---------------------------------------------------------------------------------------- whole */
 
 static struct shrink_size size_of(const struct shrink *shrink)
@@ -520,8 +551,9 @@ static void report_progress(const struct shrink *shrink, const struct shrink_opt
     *last = size;
 }
 
-/* Without this pass, the result may not pass after the fix. So it also follows a spent budget. */
-static void leave_room(struct shrink *shrink)
+/* For a step without which the result may not pass after the fix. It also follows a spent budget.
+ */
+static void insist_on(struct shrink *shrink, void (*step)(struct shrink *shrink))
 {
     struct trials *trials = &shrink->trials;
     const bool was_over = trials->is_over;
@@ -531,7 +563,7 @@ static void leave_room(struct shrink *shrink)
         trials->deadline_ns = INT64_MAX;
         trials->runs_max = trials->runs + SEEDS_FEW;
     }
-    shrink_leave_room(shrink);
+    step(shrink);
     trials->is_over |= was_over;
 }
 
@@ -578,7 +610,8 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
         is_needless(shrink, tree_edit_drop(&shrink->arena, shrink->tree, "seedsPerBoot"));
     }
     shrink_pause_times(shrink);
-    leave_room(shrink);
+    insist_on(shrink, shrink_leave_room);
+    insist_on(shrink, drop_idle_faults);
 }
 
 /* Each trial that fails needs all arms, so only the faults are reduced. `tip` and `map` then vary

@@ -36,6 +36,7 @@ void trials_run_init(struct trials_run *run)
 {
     *run = (struct trials_run){0};
     vec_init(&run->faults, sizeof(struct result_fault), RESULT_FAULTS_MAX);
+    vec_init(&run->effects, sizeof(struct result_effect), UINT32_MAX);
     vec_init(&run->recording, 1, UINT32_MAX);
     vec_init(&run->inputs, 1, UINT32_MAX);
 }
@@ -43,6 +44,7 @@ void trials_run_init(struct trials_run *run)
 void trials_run_release(struct trials_run *run)
 {
     vec_release(&run->faults);
+    vec_release(&run->effects);
     vec_release(&run->recording);
     vec_release(&run->inputs);
 }
@@ -207,6 +209,10 @@ static void on_delivery(void *context, const struct delivery *delivery)
     vec_clear(&run->faults);
     for (uint32_t i = 0; i < result->faults.count; i++) {
         vec_append(&run->faults, vec_at(&result->faults, i));
+    }
+    vec_clear(&run->effects);
+    for (uint32_t i = 0; i < result->effects.count; i++) {
+        vec_append(&run->effects, vec_at(&result->effects, i));
     }
     vec_clear(&run->recording);
     vec_clear(&run->inputs);

@@ -56,7 +56,8 @@ struct trials_run {
     int64_t limit_ns;
     uint64_t operations; /* operations that clients requested */
     bool has_success;
-    struct vec faults; /* struct result_fault */
+    struct vec faults;  /* struct result_fault */
+    struct vec effects; /* struct result_effect */
     struct result_violation violation;
     uint64_t digest;
     struct vec recording; /* these two are as in struct run_result, with measured CPU time */
