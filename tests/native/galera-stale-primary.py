@@ -6,7 +6,10 @@ Version: MariaDB 10.11.19 with Galera 26.4.23 (Debian 12's packages mariadb-serv
 Cause:   pc::Proto::is_prim (pc_proto.cpp) ignores the primary component that restarted nodes have saved. A node that
          stayed up can therefore restore an older one, whose data then replaces theirs.
 Bug:     Node 3 is paused. Nodes 1 and 2 commit rows, and are killed. Node 3 resumes before they restart.
-Control: Node 3 resumes after they have restarted."""
+Control: Node 3 resumes after they have restarted.
+
+The outcome depends on the order in which nodes 1 and 2 then abort. If they leave together, the cluster has no primary
+component and waits for an operator. The script therefore makes several attempts, and prints each."""
 import re
 import shutil
 import signal
@@ -16,6 +19,7 @@ from pathlib import Path
 import harness
 from harness import report
 
+ATTEMPTS = 8
 CONFIGURATION = '''[mariadbd]
 basedir={base}
 datadir={directory}/data
@@ -66,25 +70,33 @@ class Node:
         harness.wait_for(f'{variable} {value} on node {self.number}', lambda: self.has(variable, value))
 
     def failure(self):
-        """Waits until the node is synced, or returns why it has given up."""
-        def error():
-            return re.search('Reversing history[^,]*|Receiving IST failed|Aborting', self.process.log())
+        """Returns why the node has given up, if it has."""
+        return re.search('Reversing history[^,]*|Receiving IST failed|Aborting', self.process.log())
 
-        harness.wait_for(f'node {self.number}', lambda: error() or self.has('local_state_comment', 'Synced'))
-        return error()
 
-    def rejoin(self):
-        """Restarts the node after each failure, as a service manager would."""
-        for _ in range(6):
-            if not (failure := self.failure()):
-                return
-            print(f'  node {self.number} is restarted after: {failure[0]}')
-            self.process.stop(signal.SIGKILL)
-            if 'IST' in failure[0]:
+def rejoin(nodes):
+    """Restarts each node after a failure, as a service manager would. Returns whether all of them join."""
+    def are_synced():
+        return all(node.has('local_state_comment', 'Synced') for node in nodes)
+
+    for _ in range(10):
+        try:
+            harness.wait_for('the restarted nodes', lambda: any(node.failure() for node in nodes) or are_synced())
+        except TimeoutError:
+            return False
+        if any('failed to reach primary view' in node.process.log() for node in nodes):
+            return False
+        failed = [(node, failure[0]) for node in nodes if (failure := node.failure())]
+        if not failed:
+            return True
+        for node, reason in failed:
+            print(f'  node {node.number} is restarted after: {reason}')
+            node.process.stop(signal.SIGKILL)
+            if 'IST' in reason:
                 # The cache of write sets still has the lost history, which can spoil each later transfer.
-                (self.directory / 'data/galera.cache').unlink()
-            self.restart()
-        raise RuntimeError(f'node {self.number} does not join')
+                (node.directory / 'data/galera.cache').unlink()
+            node.restart()
+    return False
 
 
 def new_cluster(directory):
@@ -125,8 +137,11 @@ def rows(title, resumes_first):
     if resumes_first:
         three.wait_for('cluster_size', '2')
     two.restart()
-    one.rejoin()
-    two.rejoin()
+    if not rejoin([one, two]):
+        print('  nodes 1 and 2 do not join')
+        for node in nodes:
+            node.process.stop(signal.SIGKILL)
+        return None
     three.process.send(signal.SIGCONT)
     one.wait_for('cluster_size', '3')
     for node in nodes:
@@ -147,8 +162,9 @@ def main():
     tools = ['mariadb', 'mariadb-install-db', 'wsrep_sst_rsync', 'rsync', 'ss']
     if not harness.can_run(['mariadbd', '--no-defaults', '--version'], ['10.11.19'], tools):
         return
-    harness.isolate(600)
-    report.check(rows('Bug: node 3 resumes first', True) == [[1]] * 3, 'rows 2 and 3 were not lost')
+    harness.isolate(1800)
+    attempts = (rows(f'Bug, attempt {i + 1}: node 3 resumes first', True) for i in range(ATTEMPTS))
+    report.check([[1]] * 3 in attempts, 'rows 2 and 3 were not lost')
     report.check(rows('Control: node 3 resumes last', False) == [[1, 2, 3]] * 3, 'the control lost rows')
 
 
