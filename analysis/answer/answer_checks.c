@@ -58,6 +58,20 @@ static const char *shared_symptom(const struct outcome_findings *findings, const
     return symptom != NULL ? symptom : "";
 }
 
+/* The summary does not wrap a quotation, so it must fit on one line. */
+static const char *first_words(struct arena *arena, const char *text)
+{
+    enum { QUOTED_MAX = 90 };
+    if (strlen(text) <= QUOTED_MAX) {
+        return text;
+    }
+    int length = QUOTED_MAX - (int)strlen(" ...");
+    while (length > 0 && text[length] != ' ') {
+        length--;
+    }
+    return length > 0 ? arena_printf(arena, "%.*s ...", length, text) : text;
+}
+
 /* How processes have ended, which the name of their check does not tell; NULL: not known. */
 static const char *end_phrase(struct answering *answering, const char *check)
 {
@@ -80,7 +94,7 @@ static const char *end_phrase(struct answering *answering, const char *check)
                           : arena_strndup(answering->arena, symptom, (size_t)(line - symptom));
     return *line == '\0' ? arena_printf(answering->arena, "a program%s", end)
                          : arena_printf(answering->arena, "a program%s after logging `%s`", end,
-                                        line + strspn(line, ": "));
+                                        first_words(answering->arena, line + strspn(line, ": ")));
 }
 
 const char *answer_failed_phrase(struct answering *answering, const char *name)
