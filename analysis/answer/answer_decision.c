@@ -275,10 +275,11 @@ static const char *reason_of(const struct deciding *of, const struct design *des
     }
     const struct question_statement statement = {
         .kind = STATEMENT_VALUE, .metric = metric, .point = design->point};
-    return arena_printf(
-        of->arena, "with %s, the %s %s %s (required: %s)", name_of(of, design), metric->title,
-        metric->source == QUESTION_ESTIMATE ? "is" : "was", answer_state(of->answering, statement),
-        claim->threshold->expression + strcspn(claim->threshold->expression, "<>=!"));
+    const char *required = question_requirement(of->arena, claim->threshold);
+    return arena_printf(of->arena, "with %s, the %s %s %s (required: %s)", name_of(of, design),
+                        metric->title, metric->source == QUESTION_ESTIMATE ? "is" : "was",
+                        answer_state(of->answering, statement),
+                        required + strcspn(required, "<>=!"));
 }
 
 /* By how much a design misses. Each further threshold counts more than any distance. */

@@ -45,12 +45,12 @@ bool question_lacks_limit(const struct question_metric *metric,
     return is_new && metric->limit_count < QUESTION_LIMITS_MAX;
 }
 
-void question_add_limit(struct question_metric *metric, const struct spec_threshold *threshold,
-                        double unit)
+void question_add_limit(struct question_metric *metric, struct arena *arena,
+                        const struct spec_threshold *threshold, double unit)
 {
     if (question_lacks_limit(metric, threshold, unit)) {
-        metric->limits[metric->limit_count++] =
-            (struct question_limit){threshold->limit.value * unit, threshold->expression};
+        metric->limits[metric->limit_count++] = (struct question_limit){
+            threshold->limit.value * unit, question_requirement(arena, threshold)};
     }
 }
 

@@ -35,8 +35,11 @@ struct question_metric *question_metric(struct question *question, struct arena 
 bool question_lacks_limit(const struct question_metric *metric,
                           const struct spec_threshold *threshold, double unit);
 /* Adds the limit if the metric lacks it. */
-void question_add_limit(struct question_metric *metric, const struct spec_threshold *threshold,
-                        double unit);
+void question_add_limit(struct question_metric *metric, struct arena *arena,
+                        const struct spec_threshold *threshold, double unit);
+/* The threshold's expression. A gauge's limit is a bare number, so it gets the unit of the gauge's
+ * figures: "max < 10 s". */
+const char *question_requirement(struct arena *arena, const struct spec_threshold *threshold);
 /* "14%", "99.97%": never rounded to 0% or 100%. */
 const char *question_percent(struct arena *arena, double fraction);
 /* "7.91 ms", "120 s" */

@@ -316,7 +316,7 @@ static void add_thresholds(const struct deriving *of)
             }
         }
         if (!of->has_services) {
-            question_add_limit(metric, threshold,
+            question_add_limit(metric, of->arena, threshold,
                                kind == THRESHOLD_UNAVAILABILITY ? downtime_s_per_year(1) : 1);
         }
     }

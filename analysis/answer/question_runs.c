@@ -372,6 +372,19 @@ static const char *value_text(struct arena *arena, const struct spec_threshold *
     return arena_printf(arena, fabs(value) < 100 ? "%.3g%s" : "%.0f%s", value, is_rate ? "/s" : "");
 }
 
+const char *question_requirement(struct arena *arena, const struct spec_threshold *threshold)
+{
+    const char *expression = threshold->expression;
+    if (threshold->gauge.name == NULL) {
+        return expression;
+    }
+    const char *value = value_text(arena, threshold, threshold->limit.value);
+    const bool has_unit = value[strspn(value, "-0123456789.e+")] != '\0';
+    const size_t comparison = strcspn(expression, "<>=!");
+    const size_t length = comparison + strspn(expression + comparison, "<>=! ");
+    return has_unit ? arena_printf(arena, "%.*s%s", (int)length, expression, value) : expression;
+}
+
 bool question_is_shared(const struct asked *asked, const struct spec_threshold *threshold)
 {
     bool is_in_all = true;
@@ -400,7 +413,7 @@ static void add_measurement(struct question *question, const struct answering *a
     const double unit = metric->is_duration ? unit_s_of(threshold) : 1;
     if (question_lacks_limit(metric, threshold, unit) &&
         question_is_shared(answering->asked, threshold)) {
-        question_add_limit(metric, threshold, unit);
+        question_add_limit(metric, arena, threshold, unit);
     }
     const char *text = value_text(arena, threshold, measured->value);
     /* A rate that is rounded to the limit of its threshold would contradict the verdict. */

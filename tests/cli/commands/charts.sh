@@ -58,6 +58,10 @@ expect 1 -- grep -o 'src="[^d][^"]*' curve/report/index.html
 plot=answer swept 3 open '{client.timeout: [20ms, 500ms, 1s]}' --set system.options.serviceTime=50ms --set client.retry.maxAttempts=1
 expect 0 "^$grey $blue $blue\$" -- column open 4 latency
 
+# The threshold of this gauge counts microseconds, and its figures are in seconds.
+plot=answer report 0 gauge continuous-query-redelivery
+expect 0 'max > 10 s' '!10000000' -- grep '^set label' gauge/report/plot/answer.gp
+
 # ----------------------------------------------------------------------------------------------- grid and bars
 plot=answer swept 99 grid '{system.options.serviceTime: [10ms, 200ms], load.users.rate: [5/s, 10/s, 20/s]}'
 # shellcheck disable=SC2016
