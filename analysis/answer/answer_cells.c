@@ -197,6 +197,7 @@ static const char *name_some(struct answering *answering, const bool *is_member,
     /* An exception from an exception is hard to read. */
     const bool is_plain = exceptions != NULL && strstr(exceptions, "(except ") == NULL;
     if (is_plain && (terms == NULL || (count + 1 == all && count > TERMS_MAX))) {
+        answering->excepted = is_other;
         return arena_printf(arena, "in all configurations except %s", exceptions);
     }
     const bool *first = memchr(is_member, true, all);
@@ -215,8 +216,11 @@ const char *answer_settings(struct answering *answering, const bool *is_member)
         last = is_member[i] ? i : last;
     }
     ASSERT(count > 0);
+    const bool has_lead_named_them = answering->lead != NULL && answering->excepted != NULL &&
+                                     memcmp(answering->excepted, is_member, all) == 0;
     const char *text =
-        count == 1    ? names_join_words(answering->arena, "with", answer_name(answering, last))
+        has_lead_named_them ? (count == 1 ? "in that one" : "in those")
+        : count == 1  ? names_join_words(answering->arena, "with", answer_name(answering, last))
         : count < all ? name_some(answering, is_member, count)
         : all == 2    ? "in both configurations"
                       : arena_printf(answering->arena, "in all %u configurations", all);

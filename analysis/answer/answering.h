@@ -25,6 +25,7 @@ struct answering {
     bool has_saturation;      /* a sentence names a saturated resource */
     const char *lead;         /* the next sentence begins with it; NULL: nothing */
     const bool *named;        /* the cells that answer_with_all named last; NULL: none */
+    const bool *excepted;     /* the cells that it listed last as exceptions; NULL: none */
     struct outcome_answer answer;
 };
 
