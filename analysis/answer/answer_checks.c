@@ -65,11 +65,13 @@ static const char *first_words(struct arena *arena, const char *text)
     if (strlen(text) <= QUOTED_MAX) {
         return text;
     }
-    int length = QUOTED_MAX - (int)strlen(" ...");
-    while (length > 0 && text[length] != ' ') {
-        length--;
+    int last_space = 0;
+    int last_character = 0;
+    for (int at = 0; at <= QUOTED_MAX - (int)strlen(" ..."); at++) {
+        last_space = text[at] == ' ' ? at : last_space;
+        last_character = text_character(text + at) > 0 ? at : last_character;
     }
-    return length > 0 ? arena_printf(arena, "%.*s ...", length, text) : text;
+    return arena_printf(arena, "%.*s ...", last_space > 0 ? last_space : last_character, text);
 }
 
 /* How processes have ended, which the name of their check does not tell; NULL: not known. */
