@@ -463,16 +463,14 @@ static void unmix(struct shrink *shrink)
     trials_close(&opened);
 }
 
-/* The scenario with the faults of a candidate only. */
+/* The scenario with only the faults whose indexes are in `kept`. */
 static const struct yaml_node *with_faults(struct shrink *shrink, const struct yaml_node *faults,
-                                           const struct ddmin *ddmin, uint32_t index)
+                                           const uint32_t *kept, uint32_t count)
 {
-    uint32_t *things = arena_alloc_array(&shrink->arena, faults->count, sizeof(*things));
     const struct yaml_node **items =
         arena_alloc_array(&shrink->arena, faults->count, sizeof(const struct yaml_node *));
-    const uint32_t count = ddmin_candidate(ddmin, index, things);
     for (uint32_t i = 0; i < count; i++) {
-        items[i] = faults->items[things[i]];
+        items[i] = faults->items[kept[i]];
     }
     return tree_edit_put_node(&shrink->arena, shrink->tree, "faults",
                               tree_edit_list(&shrink->arena, items, count));
@@ -490,7 +488,9 @@ static void drop_faults(struct shrink *shrink, uint32_t seeds)
             const struct yaml_node *trees[BATCH];
             const uint32_t size = count - from < BATCH ? count - from : BATCH;
             for (uint32_t i = 0; i < size; i++) {
-                trees[i] = with_faults(shrink, faults, &ddmin, from + i);
+                uint32_t *kept = arena_alloc_array(&shrink->arena, faults->count, sizeof(*kept));
+                const uint32_t kept_count = ddmin_candidate(&ddmin, from + i, kept);
+                trees[i] = with_faults(shrink, faults, kept, kept_count);
             }
             if (shrink_attempt(shrink, trees, size, &(struct shrink_effort){.seeds = seeds})) {
                 first = from + shrink->run.tree;
@@ -516,17 +516,15 @@ static bool is_idle(const struct trials_run *run, const char *name)
 static void drop_idle_faults(struct shrink *shrink)
 {
     const struct yaml_node *faults = tree_edit_at(shrink->tree, "faults");
-    const struct yaml_node **items =
-        arena_alloc_array(&shrink->arena, fault_count(shrink), sizeof(const struct yaml_node *));
+    uint32_t *kept = arena_alloc_array(&shrink->arena, fault_count(shrink), sizeof(*kept));
     uint32_t count = 0;
     for (uint32_t i = 0; faults != NULL && i < faults->count; i++) {
         if (!is_idle(&shrink->run, tree_edit_text(faults->items[i], "name"))) {
-            items[count++] = faults->items[i];
+            kept[count++] = i;
         }
     }
     if (count < fault_count(shrink)) {
-        const struct yaml_node *tree = tree_edit_put_node(
-            &shrink->arena, shrink->tree, "faults", tree_edit_list(&shrink->arena, items, count));
+        const struct yaml_node *tree = with_faults(shrink, faults, kept, count);
         shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = 1});
     }
 }
