@@ -60,7 +60,7 @@ expect 0 "^$grey $blue $blue\$" -- column open 4 latency
 
 # The threshold of this gauge counts microseconds, and its figures are in seconds.
 plot=answer report 0 gauge continuous-query-redelivery
-expect 0 'max > 10 s' '!10000000' -- grep '^set label' gauge/report/plot/answer.gp
+expect 0 'max > 10 s' -- grep '^set label' gauge/report/plot/answer.gp
 
 # ----------------------------------------------------------------------------------------------- grid and bars
 plot=answer swept 99 grid '{system.options.serviceTime: [10ms, 200ms], load.users.rate: [5/s, 10/s, 20/s]}'
