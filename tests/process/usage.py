@@ -1,4 +1,5 @@
 """usage.py CASE: what a program sees of its own use of CPUs, memory and file space."""
+import contextlib
 import errno
 import itertools
 import mmap
@@ -77,7 +78,7 @@ def shed() -> None:
         data[::4096] = bytes(size // 4096)
     listener = socket.create_server(('', 8080))
     for count in itertools.count():
-        with listener.accept()[0] as client:
+        with contextlib.suppress(ConnectionError), listener.accept()[0] as client:
             client.recv(999)
             is_full = int(Path('/proc/self/statm').read_text().split()[1]) // 256 > 45
             status = 503 if sys.argv[2] == 'reject' and is_full and count % 20 == 19 else 200

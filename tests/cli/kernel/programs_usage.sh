@@ -70,6 +70,15 @@ for case in 0:report 3:reject; do
         --seeds 4 --set 'faultMix={quiet: 2s}' --set 'system.faultModel={tolerates: [pause], timeout: 100ms}' --set 'thresholds={success: [rate > 5%]}'
 done
 
+# And for repeated resets. In tests/libraries, they cost Sidekiq 1 request in the run, and 7 in its control.
+for case in 0:report 3:reject; do
+    scenario "shed, ${case#*:}, untouched" 'port: 8080'
+    expect_outcome "${case%:*}" "any(claims(\"interference\"); .topic == \"estimated-memory\") == (${case%:*} == 3)" -- run --set time.limit=4s \
+        --set system.options.protocol=http --set 'load={api: {rate: 50/s, arrivals: uniform, requests: [{path: /}]}}' \
+        --set "faults=[{name: f, kind: NetworkChaos, action: reset, clients: true, between: [1s, 2s],
+            when: {message: '*', step: in-use, meanWait: 250ms, again: true}}]"
+done
+
 # Ignored CPU time prevents a pass if it nears the limit. The computation never ends, so the host's speed does not matter.
 scenario 'compute, 9' 'ulimits: {cpu: 100}'
 expect_outcome 0 'none(claims("interference"))' -- run

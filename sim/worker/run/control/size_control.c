@@ -29,8 +29,8 @@ static int64_t error_kib_of(struct node *node)
 }
 
 /* A violation in the clients' history is a bug whatever the programs have read. Another timing may
- * hide it, so its absence from the control says nothing. */
-/* A control cannot make the run without faults that a finding about a replica may need. */
+ * hide it, so its absence from the control says nothing. Nor can a control make the run without
+ * faults that a finding about a replica may need. */
 static bool has_failed_node(const struct run_result *result)
 {
     const struct result_violation *failure = result_first_violation(result);
@@ -127,8 +127,17 @@ static void repeat(const struct runner *runner, struct world *world, void *resul
     }
 }
 
-/* Most faults of the mix follow the programs' events. A control with another timing thus gets other
- * faults, and only a large difference says anything. */
+/* Do many faults wait for the programs' events, as most of the mix do? A control with another
+ * timing then gets other faults, and only a large difference says anything. */
+static bool has_faults_by_timing(const struct run_spec *spec)
+{
+    bool has = spec->mix != NULL;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        has |= spec->faults[i].when.is_repeated;
+    }
+    return has;
+}
+
 static bool differs_beyond_faults(const struct run_result *own, const struct run_result *control)
 {
     bool is_found =
@@ -151,9 +160,9 @@ static bool differs(const struct run_spec *spec, const struct run_result *own,
     if (!has_verdict || has_failed_node(own) != has_failed_node(control)) {
         return true;
     }
-    return spec->mix != NULL ? differs_beyond_faults(own, control)
-                             : rejects_differently(own, control) ||
-                                   gap > 1 + (own->offered / VERDICT_MILD_ONE_IN);
+    return has_faults_by_timing(spec) ? differs_beyond_faults(own, control)
+                                      : rejects_differently(own, control) ||
+                                            gap > 1 + (own->offered / VERDICT_MILD_ONE_IN);
 }
 
 /* The cases of an outage test are one system. */
