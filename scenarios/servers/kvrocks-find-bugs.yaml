@@ -6,7 +6,7 @@ description: >
   the primary flushes its memtables and the replica takes full synchronizations. The other Kvrocks
   scenarios extend this one. To search, run many seeds with `--seed 1..1000 --time-budget 20m`.
 labels: {class: replication, tier: server}
-time: {warmup: 0s, limit: 5s}
+time: {warmup: 0s, limit: 5s, cpuLimit: 5m}  # after a crash, Kvrocks runs addr2line for many CPU seconds
 
 system:
   groups:
