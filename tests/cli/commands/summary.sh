@@ -14,7 +14,7 @@ fits()
     local status lines limit=45
     "${@:2}" >"$log" 2>&1
     status=$?
-    lines=$(grep -cEv '^ +[0-9]+/[0-9]+  [0-9]+ [a-z]+/s' "$log")
+    lines=$(grep -cEv '^ +[0-9]+/[0-9]+  [0-9.]+ [a-z]+/s' "$log")
     [ "$status" -ne 0 ] || limit=30
     limit=$((limit + $(grep -cE '^    timeout=[0-9]+ms  ' "$log")))
     if [[ $status =~ ^(0|1|3|99)$ && $lines -le $limit ]]; then good; else bad "$1: $lines lines, with exit status $status"; fi
