@@ -36,51 +36,34 @@ void cpu_init(struct cpu *cpu, struct world *world, uint32_t cores)
 static void fire(void *context, struct sched_event *event);
 
 /* Takes `job` out of the list, where it must be. */
-static void list_remove(struct cpu_job **at, const struct cpu_job *job)
+static void list_remove(struct cpu_jobs *list, const struct cpu_job *job)
 {
-    while (*at != job) {
-        ASSERT(*at != NULL);
-        at = &(*at)->next;
-    }
-    *at = job->next;
+    struct cpu_job **forward = job->previous != NULL ? &job->previous->next : &list->first;
+    struct cpu_job **backward = job->next != NULL ? &job->next->previous : &list->last;
+    ASSERT(*forward == job);
+    ASSERT(*backward == job);
+    *forward = job->next;
+    *backward = job->previous;
 }
 
-static void list_append(struct cpu_job **at, struct cpu_job *job)
+static void list_append(struct cpu_jobs *list, struct cpu_job *job)
 {
-    while (*at != NULL) {
-        at = &(*at)->next;
-    }
+    struct cpu_job **forward = list->last != NULL ? &list->last->next : &list->first;
+    job->previous = list->last;
     job->next = NULL;
-    *at = job;
+    *forward = job;
+    list->last = job;
 }
 
 static void queue_put(struct cpu *cpu, struct cpu_job *job)
 {
     job->is_queued = true;
-    job->next = NULL;
-    if (cpu->last != NULL) {
-        cpu->last->next = job;
-    } else {
-        cpu->first = job;
-    }
-    cpu->last = job;
+    list_append(&cpu->queued, job);
 }
 
 static void queue_remove(struct cpu *cpu, struct cpu_job *job)
 {
-    struct cpu_job *previous = NULL;
-    for (struct cpu_job *at = cpu->first; at != job; at = at->next) {
-        ASSERT(at != NULL);
-        previous = at;
-    }
-    if (previous == NULL) {
-        cpu->first = job->next;
-    } else {
-        previous->next = job->next;
-    }
-    if (cpu->last == job) {
-        cpu->last = previous;
-    }
+    list_remove(&cpu->queued, job);
     job->is_queued = false;
 }
 
@@ -165,7 +148,7 @@ static void release_core(struct cpu *cpu)
 {
     ASSERT(cpu->busy > 0);
     cpu->busy--;
-    struct cpu_job *next = cpu->first;
+    struct cpu_job *next = cpu->queued.first;
     if (next != NULL) {
         queue_remove(cpu, next);
         start(cpu, next);
@@ -254,14 +237,14 @@ void cpu_stop(struct cpu *cpu, uint32_t node)
 {
     uint32_t freed = 0;
     struct cpu_job *next;
-    for (struct cpu_job *job = cpu->running; job != NULL; job = next) {
+    for (struct cpu_job *job = cpu->running.first; job != NULL; job = next) {
         next = job->next;
         if (job->node == node) {
             freed += job->has_no_core ? 0 : 1;
             stop_running(cpu, job);
         }
     }
-    for (struct cpu_job *job = cpu->first; job != NULL; job = next) {
+    for (struct cpu_job *job = cpu->queued.first; job != NULL; job = next) {
         next = job->next;
         if (job->node == node) {
             queue_remove(cpu, job);
@@ -278,7 +261,7 @@ void cpu_stop(struct cpu *cpu, uint32_t node)
 void cpu_continue(struct cpu *cpu, uint32_t node)
 {
     struct cpu_job *next;
-    for (struct cpu_job *job = cpu->stopped; job != NULL; job = next) {
+    for (struct cpu_job *job = cpu->stopped.first; job != NULL; job = next) {
         next = job->next;
         if (job->node == node) {
             list_remove(&cpu->stopped, job);
@@ -294,7 +277,7 @@ void cpu_set_capacity(struct cpu *cpu, uint32_t capacity)
     if (capacity == cpu->capacity) {
         return;
     }
-    for (struct cpu_job *job = cpu->running; job != NULL; job = job->next) {
+    for (struct cpu_job *job = cpu->running.first; job != NULL; job = job->next) {
         settle(job);
         if (job->event != 0) {
             bool was_pending = sched_cancel(&cpu->world->sched, job->event);
@@ -303,7 +286,7 @@ void cpu_set_capacity(struct cpu *cpu, uint32_t capacity)
         }
     }
     cpu->capacity = capacity;
-    for (struct cpu_job *job = cpu->running; job != NULL; job = job->next) {
+    for (struct cpu_job *job = cpu->running.first; job != NULL; job = job->next) {
         schedule_end(cpu, job);
     }
 }

@@ -17,6 +17,7 @@ typedef unsigned __int128 cpu_amount;
 /* A wish for processor time. Embedded in its owner; must stay put until done or cancelled. */
 struct cpu_job {
     struct cpu_job *next;
+    struct cpu_job *previous;
     struct cpu *cpu;
     int64_t ns;       /* at full capacity */
     uint32_t node;    /* for the trace */
@@ -31,16 +32,21 @@ struct cpu_job {
     int64_t *account_ns; /* receives its time on a core, up to since_ns; may be NULL */
 };
 
+/* Doubly linked, because a host with thousands of cores ends its jobs in any order. */
+struct cpu_jobs {
+    struct cpu_job *first;
+    struct cpu_job *last;
+};
+
 struct cpu {
     struct world *world;
     uint32_t cores;
     uint32_t busy;
     uint32_t slowdown_milli; /* 1000 = full speed; a fault raises it */
     uint32_t capacity;       /* millionths; 0: nothing gets on */
-    struct cpu_job *first;   /* waiting for a core */
-    struct cpu_job *last;
-    struct cpu_job *running; /* in order of their start */
-    struct cpu_job *stopped; /* of paused nodes: those that ran, then those that waited */
+    struct cpu_jobs queued;  /* waiting for a core */
+    struct cpu_jobs running; /* in order of their start */
+    struct cpu_jobs stopped; /* of paused nodes: those that ran, then those that waited */
     cpu_amount carried;      /* done at carried_ns beyond what ended then; less than 1 ns a job */
     int64_t carried_ns;
     int64_t busy_ns; /* time for which cores were taken, up to the last change */

@@ -145,7 +145,7 @@ void usage_start(struct world *world)
 static uint64_t cpu_busy_ns(const struct cpu *cpu, int64_t at_ns)
 {
     uint64_t ns = (uint64_t)cpu->busy_ns;
-    for (const struct cpu_job *job = cpu->running; job != NULL; job = job->next) {
+    for (const struct cpu_job *job = cpu->running.first; job != NULL; job = job->next) {
         ns += job->has_no_core ? 0 : (uint64_t)(at_ns - job->since_ns);
     }
     return ns;
@@ -159,7 +159,7 @@ static uint64_t workers_busy_ns(const struct usage_node *node, int64_t at_ns)
 /* Adds `sign` x the time of the node's running jobs to their accounts. */
 static void add_running(const struct node *node, int64_t at_ns, int sign)
 {
-    for (const struct cpu_job *job = node->host->cpu.running; job != NULL; job = job->next) {
+    for (const struct cpu_job *job = node->host->cpu.running.first; job != NULL; job = job->next) {
         if (job->node == node->index && job->account_ns != NULL) {
             *job->account_ns += sign * (at_ns - job->since_ns);
         }

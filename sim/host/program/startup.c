@@ -503,7 +503,7 @@ static void rewind_world(struct world *world)
     for (uint32_t i = 0; i < world->host_count; i++) {
         struct cpu *cpu = &world->hosts[i].cpu;
         rewind_instant(&cpu->carried_ns, ns);
-        for (struct cpu_job *job = cpu->running; job != NULL; job = job->next) {
+        for (struct cpu_job *job = cpu->running.first; job != NULL; job = job->next) {
             rewind_instant(&job->since_ns, ns);
         }
     }
