@@ -19,6 +19,7 @@ checks:
   - always: {invariant: process.runs}
 sweep:
   faults.outage.action: [power-loss, kill]
+accept: [failed-command: failover]  # the outage interrupts it on purpose
 thresholds:
   success: ["rate > 5%"]
 expect: {violated: [process.runs], cells: [action=power-loss], library: redis-server ..7.0}
