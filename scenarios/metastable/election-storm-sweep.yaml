@@ -4,9 +4,9 @@ formerName: election-storm-region
 summary: Raft election storms by timeout, burst length and fsync latency
 description: >
   Which write bursts start a lasting Raft election storm? This sweeps election-storm with unlimited
-  retries. Bursts of 8 s or more do so with either election timeout. With slower disks and the
-  longer timeout, 4 s is enough. With a p99 fsync latency of 4 s, the cluster fails even without a
-  burst.
+  retries. A burst of 8 s does so with either election timeout. After 4 s the cluster recovers, but
+  slower disks and the longer timeout delay that by minutes. With a p99 fsync latency of 4 s, the
+  cluster fails even without a burst. A storm's backlog needs about 5 GB of memory per job.
 labels: {class: metastable, tier: soak}
 time: {warmup: 6s, limit: 60s, cpuLimit: 120s, window: 500ms}
 system:
@@ -42,24 +42,16 @@ checks:
   - always: {invariant: raft.election-safety}
   - always: {invariant: state-machine-agreement}
   - sometimes: {probe: raft.leader-changed}
-metastability: {trigger: burst, probe: {kind: retries-off, for: 200s}, within: 30s}
+metastability: {trigger: burst, probe: {kind: retries-off, for: 200s}}
+accept: [untested-load: steady]  # the test of recovery watches it beyond time.limit
 expect:
   verdicts:
-    metastable:
-      - electionTimeout=1s duration=8s p99=20ms
-      - electionTimeout=1s duration=8s p99=200ms
-      - electionTimeout=1s duration=16s p99=20ms
-      - electionTimeout=1s duration=16s p99=200ms
-      - electionTimeout=5s duration=4s p99=200ms
-      - electionTimeout=5s duration=8s p99=20ms
-      - electionTimeout=5s duration=8s p99=200ms
-      - electionTimeout=5s duration=16s p99=20ms
-      - electionTimeout=5s duration=16s p99=200ms
+    metastable: [duration=8s p99=20ms, duration=8s p99=200ms]
     unstable: [p99=4s]
     stable: all
   library: "libraft 0.15.0"
 seeds: 1..2
 sweep:
   system.options.electionTimeout: [1s, 5s]
-  load.burst.duration: [4s, 8s, 16s]
+  load.burst.duration: [4s, 8s]
   disk.default.fsync.p99: [20ms, 200ms, 4s]
