@@ -65,6 +65,10 @@ def is_exact(scenario):
     return scenario.get('availability', {}).get('estimator') == 'exact'
 
 
+def has_fault_mix(scenario):
+    return scenario.get('faultMix', 'false') != 'false'
+
+
 def one_configuration(scenario):
     """Also replaces `utilization`, which squall refuses for a system without capacity."""
     for key in ('sweep', 'zip', 'expect'):
@@ -130,10 +134,11 @@ def workload_never_ends(scenario, _facts):
 
 
 def faults_in_warm_up(scenario, facts):
+    """A fault mix begins only after the warm-up."""
     faults = scenario.get('faults', [])
     quiet_ms = facts['quiet_ms']
-    if not (scenario.get('thresholds') and quiet_ms and faults and
-            all('at' in fault or 'between' in fault for fault in faults)):
+    are_scheduled = all('at' in fault or 'between' in fault for fault in faults) and not has_fault_mix(scenario)
+    if not (scenario.get('thresholds') and quiet_ms and faults and are_scheduled):
         return False
     scenario['time'].update(warmup=f'{quiet_ms + 200}ms', limit=f'{quiet_ms + 3000}ms')
     for fault in faults:
@@ -237,7 +242,7 @@ def run_control(lab, name, scenario):
         assert result[0] in VERDICTS | {0}, result[1]
         facts = lab.facts(scenario)
         is_usable = facts['has_restart'] and result[0] == 0
-        if is_usable or not servers_of(scenario) or scenario.get('faultMix', 'false') == 'false':
+        if is_usable or not servers_of(scenario) or not has_fault_mix(scenario):
             break
     if not is_long:
         judge(name, 'control', result, {0})
