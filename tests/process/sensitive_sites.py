@@ -21,7 +21,9 @@ import sys
 import tempfile
 from collections.abc import Iterator
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+import report  # noqa: E402
+
 SOURCES = ['tests/process/sensitive_sites.c', 'sim/process/preload/core/scan.c', 'sim/process/shm/shm_functions.c',
            *(f'sim/process/arch/x86_64/{name}.c' for name in ('sensitive', 'decode', 'sites'))]
 OPCODE = re.compile(rb'\x0f(?:\xa2|\x01\xd0|\xc7[\xf0-\xff])')
@@ -90,12 +92,12 @@ def main() -> int:
     parser.add_argument('paths', nargs='*', default=['/usr'])
     arguments = parser.parse_args()
     if platform.machine() != 'x86_64' or shutil.which('objdump') is None:
-        print('sensitive_sites: skipped: the host cannot disassemble x86-64')
-        return 0
+        report.skip('sensitive_sites', 'the host cannot disassemble x86-64')
+        return report.finish()
     counts: collections.Counter[str] = collections.Counter()
     with tempfile.TemporaryDirectory() as work:
         finder = f'{work}/finder'
-        subprocess.run(['cc', '-O2', '-D_GNU_SOURCE', '-I.', '-o', finder, *SOURCES], cwd=ROOT, check=True)
+        subprocess.run(['cc', '-O2', '-D_GNU_SOURCE', '-I.', '-o', finder, *SOURCES], cwd=report.ROOT, check=True)
         for _, path in zip(range(arguments.files_max), find_files(arguments.paths, arguments.bytes_max)):
             counts['files'] += 1
             for outcome, address in compare(finder, path):
@@ -103,7 +105,10 @@ def main() -> int:
                 if outcome != 'replaced':
                     print(f'{outcome}: {address:#x} in {path}', flush=True)
     print(', '.join(f'{name}: {count}' for name, count in counts.items()))
-    return 1 if counts['WRONG'] or counts['MISSED'] or not counts['replaced'] else 0
+    report.check(counts['replaced'] > 0, 'no instruction was replaced')
+    report.check(counts['WRONG'] == 0, f'squall would change {counts["WRONG"]} other places')
+    report.check(counts['MISSED'] == 0, f'squall missed {counts["MISSED"]} instructions')
+    return report.finish()
 
 
 if __name__ == '__main__':

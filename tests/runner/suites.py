@@ -233,7 +233,7 @@ def soak_items(build, squall):
     yield script('soak/guests', 'tests/platform/guests.sh', squall, f'{build}/mine.so', 'all', source='')
     yield script('soak/libraries', 'tests/libraries/libraries.py', '--squall', squall, '--seeds=2', source='')
     yield script('soak/loops', 'tests/loops/loops.py', squall)
-    yield script('soak/sensitive', 'tests/process/sensitive_sites.py', targets=())
+    yield script('soak/sensitive', 'tests/process/sensitive_sites.py', f'--bytes-max={32 << 20}', targets=())
     yield script('soak/image/large', 'tests/image/large.py', squall)
     yield script('soak/golden', 'tests/golden/golden.sh', 'check', 'build/plain/squall', targets=('build-plain',))
     yield script('soak/compose', 'tests/compose/compare.py', f'{build}/compose-print',
