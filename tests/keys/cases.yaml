@@ -1060,7 +1060,7 @@ exceptions:
   - keys: >-
       checks[].always.{sql,equals,atMost,atLeast,selector,every,afterRestart} knownDefects[].{check,library}
       client.{priority,retry.pushback*,retry.redirects,retry.budget.refund,retry.budget.tokenRatio}
-      client.circuitBreaker.slidingWindowType disk.*.sector
+      disk.*.sector
     kinds: programs
     reason: The test program has no database or large writes, and does not shed load or redirect.
   - keys: >-
