@@ -55,7 +55,9 @@ stored out/s "SELECT $(count ': action compact') = count(*) AND count(*) > 20 AN
 stored out/s "SELECT min(EXISTS (SELECT 1 FROM fault c WHERE c.run_id = k.run_id AND c.name = 'mix-compact' AND
     k.start_ns - c.start_ns BETWEEN 0 AND 21e7)) FROM fault k WHERE name = 'mix-kill-in-command'"
 stored out/s "SELECT $(count ' ok: action compact') BETWEEN 3 AND $(count ': action compact')"
-expect_outcome 0 '.tested[0].text | contains("never succeeded")' -- search --seed 4,8 --set 'system.options.commands.compact=": >/tmp/compact; false"'
+expect 0 -- search --seed 4,8 --set 'system.options.commands.compact=": >/tmp/compact; false"'
+snapshot failing-action about '^    operations: '
+stored out/s "SELECT $(count ' ok: action compact') = 0 AND $(count ': action compact') > 0"
 expect 0 '!in-operation' -- drawn 4 --set 'faultMix={skip: [operations]}'
 expect 0 '!in-operation' -- drawn 4 --set system.faultModel.aimsAtStorage=false
 # The seeds of a kind take turns.
@@ -86,10 +88,12 @@ reached=("${three[@]}" --set 'system.faultModel={timeout: 400ms, tolerates: [], 
     {name: beside, kind: NetworkChaos, action: delay, delay: 1ms, clients: true, selector: {except: twice}, at: 9100ms, duration: 1s}]')
 expect_outcome 0 '.tested[0].text | [scan("[0-9]+")][:4] == ["2", "1", "2", "1"]' -- \
     search "${reached[@]}" --set 'system.options.probes={snapshot.started: listens, snapshot.installed: is warm}'
-expect_outcome 0 '.tested[0].text | test("never.*snapshot")' -- search "${reached[@]}" --set 'system.options.probes={snapshot.installed: nothing}'
+expect 0 -- search "${reached[@]}" --set 'system.options.probes={snapshot.installed: nothing}'
+snapshot no-installation about '^    operations: '
 # A fixed primary owes no failover.
 fixed=("${reached[@]}" --set 'system.options.roles={leader: ^n1 listens, follower: "^n[23] listens"}')
-expect_outcome 0 '.tested[0].text | test("never.*failover")' '.coverage.weakness == "few-leader-changes"' -- search "${fixed[@]}"
+expect_outcome 0 '.tested[0].text | test("failover")' '.coverage.weakness == "few-leader-changes"' -- search "${fixed[@]}"
+snapshot no-failover about '^    operations: '
 expect_outcome 0 '.tested[0].text | test("failover") | not' '.coverage.weakness == null' -- search "${fixed[@]}" --set system.faultModel.failover=false
 
 finish
