@@ -27,6 +27,12 @@ def holders(directory):
     return sorted(int(path.relative_to(directory).parts[0]) for path in directory.glob('*/*/bucket/object/xl.meta'))
 
 
+def is_on_all_drives(directory):
+    """If a drive still seems offline, MinIO writes more parity, and the object then survives on half of the drives."""
+    copies = [path.read_bytes() for path in directory.glob('*/*/bucket/object/xl.meta')]
+    return len(copies) == len(SERVERS) * len(DRIVES) and not any(b'erasure-upgraded' in copy for copy in copies)
+
+
 def object_after_overwrite(title, receiver):
     directory = harness.new_directory(title)
     ports = {server: harness.free_port() for server in SERVERS}
@@ -39,7 +45,7 @@ def object_after_overwrite(title, receiver):
         harness.wait_for('a bucket', lambda: s3.request(ports[1], 'PUT', '/bucket')[0] in (200, 409))
         for port in ports.values():
             harness.wait_for('all drives', lambda: s3.request(port, 'PUT', '/bucket/object', b'old')[0] == 200 and
-                             len(holders(directory)) == len(drives))
+                             is_on_all_drives(directory))
         print(f'  acknowledged: "old", on drives of the servers {holders(directory)}')
 
         blocked = list(directory.glob('[12]/*/.minio.sys/tmp'))
