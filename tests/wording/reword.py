@@ -42,8 +42,9 @@ EXCEPTIONS = (
     (r"analysis/results/software_rows\.h", "cpuid", "the stored description of a host's CPU"),
     (r"sim/input/redaction\.c|sim/base/host_view\.h", r"# (Secrets|The files)", "marks of stored scenarios"),
     (r"analysis/claims/changes\.c", r"^downtime of %s$", "the name of a claim in JSON"),
-    (r"analysis/fleet/data_loss\.c|analysis/answer/failure_rates\.c", r"^\0?lost disks$", "a cause in JSON"),
+    (r"analysis/fleet/data_loss\.c", r"^\0lost disks$", "a cause in JSON"),
     (r"analysis/answer/answer_checks\.c", r"^out of memory$", "matches a failure signature"),
+    (r"sim/spec/versions\.h|analysis/answer/", r"^\0 or $|^%s or %s$", "the same strings join the values of `library`"),
     (r"sim/spec/operations\.h", "", "the names of stored metrics"),
     (r"sim/process/protocol/", r"\r\n|^Ready to|^ became |^require\w+ revision|^(requested )?lease (not|already)",
      "wire protocols and servers' logs"),
@@ -116,6 +117,8 @@ def read_sources() -> tuple[set[str], set[str]]:
             stays = " " not in literal or CODE.search(literal) or any(re.search(text, literal) for text in exceptions)
             # The compiler turns printf("text\n") into puts("text").
             (kept if stays else prose).update((literal, literal.removesuffix("\n")))
+            if stays:  # the name in a #define looks like the first part of its value
+                kept.add(literal.removeprefix(MACRO))
     return prose - kept, kept
 
 

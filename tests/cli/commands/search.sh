@@ -32,7 +32,7 @@ expect 0 '^  plain +First sentence\.$' '^  broken' '^mine$' ' \.\.\.$' '!olden' 
 cp "$log" table
 holds 'recommended examples come first' before '^  best ' '^  plain ' table
 holds 'topics are in reading order' before '^  long ' '^mine' table
-expect 0 '^  best ' '1 of 4 .* --table' '!^  plain' -- in_terminal squall list scenarios
+expect 0 '^  best ' ' 1 [a-z]* 4 .* --table' '!^  plain' -- in_terminal squall list scenarios
 expect 0 '^  plain ' -- in_terminal squall list scenarios wombat
 expect 0 '^  plain ' -- squall list scenarios --table
 expect 0 '^### best$' '/gallery/best\.svg' '!### plain' -- squall explain --page gallery # not squall's wording
