@@ -45,6 +45,7 @@ EXCEPTIONS = (
     (r"analysis/fleet/data_loss\.c", r"^\0lost disks$", "a cause in JSON"),
     (r"analysis/answer/answer_checks\.c", r"^out of memory$", "matches a failure signature"),
     (r"sim/spec/versions\.h|analysis/answer/", r"^\0 or $|^%s or %s$", "the same strings join the values of `library`"),
+    (r"analysis/metastability/loop_cause\.c", r"^with(out)? the \w+$", "the names of stored gauges"),
     (r"sim/spec/operations\.h", "", "the names of stored metrics"),
     (r"sim/process/protocol/", r"\r\n|^Ready to|^ became |^require\w+ revision|^(requested )?lease (not|already)",
      "wire protocols and servers' logs"),

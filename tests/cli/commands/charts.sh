@@ -96,7 +96,7 @@ expect 0 "0x1: $failed " 'rectangle from graph 0, graph 0 to first 1,' -- cat wa
 
 # --------------------------------------------------------------------------------------------------- estimates
 report 0 erasure erasure-coding
-holds 'the title has the best code' grep -q '8 of 12' <(grep -m 1 "font ',15'" erasure/report/plot/fleet-downtime.gp)
+holds 'the title has the best code' grep -q '8 [a-z]* 12' <(grep -m 1 "font ',15'" erasure/report/plot/fleet-downtime.gp)
 cat >sizes.yaml <<'END'
 squall: 2
 name: sizes

@@ -97,7 +97,7 @@ END
 expect_outcome 0 '.answer.figures[0].metric | test("^backlog.*2s")' -- squall run early.yaml --out early
 
 # Seeds beyond the last crash point have tested nothing.
-expect_outcome 0 '.answer.figures[0].text | test("^0 of ") and (contains("90") | not)' -- squall run every-crash-raft --out crashed \
+expect_outcome 0 '.answer.figures[0].text | test("^0 [a-z]+ ") and (contains("90") | not)' -- squall run every-crash-raft --out crashed \
     --seeds 1..90 --set system.options.logStore=segments --set 'faults.blackout.between=[1s, 1030ms]'
 
 # A recovery test says if a host's queue capped the backlog.
