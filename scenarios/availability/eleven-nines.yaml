@@ -46,7 +46,7 @@ sweep:
   thresholds:
     - "unavailability{service:three-places}": ["value > 0.99e-11", "value < 2.5e-11 @ 95%"]
     - "unavailability{service:one-place}": ["value > 0.9e-7", "value < 1.2e-7 @ 95%"]
-    - "unavailability{service:something-in-common}": ["value > 0.99e-5", "value < 1.05e-5 @ 95%"]
+    - "unavailability{service:something-in-common}": ["value > 0.99e-5", "value < 1.02e-5 @ 95%"]
 zip: {stories: [thresholds, system.nodes, availability.each, availability.groups, availability.services, availability.episodes.count]}
 expect: pass
 seeds: 1..2

@@ -7,14 +7,15 @@
  *           description, labels, expectations, thresholds, baseline, precision, gate, seeds, other
  *           cells of the sweep. Checks, availability windows and the arms of `metastability` are
  *           included, because they work during a run and their results are in its rows. So is the
- *           cell's expected verdict, which is one of those checks.
+ *           cell's expected verdict, which is one of those checks, and whatever adds episodes.
  *   code    the bytes of the code under test (code_hash.h), and of the bundle that holds it. A
  *           fleet estimate runs none.
  *   engine  the engine number (sim/core/engine.h). An estimate needs none either.
  *   judge   the judge number (analysis/run/judge.h) and the bytes of checker plugins, so that a
- * cell's rows never mix two definitions of success or recovery. Fleet estimates have none. asks
- * metrics that are stored only because thresholds use them. A cell with more of them than needed is
- * reusable. Once runs with fewer are added, the cell has fewer.
+ *           cell's rows never mix two definitions of success or recovery. Fleet estimates have
+ *           none.
+ *   asks    metrics that are stored only because thresholds use them. A cell with more of them than
+ *           needed is reusable. Once runs with fewer are added, the cell has fewer.
  *
  * They are stored in the table `cell_identity`, which is never hashed. Its cells keep their ids
  * when campaigns with other texts, labels or builds reuse them, and always show the newest.
@@ -370,6 +371,14 @@ static uint64_t with_loss_limit(const struct run_spec *spec, uint64_t hash)
     return episode_has_loss_limit(spec) ? hash_mix(hash, hash_text("data-loss")) : hash;
 }
 
+/* A confidence level or a precision changes which episodes a seed runs, but not their results. */
+static uint64_t with_interval(const struct run_spec *spec, uint64_t hash)
+{
+    const bool adds_episodes =
+        spec->fleet.estimator == SPEC_ESTIMATOR_DECOMPOSE && spec->fleet.episodes.asks_interval;
+    return adds_episodes ? hash_mix(hash, hash_text("interval")) : hash;
+}
+
 /* True for a key below `availability` that only weighs or counts episodes. The times in
  * `episodes` are hashed by value, because the key may be absent. */
 static bool is_weight(const char *line)
@@ -413,12 +422,13 @@ static void identify(const struct run_spec *spec, struct codes *codes, struct ar
 {
     const uint64_t verdicts = with_loss_limit(
         spec, with_exemptions(spec, spec->metastability.is_asked ? spec->verdicts_expected : 0));
+    const uint64_t lines = with_interval(spec, hash_relevant_lines(spec));
     const uint64_t code = code_of_groups(spec, codes);
     struct text asks;
     text_init(&asks);
     add_asks(spec, &asks);
     *identity = (struct results_identity){
-        .spec = arena_printf(arena, "%016" PRIx64, hash_mix(hash_relevant_lines(spec), verdicts)),
+        .spec = arena_printf(arena, "%016" PRIx64, hash_mix(lines, verdicts)),
         .code = arena_printf(arena, "%016" PRIx64, code),
         .engine = asked_is_estimate(spec) ? ENGINE_UNNUMBERED : ENGINE_NUMBER,
         .variant = "",

@@ -82,6 +82,7 @@ struct spec_episodes {
     bool is_settle_automatic;         /* the key is absent, so an episode may take longer */
     bool is_window_automatic;
     bool is_count_automatic; /* neither the key nor a confidence is asked for */
+    bool asks_interval;      /* by `precision`, or by a threshold with a confidence level */
     bool measures_loss;      /* episodes end with reads of all written keys */
     bool tolerates_loss;
     const char *operator_command; /* NULL: none */

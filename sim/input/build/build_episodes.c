@@ -173,6 +173,7 @@ void build_episodes(struct build *build, struct view view, struct spec_fleet *fl
         .is_window_automatic = !view_has(episodes, "window"),
         .is_count_automatic =
             !view_has(episodes, "count") && !view_has(view, "precision") && validate.node == NULL,
+        .asks_interval = view_has(view, "precision"),
         .operator_command = view_text(view_at(view, "operator"), "command"),
         .operator_after_ns = view_number(view_at(view, "operator"), "after", 0),
         .settle_ns = view_number(episodes, "settle", SETTLE_NS),
@@ -239,6 +240,7 @@ void build_episode_goals(struct build *build)
         const struct threshold *limit = &spec->thresholds[i].limit;
         asks_loss |= limit->metric == THRESHOLD_DATA_LOSS;
         episodes->is_count_automatic &= limit->confidence == 0;
+        episodes->asks_interval |= limit->confidence > 0;
     }
     for (uint32_t i = 0; i < spec->load_count; i++) {
         episodes->measures_loss |=

@@ -7,14 +7,15 @@
 
 #include <string.h>
 
-#define DAY_NS         (86400 * NS_PER_S)
-#define HOUR_NS        3.6e12
-#define SETS_MAX       128  /* of one size, which includes the pairs of 16 nodes */
-#define SETS_SHARE_MIN 0.2  /* of the known downtime, that the sets of one size could add */
-#define ERROR_MAX      0.15 /* the relative standard error of a precise figure */
-#define FAILOVERS_MIN  4    /* two similar ones may be chance */
-#define LOSS_EPISODES  60   /* they find a loss in 1 of 20 failures with a chance of 95% */
-#define MODEL_FACTOR   10   /* by which a model affords more episodes than a program */
+#define DAY_NS          (86400 * NS_PER_S)
+#define HOUR_NS         3.6e12
+#define SETS_MAX        128   /* of one size, which includes the pairs of 16 nodes */
+#define SETS_SHARE_MIN  0.2   /* of the known downtime, that the sets of one size could add */
+#define SETS_SHARE_FINE 0.001 /* the same if the confidence interval decides */
+#define ERROR_MAX       0.15  /* the relative standard error of a precise figure */
+#define FAILOVERS_MIN   4     /* two similar ones may be chance */
+#define LOSS_EPISODES   60    /* they find a loss in 1 of 20 failures with a chance of 95% */
+#define MODEL_FACTOR    10    /* by which a model affords more episodes than a program */
 
 /* The first episodes of a class in seed 1. */
 struct tally {
@@ -92,10 +93,14 @@ static bool survives_single_losses(struct episodes *episodes, double *known)
     return survives;
 }
 
-/* A single leader suggests one shard, so only the pairs are tried then. */
+/* A single leader suggests one shard, so only the pairs are tried then. Untried sets widen the
+ * confidence interval, which more seeds would never make up for, so a scenario that asks for the
+ * interval tries more of them. */
 void episode_counts_try_sets(struct episodes *episodes)
 {
     struct spec_fleet *fleet = &episodes->spec.fleet;
+    const bool asks_interval = fleet->episodes.asks_interval;
+    const double share_min = asks_interval ? SETS_SHARE_FINE : SETS_SHARE_MIN;
     double known = 0;
     bool is_first = true;
     bool survives = false;
@@ -109,13 +114,13 @@ void episode_counts_try_sets(struct episodes *episodes)
         const struct machine_sets sets = episode_sets_of(fleet, class_);
         const bool has_one_leader =
             class_->group == 0 && episodes->is_led && fleet->layout.leaders == 1;
-        const bool may_matter = fleet->episodes.validate_ns > 0 ||
-                                (time_after(episodes, class_) > SETS_SHARE_MIN * known &&
-                                 decompose_matters(&episodes->fleet, i));
+        const bool may_matter =
+            fleet->episodes.validate_ns > 0 || (time_after(episodes, class_) > share_min * known &&
+                                                decompose_matters(&episodes->fleet, i));
         const bool may_lose_data =
             fleet->episodes.measures_loss && sets.size == 2 && survives && !has_one_leader;
-        if (episodes->is_incomplete || !(may_matter || may_lose_data) ||
-            (has_one_leader && sets.size > 2)) {
+        const bool is_unlikely = has_one_leader && sets.size > 2 && !asks_interval;
+        if (episodes->is_incomplete || !(may_matter || may_lose_data) || is_unlikely) {
             continue;
         }
         struct tally tally = {0};

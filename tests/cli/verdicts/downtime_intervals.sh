@@ -52,6 +52,26 @@ expect_outcome 3 '.claims[.answer.claim] | .name == "wrong-quorum: front" and (.
 expect_outcome 3 '.claims[.answer.claim].name == "wrong-quorum: db"' '.downtime == []' -- \
     run --set 'accept=[never-fails]' --set system.groups.db.options.vital=9 --set availability.episodes.count=2
 
+# A shared failure costs 52.6 minutes per year. Two nodes are down for another 1.6, which could be an outage until episodes have tried each
+# pair. A confidence level asks for those episodes, even if a run without them is stored.
+scenario shared.yaml <<'END'
+time: {warmup: 500ms, limit: 2s}
+system: {model: server, nodes: 3}
+load: {reads: {rate: 20/s}}
+client: {timeout: 50ms, deadline: 300ms, route: random, retry: {maxAttempts: 5, backoff: none, elsewhere: true}}
+availability:
+  mttf: 999h
+  mttr: 1h
+  groups: [{name: shared, count: 1, life: {mean: 9999h}, repair: {mean: 1h}}]
+  services: [{name: any, needed: any}]
+  estimator: decompose
+  episodes: {settle: 500ms, phase: 100ms, window: 250ms, pilot: 0, count: 2}
+seeds: 1
+END
+expect_outcome 0 "$downtime.high / 60 > 53" -- squall run shared.yaml
+expect_outcome 0 "$downtime.high / 60 | between(52.59; 53)" -- \
+    squall run shared.yaml --set "thresholds={'downtime{service:any}': ['value < 53m @ 95%']}"
+
 # The exact estimator multiplies the groups' availabilities: 1 - 0.99 * (1 - 0.1 * 0.1) of 8766 h.
 scenario tiers.yaml <<'END'
 system: {groups: [{name: web, model: server, nodes: 1}, {name: db, model: server, nodes: 2}]}
