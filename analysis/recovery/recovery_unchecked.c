@@ -26,10 +26,11 @@ struct review {
     const struct recovery_unchecked *run;
     struct run_result *result;
     int64_t grace_ns;
-    int64_t success_ns; /* the latest of any load */
-    bool has_check;     /* of recovery */
-    bool is_explained;  /* a load has not recovered, which explains failures behind it */
-    struct flows flows; /* the run's, up to the end of the time that the rule judges */
+    int64_t success_ns;        /* the latest of any load */
+    int64_t steady_success_ns; /* the same without the triggers of a recovery test */
+    bool has_check;            /* of recovery */
+    bool is_explained;         /* a load has not recovered, which explains failures behind it */
+    struct flows flows;        /* the run's, up to the end of the time that the rule judges */
     /* Of the current load: */
     const struct spec_load *load;
     const struct request_flow *flow;
@@ -143,8 +144,9 @@ static bool review_stop(struct review *review, struct flow_filter filter)
     const int64_t success_ns = flows_success_ns(review->flow, filter);
     const int64_t gap_ns = final_gap_ns(review, filter, success_ns);
     const bool is_hidden = review->success_ns - success_ns >= VERDICT_GRACE_NS;
+    const bool is_hidden_from_check = review->steady_success_ns - success_ns >= VERDICT_GRACE_NS;
     const bool have_all_stopped = review->load_success_ns - success_ns < VERDICT_GRACE_NS;
-    const bool has_criterion = (review->has_check && !is_hidden) ||
+    const bool has_criterion = (review->has_check && !is_hidden_from_check) ||
                                (spec->outage != NULL && have_all_stopped) ||
                                is_checked(review, filter, have_all_stopped);
     const enum part_outage outage = is_hidden ? PART_OUTAGE_HIDDEN : PART_OUTAGE_VISIBLE;
@@ -466,8 +468,11 @@ void recovery_unchecked_review(const struct recovery_unchecked *run, struct run_
         review.grace_ns = spec->faults[i].has_at ? review.grace_ns : VERDICT_LONG_GRACE_NS;
     }
     for (uint32_t i = 0; i < spec->load_count; i++) {
-        review.success_ns =
-            max_i64(review.success_ns, flows_success_ns(flows_at(run->flows, i), whole));
+        const int64_t success_ns = flows_success_ns(flows_at(run->flows, i), whole);
+        review.success_ns = max_i64(review.success_ns, success_ns);
+        if (!spec->loads[i].is_trigger) {
+            review.steady_success_ns = max_i64(review.steady_success_ns, success_ns);
+        }
     }
     for (uint32_t i = 0; i < spec->load_count; i++) {
         if (recovery_judges_load(spec, i)) {

@@ -43,7 +43,6 @@ checks:
   - always: {invariant: state-machine-agreement}
   - sometimes: {probe: raft.leader-changed}
 metastability: {trigger: burst, probe: {kind: retries-off, for: 200s}}
-accept: [untested-load: steady]  # the test of recovery watches it beyond time.limit
 expect:
   verdicts:
     metastable: [duration=8s p99=20ms, duration=8s p99=200ms]

@@ -100,4 +100,20 @@ expect 0 -- squall run far.yaml "${recovery_test[@]}" --set faults.far.delay=20m
 # A ramp that ends with its stages is a trigger.
 expect 0 -- squall run far.yaml "${recovery_test[@]}" --set faults.pause=null --set metastability.trigger=spike \
     --set 'load={web: {rate: 50/s}, spike: {executor: ramping-arrival-rate, startTime: 20s, stages: [{duration: 2s, target: 1500/s}]}}'
+
+# The late responses to a trigger do not hide from a recovery test that another load has stopped.
+cat >queue.yaml <<'END'
+squall: 2
+name: queue
+time: {warmup: 2s, limit: 30s}
+system: {model: server, nodes: 1, options: {serviceTime: 10ms, serviceLaw: deterministic, queueLimit: 0}, host: {queue: {limit: 100000}}}
+load:
+  steady: {rate: 10/s, client: {timeout: 1s}}
+  burst: {startTime: 10s, duration: 2s, rate: 1300/s, client: {timeout: 100s}}
+client: {deadline: none, retry: {maxAttempts: 1}}
+metastability: {trigger: burst}
+seeds: 1
+END
+expect 0 -- squall run queue.yaml
+expect 1 -- squall run queue.yaml --set load.steady.rate=100/s
 finish
