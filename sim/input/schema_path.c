@@ -392,6 +392,25 @@ static const struct yaml_node *set_below(const struct setting *setting,
     return NULL;
 }
 
+/* Sets an option, or an item or entry of one, such as "command[1]" or "environment.NAME". */
+static const struct yaml_node *set_in_options(const struct setting *setting,
+                                              const struct schema_key *key,
+                                              const struct yaml_node *group, const char *rest)
+{
+    const struct yaml_node *options = yaml_find(group, key->name);
+    const size_t length = strcspn(rest, "[");
+    const struct schema_key option = {.name = arena_strndup(setting->arena, rest, length)};
+    const struct yaml_node *list = yaml_find(options, option.name);
+    if (list != NULL && rest[length] == '[' && yaml_find(options, rest) == NULL) {
+        const struct yaml_node *value = set_in_list(setting, &option, list, rest + length);
+        return value == NULL
+                   ? NULL
+                   : yaml_with(setting->arena, options, key_node(setting, option.name), value);
+    }
+    return is_in_option(setting, group, options, rest) ? set_in_option(setting, options, rest)
+                                                       : set_below(setting, key, options, rest);
+}
+
 /* Recurses along the path. The schema limits the depth. */
 static const struct yaml_node *set_in_object(const struct setting *setting,
                                              const struct schema_object *object,
@@ -419,10 +438,9 @@ static const struct yaml_node *set_in_object(const struct setting *setting,
                    : unknown_name(setting, name, names, object->key_count);
     }
     const struct yaml_node *old = yaml_find(node, name);
-    const struct yaml_node *value =
-        key->form == SCHEMA_OPTIONS && is_in_option(setting, node, old, rest)
-            ? set_in_option(setting, old, rest)
-            : set_below(setting, key, old, rest);
+    const struct yaml_node *value = key->form == SCHEMA_OPTIONS
+                                        ? set_in_options(setting, key, node, rest)
+                                        : set_below(setting, key, old, rest);
     if (value == NULL) {
         return NULL;
     }

@@ -344,6 +344,8 @@ TEST(schema, a_path_sets_a_value_in_a_copy)
                "{system: {options: {a: 1, raft.timeout: 1s}}}");
     CHECK_TEXT(set("{system: {model: process, options: {}}}", "system.options.files.a.conf", "x"),
                "{system: {model: process, options: {files: {a.conf: x}}}}");
+    CHECK_TEXT(set("{system: {options: {command: [a, b]}}}", "system.options.command[1]", "c"),
+               "{system: {options: {command: [a, c]}}}");
     CHECK_TEXT(set("{faults: [{name: x, between: [1s, 2s]}]}", "faults.x.between[1]", "9s"),
                "{faults: [{name: x, between: [1s, 9s]}]}");
     CHECK_TEXT(set("{network: {default: {loss: 1%}}}", "network.default.loss.loss", "2%"),
@@ -381,6 +383,10 @@ TEST(schema, a_wrong_path_says_what_is_wrong)
     CHECK_ERR(&err, "unknown-key -> delay"); /* the key of the action latency */
     CHECK(set("{faults: [{name: stall}]}", "faults[7].at", "5s") == NULL);
     CHECK_ERR(&err, "invalid-path | '7'");
+    CHECK(set("{system: {options: {command: [a]}}}", "system.options.command[1]", "b") == NULL);
+    CHECK_ERR(&err, "invalid-path | '1'");
+    CHECK(set("{system: {options: {command: a}}}", "system.options.command[0]", "b") == NULL);
+    CHECK_ERR(&err, "invalid-path | 'command'");
     CHECK(set("{faults: [{name: stall}]}", "faults[0", "5s") == NULL);
     CHECK(set("{faults: []}", "faults[-1].at", "5s") == NULL);
     CHECK(set("{}", "faults[0].at", "5s") == NULL);
