@@ -234,7 +234,9 @@ static uint32_t find_item(const struct setting *setting, const struct schema_key
         const char *digits = arena_strndup(setting->arena, *rest + 1, length);
         if (end == NULL || !units_u64(digits, &index, setting->err) || index >= list->count) {
             err_input(setting->err, MISTAKE_INVALID_PATH,
-                      "the list in the path '%s' has no item '%s'", setting->path, digits);
+                      "the list in the path '%s' has no item '%s': its length is %u, and indexes "
+                      "start at 0",
+                      setting->path, digits, list->count);
             return UINT32_MAX;
         }
         *rest = end + 1;

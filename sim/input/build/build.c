@@ -367,7 +367,8 @@ static const struct schema_key root_keys[] = {
                     "part of its path, so client.timeout appears as 'timeout'. To give a swept "
                     "setting another name in configuration labels, write NAME=PATH instead of the "
                     "path, as in patience=client.timeout. A path selects an item of a list by its "
-                    "name or its index, as in faults.crash.at or system.options.command[1]",
+                    "name or its index, as in faults.crash.at or system.options.command[1]. The "
+                    "first item has the index 0",
      .example = "{system.nodes: [1, 3, 5]}"},
     {.name = "zip",
      .form = SCHEMA_MAP_OF_LISTS,
