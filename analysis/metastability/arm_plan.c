@@ -105,7 +105,8 @@ static int64_t fair_end_ns(const struct result_arm *doubled, const struct result
                                                          VERDICT_FAIR_PERCENT));
 }
 
-/* A replica may be loading one large snapshot, so it gets as long as at the end of a run. */
+/* A replica may be loading one large snapshot, so it gets as long as at the end of a run. A short
+ * time limit must not fail a system before its time to recover has passed. */
 bool arm_plan_extend_doubled(struct run_spec *current, const struct run_result *result)
 {
     const struct result_arm *doubled = result_arm_find(result, ARM_DOUBLED);
@@ -120,6 +121,8 @@ bool arm_plan_extend_doubled(struct run_spec *current, const struct run_result *
     } else if (result->lag.hidden == RESULT_HIDDEN_REPLICA) {
         end_ns = max_i64(doubled->since_ns + VERDICT_WITHIN_NS + VERDICT_STABLE_NS,
                          probe != NULL ? probe->limit_ns + VERDICT_STABLE_NS : 0);
+    } else if (is_harmed(result)) {
+        end_ns = doubled->since_ns + metastability_shortest_watch_ns(current);
     }
     if (end_ns <= doubled->limit_ns) {
         return false;
@@ -135,9 +138,10 @@ void arm_plan_replace_doubled(const struct run_spec *current, const struct run_r
     const bool has_probe = result->arms.count == ARM_COUNT;
     const bool was_harmed = is_harmed(result);
     if (run->is_cut || run->verdict == VERDICT_ERROR || own_limits_explain(current, run)) {
-        /* Without the longer run, a hidden harm is unproven, and any other has no label. */
-        arms[was_harmed && result->lag.hidden == RESULT_HIDDEN_NONE ? ARM_PROBE : ARM_DOUBLED]
-            .outcome = ARM_CUT;
+        /* Without the longer run, a visible harm that a probe arm has confirmed lacks only its
+         * label. Any other harm is unproven. */
+        const bool is_proven = was_harmed && has_probe && result->lag.hidden == RESULT_HIDDEN_NONE;
+        arms[is_proven ? ARM_PROBE : ARM_DOUBLED].outcome = ARM_CUT;
         return;
     }
     result_remove_arm(result, ARM_DOUBLED);

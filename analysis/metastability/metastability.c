@@ -92,12 +92,17 @@ static int64_t probe_end(const struct run_spec *spec)
     return spec->limit_ns + (is_moment ? 0 : asked->probe_ns);
 }
 
+int64_t metastability_shortest_watch_ns(const struct run_spec *spec)
+{
+    return spec->metastability.within_ns + 2 * spec->metastability.hold_ns;
+}
+
 static int64_t limit_of(const struct run_spec *spec, enum run_arm arm)
 {
     const struct spec_metastability *asked = &spec->metastability;
     return arm == ARM_TRIGGER ? spec->limit_ns
            : arm == ARM_PROBE
-               ? probe_end(spec) + asked->within_ns + 2 * asked->hold_ns
+               ? probe_end(spec) + metastability_shortest_watch_ns(spec)
                : max_i64(2 * spec->limit_ns, arm == ARM_DOUBLED ? asked->doubled_ns : 0);
 }
 

@@ -87,6 +87,8 @@ void metastability_add_work(enum run_arm arm, const struct run_result *run,
                             struct run_result *result);
 /* True if all requests and calls work at the end of this run of the doubled arm. */
 bool metastability_is_served(const struct run_spec *spec, const struct run_result *run);
+/* The time after a trigger or a mitigation in which an arm can show a timely recovery. */
+int64_t metastability_shortest_watch_ns(const struct run_spec *spec);
 /* How long the mitigation of the probe arm lasted; 0: there is no such arm, or it is a restart. */
 int64_t metastability_probe_ns(const struct run_spec *spec, const struct run_result *result);
 

@@ -116,4 +116,11 @@ seeds: 1
 END
 expect 0 -- squall run queue.yaml
 expect 1 -- squall run queue.yaml --set load.steady.rate=100/s
+
+# The queue drains in 27 s, which is within the default of 30 s. No time.limit makes that a failure, even if no mitigation is tried.
+for limit in 13 16 19 22 25; do
+    expect 0 -- squall run queue.yaml --set time.limit=${limit}s --set metastability.probe=none
+done
+expect 0 -- squall run queue.yaml --set time.limit=14s --set metastability.probe=none --set metastability.within=30s
+expect 1 -- squall run queue.yaml --set time.limit=14s --set metastability.probe=none --set load.steady.rate=100/s
 finish
