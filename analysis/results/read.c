@@ -4,6 +4,7 @@
  *
  * For a cell with few runs, SQLite takes longer to prepare a query than to run it, so recent
  * statements are cached. */
+#include "analysis/fleet/episode.h"
 #include "analysis/results/cursor.h"
 #include "analysis/results/results.h"
 #include "analysis/results/store.h"
@@ -321,7 +322,8 @@ static const char *const digest_queries[] = {
     "SELECT * FROM check_count ORDER BY cell_id,name",
     "SELECT * FROM threshold ORDER BY cell_id,expr",
     /* Provisional figures depend on the wall time. */
-    "SELECT * FROM model_value WHERE model<>'provisional' ORDER BY cell_id,model,name",
+    ("SELECT * FROM model_value WHERE model<>'" EPISODE_PROVISIONAL
+     "' ORDER BY cell_id,model,name"),
 };
 /* Only of files that have rows of the kind: the digest of others is what it was without them. */
 static const char *const digest_queries_arms[] = {

@@ -61,16 +61,13 @@ static void choose_seeds(struct scenario *scenario, bool has_too_many, struct di
 void estimator_choose(struct scenario *scenario, const struct plan_options *options,
                       bool may_run_programs, struct diag *diag)
 {
-    bool is_asked = yaml_find(scenario->tree, "availability") != NULL;
-    for (uint32_t i = 0; i < options->set_count; i++) {
-        is_asked |= text_glob("availability*", options->sets[i]);
-    }
+    const bool is_asked = yaml_find(scenario->tree, "availability") != NULL ||
+                          plan_varies(scenario, options, "availability*");
     for (uint32_t i = 0; i < scenario->axis_count; i++) {
         const char *path = scenario->axes[i].path;
         if (strcmp(path, "availability") == 0 || strcmp(path, "availability.estimator") == 0) {
             return; /* the axis would replace the choice in the stored text */
         }
-        is_asked |= text_glob("availability*", path);
     }
     struct plan_options cells_only = *options;
     struct plan plan;

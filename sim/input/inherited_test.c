@@ -5,6 +5,7 @@
 #include "sim/input/convert.h"
 #include "sim/input/scenario_private.h"
 #include "sim/spec/lookup.h"
+#include "sim/spec/threshold.h"
 
 #include <string.h>
 
@@ -16,14 +17,10 @@ struct omission {
 
 typedef bool is_of_test_fn(const struct omission *omission, const struct yaml_node *item);
 
-static bool is_in_file(const struct yaml_node *node, const char *file)
-{
-    return node != NULL && node->place.file != NULL && strcmp(node->place.file, file) == 0;
-}
-
 static bool is_inherited(const struct omission *omission, const struct yaml_node *item)
 {
-    return is_in_file(item, omission->recipe);
+    return item != NULL && item->place.file != NULL &&
+           strcmp(item->place.file, omission->recipe) == 0;
 }
 
 static bool is_temporary_fault(const struct omission *omission, const struct yaml_node *item)
@@ -68,27 +65,37 @@ static void omit(const struct omission *omission, const char *key, is_of_test_fn
 /* An override or an axis may change any part of the test, which must then exist. */
 static bool is_mentioned(const struct scenario *scenario, const struct plan_options *options)
 {
-    static const char *const paths[] = {"faults*", "checks*"};
-    bool is_found = yaml_find(scenario->own, "faults") != NULL;
-    for (uint32_t k = 0; k < ARRAY_COUNT(paths); k++) {
-        for (uint32_t i = 0; i < options->set_count; i++) {
-            is_found |= text_glob(paths[k], options->sets[i]);
-        }
-        for (uint32_t i = 0; i < scenario->axis_count; i++) {
-            is_found |= text_glob(paths[k], scenario->axes[i].path);
-        }
+    return yaml_find(scenario->own, "faults") != NULL ||
+           plan_varies(scenario, options, "faults*") || plan_varies(scenario, options, "checks*");
+}
+
+/* At the recipe's own size, its test is as valid as in the recipe. */
+static bool varies_size(const struct scenario *scenario, const struct plan_options *options)
+{
+    return plan_varies(scenario, options, "system*.nodes*") ||
+           plan_varies(scenario, options, "system*.replicas*");
+}
+
+/* The test of such a file was written for the estimate. */
+static bool asks_for_estimate(const struct omission *omission)
+{
+    bool is_asked = is_inherited(omission, yaml_find(omission->scenario->tree, "availability"));
+    for (uint32_t i = 0; i < omission->spec->threshold_count; i++) {
+        const struct spec_threshold *threshold = &omission->spec->thresholds[i];
+        is_asked |= threshold->estimate.service != NULL && threshold->place.file != NULL &&
+                    strcmp(threshold->place.file, omission->recipe) == 0;
     }
-    return is_found;
+    return is_asked;
 }
 
 void inherited_test_omit(struct scenario *scenario, const struct run_spec *spec,
                          const struct plan_options *options, struct diag *diag)
 {
     const struct yaml_node *faults = yaml_find(scenario->tree, "faults");
-    const struct yaml_node *rates = yaml_find(scenario->tree, "availability");
     if (faults == NULL || faults->kind != YAML_SEQUENCE || faults->place.file == NULL ||
-        rates == NULL || is_in_file(rates, faults->place.file) || spec->mix != NULL ||
-        spec->metastability.is_asked || is_mentioned(scenario, options)) {
+        yaml_find(scenario->tree, "availability") == NULL || spec->mix != NULL ||
+        spec->metastability.is_asked || is_mentioned(scenario, options) ||
+        !varies_size(scenario, options)) {
         return;
     }
     const struct omission omission = {scenario, spec, faults->place.file};
@@ -96,7 +103,7 @@ void inherited_test_omit(struct scenario *scenario, const struct run_spec *spec,
     for (uint32_t i = 0; i < faults->count; i++) {
         has_test |= is_temporary_fault(&omission, faults->items[i]);
     }
-    if (!has_test) {
+    if (!has_test || asks_for_estimate(&omission)) {
         return;
     }
     omit(&omission, "faults", is_temporary_fault);
@@ -109,6 +116,7 @@ void inherited_test_omit(struct scenario *scenario, const struct run_spec *spec,
         }
     }
     diag_warn(diag, faults->place, 1, MISTAKE_INEFFECTIVE_FAULT,
-              "the availability estimate omits these inherited faults, and the thresholds in the "
-              "same file. To run them too, copy them to the scenario that has 'availability'");
+              "the availability curve omits these inherited faults, and their file's thresholds, "
+              "'expect', 'seedsPerBoot' and checks other than 'always'. To keep all of them, copy "
+              "the faults to the scenario that has 'availability'");
 }

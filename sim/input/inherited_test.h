@@ -2,8 +2,8 @@
  *
  * A recipe describes a system, and also tests it: it has temporary faults, and thresholds and
  * checks that expect them. That test fits only the recipe's own size, so it is no part of an
- * availability estimate that extends the recipe. The `always` checks stay, because episodes
- * evaluate them.
+ * availability estimate that extends the recipe and varies its size. The `always` checks stay,
+ * because episodes evaluate them.
  *
  * Example: a recipe kills one of three members, and demands that half of the requests succeed. A
  * curve that extends it would cross that threshold with one member. */

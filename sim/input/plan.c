@@ -569,6 +569,24 @@ static bool make_canonical(struct plan *plan, const struct plan_options *options
     return plan->canonical != NULL;
 }
 
+bool plan_varies(const struct scenario *scenario, const struct plan_options *options,
+                 const char *glob)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < options->set_count; i++) {
+        is_found |= text_glob(glob, options->sets[i]);
+    }
+    for (uint32_t i = 0; i < options->axis_count; i++) {
+        is_found |= text_glob(glob, options->axes[i].path);
+    }
+    uint32_t count = 0;
+    const struct scenario_axis *axes = scenario_axes(scenario, &count);
+    for (uint32_t i = 0; i < count; i++) {
+        is_found |= text_glob(glob, axes[i].path);
+    }
+    return is_found;
+}
+
 bool plan_build(struct plan *plan, const struct scenario *scenario,
                 const struct plan_options *options, struct diag *diag)
 {

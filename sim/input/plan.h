@@ -65,6 +65,10 @@ struct plan_options {
     bool skips_text; /* only the cells are needed: `canonical` stays empty */
 };
 
+/* Does an override or an axis have a path that matches `glob`? An override includes its value. */
+bool plan_varies(const struct scenario *scenario, const struct plan_options *options,
+                 const char *glob);
+
 /* False: `diag` says why, and there is nothing to release. */
 bool plan_build(struct plan *plan, const struct scenario *scenario,
                 const struct plan_options *options, struct diag *diag);

@@ -21,6 +21,10 @@
 /* Of the default count, for one share of losses. A share of 40% needs 64 episodes to be precise. */
 #define PROGRAM_FACTOR 2
 #define MODEL_FACTOR   10
+/* A few losses in a row may be chance, so a part of an episode without a loss is assumed. It then
+ * takes 8 losses to end the search, or 4 if no node survives the failure. */
+#define KEPT_ASSUMED             0.5
+#define KEPT_ASSUMED_NO_SURVIVOR 0.3
 
 /* The first episodes of a class in seed 1. */
 struct tally {
@@ -267,9 +271,8 @@ static double narrow_loss(struct episodes *episodes, uint32_t index, double know
     struct tally tally = {0};
     while (is_first || may_matter) {
         extend_tally(episodes, class_, *count, &tally);
-        /* A few losses in a row may be chance. It takes 8 to end the search, or 4 if no node
-         * survives the failure. */
-        const double kept = tally.count - tally.lost + (class_->after > 0 ? 0.5 : 0.3);
+        const double kept = tally.count - tally.lost +
+                            (class_->after > 0 ? KEPT_ASSUMED : KEPT_ASSUMED_NO_SURVIVOR);
         const bool is_precise = tally.lost == 0
                                     ? !is_suspect
                                     : kept <= ERROR_MAX * ERROR_MAX * tally.lost * tally.count;

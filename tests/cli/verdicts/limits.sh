@@ -61,8 +61,6 @@ for word in $limits; do
         if [[ $mode =~ eventually|recovery && $word != pod-limit ]]; then
             echo 'faults: [{name: stall, kind: NodeChaos, action: pause, at: 1500ms, duration: 100ms}]' >>s.yaml
         fi
-        # An estimate omits inherited faults.
-        [ "$word $mode" != 'pod-limit availability' ] || grep '^faults' pod-limit.yaml >>s.yaml
         [ "$word" != pod-limit ] || sed -i s/kill-main/delete-main/ s.yaml
         rm -f "$json"
         run --format "json=$json" >"$log" 2>&1

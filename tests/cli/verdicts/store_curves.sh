@@ -109,6 +109,12 @@ expect_outcome 0 '[.downtime[].seconds_per_year.value > 3600] == [true, false]' 
     estimate curve.yaml --allow-processes
 expect 0 @ineffective-fault -- squall check curve.yaml --allow-processes
 expect 99 -- estimate curve.yaml --allow-processes --set faults.crash.duration=1s --set system.nodes=1
+# At the recipe's own size, the test stays. So does a limit on the downtime that is inherited with the faults.
+sed '/^sweep/d; /COPIES/d' curve.yaml >same.yaml
+expect_outcome 99 'any(.claims[]; .kind == "threshold")' -- estimate same.yaml --allow-processes
+sed 's/^thresholds.*/thresholds: {"downtime{service:majority}": ["value < 1h"]}/' recipe.yaml >limited.yaml
+sed s/recipe.yaml/limited.yaml/ curve.yaml | sed 's/^sweep.*/sweep: {system.nodes: [1]}/' >limited-curve.yaml
+expect 99 -- estimate limited-curve.yaml --allow-processes
 # Only the further nodes of a sharded store add no copies.
 sed '/COPIES/d; s/\[1, 2\]/[4, 6]/' curve.yaml >wide.yaml
 expect_outcome 0 '.answer.text | test(" 4 [^0-9]* 2, [^0-9]* 6 [^0-9]* 3")' -- estimate wide.yaml --allow-processes
