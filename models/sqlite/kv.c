@@ -37,6 +37,7 @@ static const char *const statement_text[STATEMENT_COUNT] = {
     [STATEMENT_NUMBER_INSERT] = "INSERT INTO meta(rowid, name, value) VALUES(?1, ?3, ?2)",
     [STATEMENT_ROWS] = "SELECT key, value, padding FROM kv ORDER BY key",
     [STATEMENT_SESSIONS] = "SELECT id, sequence, value FROM session ORDER BY id",
+    [STATEMENT_SESSION] = "SELECT id, sequence, value FROM session WHERE id = ?1",
     [STATEMENT_NUMBERS] = "SELECT rowid, name, value FROM meta ORDER BY rowid",
     [STATEMENT_ROWS_CLEAR] = "DELETE FROM kv",
     [STATEMENT_SESSIONS_CLEAR] = "DELETE FROM session",
@@ -151,10 +152,8 @@ struct session kv_session_of_row(sqlite3_stmt *row)
                             (uint64_t)sqlite3_column_int64(row, 2)};
 }
 
-static enum sq_status sessions_load(struct kv *kv)
+static enum sq_status sessions_load(struct kv *kv, sqlite3_stmt *rows)
 {
-    sqlite3_stmt *rows = kv->statements[STATEMENT_SESSIONS];
-    sessions_forget(&kv->sessions);
     int code;
     while ((code = sqlite3_step(rows)) == SQLITE_ROW) {
         struct session session = kv_session_of_row(rows);
@@ -196,8 +195,10 @@ static enum sq_status reload(struct kv *kv)
 {
     kv->is_stale = true;
     enum sq_status status = numbers_load(kv);
-    if (status == SQ_OK) {
-        status = sessions_load(kv);
+    sessions_forget(&kv->sessions);
+    /* Each commit of another connection empties the cache, so is_answered reads single rows. */
+    if (status == SQ_OK && !kv->is_shared) {
+        status = sessions_load(kv, kv->statements[STATEMENT_SESSIONS]);
     }
     kv->is_stale = status != SQ_OK;
     return status;
@@ -471,6 +472,14 @@ const struct sq_kv_reply *kv_whole_reply(const struct kv *kv)
 static bool is_answered(struct kv *kv, const struct sq_kv_request *request,
                         struct sq_kv_reply *reply, enum sq_status *status)
 {
+    if (kv->is_shared && request->session != 0) {
+        sqlite3_stmt *row = kv->statements[STATEMENT_SESSION];
+        sqlite3_bind_int64(row, 1, (int64_t)request->session);
+        *status = sessions_load(kv, row);
+        if (*status != SQ_OK) {
+            return true;
+        }
+    }
     const struct session *before = sessions_find(&kv->sessions, request->session);
     if (request->session == 0 || before->id == 0 || request->sequence > before->sequence) {
         return false;
