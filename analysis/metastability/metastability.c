@@ -422,6 +422,9 @@ void metastability_add_arm(const struct run_spec *spec, enum run_arm arm,
         made->outcome = ARM_CUT;
     }
     count(made, &series, &control);
+    if (made->outcome == ARM_FAILED && made->offered == 0) {
+        made->outcome = ARM_CUT; /* without requests, nothing is overloaded */
+    }
     struct result_arm *trigger = vec_at(&result->arms, 0);
     if (arm == ARM_CONTROL && trigger->arm == ARM_TRIGGER) {
         struct series before = series_of_arm(result, ARM_TRIGGER);
@@ -650,7 +653,7 @@ static void add_doubt(struct text *out, const struct run_spec *spec,
                     "Move the trigger behind that time, and raise time.warmup to it",
                     time);
     } else if (result_arm_outcome(result, ARM_CONTROL) == ARM_CUT) {
-        text_add(out, "the control run reached a limit of squall");
+        text_add(out, "the control run measured no request, or reached a limit of squall");
     } else if (result_arm_outcome(result, ARM_TRIGGER) == ARM_CUT) {
         text_add(out, "the run reached a limit of squall");
     } else {

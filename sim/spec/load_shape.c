@@ -212,7 +212,9 @@ static struct load_shape shape_of_log(const struct spec_load *load, int64_t limi
 {
     const struct bins bins = bins_of(load, limit_ns);
     struct load_shape shape = {0};
-    if (bins.usual == 0 || bins.steady_end <= bins.first_steady) {
+    /* A shorter stretch shows no rate. That of a single request would be one per nanosecond. */
+    const int64_t steady_ns = ((int64_t)bins.steady_end - bins.first_steady) * bins.width_ns;
+    if (bins.usual == 0 || steady_ns < VERDICT_RELAPSE_NS) {
         return shape;
     }
     shape.steady_until_ns = min_i64(load->start_ns + (bins.steady_end * bins.width_ns), limit_ns);

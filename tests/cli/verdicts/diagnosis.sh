@@ -70,6 +70,9 @@ expect_outcome 1 "$metastable" -- staged "$fading" --set metastability.trigger=u
 expect 0 -- staged "$fading" --set client.retry.maxAttempts=1
 expect 0 -- staged '{duration: 10s, target: 0/s}'
 snapshot no-steady-stage answer
+# A log of one request has no rate to hold, and overloads nothing.
+printf 'time,key\n120ms,a\n' >one.log
+expect_outcome 3 '.findings == []' -- storm --set 'load={users: {replay: {file: one.log}}}' --set metastability.trigger=stall
 
 # ---------------------------------------------------------------------------------------------- a slow start
 # No request succeeds for the first 12 s, which is far longer than the warm-up.
