@@ -569,7 +569,11 @@ int failure_open(struct failure *failure, const struct failure_options *asked)
     struct choice choice = {
         .seed = asked->seed, .label = asked->label, .refuses_bundles = asked->refuses_bundles};
     *failure = (struct failure){0};
-    model_sqlite_single.prepare(); /* configures SQLite before its first use */
+    /* It configures SQLite before its first use. The plugin of a scenario file may do that itself.
+     */
+    if (are_results(asked->scenario) || is_bundle(asked->scenario)) {
+        model_sqlite_single.prepare();
+    }
     arena_init(&choice.arena);
     int status = EXIT_HELD;
     bool has_seed = true;
