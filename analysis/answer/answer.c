@@ -327,6 +327,11 @@ static void say_all(struct answering *answering)
         answer_say(answering, "the campaign was interrupted after %lld of %s",
                    (long long)outcome->runs, answer_total(answering, (int64_t)outcome->asked));
         answer_failed_checks(answering);
+    } else if (answering->asked->cells[0].spec->regression.is_asked && decisive == NULL &&
+               outcome->status == EXIT_HELD && !outcome->has_expected_failure) {
+        answer_say(answering, "the regression test did not fail in %s",
+                   answer_runs(answering, outcome->runs));
+        answer_say(answering, "its faults and requests happened, and the system is alive");
     } else if (decisive != NULL && (outcome->runs == 0 || is_about_setup(decisive))) {
         answer_claim(answering, decisive);
         const bool is_load_untested =

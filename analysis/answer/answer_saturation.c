@@ -7,6 +7,7 @@
 #include "analysis/tables/outages.h"
 #include "analysis/tables/utilization.h"
 #include "sim/spec/program.h"
+#include "sim/spec/group_title.h"
 
 #include <math.h>
 #include <string.h>
@@ -20,7 +21,8 @@ void answer_saturated(struct answering *answering, const char *group, const char
     const char *name = strstr(resource, "thread") != NULL  ? "busiest thread"
                        : strstr(resource, "quota") != NULL ? "CPU quota"
                                                            : resource;
-    answer_say(answering, "the %s of %s %s saturated (%s)", name, group,
+    answer_say(answering, "the %s of %s %s saturated (%s)", name,
+               spec_group_label(answering->asked->cells[0].spec, group),
                strcmp(name, "workers") == 0 ? "were" : "was", amount);
 }
 
@@ -123,7 +125,8 @@ void answer_saturation(struct answering *answering)
         answer_saturated(answering, row[UTILIZATION_GROUP].text, row[UTILIZATION_RESOURCE].text,
                          amount);
     } else if (spec_has_programs(spec)) { /* a model's limit may be a single thread */
-        answer_say(answering, "the busiest resource was the %s of %s (%s)",
-                   row[UTILIZATION_RESOURCE].text, row[UTILIZATION_GROUP].text, amount);
+        answer_say(
+            answering, "the busiest resource was the %s of %s (%s)", row[UTILIZATION_RESOURCE].text,
+            spec_group_label(answering->asked->cells[0].spec, row[UTILIZATION_GROUP].text), amount);
     }
 }

@@ -193,10 +193,12 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
     }
     const struct kv_operation *mine = kv_history_at(history, operation->id);
     missed_writes_on_read(&state->missed, history, mine, verdict);
-    if (!verdict.is_stale && !is_unwritten(state, operation)) {
+    const bool is_foreign = is_unwritten(state, operation);
+    state->missed.unwritten += is_foreign && !verdict.is_stale;
+    state->missed.written += !is_foreign && operation->result != 0;
+    if (!verdict.is_stale && !is_foreign) {
         return;
     }
-    state->missed.has_unwritten |= !verdict.is_stale;
     check->missed_writes +=
         freshness_count_missed(&state->freshness, history, operation->id, &state->visited);
     const struct kv_operation *update = kv_history_at(history, verdict.update);

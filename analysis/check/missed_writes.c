@@ -9,6 +9,9 @@
  * writes, and 1 key is not read again. 9 is more than 1, so the reads look stale. */
 #include "analysis/check/missed_writes.h"
 
+#define UNPARSED_READS_MIN 5
+#define BY_CHANCE_ONE_IN   10 /* misread values, which may equal a written one */
+
 void missed_writes_init(struct missed_writes *missed)
 {
     map_init(&missed->behind);
@@ -24,7 +27,7 @@ void missed_writes_begin(struct missed_writes *missed)
     map_clear(&missed->behind);
     missed->behind_count = 0;
     missed->reappeared = 0;
-    missed->has_unwritten = false;
+    missed->unwritten = missed->written = 0;
 }
 
 void missed_writes_on_read(struct missed_writes *missed, const struct kv_history *history,
@@ -47,5 +50,11 @@ void missed_writes_on_read(struct missed_writes *missed, const struct kv_history
 
 bool missed_writes_look_stale(const struct missed_writes *missed)
 {
-    return missed->reappeared > missed->behind_count && !missed->has_unwritten;
+    return missed->reappeared > missed->behind_count && missed->unwritten == 0;
+}
+
+bool missed_writes_look_unparsed(const struct missed_writes *missed)
+{
+    return missed->unwritten >= UNPARSED_READS_MIN &&
+           missed->written * BY_CHANCE_ONE_IN <= missed->unwritten;
 }

@@ -18,5 +18,6 @@ void doubts_apply(struct judging *judging)
     judge_timing(judging);
     judge_tested(judging);
     judge_doubts(judging);
+    judge_regression(judging);
     vec_release(&judging->doubts);
 }

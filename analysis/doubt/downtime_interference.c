@@ -68,9 +68,10 @@ static void report_overload(struct judging *judging, const struct outcome_decomp
             could_cross(judging, part, more, false)) {
             const char *text =
                 arena_printf(arena,
-                             "the CPU time of the group '%s' would overload its running nodes for "
+                             "the CPU time of %s would overload its running nodes for "
                              "about %s per year",
-                             row.values[0].text, downtime_words(arena, row.values[1].real));
+                             judging_group(judging, row.values[0].text),
+                             downtime_words(arena, row.values[1].real));
             judging_interference(judging, row.cell,
                                  &(struct interference){.kind = INTERFERENCE_IGNORED_CPU,
                                                         .subject = row.values[0].text,

@@ -8,6 +8,7 @@
 #include "analysis/measure/freshness.h"
 #include "sim/base/base.h"
 #include "sim/spec/check_kind.h"
+#include "sim/spec/group_title.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/threshold.h"
 
@@ -113,6 +114,11 @@ static enum outcome_kind claim_kind_of(enum interference_kind kind)
                                                        : OUTCOME_INTERFERENCE;
 }
 
+const char *judging_group(struct judging *judging, const char *name)
+{
+    return query_text(judging->query, spec_group_title(judging->asked->cells[0].spec, name).text);
+}
+
 static const char *entry_of(struct judging *judging, const struct interference *found)
 {
     const char *word = interference_row_of(found->kind)->word;
@@ -197,7 +203,9 @@ static const char *advice_of(struct judging *judging, const struct interference 
     struct arena *arena = &judging->outcome->arena;
     const char *remedy =
         found->remedy != NULL ? found->remedy : interference_row_of(found->kind)->remedy;
-    const char *entry = entry_of(judging, found);
+    const char *entry = spec_is_unnamed(judging->asked->cells[0].spec, found->subject)
+                            ? interference_row_of(found->kind)->word
+                            : entry_of(judging, found);
     return remedy[0] != '\0'
                ? arena_printf(arena, "%s. To tolerate this, add `accept: [%s]`", remedy, entry)
                : arena_printf(arena, "If this is intended, add to the scenario: accept: [%s]",

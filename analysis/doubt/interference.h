@@ -42,7 +42,11 @@ bool judging_is_doubted(struct judging *judging, uint32_t cell, enum interferenc
 /* True for an unknown claim about something idle, which other cells of the sweep have tested. */
 bool judging_is_excused(const struct judging *judging, const struct outcome_claim *claim);
 /* Applies `accept`, the reach of each kind, and the excuses. It needs all other claims. */
+/* "the group 'db'", or "the system" if the scenario has no groups. */
+const char *judging_group(struct judging *judging, const char *name);
 void judge_doubts(struct judging *judging);
+/* regression_waivers.c: follows judge_doubts. */
+void judge_regression(struct judging *judging);
 /* The entry of `accept` for a kind and its subject, as YAML. */
 const char *judging_accept_entry(struct judging *judging, const char *word, const char *subject);
 /* Adds a line to the list "Tested", after those of the parts. The texts are copied. */

@@ -365,9 +365,9 @@ static bool claim_harm(struct judging *judging, uint32_t cell, bool has_accepted
     if (doubted == NULL) {
         return false;
     }
-    const char *text = arena_printf(
-        &judging->outcome->arena, "the group '%s' used %.2f s of CPU time in a run without a cost",
-        harm.group, harm.group_ns / NS_PER_S);
+    const char *text =
+        arena_printf(&judging->outcome->arena, "%s used %.2f s of CPU time in a run without a cost",
+                     judging_group(judging, harm.group), harm.group_ns / NS_PER_S);
     judging_interference(judging, cell,
                          &(struct interference){.kind = INTERFERENCE_IGNORED_CPU,
                                                 .subject = harm.group,
@@ -397,11 +397,11 @@ static bool claim_probes(struct judging *judging, uint32_t cell)
             continue;
         }
         has_claim = true;
-        const char *text =
-            arena_printf(&judging->outcome->arena,
-                         "the CPU limit of the group '%s' would delay it by %.1f times "
-                         "what a probe or health check allows",
-                         group, (double)row.values[1].integer / COMPUTATION_FULL);
+        const char *text = arena_printf(&judging->outcome->arena,
+                                        "the CPU limit of %s would delay it by %.1f times "
+                                        "what a probe or health check allows",
+                                        judging_group(judging, group),
+                                        (double)row.values[1].integer / COMPUTATION_FULL);
         judging_interference(
             judging, row.cell,
             &(struct interference){.kind = INTERFERENCE_IGNORED_CPU,
@@ -460,18 +460,19 @@ static void take_delay(struct judging *judging, enum interference_kind kind,
     read_loads(spec, &harm);
     add_delay_harm(&harm, values[4].real);
     const char *doubted = doubted_by(judging, row->cell, &harm);
-    const char *text = arena_printf(
-        &judging->outcome->arena, "threads in the group '%s' %s up to %.1f ms", group->name,
-        kind == INTERFERENCE_IGNORED_LOCKS ? "computed in parallel, and a lock would delay them by"
-                                           : "could see the result of a computation too early, by",
-        harm.delay_ns / NS_PER_MS);
+    const char *text = arena_printf(&judging->outcome->arena, "threads in %s %s up to %.1f ms",
+                                    judging_group(judging, group->name),
+                                    kind == INTERFERENCE_IGNORED_LOCKS
+                                        ? "computed in parallel, and a lock would delay them by"
+                                        : "could see the result of a computation too early, by",
+                                    harm.delay_ns / NS_PER_MS);
     const int64_t requests = (int64_t)ceil(values[6].real);
     if (doubted == NULL && requests > 0) {
         doubted = interference_doubted_by_loss(judging, row->cell, requests);
         text = arena_printf(&judging->outcome->arena,
-                            "up to %" PRId64 " requests in the group '%s' could not see the state "
+                            "up to %" PRId64 " requests in %s could not see the state "
                             "of another thread's computation, such as a busy flag",
-                            requests, group->name);
+                            requests, judging_group(judging, group->name));
     }
     if (doubted != NULL) {
         judging_interference(judging, row->cell,

@@ -57,20 +57,19 @@ static void take_peak(struct judging *judging, uint32_t cell, const struct resul
         .found = {INTERFERENCE_UNKNOWN_CPUS, name, .seed = values[2].text},
         .is_reachable = interference_is_reachable(spec, group, values[3].integer != 0)};
     if (could_use_more(program) && peak >= USAGE_BUSY) {
-        doubt.found.text =
-            arena_printf(arena,
-                         "the group '%s' may use all CPUs of its machine, but squall "
-                         "assumed one, which was %.0f%% busy at its peak",
-                         name, 100 * peak);
+        doubt.found.text = arena_printf(arena,
+                                        "%s may use all CPUs of its machine, but squall "
+                                        "assumed one, which was %.0f%% busy at its peak",
+                                        judging_group(judging, name), 100 * peak);
     } else if (could_use_more_briefly(program)) {
         const double request_ns = values[4].real * group->host.cores * group->count;
         doubt.may_explain = misses_by_cpu_time;
         doubt.delay_ns = (int64_t)request_ns;
-        doubt.found.text =
-            arena_printf(arena,
-                         "the group '%s' computes for %.1f ms per request, and more CPUs "
-                         "than the assumed %u could shorten that",
-                         name, request_ns / NS_PER_MS, (unsigned)spec_cpus(program));
+        doubt.found.text = arena_printf(arena,
+                                        "%s computes for %.1f ms per request, and more CPUs "
+                                        "than the assumed %u could shorten that",
+                                        judging_group(judging, name), request_ns / NS_PER_MS,
+                                        (unsigned)spec_cpus(program));
     }
     if (doubt.found.text != NULL && timing_claims_doubt_failures(judging, cell, &doubt)) {
         judging_interference(judging, cell, &doubt.found);

@@ -110,15 +110,15 @@ static void take_power(struct judging *judging, uint32_t cell, const struct resu
             spec_is_power_loss(fault->action) && fault->survival != SPEC_SURVIVAL_EVERYTHING;
     }
     if (is_retested && values[4].real == 0) {
-        interference.text = "all unsynced data survived in seed 1 by chance, and a check failed "
-                            "when squall repeated that run and discarded the data";
+        interference.text = "all unsynced data survived a run by chance, and a check failed when "
+                            "squall repeated that run and discarded the data";
     } else if (may_discard && !is_retested && unsynced > 0 && values[2].integer == 0) {
         interference.text =
             arena_printf(&judging->outcome->arena, "all unsynced data survived %lld %s by chance",
                          unsynced, unsynced == 1 ? "power loss" : "power losses");
         interference.seed = values[3].text;
-        interference.is_harmless =
-            !is_planned || asked_has_episodes(spec) || unsynced < values[0].integer;
+        interference.is_harmless = !is_planned || asked_has_episodes(spec) ||
+                                   spec->regression.is_asked || unsynced < values[0].integer;
     } else {
         return;
     }
@@ -152,9 +152,9 @@ static void take_zombies(struct judging *judging, uint32_t cell, const struct re
 {
     const char *group = row->values[1].text + strlen(USAGE_ZOMBIES);
     const char *text = arena_printf(&judging->outcome->arena,
-                                    "a node of the group '%s' ended with %.0f zombies, which count "
+                                    "a node of %s ended with %.0f zombies, which count "
                                     "toward squall's limit of 128 processes",
-                                    group, row->values[2].real);
+                                    judging_group(judging, group), row->values[2].real);
     judging_interference(
         judging, cell,
         &(struct interference){.kind = INTERFERENCE_THREAD_LIMIT,

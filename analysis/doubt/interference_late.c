@@ -43,9 +43,9 @@ static void take_interrupt(struct judging *judging, uint32_t cell, const struct 
     const char *name = values[0].text;
     const char *text =
         arena_printf(&judging->outcome->arena,
-                     "a computation in the group '%s' delayed a signal, a timeout or a thread "
+                     "a computation in %s delayed a signal, a timeout or a thread "
                      "switch by %.0f ms, which Linux would not do",
-                     name, (double)values[1].integer / NS_PER_MS);
+                     judging_group(judging, name), (double)values[1].integer / NS_PER_MS);
     const struct timing_doubt late = {
         .found = {INTERFERENCE_LATE_INTERRUPT, name, text, .seed = values[2].text},
         .may_explain = may_explain,

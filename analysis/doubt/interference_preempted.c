@@ -45,27 +45,28 @@ static void judge_question(struct judging *judging, uint32_t cell,
                              ? timing_claims_name(judging, question)
                              : NULL;
     if (passed == NULL && answers.cured > 0 && answers.persisted == 0) {
-        doubt->text = arena_printf(
-            arena,
-            "%s if the threads of the group '%s' can see each other's "
-            "computations, as with load shedding",
-            judging->has_points ? "the result changes" : "a failing run passes", doubt->subject);
+        doubt->text =
+            arena_printf(arena,
+                         "%s if the threads of %s can see each other's "
+                         "computations, as with load shedding",
+                         judging->has_points ? "the result changes" : "a failing run passes",
+                         judging_group(judging, doubt->subject));
         doubt->remedy = REMEDY;
         doubt->doubted = "";
         timing_claims_withdraw(judging, cell, question, doubt->kind, doubt->text);
     } else if (passed != NULL && answers.repeated > 0 && is_broken(judging, cell, &answers)) {
         doubt->text = arena_printf(arena,
-                                   "%s if the threads of the group '%s' can see each other's "
+                                   "%s if the threads of %s can see each other's "
                                    "computations, as with a limit on in-flight requests",
                                    judging->has_points ? "the result changes" : "a run fails",
-                                   doubt->subject);
+                                   judging_group(judging, doubt->subject));
         doubt->remedy = REMEDY;
         doubt->doubted = judging->has_points ? "" : passed;
     } else if (is_unconfirmed(&answers, passed != NULL)) {
         const char *text = arena_printf(arena,
-                                        "computations in the group '%s' overlapped, and no run "
+                                        "computations in %s overlapped, and no run "
                                         "with preemption has confirmed the verdict",
-                                        doubt->subject);
+                                        judging_group(judging, doubt->subject));
         if ((passed != NULL ||
              timing_claims_withdraw(judging, cell, question, doubt->kind, text)) &&
             doubt->text == NULL) {
@@ -81,9 +82,9 @@ static void doubt_episodes(struct judging *judging, uint32_t cell, struct interf
 {
     const struct run_spec *spec = judging->asked->cells[cell].spec;
     doubt->text = arena_printf(&judging->outcome->arena,
-                               "computations in the group '%s' overlapped, and the episodes of an "
+                               "computations in %s overlapped, and the episodes of an "
                                "estimate are not repeated with preemption",
-                               doubt->subject);
+                               judging_group(judging, doubt->subject));
     doubt->remedy = "test a failover at this load without 'availability', which does repeat runs";
     doubt->doubted = "";
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
@@ -107,9 +108,9 @@ static void take_group(struct judging *judging, struct interference *doubt,
     doubt->seed = query_text(judging->query, values[1].text);
     if (values[2].integer != 0) {
         doubt->text = arena_printf(&judging->outcome->arena,
-                                   "a safety check fails if the threads of the group '%s' are "
+                                   "a safety check fails if the threads of %s are "
                                    "preempted during their computations",
-                                   doubt->subject);
+                                   judging_group(judging, doubt->subject));
         doubt->remedy = "to look for the race in runs that replay, add a fault of the kind 'stall'";
         doubt->doubted = "";
     }

@@ -371,15 +371,17 @@ static struct stale_reads count_stale_reads(struct loading *loading)
     struct stale_reads runs = {0};
     struct query_rows row = query_select(
         loading->query, OUTCOME_WHOLE,
-        "SELECT r.cell_id, count(*), count(m.value), count(nullif(m.value, 0)) FROM violation v "
-        "CROSS JOIN run r "
-        "USING(run_id) LEFT JOIN metric m ON m.run_id=r.run_id AND "
+        "SELECT r.cell_id, count(*), count(m.value), count(nullif(m.value, 0)), count(u.value) "
+        "FROM violation v CROSS JOIN run r USING(run_id) LEFT JOIN metric u ON u.run_id=r.run_id "
+        "AND u.name='" MISSED_WRITES_UNPARSED_METRIC
+        "' LEFT JOIN metric m ON m.run_id=r.run_id AND "
         "m.name='" MISSED_WRITES_STALE_METRIC "' WHERE v.invariant='no-lost-acked-write' "
         "GROUP BY r.cell_id");
     while (query_next(&row)) {
         runs.failed += row.values[1].integer;
         runs.stale += row.values[2].integer;
         runs.behind += row.values[3].integer;
+        runs.unparsed += row.values[4].integer;
     }
     return runs;
 }
@@ -430,4 +432,5 @@ void load_check_rows(struct loading *loading)
     const struct stale_reads runs = count_stale_reads(loading);
     loading->figures->stale_reads = runs;
     loading->outcome->has_only_stale_reads = runs.stale > 0 && runs.stale == runs.failed;
+    loading->outcome->has_only_unparsed_reads = runs.unparsed > 0 && runs.unparsed == runs.failed;
 }

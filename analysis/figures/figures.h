@@ -97,8 +97,9 @@ struct lagging_kind {
 /* The runs that fail no-lost-acked-write. */
 struct stale_reads {
     int64_t failed;
-    int64_t stale;  /* of these, those in which the missed writes look stale */
-    int64_t behind; /* of these, those in which the last read of a key missed a write */
+    int64_t stale;    /* of these, those in which the missed writes look stale */
+    int64_t behind;   /* of these, those in which the last read of a key missed a write */
+    int64_t unparsed; /* of the failed ones, those whose replies squall seems to misread */
 };
 
 /* The runs of a load ramp, which have no verdict of the recovery test. */

@@ -339,7 +339,8 @@ struct outcome {
     struct outcome_check *checks; /* the configured ones, then others that were violated */
     struct outcome_fault *faults; /* the counted faults, in the scenario's order */
     uint32_t check_count;
-    bool has_only_stale_reads; /* they explain every failure of no-lost-acked-write */
+    bool has_only_stale_reads;    /* they explain every failure of no-lost-acked-write */
+    bool has_only_unparsed_reads; /* likewise, the replies that squall seems to misread */
     uint32_t fault_count;
     struct results_threshold *thresholds; /* as the results file keeps them */
     uint32_t threshold_count;

@@ -48,17 +48,11 @@ void inconclusive_mark(struct run_result *result, const char *check, enum gap_ki
     }
 }
 
-static enum gap_kind gap_of(const struct run_result *result, const char *check)
+enum gap_kind inconclusive_gap(const struct run_result *result, const char *check)
 {
     char name[RESULT_METRIC_SIZE];
-    metric_of(check, name);
-    for (uint32_t i = 0; i < result->metrics.count; i++) {
-        const struct result_metric *metric = vec_at(&result->metrics, i);
-        if (strcmp(metric->name, name) == 0) {
-            return (enum gap_kind)metric->value;
-        }
-    }
-    return GAP_OTHER;
+    const struct result_metric *metric = result_find_metric(result, metric_of(check, name));
+    return metric != NULL ? (enum gap_kind)metric->value : GAP_OTHER;
 }
 
 static bool is_random(const struct run_spec *spec, const struct result_fault *injection)
@@ -149,7 +143,7 @@ void inconclusive_review(const struct run_spec *spec, const struct flows *flows,
     for (uint32_t i = 0; i < result->checks.count; i++) {
         const struct result_check *row = vec_at(&result->checks, i);
         if (row->is_unknown &&
-            (review.is_suspect || !review.has_cause[causes[gap_of(result, row->name)]])) {
+            (review.is_suspect || !review.has_cause[causes[inconclusive_gap(result, row->name)]])) {
             inconclusive_mark(result, row->name, GAP_OTHER);
         }
     }

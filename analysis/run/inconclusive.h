@@ -13,6 +13,7 @@
 
 /* Records why a check is undecided. GAP_OTHER removes the mark. */
 void inconclusive_mark(struct run_result *result, const char *check, enum gap_kind gap);
+enum gap_kind inconclusive_gap(const struct run_result *result, const char *check);
 /* Removes the marks that random faults do not explain. It needs the result's faults and hops. */
 void inconclusive_review(const struct run_spec *spec, const struct flows *flows,
                          struct run_result *result);

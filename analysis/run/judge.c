@@ -31,6 +31,7 @@
 #include "analysis/run/judge_hidden.h"
 #include "analysis/run/judge_replicas.h"
 #include "analysis/run/judge_state.h"
+#include "analysis/run/regression.h"
 #include "analysis/run/run_verdict.h"
 #include "sim/base/base.h"
 #include "sim/base/secrets.h"
@@ -493,7 +494,10 @@ static void add_row(struct judge *judge, const struct check *check, struct run_r
     if (check->lost_elements > 0) {
         fact_set(result, FACT_LOST_ELEMENTS, check->name, check->lost_elements);
     }
-    if (check->missed_writes > 0) {
+    if (check->ops == &check_no_lost_acked_write && spec_has_programs(judge->run.spec) &&
+        missed_writes_look_unparsed(missed_writes_of(check))) {
+        result_add_metric(result, MISSED_WRITES_UNPARSED_METRIC, 1);
+    } else if (check->missed_writes > 0) {
         result_add_metric(result, FRESHNESS_MISSED_METRIC, (double)check->missed_writes);
         const struct missed_writes *missed = missed_writes_of(check);
         if (missed_writes_look_stale(missed)) {
@@ -636,6 +640,7 @@ static void judge_rest(struct judge *judge, const struct judge_end *end, struct 
     measures_finish(&judge->measures, end->sim_ns, result);
     evidence_add_metrics(&judge->evidence, result);
     fault_effects_add_power(judge->run.spec, end->powers, result);
+    regression_review(judge->run.spec, end->flows, result);
 }
 
 void judge_finish(struct judge *judge, const struct judge_end *end, struct run_result *result)

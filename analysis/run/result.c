@@ -146,17 +146,6 @@ struct result_check *result_check_row(struct run_result *result, const char *nam
     return row;
 }
 
-static bool has_metric(const struct run_result *result, const char *name)
-{
-    for (uint32_t i = 0; i < result->metrics.count; i++) {
-        const struct result_metric *metric = vec_at(&result->metrics, i);
-        if (strcmp(metric->name, name) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 void result_set_metric(struct run_result *result, const char *name, double value)
 {
     for (uint32_t i = 0; i < result->metrics.count; i++) {
@@ -167,6 +156,17 @@ void result_set_metric(struct run_result *result, const char *name, double value
         }
     }
     result_add_metric(result, name, value);
+}
+
+const struct result_metric *result_find_metric(const struct run_result *result, const char *name)
+{
+    for (uint32_t i = 0; i < result->metrics.count; i++) {
+        const struct result_metric *metric = vec_at(&result->metrics, i);
+        if (strcmp(metric->name, name) == 0) {
+            return metric;
+        }
+    }
+    return NULL;
 }
 
 void result_remove_metric(struct run_result *result, const char *name)
@@ -183,7 +183,7 @@ void result_remove_metric(struct run_result *result, const char *name)
 
 void result_add_metric(struct run_result *result, const char *name, double value)
 {
-    if (isnan(value) || result->metrics.count == RESULT_METRICS_MAX || has_metric(result, name)) {
+    if (isnan(value) || result->metrics.count == RESULT_METRICS_MAX || result_find_metric(result, name) != NULL) {
         return;
     }
     struct result_metric *metric = vec_push(&result->metrics);

@@ -499,6 +499,8 @@ struct result_check *result_check_row(struct run_result *result, const char *nam
 void result_add_metric(struct run_result *result, const char *name, double value);
 /* The same, but it replaces a metric with that name. */
 void result_set_metric(struct run_result *result, const char *name, double value);
+/* NULL: the run has no such metric. */
+const struct result_metric *result_find_metric(const struct run_result *result, const char *name);
 void result_remove_metric(struct run_result *result, const char *name);
 /* Copies the input into the result. */
 void result_add_input(struct run_result *result, const struct result_input *input);

@@ -8,6 +8,7 @@
 #include "analysis/run/usage_names.h"
 #include "analysis/tables/tabling.h"
 #include "sim/base/base.h"
+#include "sim/spec/group_title.h"
 #include "sim/spec/lookup.h"
 #include "sim/spec/program.h"
 
@@ -111,9 +112,10 @@ static void take_utilization(struct tabling *tabling, uint32_t cell, const struc
     if (space == NULL) {
         return;
     }
+    const char *group = arena_strndup(arena, subject, (size_t)(space - subject));
     const union table_value values[] = {
-        {.text = subject},
-        {.text = arena_strndup(arena, subject, (size_t)(space - subject))},
+        {.text = spec_is_unnamed(tabling->asked->cells[cell].spec, group) ? space + 1 : subject},
+        {.text = group},
         {.text = space + 1},
         {.number = row->values[1].real},
         {.number = row->values[2].real},

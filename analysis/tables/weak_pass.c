@@ -206,7 +206,8 @@ void weak_pass_describe(struct tabling *tabling, struct outcome_reach *reach)
     const struct outcome *outcome = tabling->outcome;
     const bool has_checks =
         tabling->asked->cells[0].spec->check_count > 0 || reach->command_count > 0;
-    if (outcome->status != EXIT_HELD || !outcome_is_clean(outcome)) {
+    if (outcome->status != EXIT_HELD || !outcome_is_clean(outcome) ||
+        tabling->asked->cells[0].spec->regression.is_asked) {
         return;
     }
     const char *weakness = has_checks ? find_weakness(tabling, reach) : NULL;

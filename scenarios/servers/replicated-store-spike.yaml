@@ -5,21 +5,21 @@ summary: A small Raft store recovers from a load spike if its clients have a ret
 description: >
   Does the store recover from a load spike? Yes, with a retry budget. Without one, retries keep it overloaded.
 labels: {class: metastability}
-time: {warmup: 3s, limit: 36s}
+time: {warmup: 3s, limit: 36s}  # REPLACE the warm-up if the first election takes longer
 system:
   options:
-    cpuPerRequest: 40ms  # A slow server keeps the test cheap. This one can serve at most 25 requests per second.
+    # REPLACE: the CPU time of a request, which `squall calibrate` measures. The example is made slow, to keep the
+    # test cheap. It can serve at most 12 requests per second.
+    cpuPerRequest: 80ms
     compare: null
 load:
   users:
-    rate: 12/s
-    # REPLACE. This write has no `operation`, so that the client may repeat it after a timeout.
-    requests: [{method: PUT, path: "/kv/{key}", body: "{value}", success: [2xx], notLeader: [307, 503]}]
+    rate: 6/s  # REPLACE: your usual load. This is half of the example's capacity.
 client:  # REPLACE: the policy of your real clients
   deadline: none
-  retry: {maxAttempts: 6, retryOn: [timeout, not-leader, connection-refused], budget: {type: token-bucket}}
-faults:
+  retry: {maxAttempts: 6, writes: true, retryOn: [timeout, not-leader, connection-refused], budget: {type: token-bucket}}
+faults:  # REPLACE: your largest spike
   - {name: spike, kind: LoadChaos, factor: 400%, at: 8s, duration: 3s}
 checks: []
-metastability: {trigger: spike, within: 20s}
+metastability: {trigger: spike, within: 20s}  # REPLACE: the time that a recovery may take
 seeds: 1

@@ -14,9 +14,9 @@ system:
   model: process
   nodes: 3
   options:
-    protocol: http
+    protocol: http  # REPLACE if your store speaks another protocol
     port: 8080  # REPLACE: the port for clients
-    requires: {python3: python3, curl: curl}
+    requires: {python3: python3, curl: curl}  # REPLACE or remove: each needed program, with its package
     # REPLACE. ${{name}} is this node, such as n1, and ${{nodes}} is n1,n2,n3. ${{nodes "{name}:7000"}} adds ports.
     # The working directory is the node's own disk.
     command: [python3, -S, ./raft_store.py, '${{name}}', '${{nodes}}']
@@ -26,9 +26,9 @@ system:
     # REPLACE or remove: prints a member's own copy of the data. All copies must be equal in the end.
     compare: curl -sf localhost:8080/dump
   faultModel:
-    # Remove what your store does not claim to survive.
+    # REPLACE: remove what your store does not claim to survive.
     tolerates: [kill, power-loss, pause, partition, delay, loss, duplicate, slow-disk, races]
-    failover: true
+    failover: true  # REPLACE: whether another member takes over from a leader that stays down
     timeout: 600ms  # REPLACE: the election timeout
 
 network:
@@ -37,27 +37,29 @@ network:
 load:
   users:
     rate: 10/s
-    workload: {recordCount: 10}
+    # A few keys are hot, so reads meet recent writes. Most are cold, so they still hold old data at the end.
+    workload: {recordCount: 200, requestDistribution: zipfian}
     requests:
       # REPLACE. A 307 or 308 leads the client to the leader. `notLeader` lists other statuses of followers,
       # but only those that prove that the request had no effect.
       - {operation: write, method: PUT, path: "/kv/{key}", body: "{value}", notLeader: 503}
-      # For a response such as {"value": 17}, add `valueField: value`.
+      # REPLACE. For a response such as {"value": 17}, add `valueField: value`. If a body says that the key
+      # does not exist, or reports an error with the status 200, add `missing: TEXT` or `failed: TEXT`.
       - {operation: read, path: "/kv/{key}", notLeader: 503}
 
 # The client repeats only requests that certainly had no effect.
 client:
   callers: 1
-  timeout: 1s
+  timeout: 1s  # REPLACE, and the deadline too: longer than your slowest healthy request
   deadline: 1s
   retry: {maxAttempts: 4, retryOn: [not-leader, connection-refused]}
 
-faults:
+faults:  # REPLACE the times if an election takes over 3 s
   - {name: crash, kind: NodeChaos, action: kill, selector: {role: leader}, at: 4s, duration: 3s}
   - {name: isolate, kind: NetworkChaos, action: partition, selector: {role: leader}, at: 9s, duration: 3s}
   - {name: blackout, kind: NodeChaos, action: power-loss, mode: all, at: 14s, duration: 500ms}
 
-checks:  # Both need reads that are never stale.
+checks:  # REPLACE: both need reads that are never stale
   - always: {invariant: no-lost-acked-write}
   - always: {consistency: linearizable}
 

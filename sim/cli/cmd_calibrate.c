@@ -7,6 +7,7 @@
 #include "sim/base/diagnostics.h"
 #include "sim/cli/cost_file.h"
 #include "sim/input/cpu_costs.h"
+#include "sim/spec/group_title.h"
 #include "sim/spec/program.h"
 #include "sim/worker/calibrate/calibration.h"
 #include "sim/worker/calibrate/kernel_costs.h"
@@ -120,34 +121,36 @@ static void print_costs(const struct cost_fit *fit, bool is_for_file)
 }
 
 /* False: the group did too little work. */
-static bool print_fit(const struct calibration *calibration, const struct spec_group *group,
-                      struct cost_fit *fit)
+static bool print_fit(const struct calibration *calibration, const struct run_spec *spec,
+                      const struct spec_group *group, struct cost_fit *fit)
 {
+    const struct group_title whole = spec_group_title(spec, group->name);
+    const char *title = whole.text + 1; /* it starts a sentence */
     if (cost_fit(calibration, group, fit)) {
-        printf("\nThe group '%s' served %" PRId64 " requests.\n\n", group->name, fit->requests);
+        printf("\nT%s served %" PRId64 " requests.\n\n", title, fit->requests);
         print_rows(fit);
         printf("\n  The fitted times differ from the measured times by up to %.1f%%.\n",
                100 * fit->error);
     } else if (!cost_fit_average(calibration, group, fit)) {
-        printf("\nThe group '%s' was not measured, because it did too little work.\n", group->name);
+        printf("\nT%s was not measured, because it did too little work.\n", title);
         return false;
     } else if (fit->requests > 0) {
-        printf("\nThe group '%s' served %" PRId64 " requests. Its CPU time is averaged over them, "
+        printf("\nT%s served %" PRId64 " requests. Its CPU time is averaged over them, "
                "because too few used lasting connections.\n",
-               group->name, fit->requests);
+               title, fit->requests);
     } else {
-        printf("\nThe group '%s' served almost no requests. Its CPU time is averaged over its "
+        printf("\nT%s served almost no requests. Its CPU time is averaged over its "
                "system calls.\n",
-               group->name);
+               title);
     }
     return true;
 }
 
 static enum cost_state print_group(const struct calibration *calibration,
-                                   const struct spec_group *group, bool is_for_file,
-                                   struct cost_fit *fit)
+                                   const struct run_spec *spec, const struct spec_group *group,
+                                   bool is_for_file, struct cost_fit *fit)
 {
-    if (!print_fit(calibration, group, fit)) {
+    if (!print_fit(calibration, spec, group, fit)) {
         return COST_STATE_IDLE;
     }
     if (fit->margin > TOLERANCE) {
@@ -199,7 +202,7 @@ static int report(const struct calibration *calibration, const struct cost_file 
         struct cost_result *result = &results[i];
         if (calibration->nodes[spec->groups[i].first].is_metered) {
             result->state =
-                print_group(calibration, &spec->groups[i], file->path != NULL, &result->fit);
+                print_group(calibration, spec, &spec->groups[i], file->path != NULL, &result->fit);
         }
         const bool is_needed = file->path != NULL || result->fit.requests > 0;
         has_costs |= result->state == COST_STATE_MEASURED;

@@ -291,7 +291,9 @@ void attempt_refuse(struct call *call, enum sq_status status)
 bool attempt_is_retried(const struct call *call, enum sq_status status)
 {
     const struct spec_client *policy = call->stub->policy;
-    if (call->http_status == 0) {
+    /* squall's own reads outlast an error that only the body reports. */
+    const bool is_own_read = call->http_status == SPEC_HTTP_WRONG_CONTENT && !is_load(call->stub);
+    if (call->http_status == 0 || is_own_read) {
         return has_status(policy->retry_on, status);
     }
     return spec_http_has(&policy->retry_on_http, call->http_status) ||

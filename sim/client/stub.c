@@ -573,7 +573,7 @@ struct stub *stub_new(struct world *world, const struct stub_caller *caller,
         .policy = policy,
         .caller = *caller,
         .count = &caller->counts[index],
-        .applies_repeats = spec_applies_repeats(world->spec, group),
+        .applies_repeats = !policy->repeats_writes && spec_applies_repeats(world->spec, group),
         .jitter = rng_stream(world->seed, caller->name, caller->incarnation, "jitter"),
     };
     balance_init(&stub->balance, group, policy,

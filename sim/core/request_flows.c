@@ -57,7 +57,7 @@ void flows_begin(struct flows *flows, const struct run_spec *spec)
     *flows = (struct flows){
         .items = flows->items, .backlog = flows->backlog, .is_wanted = flows->is_wanted};
     vec_clear(&flows->backlog);
-    if (flows->is_wanted || part_has_user_code(spec) ||
+    if (flows->is_wanted || spec->regression.is_observed || part_has_user_code(spec) ||
         (may_be_disturbed && !spec->fleet.is_asked)) {
         add_loads(flows, spec, FLOW_LOAD);
     }

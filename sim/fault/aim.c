@@ -272,7 +272,13 @@ const char *aim_count_injection(struct fault_process *process)
         return NULL;
     }
     visit->step.kind->hits[steps_number(set->steps, visit->step) % STEPS_PER_KIND]++;
-    return steps_describe(world, visit->step, world->nodes[visit->node].env.name);
+    const char *step = steps_describe(world, visit->step, world->nodes[visit->node].env.name);
+    const struct traffic_cut cut = process->fault->action == SPEC_ACTION_RESET
+                                       ? network_reset_at_step(process)
+                                       : (struct traffic_cut){0};
+    return cut.kept == 0 ? step
+                         : arena_printf(&world->arena, "%s, which is cut after %u of %u bytes",
+                                        step, cut.kept, cut.unread);
 }
 
 static bool is_target(const struct run_spec *spec, const struct spec_group *group)

@@ -493,15 +493,18 @@ static uint32_t draw_cut(struct fault_process *process)
     return is_cut ? 1 + (uint32_t)rng_below(&process->what, UINT32_MAX) : 0;
 }
 
+struct traffic_cut network_reset_at_step(struct fault_process *process)
+{
+    return is_reset(process) ? traffic_order_reset(process->aim.visit.end, draw_cut(process))
+                             : (struct traffic_cut){0};
+}
+
 /* Resets the node's connections to the other side. The call for the first node also resets those of
- * the affected clients. At a step, only its connection is reset. */
+ * the affected clients. At a step, network_reset_at_step has marked its only connection. */
 void strike_reset(struct fault_process *process, struct node *node)
 {
     const struct world *world = process->set->world;
     if (process->aim.has_visit) {
-        if (node->index == node_set_first(&process->struck) && is_reset(process)) {
-            traffic_order_reset(process->aim.visit.end, draw_cut(process));
-        }
         return;
     }
     for (sq_node other = 0; other < world->node_count; other++) {

@@ -6,6 +6,7 @@
 #include "sim/base/base.h"
 #include "sim/input/expand.h"
 #include "sim/input/schema.h"
+#include "sim/input/yaml_text.h"
 
 #include <string.h>
 
@@ -135,10 +136,76 @@ static void merge_mapping_entry(struct merge *merge, const struct yaml_node *nam
     }
 }
 
+/* ----------------------------------------------------------------------------- the only server */
+
+static const char *const server_keys[] = {"nodes", "options"};
+
+/* The name of the only group that is no client program, or NULL. */
+static const struct yaml_node *find_server(const struct yaml_node *tree)
+{
+    const struct yaml_node *groups = yaml_find(yaml_find(tree, "system"), "groups");
+    const struct yaml_node *found = NULL;
+    uint32_t count = 0;
+    for (uint32_t i = 0; groups != NULL && groups->kind == YAML_SEQUENCE && i < groups->count;
+         i++) {
+        const struct yaml_node *group = groups->items[i];
+        if (strcmp(yaml_text_at(yaml_find(group, "options"), "protocol"), "client") != 0) {
+            found = yaml_find(group, "name");
+            count++;
+        }
+    }
+    return count == 1 && found != NULL && found->kind == YAML_SCALAR ? found : NULL;
+}
+
+const char *base_groups_path(const struct yaml_node *tree, const char *path, struct arena *arena)
+{
+    static const char prefix[] = "system.";
+    for (uint32_t i = 0; i < ARRAY_COUNT(server_keys); i++) {
+        const size_t length = strlen(server_keys[i]);
+        if (strncmp(path, prefix, strlen(prefix)) == 0 &&
+            strncmp(path + strlen(prefix), server_keys[i], length) == 0 &&
+            strchr(".", path[strlen(prefix) + length]) != NULL && find_server(tree) != NULL) {
+            return arena_printf(arena, "system.groups.%s.%s", find_server(tree)->text,
+                                path + strlen(prefix));
+        }
+    }
+    return path;
+}
+
+/* Moves those keys of the system to a change of the base's server. */
+static const struct yaml_node *address_server(const struct yaml_node *base,
+                                              const struct yaml_node *tree, struct arena *arena)
+{
+    const struct yaml_node *system = yaml_find(tree, "system");
+    const struct yaml_node *server = find_server(base);
+    if (server == NULL || system == NULL || yaml_find(system, "model") != NULL ||
+        yaml_find(system, "groups") != NULL) {
+        return tree;
+    }
+    const struct yaml_node *empty = yaml_mapping_new(arena, system->place, NULL, NULL, 0);
+    const struct yaml_node *change = empty;
+    for (uint32_t i = 0; i < ARRAY_COUNT(server_keys); i++) {
+        const struct yaml_node *key = yaml_find_key(system, server_keys[i]);
+        if (key != NULL) {
+            change = yaml_with(arena, change, key, yaml_find(system, server_keys[i]));
+            system = yaml_with(arena, system, key, NULL);
+        }
+    }
+    if (change->count == 0) {
+        return tree;
+    }
+    system = yaml_with(arena, system, yaml_scalar_new(arena, system->place, "groups"),
+                       yaml_with(arena, empty, server, change));
+    return yaml_with(arena, tree, yaml_find_key(tree, "system"), system);
+}
+
+/* ---------------------------------------------------------------------------------- all groups */
+
 const struct yaml_node *base_groups_merge(const struct yaml_node *base,
                                           const struct yaml_node *tree, const char *source,
                                           struct arena *arena, struct diag *diag)
 {
+    tree = address_server(base, tree, arena);
     const struct yaml_node *system = yaml_find(tree, "system");
     const struct yaml_node *own = yaml_find(system, "groups");
     const struct yaml_node *inherited = yaml_find(yaml_find(base, "system"), "groups");

@@ -9,7 +9,10 @@
  *   - A group without `model` changes the base's group. Mappings merge, other values replace, and
  *     `null` removes a key.
  *   - A group with `model` is complete. It replaces the base's group, or follows the base's groups.
- *   - `NAME: null` removes the group. */
+ *   - `NAME: null` removes the group.
+ *
+ * If the base has one server beside its client programs, `system.nodes` and `system.options` mean
+ * that group's. A scenario then still fits after its base has got a client program. */
 #ifndef SQUALL_INPUT_BASE_GROUPS_H
 #define SQUALL_INPUT_BASE_GROUPS_H
 
@@ -20,6 +23,9 @@
 const struct yaml_node *base_groups_merge(const struct yaml_node *base,
                                           const struct yaml_node *tree, const char *source,
                                           struct arena *arena, struct diag *diag);
+
+/* The path of an override or a sweep, with that server's group inserted if it means the server. */
+const char *base_groups_path(const struct yaml_node *tree, const char *path, struct arena *arena);
 
 /* Lays `change` over `base`, which is a scenario or a group. A null removes a key of the base. */
 const struct yaml_node *base_groups_overlay(const struct yaml_node *base,

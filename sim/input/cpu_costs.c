@@ -6,6 +6,7 @@
 #include "sim/base/host_view.h"
 #include "sim/base/outfile.h"
 #include "sim/input/yaml_text.h"
+#include "sim/spec/group_title.h"
 #include "sim/spec/program.h"
 #include "sim/spec/program_cost.h"
 
@@ -103,7 +104,7 @@ const struct cpu_costs_group *cpu_costs_groups(const struct yaml_node *tree, con
             options->kind == YAML_MAPPING &&
             strcmp(yaml_text_at(options, "protocol"), "client") != 0) {
             groups[(*count)++] = (struct cpu_costs_group){
-                .name = list == NULL ? "main" : yaml_text_at(node, "name"),
+                .name = list == NULL ? SPEC_UNNAMED_GROUP : yaml_text_at(node, "name"),
                 .fingerprint = fingerprint(options, is_measured, folder, arena),
                 .is_measured = is_measured,
                 .index = i,

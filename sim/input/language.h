@@ -67,5 +67,6 @@ extern const struct schema_object known_object;
 extern const struct schema_object availability_object;
 extern const struct schema_object metastability_object;
 extern const struct schema_object baseline_object;
+extern const struct schema_object regression_object;
 
 #endif

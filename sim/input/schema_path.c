@@ -7,6 +7,7 @@
 #include "sim/base/base.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/units.h"
+#include "sim/input/base_groups.h"
 #include "sim/input/language.h"
 #include "sim/spec/program.h"
 
@@ -462,5 +463,5 @@ const struct yaml_node *schema_set(const char *path, const struct yaml_node *tre
     ASSERT(path != NULL);
     ASSERT(value != NULL);
     struct setting setting = {arena, value, path, err};
-    return set_in_object(&setting, schema_root(), tree, path);
+    return set_in_object(&setting, schema_root(), tree, base_groups_path(tree, path, arena));
 }

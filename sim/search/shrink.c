@@ -22,6 +22,7 @@
 #include "sim/search/pin.h"
 #include "sim/search/shrink_knobs.h"
 #include "sim/search/shrink_pauses.h"
+#include "sim/search/shrink_regression.h"
 #include "sim/search/shrink_threshold.h"
 #include "sim/search/tree_edit.h"
 #include "sim/spec/check_kind.h"
@@ -59,18 +60,6 @@ static bool fails_without_faults(struct shrink *shrink, const struct yaml_node *
     return fails || shrink->trials.is_over;
 }
 
-/* Other options may change a program's computation, and keep all its system calls. */
-static bool keeps_programs(const struct shrink *shrink, const struct yaml_node *const *trees,
-                           uint32_t count)
-{
-    const struct yaml_node *options = tree_edit_at(shrink->tree, "system.options");
-    bool keeps = true;
-    for (uint32_t i = 0; i < count; i++) {
-        keeps = keeps && (trees[i] == NULL || tree_edit_at(trees[i], "system.options") == options);
-    }
-    return keeps;
-}
-
 bool shrink_attempt(struct shrink *shrink, const struct yaml_node *const *trees, uint32_t count,
                     const struct shrink_effort *effort)
 {
@@ -95,7 +84,7 @@ bool shrink_attempt(struct shrink *shrink, const struct yaml_node *const *trees,
         /* A repaired system would be UNKNOWN, for example if a rolling fault no longer fits. */
         .like = shrink->is_unspecific ? shrink->original : NULL,
         .needs_success = shrink->is_unspecific && shrink->run.has_success,
-        .recording = keeps_programs(shrink, trees, count) ? &shrink->run.recording : NULL,
+        .recording = &shrink->run.recording,
     };
     struct trials_run run;
     trials_run_init(&run);
@@ -158,26 +147,9 @@ static bool is_default(struct shrink *shrink, const struct yaml_node *tree)
     return true;
 }
 
-/* Without one of its options, a container fails for other reasons, or runs a host's program. */
-static bool changes_program(const struct shrink *shrink, const struct yaml_node *tree)
-{
-    return tree != NULL && spec_is_process_model(tree_edit_text(tree, "system.model")) &&
-           (spec_has_image(spec_program_of(&shrink->original->groups[0]))
-                ? !keeps_programs(shrink, &tree, 1)
-                : tree_edit_at(tree, "system.options.command") == NULL);
-}
-
 static bool is_needless(struct shrink *shrink, const struct yaml_node *tree)
 {
-    return !changes_program(shrink, tree) &&
-           shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = SEEDS_FEW});
-}
-
-/* Without these options, a program fails for other reasons under the same name. */
-static bool prepares_program(const char *path)
-{
-    return strcmp(path, "system.options.ready") == 0 || strcmp(path, "system.options.setup") == 0 ||
-           strcmp(path, "system.options.readyTimeout") == 0;
+    return shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = SEEDS_FEW});
 }
 
 static void add_children(struct shrink *shrink, struct vec *paths, const char *path,
@@ -202,7 +174,7 @@ static void remove_keys(struct shrink *shrink, struct vec *paths,
         const struct yaml_node *node = tree_edit_at(shrink->tree, path);
         const size_t length = strlen(path);
         const bool is_key = length > 0 && path[length - 1] != ']';
-        if (node == NULL || (is_out == is_needless && prepares_program(path)) ||
+        if (node == NULL ||
             (is_key && is_out(shrink, tree_edit_drop(&shrink->arena, shrink->tree, path)))) {
             continue;
         }
@@ -260,10 +232,11 @@ static void add_paths(struct shrink *shrink, struct vec *paths, const char *abov
     }
 }
 
-/* Resets the settings that the failure does not need. */
+/* Resets the settings that the failure does not need. The system's options stay, because it may
+ * fail in the same way for another reason without one of them. */
 static void leave_settings_out(struct shrink *shrink)
 {
-    static const char *const of_system[] = {"options", "host", "zones", NULL};
+    static const char *const of_system[] = {"host", "zones", NULL};
     static const char *const of_loads[] = {"client",
                                            "workload.scrambled",
                                            "workload.order",
@@ -498,35 +471,7 @@ static void drop_faults(struct shrink *shrink, uint32_t seeds)
         }
         ddmin_answer(&ddmin, first);
     }
-}
-
-static bool is_idle(const struct trials_run *run, const char *name)
-{
-    for (uint32_t i = 0; name != NULL && i < run->effects.count; i++) {
-        const struct result_effect *effect = vec_at(&run->effects, i);
-        if (strcmp(effect->name, name) == 0) {
-            return effect->count.changed == 0;
-        }
-    }
-    return false;
-}
-
-/* A search that was cut short keeps faults that had no effect. Each would make the verdict of the
- * repaired system UNKNOWN. */
-static void drop_idle_faults(struct shrink *shrink)
-{
-    const struct yaml_node *faults = tree_edit_at(shrink->tree, "faults");
-    uint32_t *kept = arena_alloc_array(&shrink->arena, fault_count(shrink), sizeof(*kept));
-    uint32_t count = 0;
-    for (uint32_t i = 0; faults != NULL && i < faults->count; i++) {
-        if (!is_idle(&shrink->run, tree_edit_text(faults->items[i], "name"))) {
-            kept[count++] = i;
-        }
-    }
-    if (count < fault_count(shrink)) {
-        const struct yaml_node *tree = with_faults(shrink, faults, kept, count);
-        shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = 1});
-    }
+    shrink->needs_each_fault |= !shrink->trials.is_over;
 }
 
 /* ---------------------------------------------------------------------------------------- whole */
@@ -549,14 +494,12 @@ static void report_progress(const struct shrink *shrink, const struct shrink_opt
     *last = size;
 }
 
-/* For a step without which the result may not pass after the fix. It also follows a spent budget.
- */
+/* For a step that makes the result a stronger test. It also follows a spent budget. */
 static void insist_on(struct shrink *shrink, void (*step)(struct shrink *shrink))
 {
     struct trials *trials = &shrink->trials;
     const bool was_over = trials->is_over;
-    if (was_over && !interrupt_seen() && trials->err.code == ERR_NONE &&
-        spec_has_programs(shrink->original)) {
+    if (was_over && !interrupt_seen() && trials->err.code == ERR_NONE) {
         trials->is_over = false;
         trials->deadline_ns = INT64_MAX;
         trials->runs_max = trials->runs + SEEDS_FEW;
@@ -609,7 +552,6 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
     }
     shrink_pause_times(shrink);
     insist_on(shrink, shrink_leave_room);
-    insist_on(shrink, drop_idle_faults);
 }
 
 /* Each trial that fails needs all arms, so only the faults are reduced. `tip` and `map` then vary
@@ -670,7 +612,7 @@ static void write_scenario(struct shrink *shrink, const struct shrink_options *o
 {
     const struct run_spec *spec = &options->cell->spec;
     struct arena *arena = &shrink->arena;
-    const struct yaml_node *tree = shrink->tree;
+    const struct yaml_node *tree = shrink_regression_add(shrink);
     tree = tree_edit_put(arena, tree, "name", arena_printf(arena, "%s-shrunk", spec->name));
     tree = fault_count(shrink) == 0 ? tree_edit_drop(arena, tree, "faults") : tree;
     const unsigned long long seed = shrink->run.seed;
@@ -746,6 +688,7 @@ bool shrink_run(const struct shrink_options *options, struct shrink_found *found
     shrink.tree = yaml_parse_own(options->cell->spec.canonical, &shrink.arena);
     /* Their tags may name other cells. shrink_threshold_find adds one again. */
     shrink.tree = tree_edit_drop(&shrink.arena, shrink.tree, "thresholds");
+    shrink.tree = tree_edit_drop(&shrink.arena, shrink.tree, "regression");
     const bool is_valid = trials_open(shrink.trials.file, shrink.tree, &opened, diag);
     if (is_valid) {
         trials_close(&opened);

@@ -18,8 +18,7 @@
 
 #define INSTANTS_MAX 256
 #define SETTLE_NS    (10 * NS_PER_MS) /* time for a process to become ready again */
-#define ROOM_NS      NS_PER_S
-#define EARLIER_MAX  10 /* operations */
+#define EARLIER_MAX  10               /* operations */
 
 static void add_value(struct shrink_knob *knob, int64_t value, int64_t below)
 {
@@ -530,8 +529,7 @@ static bool has_own_code(const struct run_spec *spec)
     return is_found;
 }
 
-/* With its one seed, corrected code could happen to keep all unsynced data, and its verdict
- * would be UNKNOWN. */
+/* With its one seed, changed code could happen to keep all unsynced data. */
 void shrink_discard_unsynced(struct shrink *shrink)
 {
     struct arena *arena = &shrink->arena;
@@ -549,8 +547,8 @@ void shrink_discard_unsynced(struct shrink *shrink)
     }
 }
 
-/* The scenario with everything delayed, after a small copy of the first load at its old time. */
-static const struct yaml_node *with_earlier_load(struct shrink *shrink, const struct run_spec *spec)
+/* The scenario with all loads and faults delayed. */
+static const struct yaml_node *with_later_start(struct shrink *shrink, const struct run_spec *spec)
 {
     struct arena *arena = &shrink->arena;
     const struct yaml_node *tree = shrink->tree;
@@ -559,9 +557,16 @@ static const struct yaml_node *with_earlier_load(struct shrink *shrink, const st
                              arena_printf(arena, "load.%s.startTime", spec->loads[i].name),
                              duration_text(shrink, spec->loads[i].start_ns));
     }
+    return close_gap(shrink, &(struct shrink_knob){.base = tree}, SHRINK_ROOM_NS);
+}
+
+/* The same, after a small copy of the first load at its old time. */
+static const struct yaml_node *with_earlier_load(struct shrink *shrink, const struct run_spec *spec)
+{
+    struct arena *arena = &shrink->arena;
+    const struct yaml_node *tree = with_later_start(shrink, spec);
     const char *first = arena_printf(arena, "load.%s", spec->loads[0].name);
     const char *path = arena_printf(arena, "%s-before", first);
-    tree = close_gap(shrink, &(struct shrink_knob){.base = tree}, ROOM_NS);
     tree = tree_edit_put_node(
         arena, tree, "load",
         tree_edit_with(arena, tree_edit_at(tree, "load"), path + strlen("load."), "{}"));
@@ -574,26 +579,45 @@ static const struct yaml_node *with_earlier_load(struct shrink *shrink, const st
                : NULL;
 }
 
-/* The smallest run has its first fault just after an acknowledgment, or before it. Corrected
- * code would acknowledge nothing in time, and its verdict would be UNKNOWN. */
-void shrink_leave_room(struct shrink *shrink)
+/* The smallest run has its first fault just after an acknowledgment, or before it. Changed code
+ * would acknowledge nothing in time, and pass whether or not it still has the bug. */
+static void delay_faults(struct shrink *shrink, const struct run_spec *spec)
 {
     const int64_t first_ns = first_fault(shrink->tree);
-    struct trials_plan opened;
-    if (shrink->threshold != NULL || first_ns == INT64_MAX ||
-        !trials_open(shrink->trials.file, shrink->tree, &opened, NULL)) {
-        return;
-    }
-    const struct run_spec *spec = &opened.plan.cells[0].spec;
-    if (has_own_code(spec) && spec->load_count > 0 &&
-        (!spec_has_programs(spec) || first_ns < spec->loads[0].start_ns + ROOM_NS)) {
+    const int64_t start_ns = spec->loads[0].start_ns;
+    if (!spec_has_programs(spec) || first_ns < start_ns + SHRINK_ROOM_NS) {
         const struct shrink_knob faults = {.base = shrink->tree, .at_ns = first_ns};
         const struct yaml_node *trees[] = {
-            spec->loads[0].start_ns < first_ns ? close_gap(shrink, &faults, ROOM_NS) : NULL,
+            start_ns < first_ns ? close_gap(shrink, &faults, SHRINK_ROOM_NS) : NULL,
             with_earlier_load(shrink, spec)};
         shrink_attempt(
             shrink, trees, ARRAY_COUNT(trees),
             &(struct shrink_effort){.seeds = shrink->seeds, .allows_more_operations = true});
     }
-    trials_close(&opened);
+}
+
+/* Changed code may also take longer to start, and then refuse a request at time 0. */
+static void delay_start(struct shrink *shrink, const struct run_spec *spec)
+{
+    if (spec->loads[0].start_ns < SHRINK_ROOM_NS && spec->loads[0].executor == SPEC_BURST) {
+        const struct yaml_node *tree = with_later_start(shrink, spec);
+        shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = shrink->seeds});
+    }
+}
+
+void shrink_leave_room(struct shrink *shrink)
+{
+    static void (*const steps[])(struct shrink *, const struct run_spec *) = {delay_faults,
+                                                                              delay_start};
+    struct trials_plan opened;
+    const bool has_fault = shrink->threshold == NULL && first_fault(shrink->tree) < INT64_MAX;
+    for (uint32_t i = 0; has_fault && i < ARRAY_COUNT(steps) &&
+                         trials_open(shrink->trials.file, shrink->tree, &opened, NULL);
+         i++) {
+        const struct run_spec *spec = &opened.plan.cells[0].spec;
+        if (has_own_code(spec) && spec->load_count > 0) {
+            steps[i](shrink, spec);
+        }
+        trials_close(&opened);
+    }
 }

@@ -8,6 +8,7 @@
 
 #define SHRINK_SEEDS_MAX 100
 #define SHRINK_VALUES    80
+#define SHRINK_ROOM_NS   NS_PER_S /* for the requests before the first fault */
 
 struct shrink {
     struct arena arena; /* holds all trees */
@@ -27,8 +28,9 @@ struct shrink {
     /* A threshold or a command check can fail for a new reason, such as a missing setting, under
      * the same name. The settings then stay, and a request must still succeed if one did. */
     bool is_unspecific;
-    bool needs_faults; /* such a failure is absent without the faults, and must remain so */
-    uint32_t seeds;    /* seeds to try after a change that shifts random choices */
+    bool needs_faults;     /* such a failure is absent without the faults, and must remain so */
+    bool needs_each_fault; /* the failure has vanished without any one of them */
+    uint32_t seeds;        /* seeds to try after a change that shifts random choices */
 };
 
 struct shrink_effort {

@@ -8,7 +8,6 @@
 #include "sim/base/base.h"
 #include "sim/base/cpu_recording.h"
 #include "sim/base/hash.h"
-#include "sim/spec/check_kind.h"
 #include "sim/worker/capacity.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/interrupt.h"
@@ -38,6 +37,7 @@ void trials_run_init(struct trials_run *run)
     *run = (struct trials_run){0};
     vec_init(&run->faults, sizeof(struct result_fault), RESULT_FAULTS_MAX);
     vec_init(&run->effects, sizeof(struct result_effect), UINT32_MAX);
+    vec_init(&run->metrics, sizeof(struct result_metric), UINT32_MAX);
     vec_init(&run->recording, 1, UINT32_MAX);
     vec_init(&run->inputs, 1, UINT32_MAX);
 }
@@ -46,6 +46,7 @@ void trials_run_release(struct trials_run *run)
 {
     vec_release(&run->faults);
     vec_release(&run->effects);
+    vec_release(&run->metrics);
     vec_release(&run->recording);
     vec_release(&run->inputs);
 }
@@ -127,11 +128,10 @@ static const struct result_violation *find_crossing(const struct run_spec *spec,
     return crossing;
 }
 
-/* All aborts have the same check, and so have all ends of a program. */
+/* Different bugs violate one check, as all aborts do. */
 static uint64_t failure_of(const struct result_violation *violation)
 {
-    return hash_text(check_has(violation->check, CHECK_BY_SIGNATURE) ? violation->signature.text
-                                                                     : violation->check);
+    return hash_text(violation->signature.text);
 }
 
 static void remember_original(struct trials *trials, const struct run_result *result)
@@ -164,6 +164,14 @@ static bool has_new_failure(const struct trials *trials, const struct run_result
         }
     }
     return false;
+}
+
+static void copy_items(struct vec *to, const struct vec *from)
+{
+    vec_clear(to);
+    if (from->count > 0) {
+        vec_append_all(to, from->items, from->count);
+    }
 }
 
 static void on_delivery(void *context, const struct delivery *delivery)
@@ -214,19 +222,13 @@ static void on_delivery(void *context, const struct delivery *delivery)
         snprintf(run->violation.check, sizeof(run->violation.check), "%s", result->reason);
     }
     snprintf(trials->check, sizeof(trials->check), "%s", run->violation.check);
-    vec_clear(&run->faults);
-    for (uint32_t i = 0; i < result->faults.count; i++) {
-        vec_append(&run->faults, vec_at(&result->faults, i));
-    }
-    vec_clear(&run->effects);
-    for (uint32_t i = 0; i < result->effects.count; i++) {
-        vec_append(&run->effects, vec_at(&result->effects, i));
-    }
-    vec_clear(&run->recording);
+    copy_items(&run->faults, &result->faults);
+    copy_items(&run->effects, &result->effects);
+    copy_items(&run->metrics, &result->metrics);
+    copy_items(&run->recording, &result->recording);
     vec_clear(&run->inputs);
     if (result->recording.count > 0) {
-        vec_append_all(&run->recording, result->recording.items, result->recording.count);
-        vec_append_all(&run->inputs, result->inputs.items, result->inputs.count);
+        copy_items(&run->inputs, &result->inputs);
     }
 }
 
@@ -316,6 +318,7 @@ bool trials_find(struct trials *trials, const struct trials_question *question,
             trials_close(one);
         } else {
             origins[batch.cell_count] = i;
+            one->plan.cells[0].spec.regression.is_observed = true;
             cells[batch.cell_count++] = one->plan.cells[0];
         }
     }

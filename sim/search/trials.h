@@ -59,6 +59,7 @@ struct trials_run {
     bool has_success;
     struct vec faults;  /* struct result_fault */
     struct vec effects; /* struct result_effect */
+    struct vec metrics; /* struct result_metric */
     struct result_violation violation;
     uint64_t digest;
     struct vec recording; /* these two are as in struct run_result, with measured CPU time */

@@ -28,17 +28,16 @@
 #define EPISODE_CHECK_LASTING "outage-until-repair"
 
 enum check_trait {
-    CHECK_DEATH = 1 << 0,        /* the code under test has ended or hung */
-    CHECK_OF_PROGRAM = 1 << 1,   /* only real programs have it */
-    CHECK_BY_SIGNATURE = 1 << 2, /* different bugs violate it, and signatures tell them apart */
-    CHECK_CORRUPTION = 1 << 3,   /* a node has itself found its data corrupt */
-    CHECK_OF_REPLICAS = 1 << 4,  /* for real programs, the reads of the replicas decide it */
-    CHECK_OF_RECOVERY = 1 << 5,  /* it has nothing to judge in a run without a fault */
-    CHECK_OF_ARMS = 1 << 6,      /* the arms of a recovery test decide it */
-    CHECK_OF_EPISODE = 1 << 7,   /* an episode of an availability estimate did not recover */
-    CHECK_NEVER = 1 << 8,        /* it is named after what must never occur */
-    CHECK_SHOWN = 1 << 9,        /* results list it even if the scenario does not */
-    CHECK_DIAGNOSED = 1 << 10,   /* the arms can fail it without the key `metastability` */
+    CHECK_DEATH = 1 << 0,       /* the code under test has ended or hung */
+    CHECK_OF_PROGRAM = 1 << 1,  /* only real programs have it */
+    CHECK_CORRUPTION = 1 << 2,  /* a node has itself found its data corrupt */
+    CHECK_OF_REPLICAS = 1 << 3, /* for real programs, the reads of the replicas decide it */
+    CHECK_OF_RECOVERY = 1 << 4, /* it has nothing to judge in a run without a fault */
+    CHECK_OF_ARMS = 1 << 5,     /* the arms of a recovery test decide it */
+    CHECK_OF_EPISODE = 1 << 6,  /* an episode of an availability estimate did not recover */
+    CHECK_NEVER = 1 << 7,       /* it is named after what must never occur */
+    CHECK_SHOWN = 1 << 8,       /* results list it even if the scenario does not */
+    CHECK_DIAGNOSED = 1 << 9,   /* the arms can fail it without the key `metastability` */
 };
 
 /* The order in which checks are named: what clients can see comes before a protocol's rules. */

@@ -147,6 +147,7 @@ struct spec_client {
     int64_t timeout_ns;  /* per attempt; at most deadline_ns */
     enum spec_route route;
     uint32_t choice_count; /* LEAST_REQUESTS: number of nodes sampled; >= 1 */
+    bool repeats_writes;   /* even if the server would apply one twice */
     bool avoids_tried;     /* retries go to untried nodes while there are any */
     struct spec_outlier outlier;
     bool ignores_late;     /* a response to an attempt that timed out is ignored */

@@ -57,6 +57,11 @@ enum spec_http_operation {
     SPEC_HTTP_WRITE,
 };
 
+struct spec_http_texts {
+    const char *const *items;
+    uint32_t count;
+};
+
 struct spec_http_request {
     const char *name;
     const char *method;
@@ -66,12 +71,14 @@ struct spec_http_request {
     const char *value_field; /* of a read: JSON members, separated by dots; NULL: the whole body */
     const char *const *contains; /* texts that the body of the response must have */
     uint32_t contains_count;
-    uint64_t size_min;     /* of the body of the response */
-    uint64_t size_max;     /* 0: any */
-    uint64_t weight_end;   /* the sum of the weights up to and including this request */
-    uint32_t bytes;        /* of method, path, headers and body */
-    bool is_literal;       /* {key} and {value} are ordinary text */
-    bool is_guessed;       /* a correct response might fail the checks of the content */
+    struct spec_http_texts missing; /* a body with one of them says that the key does not exist */
+    struct spec_http_texts failed;  /* a body with one of them reports an error */
+    uint64_t size_min;              /* of the body of the response */
+    uint64_t size_max;              /* 0: any */
+    uint64_t weight_end;            /* the sum of the weights up to and including this request */
+    uint32_t bytes;                 /* of method, path, headers and body */
+    bool is_literal;                /* {key} and {value} are ordinary text */
+    bool is_guessed;                /* a correct response might fail the checks of the content */
     bool doubts_redirects; /* a redirect is a failure if the page had none before the first fault */
     enum spec_http_operation operation;
     struct spec_http_statuses success;

@@ -57,7 +57,7 @@ bool part_knows_key(const char *key)
         /* Sources of parts */
         " system load client faults swarm faultMix outages testTemplates checks thresholds "
         /* Questions that have a verdict only with the evidence of their own runs */
-        " metastability availability expect baseline "
+        " metastability availability expect baseline regression "
         /* Conditions that hold throughout every run */
         " time regions network dns services disk "
         /* Keys that select and describe runs */

@@ -19,6 +19,7 @@
 #include "sim/spec/metastability.h"
 #include "sim/spec/unmet.h"
 #include "sim/spec/workload.h"
+#include "sim/spec/regression.h"
 #include "squall.h"
 
 /* Defined in judging.h and threshold.h. Most sources include run.h and need neither. */
@@ -416,6 +417,7 @@ struct run_spec {
     struct spec_fleet fleet;
     struct spec_metastability metastability;
     struct spec_relief relief;
+    struct spec_regression regression;
     struct spec_renewal renewal; /* scenarios cannot ask for it either */
     uint32_t repetition; /* 0: the seed's first run. Else the random choices differ from time 0. */
     /* 0: all comes as the seed has it. Else what nodes tell each other comes in another order,

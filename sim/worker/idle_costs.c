@@ -4,6 +4,7 @@
 #include "sim/fault/fault.h"
 #include "sim/host/node.h"
 #include "sim/spec/cluster.h"
+#include "sim/spec/group_title.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/program.h"
 #include "sim/spec/verdict.h"
@@ -67,9 +68,9 @@ static void add_cost(const struct world *world, const struct spec_group *group, 
     struct result_note note = new_note();
     (void)snprintf(note.subject, sizeof(note.subject), "%.63s.%s", group->name, cpu_cost_key(cost));
     (void)snprintf(note.text, sizeof(note.text),
-                   "the CPU cost '%s' had no effect on the group '%.63s', which was never charged "
+                   "the CPU cost '%s' had no effect on %s, which was never charged "
                    "for it",
-                   cpu_cost_key(cost), group->name);
+                   cpu_cost_key(cost), spec_group_title(world->spec, group->name).text);
     result_add_note(result, &note);
     const uint32_t own = cpu_cost_bit(CPU_COST_WORK) | cpu_cost_bit(CPU_COST_PASS);
     if ((paid_costs(world, group) & own) != 0) {
@@ -110,11 +111,10 @@ static void add_slowdown(const struct world *world, const struct spec_fault *fau
         result_copy_text(note.node, sizeof(note.node), world->nodes[idle->first].env.name);
         (void)snprintf(note.subject, sizeof(note.subject), CPU_COST_FAULT_PREFIX "%.100s",
                        fault->name);
-        (void)snprintf(
-            note.text, sizeof(note.text),
-            "the slowdown '%.63s' had no effect on the computation of the group '%.63s', "
-            "which was charged no CPU cost",
-            fault->name, idle->name);
+        (void)snprintf(note.text, sizeof(note.text),
+                       "the slowdown '%.63s' had no effect on the computation of %s, "
+                       "which was charged no CPU cost",
+                       fault->name, spec_group_title(world->spec, idle->name).text);
         result_add_note(result, &note);
     }
 }

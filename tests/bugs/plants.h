@@ -11,7 +11,9 @@
 
 #include "squall.h"
 
-#define PLANT_MAP(X)                                                                               \
+#define PLANT_MAP(X) \
+    /* any model (plugin.c) */ \
+    X(DEAD, "dead") \
     /* models/raft: io and store */                                                                \
     X(VOTE_NOT_PERSISTED, "vote-not-persisted")                                                    \
     X(ACKNOWLEDGED_BEFORE_WRITTEN, "acknowledged-before-written")                                  \

@@ -26,6 +26,13 @@ bool plant_is(const struct sq_env *env, enum plant plant)
     return env->options[PLANTED_MODEL.option_count].number == (int64_t)plant;
 }
 
+static void request_unless_dead(struct sq_env *env, const struct sq_request *request)
+{
+    if (!plant_is(env, PLANT_DEAD)) {
+        PLANTED_MODEL.request(env, request);
+    }
+}
+
 __attribute__((visibility("default"))) const struct sq_model *squall_plugin_v1(void);
 
 const struct sq_model *squall_plugin_v1(void)
@@ -40,5 +47,6 @@ const struct sq_model *squall_plugin_v1(void)
     options[model.option_count] = option_plant;
     model.option_count++;
     model.options = options;
+    model.request = model.request != NULL ? request_unless_dead : NULL;
     return &model;
 }

@@ -510,6 +510,9 @@ contexts:
     with: {sweep: {load.web.rate: [50/s, 60/s]}}
     switch: {expect.violated: [recovers]}
     values: [[rate=50]]
+  - {keys: "regression*", with: {regression: {}}}
+  - {keys: regression.within, with: {regression: {}}, values: [1ns]}
+  - {keys: regression.faults, with: {regression: {}}, values: [[gone]]}
   - {keys: "knownDefects*", with: {knownDefects: [{check: recovers, library: "1", reason: slow}]}}
   - keys: "knownDefects[].{signature,consequences}"
     with:

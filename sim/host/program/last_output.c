@@ -3,6 +3,7 @@
 
 #include "sim/core/world.h"
 #include "sim/host/node.h"
+#include "sim/host/program/new_lines.h"
 #include "sim/host/program/recurring.h"
 #include "sim/host/program/work.h"
 #include "sim/base/units.h"
@@ -57,6 +58,7 @@ void last_output_add(struct sq_env *env, struct output_news news)
         return;
     }
     work_add_line(node, news);
+    new_lines_add(node, news);
     struct last_output *output = services_last_output(node);
     output->previous = output->last;
     keep(&output->last, news.line, now_ns);

@@ -28,6 +28,7 @@ struct last_output {
     /* The first error of each second since the first fault, the latest first. */
     const struct output_sample *samples;
     uint32_t sample_count;
+    struct line_kinds *kinds;    /* of new_lines.h; NULL: none */
     struct recurring *recurring; /* its errors after the time limit; NULL: none */
 };
 

@@ -10,6 +10,7 @@
 #include "sim/host/program/program.h"
 #include "sim/host/program/services.h"
 #include "sim/spec/check_kind.h"
+#include "sim/spec/group_title.h"
 #include "sim/spec/http_aws.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/part.h"
@@ -158,7 +159,14 @@ static struct notes_item *add_interference(struct sq_env *env, enum interference
 {
     const struct node *node = node_of(env);
     char text[NOTES_TEXT_SIZE];
-    (void)snprintf(text, sizeof(text), "%s '%s'", what, node->group->name);
+    const bool is_unnamed =
+        spec_is_unnamed(node->world->spec, node->group->name) && text_glob("*the group", what);
+    if (is_unnamed) {
+        (void)snprintf(text, sizeof(text), "%.*ssystem", (int)(strlen(what) - strlen("group")),
+                       what);
+    } else {
+        (void)snprintf(text, sizeof(text), "%s '%s'", what, node->group->name);
+    }
     return notes_add(&node->world->notes, interference_note(kind), node->index, node->group->name,
                      text);
 }
@@ -302,9 +310,12 @@ static bool blame_limit(struct sq_env *env, enum interference_kind kind, const c
         }
         if (!note->names_failure) {
             note->names_failure = true;
-            (void)snprintf(note->text, sizeof(note->text),
-                           "%.160s" AFTER_LIMIT "%s, in the group '%s'", failure,
-                           kind == INTERFERENCE_FILE_LIMIT ? FILES : THREADS, node->group->name);
+            (void)snprintf(note->text, sizeof(note->text), "%.160s" AFTER_LIMIT "%s, in %s",
+                           failure,
+                           spec_group_title(node->world->spec,
+                                            kind == INTERFERENCE_FILE_LIMIT ? FILES : THREADS)
+                               .text,
+                           node->group->name);
         }
         if (!spec_accepts(node->world->spec, interference_row_of(kind)->word, node->group->name)) {
             services_on_limit_failure(node->world);

@@ -15,6 +15,8 @@ enum traffic_note_kind {
     TRAFFIC_OPENING, /* a program connects */
     TRAFFIC_SENT,
     TRAFFIC_RECEIVED,
+    TRAFFIC_SENT_CUT, /* a reset has discarded the last `size` bytes before they were read */
+    TRAFFIC_RECEIVED_CUT,
     TRAFFIC_DIALOGUE, /* it follows the bytes or the end that caused it */
     TRAFFIC_UNOPENED, /* the connection has ended before it was established */
     TRAFFIC_BROKEN,   /* by the callee or the network */

@@ -77,10 +77,19 @@ bool traffic_wants_steps(struct sq_env *env);
 void traffic_visit(struct traffic_end end, enum step_point point, struct sq_buffer head);
 /* True while threads must stay at their steps, because a fault is due. */
 bool traffic_holds_steps(struct sq_env *env);
-/* A fault marks a connection, and the thread that waits at its step resets it. A `cut` other than 0
- * chooses a part of the unread bytes that the program still gets. */
-void traffic_order_reset(struct traffic_end end, uint32_t cut);
+/* Tells how many bytes a thread at STEP_BEFORE_RECEIVE has yet to read. Call it before the visit.
+ */
+void traffic_set_unread(struct traffic_end end, uint32_t unread);
+/* Of the unread bytes of a connection, those that the program still gets before a reset. */
+struct traffic_cut {
+    uint32_t kept;
+    uint32_t unread;
+};
+/* A fault marks a connection, and the thread that waits at its step resets it. A `draw` other than
+ * 0 chooses a part of the unread bytes to keep. */
+struct traffic_cut traffic_order_reset(struct traffic_end end, uint32_t draw);
 bool traffic_must_reset(struct traffic_end end);
-uint32_t traffic_kept_bytes(struct traffic_end end, uint32_t unread);
+/* Returns the bytes that the reset keeps, and tells the listener of a cut. */
+uint32_t traffic_apply_cut(struct traffic_end end);
 
 #endif

@@ -57,9 +57,9 @@ struct traffic_tap {
     bool is_named; /* the hop knows the protocol of this connection */
     int64_t held;  /* abandoned requests that the callee may still work on */
     bool is_answered;
-    bool must_reset[2];     /* by `is_callee` */
-    uint32_t cut;           /* as in traffic_order_reset */
-    struct step_kind *kind; /* of the latest request; NULL: it has no steps */
+    bool must_reset[2];         /* by `is_callee` */
+    struct traffic_cut cuts[2]; /* likewise */
+    struct step_kind *kind;     /* of the latest request; NULL: it has no steps */
     struct call_log calls;
     struct dialogue dialogue;
 };
@@ -685,12 +685,22 @@ bool traffic_holds_steps(struct sq_env *env)
     return aim_is_due(node_of(env)->world->faults, env->self);
 }
 
-void traffic_order_reset(struct traffic_end end, uint32_t cut)
+void traffic_set_unread(struct traffic_end end, uint32_t unread)
 {
     if (tap_of(end) != NULL) {
-        end.tap->must_reset[end.is_callee] = true;
-        end.tap->cut = cut;
+        end.tap->cuts[end.is_callee].unread = unread;
     }
+}
+
+struct traffic_cut traffic_order_reset(struct traffic_end end, uint32_t draw)
+{
+    if (tap_of(end) == NULL) {
+        return (struct traffic_cut){0};
+    }
+    struct traffic_cut *cut = &end.tap->cuts[end.is_callee];
+    end.tap->must_reset[end.is_callee] = true;
+    cut->kept = draw != 0 && cut->unread > 1 ? 1 + (draw % (cut->unread - 1)) : 0;
+    return *cut;
 }
 
 bool traffic_must_reset(struct traffic_end end)
@@ -698,11 +708,16 @@ bool traffic_must_reset(struct traffic_end end)
     return tap_of(end) != NULL && end.tap->must_reset[end.is_callee];
 }
 
-uint32_t traffic_kept_bytes(struct traffic_end end, uint32_t unread)
+uint32_t traffic_apply_cut(struct traffic_end end)
 {
-    return tap_of(end) != NULL && end.tap->cut != 0 && unread > 1
-               ? 1 + (end.tap->cut % (unread - 1))
-               : 0;
+    ASSERT(traffic_must_reset(end));
+    const struct traffic_cut cut = end.tap->cuts[end.is_callee];
+    if (cut.kept > 0) {
+        tell(end.tap,
+             (struct traffic_note){.kind = end.is_callee ? TRAFFIC_SENT_CUT : TRAFFIC_RECEIVED_CUT,
+                                   .size = cut.unread - cut.kept});
+    }
+    return cut.kept;
 }
 
 /* ------------------------------------------------------------------------------------- windows */

@@ -348,6 +348,14 @@ static const struct schema_key root_keys[] = {
      .description = "How much worse the results may be than the earlier results given with "
                     "--baseline. No check may fail more often than it did in those earlier results",
      .example = "{latency: 5%, recovery: any}"},
+    {.name = "regression",
+     .form = SCHEMA_OBJECT,
+     .object = &regression_object,
+     .description = "Makes the scenario a regression test, and is written by 'squall shrink'. The "
+                    "test asks only whether a failure still occurs, so idle and untested parts do "
+                    "not make it UNKNOWN. It is UNKNOWN if the system is dead, or if the listed "
+                    "faults and requests do not happen",
+     .example = "{faults: [crash], loads: [writes]}"},
     {.name = "seeds",
      .is_usual = true,
      .form = SCHEMA_EITHER,
@@ -497,6 +505,7 @@ void build_finish(struct build build)
     build_check_spares(&build);
     build_boots(&build);
     build_baseline(&build);
+    build_regression(&build);
     build_accept(&build);
     unmet_find(&build);
     accept_subject_check(&build);

@@ -62,6 +62,7 @@ void build_check_spares(struct build *build);
 void build_checks(struct build *build);
 void build_judging(struct build *build);
 void build_baseline(struct build *build);
+void build_regression(struct build *build);
 void build_accept(struct build *build);
 void build_availability(struct build *build); /* this and the next by build_judging */
 void build_thresholds(struct build *build);

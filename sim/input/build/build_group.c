@@ -21,6 +21,7 @@
 #include "sim/input/option.h"
 #include "sim/input/shell_scripts.h"
 #include "sim/spec/cpu_cost.h"
+#include "sim/spec/group_title.h"
 #include "sim/spec/model.h"
 #include "sim/spec/node_names.h"
 
@@ -596,10 +597,11 @@ static void build_alone(struct build *build, struct view system)
     struct run_spec *spec = build->spec;
     build->entries = arena_alloc_array(build->arena, 1, sizeof(*build->entries));
     build->entry_count = 1;
-    build->entries[0] = (struct build_entry){.name = "main", .count = 1, .item_count = 1};
+    build->entries[0] =
+        (struct build_entry){.name = SPEC_UNNAMED_GROUP, .count = 1, .item_count = 1};
     spec->groups = arena_alloc_array(build->arena, 1, sizeof(*spec->groups));
     spec->group_count = 1;
-    build_group(build, system, "main", &spec->groups[0]);
+    build_group(build, system, SPEC_UNNAMED_GROUP, &spec->groups[0]);
 }
 
 static void build_several(struct build *build, struct view system)

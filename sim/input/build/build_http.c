@@ -81,6 +81,19 @@ static const struct schema_key request_keys[] = {
                     "replaced. A response that has a status in 'success' and lacks one is counted "
                     "as the error wrong-content",
      .example = "Welcome"},
+    {.name = "missing",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description = "Texts that mean that the key of a read does not exist, with {key} replaced. A "
+                    "response whose body contains one counts like a 404, whatever its status",
+     .example = "no such key"},
+    {.name = "failed",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description = "Texts that mean an error. A response that has a status in 'success' and "
+                    "contains one is counted as the error wrong-content, unless 'missing' applies. "
+                    "Except in a read, the text must lie in the first 2 KiB of the body",
+     .example = "Error"},
     {.name = "minSize",
      .type = SCHEMA_SIZE,
      .description = "Smallest size of the response body. A response that has a status in 'success' "
@@ -260,6 +273,8 @@ static const char *read_headers(struct build *build, struct view view)
 {
     const struct yaml_node *headers = view_node(view, "headers");
     const char *reader = content_key(view) != NULL        ? content_key(view)
+                         : view_has(view, "missing")      ? "missing"
+                         : view_has(view, "failed")       ? "failed"
                          : view_has(view, "capture")      ? "capture"
                          : build_session_is(view, "find") ? "operation"
                                                           : NULL;
@@ -314,9 +329,12 @@ static void check_operation(struct build *build, struct view view,
         build_complain(build, view, "method", MISTAKE_INCONSISTENT_VALUES,
                        "the response to HEAD has no body, so it cannot return a value: use GET");
     }
-    if (!build_session_is(view, "read") && request->value_field != NULL) {
-        build_complain(build, view, "valueField", MISTAKE_MISSING_PREREQUISITE,
-                       "'valueField' requires 'operation: read'");
+    const char *read_key = request->value_field != NULL ? "valueField"
+                           : request->missing.count > 0 ? "missing"
+                                                        : NULL;
+    if (!build_session_is(view, "read") && read_key != NULL) {
+        build_complain(build, view, read_key, MISTAKE_MISSING_PREREQUISITE,
+                       "'%s' requires 'operation: read'", read_key);
     }
 }
 
@@ -348,11 +366,27 @@ static void read_content(struct build *build, struct view view, struct spec_http
         build_complain(build, view, key, MISTAKE_INCONSISTENT_VALUES,
                        "the response to HEAD has no body that '%s' could check: use GET", key);
     } else if (key != NULL && request->operation == SPEC_HTTP_READ) {
-        build_complain(build, view, key, MISTAKE_CONFLICTING_KEYS,
-                       "'%s' would hide wrong values of 'operation: read' from the checks, which "
-                       "read its body: remove one of the two keys",
-                       key);
+        build_complain(
+            build, view, key, MISTAKE_CONFLICTING_KEYS,
+            "'%s' would hide wrong values of 'operation: read' from the checks, which "
+            "read its body: remove it. 'missing' and 'failed' name the bodies that are no value",
+            key);
     }
+}
+
+/* A text without a letter could occur in a value, which the checks would then not see. */
+static struct spec_http_texts read_texts(struct build *build, struct view view, const char *key)
+{
+    const uint32_t count = view_count(view, key);
+    const char **texts = (const char **)arena_alloc_array(build->arena, count, sizeof(*texts));
+    for (uint32_t i = 0; i < count; i++) {
+        texts[i] = view_item_text(view, key, i);
+        if (texts[i][strspn(texts[i], "0123456789 ")] == '\0') {
+            build_complain(build, view, key, MISTAKE_INVALID_VALUE,
+                           "a value could contain '%s': write more of the body", texts[i]);
+        }
+    }
+    return (struct spec_http_texts){texts, count};
 }
 
 static struct spec_http_request read_request(struct build *build, struct view view)
@@ -366,6 +400,8 @@ static struct spec_http_request read_request(struct build *build, struct view vi
         .headers = read_headers(build, view),
         .body = view_text(view, "body"),
         .value_field = view_text(view, "valueField"),
+        .missing = read_texts(build, view, "missing"),
+        .failed = read_texts(build, view, "failed"),
         .operation = operations[view_number(view, "operation", -1) + 1],
     };
     if (!is_token(request.method) || strpbrk(request.method, LOWER_CASE) != NULL ||

@@ -244,6 +244,13 @@ static const struct schema_key retry_keys[] = {
          "(host.queue.onFull: reject), the client resends the request immediately. This resend "
          "happens once per call and does not count as an attempt",
      .example = "true"},
+    {.name = "writes",
+     .type = SCHEMA_BOOLEAN,
+     .description =
+         "Also retry and hedge a write that a real server may already have applied, as your "
+         "clients may. A check of consistency then fails if the server applies it twice. Default: "
+         "false",
+     .example = "true"},
     {.name = "retryOn",
      .form = SCHEMA_LIST,
      .type = SCHEMA_CHOICE,
@@ -365,6 +372,7 @@ void build_retry(struct build *build, struct view retry, struct spec_client *cli
     client->pushback = (enum spec_pushback)view_number(retry, "pushback", 0);
     client->pushback_max_ns = view_number(retry, "pushbackMax", 0);
     client->is_transparent = view_number(retry, "transparent", 0) == 1;
+    client->repeats_writes = view_number(retry, "writes", 0) == 1;
     client->avoids_tried = view_number(retry, "elsewhere", 0) == 1;
     client->redirects_max = (uint32_t)view_number(retry, "redirects", 0);
     client->retry_on = build_statuses(retry, "retryOn");

@@ -2,6 +2,7 @@
 #include "sim/host/program/last_output.h"
 #include "sim/process/deploy/log.h"
 #include "sim/base/secrets.h"
+#include "sim/process/deploy/closing_line.h"
 #include "sim/process/deploy/fatal_line.h"
 #include "sim/process/deploy/log_checks.h"
 #include "sim/process/deploy/operate.h"
@@ -22,11 +23,13 @@
 #include <stdio.h>
 #include <sys/wait.h>
 
-#define KEPT_LINES     10
-#define KEPT_SIZE      LAST_OUTPUT_SIZE
+#define SHOWN_LINES    10
+#define KEPT_SIZE      CLOSING_LINE_SIZE
 #define LOG_ASSERTIONS (UINT64_C(1) << 63) /* in the ID of a source */
 #define INDENT         "\n    "
 #define REPORT_END_NS  (100 * NS_PER_MS) /* a sanitizer ends the program within this time */
+
+_Static_assert(KEPT_SIZE <= LAST_OUTPUT_SIZE, "the cause of a failure quotes a kept line");
 
 /* A stream with an incomplete line. */
 struct source {
@@ -36,14 +39,13 @@ struct source {
 };
 
 struct log {
-    struct source *sources; /* oldest first */
-    uint64_t kept;          /* count of nonempty lines */
-    char last[KEPT_LINES][KEPT_SIZE];
+    struct source *sources;    /* oldest first */
+    struct closing_lines kept; /* the nonempty ones */
     struct fatal_line fatal;
     struct uncaught_line uncaught;
     struct sanitizer_report report;
     bool has_report;         /* it has violated process.runs */
-    uint64_t sanitizer_kept; /* `kept` after the latest line of a sanitizer */
+    uint64_t sanitizer_kept; /* `kept.count` after the latest line of a sanitizer */
     sq_time sanitizer_time;
 };
 
@@ -149,10 +151,10 @@ static bool is_inside_character(char byte)
 }
 
 /* A long line keeps its start, which names the event, and its end, which often has the cause. */
-static void keep_line(struct log *log, const char *line)
+static void keep_line(struct log *log, const char *line, sq_time now)
 {
     SHM_ASSERT(line[0] != '\0');
-    char *kept = log->last[log->kept++ % KEPT_LINES];
+    char *kept = closing_lines_add(&log->kept, now);
     const size_t length = strlen(line);
     if (length < KEPT_SIZE) {
         memcpy(kept, line, length + 1);
@@ -186,7 +188,7 @@ static void on_line(struct process *process, void *context, const char *line)
     const char *shown = secrets_mask(restored);
     program_print(process->env, shown);
     if (line[0] != '\0') {
-        keep_line(process->log, shown);
+        keep_line(process->log, shown, program_now(process->env));
         blame_on_line(process, restored);
         fatal_line_read(&process->log->fatal, shown, program_now(process->env));
         uncaught_line_read(&process->log->uncaught, shown, program_now(process->env));
@@ -216,7 +218,7 @@ static void on_sanitizer_line(struct process *process, void *context, const char
 {
     struct log *log = process->log;
     on_line(process, context, line);
-    log->sanitizer_kept = log->kept;
+    log->sanitizer_kept = log->kept.count;
     log->sanitizer_time = program_now(process->env);
     if (line[0] != '\0' && sanitizer_report_read(&log->report, paths_restore(process, line))) {
         fail_for_report(process);
@@ -307,8 +309,7 @@ void log_end(struct process *process)
 const char *log_last_line(const struct process *process)
 {
     const struct log *log = process->log;
-    return log == NULL || log->kept == 0 ? PHRASE_NO_OUTPUT
-                                         : log->last[(log->kept - 1) % KEPT_LINES];
+    return log == NULL || log->kept.count == 0 ? PHRASE_NO_OUTPUT : closing_lines_at(&log->kept, 0);
 }
 
 const char *log_fatal_line(const struct process *process)
@@ -328,15 +329,20 @@ static bool has_given_up(const struct process *process)
 const char *log_uncaught_line(const struct process *process)
 {
     const struct log *log = process->log;
-    return has_given_up(process)
-               ? uncaught_line_of(&log->uncaught, &log->fatal, program_now(process->env))
-               : NULL;
+    const sq_time now = program_now(process->env);
+    if (!has_given_up(process)) {
+        return NULL;
+    }
+    const char *uncaught = uncaught_line_of(&log->uncaught, &log->fatal, now);
+    return uncaught != NULL || log_fatal_line(process) != NULL
+               ? uncaught
+               : closing_lines_explain(&log->kept, now);
 }
 
 const struct signature *log_fatal_report(const struct process *process)
 {
     const struct log *log = process->log;
-    return has_given_up(process) && log->has_report && log->sanitizer_kept == log->kept &&
+    return has_given_up(process) && log->has_report && log->sanitizer_kept == log->kept.count &&
                    program_now(process->env) - log->sanitizer_time <= REPORT_END_NS
                ? &log->report.signature
                : NULL;
@@ -345,19 +351,20 @@ const struct signature *log_fatal_report(const struct process *process)
 void log_last_lines(const struct process *process, char *text, size_t room)
 {
     const struct log *log = process->log;
-    const uint64_t end = log != NULL ? log->kept : 0;
-    uint64_t first = end;
+    const uint64_t kept = log != NULL ? log->kept.count : 0;
+    uint32_t count = 0;
     size_t size = 0;
-    while (first > 0 && end - first < KEPT_LINES) {
-        size += strlen(INDENT) + strlen(log->last[(first - 1) % KEPT_LINES]);
+    while (count < kept && count < SHOWN_LINES) {
+        size += strlen(INDENT) + strlen(closing_lines_at(&log->kept, count));
         if (size >= room) {
             break;
         }
-        first--;
+        count++;
     }
-    SHM_ASSERT(room > 0 && end - first <= KEPT_LINES);
+    SHM_ASSERT(room > 0);
     text[0] = '\0';
-    for (size_t at = 0; first < end; first++) {
-        at += (size_t)snprintf(text + at, room - at, INDENT "%s", log->last[first % KEPT_LINES]);
+    for (size_t at = 0; count > 0; count--) {
+        at += (size_t)snprintf(text + at, room - at, INDENT "%s",
+                               closing_lines_at(&log->kept, count - 1));
     }
 }

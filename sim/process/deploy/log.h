@@ -41,8 +41,8 @@ void log_end(struct process *process);
 const char *log_last_line(const struct process *process);
 /* The recent panic or failed assertion that explains the program's end, or NULL. */
 const char *log_fatal_line(const struct process *process);
-/* The error that a language runtime has reported before the program's end, or NULL. It takes
- * precedence over log_fatal_line. */
+/* The error that a language runtime has reported before the program's end, which takes precedence
+ * over log_fatal_line. Without either, the line of closing_line.h. NULL: there is none. */
 const char *log_uncaught_line(const struct process *process);
 /* The signature of the sanitizer's report for which the program has ended, or NULL. */
 const struct signature *log_fatal_report(const struct process *process);

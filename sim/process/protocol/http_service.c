@@ -182,6 +182,20 @@ static void add_filled(const struct slot *slot, struct http_buffer *buffer, cons
 
 /* ----------------------------------------------------------------------------------- responses */
 
+static bool has_any_text(const struct slot *slot, struct spec_http_texts texts, const char *body)
+{
+    struct http_buffer *filled = &service_of(slot->process)->field;
+    for (uint32_t i = 0; i < texts.count; i++) {
+        filled->size = 0;
+        add_filled(slot, filled, texts.items[i]);
+        http_buffer_add(slot->process->env, filled, "", 1);
+        if (strstr(body, filled->data) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The member `valueField` of a valid JSON text, or all of it. NULL: it has no such member. */
 static const char *find_value(const struct slot *slot, const char *json)
 {
@@ -241,18 +255,26 @@ static void return_value(struct slot *slot, uint64_t value)
     finish(slot, (struct sq_reply_options){.status = SQ_OK, .data = &reply, .size = sizeof(reply)});
 }
 
+/* A step of a login has its own request, without these texts. */
+static bool is_missing_key(const struct slot *slot, const char *body)
+{
+    return slot->call.status == 404 || slot->call.status == 410 ||
+           has_any_text(slot, slot->request.missing, body);
+}
+
 static void succeed(struct slot *slot, const char *body)
 {
     const struct spec_http_request *request = slot->turn.asked;
     uint64_t value = 0;
-    const uint32_t code = slot->call.status;
     const bool has_text = program_values_have_text(slot->process->env);
-    if (request->operation == SPEC_HTTP_READ && !slot->turn.is_find && code != 404 && code != 410 &&
+    if (request->operation == SPEC_HTTP_READ && !slot->turn.is_find &&
+        !is_missing_key(slot, body) &&
         !(has_text ? read_text(slot, body, &value) : read_value(slot, body, &value))) {
         char problem[256];
-        (void)snprintf(problem, sizeof(problem),
-                       "the read %.16s %.80s did not return a %s (see 'valueField')",
-                       request->method, request->path, has_text ? "value" : "number");
+        (void)snprintf(
+            problem, sizeof(problem),
+            "the read %.16s %.80s did not return a %s (see 'valueField', 'missing' and 'failed')",
+            request->method, request->path, has_text ? "value" : "number");
         http_report(slot->process, problem, body, strlen(body));
         finish(slot, (struct sq_reply_options){.status = SQ_E_MALFORMED});
         return;
@@ -278,11 +300,12 @@ static bool is_compressed(const struct slot *slot)
 }
 
 /* The key whose check the body fails, or NULL. */
-static const char *failed_key(const struct slot *slot)
+static const char *failed_key(const struct slot *slot, const char *body)
 {
     const struct spec_http_request *request = &slot->request;
     const uint64_t size = slot->content.size;
-    if (request->contains_count == 0 && request->size_min == 0 && request->size_max == 0) {
+    if (request->contains_count + request->failed.count == 0 && request->size_min == 0 &&
+        request->size_max == 0) {
         return NULL;
     }
     if (is_compressed(slot)) {
@@ -291,6 +314,7 @@ static const char *failed_key(const struct slot *slot)
     return size < request->size_min                             ? "minSize"
            : request->size_max != 0 && size > request->size_max ? "maxSize"
            : http_content_missing(&slot->content) != NULL       ? "contains"
+           : has_any_text(slot, request->failed, body)          ? "failed"
                                                                 : NULL;
 }
 
@@ -437,8 +461,9 @@ static void on_response(struct http_call *call, enum http_event event, const cha
         return;
     }
     const bool is_login = slot->turn.login_step > 0;
-    const bool is_listed = has_listed_status(slot);
-    const char *failed = is_listed ? failed_key(slot) : NULL;
+    const bool says_missing = has_any_text(slot, slot->request.missing, text);
+    const bool is_listed = says_missing || has_listed_status(slot);
+    const char *failed = is_listed && !says_missing ? failed_key(slot, text) : NULL;
     const bool is_expected = is_listed && failed == NULL;
     const enum session_result result = slot->session != NULL ? tell_session(slot, is_expected, text)
                                        : is_expected         ? SESSION_SUCCEEDED

@@ -133,13 +133,8 @@ static enum episode_service service_at_end(const struct observing *observing, in
 
 static uint64_t number_of(const struct run_result *record, const char *name)
 {
-    for (uint32_t i = 0; i < record->metrics.count; i++) {
-        const struct result_metric *metric = vec_at(&record->metrics, i);
-        if (strcmp(metric->name, name) == 0) {
-            return (uint64_t)metric->value;
-        }
-    }
-    return 0;
+    const struct result_metric *metric = result_find_metric(record, name);
+    return metric != NULL ? (uint64_t)metric->value : 0;
 }
 
 uint64_t episode_fact(const struct run_result *record, enum episode_fact fact)

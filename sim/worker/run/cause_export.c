@@ -4,6 +4,7 @@
  * run's result. A run gets at most one cause, from the first case that applies:
  *
  * 1. Requests did not recover. call_trail.c finds the service, whose output is quoted.
+ *    So are the lines that new_lines.h finds.
  * 2. A program failed in an outage test. That program is at fault.
  * 3. Writes were lost. judge_loss.c finds the service.
  *
@@ -18,6 +19,8 @@
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/host/program/last_output.h"
+#include "sim/host/program/new_lines.h"
+#include "sim/host/program/recurring.h"
 #include "sim/spec/cause_note.h"
 #include "sim/spec/check_kind.h"
 #include "sim/worker/story/message_text.h"
@@ -25,13 +28,20 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-static void add_line(const struct node *node, const char *label, const struct output_line *line,
-                     struct run_result *result)
+#define NEW_LINES_MAX 2
+
+/* `others` have logged such a line too. */
+static void add_line(const struct node *node, uint32_t others, const char *label,
+                     const struct output_line *line, struct run_result *result)
 {
+    char more[32] = "";
+    if (others > 0) {
+        (void)snprintf(more, sizeof(more), " and %u other node%s", others, others == 1 ? "" : "s");
+    }
     struct result_note note = {.kind = NOTE_OUTPUT, .count = 1};
     result_copy_text(note.node, sizeof(note.node), node->env.name);
-    (void)snprintf(note.subject, sizeof(note.subject), "%s of %s at %" PRId64 "s", label, note.node,
-                   line->time_ns / NS_PER_S);
+    (void)snprintf(note.subject, sizeof(note.subject), "%.20s of %.40s%s at %" PRId64 "s", label,
+                   note.node, more, line->time_ns / NS_PER_S);
     result_copy_text(note.text, sizeof(note.text), line->text);
     result_add_note(result, &note);
 }
@@ -54,28 +64,57 @@ static const struct node *find_witness(const struct world *world, const struct c
     return found;
 }
 
-static bool is_since(const struct output_line *line, int64_t since_ns)
+static bool is_within(const struct output_line *line, struct new_lines_question outage)
 {
-    return line->text[0] != '\0' && line->time_ns >= since_ns;
+    return line->text[0] != '\0' && line->time_ns >= outage.fault_ns &&
+           line->time_ns <= outage.until_ns;
 }
 
-/* What a program wrote before the first fault is not about the failure. If its calls have stopped,
- * its first error from then on tells more than later ones, unless it has panicked. */
-static void add_output(const struct node *node, const struct call_trail *trail, int64_t since_ns,
-                       struct run_result *result)
+/* `quoted` may be NULL. Returns true if it has added a line. */
+static bool add_new_lines(const struct world *world, struct new_lines_question outage,
+                          const struct output_line *quoted, struct run_result *result)
 {
+    struct new_line found[NEW_LINES_MAX];
+    const uint32_t count = new_lines_find(world, outage, found, NEW_LINES_MAX);
+    for (uint32_t i = 0; i < count; i++) {
+        const uint32_t others = node_set_count(&found[i].nodes) - 1;
+        if (quoted == NULL ||
+            recurring_shape(quoted->text) != recurring_shape(found[i].line->text)) {
+            add_line(&world->nodes[node_set_first(&found[i].nodes)], others, "Repeated output",
+                     found[i].line, result);
+        }
+    }
+    return count > 0;
+}
+
+/* What a program wrote before the first fault or after the outage is not about the failure. If the
+ * witness's calls have stopped, its first error from then on tells more than later ones, unless it
+ * has panicked. Its last lines count if it has then fallen silent. */
+static void add_output(const struct node *node, const struct call_trail *trail,
+                       const struct unrecovered *unrecovered, struct run_result *result)
+{
+    const struct recovery_answer *answer = &unrecovered->finding.answer;
+    const struct new_lines_question outage = {
+        unrecovered->terms.start_ns,
+        answer->state == RECOVERY_LATE && answer->until_ns > 0 ? answer->until_ns : INT64_MAX};
     const struct last_output *output = services_last_output(node);
-    const struct output_line *error = is_since(&output->error, since_ns) ? &output->error
+    const struct output_line *error = is_within(&output->error, outage) ? &output->error
                                       : trail->has_stopped
                                           ? last_output_error_since(output, trail->last_call_ns)
                                           : NULL;
-    const bool has_error = error != NULL;
-    const struct output_line *earlier = has_error ? error : &output->previous;
-    if (is_since(earlier, since_ns) && strstr(output->last.text, earlier->text) == NULL) {
-        add_line(node, has_error ? "Error" : "Output", earlier, result);
+    const struct output_line *earlier = error != NULL ? error : &output->previous;
+    const bool is_distinct =
+        is_within(earlier, outage) && strstr(output->last.text, earlier->text) == NULL;
+    if (error != NULL && is_distinct) {
+        add_line(node, 0, "Error", error, result);
     }
-    if (is_since(&output->last, since_ns)) {
-        add_line(node, "Last output", &output->last, result);
+    const bool is_last_error = error != NULL && !is_distinct;
+    const bool has_new_lines = add_new_lines(node->world, outage, error, result);
+    if (!has_new_lines && error == NULL && is_distinct) {
+        add_line(node, 0, "Output", earlier, result);
+    }
+    if ((!has_new_lines || is_last_error) && is_within(&output->last, outage)) {
+        add_line(node, 0, "Last output", &output->last, result);
     }
 }
 
@@ -112,7 +151,7 @@ void cause_export(const struct runner *runner, struct run_result *result)
     if (unrecovered != NULL) {
         const struct call_trail trail = call_trail_follow(unrecovered, result);
         failure_cause_add(world->spec, &trail.cause, result);
-        add_output(find_witness(world, &trail), &trail, unrecovered->terms.start_ns, result);
+        add_output(find_witness(world, &trail), &trail, unrecovered, result);
     } else if (first != NULL && world->spec->outage != NULL && first->node < world->node_count &&
                strcmp(first->check, SPEC_RUNS_CHECK) == 0) {
         const struct node *node = &world->nodes[first->node];

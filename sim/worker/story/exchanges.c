@@ -22,6 +22,7 @@ struct stream {
     uint32_t opening; /* the connection's own exchange, while that is open */
     uint32_t first;   /* the oldest and the newest pending request */
     uint32_t last;
+    uint32_t latest;  /* request, also after its response */
     uint32_t attempt; /* of a built-in client: the attempt that used the connection last */
     bool has_data;
     struct direction sent;
@@ -247,7 +248,8 @@ static struct stream *find_stream(struct exchanges *exchanges, const struct traf
     }
     map_put(&exchanges->stream_of, note->connection, exchanges->streams.count);
     struct stream *stream = vec_push(&exchanges->streams);
-    stream->opening = stream->first = stream->last = stream->attempt = EXCHANGE_NONE;
+    stream->opening = stream->first = stream->last = stream->latest = stream->attempt =
+        EXCHANGE_NONE;
     return stream;
 }
 
@@ -277,6 +279,7 @@ static void push_request(struct exchanges *exchanges, struct stream *stream,
 {
     const uint32_t index = begin_on(exchanges, note);
     end_opening(exchanges, stream, EXCHANGE_OK);
+    stream->latest = index;
     if (index != EXCHANGE_NONE) {
         set_request(exchanges, item_at(exchanges, index), text);
         *(stream->first == EXCHANGE_NONE ? &stream->first
@@ -354,7 +357,11 @@ static void on_unparsed(struct exchanges *exchanges, struct stream *stream,
     if (stream->last == EXCHANGE_NONE) {
         return;
     }
+    struct direction *direction = note->kind == TRAFFIC_SENT ? &stream->sent : &stream->received;
     struct exchange *exchange = item_at(exchanges, stream->last);
+    direction->start = direction->bytes.length;
+    keep(direction, note); /* for on_cut */
+    stream->latest = stream->last;
     finish(exchanges, exchange, EXCHANGE_UNPARSED);
     if (note->kind == TRAFFIC_SENT) {
         set_request(exchanges, exchange, text);
@@ -378,6 +385,32 @@ static void on_data(struct exchanges *exchanges, struct stream *stream,
     if (is_body && stream->first != EXCHANGE_NONE) {
         set_request(exchanges, item_at(exchanges, stream->last),
                     message_text_of_request(&exchanges->text, take_message(&stream->sent, note)));
+    }
+}
+
+/* Rewrites the latest message of a direction as its receiver got it. */
+static void on_cut(struct exchanges *exchanges, struct stream *stream,
+                   const struct traffic_note *note)
+{
+    const bool is_request = note->kind == TRAFFIC_SENT_CUT;
+    const uint32_t index = note->is_built_in ? stream->attempt : stream->latest;
+    const struct text *bytes = is_request ? &stream->sent.bytes : &stream->received.bytes;
+    if (index == EXCHANGE_NONE) {
+        return;
+    }
+    const struct message_bytes kept = {text_of(bytes),
+                                       bytes->length - min_u64(bytes->length, note->size)};
+    const bool has_head = is_request && is_protocol(note, "http") &&
+                          memmem(kept.data, kept.size, "\r\n\r\n", strlen("\r\n\r\n")) != NULL;
+    text_clear(&exchanges->words);
+    text_printf(&exchanges->words, "[cut, %zu byte%s missing] %s", note->size,
+                note->size == 1 ? "" : "s",
+                has_head ? message_text_of_request(&exchanges->text, kept)
+                         : message_text_of_unparsed(&exchanges->text, kept));
+    if (is_request) {
+        set_request(exchanges, item_at(exchanges, index), text_of(&exchanges->words));
+    } else {
+        set_response(item_at(exchanges, index), text_of(&exchanges->words));
     }
 }
 
@@ -405,6 +438,10 @@ static void on_note(struct traffic_listener *listener, const struct traffic_note
     case TRAFFIC_SENT:
     case TRAFFIC_RECEIVED:
         on_data(exchanges, stream, note);
+        return;
+    case TRAFFIC_SENT_CUT:
+    case TRAFFIC_RECEIVED_CUT:
+        on_cut(exchanges, stream, note);
         return;
     case TRAFFIC_DIALOGUE:
         (note->is_built_in ? on_client : on_dialogue)(exchanges, stream, note);

@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/worker/story/focus.h"
 
+#include "sim/base/order.h"
 #include "sim/core/net.h"
 #include "sim/host/node.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-#define BEFORE_NS INT64_C(1000000000) /* how far back a node's messages are relevant */
+#define BEFORE_NS       INT64_C(1000000000) /* how far back a node's messages are relevant */
+#define INTERRUPTED_MAX 4                   /* of the latest such writes */
 
 static void add_key(struct focus *focus, uint64_t key, uint64_t value)
 {
@@ -63,6 +65,39 @@ static void find_others(struct focus *focus, const struct world *world)
     node_set_take(&focus->others, &own);
 }
 
+static bool is_written(const struct vec *operations, const struct sq_operation *read)
+{
+    for (uint32_t i = 0; i < operations->count; i++) {
+        const struct sq_operation *write = vec_at(operations, i);
+        if (write->kind == SQ_KV_UPDATE && write->key == read->key &&
+            write->argument == read->result) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A value that nobody wrote is often the remains of a write that a fault has interrupted. */
+static void add_interrupted_writes(struct focus *focus, const struct vec *operations,
+                                   const struct sq_operation *read)
+{
+    if (read->kind != SQ_KV_READ || read->outcome != SQ_OUTCOME_OK || read->result == 0 ||
+        is_written(operations, read)) {
+        return;
+    }
+    uint32_t count = 0;
+    for (uint32_t i = operations->count;
+         i > 0 && count < INTERRUPTED_MAX && focus->operation_count < RESULT_OPERATIONS_MAX; i--) {
+        const struct sq_operation *write = vec_at(operations, i - 1);
+        if (write->kind == SQ_KV_UPDATE && write->key == read->key &&
+            write->outcome == SQ_OUTCOME_INFO && write->invoked <= read->completed) {
+            focus->operations[focus->operation_count++] = i - 1;
+            focus->from_ns = min_i64(focus->from_ns, write->invoked);
+            count++;
+        }
+    }
+}
+
 void focus_init(struct focus *focus, const struct world *world,
                 const struct result_violation *violation)
 {
@@ -83,6 +118,9 @@ void focus_init(struct focus *focus, const struct world *world,
             const struct sq_step *step = &operation->steps[k];
             add_key(focus, step->key, is_write(step) ? step->value : 0);
         }
+    }
+    for (uint32_t i = 0, named = focus->operation_count; i < named; i++) {
+        add_interrupted_writes(focus, operations, vec_at(operations, focus->operations[i]));
     }
     if (focus->operation_count == 0) {
         focus->from_ns -= BEFORE_NS;

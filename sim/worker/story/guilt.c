@@ -6,8 +6,8 @@
  * That injection is usually an early one, so the bisection tries those first.
  *
  * Later requests may repair the damage, and that injection may only have kept them away. So a
- * command also examines the state before it, in a rerun whose loads stop there. If that fails,
- * the bisection is repeated with such reruns.
+ * command or the final reads also examine the state before it, in a rerun whose loads stop there.
+ * If that fails, the bisection is repeated with such reruns.
  *
  * Faults with fixed times do not shift, so the earlier ones are then also omitted one by one. */
 #include "sim/worker/story/guilt.h"
@@ -16,6 +16,7 @@
 #include "sim/base/json_writer.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/client/audit.h"
 #include "sim/client/load.h"
 #include "sim/spec/mix.h"
 #include "sim/spec/program.h"
@@ -250,7 +251,10 @@ static void examine_earlier_state(struct guilt *guilt, uint32_t reruns_max,
     guilt->stops_loads = false;
     guilt->cleared = guilt->failing = accused + 1;
     guilt->violation = violation;
-    guilt->verdict = before == RERUN_PASSES ? GUILT_CONFIRMED : GUILT_SUSPECTED;
+    /* Without later requests, a check of the history often lacks its evidence. */
+    const bool is_sound =
+        before == RERUN_PASSES || (before == RERUN_UNDECIDED && !guilt->is_command);
+    guilt->verdict = is_sound ? GUILT_CONFIRMED : GUILT_SUSPECTED;
 }
 
 static void find_needed(struct guilt *guilt, uint32_t reruns_max, struct run_result *result)
@@ -289,7 +293,8 @@ void guilt_init(struct guilt *guilt, const struct seed_request *run,
     result_init(&result);
     vec_init(&guilt->bytes, 1, UINT32_MAX);
     bisect(guilt, reruns_max, &result);
-    if (guilt->verdict == GUILT_CONFIRMED && guilt->is_command && guilt->failing > 1 &&
+    const bool sees_final_state = guilt->is_command || audit_is_wanted(run->spec);
+    if (guilt->verdict == GUILT_CONFIRMED && sees_final_state && guilt->failing > 1 &&
         run->spec->load_count > 0) {
         examine_earlier_state(guilt, reruns_max, &result);
     }

@@ -178,7 +178,8 @@ static void handle(const char *request, char response[LINE_SIZE])
     const uint64_t key = strtoull(request + strlen("GET"), &rest, 10) % KEYS;
     if (request[0] == 'S') {
         const struct record record = record_of(key, ++last_sequence, strtoull(rest, NULL, 10));
-        (void)snprintf(response, LINE_SIZE, "%s\n", engine_put(&record) ? "OK" : "ERR not stored");
+        const bool is_stored = !has_bug("read-only") && engine_put(&record);
+        (void)snprintf(response, LINE_SIZE, "%s\n", is_stored ? "OK" : "ERR not stored");
     } else if (table[key].value == 0) {
         (void)snprintf(response, LINE_SIZE, "nil\n");
     } else { /* squall's clients take integers of up to 53 bits */

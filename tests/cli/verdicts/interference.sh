@@ -33,6 +33,7 @@ while read -r word family scope reach key <&3; do
     [[ $word != estimated-memory && $word != cpu-ulimit ]] || continue # programs_usage.sh tests them
     [[ $word != untested-calls && $word != lost-redundancy ]] || continue # calls.sh tests them
     [[ $word != untested-replicas && $word != untested-failover ]] || continue # replicas.sh and failovers.sh test them
+    [ "$word" != untested-regression ] || continue # regression_tests.sh tests it
     [ "$word" != invalid-certificate ] || continue # date.sh tests it
     [ "$word" != exclusive-claim ] || continue # pod_files.sh tests it
     [[ $word != cut-restart-loop && $word != unready-pod && $word != exceeded-memory ]] || continue # pods.sh tests them

@@ -469,11 +469,12 @@ static void on_step(struct process *process, struct shm_record_message step, str
     struct shm_socket *own = tcp_socket(process, step.socket);
     const struct stream *stream = tcp_stream(process, step.socket);
     if (!step.is_repeated && !traffic_holds_steps(process->env)) {
+        traffic_set_unread(stream->traffic, shm_unread(own));
         traffic_visit(stream->traffic, (enum step_point)step.point, head);
     }
     process->shm->holds_message = traffic_holds_steps(process->env);
     if (traffic_must_reset(stream->traffic) && own->state == SOCKET_OPEN) {
-        const uint32_t kept = traffic_kept_bytes(stream->traffic, shm_unread(own));
+        const uint32_t kept = traffic_apply_cut(stream->traffic);
         traffic_fail(stream->traffic);
         close_stream(process, step.socket, own->state, true);
         shm_queue_truncate(process->shm, &own->queue, kept);

@@ -4,7 +4,8 @@
  * test fsync. If that happens to seed 1, with which most campaigns begin, the run is repeated with
  * power losses that keep nothing. A system whose unsynced data is harmless passes that too.
  *
- * Only one seed is retested, because a retest doubles the cost of a run. It takes the runner's own
+ * Only one seed is retested, because a retest doubles the cost of a run. In a regression test, that
+ * is the scenario's own. It takes the runner's own
  * world, because its checks may need the second one for a reference run. */
 #include "sim/worker/run/control/controls.h"
 
@@ -42,9 +43,10 @@ static bool was_lucky(const struct world *world)
 static bool is_needed(const struct control_subject *subject)
 {
     const struct world *world = subject->runner->world;
-    return subject->retest != NULL && subject->result->seed == RETEST_SEED &&
-           subject->result->verdict == VERDICT_PASS && can_retest(world->spec) &&
-           was_lucky(world) && !repetition_is_spoiled(world->spec, subject->result);
+    const bool is_chosen = subject->result->seed == RETEST_SEED || world->spec->regression.is_asked;
+    return subject->retest != NULL && is_chosen && subject->result->verdict == VERDICT_PASS &&
+           can_retest(world->spec) && was_lucky(world) &&
+           !repetition_is_spoiled(world->spec, subject->result);
 }
 
 static bool compare(const struct control_subject *subject, struct control_finding *finding)

@@ -1,0 +1,38 @@
+#!/bin/bash
+# The key `regression`: what it waives, and what it demands. tests/bugs/shrunk.py tests the scenarios that `shrink` writes.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/../lib.sh"
+
+# The only write has no time before the crash, and the loss hits nothing.
+cat >s.yaml <<'END'
+squall: 2
+name: s
+time: {warmup: 0s, limit: 1200ms}
+system: {model: sqlite-single, nodes: 1}
+load: {writes: {operations: 1, startTime: 1s, workload: {recordCount: 1, updateProportion: 100%}}}
+faults:
+  - {name: crash, kind: NodeChaos, action: kill, at: 1001ms, duration: 10ms}
+  - {name: idle, kind: IOChaos, action: fault, errno: EIO, at: 1100ms, duration: 1ms}
+checks: [always: no-lost-acked-write]
+regression: {faults: [crash], loads: [writes]}
+seeds: 1
+END
+lacks()
+{
+    expect_outcome 3 "[.claims[] | select(.status != 0) | .name] == [\"untested-regression: $1\"]" -- squall run s.yaml --restart "${@:2}"
+}
+expect 3 -- squall run s.yaml --set regression=null --out plain
+expect 0 -- squall run s.yaml
+snapshot pass answer
+expect_replay 0 -- squall replay s.yaml
+lacks idle --set 'regression.faults=[crash, idle]'
+lacks crash --set faults.crash=null
+lacks other --set 'regression.loads=[other]'
+lacks writes/update --set 'regression.served=[writes/update]'
+expect 0 -- squall run s.yaml --restart --set 'regression.served=[writes/update]' --set load.writes.startTime=500ms
+# A slow disk makes the store as good as dead, unless its clients are patient.
+lacks writes --set disk.default.fsync=2s --set client.timeout=1s
+expect_replay 3 '.reason == "untested-regression"' -- squall replay s.yaml --set disk.default.fsync=2s --set client.timeout=1s
+expect 0 -- squall run s.yaml --restart --set disk.default.fsync=2s --set client.timeout=1m --set client.deadline=1m --set regression.within=2m
+
+finish
